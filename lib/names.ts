@@ -118,6 +118,12 @@ export const VOLUME_LABELS = {
 /** A command that `everswarm deploy` runs before it changes the service (docs/releases.md). */
 export const RELEASE_LABEL = 'everswarm.release';
 
+/** On a service that may write to a disk beside a service of another stack. */
+export const SHARED_LABEL = { key: VOLUME_LABELS.disposable.key, value: 'shared' } as const;
+
+/** On each service: which project it came from (`compose/read/origin.ts`). Alone, it causes no write. */
+export const PROJECT_LABEL = 'everswarm.project';
+
 /** On the services of a stack that reads `env_file` as `docker compose` does, with the value `compose`. */
 export const READING_LABEL = 'everswarm.env-file';
 

@@ -33,6 +33,7 @@ export interface BuildChoice {
   /** `undefined` without `--build` and `--no-build`. */
   readonly build: boolean | undefined;
   readonly prune: boolean;
+  readonly skip?: readonly string[];
 }
 
 /**
@@ -45,7 +46,7 @@ export async function withBuiltImages(
   context: CommandContext,
   connection: Connection,
   read: (session: ManagerSession) => Promise<Bundle>,
-  { build, prune }: BuildChoice,
+  { build, ...choice }: BuildChoice,
 ): Promise<Bundle> {
   const { operator } = connection;
   const repository = await connection.findRepository?.();
@@ -57,7 +58,7 @@ export async function withBuiltImages(
     if (mode !== 'none') await check([...builds.values()].filter((one) => isCertain(one, mode)));
     const wants = { addresses: wantAddresses(bundle.tree), volumes: hasVolumes(bundle.tree) };
     const around = await readSurroundings(context, operator, wants);
-    const needs = await surveyStack(session, bundle, { ...around, prune, builds, mode, uri: repository?.uri });
+    const needs = await surveyStack(session, bundle, { ...around, ...choice, builds, mode, uri: repository?.uri });
     return { bundle, builds, check, needs };
   };
   const { bundle, builds, check, needs } = await withSession(operator, survey, waitingFor(context));

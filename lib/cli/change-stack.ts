@@ -3,6 +3,7 @@ import { plannedJobs, timetableData } from '../operate/jobs/planned-jobs.ts';
 import type { Operator } from '../operate/operator.ts';
 import { startPass } from '../operate/reconcile-now.ts';
 import { loadMemory } from '../operate/situation.ts';
+import { looker } from '../operate/stacks/data/look.ts';
 import { type Applied, type ApplyOptions, inForce, removeUnused } from '../operate/stacks/deploy-stack.ts';
 import type { PlanOptions, StackPlan } from '../operate/stacks/plan-stack.ts';
 import type { Keeping } from '../operate/stacks/previous/kept.ts';
@@ -18,6 +19,12 @@ import { ownPrices } from './own-prices.ts';
 import { painter } from './style.ts';
 import { durationOf } from './times.ts';
 import { stackPlanLines, stackPlanNotes } from './views/stack-plan-view.ts';
+
+export const SKIP_OPTION = {
+  flags: '--skip <volume>',
+  what: 'let a service go on without the data of this volume; a disk stays',
+  repeatable: true,
+} as const;
 
 /** How long a command waits for a stack, in milliseconds. @throws CliError `usage` */
 export function limitOf({ wait, timeout }: { readonly wait: boolean; readonly timeout: string }): number {
@@ -54,6 +61,7 @@ export async function readSurroundings(
     cluster: spec,
     isPaused,
     findImage: imageFinder(operator),
+    look: looker(operator),
   };
 }
 
@@ -63,7 +71,11 @@ export function printPlan({ terminal, paint, format, world }: CommandContext, pl
     for (const line of stackPlanLines(plan, title, look)) terminal.out(line);
   }
   for (const note of stackPlanNotes(plan)) terminal.note(`note: ${note}`);
-  for (const warning of plan.warnings) terminal.note(`${painter(terminal.noteColor)('busy', 'warning:')} ${warning}`);
+  printWarnings({ terminal }, plan.warnings);
+}
+
+export function printWarnings({ terminal }: Pick<CommandContext, 'terminal'>, warnings: readonly string[]): void {
+  for (const warning of warnings) terminal.note(`${painter(terminal.noteColor)('busy', 'warning:')} ${warning}`);
 }
 
 /** The fields of `-o json` for a plan. They have no values of variables. */

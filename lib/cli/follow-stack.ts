@@ -1,4 +1,5 @@
 import type { AddressedService } from '../observe/services-seen.ts';
+import type { Watch } from '../operate/stacks/adjust-specs.ts';
 import type { Followed } from '../operate/stacks/order/gates.ts';
 import { failuresOf, isRolledBack, lacksPlace, type Progress, progressOf } from '../operate/stacks/progress.ts';
 import { withoutSurplus } from '../operate/stacks/replicas/placed.ts';
@@ -10,6 +11,7 @@ import { Uptimes } from '../operate/stacks/uptime.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Trouble } from './explain-tasks.ts';
 import { sleepUntilAborted } from './follow.ts';
+import { type Examine, tellSlowStart } from './slow-start.ts';
 
 export interface StackOutcome {
   /** `unfinished`: the time is over. `interrupted`: somebody pressed Ctrl-C. */
@@ -49,6 +51,10 @@ export interface FollowOptions {
   readonly ending?: ReadonlySet<string>;
   /** The last line of progress of each service, by its id. Share it between calls. @default none was printed */
   readonly told?: Map<string, string>;
+  /** By the name of a service without the stack's. @default none needs more than the usual */
+  readonly watches?: ReadonlyMap<string, Watch>;
+  /** Asks a task's machine about its health checks. @default nothing is printed about them */
+  readonly examine?: Examine;
   /** Decides in the place of the services when the waiting ends. It may add to `only`. @returns true to end it */
   steer?(look: Look): Promise<boolean>;
 }
@@ -73,7 +79,7 @@ export async function followStack(
   const { stack, limit, began, changed, only, except, monitored, findRoom, signal = world.interruption() } = options;
   const counts = (name: string): boolean => only?.has(name) !== false && !except?.includes(name);
   const { clock } = world;
-  const { told = new Map<string, string>(), ending, steer } = options;
+  const { told = new Map<string, string>(), ending, steer, watches, examine } = options;
   const uptimes = new Uptimes();
   const earlierRollbacks = options.rolledBack && new Set(options.rolledBack);
   let runningSince: number | undefined;
@@ -102,6 +108,7 @@ export async function followStack(
         isMonitored: monitored?.has(shortName(name, stack)) === true,
         mustEnd: ending?.has(shortName(name, stack)) === true,
         wantsRollback: earlierRollbacks?.has(id),
+        newDisks: watches?.get(shortName(name, stack))?.newDisks,
       };
       const progress = progressOf(service, { since, now, room: roomOf?.(name), ...wishes });
       return { service, progress, missing: uptimes.missing(service, now) };
@@ -112,6 +119,8 @@ export async function followStack(
       const line = progressLine(service, progress, stack);
       if (told.get(service.id) !== line) terminal.note(line);
       told.set(service.id, line);
+      const name = shortName(service.name, stack);
+      await tellSlowStart(terminal, service, { name, limit: watches?.get(name)?.startLimit, now, told, examine });
     }
     const result = (kind: StackOutcome['kind']): StackOutcome => {
       const troubles = all.flatMap((one) => troubleOf(one, since) ?? []);

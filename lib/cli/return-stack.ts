@@ -30,6 +30,8 @@ export interface ReturnOptions {
   readonly stack: string;
   /** Skips the newest kept deployment. */
   readonly earlier: boolean;
+  /** `PlanOptions.skip` */
+  readonly skip: readonly string[];
   /** How long to wait, in milliseconds. */
   readonly limit: number;
 }
@@ -48,7 +50,7 @@ async function carryOut(
   context: CommandContext,
   connection: Connection,
   session: ManagerSession,
-  { stack, earlier, limit }: ReturnOptions,
+  { stack, earlier, skip, limit }: ReturnOptions,
 ): Promise<ExitCode> {
   const { operator, region } = connection;
   const { clock } = context.world;
@@ -58,7 +60,7 @@ async function carryOut(
   if (target === undefined) throw await noTarget(session, stack, targets.length);
   const addresses = target.services.some(({ spec }) => at(spec, 'Labels', ADDRESS_LABELS.host) !== undefined);
   const { ingress, ...read } = await readSurroundings(context, operator, { addresses, volumes: true });
-  const options = { ...read, prune: true };
+  const options = { ...read, prune: true, skip };
   const plan = await planReturn(session, target, options);
   const until = ({ kept }: Target): string => clockTime(kept.until, clock.now());
   const title = `${context.paint('strong', stack)} on ${operator.cluster} in ${region}, as it ran until ${until(target)}`;

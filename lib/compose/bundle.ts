@@ -52,6 +52,7 @@ export async function bundleProject(
   checkNames(sent, stack, problems);
   return {
     ...translated,
+    results: { ...translated.results, ...(project.origin && { origin: project.origin }) },
     stack,
     tree: forDocker(sent),
     shown: forPeople(shown, translated.results.builds),

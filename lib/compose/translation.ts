@@ -48,7 +48,7 @@ export interface Translated {
 /** Turns a part of Compose into what a Swarm can run. */
 export interface Translation<Facts = unknown> {
   /** Looks at this computer. It gets the same tree as `translate`. */
-  gather?(tree: Fields, files: LocalFiles, results: Results): Promise<Facts>;
+  gather?(tree: Fields, files: LocalFiles, results: Results, stack: string): Promise<Facts>;
   /** A pure function. */
   translate(tree: Fields, project: Project, facts: Facts): Translated;
 }
@@ -73,7 +73,7 @@ export async function translateAll(
   let { tree, wasRefused = false } = given;
   let results: Results = {};
   for (const translation of translations) {
-    const facts = await translation.gather?.(tree, files, results);
+    const facts = await translation.gather?.(tree, files, results, given.stack);
     const done = translation.translate(tree, { stack: given.stack, folder, variables, results, wasRefused }, facts);
     tree = done.tree ?? tree;
     results = { ...results, ...done.results };

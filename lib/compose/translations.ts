@@ -2,10 +2,11 @@ import { type Builds, readBuilds } from './build/read-builds.ts';
 import { leaveOutFields, refuseFields } from './fates/apply.ts';
 import { jobTemplates } from './jobs/templates.ts';
 import { loopbackPorts } from './loopback-ports.ts';
-import { translateMounts } from './mounts/translate-mounts.ts';
-import { type Unnamed, unnamedVolumes } from './mounts/unnamed/unnamed-volumes.ts';
+import { type LeftOut, translateMounts } from './mounts/translate-mounts.ts';
+import { type Storage, type Unnamed, unnamedVolumes } from './mounts/unnamed/unnamed-volumes.ts';
 import { type StartOrder, startOrder } from './order/start-order.ts';
 import type { PublishedPort } from './ports.ts';
+import type { Origin } from './read/origin.ts';
 import { repeats } from './repeats.ts';
 import { surprises } from './services.ts';
 import type { Addition } from './swarm/additions.ts';
@@ -39,6 +40,13 @@ export interface Results {
   readonly loopback?: ReadonlyMap<string, readonly PublishedPort[]>;
   /** The data in volumes without a name, by the name of its service. */
   readonly unnamed?: ReadonlyMap<string, Unnamed>;
+  /** What else decides about the data of each service, by its name. */
+  readonly storage?: ReadonlyMap<string, Storage>;
+  readonly leftOut?: readonly LeftOut[];
+  /** The folders of which a line says that they are no volumes, e.g. `./data`. */
+  readonly declined?: readonly string[];
+  /** Which project this is. */
+  readonly origin?: Origin;
 }
 
 /** From Compose to what `docker stack deploy` takes, in this order. */

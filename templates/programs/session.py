@@ -547,6 +547,8 @@ ACTIONS = {
     "state": state,
     "unused": unused,
     "docker": docker,
+    "look": lambda request: look(request, inspector(ask_engine), [DOCKER, *configuration()]),
+    "copy": lambda request: copy_out(request, DOCKER),
 }
 
 

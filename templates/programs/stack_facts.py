@@ -14,6 +14,7 @@ Ask = Callable[[str, str, Optional[Json]], tuple[int, Any, bytes]]
 
 STACK_LABEL = "com.docker.stack.namespace"
 DISKS = "/var/lib/everswarm/disks/"
+TASK_FACTS = ("service", "state", "desired", "isOutdated", "machine", "container")
 # No secret can have this name, because it ends with a hyphen.
 NO_SECRET = "everswarm-trial-"
 # The engine reports these mistakes with the status 500, as it does its own failures: manager/constraint/constraint.go
@@ -86,7 +87,7 @@ def stack_facts(read: Read, tasks: list[Json], specs: list[Json]) -> Json:
     newest_first = sorted(tasks, key=lambda task: str(task["createdAt"]), reverse=True)
     return {
         "nodes": node_facts(read, reserves),
-        "tasks": [{key: task[key] for key in ("service", "state", "desired", "isOutdated")} for task in newest_first],
+        "tasks": [{key: task[key] for key in TASK_FACTS} for task in newest_first],
         "engine": engine_facts(read),
     }
 

@@ -2,13 +2,17 @@ import { z } from 'zod';
 import { proposeRollback } from '../../operate/rollback.ts';
 import { STACK_NAME } from '../../operate/stacks/bundle.ts';
 import { applyProposal, FOLLOW } from '../carry-out.ts';
-import { limitOf } from '../change-stack.ts';
+import { limitOf, SKIP_OPTION } from '../change-stack.ts';
 import { CliError } from '../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../command.ts';
 import { EXIT } from '../exit-codes.ts';
 import { returnStack } from '../return-stack.ts';
 
-const OPTIONS = FOLLOW.extend({ earlier: z.boolean().default(false), stack: z.boolean().default(false) });
+const OPTIONS = FOLLOW.extend({
+  earlier: z.boolean().default(false),
+  stack: z.boolean().default(false),
+  skip: z.array(z.string()).default([]),
+});
 
 export const rollback: CommandDefinition = {
   name: 'rollback',
@@ -23,6 +27,7 @@ export const rollback: CommandDefinition = {
   options: [
     { flags: '--earlier', what: 'for a stack: skip the deployment that ran before a failed one' },
     { flags: '--stack', what: 'the target is a stack, although its name is a number' },
+    SKIP_OPTION,
     { flags: '--no-wait', what: "don't wait until the stack runs, or the cluster is whole" },
     { flags: '--timeout <time>', what: 'how long to wait, e.g. 90s, 30m or 2h [30m]' },
   ],
@@ -32,16 +37,17 @@ export const rollback: CommandDefinition = {
     { line: 'rollback 4', what: 'return to version 4 of the spec' },
   ],
   async run(context, given) {
-    const { earlier, stack, ...follow } = optionsOf(given, OPTIONS);
+    const { earlier, stack, skip, ...follow } = optionsOf(given, OPTIONS);
     const [text = ''] = given.operands;
     if (STACK_NAME.test(text) && (stack || !/^\d+$/.test(text))) {
-      return await returnStack(context, { stack: text, earlier, limit: limitOf(follow) });
+      return await returnStack(context, { stack: text, earlier, skip, limit: limitOf(follow) });
     }
     if (!/^[1-9]\d{0,8}$/.test(text)) {
       const remedy = 'Use a number that `everswarm history` shows, or the name of a stack.';
       throw new CliError(EXIT.usage, `"${text}" is not a version number`, remedy);
     }
     if (earlier) throw new CliError(EXIT.usage, '--earlier is only for a stack', 'Name the version that you want.');
+    if (skip.length > 0) throw new CliError(EXIT.usage, '--skip is only for a stack', 'Leave it out.');
     const connection = await context.connect();
     const proposal = await proposeRollback(connection.operator, Number(text), { ask: true });
     return applyProposal(context, connection, proposal, follow);

@@ -1,6 +1,5 @@
 import type { Json } from '../../json-value.ts';
 import type { RunningService } from '../local-files.ts';
-import { type Fields, fieldAt, textOf } from '../tree.ts';
 import { type Answers, askFor } from './answers.ts';
 import type { Bind } from './binds.ts';
 import { type Built, mountsContext, mountsSources } from './evidence/built.ts';
@@ -8,10 +7,12 @@ import { NOTHING, type Survey, without } from './evidence/survey.ts';
 import { hintFor, judge, type Refusal, type Verdict } from './judge.ts';
 import { type Deployed, deployedIn, isLasting } from './labels.ts';
 import { TIME_ZONE_FILE } from './machine-paths.ts';
-import { below, isHiddenInHome, locate, type Origin, type Source, volumeKeyOf } from './paths.ts';
+import { below, isHiddenInHome, locate, type Origin, type Source } from './paths.ts';
+import { sharedFolders } from './shared-folders.ts';
 
 /** What decides about the mounts. */
 export interface MountFacts {
+  readonly stack: string;
   readonly origin: Origin;
   readonly binds: readonly Bind[];
   readonly answers: Answers;
@@ -20,6 +21,8 @@ export interface MountFacts {
   readonly surveys: ReadonlyMap<string, Survey>;
   /** By service. */
   readonly built: ReadonlyMap<string, Built>;
+  /** Whether a line says what becomes of a service's data at a path. */
+  hasLine(service: string, target: string): boolean;
 }
 
 /** What a mount becomes. */
@@ -35,6 +38,8 @@ export interface Fated extends Bind {
   readonly fate: Fate;
   /** The files don't have this mount. It shows a volume inside another mounted folder. */
   readonly isAdded?: true;
+  /** For sources that are left out: the folders in them that the service should share with others, and doesn't. */
+  readonly apart?: readonly Bind[];
 }
 
 /** The fate of a bind that means the machine's own path, as it does in a stack that runs with it. */
@@ -64,12 +69,25 @@ function formerOf({ running }: MountFacts, { name }: Source): Deployed['kind'] |
 export function fatesOf(facts: MountFacts): readonly Fated[] {
   const early = new Map(facts.binds.map((bind) => [bind, withoutVerdict(bind, facts)]));
   const open = facts.binds.filter((bind) => early.get(bind) === undefined);
-  const fates = judgeSources(open, facts);
+  const leftOut = facts.binds.filter((bind) => isInImage(early.get(bind)));
+  const shared = sharedFolders(leftOut, facts);
+  const joining = shared.filter(({ isApart }) => !isApart);
+  const fates = judgeSources([...open, ...joining], facts);
   const fated = facts.binds.flatMap((bind) => {
     const fate = early.get(bind) ?? fates.get(bind.source.path);
-    return fate === undefined ? [] : [{ ...bind, fate }];
+    const apart = shared.filter(({ isApart, entry }) => isApart && entry === bind.entry);
+    return fate === undefined ? [] : [{ ...bind, fate, apart: apart.filter((one) => one.service === bind.service) }];
   });
-  return [...fated, ...innerVolumes(fated, facts)];
+  const added = joining.flatMap((bind): Fated[] => {
+    const fate = fates.get(bind.source.path);
+    return fate !== undefined && isLasting(fate.kind) ? [{ ...bind, fate, isAdded: true }] : [];
+  });
+  return [...fated, ...added, ...innerVolumes(fated, facts)];
+}
+
+/** Whether a mount is left out because the image is built from it. */
+export function isInImage(fate: Fate | undefined): boolean {
+  return fate?.kind === 'skipped' && fate.why === 'in image';
 }
 
 function withoutVerdict(bind: Bind, facts: MountFacts): Fate | undefined {
@@ -83,8 +101,8 @@ function withoutVerdict(bind: Bind, facts: MountFacts): Fate | undefined {
   if (answer === 'skip') return { kind: 'skipped', why: 'answered' };
   const built = facts.built.get(service);
   if (built === undefined || answer !== undefined || isLasting(formerOf(facts, source))) return undefined;
-  const isInImage = mountsContext(bind, built) || mountsSources(bind, built, facts.surveys.get(source.path) ?? NOTHING);
-  return isInImage ? { kind: 'skipped', why: 'in image' } : undefined;
+  const isBuiltIn = mountsContext(bind, built) || mountsSources(bind, built, facts.surveys.get(source.path) ?? NOTHING);
+  return isBuiltIn ? { kind: 'skipped', why: 'in image' } : undefined;
 }
 
 /** @returns by `Source.path` */
@@ -149,21 +167,4 @@ function innerVolumes(fated: readonly Fated[], { running, origin }: MountFacts):
     });
   });
   return [...new Map(added.map((one) => [`${one.service} ${one.target}`, one])).values()];
-}
-
-/** Refuses an empty volume in the place of one with data, e.g. after a folder got another name. */
-export function replacesVolume(
-  { service, source, target }: Bind,
-  { tree, stack }: { readonly tree: Fields; readonly stack: string },
-  { running, answers }: MountFacts,
-): Refusal | undefined {
-  const now = running.find(({ name }) => name === `${stack}_${service}`);
-  const former = deployedIn(now?.labels).find((one) => one.target === target && isLasting(one.kind));
-  if (former === undefined || former.name === source.name || answers.given.has(source.name)) return undefined;
-  const key = volumeKeyOf(source);
-  if (textOf(fieldAt(tree, 'volumes', key, 'name')) !== undefined) return undefined;
-  const mount = now?.mounts.find((one) => Object(one)['Target'] === target);
-  const found = `would be another volume in the place of ${former.name}, which has the data of ${service}`;
-  const keep = `\`${key}: { name: ${Object(mount)['Source']} }\` below the top-level \`volumes\` to keep the data`;
-  return { kind: 'refused', found, remedy: `${keep}, or ${askFor(source.name, ['volume'])}` };
 }

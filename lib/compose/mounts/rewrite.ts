@@ -15,7 +15,7 @@ import {
 } from '../tree.ts';
 import { type Carrier, carriersOf, modeOf, type SentFile, treeOf } from './as-objects.ts';
 import { mountOf } from './binds.ts';
-import type { Fated } from './fates.ts';
+import { type Fated, isInImage } from './fates.ts';
 import type { Gathered } from './gather.ts';
 import { isLasting, mountLabel } from './labels.ts';
 import { below, isOnWindows, normal, volumeKeyOf } from './paths.ts';
@@ -70,7 +70,7 @@ function otherTargets({ fields }: Fields): readonly string[] {
 /** A named volume there would keep the packages of the first image forever. */
 function guardsPackages(entry: Tree, fated: readonly Fated[]): boolean {
   const { type, source, target } = mountOf(entry);
-  const skipped = fated.filter(({ fate }) => fate.kind === 'skipped' && fate.why === 'in image');
+  const skipped = fated.filter(({ fate }) => isInImage(fate));
   if (type !== 'volume' || skipped.length === 0) return false;
   if (/\/(node_modules|vendor|\.?venv)$/.test(target)) return true;
   return source === '' && skipped.some((one) => below(one.target, target));

@@ -1,14 +1,15 @@
-import type { Problem, Project, Translation } from '../translation.ts';
-import { type Fields, mapServices, servicesOf, withFields } from '../tree.ts';
+import type { Problem, Translation } from '../translation.ts';
+import { mapServices, servicesOf, withFields } from '../tree.ts';
 import { askFor, isAboutSource } from './answers.ts';
 import { mountOf } from './binds.ts';
-import { type Fated, fatesOf, replacesVolume } from './fates.ts';
+import { type Fated, fatesOf, isInImage } from './fates.ts';
 import { type Gathered, gatherMounts, sentOf } from './gather.ts';
 import type { Refusal } from './judge.ts';
 import { isLasting } from './labels.ts';
 import { beyondLimits, beyondPacked, FILE_LIMITS } from './limits.ts';
+import { below } from './paths.ts';
 import { rewrite, withDeclarations } from './rewrite.ts';
-import { lineOf, notesOf } from './words.ts';
+import { apartWarnings, lineOf, notesOf } from './words.ts';
 
 /** Turns mounts of this computer's files and folders into configs, secrets and volumes (docs/mounts.md). */
 export const translateMounts: Required<Translation<Gathered>> = {
@@ -38,20 +39,48 @@ export const translateMounts: Required<Translation<Gathered>> = {
         ...notesOf(rewritten),
         ...unused.map(([name, { key }]) => `the line \`${key}\` has no effect, because no service mounts ${name}`),
       ],
-      problems: [...facts.answers.problems, ...refusalsOf(fated, { ...project, tree }, facts)],
+      problems: [...facts.answers.problems, ...refusalsOf(fated, facts)],
+      warnings: fated.flatMap((one) => apartWarnings(one, project.stack)),
       wasRefused: fated.some(({ entry }) => mountOf(entry).type === 'bind' && !mountOf(entry).source.startsWith('/')),
-      results: fated.some(({ fate }) => fate.kind !== 'machine') ? { needsSwarm: true } : {},
+      results: fated.some(({ fate }) => fate.kind !== 'machine')
+        ? { needsSwarm: true, ...resultsOf(fated, facts) }
+        : {},
     };
   },
 };
 
-function refusalsOf(all: readonly Fated[], project: Project & { tree: Fields }, facts: Gathered): readonly Problem[] {
+/** A writable mount of sources that is left out. Compose would keep what the service writes below it. */
+export interface LeftOut {
+  readonly service: string;
+  readonly target: string;
+  /** Where the service would find the databases that this computer has in these sources. */
+  readonly databases: readonly string[];
+}
+
+function resultsOf(fated: readonly Fated[], { answers, databases, hasLine }: Gathered) {
+  const mounted = fated.filter(({ fate }) => !isInImage(fate));
+  const leftOut = fated
+    .filter(({ fate, isReadOnly }) => isInImage(fate) && !isReadOnly)
+    .map(({ service, source, target }): LeftOut => {
+      const isOwn = (path: string): boolean =>
+        !hasLine(service, `${target}/${path}`) &&
+        !mounted.some(
+          (other) =>
+            below(source.path, other.source.path) && below(other.source.path, `${source.path}/${path}`) !== undefined,
+        );
+      const own = (databases.get(source.path) ?? []).filter(isOwn);
+      return { service, target, databases: own.map((path) => `${target}/${path}`) };
+    });
+  const declined = [...answers.given].flatMap(([name, { answer }]) => (isLasting(answer) ? [] : [name]));
+  return { leftOut, declined };
+}
+
+function refusalsOf(all: readonly Fated[], facts: Gathered): readonly Problem[] {
   const fated = all.filter(({ isAdded }) => !isAdded);
   const tooMuch = beyondAll(fated, facts);
   const problems = fated.flatMap((one) => {
     const { service, index, entry, source, fate } = one;
-    const replaced = isLasting(fate.kind) ? replacesVolume(one, project, facts) : undefined;
-    const refusal = fate.kind === 'refused' ? fate : (replaced ?? tooMuch.get(one));
+    const refusal = fate.kind === 'refused' ? fate : tooMuch.get(one);
     if (refusal === undefined) return [];
     const { found, remedy } = refusal;
     return [{ place: entry.place, path: ['services', service, 'volumes', index], value: source.name, found, remedy }];

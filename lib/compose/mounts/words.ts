@@ -3,7 +3,7 @@ import { counted } from '../../words.ts';
 import { type Fields, fieldAt, textOf } from '../tree.ts';
 import { answerLine } from './answers.ts';
 import { isPrivate } from './as-objects.ts';
-import type { Arrival, Fated } from './fates.ts';
+import { type Arrival, type Fated, isInImage } from './fates.ts';
 import { hintOf, isPlaceholder } from './hints.ts';
 import { isLasting } from './labels.ts';
 import { sizeInWords } from './limits.ts';
@@ -46,10 +46,17 @@ export function notesOf(all: ReadonlyMap<string, Rewritten>): readonly string[] 
   ];
 }
 
+/** For a service that runs without a volume that it should share. */
+export function apartWarnings({ service, apart = [] }: Fated, stack: string): readonly string[] {
+  return apart.map(
+    ({ source, target }) =>
+      `${service} writes ${target} into its container, so the services that mount ${source.name} don't see it. To save ` +
+      `it, run \`everswarm volumes keep ${stack}_${service}:${target}\`. Then add the mount \`${source.name}:${target}\``,
+  );
+}
+
 function leftOutNotes(all: ReadonlyMap<string, Rewritten>): readonly string[] {
-  const inImage = [...all.values()]
-    .flatMap(({ fated }) => fated)
-    .filter(({ fate }) => fate.kind === 'skipped' && fate.why === 'in image');
+  const inImage = [...all.values()].flatMap(({ fated }) => fated).filter(({ fate }) => isInImage(fate));
   return [...Map.groupBy(inImage, ({ source, target }) => `${source.name}:${target}`)].map(([mount, same]) => {
     const services = same.map(({ service }) => service);
     const dropped = [...new Set(services.flatMap((service) => all.get(service)?.dropped ?? []))];

@@ -5,6 +5,7 @@ import { createComposeProblems } from '../problems.ts';
 import { type Fields, withFields } from '../tree.ts';
 import type { Variables } from '../variables/variables.ts';
 import { loadFiles } from './load.ts';
+import type { Origin } from './origin.ts';
 import {
   missingFile,
   parseFiles,
@@ -14,7 +15,7 @@ import {
   withVariables,
 } from './parse-files.ts';
 import { withProfiles } from './profiles.ts';
-import { nameOfStack } from './stack-name.ts';
+import { isNamedByFolder, nameOfStack } from './stack-name.ts';
 
 /** What a caller knows about this computer and the Swarm. */
 type Access = Omit<LocalFiles, 'folder' | 'variables' | 'problems' | 'notes' | 'inspect' | 'isPiped'>;
@@ -41,6 +42,8 @@ export interface ReadProject {
   readonly files: LocalFiles;
   /** See `Translated`. */
   readonly wasRefused: boolean;
+  /** @default this computer doesn't tell */
+  readonly origin?: Origin | undefined;
 }
 
 /** Reads the Compose files, and all that they include or extend. @throws SpecError for files that can't be read at all */
@@ -59,7 +62,9 @@ export async function readProject(options: ProjectOptions): Promise<ReadProject>
   // The operator names the stack, and the machine adds a version if its Docker needs one.
   const written = withFields(loaded.tree, { name: undefined, version: undefined });
   const tree = withProfiles(written, chosen.filter(Boolean), files);
-  return { stack, tree, files, wasRefused: loaded.wasRefused || wasAnyRefused(written) };
+  const marks = await (await inspect(folder))?.marks?.();
+  const origin = marks && { marks, isNamedByFolder: given === undefined && isNamedByFolder(parsed, variables) };
+  return { stack, tree, files, origin, wasRefused: loaded.wasRefused || wasAnyRefused(written) };
 }
 
 /**

@@ -26,3 +26,8 @@ export function nameOfStack(
     .replaceAll(/[^a-z\d_-]/g, '')
     .replace(/^[_-]+/, '');
 }
+
+/** Whether nothing but its folder names the stack. */
+export function isNamedByFolder(files: readonly Fields[], { COMPOSE_PROJECT_NAME }: Variables): boolean {
+  return !COMPOSE_PROJECT_NAME && files.every(({ fields }) => textOf(fields.get('name')) === undefined);
+}

@@ -1,6 +1,7 @@
 import { checkAlarms } from './check-alarms.ts';
 import { checkBackups } from './check-backups.ts';
 import { checkAccess, checkController, checkLaunches, checkRollouts } from './check-controller.ts';
+import { checkData } from './check-data.ts';
 import { checkDeclaration } from './check-declaration.ts';
 import { checkDisks } from './check-disks.ts';
 import { checkImages } from './check-images.ts';
@@ -36,6 +37,7 @@ export function runChecks(facts: DoctorFacts): readonly CheckResult[] {
     checkImages,
     checkWorkloads,
     checkDisks,
+    checkData,
     checkBackups,
     checkLaunches,
     checkRollouts,

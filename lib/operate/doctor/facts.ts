@@ -13,6 +13,7 @@ import type { Operator } from '../operator.ts';
 import { type ClusterOverview, overviewOf } from '../overview.ts';
 import { withServices } from '../services/with-services.ts';
 import { readSituation } from '../situation.ts';
+import { type ServiceSeen, seeData } from './check-data.ts';
 
 /** The input of the checks. */
 export interface DoctorFacts {
@@ -32,6 +33,7 @@ export interface DoctorFacts {
   readonly log: readonly EventRecord[];
   readonly alarms: Sighting<readonly FiringAlarm[]>;
   readonly listeners: ListenersSeen;
+  readonly data: Sighting<readonly ServiceSeen[]>;
   /** The pinned images. */
   readonly images: Sighting<readonly ImageSeen[]>;
   /** `undefined`: the load balancer has none, or this computer can't reach it. */
@@ -94,6 +96,7 @@ export async function gatherFacts(
     missing,
     alarms,
     listeners: await seeListeners(operator, cluster.committed.spec),
+    data: await seeData(operator, cluster),
     images,
     certificate,
     declared: options.declared,

@@ -20,6 +20,7 @@ export const CHECKS = [
   'images',
   'workloads',
   'disks',
+  'data',
   'backups',
   'launches',
   'rollouts',

@@ -1,6 +1,7 @@
 import type { Results } from '../../compose/translations.ts';
 import type { Tree, TreePath } from '../../compose/tree.ts';
 import type { Known } from './check-swarm.ts';
+import type { Evidence } from './data/evidence.ts';
 import type { PlanOptions } from './plan-stack.ts';
 import type { Facts, NodeFacts } from './safety/facts.ts';
 import type { ServiceSpec } from './service-spec.ts';
@@ -31,6 +32,8 @@ export interface Surroundings {
   readonly nodes?: readonly NodeFacts[];
   /** That of the manager which plans. */
   readonly engine?: Facts['engine'];
+  /** @default no engine was asked about images and tasks */
+  readonly evidence?: Evidence;
   readonly options: PlanOptions;
 }
 
@@ -51,7 +54,17 @@ export interface Bounds {
   readonly shrinksFirst?: boolean;
 }
 
-export interface Adjusted {
+/** What `deploy` must know while a service starts. */
+export interface Watch {
+  /** The volumes that start empty. @default none */
+  readonly newDisks?: readonly string[] | undefined;
+  /** The milliseconds that its own health check allows for a start, if it has got a longer start period. */
+  readonly startLimit?: number | undefined;
+  /** @default false */
+  readonly needsSecondLook?: boolean;
+}
+
+export interface Adjusted extends Watch {
   /** @default the spec stays */
   readonly spec?: ServiceSpec;
   /** The write keeps the number that the service has by then, within these. @default it has the spec's number */
@@ -62,13 +75,17 @@ export interface Adjusted {
   readonly notes?: readonly string[];
   /** The same for what can cost data. */
   readonly warnings?: readonly string[];
+  /** Those of the warnings that come from a look into its tasks. */
+  readonly risks?: readonly string[];
   readonly problems?: readonly ServiceProblem[];
 }
 
 /** A pure rule that changes or judges the spec that Docker made of the files. It sees unchanged services, too. */
 export type Adjustment = (service: PlannedService, surroundings: Surroundings) => Adjusted;
 
-export type AdjustedService = PlannedService & Required<Omit<Adjusted, 'spec' | 'bounds'>> & Pick<Adjusted, 'bounds'>;
+export type AdjustedService = PlannedService &
+  Adjusted &
+  Required<Pick<Adjusted, 'lines' | 'notes' | 'warnings' | 'problems'>>;
 
 /** Passes all services through the first adjustment, then all through the next one. */
 export function adjustSpecs(

@@ -2,6 +2,7 @@ import { checkJobs } from '../jobs/check-jobs.ts';
 import { adjustAdditions } from './adjust-additions.ts';
 import type { Adjustment } from './adjust-specs.ts';
 import { keepValues, recordReading } from './adjust-variables.ts';
+import { DATA_GUARDS } from './data/guards.ts';
 import { keepPublishedPorts } from './keep-ports.ts';
 import { runOnce } from './order/run-once.ts';
 import { checkScaling, keepNumber } from './replicas/keep-number.ts';
@@ -20,6 +21,7 @@ export const ADJUSTMENTS: readonly Adjustment[] = [
   checkScaling,
   recordReading,
   keepValues,
+  ...DATA_GUARDS,
   adjustAdditions,
   checkJobs,
 ];

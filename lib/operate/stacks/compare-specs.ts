@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MOUNT_LABEL_PREFIX } from '../../compose/mounts/labels.ts';
 import type { Json } from '../../json-value.ts';
-import { JOB_LABELS, TRANSLATED_LABEL } from '../../names.ts';
+import { JOB_LABELS, PROJECT_LABEL, TRANSLATED_LABEL } from '../../names.ts';
 import { scheduleChanges } from '../jobs/template.ts';
 import { fileChanges, splitFiles } from './compare-files.ts';
 import { at, listAt, type ServiceSpec, textAt } from './service-spec.ts';
@@ -24,6 +24,7 @@ const FIELDS: readonly (readonly [path: string, what: string])[] = [
   ['TaskTemplate.ContainerSpec.Secrets', 'secrets'],
   ['TaskTemplate.ContainerSpec.Configs', 'configs'],
   ['TaskTemplate.ContainerSpec.Healthcheck', 'healthcheck'],
+  ['TaskTemplate.ContainerSpec.Hostname', 'hostname'],
   ['TaskTemplate.ContainerSpec.StopGracePeriod', 'stop_grace_period'],
   ['TaskTemplate.ContainerSpec.Labels', 'container labels'],
   ['TaskTemplate.ContainerSpec', 'container settings'],
@@ -51,6 +52,7 @@ const SHOWN: ReadonlySet<string> = new Set([
   'TaskTemplate.Placement.Platforms',
   'Labels.com.docker.stack.image',
   `Labels.${TRANSLATED_LABEL}`,
+  `Labels.${PROJECT_LABEL}`,
   ...Object.values(JOB_LABELS).map((label) => `Labels.${label}`),
 ]);
 

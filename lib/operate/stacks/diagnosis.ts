@@ -48,7 +48,7 @@ function whyEnded(wasUnhealthy: boolean): string {
   return `It ended without an error, and Swarm starts it again. ${remedy}.`;
 }
 
-function lastOf(texts: readonly string[], most: number): readonly string[] {
+export function lastOf(texts: readonly string[], most: number): readonly string[] {
   const lines = texts.flatMap((text) => printable(text).split('\n')).filter((line) => line.trim() !== '');
   const cut = (line: string) => (line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE).toWellFormed()}…` : line);
   return lines.slice(-most).map((line) => cut(line.trimEnd()));

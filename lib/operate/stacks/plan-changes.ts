@@ -2,9 +2,11 @@ import { createHash } from 'node:crypto';
 import { VERSION_LABEL } from '../../compose/objects.ts';
 import type { Results } from '../../compose/translations.ts';
 import { type Fields, fieldAt, fieldsOf, textOf } from '../../compose/tree.ts';
-import { type AdjustedService, adjustSpecs, type ServiceProblem } from './adjust-specs.ts';
+import { type AdjustedService, adjustSpecs, type ServiceProblem, type Surroundings } from './adjust-specs.ts';
 import { ADJUSTMENTS } from './adjustments.ts';
 import { compareSpecs, type Difference } from './compare-specs.ts';
+import { gatherEvidence, NO_EVIDENCE } from './data/evidence.ts';
+import { judgeRemoval, lastDataGuards, withEvidence } from './data/guards.ts';
 import { notesOf } from './docker-notes.ts';
 import { orderChanges, publishedPorts } from './order-changes.ts';
 import type { PlanAnswer, Write } from './plan-answer.ts';
@@ -18,6 +20,7 @@ import { safeUpdates } from './safety/safe-updates.ts';
 import type { Situation } from './safety/situation.ts';
 import { tryAgain } from './safety/try-again.ts';
 import { at, nameOf, shortName, textAt } from './service-spec.ts';
+import { withDiskFacts } from './volumes/unnamed/with-facts.ts';
 
 export interface PlanSource {
   readonly stack: string;
@@ -48,18 +51,37 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
   );
   const unscaled = new Set(paused.map((one) => short(nameOf(one))));
   const situation: Situation = { facts, conditions, unscaled, compare: (from, to) => compareSpecs(from, to, networks) };
-  const adjusted = adjust(source, answer, { options, situation });
+  const surroundings = await surroundingsOf(source, answer, options);
+  const adjusted = adjust(surroundings, answer, situation);
+  const removals = writes.flatMap(({ method, path, current }) => {
+    if (method !== 'DELETE' || !path.startsWith('/services') || current === undefined) return [];
+    const name = short(nameOf(current));
+    return [{ name, ...judgeRemoval(name, current.Spec, surroundings) }];
+  });
   // Docker's own order is random.
   const declared = tree === undefined ? [...conditions.keys()].sort() : [...fieldsOf(fieldAt(tree, 'services')).keys()];
   const placeOf = ({ name }: StackChange): number =>
     declared.includes(name) ? declared.indexOf(name) : declared.length;
   const unordered = writes
     .flatMap((write) => {
-      const { spec = write.body, lines = [], bounds } = adjusted.get(write.id) ?? {};
+      const {
+        spec = write.body,
+        lines = [],
+        bounds,
+        newDisks,
+        startLimit,
+        needsSecondLook = false,
+      } = adjusted.get(write.id) ?? {};
       return changeOf({ ...write, body: spec }, short, situation).map((change) => {
         const translated = change.kind === 'service' ? (source.lines?.get(change.name) ?? []) : [];
         const differences = withoutDefaults(change.differences, write, situation);
-        return { ...change, differences, bounds, lines: [...translated, ...lines] };
+        return {
+          ...change,
+          differences,
+          bounds,
+          watch: { newDisks, startLimit, needsSecondLook },
+          lines: [...translated, ...lines],
+        };
       });
     })
     .toSorted((a, b) => placeOf(a) - placeOf(b));
@@ -84,12 +106,16 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
       ...unresolvedNotes(all, facts),
       ...new Set(all.flatMap(({ notes }) => notes)),
     ],
-    warnings: [...(source.warnings ?? []), ...new Set(all.flatMap(({ warnings }) => warnings))],
+    warnings: [...(source.warnings ?? []), ...new Set([...all, ...removals].flatMap(({ warnings = [] }) => warnings))],
+    risks: all.flatMap(({ risks = [] }) => risks),
+    evidence: surroundings.evidence ?? NO_EVIDENCE,
     before: { stack, services, conditions, networks, kept: facts.kept },
     rolledBack: new Set(rolledBack.map(({ ID }) => ID)),
     managers: facts.nodes.flatMap(({ role, isReady, hostname }) => (role === 'manager' && isReady ? [hostname] : [])),
   };
   const problems = exchange.map((name) => below(['services', name], EXCHANGE));
+  for (const { name, problems: own = [] } of removals)
+    problems.push(...own.map((one) => below(['services', name], one)));
   for (const [id, service] of adjusted) {
     const refusal = changes.some((one) => one.id === id) ? writes.find((one) => one.id === id)?.refusal : undefined;
     const { findImage, approved } = options;
@@ -121,35 +147,42 @@ function below(path: readonly string[], problem: ServiceProblem): ServiceProblem
   return { ...problem, path: [...path, ...problem.path] };
 }
 
-/** Passes the services through the adjustments. @returns them by the id of their write */
-function adjust(
-  { stack, tree, results = {} }: PlanSource,
-  { writes, known, services }: PlanAnswer,
-  { options, situation }: { readonly options: PlanOptions; readonly situation: Situation },
-): ReadonlyMap<string, AdjustedService> {
-  const written = writes.filter(({ method, path }) => method === 'POST' && path.startsWith('/services'));
-  const planned = written.map(({ body, current }) => {
+const servicesWritten = ({ writes }: PlanAnswer): readonly Write[] =>
+  writes.filter(({ method, path }) => method === 'POST' && path.startsWith('/services'));
+
+/** Reads all that the adjustments need. @throws OperateError, AWS's errors */
+async function surroundingsOf(source: PlanSource, answer: PlanAnswer, given: PlanOptions): Promise<Surroundings> {
+  const { stack, tree } = source;
+  const planned = servicesWritten(answer).map(({ body, current }) => {
     const name = shortName(textAt(body ?? {}, 'Name') ?? '', stack);
     return { name, spec: body ?? {}, current: current?.Spec, entry: fieldAt(tree, 'services', name) };
   });
+  // Other answers would change what the operator has approved.
+  const evidence =
+    given.approved?.evidence ??
+    (given.look ? await gatherEvidence(given.look, source, { planned, answer }) : NO_EVIDENCE);
+  const results = withEvidence(source, planned, evidence);
+  const options = await withDiskFacts(given, { stack, results, evidence }, answer);
+  const { nodes, engine } = answer.facts;
+  return { stack, tree, results, planned, known: answer.known, nodes, engine, evidence, options };
+}
+
+/** Passes the services through the adjustments. @returns them by the id of their write */
+function adjust(
+  surroundings: Surroundings,
+  answer: PlanAnswer,
+  situation: Situation,
+): ReadonlyMap<string, AdjustedService> {
   const safety = [
     tryAgain(situation),
-    makeRoom(situation, services),
+    makeRoom(situation, answer.services),
+    ...lastDataGuards(situation, surroundings.planned),
     safeUpdates(situation),
     checkIdentity,
     checkProcessor(situation),
   ];
-  const { nodes, engine } = situation.facts;
-  const adjusted = adjustSpecs([...ADJUSTMENTS, ...safety], {
-    stack,
-    tree,
-    results,
-    planned,
-    known,
-    nodes,
-    engine,
-    options,
-  });
+  const written = servicesWritten(answer);
+  const adjusted = adjustSpecs([...ADJUSTMENTS, ...safety], surroundings);
   return new Map(adjusted.map((service, index) => [written[index]?.id ?? '', service]));
 }
 

@@ -6,10 +6,12 @@ import type { BalancerSeen } from '../../observe/balancer/balancer-seen.ts';
 import type { Sighting } from '../../observe/observation.ts';
 import { SpecError } from '../../spec/error.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
-import type { Bounds, ServiceProblem } from './adjust-specs.ts';
+import type { Bounds, ServiceProblem, Watch } from './adjust-specs.ts';
 import type { Bundle } from './bundle.ts';
 import { checkAgainstSwarm, KNOWN } from './check-swarm.ts';
 import type { Difference } from './compare-specs.ts';
+import type { Evidence } from './data/evidence.ts';
+import type { Look } from './data/look.ts';
 import { withoutKnownFiles } from './known-files.ts';
 import { askForPlan, failureOf, OLD_VERSION, type PlanAnswer } from './plan-answer.ts';
 import { planOf } from './plan-changes.ts';
@@ -20,7 +22,6 @@ import type { FindImage } from './safety/check-images.ts';
 import { at, type ServiceSpec, textAt } from './service-spec.ts';
 import type { ManagerSession } from './session.ts';
 import type { VolumeFacts } from './volumes/facts.ts';
-import { withDiskFacts } from './volumes/unnamed/with-facts.ts';
 
 /** One change that a deployment makes. */
 export interface StackChange {
@@ -40,6 +41,7 @@ export interface StackChange {
   readonly base: string | undefined;
   /** `Adjusted.bounds` */
   readonly bounds?: Bounds | undefined;
+  readonly watch?: Watch | undefined;
 }
 
 export interface StackPlan {
@@ -53,6 +55,9 @@ export interface StackPlan {
   readonly notes: readonly string[];
   /** What can cost data. */
   readonly warnings: readonly string[];
+  /** `Adjusted.risks` */
+  readonly risks?: readonly string[];
+  readonly evidence?: Evidence;
   /** The stack as it is. Its specs have the values of variables, so never print it. */
   readonly before: StackNow;
   /** The instance ids of the managers that are up. */
@@ -75,7 +80,11 @@ export interface PlanOptions {
   /** Without it, an image that its registry lacks only gets a note. */
   readonly findImage?: FindImage | undefined;
   /** The plan that the operator has approved, if this one is for its rest. */
-  readonly approved?: Pick<StackPlan, 'changes'> | undefined;
+  readonly approved?: Pick<StackPlan, 'changes' | 'evidence'> | undefined;
+  /** Without it, only the files tell where data is. */
+  readonly look?: Look | undefined;
+  /** The volumes whose data a person does without. @default none */
+  readonly skip?: readonly string[] | undefined;
   /** `undefined`: the cluster has no load balancer. */
   readonly balancer?: Sighting<BalancerSeen> | undefined;
   /** `IngressDeployment.secureHosts` */
@@ -116,7 +125,7 @@ export async function planStack(session: ManagerSession, bundle: Bundle, options
     }
     if (answer.exitCode === 0) {
       options.onAnswer?.(answer);
-      const { plan, problems } = await planOf(bundle, answer, await withDiskFacts(options, bundle, answer));
+      const { plan, problems } = await planOf(bundle, answer, options);
       for (const problem of problems) report(bundle, problem);
       assertNoProblems(bundle.problems);
       return plan;

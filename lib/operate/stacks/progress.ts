@@ -40,6 +40,8 @@ export interface When {
   readonly wantsRollback?: boolean | undefined;
   /** Another service needs it to end with exit code 0. @default false */
   readonly mustEnd?: boolean;
+  /** Its volumes that this deployment has started empty. @default none */
+  readonly newDisks?: readonly string[] | undefined;
 }
 
 export function progressOf(service: ServiceState, when: When): Progress {
@@ -71,7 +73,7 @@ export function progressOf(service: ServiceState, when: When): Progress {
 function serverProgress(service: ServiceState, when: When): Progress {
   const { update, running, desired, tasks } = service;
   const { since, now, room } = when;
-  const stopped = whyStopped(service, when);
+  const stopped = whyIncomplete(service, when) ?? whyStopped(service, when);
   if (stopped !== undefined) return { kind: 'failed', reason: stopped };
   const failures = failuresOf(service, since).filter(({ isOutdated }) => !isOutdated);
   const reason = failures[0] && inWords(failures[0]);
@@ -93,6 +95,19 @@ function serverProgress(service: ServiceState, when: When): Progress {
     return { kind: 'waiting', reason: 'Swarm watches the new version (update_config.monitor)' };
   const starting = tasks.some(isLeftOver) ? 'waiting for the new version' : undefined;
   return { kind: 'waiting', reason: (unplaced && room?.why) ?? unplaced?.error ?? reason ?? starting };
+}
+
+/** A database imports only into an empty folder. So its next task would call half of the data healthy. */
+function whyIncomplete(service: ServiceState, { since, newDisks = [] }: When): string | undefined {
+  const first = failuresOf(service, since).findLast(({ container }) => container !== undefined);
+  // Swarm calls an unhealthy task `complete` if it exits with 0 when it is stopped.
+  const wasKilled = first?.state === 'complete' ? service.hasCheck : /unhealthy|exit code 137/.test(first?.error ?? '');
+  if (first === undefined || !wasKilled || newDisks.length === 0) return undefined;
+  const again = newDisks.map((volume) => `\`everswarm volumes delete ${volume}\``).join(' and ');
+  return (
+    `its first task was ended with: ${inWords(first)}. The data in ${newDisks.join(' and ')} may be incomplete. ` +
+    `To begin again, remove the service, and run ${again}`
+  );
 }
 
 /** Whether Swarm has rolled back what this deployment wants. */

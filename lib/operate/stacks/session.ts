@@ -27,7 +27,7 @@ export interface ManagerSession {
 }
 
 export interface SessionRequest {
-  readonly action: 'known' | 'plan' | 'apply' | 'write' | 'previous' | 'state' | 'unused' | 'docker';
+  readonly action: 'known' | 'plan' | 'apply' | 'write' | 'previous' | 'state' | 'unused' | 'docker' | 'look' | 'copy';
   readonly [field: string]: unknown;
 }
 
@@ -91,10 +91,25 @@ export async function onMachine<T>(
   instanceId: string,
   use: (session: ManagerSession) => Promise<T>,
 ): Promise<T | undefined> {
-  const opened = await open(operator, [instanceId], 'open-any');
+  return await useOnce(await open(operator, [instanceId], 'open-any'), use);
+}
+
+/** The same for the manager that answers first. It doesn't wait for an election. */
+export async function onAnyManager<T>(
+  operator: Operator,
+  managers: readonly string[],
+  use: (session: ManagerSession) => Promise<T>,
+): Promise<T | undefined> {
+  return await useOnce(await open(operator, managers), use);
+}
+
+async function useOnce<T>(
+  opened: Awaited<ReturnType<typeof open>>,
+  use: (session: ManagerSession) => Promise<T>,
+): Promise<T | undefined> {
   if (!('ask' in opened)) return undefined;
   try {
-    return await use({ ask: opened.ask, reconnect: () => Promise.reject(new SessionError(instanceId, 'it is lost')) });
+    return await use({ ask: opened.ask, reconnect: () => Promise.reject(new Error('this session has one machine')) });
   } catch {
     // A worker chooses its key and its answer, so it can cause any error of decryption and parsing.
     return undefined;

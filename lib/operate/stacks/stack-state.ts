@@ -7,7 +7,7 @@ import { jobLabelsOf } from '../jobs/template.ts';
 import { addressedServiceOf } from './addressed-service.ts';
 import { replicasOf, withoutDigest } from './compare-specs.ts';
 import { readingOf } from './replicas/scaling-of.ts';
-import { runsOnce } from './safety/condition.ts';
+import { hasHealthcheck, runsOnce } from './safety/condition.ts';
 import {
   at,
   listAt,
@@ -56,6 +56,8 @@ export interface ServiceState {
   readonly runsOnce?: true;
   /** Its containers have a terminal (`tty: true`). */
   readonly hasTerminal?: true;
+  /** It has a disk and a health check. */
+  readonly hasCheck?: true;
   /** The volumes whose disks its machine must have. */
   readonly disks?: readonly string[];
   /** It is the template of a job on a schedule, with these labels. */
@@ -150,6 +152,7 @@ function serviceState(service: Service, given: readonly Task[]): ServiceState {
     ...(runsOnce(Spec) && { runsOnce: true }),
     ...(at(Spec, 'TaskTemplate', 'ContainerSpec', 'TTY') === true && { hasTerminal: true }),
     ...(disks.length > 0 && { disks }),
+    ...(disks.length > 0 && hasHealthcheck(Spec) && { hasCheck: true }),
     ...(jobLabels && { jobLabels }),
     ...(runOf && { runOf }),
   };

@@ -62,6 +62,10 @@ def spec_for_once(spec, request):
     networks = [{**one, "Aliases": None} for one in task.get("Networks") or spec.get("Networks") or []]
     own = {"User": request["user"], "Dir": request["directory"]}
     task["Networks"] = networks
+    # lib/operate/stacks/data/disk-defaults.ts gives this name. In another task, it would lead away from the service.
+    stack = (spec.get("Labels") or {}).get("com.docker.stack.namespace", "")
+    if wishes and task["ContainerSpec"].get("Hostname") == re.sub(r"[_.]", "-", spec["Name"][len(stack) + 1:]):
+        task["ContainerSpec"] = {**task["ContainerSpec"], "Hostname": ""}
     task["ContainerSpec"] = {
         **task["ContainerSpec"],
         **{name: value for name, value in own.items() if value},

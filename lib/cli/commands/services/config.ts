@@ -1,5 +1,5 @@
 import { parse } from 'yaml';
-import { forecast } from '../../../compose/mounts/unnamed/words.ts';
+import { databaseWarnings, forecast } from '../../../compose/mounts/unnamed/words.ts';
 import { printCompose } from '../../../compose/print-compose.ts';
 import { assertNoProblems } from '../../../compose/problems.ts';
 import type { CommandDefinition } from '../../command.ts';
@@ -28,7 +28,9 @@ export const config: CommandDefinition = {
     assertNoProblems(bundle.problems);
     const unnamed = forecast(bundle.results.unnamed);
     for (const note of [...bundle.notes, ...unnamed.notes]) context.terminal.note(`note: ${note}`);
-    for (const warning of [...bundle.warnings, ...unnamed.warnings]) context.terminal.note(`warning: ${warning}`);
+    const databases = (bundle.results.leftOut ?? []).flatMap(databaseWarnings);
+    for (const warning of [...bundle.warnings, ...unnamed.warnings, ...databases])
+      context.terminal.note(`warning: ${warning}`);
     const text = printCompose(bundle.shown);
     // Docker reads 0440 as an octal number, as YAML 1.1 does.
     print(context, { data: parse(text, { version: '1.1' }), lines: () => text.trimEnd().split('\n') });

@@ -5,6 +5,7 @@ import { assertNoProblems } from '../../../compose/problems.ts';
 import { logDecision } from '../../../operate/operator.ts';
 import type { Bundle } from '../../../operate/stacks/bundle.ts';
 import { externalsOf } from '../../../operate/stacks/check-swarm.ts';
+import { lookAgain } from '../../../operate/stacks/data/second-look.ts';
 import type { PlannedStack } from '../../../operate/stacks/deploy-stack.ts';
 import { removeLocalNetworks } from '../../../operate/stacks/leftovers.ts';
 import { writtenServices } from '../../../operate/stacks/order/schedule.ts';
@@ -16,6 +17,7 @@ import { releaseSteps } from '../../../operate/stacks/release-steps.ts';
 import { type FindRoom, roomFinder } from '../../../operate/stacks/room.ts';
 import { onlyTriesAgain } from '../../../operate/stacks/safety/try-again.ts';
 import { type ManagerSession, mayPass, withSession } from '../../../operate/stacks/session.ts';
+import type { TaskState } from '../../../operate/stacks/stack-state.ts';
 import { hasVolumes } from '../../../operate/stacks/volumes/check-labels.ts';
 import { counted } from '../../../words.ts';
 import { BUILD_OPTIONS, withBuiltImages } from '../../build-images.ts';
@@ -25,7 +27,9 @@ import {
   limitOf,
   planData,
   printPlan,
+  printWarnings,
   readSurroundings,
+  SKIP_OPTION,
   settle,
   waitingFor,
   wakeFor,
@@ -36,6 +40,7 @@ import { COMPOSE_OPTIONS, readStack, STACK_OPERAND } from '../../compose-files.t
 import { confirm } from '../../confirm.ts';
 import type { Ingress } from '../../dns-notes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
+import { examineTask } from '../../explain-tasks.ts';
 import type { FollowOptions, StackOutcome } from '../../follow-stack.ts';
 import { type JudgeOptions, judgeStack, monitoredServices } from '../../judge-stack.ts';
 import { release } from '../../release-steps.ts';
@@ -43,6 +48,7 @@ import { startInOrder } from '../../start-in-order.ts';
 
 const OPTIONS = z.object({
   prune: z.boolean().default(false),
+  skip: z.array(z.string()).default([]),
   build: z.boolean().optional(),
   wait: z.boolean(),
   timeout: z.string().default('10m'),
@@ -56,6 +62,7 @@ export const deploy: CommandDefinition = {
     'It shows what would change and asks. It needs no SSH and no open port.',
     "Before that, it builds the services with `build` and pushes them to the cluster's ECR. Only that needs Docker.",
     'It refuses what is sure to fail before any change, and Swarm rolls a failed update back.',
+    'It refuses a change that would cost a service its data, and says how to keep it.',
     'It starts services in the order of depends_on, and runs a migration once.',
     'A service with the label `everswarm.schedule` becomes a job. A deployment neither starts nor ends its runs.',
     'It reads variables from the environment and from .env, and sends the files of secrets, configs and env_file ' +
@@ -67,6 +74,7 @@ export const deploy: CommandDefinition = {
   options: [
     ...COMPOSE_OPTIONS,
     { flags: '--prune', what: 'remove services of the stack that are no longer in the files' },
+    SKIP_OPTION,
     ...BUILD_OPTIONS,
     { flags: '--no-wait', what: "don't wait until the services run and answer, only for what others need" },
     { flags: '--timeout <time>', what: 'how long to wait, e.g. 90s, 30m or 2h [10m]' },
@@ -78,7 +86,7 @@ export const deploy: CommandDefinition = {
     { line: 'deploy shop --yes', what: 'deploy from CI, without a question' },
   ],
   async run(context, given) {
-    const { prune, build, ...waits } = optionsOf(given, OPTIONS);
+    const { prune, skip, build, ...waits } = optionsOf(given, OPTIONS);
     const [limit, patience] = [limitOf(waits), limitOf({ ...waits, wait: true })];
     const files = await readStack(context.world, given);
     let bundle: Bundle = files;
@@ -90,14 +98,15 @@ export const deploy: CommandDefinition = {
         bundle = await files.inSwarm(session);
         return bundle;
       };
-      const built = files.results.builds && (await withBuiltImages(context, connection, inSwarm, { build, prune }));
+      const built =
+        files.results.builds && (await withBuiltImages(context, connection, inSwarm, { build, prune, skip }));
       return await withSession(
         connection.operator,
         async (session) => {
           bundle = built ?? (await inSwarm(session));
           const wants = { addresses: wantAddresses(bundle.tree), volumes: hasVolumes(bundle.tree) };
           const { ingress, ...read } = await readSurroundings(context, connection.operator, wants);
-          const options = { ...read, prune };
+          const options = { ...read, prune, skip };
           const planned = { bundle, ...options, plan: await planStack(session, bundle, options) };
           return await carryOut(context, connection, { session, planned, ingress, limit, patience });
         },
@@ -140,6 +149,8 @@ async function carryOut(context: CommandContext, connection: Connection, deploym
     monitored: monitoredServices(bundle.tree),
     ending: endingServices(bundle.results.order),
     told: new Map<string, string>(),
+    watches: new Map(writtenServices(plan).map(({ name, watch = {} }) => [name, watch])),
+    examine: (task: TaskState) => examineTask(connection.containers, task),
   };
   const keeping = { ...deployment, planned: { ...planned, keeping: keepings.before } };
   const stopped = changed ? await writeStack(context, connection, keeping, follow) : undefined;
@@ -147,6 +158,7 @@ async function carryOut(context: CommandContext, connection: Connection, deploym
     ...{ ...follow, data: dataOf(planned, context.world.clock.now()), ingress, limit, stopped },
     async onGood() {
       if (changed || keepings.good !== undefined) await settle(context, session, { stack, keeping: keepings.good });
+      printWarnings(context, await lookAgain(session, planned));
     },
     wayBack: () => hasWayBack(session, stack),
   });

@@ -1,12 +1,14 @@
 import { OperateError } from '../../../operate/errors.ts';
 import { isUnderWay, removeWithRuns, runsOfStack } from '../../../operate/jobs/runs.ts';
 import { logDecision } from '../../../operate/operator.ts';
+import { endingData } from '../../../operate/stacks/data/ending-data.ts';
 import { findLeftovers, removeLocalNetworks } from '../../../operate/stacks/leftovers.ts';
 import { withSession } from '../../../operate/stacks/session.ts';
 import { readServices, type ServiceState } from '../../../operate/stacks/stack-state.ts';
 import { readStayingDisks } from '../../../operate/stacks/volumes/staying.ts';
 import { suggest } from '../../../spec/suggest.ts';
 import { counted } from '../../../words.ts';
+import { printWarnings } from '../../change-stack.ts';
 import { CliError } from '../../cli-error.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { confirm } from '../../confirm.ts';
@@ -44,6 +46,7 @@ export const remove: CommandDefinition = {
         context.terminal.note(`A run of ${runOf} is under way, and will be stopped.`);
       }
       const staying = await readStayingDisks(operator, session, { stack, prices: ownPrices(context.world) });
+      printWarnings(context, await endingData(operator, session, stack));
       await confirm(context, `Remove ${stack} from ${operator.cluster}?`);
       const { exitCode, stderr, runs: removed } = await removeWithRuns(session, read, stack);
       await removeLocalNetworks(operator, stack, left?.managers ?? []);

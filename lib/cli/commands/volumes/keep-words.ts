@@ -1,3 +1,6 @@
+import { hasCodeAt } from '../../../compose/mounts/evidence/image.ts';
+import { below } from '../../../compose/mounts/paths.ts';
+import { isGivenUp, riskInWords, risksOf } from '../../../operate/stacks/data/at-risk.ts';
 import type { VolumeFacts } from '../../../operate/stacks/volumes/facts.ts';
 import type { KeepPlan, NewCopy } from '../../../operate/stacks/volumes/keep/plan-keep.ts';
 import { keptSpec, needsWrite } from '../../../operate/stacks/volumes/keep/rewrite.ts';
@@ -18,12 +21,14 @@ export function keepPlanInWords(plan: KeepPlan, facts: VolumeFacts): VolumePlan 
     headline: `Keep the data of ${wishes.map(({ volume }) => volume).join(', ')} at ${home.logicalId}.`,
     steps: [
       ...open.map((order) => `${order.volume}: continues the order of ${order.by} to ${orderInWords(order)}.`),
+      ...copiedOut(plan),
       ...(hasUsers ? [`${services} ${stop}.`] : []),
       ...fresh.flatMap((copy) => stepsOf(copy, facts)),
       ...aside.flatMap(({ volume }) => [`${volume} keeps the data on its disk. Nothing is copied.`, setAside(volume)]),
       ...(hasUsers ? [`${services} ${start} at ${home.logicalId}, and ${stay} there.`] : []),
     ],
     warnings: [
+      ...(hasUsers ? leftInTasks(plan) : []),
       ...fresh.flatMap((copy) => warningsOf(copy, home.zone)),
       ...fresh
         .filter(({ volume }) => users.some((user) => mountOf(user, volume)?.isExternal))
@@ -37,6 +42,36 @@ export function keepPlanInWords(plan: KeepPlan, facts: VolumeFacts): VolumePlan 
     ],
     question: hasUsers ? `Stop ${services}?` : onlyAside ? 'Rename the local copies?' : 'Create the disk?',
   };
+}
+
+function copiedOut({ folders, fresh }: KeepPlan): readonly string[] {
+  return [...(folders?.volumes ?? [])]
+    .filter(([, volume]) => fresh.some((one) => one.volume === volume))
+    .map(
+      ([path, volume]) =>
+        `${folders?.service} is frozen while its machine copies ${path} to ${volume}, and compares both.`,
+    );
+}
+
+/** The other data that ends with the tasks. */
+function leftInTasks({ users, seen, folders }: KeepPlan): readonly string[] {
+  return users.flatMap(({ name, service: { Spec } }) => {
+    const tasks = seen?.get(name) ?? [];
+    const kept = folders?.service === name ? [...folders.volumes.keys()] : [];
+    const left = risksOf(Spec, tasks).filter(
+      (risk) =>
+        risk.file !== undefined && !isGivenUp(Spec, risk) && kept.every((path) => below(path, risk.path) === undefined),
+    );
+    const withCode = kept.filter((path) =>
+      tasks.some(({ container }) => container?.folder === path || hasCodeAt(container?.image, path)),
+    );
+    return [
+      ...left.map(
+        (risk) => `${name} also has ${riskInWords(risk)}. To keep it, name ${name}:${risk.path} in the command.`,
+      ),
+      ...withCode.map((path) => `${path} may have the program, too. Then a new image needs the disk at another path.`),
+    ];
+  });
 }
 
 function stepsOf({ volume, sizeGiB, from }: NewCopy, facts: VolumeFacts): readonly string[] {

@@ -1,16 +1,9 @@
 import { z } from 'zod';
-import type { DiskOrder } from '../../../cluster/disks/records.ts';
 import type { Operator } from '../../../operate/operator.ts';
-import { pauseWarning } from '../../../operate/pause.ts';
-import { wake } from '../../../operate/proposal.ts';
 import { loadMemory } from '../../../operate/situation.ts';
 import { roomFinder } from '../../../operate/stacks/room.ts';
 import { withSession } from '../../../operate/stacks/session.ts';
-import { readVolumeFacts } from '../../../operate/stacks/volumes/facts.ts';
-import { type KeepPlan, type KeepRequest, planKeep } from '../../../operate/stacks/volumes/keep/plan-keep.ts';
-import { needsWrite, rewriteServices } from '../../../operate/stacks/volumes/keep/rewrite.ts';
-import { readUsers } from '../../../operate/stacks/volumes/keep/users.ts';
-import { giveDiskOrders, ordersToWithdraw, withdrawDiskOrders } from '../../../operate/volumes/disk-orders.ts';
+import { ordersToWithdraw, withdrawDiskOrders } from '../../../operate/volumes/disk-orders.ts';
 import { age } from '../../../words.ts';
 import { timeoutOf } from '../../carry-out.ts';
 import { CliError } from '../../cli-error.ts';
@@ -22,10 +15,9 @@ import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { followStack } from '../../follow-stack.ts';
 import { wrapAfterLead } from '../../layout.ts';
 import { print } from '../../output.ts';
-import { ownPrices } from '../../own-prices.ts';
-import { confirmPlan, ORDER, ORDER_OPTIONS, VOLUME_OPERAND } from './carry-out-orders.ts';
+import { type Begun, beginKeep } from './begin-keep.ts';
+import { ORDER, ORDER_OPTIONS } from './carry-out-orders.ts';
 import { followOrders, note } from './follow-orders.ts';
-import { keepPlanInWords } from './keep-words.ts';
 
 const OPTIONS = ORDER.extend({
   from: z.string().optional(),
@@ -37,12 +29,13 @@ const OPTIONS = ORDER.extend({
 export const keepCommand: CommandDefinition = {
   name: 'volumes keep',
   section: 'Services',
-  summary: 'give a local volume a disk: stop its services, copy its data, start them',
+  summary: 'give a local volume or a folder a disk: stop its services, copy its data, start them',
   detail: [
     'The other local volumes of its services get disks too. The machines keep their copies under another name.',
+    'For a folder of a container, it makes and compares a copy before the container ends.',
     'If you interrupt it, run it again to continue.',
   ],
-  operands: [VOLUME_OPERAND],
+  operands: [{ syntax: '<volume...>', what: 'its name, or folders of one service, such as shop_web:/app/uploads' }],
   options: [
     { flags: '--from <machine>', what: 'the address or instance id of the machine that has the data [the only one]' },
     { flags: '--empty', what: 'begin without data' },
@@ -54,6 +47,7 @@ export const keepCommand: CommandDefinition = {
   examples: [
     { line: 'volumes keep shop_data', what: 'move the data of this volume to a disk' },
     { line: 'volumes keep shop_data --from 10.42.0.10 --size 50G', what: 'choose one of several copies' },
+    { line: 'volumes keep shop_web:/app/uploads', what: 'move this folder of the running task to a disk' },
   ],
   async run(context, given) {
     const { size, undo, wait, timeout, ...chosen } = optionsOf(given, OPTIONS);
@@ -61,59 +55,30 @@ export const keepCommand: CommandDefinition = {
       throw new CliError(EXIT.usage, '--from and --empty contradict each other', 'Use one of them.');
     }
     const sizeGiB = size === undefined ? undefined : diskSizeOf('--size', size);
-    const request = { ...chosen, volume: given.operands[0] ?? '', sizeGiB };
+    const { operands } = given;
+    const named = operands.join(' and ');
+    const verb = operands.length === 1 ? 'has a disk' : 'have disks';
     const limit = timeoutOf(timeout);
     const { operator } = await context.connect();
-    if (undo) return await withdraw(context, operator, request.volume);
-    const { plan, orders, began } = await begin(context, operator, request);
+    if (undo) return await withdraw(context, operator, named);
+    const { plan, orders, began } = await beginKeep(context, operator, { ...chosen, operands, sizeGiB });
     const tell = (done: boolean, text: string | undefined): void =>
       print(context, {
         data: { cluster: operator.cluster, orders, services: plan.users.map(({ name }) => name), done },
         lines: () => (text === undefined ? [] : wrapAfterLead('', text, context.terminal.columns)),
       });
     if (began === undefined || (orders.length > 0 && !wait)) {
-      const has = `${request.volume} has a disk already, at ${plan.home.logicalId}.`;
+      const has = `${named} ${verb} already, at ${plan.home.logicalId}.`;
       tell(began === undefined, began === undefined ? has : 'Gave the order. `everswarm volumes` shows its progress.');
       return EXIT.done;
     }
     const exit = wait ? await follow(context, operator, { plan, orders, began, limit }) : EXIT.done;
     const took = age(context.world.clock.monotonic() - began);
-    const result = `Done after ${took}. ${request.volume} has a disk at ${plan.home.logicalId}.`;
+    const result = `Done after ${took}. ${named} ${verb} at ${plan.home.logicalId}.`;
     tell(exit === EXIT.done, exit === EXIT.done ? result : undefined);
     return exit;
   },
 };
-
-interface Begun {
-  readonly plan: KeepPlan;
-  readonly orders: readonly DiskOrder[];
-  /** In monotonic milliseconds; `undefined` if nothing was left to do. */
-  readonly began: number | undefined;
-}
-
-/** The orders come first. A service that asked for a disk without one could get an empty disk. */
-function begin(context: CommandContext, operator: Operator, request: KeepRequest): Promise<Begun> {
-  const { clock } = context.world;
-  return withSession(operator, async (session) => {
-    const [users, facts] = await Promise.all([readUsers(session), readVolumeFacts(operator, ownPrices(context.world))]);
-    const plan = planKeep(request, users, facts);
-    const drafts = [...plan.fresh, ...plan.aside.map((wish) => ({ ...wish, from: undefined }))].map(
-      ({ volume, home, sizeGiB, from }) => ({ what: 'copy', volume, home, sizeGiB, from: from?.lasting }) as const,
-    );
-    const isDone = drafts.length + plan.open.length === 0 && !plan.users.some((user) => needsWrite(user, plan));
-    if (isDone) return { plan, orders: [], began: undefined };
-    const { pause } = (await loadMemory(operator)).records;
-    if (pause !== undefined) {
-      throw new CliError(EXIT.failed, 'the services would stay stopped', pauseWarning(pause));
-    }
-    await confirmPlan(context, keepPlanInWords(plan, facts));
-    const began = clock.monotonic();
-    const orders = [...plan.open, ...(drafts.length === 0 ? [] : await giveDiskOrders(operator, drafts))];
-    await rewriteServices(session, plan, clock);
-    await wake(operator);
-    return { plan, orders, began };
-  });
-}
 
 async function follow(
   context: CommandContext,

@@ -10,6 +10,8 @@ import type { Survey } from './survey.ts';
 
 export interface Built {
   readonly context: string;
+  /** Absolute. */
+  readonly dockerfile: string;
   /** `undefined` without a Dockerfile. */
   readonly image: Image | undefined;
 }
@@ -28,7 +30,7 @@ export async function readBuilt(
     const content = recipe.inline ?? ((await inspect(path))?.kind === 'file' ? await read(path) : undefined);
     const target = recipe.options.find((option) => option.startsWith('--target='))?.replace('--target=', '');
     const image = content === undefined ? undefined : readDockerfile(Buffer.from(content).toString('utf8'), target);
-    built.set(service, { context: normal(recipe.context), image });
+    built.set(service, { context: normal(recipe.context), dockerfile: path, image });
   }
   return built;
 }

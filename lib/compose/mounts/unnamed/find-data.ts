@@ -1,9 +1,11 @@
 import { type Fields, fieldAt, isNothing, textOf, textsOf } from '../../tree.ts';
 import type { Mount } from '../binds.ts';
 import type { Image } from '../evidence/dockerfile.ts';
+import { hasCodeAt, type ImageSeen } from '../evidence/image.ts';
 import { hintOf } from '../hints.ts';
 import { below, normal } from '../paths.ts';
-import { type KnownImage, knownImage } from './known-images.ts';
+import { isScratch } from '../signs.ts';
+import { type KnownImage, recognise } from './known-images.ts';
 
 /**
  * A path that `docker compose` hands from one container to the next, in a volume without a name.
@@ -25,43 +27,50 @@ export interface Evidence {
   readonly others: readonly Mount[];
   /** What its Dockerfile says. `undefined` if it has no `build`. */
   readonly built: Image | undefined;
+  /** What an engine says about its image. @default only the table of images and the Dockerfile tell */
+  readonly image?: ImageSeen | undefined;
 }
-
-/** What programs can make again, and what only keeps a mount of sources from hiding a part of the image. */
-const SCRATCH = new RegExp(
-  `/[._]*(${[
-    'te?mp|\\w*[-_]?cache|logs?|run|sessions',
-    'node_modules|bower_components|vendor|venv|site-packages|bundle|deps|npm|yarn|pnpm-store|m2|gradle|cargo|git',
-    'dist|build|target|out|bin|obj|next|nuxt|svelte-kit|angular|static|assets',
-  ].join('|')})_*(/|$)|^/var/lib/(apt|nginx|php|varnish|docker)(/|$)`,
-);
 
 /** Options with which the known servers keep their data elsewhere. */
 const MOVED = /(?:^|\s)(?:--datadir|--dbpath|--storage(?:\.tsdb)?\.path|-D|data_directory)[= ](\/\S+)/;
 
 export function findData(evidence: Evidence): readonly UnnamedPath[] {
-  const { nameless, others, built } = evidence;
-  const ofServer = serverData(evidence);
-  const declared = (built?.volumes ?? []).filter((path) => !others.some(({ target }) => target === path));
-  const rest = [...new Set([...nameless, ...declared])]
-    .filter((target) => target !== ofServer?.target && !SCRATCH.test(target) && hintOf(target) !== 'settings')
+  const { service, nameless, others, built, image } = evidence;
+  const known = recognise(built === undefined ? (textOf(service.fields.get('image')) ?? '') : built.base, image);
+  const command = textsOf(service.fields.get('command')).join(' ').trim() || (built?.command ?? '');
+  const hasEntrypoint = !isNothing(service.fields.get('entrypoint')) || (built?.hasEntrypoint && image === undefined);
+  const isServer = known !== undefined && !hasEntrypoint && (command === '' || known.server.test(command));
+  const ofServer = isServer ? serverData(known, command, evidence) : undefined;
+  const isOpen = (path: string): boolean => !others.some(({ target }) => target === path);
+  const written = [...nameless, ...(built?.volumes ?? []).filter(isOpen)];
+  const declared = (image?.volumes ?? []).filter(isOpen);
+  const hidesVolume = (path: string): boolean =>
+    declared.includes(path) && others.some((one) => one.source !== '' && !one.isReadOnly && below(one.target, path));
+  // A well-known image has its data in one place. And a mount inside a folder is often all that counts of it.
+  const mayHaveData = (path: string): boolean =>
+    known === undefined
+      ? hidesVolume(path) || !others.some((one) => one.source !== '' && below(path, one.target))
+      : hidesVolume(path) && !(isServer && path === known.folder);
+  const rest = [...new Set([...written, ...declared.filter(mayHaveData)])]
+    .filter((target) => target !== ofServer?.target && !isScratch(target) && hintOf(target) !== 'settings')
     .map((target): UnnamedPath => {
       // A disk would hide what the next build copies there.
-      const isData =
-        hintOf(target) !== undefined && !built?.copies.some(({ to }) => below(target, to ?? '') !== undefined);
-      return { target, kind: isData ? 'data' : 'unclear' };
+      const isCopied = built?.copies.some(({ to }) => below(target, to ?? '') !== undefined);
+      const isData = hintOf(target) !== undefined || (declared.includes(target) && !hasCodeAt(image, target));
+      return { target, kind: isData && !isCopied ? 'data' : 'unclear' };
     });
-  return [...(ofServer === undefined ? [] : [ofServer]), ...rest];
+  if (ofServer === undefined) return rest;
+  return [hidesVolume(ofServer.target) ? { ...ofServer, kind: 'data' } : ofServer, ...rest];
 }
 
-function serverData({ service, nameless, others, built }: Evidence): UnnamedPath | undefined {
-  const known = knownImage(built === undefined ? (textOf(service.fields.get('image')) ?? '') : built.base);
-  const command = textsOf(service.fields.get('command')).join(' ').trim() || (built?.command ?? '');
-  if (known === undefined || (command !== '' && !known.server.test(command))) return undefined;
-  if (!isNothing(service.fields.get('entrypoint')) || built?.hasEntrypoint) return undefined;
+function serverData(known: KnownImage, command: string, evidence: Evidence): UnnamedPath | undefined {
+  const { service, nameless, others, built, image } = evidence;
   const { folder, variable = '' } = known;
   const typed =
-    MOVED.exec(command)?.[1] ?? textOf(fieldAt(service, 'environment', variable)) ?? built?.variables.get(variable);
+    MOVED.exec(command)?.[1] ??
+    textOf(fieldAt(service, 'environment', variable)) ??
+    image?.paths[variable] ??
+    built?.variables.get(variable);
   const path = typed?.startsWith('/') ? normal(typed) : folder;
   const isInside = below(folder, path) !== undefined;
   const holdsData = (target: string): boolean => {

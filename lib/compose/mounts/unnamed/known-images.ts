@@ -1,3 +1,5 @@
+import type { ImageSeen } from '../evidence/image.ts';
+
 /** What the Dockerfile of a well-known image says about its data. */
 export interface KnownImage {
   /** Its `VOLUME`. */
@@ -58,8 +60,8 @@ const IMAGES: Readonly<Record<string, KnownImage | ((tag: string | undefined) =>
   'prom/prometheus': { folder: '/prometheus', server: /^-/ },
   'prom/alertmanager': { folder: '/alertmanager', server: /^-/ },
   'linuxserver/plex': { folder: '/config', server: /^-/ },
-  redis: { folder: '/data', server: serving('redis-server'), isCache: true },
-  // It finds its data by the host's name, and each task has another one.
+  redis: { folder: '/data', server: serving('(redis|valkey)-server'), isCache: true },
+  // Under Compose, too, a new container doesn't find the queues, because it has another host name.
   rabbitmq: { folder: '/var/lib/rabbitmq', server: serving('rabbitmq-server'), isCache: true },
 };
 
@@ -74,4 +76,22 @@ export function knownImage(image: string): KnownImage | undefined {
   return typeof found === 'function'
     ? found(digest === undefined || /\d|cli|rootless/.test(tag) ? tag : undefined)
     : found;
+}
+
+/** All rows of the table, in each of their releases. */
+const ROWS = Object.values(IMAGES).flatMap((row) =>
+  typeof row === 'function' ? ['1', '2', '18'].flatMap((tag) => row(tag) ?? []) : [row],
+);
+
+/** The same by what an engine says, which also finds a copy or a descendant under another name. */
+export function recognise(name: string, image: ImageSeen | undefined): KnownImage | undefined {
+  const named = knownImage(name);
+  if (image === undefined || image.volumes.length === 0) return named;
+  if (named !== undefined && !named.isUnsure && image.volumes.includes(named.folder)) return named;
+  const command = image.command.join(' ');
+  return ROWS.find(
+    ({ folder, server }) =>
+      image.volumes.includes(folder) &&
+      (server.source === named?.server.source || (!command.startsWith('-') && server.test(command))),
+  );
 }

@@ -1,6 +1,8 @@
 import { VOLUME_LABELS } from '../../../names.ts';
 import { labelsIn } from '../../labels.ts';
-import type { Problem, Project, Translation } from '../../translation.ts';
+import type { LocalFiles } from '../../local-files.ts';
+import type { Problem, Translation } from '../../translation.ts';
+import type { Results } from '../../translations.ts';
 import {
   type Fields,
   fieldAt,
@@ -18,8 +20,11 @@ import { pathInService } from '../answers.ts';
 import { treeOf } from '../as-objects.ts';
 import { type Mount, mountOf } from '../binds.ts';
 import { type Built, readBuilt } from '../evidence/built.ts';
+import type { ImageSeen } from '../evidence/image.ts';
+import { type LocalData, localDataOf } from '../evidence/local-data.ts';
 import { MOUNT_LABEL_PREFIX } from '../labels.ts';
-import { findData, type UnnamedPath } from './find-data.ts';
+import { below } from '../paths.ts';
+import { type Evidence, findData, type UnnamedPath } from './find-data.ts';
 import { unnamedKey } from './names.ts';
 
 /** What a service has in volumes without a name. */
@@ -29,6 +34,15 @@ export interface Unnamed {
   /** The paths that a line of the user gives up, also with their disks. */
   readonly skipped: readonly string[];
 }
+
+/** What the plan needs to judge a service's data again, when an engine has described its image. */
+export interface Storage {
+  readonly evidence: Evidence;
+  readonly skipped: readonly string[];
+  readonly localData: readonly LocalData[];
+}
+
+type Gathered = ReadonlyMap<string, Built & Pick<Storage, 'localData'>>;
 
 interface Line {
   readonly key: string;
@@ -41,27 +55,22 @@ interface Line {
  * Finds the data that Compose hands to the next container, and that Swarm would lose (docs/mounts.md). Only the plan
  * knows whether a service is new and has a home, so it gives the disks.
  */
-export const unnamedVolumes: Translation<ReadonlyMap<string, Built>> = {
-  gather: (_, files, { builds }) => readBuilt(builds, [...(builds?.keys() ?? [])], files),
+export const unnamedVolumes: Translation<Gathered> = {
+  gather,
   translate(given, project, built) {
-    const lines = [...given.fields].flatMap(([key, value]): Line[] => {
-      const path = pathInService(key, given);
-      return path === undefined ? [] : [{ key, ...path, value }];
-    });
+    const lines = linesOf(given);
     const unused = lines.filter(
       (line) => fieldAt(given, 'services', line.service) === undefined || isMounted(given, line),
     );
     const saying = (answer: string) => lines.filter((line) => textOf(line.value) === answer && !unused.includes(line));
     const tree = saying('volume').reduce(withVolume, given);
-    const unnamed = servicesOf(tree).map(([name, service]): [string, Unnamed] => {
+    const storage = servicesOf(tree).map(([name, service]): [string, Storage] => {
       const skipped = saying('skip').flatMap((line) => (line.service === name ? [line.target] : []));
-      const mayBeLost = ({ target }: UnnamedPath): boolean =>
-        skipped.includes(target) ||
-        isDisposable(fieldAt(service, 'deploy')) ||
-        isDisposable(fieldAt(tree, 'volumes', unnamedKey(name, target)));
-      const found = findData({ service, ...mountsOf(name, service, project), built: built.get(name)?.image });
-      return [name, { paths: found.filter((path) => !mayBeLost(path)), skipped }];
+      const { image, localData = [] } = built.get(name) ?? {};
+      const evidence = { service, ...mountsOf(name, service, project.results), built: image };
+      return [name, { evidence, skipped, localData }];
     });
+    const unnamed = storage.map(([name, own]) => [name, unnamedIn(tree, name, own)] as const);
     return {
       tree: withFields(tree, Object.fromEntries(lines.map(({ key }) => [key, undefined]))),
       lines: saying('volume').map(({ service, target }) => {
@@ -76,10 +85,61 @@ export const unnamedVolumes: Translation<ReadonlyMap<string, Built>> = {
         return `the line \`${key}\` has no effect, because ${why}`;
       }),
       problems: lines.flatMap(mistakesIn),
-      results: { unnamed: new Map(unnamed.filter(([, { paths, skipped }]) => paths.length + skipped.length > 0)) },
+      results: {
+        storage: new Map(storage),
+        unnamed: new Map(unnamed.filter(([, { paths, skipped }]) => paths.length + skipped.length > 0)),
+      },
     };
   },
 };
+
+function linesOf(tree: Fields): readonly Line[] {
+  return [...tree.fields].flatMap(([key, value]): Line[] => {
+    const path = pathInService(key, tree);
+    return path === undefined ? [] : [{ key, ...path, value }];
+  });
+}
+
+async function gather(tree: Fields, files: LocalFiles, results: Results): Promise<Gathered> {
+  const all = await readBuilt(results.builds, [...(results.builds?.keys() ?? [])], files);
+  const gathered = servicesOf(tree).map(async ([name, service]) => {
+    const built = all.get(name);
+    if (built === undefined) return [];
+    const { nameless, others } = mountsOf(name, service, results);
+    const targets = new Set([
+      ...others.flatMap(({ type, source, target }) => (type === 'volume' && source !== '' ? [target] : [])),
+      ...linesOf(tree).flatMap((line) => (line.service === name ? [line.target] : [])),
+      ...nameless,
+      ...(built.image?.volumes ?? []),
+    ]);
+    const volumes = [...targets].map((target) => ({ target, isFolder: hasFiles(service, target) }));
+    return [[name, { ...built, localData: await localDataOf(built, volumes, files) }] as const];
+  });
+  return new Map((await Promise.all(gathered)).flat());
+}
+
+/** @param storage with `image` if an engine has described it */
+export function unnamedIn(
+  tree: Tree,
+  name: string,
+  storage: Storage & { readonly image?: ImageSeen | undefined },
+): Unnamed {
+  const { evidence, skipped, image } = storage;
+  const paths = findData({ ...evidence, image }).filter(({ target }) => !mayBeLost(tree, { name, target, skipped }));
+  return { paths, skipped };
+}
+
+/** Whether a line or a label of the files gives up what a service has at a path without a named volume. */
+export function mayBeLost(
+  tree: Tree,
+  { name, target, skipped }: { readonly name: string; readonly target: string } & Pick<Storage, 'skipped'>,
+): boolean {
+  return (
+    skipped.some((path) => below(path, target) !== undefined) ||
+    isDisposable(fieldAt(tree, 'services', name, 'deploy')) ||
+    isDisposable(fieldAt(tree, 'volumes', unnamedKey(name, target)))
+  );
+}
 
 function mistakesIn({ key, value }: Line): readonly Problem[] {
   if (['volume', 'skip'].includes(textOf(value) ?? '')) return [];
@@ -109,7 +169,7 @@ function isMounted(tree: Fields, { service, target }: Line): boolean {
   return hasFiles(own, target) || mounts.some((one) => one.target === target && !isNameless(one));
 }
 
-function mountsOf(name: string, service: Fields, { results: { additions = [] } }: Project) {
+function mountsOf(name: string, service: Fields, { additions = [] }: Results) {
   // A `tmpfs` with `exec` has become a volume without a name.
   const inMemory = additions.flatMap((one) => (one.service === name && one.kind === 'mount' ? [one.target] : []));
   const mounts = itemsOf(service.fields.get('volumes')).map(mountOf);

@@ -1,3 +1,6 @@
+import { posix } from 'node:path';
+import { shortList } from '../../../few.ts';
+import type { LeftOut } from '../translate-mounts.ts';
 import type { UnnamedPath } from './find-data.ts';
 import { unnamedLine } from './names.ts';
 
@@ -52,4 +55,19 @@ export function forecast(all: ReadonlyMap<string, { readonly paths: readonly Unn
     return { notes: [...disks, ...notes], warnings };
   });
   return { notes: each.flatMap(({ notes }) => notes), warnings: each.flatMap(({ warnings }) => warnings) };
+}
+
+/** For a database that this computer has among the sources of a service. */
+export function databaseWarnings({ service, target, databases }: LeftOut): readonly string[] {
+  const [first] = databases;
+  if (first === undefined) return [];
+  const folder = posix.dirname(first);
+  const remedy =
+    folder === target
+      ? `move it to a folder of its own, and ${addVolume(service, `${target}/data`)}`
+      : addVolume(service, folder);
+  return [
+    `${service} loses what it writes to ${shortList(databases)} with each restart or update, because the mount of its ` +
+      `sources is left out. To keep it, ${remedy}. If it may be lost, add the line ${unnamedLine(service, folder, 'skip')}`,
+  ];
 }

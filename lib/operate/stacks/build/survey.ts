@@ -10,6 +10,7 @@ import { imageOf, platformsOf } from '../safety/check-images.ts';
 import { type ServiceSpec, textAt } from '../service-spec.ts';
 import type { ManagerSession } from '../session.ts';
 import { type BuildMode, isCertain, whyMissing } from './choose.ts';
+import { NOT_BUILT } from './stand-in.ts';
 
 /** A service that needs an image from its sources. */
 export interface Need {
@@ -29,9 +30,6 @@ export interface SurveyOptions extends PlanOptions {
   /** The cluster's repository; `undefined` if its stack is too old. */
   readonly uri: string | undefined;
 }
-
-/** No build has this tag, because each has a `_`. */
-const NOT_BUILT = 'not-built-yet';
 
 /** A worker can report any other processor, and it would get into commands. */
 const EC2_PLATFORMS = ['linux/amd64', 'linux/arm64'];
@@ -90,6 +88,8 @@ async function lastAnswer(session: ManagerSession, bundle: Bundle, options: Surv
     );
   await planStack(session, bundle, {
     ...options,
+    // Only the build shows whether a task ends.
+    look: undefined,
     findImage: async (image, machines) => (mayBeBuilt(image) ? undefined : options.findImage?.(image, machines)),
     onAnswer: (answer) => void answers.push(answer),
   });

@@ -21,9 +21,13 @@ export function imageOf(spec: ServiceSpec | undefined): string {
 }
 
 /** Whether tasks will start with an image that the service doesn't have yet. */
-function hasNewImage({ spec, current }: PlannedService): boolean {
-  const getsTasks = replicasOf(spec) !== 0 || isScheduled(spec);
-  return getsTasks && ![imageOf(current), withoutDigest(imageOf(current))].includes(imageOf(spec));
+function hasNewImage(service: PlannedService): boolean {
+  return (replicasOf(service.spec) !== 0 || isScheduled(service.spec)) && getsImage(service);
+}
+
+/** Whether the deployment gives a service an image that it doesn't have yet. */
+export function getsImage({ spec, current }: PlannedService): boolean {
+  return ![imageOf(current), withoutDigest(imageOf(current))].includes(imageOf(spec));
 }
 
 /** The platforms of the machines on which a service may run, sorted. */

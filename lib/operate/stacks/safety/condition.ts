@@ -1,6 +1,6 @@
 import { ONCE_LABEL } from '../../../compose/order/once.ts';
 import { replicasOf } from '../compare-specs.ts';
-import { at, nameOf, type Service, type ServiceSpec, shortName } from '../service-spec.ts';
+import { at, listAt, nameOf, type Service, type ServiceSpec, shortName } from '../service-spec.ts';
 import type { TaskFacts } from './facts.ts';
 
 /**
@@ -55,4 +55,9 @@ export function runsOnce(spec: ServiceSpec): boolean {
 
 export function neverRestarts(spec: ServiceSpec): boolean {
   return at(spec, 'TaskTemplate', 'RestartPolicy', 'Condition') === 'none';
+}
+
+export function hasHealthcheck(spec: ServiceSpec): boolean {
+  const [kind = 'NONE'] = listAt(spec, 'TaskTemplate', 'ContainerSpec', 'Healthcheck', 'Test');
+  return kind !== 'NONE';
 }

@@ -29,6 +29,9 @@ const TASK = z.object({
   desired: z.string(),
   /** It has an earlier spec of its service. */
   isOutdated: z.boolean(),
+  /** The instance id. */
+  machine: z.string().nullish(),
+  container: z.string().nullish(),
 });
 export type TaskFacts = z.output<typeof TASK>;
 

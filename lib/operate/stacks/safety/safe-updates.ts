@@ -5,7 +5,7 @@ import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adju
 import { replicasOf } from '../compare-specs.ts';
 import { at, listAt, numberAt, type ServiceSpec, textAt } from '../service-spec.ts';
 import { withValue } from '../write-service.ts';
-import { isJob, runsOnce } from './condition.ts';
+import { hasHealthcheck, isJob, runsOnce } from './condition.ts';
 import { hasRoomForAnother } from './places.ts';
 import type { Situation } from './situation.ts';
 
@@ -125,11 +125,6 @@ export function hasVolume(spec: ServiceSpec): boolean {
 
 function hasAddress(spec: ServiceSpec): boolean {
   return at(spec, 'Labels', ADDRESS_LABELS.host) !== undefined;
-}
-
-function hasHealthcheck(spec: ServiceSpec): boolean {
-  const [kind = 'NONE'] = listAt(spec, ...CONTAINER, 'Healthcheck', 'Test');
-  return kind !== 'NONE';
 }
 
 function hasHostPort(spec: ServiceSpec): boolean {

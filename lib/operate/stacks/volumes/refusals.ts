@@ -5,7 +5,7 @@ import { shortName } from '../service-spec.ts';
 import type { VolumeFacts } from './facts.ts';
 import { followedVolume, unmetConstraint } from './fit.ts';
 import { keepCommand, type Trouble } from './kinds.ts';
-import { isTemplate, mountOf, type VolumeMount } from './mounts.ts';
+import { mountOf, type VolumeMount } from './mounts.ts';
 import { leftBehind, type Placed } from './place.ts';
 import { isOfStack, type Services, type Written } from './services.ts';
 
@@ -33,7 +33,7 @@ export function refusalsOf(service: Written, decided: Decided): readonly Service
     const placed = decided.placed.get(mount.volume);
     if (placed?.kind === 'refused') return placed;
     const disk = disks.find(({ index }) => index === mount.index);
-    if (disk === undefined) return replacesDisk(service, mount);
+    if (disk === undefined) return undefined;
     return leavesDisk(service, disk) ?? missesHome(service, disk, decided) ?? joinsOrphan(service, disk, decided);
   };
   return service.mounts.flatMap((mount) => {
@@ -41,13 +41,6 @@ export function refusalsOf(service: Written, decided: Decided): readonly Service
     if (trouble === undefined) return [];
     return [{ path: ['volumes', mount.index], value: mount.volume, found: trouble.found, remedy: trouble.remedy }];
   });
-}
-
-function replacesDisk({ before }: Written, { volume, target }: VolumeMount): Trouble | undefined {
-  const former = before?.mounts.find((one) => one.target === target && one.kind === 'disk');
-  if (former === undefined || !isTemplate(volume)) return undefined;
-  const found = `would give each task an empty, local volume in the place of ${former.volume}, which has a disk`;
-  return { found, remedy: `${former.volume} with one replica, or a service with another name` };
 }
 
 function leavesDisk({ short, several }: Written, { volume, kind, isDisposable }: DiskMount): Trouble | undefined {

@@ -73,7 +73,8 @@ export async function onLaptop(
   };
   const given = readCompose(compose, 'compose.yaml');
   const project = { ...local, stack: 'shop', results: {}, wasRefused: false };
-  const facts = await translateMounts.gather(given, local, readBuilds.translate(given, project, {}).results ?? {});
+  const { results = {} } = readBuilds.translate(given, project, {});
+  const facts = await translateMounts.gather(given, local, results, project.stack);
   const { tree = given, notes = [], lines = [], problems = [] } = translateMounts.translate(given, project, facts);
   const text = printCompose(tree);
   const file = parse(text, { version: '1.1' });

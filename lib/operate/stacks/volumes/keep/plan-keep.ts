@@ -3,11 +3,13 @@ import type { DiskOrder } from '../../../../cluster/disks/records.ts';
 import { suggest } from '../../../../spec/suggest.ts';
 import { OperateError } from '../../../errors.ts';
 import { orderInWords } from '../../../volumes/disk-orders.ts';
+import type { TaskSeen } from '../../data/look.ts';
 import { type HomeNow, type MachineNow, recordedDisk, type VolumeFacts } from '../facts.ts';
 import { fittingHomes, type Need, whyNoHome } from '../fit.ts';
 import { mayLose, mountOf, tiedVolumes, volumesOf, whySeveral, wishOf } from '../mounts.ts';
 import { usersOf } from '../services.ts';
 import { type Copy, copiesOf, machineNamed, onlyCopy } from './copies.ts';
+import type { Folders } from './folders.ts';
 import type { VolumeUser } from './users.ts';
 
 export interface KeepRequest {
@@ -38,6 +40,10 @@ export interface KeepPlan {
   /** For all volumes that belong together, also those that have a disk already. */
   readonly wishes: readonly DiskWish[];
   readonly users: readonly VolumeUser[];
+  /** @default all are named volumes already */
+  readonly folders?: Folders | undefined;
+  /** The tasks of the users, by their full names. @default nobody has looked */
+  readonly seen?: ReadonlyMap<string, readonly TaskSeen[]>;
 }
 
 /**

@@ -1,22 +1,33 @@
 import type { Clock } from '../../../../clock.ts';
 import { OperateError } from '../../../errors.ts';
+import { hostNameInUse } from '../../data/at-risk.ts';
+import { HOSTNAME, withStartPeriod } from '../../data/disk-defaults.ts';
+import { textAt } from '../../service-spec.ts';
 import { type ManagerSession, mayPass, SessionError } from '../../session.ts';
 import { withValue, writeService } from '../../write-service.ts';
 import { unmetConstraint } from '../fit.ts';
 import { CONSTRAINTS, mountOf, outlineOf, wishOf } from '../mounts.ts';
 import { restartNotes, withDisks } from '../with-disks.ts';
+import { withFolders } from './folders.ts';
 import type { KeepPlan } from './plan-keep.ts';
 import { readUsers, type VolumeUser } from './users.ts';
 
-type Target = Pick<KeepPlan, 'wishes' | 'home'>;
+type Target = Pick<KeepPlan, 'wishes' | 'home' | 'folders' | 'seen'>;
 
 /** What a service's spec becomes. */
-export function keptSpec(user: VolumeUser, { wishes, home }: Target) {
+export function keptSpec(user: VolumeUser, { wishes, home, seen }: Target) {
   const own = wishes.filter(({ volume }) => mountOf(user, volume)).map((wish) => wishOf(user, wish.volume) ?? wish);
   const dropped = user.constraints.filter((one) => unmetConstraint([one], home) !== undefined);
   const constraints = user.constraints.filter((one) => !dropped.includes(one));
   const { spec, notes } = withDisks(withValue(user.service.Spec, CONSTRAINTS, constraints), own, user.lockPort);
-  return { spec, notes: [...notes, ...restartNotes(spec)], dropped };
+  const tasks = seen?.get(user.name) ?? [];
+  const image = tasks.find(({ container }) => container !== undefined)?.container?.image;
+  const used = hostNameInUse(
+    tasks,
+    user.mounts.map(({ target }) => target),
+  );
+  const named = used === undefined || textAt(spec, ...HOSTNAME) ? spec : withValue(spec, HOSTNAME, used.hostname);
+  return { spec: image ? withStartPeriod(named, image) : named, notes: [...notes, ...restartNotes(spec)], dropped };
 }
 
 /** Whether a service uses a local volume, or would return to one by `docker service rollback`. */
@@ -42,7 +53,8 @@ export async function rewriteServices(session: ManagerSession, target: Target, c
   for (;;) {
     let reason = 'somebody else changes them';
     try {
-      const left = (await readUsers(session)).filter((user) => needsWrite(user, target));
+      const users = (await readUsers(session)).map((user) => withFolders(user, target.folders));
+      const left = users.filter((user) => needsWrite(user, target));
       if (left.length === 0) return;
       for (const user of left) await writeService(session, user.service, keptSpec(user, target).spec);
     } catch (error) {

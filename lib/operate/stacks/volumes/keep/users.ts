@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { RUN_LABEL } from '../../../../names.ts';
 import { isRun } from '../../../jobs/template.ts';
+import type { TaskPlace } from '../../data/look.ts';
 import { nameOf, SERVICE, SERVICE_SPEC, TASK, textAt } from '../../service-spec.ts';
 import type { ManagerSession } from '../../session.ts';
 import { chooseLockPorts, lockPortOf, ownUdpPorts } from '../lock-port.ts';
@@ -12,11 +13,12 @@ const ANSWER = z.object({ clock: z.number(), services: z.array(STORED), tasks: z
 /** The label of a service that runs one command. A new spec would run the command again. */
 const ONCE = 'everswarm.once';
 
-/** A service that mounts named volumes. */
+/** A service, which may mount named volumes. */
 export interface VolumeUser extends Outline {
   readonly service: z.output<typeof STORED>;
   /** The port that it needs with a disk. */
   readonly lockPort: number;
+  readonly tasks: readonly TaskPlace[];
   /** Its tasks, or those of its runs, that have had a container. `idleMs` is `undefined` while it runs. */
   readonly ran: readonly { readonly instanceId: string; readonly idleMs: number | undefined }[];
 }
@@ -30,7 +32,7 @@ export async function readUsers(session: ManagerSession): Promise<readonly Volum
   );
   return services.flatMap((service) => {
     const outline = outlineOf(service.Spec);
-    if (outline.mounts.length === 0 || textAt(outline.labels, ONCE) !== undefined || isRun(service.Spec)) return [];
+    if (textAt(outline.labels, ONCE) !== undefined || isRun(service.Spec)) return [];
     const runs = services.filter(({ Spec }) => textAt(Spec, 'Labels', RUN_LABEL) === outline.name);
     const ids = new Set([service, ...runs].map(({ ID }) => ID));
     const ran = tasks.flatMap(({ service: id, machine, container, state, changedAt, createdAt }) => {
@@ -38,6 +40,7 @@ export async function readUsers(session: ManagerSession): Promise<readonly Volum
       const idleMs = state === 'running' ? undefined : clock - Date.parse(changedAt ?? createdAt);
       return [{ instanceId: machine, idleMs }];
     });
-    return [{ ...outline, service, lockPort: lockPortFor(outline.name), ran }];
+    const own = tasks.filter((task) => task.service === service.ID);
+    return [{ ...outline, service, tasks: own, lockPort: lockPortFor(outline.name), ran }];
   });
 }

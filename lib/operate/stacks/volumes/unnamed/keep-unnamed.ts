@@ -2,10 +2,9 @@ import { unnamedLine } from '../../../../compose/mounts/unnamed/names.ts';
 import { addVolume, lossWarning, withoutDisk } from '../../../../compose/mounts/unnamed/words.ts';
 import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../../adjust-specs.ts';
 import { modeOf } from '../../compare-specs.ts';
-import { textAt } from '../../service-spec.ts';
 import { recordedDisk, type VolumeFacts } from '../facts.ts';
 import type { Trouble } from '../kinds.ts';
-import { outlineOf, whySeveral, wishOf } from '../mounts.ts';
+import { outlineOf, volumesOf, whySeveral, wishOf } from '../mounts.ts';
 import { keptPaths, mountAt, volumeFor, withVolumes } from './mounts.ts';
 import { askedOtherwise, noPlace, tryOut } from './obstacles.ts';
 import { stayWithDisk } from './stay-with-disk.ts';
@@ -51,16 +50,12 @@ function withFormerDisks(service: PlannedService, surroundings: Surroundings): C
   const isPossible = current === undefined && (modeOf(service.spec) === 'replicated' || !whySeveral(service.spec));
   const left = paths.map(({ target }) => target).filter((one) => isPossible && hasData(volumeOf(one), options.volumes));
   const former = [...keptPaths(stack, service), ...left].filter((target) => !skipped.includes(target));
-  const mountOn = (target: string) => mountAt(service, target, surroundings);
-  const kept = former.filter((target) => mountOn(target) === undefined);
+  const mounted = volumesOf([outlineOf(service.spec)]);
+  const kept = former.filter(
+    (target) => !mountAt(service, target, surroundings) && !mounted.includes(volumeOf(target)),
+  );
   const open = paths.flatMap(({ target, kind }) => (kind === 'data' && !kept.includes(target) ? [target] : []));
-  const warnings = former
-    .filter((target) => !kept.includes(target) && textAt(mountOn(target), 'Source') !== volumeOf(target))
-    .map(
-      (target) =>
-        `${name} no longer sees its data at ${target}, which stays in ${volumeOf(target)}. To use it, mount a volume ` +
-        `with \`name: ${volumeOf(target)}\` there`,
-    );
+  const warnings: string[] = [];
   const [first] = kept;
   if (first === undefined) return { service, kept, open, warnings };
   const home = homeOf(volumeOf(first), service, options.volumes);
@@ -88,7 +83,7 @@ function homeOf(volume: string, { current }: PlannedService, facts: VolumeFacts 
   return facts?.homes.find(({ logicalId }) => logicalId === home);
 }
 
-const RUNS: Trouble = { found: 'it began without a disk', remedy: 'export its data, as a new volume starts empty' };
+const RUNS: Trouble = { found: 'it began without a disk', remedy: '' };
 const UNREAD: Trouble = { found: "you may not read the cluster's disks", remedy: 'get the rights of `grantDeploy`' };
 
 function withNewDisks(choice: Choice, all: readonly Choice[], surroundings: Surroundings): Choice {
@@ -105,7 +100,11 @@ function withNewDisks(choice: Choice, all: readonly Choice[], surroundings: Surr
   const trouble = askedOtherwise(service, surroundings) ?? (current ? RUNS : facts ? placeFor(facts) : UNREAD);
   if (trouble === undefined) return { ...choice, service: changed, kept: [...kept, ...open], open: [] };
   const warnings = open.map((target) => {
-    const remedy = [trouble.remedy, addVolume(name, target)].filter(Boolean).join(', and ');
+    const rescue = `run \`everswarm volumes keep ${surroundings.stack}_${name}:${target}\` while it has that folder, or else`;
+    const remedy =
+      trouble === RUNS
+        ? `${rescue} ${addVolume(name, target)}`
+        : [trouble.remedy, addVolume(name, target)].filter(Boolean).join(', and ');
     return lossWarning(name, target, { found: trouble.found, remedy });
   });
   return { ...choice, warnings: [...choice.warnings, ...warnings] };

@@ -38,9 +38,9 @@ export function mountAt({ name, spec }: PlannedService, target: string, { result
 
 /** Mounts the volumes of these paths as Docker would if the files named them. */
 export function withVolumes(
-  { name, spec }: PlannedService,
+  { name, spec }: Pick<PlannedService, 'name' | 'spec'>,
   targets: readonly string[],
-  { stack, tree }: Surroundings,
+  { stack, tree }: Pick<Surroundings, 'stack' | 'tree'>,
 ): ServiceSpec {
   return targets.toSorted().reduce((result, target) => {
     const mounts = listAt(result, ...MOUNTS);

@@ -1,7 +1,7 @@
 import { JOB_LABELS, REPLICA_LABELS } from '../../../../names.ts';
 import type { PlannedService, Surroundings } from '../../adjust-specs.ts';
 import { isJob } from '../../safety/condition.ts';
-import { at, listAt, numberAt, type ServiceSpec, textAt } from '../../service-spec.ts';
+import { at, listAt, nameOf, numberAt, type ServiceSpec, textAt } from '../../service-spec.ts';
 import type { VolumeFacts } from '../facts.ts';
 import type { Trouble } from '../kinds.ts';
 import { whySeveral } from '../mounts.ts';
@@ -40,7 +40,9 @@ function hostPorts(spec: ServiceSpec): readonly number[] {
 function sharedHostPort(spec: ServiceSpec, { planned, known }: Surroundings): number | undefined {
   const others = [
     ...planned.flatMap((one) => (one.spec === spec ? [] : hostPorts(one.spec))),
-    ...known.ports.flatMap(({ mode, published }) => (mode === 'host' ? [published] : [])),
+    ...known.ports.flatMap(({ service, mode, published }) =>
+      mode === 'host' && service !== nameOf({ Spec: spec }) ? [published] : [],
+    ),
   ];
   return hostPorts(spec).find((port) => others.includes(port));
 }

@@ -1,5 +1,7 @@
 import { isUnauthorized } from '../../../../aws/errors.ts';
 import type { Bundle } from '../../bundle.ts';
+import { risksOf } from '../../data/at-risk.ts';
+import type { Evidence } from '../../data/evidence.ts';
 import type { PlanAnswer } from '../../plan-answer.ts';
 import type { PlanOptions } from '../../plan-stack.ts';
 import { nameOf, shortName } from '../../service-spec.ts';
@@ -8,7 +10,7 @@ import { keptPaths } from './mounts.ts';
 /** Reads the facts about disks if only volumes without a name need them. @throws OperateError, AWS's errors */
 export async function withDiskFacts(
   options: PlanOptions,
-  { stack, results }: Pick<Bundle, 'stack' | 'results'>,
+  { stack, results, evidence }: Pick<Bundle, 'stack' | 'results'> & { readonly evidence: Evidence },
   { services }: PlanAnswer,
 ): Promise<PlanOptions> {
   if (options.volumes !== undefined || options.readVolumes === undefined) return options;
@@ -17,7 +19,8 @@ export async function withDiskFacts(
   const isNew = [...(results.unnamed ?? [])].some(
     ([name, { paths }]) => paths.some(({ kind }) => kind !== 'cache') && !running.some((one) => one.name === name),
   );
-  if (!hasDisks && !isNew) return options;
+  const isAtRisk = running.some(({ name, current }) => risksOf(current, evidence.tasks.get(name) ?? []).length > 0);
+  if (!hasDisks && !isNew && !isAtRisk) return options;
   try {
     return { ...options, volumes: await options.readVolumes() };
   } catch (error) {

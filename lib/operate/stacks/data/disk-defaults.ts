@@ -1,0 +1,99 @@
+import type { ImageSeen } from '../../../compose/mounts/evidence/image.ts';
+import { age } from '../../../words.ts';
+import { isScheduled } from '../../jobs/template.ts';
+import type { Adjusted, Adjustment, PlannedService } from '../adjust-specs.ts';
+import { isJob, runsOnce } from '../safety/condition.ts';
+import { at, listAt, numberAt, type ServiceSpec, textAt } from '../service-spec.ts';
+import { outlineOf } from '../volumes/mounts.ts';
+import { withValue } from '../write-service.ts';
+import type { Change } from './change.ts';
+import { type Advice, warnOf } from './verdicts.ts';
+
+export const HOSTNAME = ['TaskTemplate', 'ContainerSpec', 'Hostname'] as const;
+const CHECK = ['TaskTemplate', 'ContainerSpec', 'Healthcheck'] as const;
+const PERIOD = [...CHECK, 'StartPeriod'] as const;
+const PACE = [...CHECK, 'StartInterval'] as const;
+
+/** In nanoseconds, as all times of a health check. */
+export const LONG_START = 30 * 60 * 1e9;
+/** Source: https://docs.docker.com/reference/dockerfile/#healthcheck */
+const DOCKERS = { Interval: 30e9, Retries: 3, StartPeriod: 0 };
+
+/** Whether it is one task that keeps running on a disk. */
+export function servesDisk(spec: ServiceSpec): boolean {
+  const hasDisk = outlineOf(spec).mounts.some(({ kind }) => kind === 'disk');
+  return hasDisk && !isJob(spec) && !runsOnce(spec) && !isScheduled(spec);
+}
+
+/** `undefined`: only its image could tell. */
+function hasCheck(spec: ServiceSpec, image: ImageSeen | undefined): boolean | undefined {
+  const [kind = image && (image.check?.Test?.[0] ?? 'NONE')] = listAt(spec, ...CHECK, 'Test');
+  return kind === undefined ? undefined : kind !== 'NONE';
+}
+
+function settingOf(spec: ServiceSpec, image: ImageSeen | undefined, name: keyof typeof DOCKERS): number {
+  return numberAt(spec, ...CHECK, name) || image?.check?.[name] || DOCKERS[name];
+}
+
+/** The milliseconds after which Swarm kills a task that has never been healthy; `undefined` without a known check. */
+export function startLimitOf(spec: ServiceSpec, image: ImageSeen | undefined): number | undefined {
+  const of = (name: keyof typeof DOCKERS): number => settingOf(spec, image, name);
+  return hasCheck(spec, image) ? (of('StartPeriod') + of('Retries') * of('Interval')) / 1e6 : undefined;
+}
+
+/** A kill is what starts its rollback. */
+const keepsLimits = (spec: ServiceSpec): boolean => textAt(spec, 'UpdateConfig', 'FailureAction') === 'rollback';
+
+export function lacksStartPeriod(spec: ServiceSpec, image: ImageSeen | undefined): boolean {
+  if (!servesDisk(spec) || keepsLimits(spec)) return false;
+  return hasCheck(spec, image) !== false && settingOf(spec, image, 'StartPeriod') < LONG_START;
+}
+
+export function withStartPeriod(spec: ServiceSpec, image: ImageSeen | undefined): ServiceSpec {
+  if (!lacksStartPeriod(spec, image)) return spec;
+  const longer = withValue(spec, PERIOD, LONG_START);
+  if (!hasCheck(spec, image) || at(spec, ...PACE) || settingOf(spec, image, 'StartPeriod') > 0) return longer;
+  // In a start period, Docker 25 checks every 5 s. So early, a check can succeed against the server of a first import.
+  return withValue(longer, PACE, settingOf(spec, image, 'Interval'));
+}
+
+/** For a service that runs without the start period. */
+export function shortStartInWords(name: string, limit: number): Advice {
+  return {
+    what: `Swarm kills ${name} if a start takes more than ${age(limit)}, also in the middle of a recovery`,
+    remedy:
+      'Its next change ends that. To restart it for that now, deploy it with `start_period: 30m` in its healthcheck',
+  };
+}
+
+/** Leaves a running service the defaults that it has got, so that an unchanged file restarts nothing. */
+export const keepDefaults: Adjustment = ({ spec: given, current }) => {
+  if (current === undefined || !servesDisk(current) || !servesDisk(given)) return {};
+  const spec = at(given, ...HOSTNAME) ? given : withValue(given, HOSTNAME, at(current, ...HOSTNAME));
+  if (numberAt(current, ...PERIOD) !== LONG_START || !lacksStartPeriod(spec, undefined)) return { spec };
+  return { spec: withValue(withValue(spec, PERIOD, LONG_START), PACE, at(spec, ...PACE) ?? at(current, ...PACE)) };
+};
+
+/** Safety 33 and 34: gives a service with a disk its time and its host name, when it gets new tasks anyway. */
+export function addDefaults(service: PlannedService, { asked, image, getsTasks }: Change): Adjusted {
+  const { name, current } = service;
+  if (!servesDisk(service.spec)) return {};
+  const own = [PERIOD, PACE].reduce((spec, path) => withValue(spec, path, at(asked, ...path)), service.spec);
+  const startLimit = keepsLimits(own) ? undefined : startLimitOf(own, image);
+  if (!getsTasks) {
+    const isShort = startLimit !== undefined && lacksStartPeriod(service.spec, image);
+    return { startLimit, ...(isShort && warnOf(shortStartInWords(name, startLimit))) };
+  }
+  const timed = withStartPeriod(own, image);
+  const isLonger = startLimit !== undefined && timed !== own && numberAt(current, ...PERIOD) !== LONG_START;
+  const lines = isLonger ? ['a start may take 30 minutes before its health check counts'] : [];
+  if (at(timed, ...HOSTNAME) || (current !== undefined && servesDisk(current)))
+    return { spec: timed, startLimit, lines };
+  // templates/programs/terminal/once.py knows this name, too.
+  const hostname = name.replaceAll(/[_.]/g, '-');
+  return {
+    spec: withValue(timed, HOSTNAME, hostname),
+    startLimit,
+    lines: [...lines, `keeps the host name ${hostname}`],
+  };
+}

@@ -1,0 +1,159 @@
+import { hasCodeAt } from '../../../compose/mounts/evidence/image.ts';
+import { deployedIn } from '../../../compose/mounts/labels.ts';
+import { below, normal, volumeKeyOf } from '../../../compose/mounts/paths.ts';
+import { recognise } from '../../../compose/mounts/unnamed/known-images.ts';
+import { unnamedKey, unnamedLine } from '../../../compose/mounts/unnamed/names.ts';
+import { fieldAt, fieldsOf, textOf } from '../../../compose/tree.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import { isNotBuilt } from '../build/stand-in.ts';
+import { getsImage, imageOf } from '../safety/check-images.ts';
+import { at, listAt, type ServiceSpec, shortName, textAt } from '../service-spec.ts';
+import { knownOutline, MOUNTS, mayLose, outlineOf, type VolumeMount, volumesOf } from '../volumes/mounts.ts';
+import { keptPaths } from '../volumes/unnamed/mounts.ts';
+import { newInnerPaths } from './evidence.ts';
+import { refusedUnlessSkipped, together } from './verdicts.ts';
+
+/** Safety 28: a running service keeps its disk, until a person names it. */
+export const keepDisks: Adjustment = (service, surroundings) => {
+  const before = outlineOf(service.current ?? {});
+  const held = before.mounts.filter(
+    (mount) => hasData(mount, surroundings) && (mount.kind === 'disk' || !mayLose(before, mount)),
+  );
+  return together([
+    ...held.map((mount) => judgeMount(mount, service, surroundings)),
+    ...judgeInnerPaths(service, surroundings),
+    ...keptPaths(surroundings.stack, service).map((path) => judgeSources(path, service, surroundings)),
+  ]);
+};
+
+/** A disk that the controller is still to make has none. */
+function hasData({ kind, volume }: VolumeMount, { options: { volumes } }: Surroundings): boolean {
+  const record = volumes?.records.get(volume);
+  const isToCome = record?.state === 'wanted' && record.isLost !== true && !volumes?.orders.has(volume);
+  return kind === 'local' || (kind === 'disk' && !isToCome);
+}
+
+function judgeMount(former: VolumeMount, service: PlannedService, surroundings: Surroundings): Adjusted {
+  const { name, spec, current = {} } = service;
+  const { volume, target } = former;
+  const { mounts } = outlineOf(spec);
+  const next = mounts.find((one) => normal(one.target) === normal(target));
+  if (next?.volume === volume && subpathOf(spec, next) === subpathOf(current, former)) return {};
+  const had = outlineOf(current).mounts.filter((one) => one.volume === volume);
+  const moved = mounts.find((one) => one.volume === volume && !had.some((old) => old.target === one.target));
+  if (moved !== undefined && next === undefined && mayMove({ from: target, to: moved.target }, service, surroundings)) {
+    return { warnings: [`${name} finds the data of ${volume} at ${moved.target} from now on, not at ${target}`] };
+  }
+  const left = { warnings: [`${name} no longer sees its data at ${target}, which stays in ${volume}`] };
+  const isOnlyReader = former.isReadOnly && next === undefined && isStillUsed(volume, surroundings);
+  if (isOnlyReader) return {};
+  if (isDeclined(former, service, surroundings) || (former.kind === 'local' && next === undefined)) return left;
+  const instead = next === undefined ? 'no volume' : next.volume === volume ? 'another `subpath`' : next.volume;
+  return refusedUnlessSkipped(volume, surroundings, left, {
+    path: next === undefined ? ['volumes'] : ['volumes', next.index],
+    found: `would give ${name} ${instead} at ${target}, where it has its data in ${volume}`,
+    remedy: lineThatKeeps({ former, next }, service, surroundings),
+  });
+}
+
+function subpathOf(spec: ServiceSpec, { index }: VolumeMount): string {
+  return textAt(listAt(spec, ...MOUNTS)[index], 'VolumeOptions', 'Subpath') ?? '';
+}
+
+function isStillUsed(volume: string, { planned, known }: Surroundings): boolean {
+  const written = planned.map(({ spec }) => outlineOf(spec));
+  const others = known.services.filter(({ name }) => !written.some((one) => one.name === name)).map(knownOutline);
+  return volumesOf([...written, ...others]).includes(volume);
+}
+
+/** `postgres:18` wants the disk one folder higher than 17. And a disk among the sources must leave them. */
+function mayMove({ from, to }: { from: string; to: string }, { name, spec }: PlannedService, around: Surroundings) {
+  const image = around.evidence?.images.get(name);
+  const volumes = image?.volumes ?? [recognise(imageOf(spec), undefined)?.folder];
+  return volumes.includes(to) || isNotBuilt(imageOf(spec)) || isAmongSources(from, name, around);
+}
+
+function isAmongSources(path: string, name: string, { results }: Surroundings): boolean {
+  return (
+    results?.leftOut?.some(({ service, target }) => service === name && below(target, path) !== undefined) === true
+  );
+}
+
+/** Whether a line of the files names the folder or the path that has this volume, and gives it up. */
+function isDeclined({ target }: VolumeMount, { name, current }: PlannedService, { results }: Surroundings): boolean {
+  const folder = deployedIn(at(current, 'Labels')).find((one) => one.target === target)?.name;
+  const isSkipped = results?.unnamed?.get(name)?.skipped.includes(target) === true;
+  return isSkipped || (folder !== undefined && results?.declined?.includes(folder) === true);
+}
+
+function lineThatKeeps(
+  { former: { volume, target }, next }: { readonly former: VolumeMount; readonly next: VolumeMount | undefined },
+  { spec, current }: PlannedService,
+  { stack, tree }: Surroundings,
+): string {
+  const declared = [...fieldsOf(fieldAt(tree, 'volumes'))];
+  const keyOf = (name: string): string | undefined =>
+    declared.find(([key, entry]) => (textOf(fieldAt(entry, 'name')) ?? `${stack}_${key}`) === name)?.[0];
+  const folderIn = (own: ServiceSpec | undefined) => deployedIn(at(own, 'Labels')).find((one) => one.target === target);
+  const top = 'below the top-level `volumes`';
+  const nextKey = next && keyOf(next.volume);
+  if (nextKey !== undefined && next?.volume !== volume && keyOf(volume) === undefined) {
+    return `\`${nextKey}: { name: ${volume} }\` ${top}`;
+  }
+  const folder = folderIn(current)?.name;
+  if (
+    folder !== undefined &&
+    volume === `${stack}_${volumeKeyOf({ name: folder })}` &&
+    folderIn(spec)?.name !== folder
+  ) {
+    return `the mount \`${folder}:${target}\``;
+  }
+  const key = keyOf(volume) ?? shortName(volume, stack);
+  const entry = volume === `${stack}_${key}` ? `${key}:` : `${key}: { name: ${volume} }`;
+  return `the mount \`${key}:${target}\`${keyOf(volume) === undefined ? `, with \`${entry}\` ${top}` : ''}`;
+}
+
+/** A volume inside a disk hides what the disk has there. One without a name also loses all that follows. */
+function judgeInnerPaths(service: PlannedService, surroundings: Surroundings): readonly Adjusted[] {
+  const { name, spec, current = {} } = service;
+  const { evidence, results } = surroundings;
+  const containers = (evidence?.tasks.get(name) ?? []).flatMap(({ container }) => container ?? []);
+  const { paths = [], skipped = [] } = results?.unnamed?.get(name) ?? {};
+  return newInnerPaths(service, evidence?.images.get(name)).flatMap((path) => {
+    const above = outlineOf(current).mounts.findLast(({ kind, target }) => kind === 'disk' && below(target, path));
+    const own = outlineOf(spec).mounts.find(({ target }) => target === path);
+    const isFilled = containers.some(({ filled }) => filled.includes(path));
+    const isHiddenAlready = containers.some(({ unnamed }) => Object.hasOwn(unnamed, path));
+    const isForData = paths.some(({ target }) => target === path) && getsImage(service) && containers.length > 0;
+    if (above === undefined || isHiddenAlready || skipped.includes(path) || !(isFilled || isForData)) return [];
+    const what = own === undefined ? 'the `VOLUME` of its new image' : own.volume;
+    const remedy = own === undefined ? 'the former image' : `no mount at ${path}`;
+    return refusedUnlessSkipped(
+      above.volume,
+      surroundings,
+      { warnings: [`${name} no longer sees what ${above.volume} has at ${path}`] },
+      {
+        path: own === undefined ? ['image'] : ['volumes', own.index],
+        found: `would hide ${isFilled ? 'the data' : 'the folder'} that ${name} has at ${path} in ${above.volume}, below ${what}`,
+        remedy: isFilled ? remedy : `the line ${unnamedLine(name, path, 'volume')} at the top level`,
+      },
+    );
+  });
+}
+
+/** `volumes keep` saves a database among the sources together with them. They must not hide the next build. */
+function judgeSources(path: string, service: PlannedService, surroundings: Surroundings): Adjusted {
+  const { name, spec } = service;
+  const { evidence, results } = surroundings;
+  const isRoot = results?.leftOut?.some((one) => one.service === name && one.target === path) === true;
+  const hasSources =
+    isRoot || (isAmongSources(path, name, surroundings) && hasCodeAt(evidence?.images.get(name), path));
+  const isMounted = outlineOf(spec).mounts.some(({ target }) => target === path);
+  if (!hasSources || !isMounted || !getsImage(service) || isNotBuilt(imageOf(spec))) return {};
+  const key = unnamedKey(name, path);
+  const found = `has new sources for ${path}, but ${name} would keep running those on the disk that is there`;
+  const remedy =
+    `the mount \`${key}:/data\`, with \`${key}:\` below the top-level \`volumes\`, and let the program find its data ` +
+    `in /data instead of ${path}`;
+  return { problems: [{ path: ['build'], found, remedy }] };
+}
