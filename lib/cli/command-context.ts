@@ -2,6 +2,7 @@ import type { FiringAlarm } from '../aws/alarms.ts';
 import type { ImageRepository } from '../aws/ecr.ts';
 import type { ServiceLogReader } from '../aws/service-logs.ts';
 import type { Clock } from '../clock.ts';
+import type { Marks } from '../compose/read/origin.ts';
 import type { RestoredTable } from '../deployment/restore-table.ts';
 import type { Account } from '../init/account/account.ts';
 import type { CertificateProblem } from '../operate/addresses/certificate.ts';
@@ -45,6 +46,8 @@ export interface CliWorld {
   readonly endpoint: string | undefined;
   /** `lib/read-if-present.ts` */
   readFile(path: string, folder?: string): Promise<Uint8Array | undefined>;
+  /** `lib/cli/ask-git.ts`. @default nothing tells one project from another */
+  readonly marksOf?: (folder: string) => Promise<Marks>;
   /** The variables of the environment. */
   readonly variables: Readonly<Record<string, string | undefined>>;
   /** Reads standard input to its end; empty if it is a terminal, unless the user asked for it (`isWanted`). */

@@ -59,7 +59,14 @@ export async function readStack(world: CliWorld, given: TypedArguments): Promise
   const { paths, notes } =
     first === undefined ? await findComposeFiles(local) : { paths: [first, ...others] as const, notes: [] };
   const bundleWith = async (swarm: { readonly running?: readonly RunningService[] }): Promise<Bundle> => {
-    const bundle = await bundleStack({ ...local, ...swarm, paths, profiles, stack: given.operands[0] });
+    const bundle = await bundleStack({
+      ...local,
+      ...swarm,
+      paths,
+      profiles,
+      marksOf: world.marksOf,
+      stack: given.operands[0],
+    });
     return { ...bundle, notes: [...notes, ...bundle.notes] };
   };
   const bundle = await bundleWith({});

@@ -1,7 +1,7 @@
 import { access, constants, readdir, realpath, stat } from 'node:fs/promises';
 import type { LocalEntry } from '../compose/local-files.ts';
 import { compareText } from '../text-order.ts';
-import { askGit, marksOf } from './ask-git.ts';
+import { askGit } from './ask-git.ts';
 import { CliError } from './cli-error.ts';
 import { EXIT } from './exit-codes.ts';
 
@@ -12,7 +12,7 @@ export async function inspectLocal(path: string): Promise<LocalEntry | undefined
     const kind = found.isFile() ? 'file' : found.isDirectory() ? 'folder' : 'other';
     const names = await namesIn(path, kind);
     const entry = { kind, mode: found.mode & 0o777, bytes: found.size, realPath: await realpath(path), names } as const;
-    return { ...entry, git: (project) => askGit(entry, project), marks: () => marksOf(entry.realPath) };
+    return { ...entry, git: (project) => askGit(entry, project) };
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error;
     if (error.code === 'ENOENT' || error.code === 'ENOTDIR' || error.code === 'ELOOP') return undefined;

@@ -16,6 +16,7 @@ import { createOperator } from '../operate/operator.ts';
 import { containersOf } from '../operate/terminal/in-container.ts';
 import { readIfPresent } from '../read-if-present.ts';
 import { systemClock } from '../system-clock.ts';
+import { marksOf } from './ask-git.ts';
 import { CliError } from './cli-error.ts';
 import type { CliWorld, ClusterLocation, Connection } from './command-context.ts';
 import { EXIT } from './exit-codes.ts';
@@ -35,6 +36,7 @@ export function systemWorld(version: string): CliWorld {
     version,
     endpoint: process.env['AWS_ENDPOINT_URL'],
     readFile: readIfPresent,
+    marksOf,
     variables: process.env,
     readInput: async (isWanted) => (process.stdin.isTTY && !isWanted ? new Uint8Array() : await buffer(process.stdin)),
     ownStreams,

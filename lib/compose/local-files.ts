@@ -3,7 +3,6 @@ import type { Json } from '../json-value.ts';
 import { utf8Text } from '../spec/utf8-text.ts';
 import type { GitFacts } from './mounts/evidence/survey.ts';
 import type { ComposeProblems } from './problems.ts';
-import type { Marks } from './read/origin.ts';
 import type { Place, TreePath } from './tree.ts';
 import type { Variables } from './variables/variables.ts';
 
@@ -46,8 +45,6 @@ export interface LocalEntry {
   readonly names: readonly string[] | undefined;
   /** @returns `undefined` outside a Git repository */
   git?(project: string): Promise<GitFacts | undefined>;
-  /** What tells the project in this folder from others. */
-  marks?(): Promise<Marks>;
 }
 
 /** For a caller that has only the contents of files. */

@@ -5,7 +5,7 @@ import { createComposeProblems } from '../problems.ts';
 import { type Fields, withFields } from '../tree.ts';
 import type { Variables } from '../variables/variables.ts';
 import { loadFiles } from './load.ts';
-import type { Origin } from './origin.ts';
+import type { Marks, Origin } from './origin.ts';
 import {
   missingFile,
   parseFiles,
@@ -28,6 +28,8 @@ export interface ProjectOptions extends Access {
   readonly environment: Variables;
   /** @default `.env` beside the first file, if there is one */
   readonly envFiles?: readonly string[];
+  /** @default nothing tells this project from others */
+  readonly marksOf?: ((folder: string) => Promise<Marks>) | undefined;
   /** @default those of the variable COMPOSE_PROFILES */
   readonly profiles?: readonly string[];
   /** @default all that `read` finds is a file, and there are no folders */
@@ -48,7 +50,7 @@ export interface ReadProject {
 
 /** Reads the Compose files, and all that they include or extend. @throws SpecError for files that can't be read at all */
 export async function readProject(options: ProjectOptions): Promise<ReadProject> {
-  const { paths, stack: given, environment, envFiles = [], profiles = [], ...access } = options;
+  const { paths, stack: given, environment, envFiles = [], profiles = [], marksOf, ...access } = options;
   const folder = dirname(resolve(paths[0]));
   const parsed = await parseFiles(paths, access.read);
   const inspect = access.inspect ?? inspectByReading(access.read);
@@ -62,7 +64,7 @@ export async function readProject(options: ProjectOptions): Promise<ReadProject>
   // The operator names the stack, and the machine adds a version if its Docker needs one.
   const written = withFields(loaded.tree, { name: undefined, version: undefined });
   const tree = withProfiles(written, chosen.filter(Boolean), files);
-  const marks = await (await inspect(folder))?.marks?.();
+  const marks = await marksOf?.(folder);
   const origin = marks && { marks, isNamedByFolder: given === undefined && isNamedByFolder(parsed, variables) };
   return { stack, tree, files, origin, wasRefused: loaded.wasRefused || wasAnyRefused(written) };
 }

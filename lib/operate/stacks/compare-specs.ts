@@ -24,7 +24,6 @@ const FIELDS: readonly (readonly [path: string, what: string])[] = [
   ['TaskTemplate.ContainerSpec.Secrets', 'secrets'],
   ['TaskTemplate.ContainerSpec.Configs', 'configs'],
   ['TaskTemplate.ContainerSpec.Healthcheck', 'healthcheck'],
-  ['TaskTemplate.ContainerSpec.Hostname', 'hostname'],
   ['TaskTemplate.ContainerSpec.StopGracePeriod', 'stop_grace_period'],
   ['TaskTemplate.ContainerSpec.Labels', 'container labels'],
   ['TaskTemplate.ContainerSpec', 'container settings'],

@@ -219,7 +219,7 @@ describe('everswarm doctor', () => {
     const skipped = runChecks(facts).filter(({ looked }) => !looked);
     assert.deepEqual(
       skipped.map(({ check }) => check),
-      ['network', 'ingress', 'alarms', 'declaration'],
+      ['network', 'ingress', 'data', 'alarms', 'declaration'],
     );
     assert.match(skipped[2]?.said ?? '', /can't read them: AccessDenied: no/);
   });

@@ -5,6 +5,7 @@ import { fieldsTree } from '../../../../../lib/compose/tree.ts';
 import type { Json } from '../../../../../lib/json-value.ts';
 import { adjustSpecs, type Surroundings } from '../../../../../lib/operate/stacks/adjust-specs.ts';
 import { KNOWN } from '../../../../../lib/operate/stacks/check-swarm.ts';
+import { keepDisks } from '../../../../../lib/operate/stacks/data/keep-disks.ts';
 import { at, listAt, numberAt, type ServiceSpec, textAt } from '../../../../../lib/operate/stacks/service-spec.ts';
 import { adjustVolumes } from '../../../../../lib/operate/stacks/volumes/adjust-volumes.ts';
 import type { DiskFound, VolumeFacts } from '../../../../../lib/operate/stacks/volumes/facts.ts';
@@ -133,7 +134,7 @@ export function deploy(specs: readonly ServiceSpec[], situation: Situation = {})
     }),
     options: { prune, volumes: facts },
   };
-  const adjusted = adjustSpecs([keepUnnamed, adjustVolumes], surroundings);
+  const adjusted = adjustSpecs([keepUnnamed, adjustVolumes, keepDisks], surroundings);
   const text = (all: readonly string[]): string => [...new Set(all)].join('\n');
   return {
     specs: adjusted.map(({ spec }) => spec),

@@ -105,7 +105,7 @@ describe('a service that runs without such a disk', () => {
     for (const spec of [PLAIN, specOf('db', [NAMELESS], { 'TaskTemplate.ContainerSpec.Image': 'b' })]) {
       const { specs, warnings } = await deployFile([spec], { running: [PLAIN] });
       assert.deepEqual(specs, [spec]);
-      assert.match(warnings, /began without a disk. To keep it, export its data/);
+      assert.match(warnings, /began without a disk. To keep it, run `everswarm volumes keep shop_db:\/data`/);
     }
   });
 
@@ -139,24 +139,25 @@ describe('a service that runs with such a disk', () => {
     }
   });
 
-  it('gives it up for a line, or for another mount', async () => {
+  it('gives it up for a line, but not for another mount', async () => {
     const skipped = await deployFile([PLAIN], WITH_DISK, `${FILE}x-everswarm db:/data: skip`);
-    assert.deepEqual([skipped.specs, skipped.warnings], [[PLAIN], '']);
+    assert.deepEqual([skipped.specs, skipped.problems], [[PLAIN], '']);
+    assert.match(skipped.warnings, /no longer sees its data at \/data/);
     assert.match(skipped.notes, /shop_unnamed.db.data keeps its disk/);
     const named = await deployFile([DB], WITH_DISK, 'services: { db: { image: a } }');
     assert.deepEqual(disksOf(named.specs), ['shop_data:/data']);
-    assert.match(named.warnings, /no longer sees its data at \/data.*`name: shop_unnamed.db.data`/);
+    assert.match(named.problems, /has its data in shop_unnamed.db.data.*--skip shop_unnamed.db.data/);
   });
 
-  it('gives it up for mounted files or a tmpfs, which Swarm gets as a volume without a name', async () => {
+  it('does not give it up for mounted files or a tmpfs, which Swarm gets as a volume without a name', async () => {
     const cases = [
       [specOf('db', [NAMELESS], { 'Labels.everswarm.mount./data': 'files ./site' }), '{ image: a }'],
       [PLAIN, '{ image: a, tmpfs: "/data:exec" }'],
     ] as const;
     for (const [spec, entry] of cases) {
-      const { specs, warnings } = await deployFile([spec], WITH_DISK, `services: { db: ${entry} }`);
+      const { specs, problems } = await deployFile([spec], WITH_DISK, `services: { db: ${entry} }`);
       assert.deepEqual(specs, [spec]);
-      assert.match(warnings, /no longer sees its data at \/data/);
+      assert.match(problems, /no volume at \/data, where it has its data/);
     }
   });
 });
