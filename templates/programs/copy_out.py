@@ -19,8 +19,9 @@ Folders = dict[str, str]
 FROZEN_SECONDS = 120
 
 
+# The message goes to the operator.
 class CopyFailed(Exception):
-    """The message goes to the operator."""
+    pass
 
 
 class CopyOut:

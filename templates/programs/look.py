@@ -1,20 +1,25 @@
-"""Tells where the images and containers of this machine have data. It only reads, apart from a pull."""
+"""Tells where the images and containers of this machine have data. It changes no task and no volume."""
 
 import calendar
 import collections
+import contextlib
+import itertools
 import json
 import os
 import re
 import stat
 import subprocess
+import tarfile
 import time
-from typing import Any, Callable, Iterator, Optional
+from typing import Any, Callable, Iterable, Iterator, Optional
 
 Found = dict[str, Any]
 # Returns the engine's JSON at a path, or None if it has none.
 Inspect = Callable[[str], Any]
 # A path in the container, the same on the machine, and its status.
 Entry = tuple[str, str, os.stat_result]
+# Takes which folders to enter.
+Listing = Callable[[Callable[[str], bool]], Iterator[Entry]]
 
 # For one folder tree. A program that keeps data has it near the top.
 MOST_ENTRIES = 50_000
@@ -22,6 +27,8 @@ MOST_FOUND = 20
 # For one folder with data. A database shows among them.
 ENOUGH_FILES = 500
 PULL_SECONDS = 90
+# So long after its start, a program may still unpack or `chown` its own files.
+START_SECONDS = 20
 
 
 def folder_at(root: str, rest: str) -> Optional[str]:
@@ -45,7 +52,7 @@ def entries(place: Optional[str], shown: str, enters: Callable[[str], bool]) -> 
                     if stat.S_ISDIR(status.st_mode) and enters(path):
                         queue.append((one.path, path))
                     yield path, one.path, status
-                    if stat.S_ISREG(status.st_mode) and not enters(prefix):
+                    if stat.S_ISREG(status.st_mode) and prefix and not enters(prefix):
                         break
         except OSError:
             # The container has just removed it.
@@ -64,32 +71,24 @@ def is_sqlite(place: str) -> bool:
         return False
 
 
-def layers_of(described: Found) -> list[str]:
-    """The folders with the layers of an image or a container, the newest first."""
-    data = (described.get("GraphDriver") or {}).get("Data") or {}
-    return [one for one in f"{data.get('UpperDir', '')}:{data.get('LowerDir', '')}".split(":") if one]
+def seconds_of(text: str) -> int:
+    return calendar.timegm(time.strptime(text[:19], "%Y-%m-%dT%H:%M:%S"))
 
 
-def is_in_layers(layers: list[str], path: str, status: os.stat_result) -> bool:
-    """Whether the image has this file. Docker's first copy and `chown` keep its size and time."""
-    for layer in layers:
-        try:
-            own = os.lstat(layer + path)
-        except OSError:
-            continue
-        return (own.st_size, int(own.st_mtime)) == (status.st_size, int(status.st_mtime))
-    return False
+def is_written(container: Found) -> Callable[[os.stat_result], bool]:
+    """Docker's first copy keeps the times of the image's files. An import with `tar` does so too, but comes later."""
+    created, settled = seconds_of(container["Created"]), seconds_of(container["State"]["StartedAt"]) + START_SECONDS
+    return lambda status: status.st_mtime >= created or status.st_ctime >= settled
 
 
-def written_in(place: Optional[str], shown: str, container: Found, signs: dict[str, str]) -> list[Found]:
+def written_in(listing: Listing, container: Found, signs: dict[str, str]) -> list[Found]:
     """Returns one written file for each folder with evident data, and one other.
 
     lib/compose/mounts/signs.ts describes the signs.
     """
     found: dict[Optional[str], Found] = {}
-    began = calendar.timegm(time.strptime(container["Created"][:19], "%Y-%m-%dT%H:%M:%S"))
-    layers = layers_of(container)[1:]
     passed: collections.Counter[Optional[str]] = collections.Counter()
+    is_new = is_written(container)
 
     def folder_of(path: str) -> Optional[str]:
         match = re.search(signs["folder"], path + "/")
@@ -99,35 +98,51 @@ def written_in(place: Optional[str], shown: str, container: Found, signs: dict[s
         folder = folder_of(path)
         return not re.search(signs["scratch"], path) and (folder is None or passed[folder] < ENOUGH_FILES)
 
-    for path, own, status in entries(place, shown, enters):
-        if not has_content(status) or re.search(signs["scratch"], path):
+    for path, place, status in listing(enters):
+        if not has_content(status) or not is_new(status) or re.search(signs["scratch"], path):
             continue
-        is_new = status.st_mtime >= began
-        is_database = bool(re.search(signs["database"], path)) or is_new and is_sqlite(own)
-        # A program that unpacks itself keeps the times of its files.
-        if is_database and (is_new or not is_in_layers(layers, path, status)):
-            folder = folder_of(os.path.dirname(path)) or os.path.dirname(path)
-            found[folder] = {"file": path, "folder": folder, "isDatabase": True}
-        elif is_new and not is_database and not re.search(signs["noise"], path):
-            named = folder_of(os.path.dirname(path))
-            found.setdefault(named, {"file": path, "folder": named, "isDatabase": False})
-            passed[named] += 1
+        folder = folder_of(os.path.dirname(path))
+        passed[folder] += 1
+        if re.search(signs["database"], path) or is_sqlite(place):
+            folder = folder or os.path.dirname(path)
+            if not found.get(folder, {}).get("isDatabase"):
+                found[folder] = {"file": path, "folder": folder, "isDatabase": True}
+        elif not re.search(signs["noise"], path):
+            found.setdefault(folder, {"file": path, "folder": folder, "isDatabase": False})
         if len(found) >= MOST_FOUND:
             break
     return list(found.values())
 
 
-def own_layer(container: Found) -> Optional[str]:
-    """With containerd's store of images, only the kernel tells the folder."""
-    layers = layers_of(container)
-    if layers:
-        return layers[0]
-    try:
-        with open(f"/proc/{container['State']['Pid']}/mountinfo", encoding="utf-8", errors="replace") as file:
-            match = re.search(r" / / .*\bupperdir=([^,\s]+)", file.read())
-    except OSError:
-        return None
-    return match[1] if match else None
+def in_volume(mount: Found) -> Listing:
+    return lambda enters: entries(mount["Source"], mount["Destination"], enters)
+
+
+def in_own_files(container: Found, inspect: Inspect) -> Listing:
+    """With overlay2, one folder has all changes. The engine's own list of them compares the whole image."""
+    def listing(enters: Callable[[str], bool]) -> Iterator[Entry]:
+        upper = ((container.get("GraphDriver") or {}).get("Data") or {}).get("UpperDir")
+        if upper:
+            yield from entries(upper, "", enters)
+            return
+        mounts = tuple(one["Destination"] + "/" for one in container["Mounts"])
+        changed: list[str] = [one["Path"] for one in inspect(f"/containers/{container['Id']}/changes") or []]
+        for path in sorted(changed, key=lambda one: one.count("/"))[:MOST_ENTRIES]:
+            place = f"/proc/{container['State']['Pid']}/root{path}"
+            if not (path + "/").startswith(mounts):
+                with contextlib.suppress(OSError):
+                    yield path, place, os.lstat(place)
+    return listing
+
+
+def samples_of(files: Iterable[tuple[str, int]]) -> list[str]:
+    """Takes paths with their modes, and returns some of each kind. A program's name ends with `*`."""
+    kinds: dict[str, list[str]] = {}
+    for name, mode in itertools.islice(files, ENOUGH_FILES):
+        kind = os.path.splitext(name)[1] or ("*" if mode & 0o111 else "")
+        if len(kinds.setdefault(kind, [])) < 2:
+            kinds[kind].append(name + "*" * (kind == "*"))
+    return [name for names in kinds.values() for name in names][:MOST_FOUND]
 
 
 def has_host_folder(mount: Found, hostname: str, signs: dict[str, str]) -> bool:
@@ -151,49 +166,66 @@ def has_files_at(mounts: list[Found], path: str) -> bool:
     return any(has_content(status) for _, _, status in entries(place, path, lambda _: True))
 
 
-def describe_container(container: Found, wish: Found, signs: dict[str, str]) -> Found:
+def describe_container(container: Found, paths: list[str], signs: dict[str, str], inspect: Inspect) -> Found:
     config = container["Config"]
     volumes = [one for one in container["Mounts"] if one["Type"] == "volume"]
     named = {one.get("Source") for one in container["HostConfig"].get("Mounts") or []}
+    unnamed = [one for one in volumes if one["Name"] not in named and one["RW"]]
+    is_new = is_written(container)
+
+    def first_copy(mount: Found) -> list[str]:
+        listed = itertools.islice(in_volume(mount)(lambda path: not re.search(signs["scratch"], path)), ENOUGH_FILES)
+        return samples_of((path, one.st_mode) for path, _, one in listed if has_content(one) and not is_new(one))
+
+    image = inspect(f"/images/{container['Image']}/json") or {}
     return {
         "hostname": config["Hostname"],
         "folder": config.get("WorkingDir") or "/",
-        "unnamed": {
-            one["Destination"]: written_in(one["Source"], one["Destination"], container, signs)
-            for one in volumes if one["Name"] not in named and one["RW"]
-        },
-        "own": written_in(own_layer(container), "", container, signs),
+        "unnamed": {one["Destination"]: written_in(in_volume(one), container, signs) for one in unnamed},
+        "own": written_in(in_own_files(container, inspect), container, signs),
         "byHostName": [one["Destination"] for one in volumes if has_host_folder(one, config["Hostname"], signs)],
-        "filled": [path for path in wish["paths"] if has_files_at(volumes, path)],
+        "filled": [path for path in paths if has_files_at(volumes, path)],
+        "image": {**describe_image(image), "files": [name for one in unnamed for name in first_copy(one)]},
     }
 
 
-def files_in_image(image: Found, path: str) -> list[str]:
-    """Returns some files of each kind that an image has below a path. A program's name ends with `*`."""
-    kinds: dict[str, list[str]] = {}
-    removed: tuple[str, ...] = ()
-    for layer in layers_of(image):
-        for name, _, status in entries(folder_at(layer, path), path, lambda _: len(kinds) < MOST_FOUND):
-            if stat.S_ISCHR(status.st_mode):
-                removed += (name + "/",)
-            elif has_content(status) and not (name + "/").startswith(removed):
-                kind = os.path.splitext(name)[1] or ("*" if status.st_mode & 0o111 else "")
-                if len(kinds.setdefault(kind, [])) < 2:
-                    kinds[kind].append(name + "*" * (kind == "*"))
-    return [name for names in kinds.values() for name in names][:2 * MOST_FOUND]
-
-
-def describe_image(image: Found, paths: list[str]) -> Found:
+def describe_image(image: Found) -> Found:
     config = image.get("Config") or {}
-    volumes = sorted({"/" + os.path.normpath(one).strip("/") for one in config.get("Volumes") or {}})
     return {
-        "volumes": volumes,
+        "volumes": sorted({"/" + os.path.normpath(one).strip("/") for one in config.get("Volumes") or {}}),
         "command": config.get("Cmd") or config.get("Entrypoint") or [],
         # Other variables may be secrets.
         "paths": dict(one.split("=", 1) for one in config.get("Env") or [] if re.match(r"\w*DATA\w*=/", one)),
         "check": config.get("Healthcheck"),
-        "files": [name for path in {*volumes, *paths} for name in files_in_image(image, path)],
     }
+
+
+def files_in_container(container: str, path: str, docker: list[str]) -> list[str]:
+    command = [*docker, "cp", f"{container}:{path}", "-"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as reader:
+        try:
+            with tarfile.open(fileobj=reader.stdout, mode="r|") as archive:
+                files = (one for one in archive if one.isfile() and one.size > 0)
+                return samples_of((os.path.join(os.path.dirname(path), one.name), one.mode) for one in files)
+        except tarfile.TarError:
+            # The image lacks this path.
+            return []
+        finally:
+            reader.kill()
+
+
+def files_in_image(image: str, paths: list[str], docker: list[str]) -> list[str]:
+    """Docker shows the files of an image only through a container. This one never starts."""
+    if not paths:
+        return []
+    command = [*docker, "create", "--network=none", "--entrypoint=none", "--", image]
+    container = subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip()
+    if not container:
+        return []
+    try:
+        return [name for path in paths for name in files_in_container(container, path, docker)]
+    finally:
+        subprocess.run([*docker, "rm", "--volumes", container], capture_output=True, check=False)
 
 
 def pull_images(names: list[str], docker: list[str]) -> None:
@@ -224,11 +256,11 @@ def look(request: Found, inspect: Inspect, docker: list[str]) -> Found:
     for wish in request["images"]:
         image = image_named(wish["name"])
         if image:
-            answer["images"][wish["name"]] = describe_image(image, wish["paths"])
+            described = describe_image(image)
+            paths = sorted({*described["volumes"], *wish["paths"]} - set(wish["mounted"]))
+            answer["images"][wish["name"]] = {**described, "files": files_in_image(image["Id"], paths, docker)}
     for wish in request["containers"]:
         container = inspect(f"/containers/{wish['id']}/json")
-        image = container and image_named(container["Image"])
         if container:
-            described = describe_container(container, wish, request["signs"])
-            answer["containers"][wish["id"]] = {**described, "image": describe_image(image or {}, [])}
+            answer["containers"][wish["id"]] = describe_container(container, wish["paths"], request["signs"], inspect)
     return answer

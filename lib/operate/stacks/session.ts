@@ -100,7 +100,12 @@ export async function onAnyManager<T>(
   managers: readonly string[],
   use: (session: ManagerSession) => Promise<T>,
 ): Promise<T | undefined> {
-  return await useOnce(await open(operator, managers), use);
+  try {
+    return await useOnce(await open(operator, managers), use);
+  } catch (error) {
+    if (error instanceof OperateError && error.code === 'CommandRefused') return undefined;
+    throw error;
+  }
 }
 
 async function useOnce<T>(

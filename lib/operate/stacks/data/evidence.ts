@@ -71,15 +71,16 @@ function imageQuestions(
   const name = imageOf(service.spec);
   const doubtful = (results?.storage?.get(service.name)?.localData ?? []).map(({ target }) => target);
   const paths = [...new Set([...keptPaths(stack, service), ...doubtful])];
+  const mounted = outlineOf(service.spec).mounts.flatMap(({ target }) => (paths.includes(target) ? [] : [target]));
   const ready = nodes.filter(({ isReady }) => isReady);
   if (Object.hasOwn(unresolved, name) || withoutDigest(name) === name) {
     return ready
       .slice(0, MOST_MACHINES)
-      .map(({ hostname }) => ({ machine: hostname, image: { name, paths, pull: false } }));
+      .map(({ hostname }) => ({ machine: hostname, image: { name, paths, mounted, pull: false } }));
   }
   const eligible = eligibleNodes(service.spec, ready);
   const machine = around.machine ?? eligible[around.turn % eligible.length]?.hostname;
-  return machine === undefined ? [] : [{ machine, image: { name, paths, pull: true } }];
+  return machine === undefined ? [] : [{ machine, image: { name, paths, mounted, pull: true } }];
 }
 
 /** The paths inside the service's disks at which it will have another volume. */

@@ -41,6 +41,8 @@ export interface ImageQuestion {
   readonly name: string;
   /** Folders in which to list its files. */
   readonly paths: readonly string[];
+  /** The `VOLUME` paths whose files don't matter. */
+  readonly mounted: readonly string[];
   /** Whether the machine pulls the image if it lacks it. */
   readonly pull: boolean;
 }
