@@ -15,7 +15,7 @@ import { pageOf, table } from './markdown.ts';
 const FILE = new URL('../docs/cli.md', import.meta.url);
 
 /** The AWS calls of commands. `test/docs/calls.long.test.ts` counts them. */
-export const CALLS = { status: 17, 'status --no-ask': 9, doctor: 34 } as const;
+export const CALLS = { status: 17, 'status --no-ask': 9, doctor: 40 } as const;
 
 /** The whole page, with a newline at the end. */
 export function cliDocument(): string {

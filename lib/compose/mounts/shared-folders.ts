@@ -7,7 +7,7 @@ import { isForUploads, isScratch } from './signs.ts';
 
 /** A folder that a service writes through a mount of its sources, and that another service mounts, too. */
 export interface SharedFolder extends Bind {
-  /** The service runs without it, and has what it wrote in its container. */
+  /** The service runs without it, and keeps what it writes to itself. */
   readonly isApart: boolean;
 }
 

@@ -50,8 +50,8 @@ export function notesOf(all: ReadonlyMap<string, Rewritten>): readonly string[] 
 export function apartWarnings({ service, apart = [] }: Fated, stack: string): readonly string[] {
   return apart.map(
     ({ source, target }) =>
-      `${service} writes ${target} into its container, so the services that mount ${source.name} don't see it. To save ` +
-      `it, run \`everswarm volumes keep ${stack}_${service}:${target}\`. Then add the mount \`${source.name}:${target}\``,
+      `the services that mount ${source.name} don't see what ${service} writes to ${target}. If that has no disk yet, run ` +
+      `\`everswarm volumes keep ${stack}_${service}:${target}\`. Then add the mount \`${source.name}:${target}\``,
   );
 }
 

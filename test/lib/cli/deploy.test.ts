@@ -49,7 +49,8 @@ describe('everswarm deploy', () => {
       'shop runs after 3 s.',
     ]);
     assert.match(await it.lastEvent(), /^action deploy shop: 2 changes \(by ana@laptop\)$/);
-    assert.equal(it.actions().at(-1), 'unused');
+    // No machine has described the image, so a second plan checks it after the start.
+    assert.deepEqual(it.actions().slice(-2), ['unused', 'plan']);
   });
 
   it('keeps what ran before its first write, and marks the deployment only if it is good', async () => {

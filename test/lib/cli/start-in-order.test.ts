@@ -21,7 +21,14 @@ describe('deploy with depends_on', () => {
     const { exit, after, text } = await it.deploy();
     assert.equal(exit, 0, text);
     assert.deepEqual(after, { db: 0, cache: 0, mail: 1, migrate: 60, web: 110 });
-    assert.equal(it.actions().filter((action) => action === 'plan').length, 1);
+    // The last action is the check of the images that no machine has described.
+    assert.equal(
+      it
+        .actions()
+        .slice(0, -1)
+        .filter((action) => action === 'plan').length,
+      1,
+    );
     assert.deepEqual([it.policyOf('migrate'), it.policyOf('web')], ['none', undefined]);
     assert.match(text, /migrate +new: nginx:1\n +waits until db is healthy\n +runs once\n/);
     const again = await it.deploy();
@@ -82,7 +89,7 @@ describe('deploy with depends_on', () => {
     const { exit, after, text } = await it.deploy();
     assert.deepEqual([exit, after['migrate'], after['web']], [0, 60, 110], text);
     const writes = it.actions().filter((action) => action === 'plan' || action === 'apply');
-    assert.deepEqual(writes, ['plan', 'apply', 'apply', 'apply', 'plan', 'apply']);
+    assert.deepEqual(writes, ['plan', 'apply', 'apply', 'apply', 'plan', 'apply', 'plan']);
   });
 
   it('does not begin to repeat a migration when its last dependent is gone', async () => {

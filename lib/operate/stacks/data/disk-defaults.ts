@@ -81,7 +81,7 @@ export function addDefaults(service: PlannedService, { asked, image, getsTasks }
   const own = [PERIOD, PACE].reduce((spec, path) => withValue(spec, path, at(asked, ...path)), service.spec);
   const startLimit = keepsLimits(own) ? undefined : startLimitOf(own, image);
   if (!getsTasks) {
-    const isShort = startLimit !== undefined && lacksStartPeriod(service.spec, image);
+    const isShort = startLimit !== undefined && lacksStartPeriod(current ?? service.spec, image);
     return { startLimit, ...(isShort && warnOf(shortStartInWords(name, startLimit))) };
   }
   const timed = withStartPeriod(own, image);

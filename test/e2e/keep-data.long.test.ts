@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { after, before, describe, it } from 'node:test';
+import { unfitHost } from '../lab/machines/unfit-host.ts';
+import { sharedCluster } from './deployed-cluster.ts';
+import { ServiceFolder } from './service-folder.ts';
+
+const IMAGE = `docker commit --change 'VOLUME /srv/store/data' "$(docker create --name seed busybox)" acme/store:1; docker rm seed`;
+
+/** As a database does, it imports only into an empty folder, and writes a last line when it is stopped. */
+const SERVER = `trap 'echo stopped >> /srv/store/data/log; exit 0' TERM
+        [ -e /srv/store/imported ] || { sleep 6; touch /srv/store/imported; }
+        mkdir -p /srv/store/data/cache; echo x > /srv/store/data/cache/page; sleep 99999 & wait`;
+
+const compose = (more: string, volume = 'store') => `
+services:
+  db:
+    image: acme/store:1
+    command:
+      - sh
+      - -c
+      - |
+        ${SERVER}
+    environment: { RELEASE: "\${RELEASE:-1}" }
+    healthcheck: { test: ls /srv/store/imported, interval: 1s, retries: 2 }
+    volumes: ["${volume}:/srv/store"]
+volumes:
+  ${volume}: { name: ${volume} }
+${more}`;
+
+// The short form of `npm run bench:data`.
+describe('the data of a service on real engines', { skip: await unfitHost() }, () => {
+  const { get, lastTests } = sharedCluster('services');
+  let folder: ServiceFolder;
+
+  async function everswarm(code: number, line: string, env = {}): Promise<string> {
+    const ended = await folder.everswarm(line.split(' '), { env });
+    const text = `${ended.stdout}\n${ended.stderr}`;
+    assert.equal(ended.code, code, text);
+    return text.replaceAll(/\s+/g, ' ');
+  }
+
+  before(async () => {
+    const { stage } = get();
+    folder = await ServiceFolder.create(stage);
+    const running = (await stage.machines.all()).filter(({ state }) => state === 'running');
+    await Promise.all(running.map(({ id }) => stage.engines.run(id, ['sh', '-c', IMAGE])));
+  });
+
+  after(() => folder?.[Symbol.asyncDispose]());
+
+  it('outlasts a first start that is slower than its health check allows', async () => {
+    await folder.write('compose.yaml', compose('x-everswarm db:/srv/store/data: skip'));
+    const text = await everswarm(0, 'deploy vault --yes');
+    assert.match(text, /db: not healthy after 2 s.* ls: \/srv\/store\/imported: No such file/);
+    const [own, once] = await Promise.all([
+      everswarm(0, 'exec vault_db hostname'),
+      everswarm(0, 'run vault_db hostname'),
+    ]);
+    assert.equal(own.trim(), 'db');
+    assert.match(once, /^[0-9a-f]{12} /);
+  });
+
+  it('stays on its disk, which no second stack gets', async () => {
+    await folder.write('renamed.yaml', compose('', 'other'));
+    const [renamed, second] = await Promise.all([
+      everswarm(2, 'deploy vault -f renamed.yaml --yes'),
+      everswarm(2, 'deploy staging --yes'),
+    ]);
+    assert.match(renamed, /`other: \{ name: store \}`.*`--skip store`/);
+    assert.match(second, /has the data of vault_db/);
+  });
+
+  it("is found in its image's volume before the task ends, and one command moves it to a disk", async () => {
+    await folder.write('compose.yaml', compose(''));
+    await everswarm(0, 'exec vault_db cp /etc/passwd /srv/store/data/orders');
+    const refused = await everswarm(2, 'deploy vault --yes', { RELEASE: '2' });
+    const [, command = ''] = /`everswarm (volumes keep .*?)`/.exec(refused) ?? [];
+    assert.equal(command, 'volumes keep vault_db:/srv/store/data');
+    assert.doesNotMatch(await everswarm(0, `${command} --yes`), /warning/);
+    assert.doesNotMatch(await everswarm(0, 'deploy vault --yes', { RELEASE: '2' }), /warning/);
+    const kept = await everswarm(0, 'exec vault_db cat /srv/store/data/log /srv/store/data/orders');
+    assert.match(kept, /^stopped stopped root:/);
+  });
+
+  it('leaves no disk that a person has deleted', async () => {
+    await everswarm(0, 'remove vault --yes');
+    const volumes = ['store', 'vault_unnamed.db.srv.store.data'];
+    await Promise.all(volumes.map((volume) => everswarm(0, `volumes delete ${volume} --yes`)));
+    assert.doesNotMatch(await everswarm(0, 'volumes'), /ready/);
+  });
+
+  lastTests();
+});
