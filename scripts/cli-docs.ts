@@ -65,6 +65,7 @@ const ABOUT: readonly string[] = [
     Object.entries(CALLS).map(([command, calls]) => [`\`${command}\``, String(calls)]),
   ),
   'Each refresh of `status --watch` costs as much as one `status`.',
+  '`doctor` needs some more for each machine that runs a task.',
 ];
 
 function commandPart({

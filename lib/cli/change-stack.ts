@@ -22,7 +22,7 @@ import { stackPlanLines, stackPlanNotes } from './views/stack-plan-view.ts';
 
 export const SKIP_OPTION = {
   flags: '--skip <volume>',
-  what: 'let a service go on without the data of this volume; a disk stays',
+  what: 'let a service continue without the data of this volume; a disk stays',
   repeatable: true,
 } as const;
 

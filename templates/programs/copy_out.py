@@ -8,6 +8,7 @@ import fcntl
 import json
 import os
 import shutil
+import signal
 import subprocess
 import time
 from typing import Any
@@ -91,7 +92,8 @@ class CopyOut:
     def first_copy(self) -> None:
         created = []
         try:
-            self.docker("pause", self.container)
+            if not json.loads(self.docker("container", "inspect", self.container))[0]["State"]["Paused"]:
+                self.docker("pause", self.container)
             for volume, path in self.folders.items():
                 self.create(volume)
                 created.append(volume)
@@ -117,16 +119,20 @@ class CopyOut:
             self.tell("failed", str(error))
 
     def start(self) -> None:
-        """Begins the work, unless it is under way. It outlasts this command, and keeps the lock until its end."""
+        """Begins the work, which outlasts this command and has the lock until its end."""
         lock = os.open(self.note + ".lock", os.O_CREAT | os.O_RDWR, 0o600)
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            return
+            # The operator of an earlier attempt is gone. That copy is old, and may have other folders.
+            os.killpg(int(os.pread(lock, 20, 0)), signal.SIGKILL)
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        os.ftruncate(lock, 0)
         self.tell("copying")
         if os.fork() == 0:
             try:
                 os.setsid()
+                os.pwrite(lock, str(os.getpid()).encode(), 0)
                 for stream in range(3):
                     os.dup2(os.open(os.devnull, os.O_RDWR), stream)
                 self.work()

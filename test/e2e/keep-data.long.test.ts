@@ -4,7 +4,8 @@ import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { sharedCluster } from './deployed-cluster.ts';
 import { ServiceFolder } from './service-folder.ts';
 
-const IMAGE = `docker commit --change 'VOLUME /srv/store/data' "$(docker create --name seed busybox)" acme/store:1; docker rm seed`;
+const IMAGE = `docker commit --change 'VOLUME /srv/store/data' "$(docker create --name seed busybox)" acme/store:1
+docker rm seed`;
 
 /** As a database does, it imports only into an empty folder, and writes a last line when it is stopped. */
 const SERVER = `trap 'echo stopped >> /srv/store/data/log; exit 0' TERM

@@ -22,8 +22,9 @@ export const doctor: CommandDefinition = {
   summary: 'find problems, and say how to fix them',
   detail: [
     'It checks services and their addresses, permissions, the controller, deleted parts of the stack, the quorum, ' +
-      'machines, strangers in the Swarm, Docker, clocks and certificates, images, volumes, data without a disk, launches, ' +
-      'rollouts, join tokens, alarms, and who hears of them. It compares the spec in force with a file.',
+      'machines, strangers in the Swarm, Docker, clocks and certificates, images, volumes, data without a disk, ' +
+      'launches, rollouts, join tokens, alarms, and who hears of them. ' +
+      'It compares the spec in force with a file.',
     'It asks every machine and changes nothing. It exits with 1 if it finds an error. A service in trouble is a warning.',
   ],
   options: [{ ...FILE_OPTION, what: `the spec file to compare with [${DEFAULT_FILE}, if it exists]` }],

@@ -21,7 +21,7 @@ export interface MountFacts {
   readonly surveys: ReadonlyMap<string, Survey>;
   /** By service. */
   readonly built: ReadonlyMap<string, Built>;
-  /** Whether a line says what becomes of a service's data at a path. */
+  /** Whether a line says what happens to a service's data at a path. */
   hasLine(service: string, target: string): boolean;
 }
 

@@ -29,7 +29,8 @@ export const SIGNS = {
     `/(?!\\.tmp(/|$))[._]*(${REMADE})_*(/|$)`,
     OF_THE_SYSTEM,
     '^/(etc|usr/(local/)?(lib|include))(/|$)',
-    '/(nssdb|celerybeat-schedule[^/]*|\\.coverage[^/]*|Thumbs\\.db|[^/]*cache[^/]*\\.\\w+)$|\\.rdb$',
+    '/nssdb(/|$)',
+    '/(celerybeat-schedule[^/]*|\\.coverage[^/]*|Thumbs\\.db|[^/]*cache[^/]*\\.\\w+)$|\\.rdb$',
   ].join('|'),
   database:
     '\\.(db|sqlite3?|duckdb|aof|ibd|wt|mdb|bolt|ldb|sst)$|/(PG_VERSION|ibdata1|schema\\.DAT|segments_\\w+|acme\\.json)$',

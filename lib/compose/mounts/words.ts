@@ -50,8 +50,9 @@ export function notesOf(all: ReadonlyMap<string, Rewritten>): readonly string[] 
 export function apartWarnings({ service, apart = [] }: Fated, stack: string): readonly string[] {
   return apart.map(
     ({ source, target }) =>
-      `the services that mount ${source.name} don't see what ${service} writes to ${target}. If that has no disk yet, run ` +
-      `\`everswarm volumes keep ${stack}_${service}:${target}\`. Then add the mount \`${source.name}:${target}\``,
+      `the services that mount ${source.name} don't see what ${service} writes to ${target}. ` +
+      `If that has no disk yet, run \`everswarm volumes keep ${stack}_${service}:${target}\`. ` +
+      `Then add the mount \`${source.name}:${target}\``,
   );
 }
 

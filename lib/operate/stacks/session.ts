@@ -100,12 +100,13 @@ export async function onAnyManager<T>(
   managers: readonly string[],
   use: (session: ManagerSession) => Promise<T>,
 ): Promise<T | undefined> {
-  try {
-    return await useOnce(await open(operator, managers), use);
-  } catch (error) {
-    if (error instanceof OperateError && error.code === 'CommandRefused') return undefined;
-    throw error;
-  }
+  return await open(operator, managers).then((opened) => useOnce(opened, use), unlessRefused);
+}
+
+/** For a question that may stay without an answer, because a role of the user's own may not allow it. */
+export function unlessRefused(error: unknown): undefined {
+  if (error instanceof OperateError && error.code === 'CommandRefused') return undefined;
+  throw error;
 }
 
 async function useOnce<T>(

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { ServiceSpec } from '../../../lib/operate/stacks/service-spec.ts';
 import type { Containers } from '../../../lib/operate/terminal/in-container.ts';
 import type { ClusterStatus } from '../../../lib/store/store.ts';
-import { planned, service, write } from '../operate/stacks/samples.ts';
+import { containerFacts, planned, service, write } from '../operate/stacks/samples.ts';
 import { DB, deploy, FIRST, mount, REPLICAS, recordsOf, specOf } from '../operate/stacks/volumes/samples.ts';
 import { createServicesWorld, task } from './services-world.ts';
 
@@ -111,5 +111,41 @@ describe('the removal of a stack', () => {
       'shop_data keeps its disk of 10 GiB, for about $1.13 a month with backups; to delete it: ' +
         '`everswarm volumes delete shop_data`',
     ]);
+  });
+});
+
+describe('the first start on a new disk', () => {
+  const spec = specOf('db', [mount('shop_data')], { 'TaskTemplate.ContainerSpec.Healthcheck': { Test: ['CMD', 'a'] } });
+
+  async function start(tasks: (seconds: number) => readonly object[]) {
+    const services = [service('db', { more: { Spec: deploy([spec]).specs[0] } })];
+    const examine = async () => containerFacts({ healthChecks: [{ exitCode: 1, output: 'still importing' }] });
+    const answers = {
+      plan: () => planned([write('db', spec)]),
+      state: (at: number) => ({ services, tasks: tasks(at) }),
+    };
+    const it = await createServicesWorld(answers, { containers: { examine } });
+    for (const name of ['compose.yaml', `${process.cwd()}/compose.yaml`]) it.files.set(name, COMPOSE);
+    const { exit, notes } = await it.runFor(3_600_000, 'deploy', 'shop', '--yes');
+    return { exit, text: notes.join('\n') };
+  }
+
+  it("gets the check's output once after the file's limit, and is waited for", async () => {
+    const { exit, text } = await start((seconds) => [
+      task('db', seconds < 200 ? 'starting' : 'running', { container: 'c' }),
+    ]);
+    assert.deepEqual([exit, text.match(/not healthy after .*\n.*still importing/g)?.length], [0, 1]);
+  });
+
+  it('fails if its task is killed, although the next one is healthy', async () => {
+    const ends = [
+      task('db', 'failed', { container: 'c', error: 'unhealthy container' }),
+      task('db', 'complete', { container: 'c' }),
+    ];
+    for (const end of ends) {
+      const { exit, text } = await start(() => [task('db'), { ...end, createdAt: '2026-01-02T03:04:09Z' }]);
+      assert.match(text, /The data in shop_data .*may be incomplete/);
+      assert.equal(exit, 1);
+    }
   });
 });

@@ -67,10 +67,10 @@ async function readPlan(
 ) {
   const [users, facts] = await Promise.all([readUsers(session), readVolumeFacts(operator, ownPrices(world))]);
   const folders = foldersNamed(operands, users);
-  if (folders !== undefined && (chosen.empty || chosen.from !== undefined)) {
+  const copy = folders && copyOutOf(folders, users, facts);
+  if (copy !== undefined && (chosen.empty || chosen.from !== undefined)) {
     throw new CliError(EXIT.usage, 'a folder has its data only in the task that runs', 'Leave out --from and --empty.');
   }
-  const copy = folders && copyOutOf(folders, users, facts);
   const [volume = ''] = folders?.volumes.values() ?? operands;
   const request = { ...chosen, volume, ...(copy && { from: copy.machine }) };
   const planned = planKeep(

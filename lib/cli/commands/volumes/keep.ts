@@ -58,6 +58,13 @@ export const keepCommand: CommandDefinition = {
     const { operands } = given;
     const named = operands.join(' and ');
     const verb = operands.length === 1 ? 'has a disk' : 'have disks';
+    if (undo && (operands.length > 1 || named.includes(':'))) {
+      throw new CliError(
+        EXIT.usage,
+        `--undo takes one volume, not ${named}`,
+        'Use the name that `everswarm volumes` lists.',
+      );
+    }
     const limit = timeoutOf(timeout);
     const { operator } = await context.connect();
     if (undo) return await withdraw(context, operator, named);

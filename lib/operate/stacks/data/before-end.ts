@@ -26,7 +26,7 @@ export interface Running {
 /** Safety 31: looks before a task ends. */
 export function judgeEnd(service: Running, change: Change, surroundings: Surroundings): Adjusted {
   const silent = change.tasks.flatMap(({ machine, container }) => (container ? [] : [printableLine(machine)]));
-  const unseen = `${shortList([...new Set(silent)])} did not answer, so \`deploy\` can't tell whether a task of ${service.name} has data there`;
+  const unseen = `${shortList([...new Set(silent)])} did not answer, so ${service.name} may lose data there`;
   return together([
     judgeRisks(service, change, surroundings),
     judgeHostName(service, change, surroundings),
@@ -65,7 +65,9 @@ function judgeRisks(service: Running, change: Change, surroundings: Surroundings
   const obstacle = whyNoDisk(service, { asked: change.asked, risks: told }, surroundings);
   const lines = told.map(({ path }) => unnamedLine(name, path, 'skip')).join(' and ');
   const flags = told.map(({ path }) => `--skip ${volumeFor(stack, name, path)}`).join(' ');
-  const consent = `If it may be lost, add ${spec === undefined ? `\`${flags}\` to the command` : `${lines} at the top level of the file`}`;
+  const hasFile = spec !== undefined && tree !== undefined;
+  const words = hasFile ? `${lines} at the top level of the file` : `\`${flags}\` to the command`;
+  const consent = `If it may be lost, add ${words}`;
   const command = rescueCommand(current, told);
   if (obstacle !== undefined) {
     const save = `To save it, run \`everswarm exec ${stack}_${name} tar c ${told.map(({ path }) => path).join(' ')} > saved.tar\``;

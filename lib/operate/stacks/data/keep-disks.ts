@@ -127,6 +127,7 @@ function judgeInnerPaths(service: PlannedService, surroundings: Surroundings): r
     const isForData = paths.some(({ target }) => target === path) && getsImage(service) && containers.length > 0;
     if (above === undefined || isHiddenAlready || skipped.includes(path) || !(isFilled || isForData)) return [];
     const what = own === undefined ? 'the `VOLUME` of its new image' : own.volume;
+    const hidden = isFilled ? 'data' : 'folder';
     const remedy = own === undefined ? 'the former image' : `no mount at ${path}`;
     return refusedUnlessSkipped(
       above.volume,
@@ -134,7 +135,7 @@ function judgeInnerPaths(service: PlannedService, surroundings: Surroundings): r
       { warnings: [`${name} no longer sees what ${above.volume} has at ${path}`] },
       {
         path: own === undefined ? ['image'] : ['volumes', own.index],
-        found: `would hide ${isFilled ? 'the data' : 'the folder'} that ${name} has at ${path} in ${above.volume}, below ${what}`,
+        found: `would hide the ${hidden} that ${name} has at ${path} in ${above.volume}, below ${what}`,
         remedy: isFilled ? remedy : `the line ${unnamedLine(name, path, 'volume')} at the top level`,
       },
     );

@@ -4,7 +4,7 @@ import { IMAGE_SEEN, type ImageSeen, SEEN_PATH } from '../../../compose/mounts/e
 import { SIGNS } from '../../../compose/mounts/signs.ts';
 import type { Operator } from '../../operator.ts';
 import { INSTANCE_ID } from '../leftovers.ts';
-import { onMachine } from '../session.ts';
+import { onMachine, unlessRefused } from '../session.ts';
 
 const WRITTEN = z.array(
   z.object({
@@ -91,7 +91,8 @@ export function looker(operator: Operator): Look {
         }
       });
     const machines = [...Map.groupBy(all, ({ machine }) => machine)].filter(([id]) => INSTANCE_ID.test(id));
-    for (const batch of batchesOf(machines, MACHINES_AT_ONCE)) await Promise.all(batch.map((one) => ask(...one)));
+    for (const batch of batchesOf(machines, MACHINES_AT_ONCE))
+      await Promise.all(batch.map((one) => ask(...one).catch(unlessRefused)));
     return { images, containers };
   };
 }

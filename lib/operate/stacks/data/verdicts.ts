@@ -19,7 +19,7 @@ export function refusedUnlessSkipped(
   problem: ServiceProblem,
 ): Adjusted {
   if (options.skip?.includes(volume)) return accepted;
-  const consent = `To go on without that data, add \`--skip ${volume}\` to the command`;
+  const consent = `To continue without that data, add \`--skip ${volume}\` to the command`;
   // A rollback has no files to change, and shows only what was found.
   if (tree === undefined) return { problems: [{ ...problem, found: `${problem.found}. ${consent}` }] };
   return { problems: [{ ...problem, remedy: `${problem.remedy}. ${consent}` }] };

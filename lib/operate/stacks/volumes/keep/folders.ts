@@ -56,6 +56,7 @@ export function foldersNamed(operands: readonly string[], users: readonly Volume
 /** The service as if it had these folders as local volumes. */
 export function withFolders(user: VolumeUser, folders: Folders | undefined): VolumeUser {
   if (folders?.service !== user.name) return user;
+  const isBegun = [...folders.volumes.values()].every((volume) => mountOf(user, volume));
   const stack = textAt(user.labels, NAMESPACE) ?? '';
   const mounted = (spec: ServiceSpec): ServiceSpec => {
     const lacking = [...folders.volumes].flatMap(([path, volume]) => (mountOf(outlineOf(spec), volume) ? [] : [path]));
@@ -64,7 +65,12 @@ export function withFolders(user: VolumeUser, folders: Folders | undefined): Vol
   const { Spec, PreviousSpec } = user.service;
   const service = { ...user.service, Spec: mounted(Spec), PreviousSpec: PreviousSpec && mounted(PreviousSpec) };
   // No earlier task has left such a volume.
-  return { ...user, ...outlineOf(service.Spec), service, ran: user.ran.filter(({ idleMs }) => idleMs === undefined) };
+  return {
+    ...user,
+    ...outlineOf(service.Spec),
+    service,
+    ran: user.ran.filter(({ idleMs }) => isBegun || idleMs === undefined),
+  };
 }
 
 /** A copy out of a container. */
@@ -104,7 +110,7 @@ const STATE = z.object({ state: z.enum(['copying', 'copied', 'done', 'failed']),
 const POLL_MS = 500;
 
 /**
- * Lets the machine copy (`templates/programs/copy_out.py`). The work goes on without this program.
+ * Lets the machine copy (`templates/programs/copy_out.py`). The work continues without this program.
  * @param until `copied` begins the work, and waits for the first copy. `done` waits for the one after the task's end.
  * @returns why it has failed
  */

@@ -42,7 +42,7 @@ export interface KeepPlan {
   readonly users: readonly VolumeUser[];
   /** @default all are named volumes already */
   readonly folders?: Folders | undefined;
-  /** The tasks of the users, by their full names. @default nobody has looked */
+  /** The tasks of the users, by their full names. @default no machine was asked */
   readonly seen?: ReadonlyMap<string, readonly TaskSeen[]>;
 }
 
