@@ -39,7 +39,8 @@ export async function marksOf(folder: string): Promise<Marks> {
     lines('rev-list', '--max-parents=0', 'HEAD'),
     lines('check-ignore', './any-project'),
   ]);
-  if (isShallow === undefined || ignored.length > 0)
+  const isEmpty = remotes.length + roots.length === 0;
+  if (isShallow === undefined || isEmpty || ignored.length > 0)
     return { computer: shortHash(hostname()), path: shortHash(folder) };
   return {
     path: `/${path}`,

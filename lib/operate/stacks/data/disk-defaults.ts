@@ -2,7 +2,7 @@ import type { ImageSeen } from '../../../compose/mounts/evidence/image.ts';
 import { age } from '../../../words.ts';
 import { isScheduled } from '../../jobs/template.ts';
 import type { Adjusted, Adjustment, PlannedService } from '../adjust-specs.ts';
-import { isJob, runsOnce } from '../safety/condition.ts';
+import { isJob, runsOnce, usesHostNetwork } from '../safety/condition.ts';
 import { at, listAt, numberAt, type ServiceSpec, textAt } from '../service-spec.ts';
 import { outlineOf } from '../volumes/mounts.ts';
 import { withValue } from '../write-service.ts';
@@ -89,6 +89,8 @@ export function addDefaults(service: PlannedService, { asked, image, getsTasks }
   const lines = isLonger ? ['a start may take 30 minutes before its health check counts'] : [];
   if (at(timed, ...HOSTNAME) || (current !== undefined && servesDisk(current)))
     return { spec: timed, startLimit, lines };
+  // There, the name would lead to no address, and Java, for one, fails without it.
+  if (usesHostNetwork(timed)) return { spec: timed, startLimit, lines };
   // templates/programs/terminal/once.py knows this name, too.
   const hostname = name.replaceAll(/[_.]/g, '-');
   return {

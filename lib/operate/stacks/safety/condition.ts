@@ -61,3 +61,7 @@ export function hasHealthcheck(spec: ServiceSpec): boolean {
   const [kind = 'NONE'] = listAt(spec, 'TaskTemplate', 'ContainerSpec', 'Healthcheck', 'Test');
   return kind !== 'NONE';
 }
+
+export function usesHostNetwork(spec: ServiceSpec): boolean {
+  return listAt(spec, 'TaskTemplate', 'Networks').some((network) => at(network, 'Target') === 'host');
+}

@@ -5,7 +5,7 @@ import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adju
 import { replicasOf } from '../compare-specs.ts';
 import { at, listAt, numberAt, type ServiceSpec, textAt } from '../service-spec.ts';
 import { withValue } from '../write-service.ts';
-import { hasHealthcheck, isJob, runsOnce } from './condition.ts';
+import { hasHealthcheck, isJob, runsOnce, usesHostNetwork } from './condition.ts';
 import { hasRoomForAnother } from './places.ts';
 import type { Situation } from './situation.ts';
 
@@ -129,7 +129,7 @@ function hasAddress(spec: ServiceSpec): boolean {
 
 function hasHostPort(spec: ServiceSpec): boolean {
   return (
-    listAt(spec, 'TaskTemplate', 'Networks').some((network) => textAt(network, 'Target') === 'host') ||
+    usesHostNetwork(spec) ||
     listAt(spec, 'EndpointSpec', 'Ports').some(
       (port) => textAt(port, 'PublishMode') === 'host' && (numberAt(port, 'PublishedPort') ?? 0) > 0,
     )

@@ -60,8 +60,9 @@ describe('the host name of a service with a disk', () => {
     assert.equal(hostOf(await deployed([db({ Test })], { running })), 'rabbit');
   });
 
-  it('is not given to a job, or to a service without a disk', async () => {
+  it("is not given to a job, on the machine's network, or without a disk", async () => {
     const job = db(undefined, { 'Labels.everswarm.schedule': '0 * * * *', 'Mode.Replicated.Replicas': 0 });
-    for (const spec of [job, specOf('db', [])]) assert.equal(hostOf(await deployed([spec])), undefined);
+    const onHost = db(undefined, { 'TaskTemplate.Networks': [{ Target: 'host' }] });
+    for (const spec of [job, onHost, specOf('db', [])]) assert.equal(hostOf(await deployed([spec])), undefined);
   });
 });
