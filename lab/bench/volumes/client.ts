@@ -21,14 +21,17 @@ const SEARCH_EVERY = 3;
  */
 export class Client implements AsyncDisposable {
   readonly #lab: string;
+  readonly #isWanted: (server: MachineProcess) => boolean;
   readonly #writing: AsyncDisposable;
   #commits: Commit[] = [];
   #open: { readonly connection: Connection; readonly server: MachineProcess } | undefined;
   #tries = 0;
   #problem = '';
 
-  constructor(lab: string) {
+  /** @param isWanted chooses among several databases */
+  constructor(lab: string, isWanted: (server: MachineProcess) => boolean = () => true) {
     this.#lab = lab;
+    this.#isWanted = isWanted;
     this.#writing = repeat(PAUSE_MS, () => this.#write());
   }
 
@@ -76,7 +79,7 @@ export class Client implements AsyncDisposable {
   }
 
   async #connect(): Promise<{ connection: Connection; server: MachineProcess }> {
-    const [server] = processesNamed(this.#lab, 'postgres');
+    const server = processesNamed(this.#lab, 'postgres').find(this.#isWanted);
     if (server === undefined) throw new DatabaseError('no server runs');
     const connection = await Connection.open(`/proc/${server.pid}/root/run/postgresql/.s.PGSQL.5432`);
     await connection.query('create table if not exists commits (number integer primary key)');

@@ -1,33 +1,16 @@
-import { createHash } from 'node:crypto';
-import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hostAptOptions, hostAptSources } from '../../machines/image/bootstrap.ts';
-import { SUITE } from '../../machines/image/recipe.ts';
-import { ensureTree } from '../../machines/image/tree-cache.ts';
 import { enterCommand } from '../../machines/real/enter-command.ts';
-import { DEFAULT_CACHE_DIRECTORY } from '../../machines/real/fleet.ts';
-import { attempt, run } from '../../machines/real/run.ts';
+import { attempt } from '../../machines/real/run.ts';
+import { ensureArchive } from '../debian-archive.ts';
 import { processesNamed } from './processes.ts';
 import { repeat } from './repeat.ts';
 
 export const POSTGRES = 'postgres:15';
-const PACKAGES = 'postgresql-15,busybox-static';
-const SCRIPT = join(import.meta.dirname, 'postgres-tree.sh');
 
 /** Returns the archive with the image's files. Builds it once, from Debian's packages. */
-export async function ensurePostgres(): Promise<string> {
-  const key = createHash('sha256').update(`${SUITE} ${PACKAGES} ${await readFile(SCRIPT, 'utf8')}`);
-  const path = join(DEFAULT_CACHE_DIRECTORY, `postgres-${key.digest('hex').slice(0, 16)}`);
-  await ensureTree(path, async (target) => {
-    const tree = join(target, 'packages');
-    await mkdir(target);
-    const options = (await hostAptOptions()).map((option) => `--aptopt=${option}`);
-    const what = ['--mode=root', '--variant=extract', '--format=directory', `--include=${PACKAGES}`];
-    await run('mmdebstrap', [...what, ...options, SUITE, tree, ...(await hostAptSources())]);
-    await run('sh', [SCRIPT, tree, join(target, 'files.tar')]);
-    await rm(tree, { recursive: true });
-  });
-  return join(path, 'files.tar');
+export function ensurePostgres(): Promise<string> {
+  const script = join(import.meta.dirname, 'postgres-tree.sh');
+  return ensureArchive({ kind: 'postgres', packages: ['postgresql-15', 'busybox-static'], script });
 }
 
 /** For `docker import --change`. */

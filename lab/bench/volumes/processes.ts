@@ -22,6 +22,11 @@ export function processesNamed(lab: string, name: string): readonly MachineProce
     });
 }
 
+/** Whether a process has started with this variable, such as `SITE=shop`. */
+export function hasVariable({ pid }: MachineProcess, variable: string): boolean {
+  return read(String(pid), 'environ').split('\0').includes(variable);
+}
+
 /** Empty if the process has ended. */
 function read(pid: string, file: string): string {
   try {
