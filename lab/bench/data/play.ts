@@ -1,0 +1,44 @@
+import { join } from 'node:path';
+import type { Progress } from '../../demo/progress.ts';
+import type { Stage } from '../../demo/stage.ts';
+import { type Ended, Project } from './project.ts';
+import type { Row } from './rows/row.ts';
+import { Score } from './score.ts';
+
+export interface Bench {
+  readonly stage: Stage;
+  readonly progress: Progress;
+  readonly directory: string;
+  readonly verbose: boolean;
+}
+
+/** Rows mostly wait for Swarm. With more at once, two cores would slow them all down. */
+const LANES = 4;
+
+/** Plays rows side by side. @returns their scores, in the order of the rows */
+export async function playAll(rows: readonly Row[], bench: Bench): Promise<readonly Score[]> {
+  const scores: Score[] = [];
+  const left = rows.entries();
+  const lane = async (): Promise<void> => {
+    for (const [at, row] of left) scores[at] = await play(row, bench);
+  };
+  await Promise.all(Array.from({ length: LANES }, lane));
+  return scores;
+}
+
+async function play(row: Row, { stage, progress, directory, verbose }: Bench): Promise<Score> {
+  const score = new Score(row.name, row.image.program);
+  const onEnded = ({ transcript }: Ended): void => {
+    progress.say(`${row.name}: ${verbose ? transcript.replaceAll('\n', '\n    ') : transcript.split('\n', 1).join()}`);
+  };
+  const project = new Project({ stage, score, directory: join(directory, row.name), onEnded }, row.name);
+  try {
+    await row.play(project);
+    // Its health checks would slow the next rows down.
+    await project.everswarm('remove', project.stack, '--yes');
+  } catch (error) {
+    score.did.push('the row ended early');
+    score.faults.push(error instanceof Error ? error.message : String(error));
+  }
+  return score;
+}
