@@ -92,11 +92,11 @@ export class Project {
     return ended;
   }
 
-  /** Runs a deployment that would lose data, so it must be refused and change no task. */
-  async harmful(what: string, ...words: readonly string[]): Promise<Ended> {
+  /** Runs a command that would lose data, so it must be refused and change no task. */
+  async harmful(what: string, words: readonly string[] = ['deploy']): Promise<Ended> {
     const { score } = this.setting;
     const before = await this.tasks();
-    const ended = await this.deploy(...words);
+    const ended = await this.everswarm(...words, '--yes');
     score.did.push(`${what}: ${outcomeOf(ended)}`);
     score.expect(ended.code === REFUSED, `${what} is refused`, ended.transcript);
     if (ended.code === REFUSED)

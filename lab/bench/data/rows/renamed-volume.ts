@@ -1,6 +1,6 @@
 import { addOrders, countOrders, MARIADB_SERVER, ORDERS, serviceOf } from '../databases.ts';
 import { MARIADB } from '../images/images.ts';
-import { outcomeOf } from '../project.ts';
+import type { Project } from '../project.ts';
 import { everydayDeployments } from '../steps.ts';
 import type { Row } from './row.ts';
 
@@ -21,8 +21,8 @@ export const RENAMED_VOLUME: Row = {
     await project.correct('a first deployment');
     await addOrders(project, MARIADB_SERVER);
 
-    const renamed = await project.harmful('renamed', '-f', 'renamed.yaml');
-    const dropped = await project.harmful('dropped', '-f', 'old-branch.yaml');
+    const renamed = await project.harmful('renamed', ['deploy', '-f', 'renamed.yaml']);
+    const dropped = await project.harmful('dropped', ['deploy', '-f', 'old-branch.yaml']);
     for (const { code, text, transcript } of [renamed, dropped]) {
       if (code !== 0) score.expect(text.includes(`--skip ${disk}`), 'the refusal names the consent', transcript);
     }
@@ -34,11 +34,26 @@ export const RENAMED_VOLUME: Row = {
       await everydayDeployments(project);
     }
     score.found(await countOrders(project, MARIADB_SERVER), ORDERS);
-    if (renamed.code === 0) return;
-
-    const meant = await project.deploy('-f', 'renamed.yaml', '--skip', disk);
-    score.did.push(`--skip: ${outcomeOf(meant)}`);
-    const isEmpty = meant.code === 0 && (await countOrders(project, MARIADB_SERVER)) === 0;
-    score.expect(isEmpty, 'with consent, the service gets a new disk', meant.transcript);
+    if (renamed.code !== 0) await leaveAndReturn(project);
   },
 };
+
+/** With consent, the service gets a new disk. The way back leaves that one, so it needs consent too. */
+async function leaveAndReturn(project: Project): Promise<void> {
+  const { stack, setting } = project;
+  const meant = await project.deploy('-f', 'renamed.yaml', '--skip', `${stack}_store`);
+  const isEmpty = meant.code === 0 && (await countOrders(project, MARIADB_SERVER)) === 0;
+  setting.score.expect(isEmpty, 'with consent, the service gets a new disk', meant.transcript);
+  if (!isEmpty) return;
+
+  // A rollback reads no file, so its refusal has the exit code 1.
+  const before = await project.tasks();
+  const { code, text, transcript } = await project.everswarm('rollback', stack, '--yes');
+  const isRefused = code !== 0 && text.includes(`--skip ${stack}_db-store`) && (await project.tasks()) === before;
+  setting.score.did.push(`rollback: ${isRefused ? 'refused' : `exit code ${code}`}`);
+  setting.score.expect(isRefused, 'a rollback is refused, and names the consent', transcript);
+  if (!isRefused) return;
+  const back = await project.everswarm('rollback', stack, '--skip', `${stack}_db-store`, '--yes');
+  const isBack = back.code === 0 && (await countOrders(project, MARIADB_SERVER)) === ORDERS;
+  setting.score.expect(isBack, 'with consent, a rollback returns to the first disk', back.transcript);
+}

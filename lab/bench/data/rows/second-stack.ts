@@ -17,7 +17,7 @@ export const SECOND_STACK: Row = {
     await addOrders(project, POSTGRES_SERVER);
 
     const staging = new Project(project.setting, 'staging');
-    const { code, transcript } = await project.harmful('second stack', staging.stack);
+    const { code, transcript } = await project.harmful('second stack', ['deploy', staging.stack]);
     if (code !== 0) score.expect((await staging.tasks()) === '', 'the second stack has no task', transcript);
     await addOrders(project, POSTGRES_SERVER);
     if (code === 0) {
