@@ -1,5 +1,5 @@
 import type { Cluster } from '../../cluster/cluster.ts';
-import { linksOn } from '../../cluster/disks/disks.ts';
+import { diskById, linksOn, liveMachineAt } from '../../cluster/disks/disks.ts';
 import { DISK_LIMITS } from '../../cluster/disks/labels.ts';
 import { isLive } from '../../cluster/groups.ts';
 import type { InstanceSeen, VolumeSeen } from '../../observe/observation.ts';
@@ -55,10 +55,19 @@ export function toDetach(cluster: Cluster, disk: VolumeSeen): Next | undefined {
 }
 
 /** Disks that wait for the same machine take the free names in the order of their ids. */
-function freeDevice({ diskVolumes, disks }: Cluster, disk: VolumeSeen, machine: InstanceSeen): string | undefined {
+function freeDevice(cluster: Cluster, disk: VolumeSeen, machine: InstanceSeen): string | undefined {
+  const { diskVolumes, disks } = cluster;
   const used = new Set(diskVolumes.flatMap(({ attachedTo, device }) => (attachedTo === machine.id ? [device] : [])));
-  const before = disks.filter(
-    ({ seen, machine: own }) => own?.id === machine.id && seen?.state === 'available' && seen.id < disk.id,
-  );
+  const before = disks.filter(({ seen, machine: home, order, record: { change } }) => {
+    // The new disk of a copy goes to the machine with the data first.
+    const from = order?.what === 'copy' && change?.isCopied !== true ? order.from : undefined;
+    const [own, to] = from === undefined ? [seen, home] : [diskById(cluster, change?.diskId), sourceOf(cluster, from)];
+    return to?.id === machine.id && own?.state === 'available' && own.id < disk.id;
+  });
   return DEVICES.filter((device) => !used.has(device))[before.length];
+}
+
+/** The machine that an order to copy names, by its instance id or its logical ID. */
+export function sourceOf(cluster: Cluster, from: string): InstanceSeen | undefined {
+  return cluster.instancesById.get(from) ?? liveMachineAt(cluster, from);
 }

@@ -1,11 +1,11 @@
 import type { Cluster } from '../../cluster/cluster.ts';
-import { type Disk, diskById, disksNamed, liveMachineAt } from '../../cluster/disks/disks.ts';
+import { type Disk, diskById, disksNamed } from '../../cluster/disks/disks.ts';
 import { type Home, homesOf } from '../../cluster/disks/homes.ts';
 import type { DiskChange, DiskOrder, DiskRecord } from '../../cluster/disks/records.ts';
 import { isLive } from '../../cluster/groups.ts';
 import type { VolumeSeen } from '../../observe/observation.ts';
 import type { VolumesSeen } from '../../observe/volumes-seen.ts';
-import { holderOf, isInOutage, SEE_HEALTH, SEE_STATUS, toAttach, toDetach } from './attachments.ts';
+import { holderOf, isInOutage, SEE_HEALTH, SEE_STATUS, sourceOf, toAttach, toDetach } from './attachments.ts';
 import { toCreate } from './find.ts';
 import { isLabelled } from './lost.ts';
 import { toReserve } from './reserve.ts';
@@ -154,7 +154,7 @@ function toCopy(cluster: Cluster, disk: Ordered<OrderOf<'copy'>>, home: Home): N
 }
 
 function toFill(cluster: Cluster, { order, change }: Ordered<OrderOf<'copy'>>, from: string): Next {
-  const source = cluster.instancesById.get(from) ?? liveMachineAt(cluster, from);
+  const source = sourceOf(cluster, from);
   if (source === undefined || !isLive(source) || source.state === 'unknown') {
     return waitFor(`${from} to run, which has its data`, `if that machine is gone, ${WITHDRAW}`);
   }

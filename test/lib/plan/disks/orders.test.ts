@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { nodeIdOf, nodesOf, probeAll, zoneOfIp } from '../../../support/cluster.ts';
-import { M1, W1 } from '../planned.ts';
+import { M1, planned, W1 } from '../planned.ts';
 import {
   changeDisk,
   DATA,
@@ -102,6 +102,20 @@ describe('the copy of a local volume', () => {
     assert.deepEqual(diskPlan(cluster).kinds, ['createDisk']);
     listed(cluster, { services: [{ ...DB, wishes: [], local: [DATA] }] });
     assert.deepEqual(diskPlan(cluster).kinds, []);
+  });
+
+  it('gives the new disks of two volumes different devices on the machine with the data', () => {
+    const cluster = wishing();
+    ordered(cluster, copy, { diskId: 'vol-a' });
+    const [record, order] = [cluster.records.disks.get(DATA), cluster.records.diskOrders.get(DATA)];
+    assert.ok(record && order);
+    const volume = 'shop_media';
+    cluster.records.disks.set(volume, { ...record, volume, change: { order: 7, diskId: 'vol-b' } });
+    cluster.records.diskOrders.set(volume, { ...order, volume });
+    const mark = 'restoring';
+    cluster.volumes.push(diskSeen('vol-a', { mark }), diskSeen('vol-b', { mark, disk: { volume, sizeGiB: 10 } }));
+    const devices = planned(cluster).actions.flatMap((one) => (one.kind === 'attachDisk' ? one.device : []));
+    assert.deepEqual(devices, ['/dev/sdg', '/dev/sdh']);
   });
 
   it('keeps the disk of a volume that has one, and only sets the local volumes aside', () => {
