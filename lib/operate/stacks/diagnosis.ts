@@ -25,6 +25,8 @@ export interface Diagnosis {
 export const MOST_LINES = 20;
 const MOST_CHECK_LINES = 5;
 const LONGEST_LINE = 500;
+/** The clients of MariaDB and MySQL begin each error with it. */
+const BELL = '\u0007';
 
 export function diagnose(evidence: Evidence): Diagnosis {
   const check = failedCheck(evidence);
@@ -49,7 +51,9 @@ function whyEnded(wasUnhealthy: boolean): string {
 }
 
 export function lastOf(texts: readonly string[], most: number): readonly string[] {
-  const lines = texts.flatMap((text) => printable(text).split('\n')).filter((line) => line.trim() !== '');
+  const lines = texts
+    .flatMap((text) => printable(text.replaceAll(BELL, '')).split('\n'))
+    .filter((line) => line.trim() !== '');
   const cut = (line: string) => (line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE).toWellFormed()}…` : line);
   return lines.slice(-most).map((line) => cut(line.trimEnd()));
 }

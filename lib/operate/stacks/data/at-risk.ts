@@ -5,6 +5,7 @@ import { below } from '../../../compose/mounts/paths.ts';
 import { isScratch } from '../../../compose/mounts/signs.ts';
 import { recognise } from '../../../compose/mounts/unnamed/known-images.ts';
 import { VOLUME_LABELS } from '../../../names.ts';
+import { compareText } from '../../../text-order.ts';
 import { imageOf } from '../safety/check-images.ts';
 import { at, nameOf, type ServiceSpec, textAt } from '../service-spec.ts';
 import { outlineOf, type VolumeMount } from '../volumes/mounts.ts';
@@ -41,7 +42,8 @@ export function isGivenUp(spec: ServiceSpec, { path, file = path }: Risk): boole
 /** What the tasks of a running service have outside its named volumes. No folder lies inside another one. */
 export function risksOf(spec: ServiceSpec, tasks: readonly TaskSeen[]): readonly Risk[] {
   const found = tasks.flatMap(({ container }) => (container === undefined ? [] : risksIn(spec, container)));
-  const all = [...new Map(found.toReversed().map((risk) => [risk.path, risk])).values()].toReversed();
+  const all = [...new Map(found.toReversed().map((risk) => [risk.path, risk])).values()];
+  all.sort((a, b) => compareText(a.path, b.path));
   return all.filter((risk) => !all.some((outer) => outer.place === risk.place && below(outer.path, risk.path)));
 }
 

@@ -76,7 +76,7 @@ function judgeRisks(service: Running, change: Change, surroundings: Surroundings
   if (!change.endsTasks || tree === undefined || kept.length === 0) {
     return { warnings: [`${name} ${found}. To move it to a disk, run ${command}. ${consent}`] };
   }
-  const remedy = `${command} first, which moves it to a disk. ${consent}`;
+  const remedy = `${command} first, which moves the data to a disk. ${consent}`;
   return { problems: [{ path: [], found: `${found}. This deployment would end that task`, remedy }] };
 }
 

@@ -51,7 +51,7 @@ function judgeMount(former: VolumeMount, service: PlannedService, surroundings: 
   const instead = next === undefined ? 'no volume' : next.volume === volume ? 'another `subpath`' : next.volume;
   return refusedUnlessSkipped(volume, surroundings, left, {
     path: next === undefined ? ['volumes'] : ['volumes', next.index],
-    found: `would give ${name} ${instead} at ${target}, where it has its data in ${volume}`,
+    found: `would ${surroundings.tree ? `give ${name}` : 'get'} ${instead} at ${target}, where it has its data in ${volume}`,
     remedy: lineThatKeeps({ former, next }, service, surroundings),
   });
 }

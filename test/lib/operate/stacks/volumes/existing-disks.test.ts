@@ -60,7 +60,7 @@ describe('a volume with a disk', () => {
   const refused = [
     [specOf('db', [DATA], { [REPLICAS]: 2 }), /db has 2 replicas. Use one replica.*volumes delete shop_data/],
     [specOf('db', [DATA], { Mode: { Global: {} } }), /db is global/],
-    [specOf('db', [mount('data-{{.Task.Slot}}')]), /give db data-.*, where it has its data in shop_data/],
+    [specOf('db', [mount('data-{{.Task.Slot}}')]), /data-.*, where it has its data in shop_data/],
     [specOf('db', [mount('shop_data', DISPOSABLE)]), /can't become disposable/],
     [specOf('db', [mount('shop_data', {}, { DriverConfig: { Options: { type: 'tmpfs' } } })]), /no other driver/],
     [specOf('db', [DATA], { [PLACEMENT]: ['node.labels.zone==b'] }), /doesn't meet the constraint node.labels.zone==b/],
