@@ -7,8 +7,8 @@ import type { PlanAnswer } from '../plan-answer.ts';
 import type { PlanSource } from '../plan-changes.ts';
 import { getsImage, imageOf } from '../safety/check-images.ts';
 import { eligibleNodes } from '../safety/places.ts';
-import { nameOf, shortName } from '../service-spec.ts';
-import { outlineOf } from '../volumes/mounts.ts';
+import { listAt, nameOf, type ServiceSpec, shortName, textAt } from '../service-spec.ts';
+import { MOUNTS, outlineOf } from '../volumes/mounts.ts';
 import { keptPaths } from '../volumes/unnamed/mounts.ts';
 import { containersOf, type Look, lookIntoTasks, type Question, type TaskSeen } from './look.ts';
 
@@ -83,13 +83,17 @@ function imageQuestions(
   return machine === undefined ? [] : [{ machine, image: { name, paths, mounted, pull: true } }];
 }
 
-/** The paths inside the service's disks at which it will have another volume. */
+/** Where it has mounts of any type, also volumes without a name. */
+export function targetsOf(spec: ServiceSpec | undefined): readonly string[] {
+  return listAt(spec, ...MOUNTS).map((mount) => textAt(mount, 'Target') ?? '');
+}
+
+/** The paths inside the service's disks at which it will have another mount. */
 export function newInnerPaths({ spec, current }: PlannedService, image: ImageSeen | undefined): readonly string[] {
   const before = outlineOf(current ?? {}).mounts;
-  const after = [...outlineOf(spec).mounts.map(({ target }) => target), ...(image?.volumes ?? [])];
+  const after = [...targetsOf(spec), ...(image?.volumes ?? [])];
   return [...new Set(after)].filter(
     (path) =>
-      !before.some(({ target }) => target === path) &&
-      before.some(({ kind, target }) => kind === 'disk' && below(target, path)),
+      !targetsOf(current).includes(path) && before.some(({ kind, target }) => kind === 'disk' && below(target, path)),
   );
 }

@@ -10,7 +10,7 @@ import { getsImage, imageOf } from '../safety/check-images.ts';
 import { at, listAt, type ServiceSpec, shortName, textAt } from '../service-spec.ts';
 import { knownOutline, MOUNTS, mayLose, outlineOf, type VolumeMount, volumesOf } from '../volumes/mounts.ts';
 import { keptPaths } from '../volumes/unnamed/mounts.ts';
-import { newInnerPaths } from './evidence.ts';
+import { newInnerPaths, targetsOf } from './evidence.ts';
 import { refusedUnlessSkipped, together } from './verdicts.ts';
 
 /** Safety 28: a running service keeps its disk, until a person names it. */
@@ -121,20 +121,21 @@ function judgeInnerPaths(service: PlannedService, surroundings: Surroundings): r
   const { paths = [], skipped = [] } = results?.unnamed?.get(name) ?? {};
   return newInnerPaths(service, evidence?.images.get(name)).flatMap((path) => {
     const above = outlineOf(current).mounts.findLast(({ kind, target }) => kind === 'disk' && below(target, path));
-    const own = outlineOf(spec).mounts.find(({ target }) => target === path);
+    const index = targetsOf(spec).indexOf(path);
     const isFilled = containers.some(({ filled }) => filled.includes(path));
     const isHiddenAlready = containers.some(({ unnamed }) => Object.hasOwn(unnamed, path));
     const isForData = paths.some(({ target }) => target === path) && getsImage(service) && containers.length > 0;
     if (above === undefined || isHiddenAlready || skipped.includes(path) || !(isFilled || isForData)) return [];
-    const what = own === undefined ? 'the `VOLUME` of its new image' : own.volume;
+    const volume = outlineOf(spec).mounts.find((one) => one.index === index)?.volume;
+    const what = index === -1 ? 'the `VOLUME` of its new image' : (volume ?? 'a new mount');
     const hidden = isFilled ? 'data' : 'folder';
-    const remedy = own === undefined ? 'the former image' : `no mount at ${path}`;
+    const remedy = index === -1 ? 'the former image' : `no mount at ${path}`;
     return refusedUnlessSkipped(
       above.volume,
       surroundings,
       { warnings: [`${name} no longer sees what ${above.volume} has at ${path}`] },
       {
-        path: own === undefined ? ['image'] : ['volumes', own.index],
+        path: index === -1 ? ['image'] : ['volumes', index],
         found: `would hide the ${hidden} that ${name} has at ${path} in ${above.volume}, below ${what}`,
         remedy: isFilled ? remedy : `the line ${unnamedLine(name, path, 'volume')} at the top level`,
       },
