@@ -66,17 +66,19 @@ function isStillUsed(volume: string, { planned, known }: Surroundings): boolean 
   return volumesOf([...written, ...others]).includes(volume);
 }
 
-/** `postgres:18` wants the disk one folder higher than 17. And a disk among the sources must leave them. */
-function mayMove({ from, to }: { from: string; to: string }, { name, spec }: PlannedService, around: Surroundings) {
+/** `postgres:18` wants the disk one folder higher than 17. And a disk with sources must leave their place. */
+function mayMove({ from, to }: { from: string; to: string }, service: PlannedService, around: Surroundings) {
+  const { name, spec } = service;
   const image = around.evidence?.images.get(name);
   const volumes = image?.volumes ?? [recognise(imageOf(spec), undefined)?.folder];
-  return volumes.includes(to) || isNotBuilt(imageOf(spec)) || isAmongSources(from, name, around);
+  return volumes.includes(to) || isNotBuilt(imageOf(spec)) || hasSources(from, service, around);
 }
 
-function isAmongSources(path: string, name: string, { results }: Surroundings): boolean {
-  return (
-    results?.leftOut?.some(({ service, target }) => service === name && below(target, path) !== undefined) === true
-  );
+/** Whether a disk at this path has a part of the sources whose mount is left out. */
+function hasSources(path: string, { name }: PlannedService, { results, evidence }: Surroundings): boolean {
+  const roots = (results?.leftOut ?? []).flatMap(({ service, target }) => (service === name ? [target] : []));
+  const isInside = roots.some((root) => below(root, path) !== undefined);
+  return roots.includes(path) || (isInside && hasCodeAt(evidence?.images.get(name), path));
 }
 
 /** Whether a line of the files names the folder or the path that has this volume, and gives it up. */
@@ -146,12 +148,9 @@ function judgeInnerPaths(service: PlannedService, surroundings: Surroundings): r
 /** `volumes keep` saves a database among the sources together with them. They must not hide the next build. */
 function judgeSources(path: string, service: PlannedService, surroundings: Surroundings): Adjusted {
   const { name, spec } = service;
-  const { evidence, results } = surroundings;
-  const isRoot = results?.leftOut?.some((one) => one.service === name && one.target === path) === true;
-  const hasSources =
-    isRoot || (isAmongSources(path, name, surroundings) && hasCodeAt(evidence?.images.get(name), path));
   const isMounted = outlineOf(spec).mounts.some(({ target }) => target === path);
-  if (!hasSources || !isMounted || !getsImage(service) || isNotBuilt(imageOf(spec))) return {};
+  const getsSources = getsImage(service) && !isNotBuilt(imageOf(spec));
+  if (!isMounted || !getsSources || !hasSources(path, service, surroundings)) return {};
   const key = unnamedKey(name, path);
   const found = `has new sources for ${path}, but ${name} would keep running those on the disk that is there`;
   const remedy =
