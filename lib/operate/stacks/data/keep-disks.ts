@@ -91,14 +91,14 @@ function isDeclined({ target }: VolumeMount, { name, current }: PlannedService, 
 function lineThatKeeps(
   { former: { volume, target }, next }: { readonly former: VolumeMount; readonly next: VolumeMount | undefined },
   { spec, current }: PlannedService,
-  { stack, tree }: Surroundings,
+  { stack, tree, planned }: Surroundings,
 ): string {
   const declared = [...fieldsOf(fieldAt(tree, 'volumes'))];
   const keyOf = (name: string): string | undefined =>
     declared.find(([key, entry]) => (textOf(fieldAt(entry, 'name')) ?? `${stack}_${key}`) === name)?.[0];
   const folderIn = (own: ServiceSpec | undefined) => deployedIn(at(own, 'Labels')).find((one) => one.target === target);
   const top = 'below the top-level `volumes`';
-  const nextKey = next && keyOf(next.volume);
+  const nextKey = next && onlyReplaces(next, volume, planned) ? keyOf(next.volume) : undefined;
   if (nextKey !== undefined && next?.volume !== volume && keyOf(volume) === undefined) {
     return `\`${nextKey}: { name: ${volume} }\` ${top}`;
   }
@@ -110,9 +110,18 @@ function lineThatKeeps(
   ) {
     return `the mount \`${folder}:${target}\``;
   }
-  const key = keyOf(volume) ?? shortName(volume, stack);
+  const short = shortName(volume, stack);
+  const key = keyOf(volume) ?? (declared.some(([taken]) => taken === short) ? `former-${short}` : short);
   const entry = volume === `${stack}_${key}` ? `${key}:` : `${key}: { name: ${volume} }`;
   return `the mount \`${key}:${target}\`${keyOf(volume) === undefined ? `, with \`${entry}\` ${top}` : ''}`;
+}
+
+/** Whether a volume can get the name of the former one, and no other mount loses its data by that. */
+function onlyReplaces({ volume }: VolumeMount, former: string, planned: readonly PlannedService[]): boolean {
+  return planned.every(({ spec, current = {} }) => {
+    const targets = outlineOf(spec).mounts.flatMap((one) => (one.volume === volume ? [one.target] : []));
+    return outlineOf(current).mounts.every((one) => one.volume === former || !targets.includes(one.target));
+  });
 }
 
 /** A volume inside a disk hides what the disk has there. One without a name also loses all that follows. */
