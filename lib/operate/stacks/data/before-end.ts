@@ -66,7 +66,9 @@ function judgeRisks(service: Running, change: Change, surroundings: Surroundings
   const lines = told.map(({ path }) => unnamedLine(name, path, 'skip')).join(' and ');
   const flags = told.map(({ path }) => `--skip ${volumeFor(stack, name, path)}`).join(' ');
   const hasFile = spec !== undefined && tree !== undefined;
-  const words = hasFile ? `${lines} at the top level of the file` : `\`${flags}\` to the command`;
+  // A line has no effect at a path that the files mount.
+  const takesLines = hasFile && !told.some(({ path }) => isMountedAt(path, change.asked));
+  const words = takesLines ? `${lines} at the top level of the file` : `\`${flags}\` to the command`;
   const consent = `If it may be lost, add ${words}`;
   const command = rescueCommand(current, told);
   if (obstacle !== undefined) {
@@ -78,6 +80,10 @@ function judgeRisks(service: Running, change: Change, surroundings: Surroundings
   }
   const remedy = `${command} first, which moves the data to a disk. ${consent}`;
   return { problems: [{ path: [], found: `${found}. This deployment would end that task`, remedy }] };
+}
+
+function isMountedAt(path: string, asked: ServiceSpec): boolean {
+  return [...outlineOf(asked).mounts, ...deployedIn(at(asked, 'Labels'))].some(({ target }) => target === path);
 }
 
 function whyNoDisk(
