@@ -64,7 +64,7 @@ function risksIn(spec: ServiceSpec, container: ContainerSeen): readonly Risk[] {
 function inUnnamed(
   { path, files }: { readonly path: string; readonly files: readonly WrittenFile[] },
   spec: ServiceSpec,
-  { image }: ContainerSeen,
+  { image, byHostName }: ContainerSeen,
 ): readonly Risk[] {
   const { mounts } = outlineOf(spec);
   const riskAt = (folder: string, { file, isDatabase }: Partial<WrittenFile> = {}): Risk => ({
@@ -73,8 +73,10 @@ function inUnnamed(
   });
   const known = recognise(imageOf(spec), image);
   const hidesDisk = volumeAbove(mounts, path) !== undefined && image.volumes.includes(path);
-  if (known?.isCache && known.folder === path && !hidesDisk && !files.some(({ file }) => file.endsWith('.aof')))
-    return [];
+  // With a fixed host name, RabbitMQ finds its queues again under Compose.
+  const isFoundAgain = byHostName.includes(path) && at(spec, 'TaskTemplate', 'ContainerSpec', 'Hostname') !== undefined;
+  const isLasting = hidesDisk || isFoundAgain || files.some(({ file }) => file.endsWith('.aof'));
+  if (known?.isCache && known.folder === path && !isLasting) return [];
   const hasProgram = hasCodeAt(image, path) || deployedIn(at(spec, 'Labels')).some(({ target }) => target === path);
   const isForData = !isScratch(path) && hintOf(path) !== 'settings';
   // Such a volume has other things, too. So only evident data counts, and only its folder gets a disk.
