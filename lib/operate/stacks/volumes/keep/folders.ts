@@ -47,6 +47,13 @@ export function foldersNamed(operands: readonly string[], users: readonly Volume
     throw new OperateError('UnknownVolume', `no stack has a service "${printableLine(first.service)}"`, remedy);
   }
   const volumes = new Map(named.map(({ path }) => [path, volumeFor(stack, shortName(user.name, stack), path)]));
+  for (const [path, volume] of volumes) {
+    const target = mountOf(user, volume)?.target ?? path;
+    if (target === path) continue;
+    const found = `${path} has had the disk of ${volume}, which a copy must not replace: it is at ${target} now`;
+    const remedy = `To save the folder, run \`everswarm exec ${user.name} tar c ${path} > saved.tar\`.`;
+    throw new OperateError('UnfitDisk', found, remedy);
+  }
   const taken = user.mounts.find(({ target, volume }) => (volumes.get(target) ?? volume) !== volume);
   if (taken === undefined) return { service: user.name, volumes };
   const found = `${user.name} has the volume ${taken.volume} at ${taken.target}`;
