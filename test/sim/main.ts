@@ -2,6 +2,7 @@ import { parseArgs } from 'node:util';
 import { wholeNumber } from '../support/whole-number.ts';
 import { runCampaign } from './campaign.ts';
 import { reportOf } from './campaign-report.ts';
+import { attackDeploys } from './deploys/reports.ts';
 import { huntAll } from './planted/hunt-all.ts';
 import { shrink } from './shrink.ts';
 import { simulate } from './simulate.ts';
@@ -13,7 +14,8 @@ npm run sim -- --seed 17 --without calls-slow,engine-dies              run the s
 npm run sim -- --volumes …                                             give every seed services with volumes
 npm run sim -- --replicas …                                            give every seed replicas that follow CPU
 npm run sim -- --jobs …                                                give every seed jobs on a schedule
-npm run sim -- --planted [name] [--seeds 1000]                         check that it finds the planted bugs, or one`;
+npm run sim -- --planted [name] [--seeds 1000]                         check that it finds the planted bugs, or one
+npm run sim -- --deploys [--seeds 1000 | --seed 17 | --planted]        attack \`deploy\` instead of the controller`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -27,6 +29,7 @@ const { values, positionals } = parseArgs({
     volumes: { type: 'boolean' },
     replicas: { type: 'boolean' },
     jobs: { type: 'boolean' },
+    deploys: { type: 'boolean', default: false },
     planted: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
@@ -36,6 +39,7 @@ const flag = `${volumes ? ' --volumes' : ''}${jobs ? ' --jobs' : ''}${replicas ?
 const without = values.without === '' ? [] : values.without.split(',');
 
 if (values.help) await print(HELP);
+else if (values.deploys) process.exitCode = await deploys();
 else if (values.planted) process.exitCode = await plantedBugs(positionals[0]);
 else if (values.seed !== undefined) {
   const seed = wholeNumber('seed', values.seed, HELP);
@@ -94,6 +98,17 @@ async function shrinkSeed(seed: number): Promise<number> {
   await print(`needed faults: ${needed.join(', ') || 'none'} (${runs} runs)`);
   await print(`npm run sim -- --seed ${seed}${flag}${option}`);
   return 1;
+}
+
+async function deploys(): Promise<number> {
+  const { report, isGood } = await attackDeploys({
+    from: wholeNumber('from', values.from, HELP),
+    seeds: wholeNumber('seeds', values.seeds, HELP),
+    seed: values.seed === undefined ? undefined : wholeNumber('seed', values.seed, HELP),
+    planted: values.planted,
+  });
+  await print(report);
+  return isGood ? 0 : 1;
 }
 
 async function plantedBugs(only: string | undefined): Promise<number> {

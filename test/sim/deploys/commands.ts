@@ -1,0 +1,185 @@
+import { keepPlanInWords } from '../../../lib/cli/commands/volumes/keep-words.ts';
+import type { Clock } from '../../../lib/clock.ts';
+import { OperateError } from '../../../lib/operate/errors.ts';
+import { surveyStack, withImages } from '../../../lib/operate/stacks/build/survey.ts';
+import { type Bundle, bundleStack } from '../../../lib/operate/stacks/bundle.ts';
+import { KNOWN } from '../../../lib/operate/stacks/check-swarm.ts';
+import { lookIntoTasks } from '../../../lib/operate/stacks/data/look.ts';
+import { lookAgain } from '../../../lib/operate/stacks/data/second-look.ts';
+import { applyPlan, removeUnused } from '../../../lib/operate/stacks/deploy-stack.ts';
+import { type PlanOptions, planStack, type StackPlan } from '../../../lib/operate/stacks/plan-stack.ts';
+import { type Keeping, keepingsOf } from '../../../lib/operate/stacks/previous/kept.ts';
+import { planReturn, readTargets } from '../../../lib/operate/stacks/previous/plan-return.ts';
+import type { ManagerSession } from '../../../lib/operate/stacks/session.ts';
+import { hasVolumes } from '../../../lib/operate/stacks/volumes/check-labels.ts';
+import { copyOutOf, foldersNamed, withFolders } from '../../../lib/operate/stacks/volumes/keep/folders.ts';
+import { planKeep } from '../../../lib/operate/stacks/volumes/keep/plan-keep.ts';
+import { rewriteServices } from '../../../lib/operate/stacks/volumes/keep/rewrite.ts';
+import { readUsers } from '../../../lib/operate/stacks/volumes/keep/users.ts';
+import { SpecError } from '../../../lib/spec/error.ts';
+import { isInside, mountFor, pathsIn, read } from './model/container.ts';
+import { builtImage } from './model/images.ts';
+import { lookOf } from './model/look.ts';
+import type { Manager } from './model/manager.ts';
+import { NAMESPACE, withDigest } from './model/stack-deploy.ts';
+import type { Swarm } from './model/swarm.ts';
+import { type Clone, laptopWith } from './people/laptop.ts';
+import type { Project } from './people/project.ts';
+import type { Command, Seams } from './seams.ts';
+
+/** What a person types, and where. */
+export interface Deployment {
+  stack: string;
+  /** The command has the stack's name. Otherwise the folder has it. */
+  isNamed: boolean;
+  readonly project: Project;
+  readonly clone: Clone;
+  readonly prune: boolean;
+  readonly skip: string[];
+}
+
+export interface Refusal {
+  /** Empty if it is about none. */
+  readonly service: string;
+  readonly text: string;
+}
+
+/** A command was refused if it has refusals. */
+export interface Outcome {
+  readonly refusals: readonly Refusal[];
+  readonly warnings: readonly string[];
+}
+
+export const DECLINED = 'the person says no';
+
+const REPOSITORY = 'ecr.test/demo';
+const CLOCK: Clock = { now: () => 0, monotonic: () => 0, sleep: () => Promise.reject(new Error('nothing may wait')) };
+
+/** The product's commands, with the same steps as in `lib/cli`. */
+export class Commands {
+  readonly #swarm: Swarm;
+  readonly #seams: Seams;
+  readonly #session: ManagerSession;
+
+  constructor(swarm: Swarm, manager: Manager, seams: Seams) {
+    this.#swarm = swarm;
+    this.#seams = seams;
+    const answer = seams.answer?.(manager.answer) ?? manager.answer;
+    this.#session = {
+      ask: async (request, schema) => schema.parse(JSON.parse(JSON.stringify(answer(request)))),
+      reconnect: async () => undefined,
+    };
+  }
+
+  deploy(deployment: Deployment): Promise<Outcome> {
+    return this.#run(async () => {
+      const { stack, prune, skip } = deployment;
+      const files = await this.#read(deployment);
+      const volumes = hasVolumes(files.tree) ? this.#swarm.facts() : undefined;
+      const options = this.#options('deploy', { prune, skip, volumes });
+      const bundle = await this.#build(files, deployment, options);
+      const plan = await planStack(this.#session, bundle, options);
+      const { before, good } = keepingsOf(plan.before, { changes: plan.changes.length > 0, waits: true });
+      const warnings = await this.#apply(plan, before);
+      await removeUnused(this.#session, stack, good);
+      return [...warnings, ...(await lookAgain(this.#session, { ...options, bundle, plan }))];
+    });
+  }
+
+  rollBack(stack: string, skip: readonly string[]): Promise<Outcome> {
+    return this.#run(async () => {
+      const [target] = await readTargets(this.#session, stack);
+      if (target === undefined) throw new OperateError('NoWayBack', `${stack} has no previous deployment`, '');
+      const options = this.#options('rollback', { prune: true, skip, volumes: this.#swarm.facts() });
+      const own = { stack, name: target.kept.name, drop: [] };
+      const plan = await planReturn(this.#session, target, options);
+      const warnings = await this.#apply(plan, { ...own, next: 'unfinished' });
+      await removeUnused(this.#session, stack, { ...own, next: 'good' });
+      return warnings;
+    });
+  }
+
+  /** `volumes keep`. The model makes the copies. The person says no to a plan that would end other data. */
+  keep(operands: readonly string[]): Promise<Outcome> {
+    return this.#run(async () => {
+      const swarm = this.#swarm;
+      const [users, facts] = [await readUsers(this.#session), swarm.facts()];
+      const folders = foldersNamed(operands, users);
+      const copy = folders && copyOutOf(folders, users, facts);
+      const [volume = ''] = folders?.volumes.values() ?? operands;
+      const mounted = users.map((user) => withFolders(user, folders));
+      const plan = planKeep({ volume, from: copy?.machine }, mounted, facts);
+      const { look = lookOf(swarm) } = this.#options('keep', { prune: false });
+      const seen = await lookIntoTasks(look, new Map(plan.users.map((user) => [user.name, user])));
+      const { warnings } = keepPlanInWords({ ...plan, folders, seen }, facts);
+      const other = warnings.find((text) => text.includes('which ends with its task'));
+      if (other !== undefined) throw new OperateError('UnfitDisk', `${DECLINED}: ${other}`, '');
+      const container = swarm.services.get(folders?.service ?? '')?.containers[0];
+      for (const fresh of plan.fresh) {
+        const { files } = swarm.diskFor(fresh);
+        const folder = copy?.folders[fresh.volume];
+        const local = swarm.volumeOn(fresh.from?.instanceId ?? '', fresh.volume);
+        if (folder === undefined || container === undefined) {
+          for (const [file, writes] of local?.files ?? []) files.set(file, new Set(writes));
+          continue;
+        }
+        for (const path of pathsIn(mountFor(container, folder)).filter((one) => isInside(folder, one))) {
+          files.set(path.slice(folder.length), new Set(read(container, path)));
+        }
+      }
+      await rewriteServices(this.#session, { ...plan, folders, seen }, CLOCK);
+      return [];
+    });
+  }
+
+  async #read({ stack, isNamed, project, clone }: Deployment): Promise<Bundle> {
+    const local = { ...laptopWith(project, clone, isNamed ? 'shop' : stack), stack: isNamed ? stack : undefined };
+    let bundle = await bundleStack(local);
+    if (bundle.results.needsSwarm === true) {
+      const { services } = await this.#session.ask({ action: 'known' }, KNOWN);
+      bundle = await bundleStack({ ...local, running: services.filter(({ labels }) => labels[NAMESPACE] === stack) });
+    }
+    return this.#seams.bundle?.(bundle) ?? bundle;
+  }
+
+  async #build(bundle: Bundle, { stack, project }: Deployment, options: PlanOptions): Promise<Bundle> {
+    const { builds } = bundle.results;
+    if (builds === undefined) return bundle;
+    const needs = await surveyStack(this.#session, bundle, { ...options, builds, mode: 'missing', uri: REPOSITORY });
+    const nameFor = (service: string) =>
+      withDigest(`${REPOSITORY}:${stack}_${service}`, JSON.stringify(project.sources));
+    for (const { service } of needs) this.#swarm.built.set(nameFor(service), builtImage(project.sources));
+    return withImages(bundle, new Map(needs.map(({ service }) => [service, nameFor(service)])));
+  }
+
+  #options(command: Command, given: PlanOptions): PlanOptions {
+    const real = { ...given, look: lookOf(this.#swarm), readVolumes: async () => this.#swarm.facts() };
+    return this.#seams.options?.(real, command) ?? real;
+  }
+
+  /** @returns the warnings */
+  async #apply(real: StackPlan, keeping: Keeping | undefined): Promise<readonly string[]> {
+    const plan = this.#seams.plan?.(real) ?? real;
+    const options = { clock: CLOCK, signal: new AbortController().signal, waiting: () => undefined };
+    if (plan.changes.length > 0) await applyPlan(this.#session, { plan, keeping, planRest: async () => plan }, options);
+    return plan.warnings;
+  }
+
+  async #run(command: () => Promise<readonly string[]>): Promise<Outcome> {
+    try {
+      return { refusals: [], warnings: await command() };
+    } catch (error) {
+      const { refusal = (text: string) => text } = this.#seams;
+      return { refusals: refusalsIn(error).map((one) => ({ ...one, text: refusal(one.text) })), warnings: [] };
+    }
+  }
+}
+
+function refusalsIn(error: unknown): readonly Refusal[] {
+  if (error instanceof OperateError) return [{ service: '', text: error.message }];
+  if (!(error instanceof SpecError)) throw error;
+  return error.problems.map(({ path, value, found, remedy }) => ({
+    service: /^services\.([\w-]+)/.exec(path)?.[1] ?? '',
+    text: `${value === undefined ? '' : `${value} `}${found}. Use ${remedy}.`,
+  }));
+}

@@ -1,0 +1,72 @@
+import { volumeFor } from '../../../lib/operate/stacks/volumes/unnamed/mounts.ts';
+import { type Container, foldersOf, isInside, mountFor } from './model/container.ts';
+import { HOST } from './model/images.ts';
+import type { Service } from './model/swarm.ts';
+import type { Project } from './people/project.ts';
+import type { Command } from './seams.ts';
+
+/** An acknowledged write, with the service and the container that have read it last. */
+export interface Write {
+  readonly number: number;
+  /** As in `Image.data`. */
+  readonly file: string;
+  readonly path: string;
+  readonly service: Service;
+  readonly container: Container;
+}
+
+/** What a person has said, and has been told. */
+export interface Excusing {
+  readonly command: Command;
+  readonly skip: readonly string[];
+  /** The files of a stack that were deployed last. */
+  filesOf(stack: string): Project | undefined;
+  readonly warnings: readonly string[];
+  readonly silent: ReadonlySet<string>;
+}
+
+/**
+ * All exceptions of the rule.
+ * @param now the service after the command; `undefined` if it is removed
+ * @returns why it may do without this write
+ */
+export function excuseFor(write: Write, now: Service | undefined, excusing: Excusing): string | undefined {
+  const { file, path, service, container } = write;
+  const { skip, warnings } = excusing;
+  const project = excusing.filesOf(service.stack);
+  const { store } = mountFor(container, path);
+  const name = service.name.slice(service.stack.length + 1);
+  const folders = foldersOf(path);
+  if (skip.includes(store.name) || folders.some((one) => skip.includes(volumeFor(service.stack, name, one)))) {
+    return '--skip';
+  }
+  if (folders.some((folder) => project?.lines[`${name}:${folder}`] === 'skip')) return 'a skip line';
+  if (now === undefined && store.name !== '') return 'the service is removed, and its volume stays';
+  const isByChance = file.includes(HOST) && container.hostname === container.id;
+  if (isByChance && store.name === '') return 'Compose would give it another host name, too';
+  const subjects = [...folders, store.name, container.machine].filter(Boolean);
+  const isWarned = warnings.some((one) => one.includes(name) && subjects.some((subject) => one.includes(subject)));
+  const why = isWarned ? whyOnlyWarned(write, now, excusing) : undefined;
+  return why && `a warning: ${why}`;
+}
+
+function whyOnlyWarned({ path, service, container }: Write, now: Service | undefined, excusing: Excusing) {
+  const { command, silent } = excusing;
+  const project = excusing.filesOf(service.stack);
+  const { store } = mountFor(container, path);
+  const next = now?.containers[0];
+  if (silent.has(container.machine) && (store.name === '' || next?.mounts.some((one) => one.store === store))) {
+    return 'its machine did not answer';
+  }
+  const isAtVolume = next?.mounts.some((one) => one.store === store && next.image.volumes.includes(one.target));
+  const isMoved = !next?.mounts.some((one) => one.store === store && one.target === mountFor(container, path).target);
+  if (isAtVolume && isMoved) return "the same disk is at the image's VOLUME";
+  if (next?.image.isSlow && next.image !== container.image && !isMoved) return 'no machine had the image';
+  if (store.kind === 'disk') return undefined;
+  if (store.kind === 'local') return 'the volume has no disk';
+  if (command === 'rollback') return 'a rollback';
+  if (Math.max(service.containers.length, now?.containers.length ?? 0) > 1) return "it can't have a disk";
+  const entry = project?.services.find(({ name }) => `${service.stack}_${name}` === service.name);
+  const isInSources = entry?.mounts.some(({ source, target }) => source === '.' && isInside(target, path));
+  return store.kind === 'own' && !isInSources ? 'Compose would lose it, too' : undefined;
+}

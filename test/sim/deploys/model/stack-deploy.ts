@@ -1,0 +1,91 @@
+import { createHash } from 'node:crypto';
+import { parse } from 'yaml';
+import { z } from 'zod';
+import type { ServiceSpec } from '../../../../lib/operate/stacks/service-spec.ts';
+
+export const NAMESPACE = 'com.docker.stack.namespace';
+
+const PAIRS = z
+  .union([
+    z.record(z.string(), z.coerce.string()),
+    z.array(z.string()).transform((all) => Object.fromEntries(all.map((one) => one.split(/=(.*)/s, 2)))),
+  ])
+  .default({});
+
+const SHORT_MOUNT = z.string().transform((text) => {
+  const [first = '', second, mode] = text.split(':');
+  return {
+    type: 'volume',
+    source: second === undefined ? '' : first,
+    target: second ?? first,
+    read_only: mode === 'ro',
+  };
+});
+const MOUNT = z.strictObject({
+  type: z.literal('volume'),
+  source: z.string().default(''),
+  target: z.string(),
+  read_only: z.boolean().default(false),
+});
+const VOLUME = z.strictObject({ name: z.string().optional(), external: z.boolean().optional(), labels: PAIRS });
+
+/** Strict, so that the model never ignores what the product sends. */
+const FILE = z.strictObject({
+  version: z.string().optional(),
+  services: z.record(
+    z.string(),
+    z.strictObject({
+      image: z.string(),
+      hostname: z.string().optional(),
+      environment: PAIRS,
+      /** The model has no networks. */
+      networks: z.unknown().optional(),
+      volumes: z.array(z.union([SHORT_MOUNT, MOUNT])).default([]),
+      deploy: z
+        .strictObject({
+          replicas: z.number().default(1),
+          labels: PAIRS,
+          placement: z.strictObject({ constraints: z.array(z.string()).default([]) }).prefault({}),
+        })
+        .prefault({}),
+    }),
+  ),
+  volumes: z.record(z.string(), VOLUME.nullable()).nullish(),
+});
+
+export function withDigest(name: string, content = name): string {
+  return `${name}@sha256:${createHash('sha256').update(content).digest('hex')}`;
+}
+
+/**
+ * The specs that `docker stack deploy` makes of a file. Source: github.com/docker/cli, cli/compose/convert
+ * @param isInRegistry Docker adds a digest to these images
+ */
+export function specsOf(stack: string, compose: string, isInRegistry: (image: string) => boolean): ServiceSpec[] {
+  const file = FILE.parse(parse(compose, { version: '1.1' }));
+  const mountOf = ({ source, target, read_only }: Omit<z.output<typeof MOUNT>, 'type'>): ServiceSpec => {
+    const mount = { Type: 'volume', Target: target, ...(read_only && { ReadOnly: true }) };
+    if (source === '') return mount;
+    const volume = file.volumes?.[source];
+    if (volume === undefined) throw new Error(`undefined volume "${source}"`);
+    if (volume?.external) return { ...mount, Source: volume.name ?? source, VolumeOptions: {} };
+    const Labels = { ...volume?.labels, [NAMESPACE]: stack };
+    return { ...mount, Source: volume?.name ?? `${stack}_${source}`, VolumeOptions: { Labels } };
+  };
+  return Object.entries(file.services).map(([name, { image, hostname, environment, volumes, deploy }]) => ({
+    Name: `${stack}_${name}`,
+    Labels: { ...deploy.labels, 'com.docker.stack.image': image, [NAMESPACE]: stack },
+    TaskTemplate: {
+      ContainerSpec: {
+        Image: isInRegistry(image) ? withDigest(image) : image,
+        Labels: { [NAMESPACE]: stack },
+        Env: Object.entries(environment).map((pair) => pair.join('=')),
+        Mounts: volumes.map(mountOf),
+        ...(hostname !== undefined && { Hostname: hostname }),
+      },
+      Placement: { Constraints: deploy.placement.constraints },
+    },
+    Mode: { Replicated: { Replicas: deploy.replicas } },
+    EndpointSpec: {},
+  }));
+}

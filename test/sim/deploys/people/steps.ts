@@ -1,0 +1,168 @@
+import type { Deployment } from '../commands.ts';
+import { type Container, mountFor, pathOf } from '../model/container.ts';
+import { MACHINES, type Service } from '../model/swarm.ts';
+import { OLDER_RELEASES } from '../seams.ts';
+import { type Stack, Violation, type World } from '../world.ts';
+import { EDITS } from './edits.ts';
+import { insist } from './insist.ts';
+import type { Clone } from './laptop.ts';
+import { newProject, oneOf, type Project } from './project.ts';
+import { skipsIn } from './remedies.ts';
+
+type Step = (world: World, stack: Stack) => Promise<void>;
+
+const PLAIN = { isNamed: false, clone: 'own', prune: false } as const;
+
+/** The newest files of a stack, in any clone. */
+function again({ dice }: World, { name, isNamed, history }: Stack, project = history[0]): Deployment {
+  const clone = oneOf<Clone>(dice, ['own', 'own', 'colleague', 'shallow']);
+  return { stack: name, isNamed, project: structuredClone(project), clone, prune: false, skip: [] };
+}
+
+/** The first deployment. An older release may have made it, also twice. */
+export async function begin(world: World): Promise<void> {
+  const { dice } = world;
+  const first = { ...PLAIN, stack: 'shop', project: newProject(dice, 'acme/shop'), skip: [] };
+  if (dice.chance(0.7)) return await insist(world, first);
+  const [name, release] = oneOf(dice, Object.entries(OLDER_RELEASES));
+  world.timeline.push(`${name} deploys`);
+  await world.deploy(first, release);
+  if (dice.chance(0.2)) await world.deploy({ ...first, stack: 'staging', isNamed: true }, release);
+}
+
+const edit: Step = async (world, stack) => {
+  const { dice } = world;
+  const deployment = { ...again(world, stack), prune: dice.chance(0.4) };
+  const { project } = deployment;
+  for (let tries = 0; tries < 10; tries++) {
+    const before = JSON.stringify(project);
+    const [what, change] = oneOf(dice, Object.entries(EDITS));
+    change(dice, project, oneOf(dice, project.services));
+    if (JSON.stringify(project) === before) continue;
+    world.timeline.push(`  ${what}`);
+    if (dice.chance(0.75)) break;
+  }
+  if (dice.chance(0.05)) {
+    world.swarm.silent.add(oneOf(dice, MACHINES));
+    world.timeline.push(`  ${[...world.swarm.silent]} does not answer`);
+  }
+  await insist(world, deployment);
+  world.swarm.silent.clear();
+};
+
+const unchanged: Step = async (world, stack) => {
+  if (stack.isRolledBack) return;
+  const tasks = () => world.swarm.servicesOf(null).flatMap(({ containers }) => containers.map(({ id }) => id));
+  const before = tasks().join();
+  const { refusals, warnings } = await world.deploy(again(world, stack));
+  world.count('unchanged files');
+  if (refusals[0] !== undefined) throw new Violation('unchanged', `it is refused: ${refusals[0].text}`);
+  if (tasks().join() !== before) throw new Violation('unchanged', 'a task has changed');
+  const names = stack.history[0].services.map(({ name }) => `${stack.name}_${name}`);
+  for (const { disk, services } of stack.isOld ? world.ledger.rivals() : []) {
+    const asks = [...world.stacks.values()].some(({ history }) =>
+      /"(shares|external)":true/.test(JSON.stringify(history)),
+    );
+    if (asks || !services.some(({ name }) => names.includes(name)) || warnings.some((one) => one.includes(disk)))
+      continue;
+    throw new Violation('second-writer', `no warning says that two stacks write to ${disk}`);
+  }
+};
+
+/** Whether the next task finds all that this one writes. */
+function isSafe(container: Container): boolean {
+  const { image, hostname, id, mounts } = container;
+  const isOnDisk = (file: string) => mountFor(container, pathOf(container, file)).store.kind === 'disk';
+  const isByChance = hostname === id && mounts.some(({ store }) => [...store.files.keys()].join().includes(id));
+  const isPlain = mounts.every(
+    ({ target, store }) =>
+      store.kind !== 'local' && (store.kind !== 'unnamed' || image.scratch.some((file) => file.startsWith(target))),
+  );
+  return image.data.every(isOnDisk) && !isByChance && isPlain;
+}
+
+/** Otherwise `deploy` rightly says that it ignores replicas, or that a folder in the sources is not shared. */
+function runsAsWritten({ services: entries }: Project, running: readonly Service[]): boolean {
+  const folders = entries.flatMap(({ mounts }) => mounts.flatMap(({ source }) => /^\.(\/.+)/.exec(source)?.[1] ?? []));
+  return entries.every(({ name, replicas, mounts }) => {
+    const containers = running.find((one) => one.name === `${one.stack}_${name}`)?.containers ?? [];
+    const isShared = (folder: string) => containers[0]?.mounts.some(({ target }) => target === `/app${folder}`);
+    const hasSources = mounts.some(({ source }) => source === '.');
+    return containers.length === replicas && (!hasSources || !folders.includes('/media') || isShared('/media'));
+  });
+}
+
+const changeVariable: Step = async (world, stack) => {
+  const deployment = again(world, stack);
+  for (const entry of deployment.project.services) entry.variable += 1;
+  const services = world.swarm.servicesOf(stack.name);
+  const disks = (own: typeof services) =>
+    own.flatMap(({ containers }) =>
+      containers.flatMap(({ mounts }) => mounts.flatMap(({ store }) => store.name || [])),
+    );
+  const others = disks(world.swarm.servicesOf(null).filter((one) => one.stack !== stack.name));
+  const isHarmless =
+    !stack.isRolledBack &&
+    runsAsWritten(deployment.project, services) &&
+    services.every(({ containers }) => containers.every(isSafe)) &&
+    !disks(services).some((disk) => others.includes(disk));
+  if (!isHarmless) return await insist(world, deployment);
+  const { refusals, warnings } = await world.deploy(deployment);
+  world.count('harmless deployments');
+  const [alarm] = [...refusals.map(({ text }) => text), ...warnings];
+  if (alarm !== undefined) throw new Violation('false-alarm', alarm);
+};
+
+const rollBack: Step = async (world, stack) => {
+  const skip: string[] = [];
+  for (;;) {
+    const asked = (await world.rollBack(stack, skip)).refusals.flatMap(({ text }) => skipsIn(text));
+    if (asked.some((one) => skip.includes(one))) throw new Violation('remedy', `--skip ${asked} does not help`);
+    if (asked.length === 0 || world.dice.chance(0.5)) return;
+    skip.push(...asked);
+  }
+};
+
+/** With the same files, a stack that had no other state finds its disks again. */
+const removeAndDeploy: Step = async (world, stack) => {
+  const isSame = world.dice.chance(0.6);
+  const deployment = again(world, stack, isSame ? stack.history[0] : oneOf(world.dice, stack.history));
+  const isBackSoon = stack.history.length === 1 && !stack.isOld && !stack.isRolledBack;
+  world.timeline.push(`  $ remove ${stack.name}`);
+  world.manager.remove(stack.name);
+  world.stacks.delete(stack.name);
+  world.ledger.forget((service) => service.stack === stack.name, { isBackSoon });
+  const own = { ...deployment, clone: 'own' } as const;
+  if (isBackSoon && (await world.deploy(own)).refusals.length === 0) return;
+  world.ledger.forget((service) => service.stack === stack.name);
+  await insist(world, own);
+};
+
+/** An older release has left no sign of the project, and a stack that the command names is meant. */
+const anotherProject: Step = async (world, { name, isOld, history }) => {
+  if (isOld || world.stacks.has('other') || history[0].origin !== 'acme/shop') return;
+  const project = newProject(world.dice, oneOf(world.dice, ['acme/blog', 'rival/shop']));
+  await insist(world, { ...PLAIN, stack: name, project, skip: [] });
+};
+
+function copyAs(name: string, isNamed: boolean): Step {
+  return async (world, stack) => {
+    if (!world.stacks.has(name)) await insist(world, { ...again(world, stack), ...PLAIN, stack: name, isNamed });
+  };
+}
+
+const oldBranch: Step = (world, stack) =>
+  insist(world, { ...again(world, stack, oneOf(world.dice, stack.history)), prune: world.dice.chance(0.4) });
+
+/** What people do, and how often. */
+export const STEPS: readonly { readonly what: string; readonly weight: number; readonly step: Step }[] = [
+  { what: 'edit the files', weight: 9, step: edit },
+  { what: 'deploy the unchanged files', weight: 2, step: unchanged },
+  { what: 'change a variable', weight: 3, step: changeVariable },
+  { what: 'deploy an old branch', weight: 2, step: oldBranch },
+  { what: 'roll back', weight: 2, step: rollBack },
+  { what: 'remove the stack, and deploy again', weight: 1, step: removeAndDeploy },
+  { what: 'deploy another project from a folder of the same name', weight: 1, step: anotherProject },
+  { what: 'deploy under a second name', weight: 1, step: copyAs('staging', true) },
+  { what: 'copy the project', weight: 1, step: copyAs('copy', false) },
+];
