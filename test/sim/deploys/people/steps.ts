@@ -50,8 +50,9 @@ const edit: Step = async (world, stack) => {
   world.swarm.silent.clear();
 };
 
-const unchanged: Step = async (world, stack) => {
-  if (stack.isRolledBack) return;
+/** @returns the warnings */
+async function deployUnchanged(world: World, stack: Stack): Promise<readonly string[]> {
+  if (stack.isRolledBack) return [];
   const tasks = () => world.swarm.servicesOf(null).flatMap(({ containers }) => containers.map(({ id }) => id));
   const before = tasks().join();
   const { refusals, warnings } = await world.deploy(again(world, stack));
@@ -67,18 +68,30 @@ const unchanged: Step = async (world, stack) => {
       continue;
     throw new Violation('second-writer', `no warning says that two stacks write to ${disk}`);
   }
+  return warnings;
+}
+
+/** The person may follow a warning that names `volumes keep`. The files stay valid after that. */
+const unchanged: Step = async (world, stack) => {
+  const warnings = await deployUnchanged(world, stack);
+  const operands = world.dice.pick(warnings.flatMap((one) => /`everswarm volumes keep ([^`]+)`/.exec(one)?.[1] ?? []));
+  if (operands === undefined || world.dice.chance(0.3)) return;
+  if ((await world.keep(operands.split(' '))).refusals.length === 0) await deployUnchanged(world, stack);
 };
 
-/** Whether the next task finds all that this one writes. */
+/** Whether all that its program writes for good is on disks, and it has no other volume that could have data. */
 function isSafe(container: Container): boolean {
-  const { image, hostname, id, mounts } = container;
+  const { image, mounts } = container;
   const isOnDisk = (file: string) => mountFor(container, pathOf(container, file)).store.kind === 'disk';
-  const isByChance = hostname === id && mounts.some(({ store }) => [...store.files.keys()].join().includes(id));
   const isPlain = mounts.every(
     ({ target, store }) =>
       store.kind !== 'local' && (store.kind !== 'unnamed' || image.scratch.some((file) => file.startsWith(target))),
   );
-  return image.data.every(isOnDisk) && !isByChance && isPlain;
+  return image.data.every(isOnDisk) && isPlain;
+}
+
+function filesUnderItsId({ id, mounts }: Container): boolean {
+  return mounts.some(({ store }) => [...store.files.keys()].some((file) => file.includes(id)));
 }
 
 /** Otherwise `deploy` rightly says that it ignores replicas, or that a folder in the sources is not shared. */
@@ -101,7 +114,10 @@ const changeVariable: Step = async (world, stack) => {
       containers.flatMap(({ mounts }) => mounts.flatMap(({ store }) => store.name || [])),
     );
   const others = disks(world.swarm.servicesOf(null).filter((one) => one.stack !== stack.name));
+  // Each of its services has been new with its disks, and so must have a fixed host name.
+  const isAsBegun = !stack.isOld && stack.history.length === 1 && !world.counts.has('keeps');
   const isHarmless =
+    (isAsBegun || !services.some(({ containers }) => containers.some(filesUnderItsId))) &&
     !stack.isRolledBack &&
     runsAsWritten(deployment.project, services) &&
     services.every(({ containers }) => containers.every(isSafe)) &&
@@ -157,7 +173,7 @@ const oldBranch: Step = (world, stack) =>
 /** What people do, and how often. */
 export const STEPS: readonly { readonly what: string; readonly weight: number; readonly step: Step }[] = [
   { what: 'edit the files', weight: 9, step: edit },
-  { what: 'deploy the unchanged files', weight: 2, step: unchanged },
+  { what: 'deploy the unchanged files', weight: 3, step: unchanged },
   { what: 'change a variable', weight: 3, step: changeVariable },
   { what: 'deploy an old branch', weight: 2, step: oldBranch },
   { what: 'roll back', weight: 2, step: rollBack },
