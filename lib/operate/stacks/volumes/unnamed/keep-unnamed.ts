@@ -5,7 +5,7 @@ import { modeOf } from '../../compare-specs.ts';
 import { recordedDisk, type VolumeFacts } from '../facts.ts';
 import type { Trouble } from '../kinds.ts';
 import { outlineOf, volumesOf, whySeveral, wishOf } from '../mounts.ts';
-import { keptPaths, mountAt, volumeFor, withVolumes } from './mounts.ts';
+import { inRunningOrder, keptPaths, mountAt, volumeFor, withVolumes } from './mounts.ts';
 import { askedOtherwise, noPlace, tryOut } from './obstacles.ts';
 import { stayWithDisk } from './stay-with-disk.ts';
 
@@ -59,7 +59,8 @@ function withFormerDisks(service: PlannedService, surroundings: Surroundings): C
   const [first] = kept;
   if (first === undefined) return { service, kept, open, warnings };
   const home = homeOf(volumeOf(first), service, options.volumes);
-  const { spec, ignored } = stayWithDisk(withVolumes(service, kept, surroundings), { home, current });
+  const withKept = inRunningOrder(withVolumes(service, kept, surroundings), current);
+  const { spec, ignored } = stayWithDisk(withKept, { home, current });
   if (ignored.length > 0) {
     warnings.push(
       `${name} keeps its one task at the disk of ${volumeOf(first)}, so \`deploy\` ignores ${ignored.join(' and ')}. ` +

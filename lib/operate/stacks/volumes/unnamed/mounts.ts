@@ -36,6 +36,15 @@ export function mountAt({ name, spec }: PlannedService, target: string, { result
   return textAt(found, 'Type') === 'volume' && !textAt(found, 'Source') && !isOther ? undefined : found;
 }
 
+/** Docker ignores the order of mounts, but Swarm replaces a task for it. `volumes keep` adds each one at the end. */
+export function inRunningOrder(spec: ServiceSpec, current: ServiceSpec | undefined): ServiceSpec {
+  const mounts = listAt(spec, ...MOUNTS);
+  const ordered = listAt(current, ...MOUNTS).flatMap((former) =>
+    mounts.filter((one) => textAt(one, 'Target') === textAt(former, 'Target')),
+  );
+  return ordered.length === mounts.length ? withValue(spec, MOUNTS, ordered) : spec;
+}
+
 /** Mounts the volumes of these paths as Docker would if the files named them. */
 export function withVolumes(
   { name, spec }: Pick<PlannedService, 'name' | 'spec'>,
