@@ -46,7 +46,7 @@ export function rivalInWords(name: string, { mount: { volume }, other }: Rival):
 }
 
 /** Safety 29: two stacks don't write to one disk by accident. */
-export const oneWriter: Adjustment = ({ name, spec, current }, { known }) => {
+export const oneWriter: Adjustment = ({ name, spec, current }, { known, stack }) => {
   const before = outlineOf(current ?? {}).mounts;
   const isNew = ({ volume }: VolumeMount): boolean => !before.some((one) => one.volume === volume && !one.isReadOnly);
   return together(
@@ -54,7 +54,9 @@ export const oneWriter: Adjustment = ({ name, spec, current }, { known }) => {
       const { volume, index, isExternal } = rival.mount;
       if (!isNew(rival.mount)) return warnOf(rivalInWords(name, rival));
       const found = `has the data of ${rival.other}, and ${name} would write beside it`;
-      const own = `a volume without ${isExternal ? '`external` and ' : ''}\`name\`, which gives each stack its own`;
+      // The other stack has named this one's volume.
+      const key = volume.startsWith(`${stack}_`) ? 'with another key, and ' : '';
+      const own = `a volume ${key}without ${isExternal ? '`external` and ' : ''}\`name\`, which gives each stack its own`;
       const remedy = `${own}. To share it, mount it with \`:ro\`, or give ${name} ${SHARED}`;
       return { problems: [{ path: ['volumes', index], value: volume, found, remedy }] };
     }),
