@@ -59,6 +59,18 @@ const REMEDIES: readonly (readonly [RegExp, Way])[] = [
       for (const [key, volume] of Object.entries(project.volumes)) if (volume.name === name) project.volumes[key] = {};
     },
   ],
+  [
+    /^(\S+) .*Use a volume with another key/,
+    ([name], { deployment: { project, stack } }, entry) => {
+      const nameOf = (key: string): string => project.volumes[key]?.name ?? `${stack}_${key}`;
+      const taken = entry?.mounts.filter(({ source }) => nameOf(source) === name) ?? [];
+      for (const one of taken) {
+        one.source = `new-${one.source}`;
+        project.volumes[one.source] = {};
+      }
+      return taken.length > 0;
+    },
+  ],
   [/Use a name of its own/, (_, { deployment }) => Object.assign(deployment, { stack: 'other', isNamed: true })],
   [/Use `everswarm docker -- service rm (\S+)`/, ([name = ''], desk) => desk.removeService(name)],
   [/Use one replica/, (_, __, entry) => entry !== undefined && Object.assign(entry, { replicas: 1 })],

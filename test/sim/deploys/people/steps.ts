@@ -96,12 +96,14 @@ function filesUnderItsId({ id, mounts }: Container): boolean {
 
 /** Otherwise `deploy` rightly says that it ignores replicas, or that a folder in the sources is not shared. */
 function runsAsWritten({ services: entries }: Project, running: readonly Service[]): boolean {
-  const folders = entries.flatMap(({ mounts }) => mounts.flatMap(({ source }) => /^\.(\/.+)/.exec(source)?.[1] ?? []));
+  const hasMedia = entries.some(({ mounts }) => mounts.some(({ source }) => source === './media'));
   return entries.every(({ name, replicas, mounts }) => {
     const containers = running.find((one) => one.name === `${one.stack}_${name}`)?.containers ?? [];
-    const isShared = (folder: string) => containers[0]?.mounts.some(({ target }) => target === `/app${folder}`);
+    const isShared = containers[0]?.mounts.some(
+      ({ target, store }) => target === '/app/media' && store.name.endsWith('_folder.media'),
+    );
     const hasSources = mounts.some(({ source }) => source === '.');
-    return containers.length === replicas && (!hasSources || !folders.includes('/media') || isShared('/media'));
+    return containers.length === replicas && (!hasSources || !hasMedia || isShared);
   });
 }
 
