@@ -27,7 +27,7 @@ export async function begin(world: World): Promise<void> {
   const [name, release] = oneOf(dice, Object.entries(OLDER_RELEASES));
   world.timeline.push(`${name} deploys`);
   await world.deploy(first, release);
-  if (dice.chance(0.2)) await world.deploy({ ...first, stack: 'staging', isNamed: true }, release);
+  if (dice.chance(0.5)) await world.deploy({ ...first, stack: 'staging', isNamed: true }, release);
 }
 
 const edit: Step = async (world, stack) => {

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { runSeeds } from './campaign.ts';
+import { hunt, PLANTED_BUGS } from './planted.ts';
+
+const MOST_SEEDS = 500;
+
+/** Where the hunt for a rare bug begins. It only saves time: `npm run sim -- --deploys --planted` prints these seeds. */
+const LIKELY_SEEDS: Readonly<Record<string, number>> = {};
+
+describe('the simulation of deploy', () => {
+  it('loses no write without a word: seeds 21 to 150', async () => {
+    assert.deepEqual((await runSeeds({ from: 21, seeds: 130 })).failures, []);
+  });
+
+  for (const bug of PLANTED_BUGS) {
+    it(`finds the planted bug: ${bug.name}`, async () => {
+      const seed = await hunt(bug, { from: LIKELY_SEEDS[bug.name] ?? 1, seeds: MOST_SEEDS });
+      assert.notEqual(seed, undefined, `none of ${MOST_SEEDS} seeds breaks the rule ${bug.caughtBy}`);
+    });
+  }
+});
