@@ -61,6 +61,10 @@ function whyOnlyWarned({ path, service, container }: Write, now: Service | undef
   const isAtVolume = next?.mounts.some((one) => one.store === store && next.image.volumes.includes(one.target));
   const isMoved = !next?.mounts.some((one) => one.store === store && one.target === mountFor(container, path).target);
   if (isAtVolume && isMoved) return "the same disk is at the image's VOLUME";
+  const hadSources = store.kind === 'disk' && mountFor(container, path).target === container.image.folder;
+  if (hadSources && next?.image.data.some((file) => mountFor(next, file).store === store)) {
+    return 'the disk has left the sources, and the program follows it';
+  }
   if (next?.image.isSlow && next.image !== container.image && !isMoved) return 'no machine had the image';
   if (store.kind === 'disk') return undefined;
   if (store.kind === 'local') return 'the volume has no disk';

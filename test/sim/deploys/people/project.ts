@@ -53,7 +53,7 @@ export interface Project {
   /** The lines `x-everswarm <key>: <value>`. */
   lines: Record<string, string>;
   /** `volumes` are those of the Dockerfile, and `data` the files that the program writes. */
-  sources: { version: number; volumes: string[]; readonly data: readonly string[] };
+  sources: { version: number; volumes: string[]; data: readonly string[] };
 }
 
 export function oneOf<T>(dice: Dice, from: readonly T[]): T {
@@ -62,7 +62,13 @@ export function oneOf<T>(dice: Dice, from: readonly T[]): T {
   return picked;
 }
 
-const DATA_OF_APPS = [[], ['/app/data/app.db'], ['/app/media/1.jpg'], ['/app/data/app.db', '/app/media/1.jpg']];
+const DATA_OF_APPS = [
+  [],
+  ['/app/db.sqlite3'],
+  ['/app/data/app.db'],
+  ['/app/media/1.jpg'],
+  ['/app/data/app.db', '/app/media/1.jpg'],
+];
 
 export function newProject(dice: Dice, origin: string): Project {
   const sources = { version: 1, volumes: dice.chance(0.2) ? ['/app/data'] : [], data: oneOf(dice, DATA_OF_APPS) };

@@ -29,6 +29,14 @@ const REMEDIES: readonly (readonly [RegExp, Way])[] = [
     },
   ],
   [
+    /Use the mount `(\S+):(\S+)`, .* find its data in \S+ instead of (\S+)\.$/,
+    ([source = '', target = '', former = ''], { deployment: { project } }, entry) => {
+      project.volumes[source] = {};
+      project.sources.data = project.sources.data.map((file) => file.replace(former, target));
+      return entry !== undefined && mount(entry, { source, target });
+    },
+  ],
+  [
     /Use the mount `([^:`]+):([^`]+)`(?:, with `\S+:(?: \{ name: (\S+) \})?`)?/,
     ([source = '', target = '', name], { deployment: { project } }, entry) => {
       if (!source.startsWith('.')) project.volumes[source] = name ? { name } : (project.volumes[source] ?? {});

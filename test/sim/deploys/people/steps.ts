@@ -132,6 +132,7 @@ const changeVariable: Step = async (world, stack) => {
 };
 
 const rollBack: Step = async (world, stack) => {
+  if (stack.history.length === 1) return;
   const skip: string[] = [];
   for (;;) {
     const asked = (await world.rollBack(stack, skip)).refusals.flatMap(({ text }) => skipsIn(text));
