@@ -5,9 +5,10 @@ import { OperateError } from '../../../errors.ts';
 import { orderInWords } from '../../../volumes/disk-orders.ts';
 import type { TaskSeen } from '../../data/look.ts';
 import { rivalInWords, rivalsOf } from '../../data/one-writer.ts';
+import { shortName, textAt } from '../../service-spec.ts';
 import { type HomeNow, type MachineNow, recordedDisk, type VolumeFacts } from '../facts.ts';
 import { fittingHomes, type Need, whyNoHome } from '../fit.ts';
-import { mayLose, mountOf, tiedVolumes, volumesOf, whySeveral, wishOf } from '../mounts.ts';
+import { mayLose, mountOf, NAMESPACE, tiedVolumes, volumesOf, whySeveral, wishOf } from '../mounts.ts';
 import { usersOf } from '../services.ts';
 import { type Copy, copiesOf, machineNamed, onlyCopy } from './copies.ts';
 import type { Folders } from './folders.ts';
@@ -69,7 +70,7 @@ export function planKeep(request: KeepRequest, all: readonly VolumeUser[], facts
   for (const order of open) refuseOther(order, request, facts);
   const hasDisk = (one: string) => facts.orders.has(one) || (facts.records.get(one)?.state ?? 'wanted') !== 'wanted';
   const sources = volumes.filter((one) => !hasDisk(one)).map((one) => sourceOf(one, request, users, facts));
-  for (const one of sources) refuseRivals(one.volume, users);
+  for (const one of sources) refuseRivals(one.volume, request, users);
   const fixed = volumes.filter(hasDisk).flatMap((one) => recordedDisk(facts, one)?.home ?? []);
   const need = { constraints: users.flatMap((user) => user.constraints), architectures: [], disks: sources.length };
   const home = homeOf(request, { need, fixed, volumes, near: sources[0]?.from }, facts);
@@ -108,11 +109,14 @@ function refuseUnfit(volume: string, all: readonly VolumeUser[]): void {
 }
 
 /** Safety 29: on different machines, the servers of two stacks have a local volume each. They would get one disk. */
-function refuseRivals(volume: string, users: readonly VolumeUser[]): void {
+function refuseRivals(volume: string, request: KeepRequest, users: readonly VolumeUser[]): void {
+  const short = ({ name, labels }: VolumeUser): string => shortName(name, textAt(labels, NAMESPACE) ?? '');
   for (const user of users) {
     const mounts = user.mounts.flatMap((one) => (one.volume === volume ? [{ ...one, kind: 'disk' as const }] : []));
     const atSamePath = users.filter((one) => mountOf(one, volume)?.target === mounts[0]?.target);
-    const [rival] = rivalsOf({ ...user, mounts }, atSamePath, () => false);
+    // A volume that only comes along may have the logs of different programs.
+    const alike = atSamePath.filter((one) => volume === request.volume || short(one) === short(user));
+    const [rival] = rivalsOf({ ...user, mounts }, alike, () => false);
     if (rival === undefined) continue;
     const found = `${user.name} and ${rival.other} would both write to the disk of ${volume}, and two servers destroy each other's data`;
     throw new OperateError('UnfitDisk', found, `${rivalInWords(user.name, rival).remedy}.`);
