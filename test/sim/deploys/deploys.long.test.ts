@@ -6,7 +6,13 @@ import { hunt, PLANTED_BUGS } from './planted.ts';
 const MOST_SEEDS = 500;
 
 /** Where the hunt for a rare bug begins. It only saves time: `npm run sim -- --deploys --planted` prints these seeds. */
-const LIKELY_SEEDS: Readonly<Record<string, number>> = {};
+const LIKELY_SEEDS: Readonly<Record<string, number>> = {
+  'a rollback does not look': 48,
+  'no image has a VOLUME': 160,
+  'two old writers get no warning': 124,
+  'the look misses data below a new mount': 35,
+  'a new service with a disk gets no host name': 35,
+};
 
 describe('the simulation of deploy', () => {
   it('loses no write without a word: seeds 21 to 150', async () => {
