@@ -21,7 +21,7 @@ export async function insist(world: World, deployment: Deployment): Promise<void
     if (answered.includes(refusal.text) || answered.length === MOST_ANSWERS) {
       throw new Violation('remedy', `the ${choice} does not help: ${refusal.text}`);
     }
-    // Nobody can copy from a machine that doesn't answer.
+    // The person waits until the machine answers, because `volumes keep` needs it.
     world.swarm.silent.clear();
     answered.push(refusal.text);
     if (!(await answer(refusal, choice, desk))) return world.count(`refusals without a way: ${kindOf(refusal.text)}`);

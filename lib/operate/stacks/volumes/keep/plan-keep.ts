@@ -118,7 +118,8 @@ function refuseRivals(volume: string, request: KeepRequest, users: readonly Volu
     const alike = atSamePath.filter((one) => volume === request.volume || short(one) === short(user));
     const [rival] = rivalsOf({ ...user, mounts }, alike, () => false);
     if (rival === undefined) continue;
-    const found = `${user.name} and ${rival.other} would both write to the disk of ${volume}, and two servers destroy each other's data`;
+    const both = `${user.name} and ${rival.other} would both write to the disk of ${volume}`;
+    const found = `${both}, and two servers destroy each other's data`;
     throw new OperateError('UnfitDisk', found, `${rivalInWords(user.name, rival).remedy}.`);
   }
 }
