@@ -1,4 +1,3 @@
-import { keepPlanInWords } from '../../../lib/cli/commands/volumes/keep-words.ts';
 import type { Clock } from '../../../lib/clock.ts';
 import { OperateError } from '../../../lib/operate/errors.ts';
 import { surveyStack, withImages } from '../../../lib/operate/stacks/build/survey.ts';
@@ -13,6 +12,7 @@ import { planReturn, readTargets } from '../../../lib/operate/stacks/previous/pl
 import type { ManagerSession } from '../../../lib/operate/stacks/session.ts';
 import { hasVolumes } from '../../../lib/operate/stacks/volumes/check-labels.ts';
 import { copyOutOf, foldersNamed, withFolders } from '../../../lib/operate/stacks/volumes/keep/folders.ts';
+import { refuseOtherData } from '../../../lib/operate/stacks/volumes/keep/other-data.ts';
 import { planKeep } from '../../../lib/operate/stacks/volumes/keep/plan-keep.ts';
 import { rewriteServices } from '../../../lib/operate/stacks/volumes/keep/rewrite.ts';
 import { readUsers } from '../../../lib/operate/stacks/volumes/keep/users.ts';
@@ -49,8 +49,6 @@ export interface Outcome {
   readonly refusals: readonly Refusal[];
   readonly warnings: readonly string[];
 }
-
-export const DECLINED = 'the person says no';
 
 const REPOSITORY = 'ecr.test/demo';
 const CLOCK: Clock = { now: () => 0, monotonic: () => 0, sleep: () => Promise.reject(new Error('nothing may wait')) };
@@ -111,9 +109,7 @@ export class Commands {
       const plan = planKeep({ volume, from: copy?.machine }, mounted, facts);
       const { look = lookOf(swarm) } = this.#options('keep', { prune: false });
       const seen = await lookIntoTasks(look, new Map(plan.users.map((user) => [user.name, user])));
-      const { warnings } = keepPlanInWords({ ...plan, folders, seen }, facts);
-      const other = warnings.find((text) => text.includes('which ends with its task'));
-      if (other !== undefined) throw new OperateError('UnfitDisk', `${DECLINED}: ${other}`, '');
+      refuseOtherData({ ...plan, folders, seen }, []);
       const container = swarm.services.get(folders?.service ?? '')?.containers[0];
       for (const fresh of plan.fresh) {
         const { files } = swarm.diskFor(fresh);

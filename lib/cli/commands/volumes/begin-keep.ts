@@ -13,6 +13,7 @@ import {
   foldersNamed,
   withFolders,
 } from '../../../operate/stacks/volumes/keep/folders.ts';
+import { refuseOtherData } from '../../../operate/stacks/volumes/keep/other-data.ts';
 import { type KeepPlan, type KeepRequest, planKeep } from '../../../operate/stacks/volumes/keep/plan-keep.ts';
 import { needsWrite, rewriteServices } from '../../../operate/stacks/volumes/keep/rewrite.ts';
 import { readUsers } from '../../../operate/stacks/volumes/keep/users.ts';
@@ -34,7 +35,10 @@ export interface Begun {
 }
 
 /** With the name of a volume, or with folders of a container. */
-export type Wanted = Omit<KeepRequest, 'volume'> & { readonly operands: readonly string[] };
+export type Wanted = Omit<KeepRequest, 'volume'> & {
+  readonly operands: readonly string[];
+  readonly skip: readonly string[];
+};
 
 /** The orders come before the services change. A service that asked for a disk without one could get an empty disk. */
 export function beginKeep(context: CommandContext, operator: Operator, wanted: Wanted): Promise<Begun> {
@@ -48,6 +52,7 @@ export function beginKeep(context: CommandContext, operator: Operator, wanted: W
     if (isDone) return { plan, orders: [], began: undefined };
     const { pause } = (await loadMemory(operator)).records;
     if (pause !== undefined) throw new CliError(EXIT.failed, 'the services would stay stopped', pauseWarning(pause));
+    refuseOtherData(plan, wanted.skip);
     await confirmPlan(context, keepPlanInWords(plan, facts));
     const began = clock.monotonic();
     if (copy !== undefined) await copyFirst(context, operator, copy);

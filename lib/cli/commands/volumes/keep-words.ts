@@ -1,7 +1,7 @@
 import { hasCodeAt } from '../../../compose/mounts/evidence/image.ts';
-import { below } from '../../../compose/mounts/paths.ts';
-import { isGivenUp, riskInWords, risksOf } from '../../../operate/stacks/data/at-risk.ts';
+import { riskInWords } from '../../../operate/stacks/data/at-risk.ts';
 import type { VolumeFacts } from '../../../operate/stacks/volumes/facts.ts';
+import { otherData } from '../../../operate/stacks/volumes/keep/other-data.ts';
 import type { KeepPlan, NewCopy } from '../../../operate/stacks/volumes/keep/plan-keep.ts';
 import { keptSpec, needsWrite } from '../../../operate/stacks/volumes/keep/rewrite.ts';
 import { mountOf } from '../../../operate/stacks/volumes/mounts.ts';
@@ -53,25 +53,17 @@ function copiedOut({ folders, fresh }: KeepPlan): readonly string[] {
     );
 }
 
-/** The other data that ends with the tasks. */
-function leftInTasks({ users, seen, folders }: KeepPlan): readonly string[] {
-  return users.flatMap(({ name, service: { Spec } }) => {
-    const tasks = seen?.get(name) ?? [];
-    const kept = folders?.service === name ? [...folders.volumes.keys()] : [];
-    const left = risksOf(Spec, tasks).filter(
-      (risk) =>
-        risk.file !== undefined && !isGivenUp(Spec, risk) && kept.every((path) => below(path, risk.path) === undefined),
-    );
-    const withCode = kept.filter((path) =>
-      tasks.some(({ container }) => container?.folder === path || hasCodeAt(container?.image, path)),
-    );
-    return [
-      ...left.map(
-        (risk) => `${name} also has ${riskInWords(risk)}. To keep it, name ${name}:${risk.path} in the command.`,
-      ),
-      ...withCode.map((path) => `${path} may have the program, too. Then a new image needs the disk at another path.`),
-    ];
-  });
+/** The other data that ends with the tasks, and the code that a disk would keep as it is. */
+function leftInTasks(plan: KeepPlan): readonly string[] {
+  const { folders, seen } = plan;
+  const containers = (seen?.get(folders?.service ?? '') ?? []).flatMap(({ container }) => container ?? []);
+  const withCode = [...(folders?.volumes.keys() ?? [])].filter((path) =>
+    containers.some(({ folder, image }) => folder === path || hasCodeAt(image, path)),
+  );
+  return [
+    ...otherData(plan).map(({ user, risk }) => `${user.name} also has ${riskInWords(risk)}.`),
+    ...withCode.map((path) => `${path} may have the program, too. Then a new image needs the disk at another path.`),
+  ];
 }
 
 function stepsOf({ volume, sizeGiB, from }: NewCopy, facts: VolumeFacts): readonly string[] {

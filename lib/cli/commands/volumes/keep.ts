@@ -6,6 +6,7 @@ import { withSession } from '../../../operate/stacks/session.ts';
 import { ordersToWithdraw, withdrawDiskOrders } from '../../../operate/volumes/disk-orders.ts';
 import { age } from '../../../words.ts';
 import { timeoutOf } from '../../carry-out.ts';
+import { SKIP_OPTION } from '../../change-stack.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -24,6 +25,7 @@ const OPTIONS = ORDER.extend({
   empty: z.boolean().default(false),
   size: z.string().optional(),
   home: z.string().optional(),
+  skip: z.array(z.string()).default([]),
 });
 
 export const keepCommand: CommandDefinition = {
@@ -41,6 +43,7 @@ export const keepCommand: CommandDefinition = {
     { flags: '--empty', what: 'begin without data' },
     { flags: '--size <size>', what: 'the size of the disk, e.g. 20G [10 GiB]' },
     { flags: '--home <logical ID>', what: 'where the disk and its services stay [one that fits]' },
+    SKIP_OPTION,
     ...ORDER_OPTIONS,
   ],
   changes: true,

@@ -103,7 +103,7 @@ export function riskInWords({ path, file, isDatabase, hides }: Risk): string {
 }
 
 /** The command that gives all these folders disks. They go together, because it ends the task. */
-export function rescueCommand(spec: ServiceSpec, risks: readonly Risk[]): string {
+export function rescueCommand(spec: ServiceSpec, risks: readonly Pick<Risk, 'path'>[]): string {
   const quoted = (word: string): string => (/^[\w./:@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
   return `\`everswarm volumes keep ${risks.map(({ path }) => quoted(`${nameOf({ Spec: spec })}:${path}`)).join(' ')}\``;
 }

@@ -98,5 +98,6 @@ function joinsOrphan({ short, before }: Written, disk: DiskMount, { services }: 
   if (orphan === undefined) return undefined;
   const old = shortName(orphan.name, stack);
   const found = `is in use by ${old}, which is not in the files, and ${short} would write beside it`;
-  return { found, remedy: `\`everswarm docker -- service rm ${orphan.name}\` first, and let its task end` };
+  const host = `If it files its data under its host name, as RabbitMQ does, give it the \`hostname\` that ${old} has`;
+  return { found, remedy: `\`everswarm docker -- service rm ${orphan.name}\` first, and let its task end. ${host}` };
 }

@@ -1,4 +1,4 @@
-import { DECLINED, type Deployment } from '../commands.ts';
+import type { Deployment } from '../commands.ts';
 import { Violation, type World } from '../world.ts';
 import { oneOf } from './project.ts';
 import { answer, type Desk } from './remedies.ts';
@@ -7,7 +7,7 @@ import { answer, type Desk } from './remedies.ts';
 const MOST_ANSWERS = 6;
 
 /** `volumes keep` rightly stops, and asks for a decision about other data. */
-const NEEDS_THOUGHT = [DECLINED, 'which a copy must not replace', 'two servers', 'replicas'];
+const NEEDS_THOUGHT = [' also has ', 'which a copy must not replace', 'two servers', 'replicas'];
 
 /** Deploys. After a refusal, the person reverts, follows each remedy, or consents. */
 export async function insist(world: World, deployment: Deployment): Promise<void> {

@@ -3,10 +3,11 @@ import { describe, it } from 'node:test';
 import type { ServiceSpec } from '../../../../../lib/operate/stacks/service-spec.ts';
 import type { ManagerSession } from '../../../../../lib/operate/stacks/session.ts';
 import { copyOutOf, foldersNamed, withFolders } from '../../../../../lib/operate/stacks/volumes/keep/folders.ts';
+import { refuseOtherData } from '../../../../../lib/operate/stacks/volumes/keep/other-data.ts';
 import { planKeep } from '../../../../../lib/operate/stacks/volumes/keep/plan-keep.ts';
 import { keptSpec } from '../../../../../lib/operate/stacks/volumes/keep/rewrite.ts';
 import { readUsers } from '../../../../../lib/operate/stacks/volumes/keep/users.ts';
-import { containerSeen, plan } from '../data/samples.ts';
+import { containerSeen, plan, written } from '../data/samples.ts';
 import { CREATED_AT, service } from '../samples.ts';
 import { FIRST, factsWith, mount, recordsOf, specOf } from './samples.ts';
 
@@ -43,6 +44,19 @@ describe('keeping a folder of a container', async () => {
     assert.match(JSON.stringify(running), /"Hostname":"0123456789ab"/);
     const { changes, warnings, problems } = await plan([WEB], { running });
     assert.deepEqual([changes, warnings, problems], [[], '', '']);
+  });
+
+  it("ends none of the task's other data, unless the command names that", () => {
+    const kept = planKeep(
+      { volume: VOLUME },
+      users.map((user) => withFolders(user, folders)),
+      factsWith(),
+    );
+    const own = [written('/app/media/a.jpg', '/app/media'), written('/app/var/app.db', '/app/var')];
+    const seen = new Map([['shop_web', [{ machine: 'i-worker', container: containerSeen({ own }) }]]]);
+    const remedy = /keep shop_web:\/app\/media shop_web:\/app\/var`.*`--skip shop_unnamed.web.app.var`/;
+    assert.throws(() => refuseOtherData({ ...kept, folders, seen }, []), { remedy });
+    refuseOtherData({ ...kept, folders, seen }, ['shop_unnamed.web.app.var']);
   });
 
   it('makes no second copy when it continues', async () => {
