@@ -20,13 +20,13 @@ groups:
   workers: { flavor: swarm-worker, allocation: { logicalIds: [10.83.0.20] } }
 `;
 
-async function runBenchmark({ rows, verbose }: Options, directory: string, progress: Progress): Promise<void> {
+async function runBenchmark({ rows, verbose, docker }: Options, directory: string, progress: Progress): Promise<void> {
   progress.heading('Deploying');
   const spec = join(directory, 'swarm.yaml');
   await writeFile(spec, SPEC);
   const stage = await deployedStage(NAME, progress, { spec, output: join(directory, 'cdk.out') });
   for (const image of new Set(rows.map((row) => row.image)))
-    await progress.during(`the machines get ${image.program} as ${image.name}`, supply(NAME, image));
+    await progress.during(`the machines get ${image.program} as ${image.name}`, supply(NAME, image, docker));
 
   progress.heading('Playing');
   const scores = await playAll(rows, { stage, progress, directory, verbose });

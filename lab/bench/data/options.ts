@@ -25,7 +25,8 @@ It also counts the correct deployments that are refused or get a warning. Withou
 
 ${ROW_LINES.join('\n')}
 
-  --docker WHICH  Docker on the machines: oldest (20.10), recent (26.1, the default) or newest (28.5)
+  --docker WHICH  Docker on the machines: oldest (20.10), recent (26.1, the default) or newest (28.5).
+                  The rows that build an image need the default
   --verbose       print the output of each command
   --help          show this help
 

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { DockerRelease } from '../../../machines/image/recipe.ts';
 import { enterCommand } from '../../../machines/real/enter-command.ts';
 import { run } from '../../../machines/real/run.ts';
 import { type ArchiveRecipe, ensureArchive } from '../../debian-archive.ts';
@@ -59,7 +60,13 @@ export const SQLITE: Image = {
 };
 
 /** Gives an image to the machines of a lab, because they can't reach a registry. */
-export async function supply(lab: string, { name, recipe, settings }: Image): Promise<void> {
+export async function supply(
+  lab: string,
+  { name, recipe, settings: all }: Image,
+  docker: DockerRelease,
+): Promise<void> {
+  // Docker 20.10 can't import this setting.
+  const settings = all.filter((one) => docker !== 'oldest' || !one.startsWith('STOPSIGNAL'));
   const archive = await ensureArchive(recipe);
   const words = ['docker', 'import', ...settings.flatMap((one) => ['--change', one]), '-', name];
   await Promise.all(
