@@ -55,7 +55,7 @@ class CopyOut:
             )
             error = reader.communicate()[1]
         if ended.returncode != 0 or reader.returncode != 0:
-            raise CopyFailed(f"{path}: " + (error or ended.stdout).decode("utf-8", "replace").strip()[-300:])
+            raise CopyFailed((error or ended.stdout).decode("utf-8", "replace").strip()[-300:])
 
     def copy(self, volume: str, path: str) -> None:
         """Replaces the volume's files only with a copy that equals the container's."""

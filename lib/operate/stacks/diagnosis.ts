@@ -5,7 +5,7 @@ import type { ServiceState, TaskState } from './stack-state.ts';
 
 /** What is known about a task that does not work. */
 export interface Evidence {
-  readonly service: Pick<ServiceState, 'name' | 'stack'>;
+  readonly service: Pick<ServiceState, 'name' | 'stack' | 'disks'>;
   readonly task: Pick<TaskState, 'state' | 'error'>;
   /** What it wrote last; `undefined` if Docker did not return it. */
   readonly lines: readonly string[] | undefined;
@@ -91,16 +91,17 @@ function otherProcessor({ task: { error = '' }, lines = [], facts }: Evidence): 
   return `Its program is for another processor than the machine has, or is a script without a #! line. ${remedy}`;
 }
 
-function checkMistake({ service: { name, stack }, facts }: Evidence, output: string): string | undefined {
+function checkMistake({ service: { name, stack, disks }, task, facts }: Evidence, output: string): string | undefined {
   const names = [name, shortName(name, stack ?? '')];
   const hosts = [...(facts?.healthCommand.join(' ') ?? '').matchAll(HOST)].map(([, host]) => host);
   const own = names.find((one) => hosts.includes(one));
   if (own !== undefined)
     return `The health check asks ${own}, but that name leads to a task only after it is healthy. Use 127.0.0.1.`;
   if (!/connection refused|ECONNREFUSED|couldn't connect|could not connect/i.test(output)) return undefined;
+  const isWaitedFor = disks !== undefined && task.state === 'starting';
   return (
     'Nothing listens where the health check asks. Check its port, ask 127.0.0.1, and let the server listen on ' +
-    '0.0.0.0. If the server starts slowly, raise healthcheck.start_period.'
+    `0.0.0.0. If the server starts slowly, ${isWaitedFor ? 'wait for it' : 'raise healthcheck.start_period'}.`
   );
 }
 
