@@ -83,7 +83,7 @@ describe('the folders of the product', () => {
   });
 
   it('lib/compose imports only itself, lib/spec, types, and libraries that read and change nothing', () => {
-    const libraries = ['yaml', 'node:path', 'node:crypto', 'node:util', 'node:zlib'];
+    const libraries = ['yaml', 'zod', '@balena/dockerignore', 'node:path', 'node:crypto', 'node:util', 'node:zlib'];
     const allowed = ({ target, isType }: Import): boolean =>
       isType || below(target, 'lib/compose', 'lib/spec') || [...PURE, ...libraries].includes(target);
     assertNone(

@@ -221,7 +221,7 @@ describe('everswarm doctor', () => {
       skipped.map(({ check }) => check),
       ['network', 'ingress', 'data', 'alarms', 'declaration'],
     );
-    assert.match(skipped[2]?.said ?? '', /can't read them: AccessDenied: no/);
+    assert.match(skipped[3]?.said ?? '', /can't read them: AccessDenied: no/);
   });
 
   it('names strangers in the Swarm: a worker is a warning, a manager an error', async () => {
