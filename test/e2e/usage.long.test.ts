@@ -31,6 +31,10 @@ for (const docker of ['recent', ...variants('oldest', 'newest')] as const) {
         until [ "$(running)" = 4 ]; do sleep 0.2; done`,
       );
       await swarm.succeed(WORKER, 'until docker exec $(docker ps -qf name=use-large) ls /filled; do sleep 0.2; done');
+      // The kernel counts new pages of the cache some moments late, and the two readings are not of the same moment.
+      const container = '$(docker ps -qf name=use-large)';
+      const memory = `$(docker stats --no-stream --format '{{.MemUsage}}' ${container} | cut -d . -f 1)`;
+      await swarm.succeed(WORKER, `until [ "${memory}" = "${memory}" ]; do :; done`);
       const [report, listed, stats] = await Promise.all([
         swarm.succeed(WORKER, documentScript('demo', 'usage')),
         swarm.succeed(MANAGER, documentScript('demo', 'reservations')),
