@@ -25,8 +25,7 @@ It also counts the correct deployments that are refused or get a warning. Withou
 
 ${ROW_LINES.join('\n')}
 
-  --docker WHICH  Docker on the machines: oldest (20.10), recent (26.1, the default) or newest (28.5).
-                  The rows that build an image need the default
+  --docker WHICH  Docker on the machines: oldest (20.10), recent (26.1, the default) or newest (28.5)
   --verbose       print the output of each command
   --help          show this help
 

@@ -1,6 +1,7 @@
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { shellQuote } from '../../../lib/templates.ts';
+import { ensureDockerClient } from '../image/docker-client.ts';
 import { isNamespaceOf, NETNS_DIRECTORY, vpcNamespace } from './names.ts';
 import { processesIn, procFile } from './processes.ts';
 
@@ -19,6 +20,8 @@ export async function findEngine(name: string): Promise<string | undefined> {
 
 /** Writes the program `docker` of a lab (`lab/docker.ts`). @returns its path */
 export async function writeDockerProgram(name: string, stateDirectory: string, cache: string): Promise<string> {
+  // The program runs where only the lab's domains have addresses, so it can't fetch the packages itself.
+  await ensureDockerClient(cache);
   const path = join(stateDirectory, 'docker');
   const command = [process.execPath, PROGRAM, name, cache].map(shellQuote).join(' ');
   await writeFile(path, `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 });
