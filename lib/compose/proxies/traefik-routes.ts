@@ -1,0 +1,102 @@
+import { type Declared, portIn, type Settings, wordsIn } from './route.ts';
+
+/** Source: https://doc.traefik.io/traefik/middlewares/http/overview/ */
+const GUARDS: ReadonlyMap<string, string> = new Map([
+  ['basicauth', 'the password of'],
+  ['digestauth', 'the password of'],
+  ['forwardauth', 'the login of'],
+  ['ipallowlist', 'the IP list of'],
+  ['ipwhitelist', 'the IP list of'],
+  ['plugin', 'the plugin of'],
+]);
+const REWRITES = /^(stripprefix|replacepath|addprefix)/;
+
+/**
+ * Reads the labels for Traefik. Source: https://doc.traefik.io/traefik/routing/providers/docker/
+ * @param everywhere the labels of all services
+ */
+export function traefikRoutes(labels: Settings, everywhere: Settings): readonly Declared[] {
+  if (labels.get('traefik.enable')?.toLowerCase() === 'false') return [];
+  const [routers, services] = [
+    namesBelow(labels, 'traefik.http.routers.'),
+    namesBelow(labels, 'traefik.http.services.'),
+  ];
+  const routeOf = (router: string): readonly Declared[] => {
+    const field = (name: string) => labels.get(`traefik.http.routers.${router}.${name}`);
+    const service = field('service')?.toLowerCase() ?? services[0] ?? '';
+    // Traefik's own pages.
+    if (service.endsWith('@internal')) return [];
+    const server = (name: string) =>
+      labels.get(`traefik.http.services.${service.replace(/@.*/, '')}.loadbalancer.server.${name}`);
+    const { hosts, paths, guards } = readRule(field('rule') ?? '');
+    const used = middlewaresIn(field('middlewares'), everywhere);
+    const protocol = server('scheme') === 'https' ? 'https' : 'http';
+    const own = { hosts, paths, port: portIn(server('port')), protocol };
+    return [{ proxy: 'Traefik', ...own, guards: [...guards, ...used.guards], rewrites: used.rewrites }];
+  };
+  if (routers.length > 0) return routers.flatMap(routeOf);
+  const old = [...labels.keys()].flatMap((name) => /^(traefik\.(?:[^.]+\.)?)frontend\.rule$/.exec(name)?.[1] ?? []);
+  if (old.length > 0) return old.map((prefix) => oldRoute(labels, prefix));
+  const isOther = [...labels.keys()].some((name) => /^traefik\.(tcp|udp|http\.middlewares)\./.test(name));
+  // Traefik makes up a router.
+  if (services.length > 0 || (labels.has('traefik.enable') && !isOther)) {
+    return labels.has('traefik.port') ? [oldRoute(labels, 'traefik.')] : routeOf('');
+  }
+  return [];
+}
+
+/** What a list of middlewares does, with those of its chains. */
+export function middlewaresIn(list: string | undefined, labels: Settings): Pick<Declared, 'guards' | 'rewrites'> {
+  const [guards, rewrites]: [string[], string[]] = [[], []];
+  // The loop also visits what it adds.
+  const names = new Set(wordsIn(list));
+  for (const name of names) {
+    const prefix = `traefik.http.middlewares.${name.toLowerCase().replace(/@(docker|swarm)$/, '')}.`;
+    const [kind] = namesBelow(labels, prefix);
+    const guard = kind === undefined ? 'any password or IP list of' : GUARDS.get(kind);
+    if (guard !== undefined) guards.push(`${guard} the middleware ${name}`);
+    if (REWRITES.test(kind ?? '')) rewrites.push(`the middleware ${name}`);
+    for (const inner of wordsIn(labels.get(`${prefix}chain.middlewares`))) names.add(inner);
+  }
+  return { guards, rewrites };
+}
+
+function namesBelow(labels: Settings, prefix: string): readonly string[] {
+  const below = [...labels.keys()].filter((name) => name.startsWith(prefix));
+  return [...new Set(below.map((name) => name.slice(prefix.length).split('.')[0] ?? ''))];
+}
+
+/** Each condition that an address can't have counts as a guard. Its values may be secret. */
+function readRule(rule: string): Pick<Declared, 'hosts' | 'paths' | 'guards'> {
+  const [hosts, paths, guards]: [string[], string[], string[]] = [[], [], []];
+  const texts: string[] = [];
+  const bare = rule.replace(/`[^`]*`|"[^"]*"/g, (text) => `${texts.push(text.slice(1, -1)) - 1}`);
+  for (const [, not, name = '', list] of bare.matchAll(/(![\s(]{0,9})?\b([A-Za-z]{1,20})\(([\d\s,]*)\)/g)) {
+    const values = wordsIn(list).flatMap((index) => texts[Number(index)] ?? []);
+    if (name === 'ClientIP') guards.push('the IP list of ClientIP');
+    else if (not !== undefined) guards.push(`the condition !${name}`);
+    else if (/^Host(Header)?$/i.test(name)) hosts.push(...values);
+    else if (/^Path(Prefix)?$/i.test(name)) paths.push(...values);
+    else if (name !== 'HostRegexp') guards.push(`the condition ${name}`);
+  }
+  return { hosts, paths, guards };
+}
+
+/** Release 1 has rules such as `Host:a.example.com,b.example.com;PathPrefixStrip:/api`. */
+function oldRoute(labels: Settings, prefix: string): Declared {
+  const parts = (labels.get(`${prefix}frontend.rule`) ?? '').split(';').map((part) => part.trim().split(':'));
+  const valuesOf = (name: RegExp) => parts.flatMap(([key = '', list]) => (name.test(key) ? wordsIn(list) : []));
+  const has = (name: string) => [...labels.keys()].some((label) => label.startsWith(`${prefix}frontend.${name}`));
+  return {
+    proxy: 'Traefik',
+    hosts: valuesOf(/^Host$/i),
+    paths: valuesOf(/^Path(Prefix)?(Strip)?$/i),
+    port: portIn(labels.get(`${prefix}port`) ?? labels.get('traefik.port')),
+    protocol: labels.get(`${prefix}protocol`) === 'https' ? 'https' : 'http',
+    guards: [
+      ...(has('auth') ? ['the password of frontend.auth'] : []),
+      ...(has('whitelist') ? ['the IP list of frontend.whiteList'] : []),
+    ],
+    rewrites: parts.flatMap(([key = '']) => (/^Path(Prefix)?Strip$/i.test(key) ? [key] : [])),
+  };
+}
