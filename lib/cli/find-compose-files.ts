@@ -20,13 +20,16 @@ type Local = Required<Pick<ProjectOptions, 'environment' | 'envFiles' | 'read' |
  * so, and further files often hold what only a laptop needs.
  * @throws CliError if there is none
  */
-export async function findComposeFiles({ environment, envFiles, read, inspect }: Local): Promise<FoundFiles> {
+export async function findComposeFiles(
+  { environment, envFiles, read, inspect }: Local,
+  folder = resolve(),
+): Promise<FoundFiles> {
   const firstOf = async (names: readonly string[]): Promise<string | undefined> => {
     for (const name of names) if ((await read(name)) !== undefined) return name;
     return undefined;
   };
   // The reader reports the mistakes of these files later.
-  const unheard = { folder: resolve(), read, inspect, problems: createComposeProblems(), notes: [] };
+  const unheard = { folder, read, inspect, problems: createComposeProblems(), notes: [] };
   const { COMPOSE_FILE = '', COMPOSE_PATH_SEPARATOR } = await readVariables(envFiles, environment, unheard);
   const listed = COMPOSE_FILE.split(COMPOSE_PATH_SEPARATOR || delimiter).filter((path) => path !== '');
   const [first, ...others] = listed;

@@ -1,110 +1,75 @@
-import { parseDocument } from 'yaml';
+import { addressLabelsOf } from '../compose/checks/address-labels.ts';
+import { portsOf, splitAddress } from '../compose/ports.ts';
+import type { Route } from '../compose/proxies/route.ts';
+import { routesOf } from '../compose/proxies/routes.ts';
+import { asFields } from '../compose/read/merge.ts';
+import { type Fields, fieldAt, itemsOf, servicesOf, type Tree, textOf, textsOf } from '../compose/tree.ts';
 import { ADDRESS_LABELS } from '../names.ts';
-import { isObject } from '../spec/is-object.ts';
 
-/** The little that `init` must know of a Compose file. The file need not be fit for a deployment. */
-export interface ComposeFacts {
-  readonly name: string | undefined;
-  readonly services: readonly ServiceFacts[];
-}
-
+/** The little that `init` must know of a service. It need not be fit for a deployment. */
 export interface ServiceFacts {
   readonly name: string;
+  /** As `deploy` reads it. Its place is in the first file that names the service. */
+  readonly tree: Fields;
   readonly image: string;
   readonly isBuilt: boolean;
   readonly needsAmd64: boolean;
-  /** It runs only on request. */
-  readonly hasProfile: boolean;
   /** Its label `everswarm.host`. */
   readonly host: string | undefined;
+  readonly ports: readonly Port[];
   /** TCP ports in the container that a load balancer can reach. */
   readonly published: readonly number[];
-  /** The other TCP ports that the file names. */
+  /** The other TCP ports that the files name. */
   readonly inner: readonly number[];
-  /** Its `ports` have further entries, such as ranges or variables. */
+  /** Its `ports` have further entries, such as ranges or UDP. */
   readonly hasOtherPorts: boolean;
+  /** What its labels tell a proxy. */
+  readonly routes: readonly Route[];
+  /** The services that it depends on. */
+  readonly needs: readonly string[];
 }
 
-/** The data of a Compose file, with its variables as they are; `undefined` if it is no YAML mapping. */
-export function composeData(text: string): Record<string, unknown> | undefined {
-  const document = parseDocument(text, { merge: true, logLevel: 'silent' });
-  if (document.errors.length > 0) return undefined;
-  try {
-    const data: unknown = document.toJS({ maxAliasCount: 10_000 });
-    return isObject(data) ? data : undefined;
-  } catch (error) {
-    // An alias without its anchor, too many aliases, or `<<` with something else than a mapping.
-    if (error instanceof Error) return undefined;
-    throw error;
-  }
+export interface Port {
+  /** In the container. */
+  readonly target: number;
+  readonly outside: number | undefined;
+  readonly protocol: string;
+  /** `local`: only on the loopback, or with `mode: host`. `exposed`: only for other services. */
+  readonly reach: 'open' | 'local' | 'exposed';
 }
 
-export function composeFacts(data: Readonly<Record<string, unknown>>): ComposeFacts {
-  const { name, services } = data;
-  return {
-    name: name === undefined || name === null ? undefined : String(name),
-    services: Object.entries(fieldsIn(services)).map(([key, value]) => serviceFacts(key, fieldsIn(value))),
-  };
+export function serviceFacts(project: Fields): readonly ServiceFacts[] {
+  const services = servicesOf(project);
+  const all = services.map(([, service]) => service);
+  return services.map(([name, tree]) => {
+    const [entries, exposed] = [itemsOf(fieldAt(tree, 'ports')), itemsOf(fieldAt(tree, 'expose'))];
+    const own = entries.flatMap(portIn);
+    const ports = [...own, ...exposed.flatMap(portIn).map((port): Port => ({ ...port, reach: 'exposed' }))];
+    const tcp = ports.filter(({ protocol }) => protocol === 'tcp');
+    const published = [...new Set(tcp.filter(({ reach }) => reach === 'open').map(({ target }) => target))];
+    const routes = routesOf(tree, all);
+    const named = [...tcp.map(({ target }) => target), ...routes.flatMap(({ port }) => port ?? [])];
+    const [host, needed] = [addressLabelsOf(tree).get(ADDRESS_LABELS.host), fieldAt(tree, 'depends_on')];
+    const linked = textsOf(fieldAt(tree, 'links')).map((link) => link.replace(/:.*/, ''));
+    return {
+      ...{ name, tree, ports, published, routes },
+      image: textOf(fieldAt(tree, 'image')) ?? '',
+      isBuilt: tree.fields.has('build'),
+      needsAmd64: /amd64|x86_64/.test(textOf(fieldAt(tree, 'platform')) ?? ''),
+      host: host && (textOf(host) ?? ''),
+      inner: [...new Set(named)].filter((port) => !published.includes(port)),
+      hasOtherPorts: own.filter(({ protocol }) => protocol === 'tcp').length < entries.length,
+      needs: [...(needed === undefined ? [] : asFields(needed).fields.keys()), ...linked],
+    };
+  });
 }
 
-function serviceFacts(name: string, service: Readonly<Record<string, unknown>>): ServiceFacts {
-  const ports = itemsIn(service['ports']).flatMap(portIn);
-  const published = [...new Set(ports.filter(({ isOpen }) => isOpen).map(({ port }) => port))];
-  const named = [...ports, ...itemsIn(service['expose']).flatMap(portIn)].map(({ port }) => port);
-  return {
-    name,
-    image: String(service['image'] ?? ''),
-    isBuilt: service['build'] !== undefined,
-    needsAmd64: /amd64|x86_64/.test(String(service['platform'])),
-    hasProfile: itemsIn(service['profiles']).length > 0,
-    host: hostIn(fieldsIn(service['deploy'])['labels']),
-    published,
-    inner: [...new Set(named)].filter((port) => !published.includes(port)),
-    hasOtherPorts: ports.length < itemsIn(service['ports']).length,
-  };
-}
+const LOOPBACK = /^(127\.|\[?::1\b)/;
 
-function hostIn(labels: unknown): string | undefined {
-  const start = `${ADDRESS_LABELS.host}=`;
-  const lines = [...itemsIn(labels), ...Object.entries(fieldsIn(labels)).map((label) => label.join('='))].map(String);
-  return lines.find((line) => line.startsWith(start))?.slice(start.length);
-}
-
-const LOOPBACK = /^(127\.|\[?::1\b|localhost)/;
-
-function portIn(entry: unknown): readonly { readonly port: number; readonly isOpen: boolean }[] {
-  const { target, protocol = 'tcp', host_ip: address = '', mode } = fieldsIn(entry);
-  const short = isObject(entry) ? `${address}:${target}/${protocol}` : String(entry);
-  const text = short.replace(/\$\{\w+:?-([^}]*)\}/g, '$1');
-  const port = Number(/(?:^|:)(\d+)(?:\/tcp)?$/i.exec(text)?.[1]);
-  return port > 0 ? [{ port, isOpen: mode !== 'host' && !LOOPBACK.test(text) }] : [];
-}
-
-const fieldsIn = (value: unknown): Readonly<Record<string, unknown>> => (isObject(value) ? value : {});
-const itemsIn = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
-
-const WEB_PORTS = [80, 8080, 3000, 8000, 5000, 4000];
-/** Of SSH, SMTP, MySQL, PostgreSQL, AMQP, Redis, Kafka, Elasticsearch, Memcached and MongoDB. */
-const OTHER_PORTS = [22, 25, 3306, 5432, 5672, 6379, 9092, 9200, 9300, 11211, 27017];
-/** Tools that must not get a public address by default. */
-const ADMINISTRATION = /admin|kibana|logstash|mongo-express|portainer|mailhog|mailpit|maildev|flower/i;
-
-/** The port at which the service most likely speaks HTTP. */
-export function webPort({ published, inner }: ServiceFacts): number | undefined {
-  const all = [...published, ...inner].filter((port) => !OTHER_PORTS.includes(port));
-  const ports = all.some((port) => published.includes(port)) ? all.filter((port) => published.includes(port)) : all;
-  return WEB_PORTS.find((port) => ports.includes(port)) ?? ports.find((port) => port !== 443);
-}
-
-/** The service that visitors most likely come to; `undefined` if none seems to be a web server. */
-export function webService(services: readonly ServiceFacts[]): ServiceFacts | undefined {
-  const score = (service: ServiceFacts): number =>
-    4 * Number(service.published.includes(webPort(service) ?? 0)) +
-    3 * Number(/proxy|nginx|caddy|traefik/.test(service.name)) +
-    Number(/web|front/.test(service.name)) +
-    Number(service.isBuilt || /app|server/.test(service.name));
-  const usual = services.filter(({ hasProfile }) => !hasProfile);
-  return (usual.length > 0 ? usual : services)
-    .filter((one) => webPort(one) !== undefined && !ADMINISTRATION.test(`${one.name} ${one.image}`))
-    .toSorted((one, other) => score(other) - score(one))[0];
+/** @returns nothing for a range, and for what Docker can't read */
+function portIn(entry: Tree): readonly Port[] {
+  const [port, ...others] = portsOf(entry) ?? [];
+  if (port === undefined || others.some(({ target }) => target !== port.target)) return [];
+  const isOpen = port.mode !== 'host' && !LOOPBACK.test(splitAddress(entry).address);
+  return [{ target: port.target, outside: port.published, protocol: port.protocol, reach: isOpen ? 'open' : 'local' }];
 }

@@ -1,8 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isMap, isScalar, parseDocument } from 'yaml';
+import { readCompose } from '../compose/read/read-compose.ts';
+import { isNothing, type Tree } from '../compose/tree.ts';
 import { ADDRESS_LABELS } from '../names.ts';
+import { SpecError } from '../spec/error.ts';
 import { isObject } from '../spec/is-object.ts';
-import { composeData, type ServiceFacts } from './compose-facts.ts';
+import type { ServiceFacts } from './compose-facts.ts';
 import { lineEndOf } from './lines.ts';
 import { scalar } from './spec-file.ts';
 import { type Addition, insertYaml } from './yaml-insert.ts';
@@ -29,7 +32,7 @@ export function withName(text: string, name: string): string | undefined {
   const at = first.range[0];
   const line = `${contents.flow ? '"name"' : 'name'}: ${scalar(name)}${contents.flow ? ', ' : lineEndOf(text)}`;
   const changed = text.slice(0, at) + line + text.slice(at);
-  return isDeepStrictEqual(composeData(changed), { ...composeData(text), name }) ? changed : undefined;
+  return isDeepStrictEqual(composeData(changed), { ...Object(composeData(text)), name }) ? changed : undefined;
 }
 
 interface Edit {
@@ -65,11 +68,8 @@ function editsFor({ service, host, port }: Address): readonly Edit[] {
  */
 export function withAddress(text: string, address: Address): string | undefined {
   const { name } = address.service;
-  const data = composeData(text);
-  const services = Object.values(isObject(data?.['services']) ? data['services'] : {});
-  if (services.some((one) => isObject(one) && extendsOwn(one['extends'], name))) return undefined;
   let changed: string | undefined = text;
-  let expected: unknown = data;
+  let expected = composeData(text);
   for (const { path, addition, add } of editsFor(address)) {
     changed &&= insertYaml(changed, ['services', name, ...path], addition);
     expected = changeAt(expected, ['services', name, ...path], add);
@@ -77,15 +77,36 @@ export function withAddress(text: string, address: Address): string | undefined 
   return changed !== undefined && isDeepStrictEqual(composeData(changed), expected) ? changed : undefined;
 }
 
-/** What a person must add to the service, if `withAddress` can't. */
-export function addressInWords(address: Address): string {
-  return editsFor(address)
-    .map(({ path, addition }) => `\`${addition.field ?? `- ${addition.item}`}\` under \`${path.join('.')}\``)
-    .join(', and ');
+/** What a person must add to a Compose file. Without a service or a port, the lines have a gap for it. */
+export function addressLines({ service, host, port }: Pick<Address, 'host'> & Partial<Address>): readonly string[] {
+  const edits = service && port ? editsFor({ service, host, port }) : undefined;
+  const labels = edits?.flatMap(({ addition }) => addition.field ?? []) ?? [
+    `${ADDRESS_LABELS.host}: ${scalar(host)}`,
+    `${ADDRESS_LABELS.port}: "<port>"`,
+  ];
+  const isPublished = edits?.every(({ addition }) => addition.field !== undefined);
+  return [
+    `  ${service?.name ?? '<service>'}:`,
+    ...(isPublished ? [] : [`    ports: ["${port ?? '<port>'}"] # in the container`]),
+    '    deploy:',
+    '      labels:',
+    ...labels.map((label) => `        ${label}`),
+  ];
 }
 
-function extendsOwn(base: unknown, name: string): boolean {
-  return base === name || (isObject(base) && base['service'] === name && base['file'] === undefined);
+/** What the text says, without its layout; `undefined` if `deploy` can't read it. */
+function composeData(text: string): unknown {
+  const dataOf = (tree: Tree): unknown => {
+    if (tree.kind === 'text') return isNothing(tree) ? null : tree.text;
+    if (tree.kind === 'list') return tree.items.map(dataOf);
+    return Object.fromEntries([...tree.fields].map(([name, value]) => [name, dataOf(value)]));
+  };
+  try {
+    return dataOf(readCompose(text, ''));
+  } catch (error) {
+    if (error instanceof SpecError) return undefined;
+    throw error;
+  }
 }
 
 function changeAt(value: unknown, [name, ...rest]: readonly string[], change: Edit['add']): unknown {

@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import { composeData, composeFacts, webPort, webService } from '../../../lib/init/compose-facts.ts';
+import { readCompose } from '../../../lib/compose/read/read-compose.ts';
+import { serviceFacts } from '../../../lib/init/compose-facts.ts';
 import { withAddress, withName } from '../../../lib/init/compose-file.ts';
 import { sampled } from '../../support/sample.ts';
 
-const servicesIn = (text: string) => composeFacts(composeData(text) ?? {}).services;
+const servicesIn = (text: string) => serviceFacts(readCompose(text, 'compose.yaml'));
 
 function labelled(text: string, host = 'a.org'): string | undefined {
   const service = servicesIn(text).find(({ name }) => name === 'web');
@@ -43,7 +44,6 @@ describe('the address in a Compose file', () => {
   it('is not added if another service would get it, or a shared field would be lost', () => {
     for (const text of [
       'services:\n  web: &web\n    ports: [80]\n  worker:\n    <<: *web\n',
-      'services:\n  web:\n    ports: [80]\n  worker:\n    extends: { service: web }\n',
       'x-a: &a { deploy: { replicas: 2 } }\nservices:\n  web:\n    <<: *a\n    ports: [80]\n',
       'x-a: &a { replicas: 2 }\nservices:\n  web:\n    deploy: *a\n    ports: [80]\n',
     ]) {
@@ -78,14 +78,4 @@ describe('the address in a Compose file', () => {
       { numRuns: sampled(100) },
     );
   });
-});
-
-it('the likely web server is no database, and no tool for administrators', () => {
-  const guess = (services: string) => {
-    const service = webService(servicesIn(`services: { ${services} }`));
-    return service && `${service.name}:${webPort(service)}`;
-  };
-  assert.equal(guess('db: { ports: ["5432:5432"] }, ui: { image: adminer, ports: [8080] }'), undefined);
-  assert.equal(guess('web1: { build: ., ports: [5000] }, nginx: { ports: ["443:443", "80:80"] }'), 'nginx:80');
-  assert.equal(guess('docs: { profiles: [a], ports: [80] }, api: { ports: ["$A:$B", "127.0.0.1:1:81"] }'), 'api:81');
 });

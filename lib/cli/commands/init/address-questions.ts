@@ -1,16 +1,18 @@
 import { EVERY_HOST } from '../../../cluster/addresses/labels.ts';
 import { isCovered } from '../../../cluster/addresses/secure-hosts.ts';
-import { type ServiceFacts, webPort, webService } from '../../../init/compose-facts.ts';
-import type { Address } from '../../../init/compose-file.ts';
+import { webPorts } from '../../../init/address/web-port.ts';
+import type { ServiceFacts } from '../../../init/compose-facts.ts';
+import { addressLines } from '../../../init/compose-file.ts';
 import type { Proof } from '../../../init/spec-file.ts';
 import { readDomain } from '../../../spec/domain-name.ts';
 import { INGRESS_FIELDS } from '../../../spec/ingress.ts';
 import { createProblems } from '../../../spec/problems.ts';
 import { CliError } from '../../cli-error.ts';
 import { EXIT } from '../../exit-codes.ts';
+import { fileOf } from './compose-change.ts';
 import { type Ask, NONE, Refusal } from './interview.ts';
 import type { InitOptions } from './options.ts';
-import type { Setting } from './questions.ts';
+import type { Answers, Setting } from './questions.ts';
 
 function domainIn(answer: string): string | Refusal {
   const problems = createProblems(() => undefined);
@@ -83,44 +85,72 @@ export async function askProof(
 }
 
 export interface Offer {
-  readonly services: readonly ServiceFacts[];
   readonly domain: string | undefined;
   /** The host without `--host`. */
   readonly host: string | undefined;
   readonly hint: string | undefined;
+  /** The cluster has a load balancer, also if no service gets an address. */
+  readonly hasIngress: boolean;
 }
 
-/** @returns `undefined` if no service gets an address, or one has it already */
-export async function askAddress(ask: Ask, given: InitOptions, offer: Offer): Promise<Address | undefined> {
-  const { services, domain, hint } = offer;
-  if (given.service === undefined && (services.length === 0 || declaredHosts(services).length > 0)) return undefined;
+/** @returns no address if no service gets one, or one has it already */
+export async function askAddress(
+  ask: Ask,
+  setting: Setting,
+  offer: Offer,
+): Promise<Pick<Answers, 'address' | 'notes'>> {
+  const {
+    given,
+    compose: { services, choice },
+  } = setting;
+  const { domain, hint } = offer;
+  const none = { address: undefined, notes: [] };
+  if (given.service === undefined && (services.length === 0 || declaredHosts(services).length > 0)) return none;
   const host = hostOf(given.host, offer);
   const service = await ask({
     flag: '--service',
     given: given.service,
     label: 'Service',
     text: `Which service answers at ${host === EVERY_HOST ? (domain ?? 'the load balancer') : host}?`,
-    hint,
+    hint: [choice.doubt && `There is no default: ${choice.doubt}.`, hint].filter(Boolean).join(' ') || undefined,
     choices: [...services.map((one) => ({ lead: one.name, text: inWords(one) })), { lead: NONE, text: 'no address' }],
-    fallback: webService(services)?.name ?? NONE,
+    fallback: choice.doubt === undefined ? choice.service.name : NONE,
     read(answer) {
       const named = services.find(({ name }) => name === answer);
       if (named !== undefined || answer === NONE) return named;
       return new Refusal(`one of ${[...services.map(({ name }) => name), NONE].join(', ')}`);
     },
   });
-  if (service === undefined || service.host !== undefined) return undefined;
+  if (service === undefined && given.service === undefined && choice.doubt !== undefined) {
+    return { ...none, notes: adviceInDoubt(setting, { ...offer, host }) };
+  }
+  if (service === undefined || service.host !== undefined) return none;
   const ports = [...service.published, ...service.inner];
   const port = await ask({
     flag: '--port',
     given: given.port ?? (ports.length === 1 ? ports.join() : undefined),
     label: 'Port',
     text: `At which port does ${service.name} speak HTTP, inside its container?`,
-    fallback: `${webPort(service) ?? ports[0] ?? 80}`,
+    fallback: `${(service === choice.service ? choice.port : undefined) ?? webPorts(service)[0] ?? ports[0] ?? 80}`,
     read: (answer) =>
       /^[1-9]\d*$/.test(answer) && Number(answer) <= 65_535 ? Number(answer) : new Refusal('a port from 1 to 65535'),
   });
-  return { service, host, port };
+  const guards = [...new Set(service.routes.flatMap((route) => route.guards))];
+  const notes = guards.map((guard) => `The address of ${service.name} bypasses the proxy, and so ${guard}.`);
+  return { address: { service, host, port }, notes };
+}
+
+function adviceInDoubt({ compose, root }: Setting, { host, hasIngress }: Offer & { host: string }): readonly string[] {
+  const { service, doubt, port = service && webPorts(service)[0] } = compose.choice;
+  const file = service === undefined ? compose.path : fileOf(service, root);
+  const ingress = hasIngress ? '' : '`ingress: {}` to swarm.yaml, and ';
+  return [
+    `Nothing is public, because ${doubt}.`,
+    [
+      `To give ${service?.name ?? 'a service'} an address, add ${ingress}this to ${file}:`,
+      ...addressLines({ host, ...(service && { service }), ...(port && { port }) }),
+    ].join('\n'),
+  ];
 }
 
 function hostOf(given: string | undefined, { domain, host }: Offer): string {

@@ -1,66 +1,45 @@
-import { errorMessage } from '../../../aws/errors.ts';
-import { createComposeProblems } from '../../../compose/problems.ts';
-import { readVariables } from '../../../compose/read/project.ts';
-import { nameOfStack } from '../../../compose/read/stack-name.ts';
-import { type ComposeFacts, composeData, composeFacts } from '../../../init/compose-facts.ts';
-import { addressInWords, firstComposeFile, withAddress, withName } from '../../../init/compose-file.ts';
-import { InitError } from '../../../init/init-error.ts';
-import type { FileChange, ReadText } from '../../../init/project-files.ts';
-import type { CliWorld } from '../../command-context.ts';
-import { USUAL_FILES } from '../../find-compose-files.ts';
-import { inspectLocal } from '../../inspect-local.ts';
+import { isAbsolute, relative, resolve } from 'node:path';
+import type { ServiceFacts } from '../../../init/compose-facts.ts';
+import { type Address, addressLines, withAddress, withName } from '../../../init/compose-file.ts';
+import type { Folder } from '../../../init/folder.ts';
+import type { FileChange } from '../../../init/project-files.ts';
+import type { ComposeProject } from './compose-project.ts';
 import type { Answers } from './questions.ts';
 
-export interface ComposeFile {
-  readonly path: string;
-  /** Whether `everswarm deploy` finds it without `-f`. */
-  readonly isUsual: boolean;
-  readonly before: string | undefined;
-  /** The file, or what it begins with if there is none. */
-  readonly text: string;
-  /** Without services if the file is no YAML. */
-  readonly facts: ComposeFacts;
-}
-
-/** @throws InitError */
-export function findComposeFile(read: ReadText, named: string | undefined): ComposeFile {
-  const usual = USUAL_FILES.find((name) => read(name) !== undefined) ?? USUAL_FILES[0];
-  const path = named ?? usual;
-  const before = read(path);
-  if (before === undefined && named !== undefined) {
-    throw new InitError(`there is no file ${named}`, `Name a Compose file, or leave out -f to get a new ${usual}.`);
-  }
-  const text = before ?? firstComposeFile(read('Dockerfile'));
-  return { path, isUsual: path === usual, before, text, facts: composeFacts(composeData(text) ?? {}) };
-}
-
-/** The name that `docker compose` and `deploy` give a Compose file in this folder, if it has none. */
-export async function projectName({ readFile, variables: environment }: CliWorld, folder: string): Promise<string> {
-  // `deploy` reports the mistakes of `.env`.
-  const files = { folder, read: readFile, inspect: inspectLocal, problems: createComposeProblems(), notes: [] };
-  const variables = await readVariables([], environment, files).catch((error: unknown) => {
-    throw new InitError(`can't read .env: ${errorMessage(error)}`, 'Check its permissions.');
-  });
-  return nameOfStack([], { ...files, variables });
+/** The file that declares the service. Some versions of `docker compose` refuse it in the including one. */
+export function fileOf({ tree }: ServiceFacts, folder: string): string {
+  return relative(folder, resolve(tree.place.file));
 }
 
 /** Adds the stack's name and the address. The notes say what the user must add instead. */
-export function composeChange(
-  { path, before, text }: ComposeFile,
+export async function composeChanges(
+  project: ComposeProject,
+  folder: Folder,
   { address, stack }: Answers,
-): { readonly change: FileChange; readonly notes: readonly string[] } {
-  if (composeData(text) === undefined) {
-    const note = `Can't read ${path}. \`everswarm config\` says why. Fix it, and run \`everswarm init\` again.`;
-    return { change: { path, before, after: text }, notes: [note] };
-  }
+): Promise<{ readonly changes: readonly FileChange[]; readonly notes: readonly string[] }> {
+  const { path, text } = project;
   const named = stack === undefined ? text : withName(text, stack);
-  const notes = named === undefined ? [`Add \`name: ${stack}\` to ${path}.`] : [];
-  const labelled = address === undefined ? named : withAddress(named ?? text, address);
-  if (address !== undefined && labelled === undefined) {
+  const notes = named === undefined && project.services.length > 0 ? [`Add \`name: ${stack}\` to ${path}.`] : [];
+  const texts = new Map([[path, named ?? text]]);
+  if (address !== undefined) {
     const { name } = address.service;
-    notes.push(
-      `In ${path}, ${name} shares fields with others. So add this to it yourself: ${addressInWords(address)}.`,
-    );
+    const file = fileOf(address.service, folder.path);
+    // Other projects may include that file, too.
+    const isForeign = file !== path && (file.startsWith('..') || isAbsolute(file));
+    const labelled = isForeign ? undefined : withAddress(texts.get(file) ?? folder.read(file) ?? '', address);
+    if (labelled !== undefined && (await works(project, new Map([...texts, [file, labelled]]), address))) {
+      texts.set(file, labelled);
+    } else {
+      const why = isForeign ? `${file} is outside this folder` : `In ${file}, ${name} shares fields with others`;
+      notes.push([`${why}. So add this yourself, for ${name} alone:`, ...addressLines(address)].join('\n'));
+    }
   }
-  return { change: { path, before, after: labelled ?? named ?? text }, notes };
+  return { changes: [...texts].map(([one, after]) => ({ path: one, before: folder.read(one), after })), notes };
+}
+
+/** Whether this service gets the address, and no other one, such as a worker that extends it. */
+async function works(project: ComposeProject, texts: Map<string, string>, address: Address): Promise<boolean> {
+  const before = new Map(project.services.map(({ name, host }) => [name, host]));
+  const [only, ...others] = (await project.servicesWith(texts)).filter(({ name, host }) => host !== before.get(name));
+  return only?.name === address.service.name && only.published.includes(address.port) && others.length === 0;
 }

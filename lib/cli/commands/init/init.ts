@@ -1,5 +1,4 @@
 import { dirname, join, resolve } from 'node:path';
-import { composeData, composeFacts } from '../../../init/compose-facts.ts';
 import { type Folder, folderAt } from '../../../init/folder.ts';
 import { InitError } from '../../../init/init-error.ts';
 import { type Installation, installationsOf } from '../../../init/installations.ts';
@@ -16,7 +15,8 @@ import { print } from '../../output.ts';
 import { ownPrices } from '../../own-prices.ts';
 import { declaredHosts } from './address-questions.ts';
 import { agreedChanges } from './agree.ts';
-import { composeChange, findComposeFile, projectName } from './compose-change.ts';
+import { composeChanges } from './compose-change.ts';
+import { openProject } from './compose-project.ts';
 import { interview } from './interview.ts';
 import { INIT_OPTIONS, type InitOptions, OPTIONS, SPEC_OPTIONS } from './options.ts';
 import { askAll, askRest } from './questions.ts';
@@ -27,7 +27,7 @@ export const init: CommandDefinition = {
   section: 'Set up',
   summary: 'prepare your project for `npx cdk deploy` and `everswarm deploy`',
   detail: [
-    'It reads the Compose file, asks a few questions, and writes swarm.yaml and what the CDK needs. ' +
+    'It reads the Compose files as `deploy` does, asks a few questions, and writes swarm.yaml and what the CDK needs. ' +
       'It creates nothing in AWS.',
     'With credentials, it checks the account: the bootstrap, the quotas, the instance type and the domain.',
     'Each question has a default and an option. With --yes or without a terminal, it takes the defaults.',
@@ -55,15 +55,14 @@ async function setUp(context: CommandContext, named: string | undefined, given: 
   const folder = folderAt(named ?? '.');
   const layout = layoutOf(folder.read);
   const { specFile, home } = layout;
-  const compose = findComposeFile(folder.read, given.file);
+  const compose = await openProject(context.world, folder, given);
   const prices = ownPrices(context.world);
   const opened = given.check
     ? await context.world.openAccount({ region: given.region, profile: given.profile })
     : undefined;
   const zoneOf = async (domain: string) => (typeof opened === 'object' ? await opened.zoneOf(domain) : undefined);
   const beside = dirname(resolve(folder.path, compose.path));
-  const project = await projectName(context.world, beside);
-  const setting = { given, zoneOf, compose: compose.facts, folder: beside, project, prices };
+  const setting = { given, zoneOf, compose, folder: beside, root: folder.path, prices };
   const former = folder.read(specFile);
   const ask = interview(context);
   const answers =
@@ -77,10 +76,10 @@ async function setUp(context: CommandContext, named: string | undefined, given: 
       : opened;
 
   const { source, copy } = await sourceOf(context, folder, layout, given);
-  const labelled = composeChange(compose, answers);
+  const labelled = await composeChanges(compose, folder, answers);
   const wanted: readonly FileChange[] = [
     { path: specFile, before: former, after: withSchemaLine(answers.text ?? former ?? '', home) },
-    labelled.change,
+    ...labelled.changes,
     ...cdkFiles(folder.read, layout, { source, versions: cdkVersions() }),
   ].filter(({ before, after }) => before !== after);
   const agreed = await agreedChanges(context, wanted);
@@ -95,15 +94,19 @@ async function setUp(context: CommandContext, named: string | undefined, given: 
 
   const pathsOf = (isNew: boolean) =>
     agreed.filter((one) => isNew === (one.before === undefined)).map(({ path }) => path);
+  const services = await compose.servicesWith(new Map(agreed.map(({ path, after }) => [path, after])));
   const unused = SPEC_OPTIONS.filter((name) => former !== undefined && given[name] !== undefined);
   const kept = `${specFile} exists, and counts instead of ${unused.map((name) => `--${name}`).join(', ')}. Edit it.`;
   return {
     ...{ spec, account, prices, skipped, folder: named },
     created: [...pathsOf(true), ...(copy !== undefined && hasPackages && source !== layout.source ? [copy.path] : [])],
     changed: pathsOf(false),
-    notes: [...(unused.length > 0 ? [kept] : []), ...answers.notes, ...labelled.notes],
-    host: declaredHosts(composeFacts(composeData(folder.read(compose.path) ?? '') ?? {}).services)[0],
-    composeFile: compose.isUsual ? undefined : compose.path,
+    notes: [...(unused.length > 0 ? [kept] : []), ...compose.notes, ...answers.notes, ...labelled.notes],
+    host: declaredHosts(services).find((host) => host !== ''),
+    address: services.some(({ name, host }) => name === answers.address?.service.name && host !== undefined)
+      ? answers.address
+      : undefined,
+    composeOptions: compose.options,
     installs: installations.filter((one) => !automatic.includes(one)).map(({ command }) => command),
   };
 }

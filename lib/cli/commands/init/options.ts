@@ -1,8 +1,10 @@
 import { z } from 'zod';
 import { PROCESSORS } from '../../../init/spec-file.ts';
 import type { OptionDefinition } from '../../command.ts';
+import { COMPOSE_OPTIONS } from '../../compose-files.ts';
 
 const answer = z.string().optional();
+const several = z.array(z.string()).default([]);
 
 export const OPTIONS = z.object({
   name: answer,
@@ -17,7 +19,9 @@ export const OPTIONS = z.object({
   processor: answer,
   machines: answer,
   stack: answer,
-  file: answer,
+  file: several,
+  composeProfile: several,
+  envFile: several,
   package: answer,
   update: z.boolean().default(false),
   install: z.boolean(),
@@ -38,7 +42,7 @@ export const INIT_OPTIONS: readonly OptionDefinition[] = [
     what: "the domain's zone, if its DNS is in Route 53 [the one in your account, or later: HTTP only]",
   },
   { flags: '--certificate <arn>', what: "the domain's certificate in ACM, if its DNS is elsewhere" },
-  { flags: '--service <name>', what: 'the service that gets the address, or none [the likely web server]' },
+  { flags: '--service <name>', what: 'the service that gets the address, or none [the web server; none in doubt]' },
   { flags: '--port <number>', what: "that service's HTTP port in the container [from the Compose file]" },
   { flags: '--host <name>', what: "that service's host name, one level below the domain [the domain]" },
   { flags: '--email <address>', what: 'who hears of alarms and of services that are down [none]' },
@@ -48,7 +52,7 @@ export const INIT_OPTIONS: readonly OptionDefinition[] = [
   },
   { flags: '--machines <number>', what: 'one machine, or three or more [3]' },
   { flags: '--stack <name>', what: '`name` for a Compose file that has none [as in `docker compose`]' },
-  { flags: '-f, --file <path>', what: 'the Compose file in that folder [compose.yaml or docker-compose.yml]' },
+  ...COMPOSE_OPTIONS,
   { flags: '--package <source>', what: 'install Everswarm from this packed file or Git address [a copy of this one]' },
   { flags: '--update', what: "replace the project's Everswarm with a copy of this one" },
   { flags: '--no-check', what: "don't look at the AWS account" },

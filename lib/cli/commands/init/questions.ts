@@ -1,7 +1,6 @@
 import { basename } from 'node:path';
 import { estimateCost } from '../../../cost/estimate.ts';
 import { type OwnPrices, PRICE_LIST } from '../../../cost/prices.ts';
-import type { ComposeFacts } from '../../../init/compose-facts.ts';
 import type { Address } from '../../../init/compose-file.ts';
 import { PROCESSORS, type Processor, type SpecChoices, specFile } from '../../../init/spec-file.ts';
 import { NAME, NAME_ALLOWED } from '../../../spec/fields.ts';
@@ -9,16 +8,17 @@ import { EMAIL } from '../../../spec/notify.ts';
 import { parseSpec } from '../../../spec/parse.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import { askAddress, askDomain, askProof, declaredHosts } from './address-questions.ts';
+import type { ComposeProject } from './compose-project.ts';
 import { type Ask, NONE, Refusal } from './interview.ts';
 import type { InitOptions } from './options.ts';
 
 export interface Setting {
   readonly given: InitOptions;
-  readonly compose: ComposeFacts;
+  readonly compose: ComposeProject;
   /** The folder of the Compose file. */
   readonly folder: string;
-  /** What `docker compose` calls the project if the file has no `name`. */
-  readonly project: string;
+  /** The folder that `init` prepares. */
+  readonly root: string;
   readonly prices: OwnPrices;
   /** Finds the domain's zone in Route 53. */
   zoneOf(domain: string): Promise<string | undefined>;
@@ -55,7 +55,12 @@ export async function askAll(ask: Ask, setting: Setting): Promise<Answers> {
   const domain = await askDomain(ask, given, services);
   const proof = await askProof(ask, setting, domain);
   const hint = `An address needs a load balancer: ${monthly(cost({ ingress: { apex: false } }).balancer.month)}.`;
-  const address = await askAddress(ask, given, { services, domain, host: domain, hint });
+  const { address, notes: advice } = await askAddress(ask, setting, {
+    domain,
+    host: domain,
+    hint,
+    hasIngress: domain !== undefined,
+  });
   const hosts = [...declaredHosts(services), ...(address === undefined ? [] : [address.host])];
   const apex = domain !== undefined && hosts.includes(domain);
   const ingress = domain === undefined && hosts.length === 0 ? {} : { ingress: { domain, proof, apex } };
@@ -72,7 +77,14 @@ export async function askAll(ask: Ask, setting: Setting): Promise<Answers> {
     { ...setting, given: { ...given, stack: given.stack ?? stackName(setting, name) } },
     name,
   );
-  return { spec: parseSpec(text), text, address, stack, notes, ...(isOpen ? { openDomain: domain } : {}) };
+  return {
+    spec: parseSpec(text),
+    text,
+    address,
+    stack,
+    notes: [...notes, ...advice],
+    ...(isOpen ? { openDomain: domain } : {}),
+  };
 }
 
 /** The questions that are left if there is a `swarm.yaml`, e.g. from a clone. */
@@ -88,10 +100,7 @@ export async function askRest(ask: Ask, setting: Setting, spec: ClusterSpec): Pr
   const host = domain === undefined || apex === true ? domain : `${spec.cluster}.${domain}`;
   // A service that has no address now may have none on purpose. So it gets one only on request.
   if (given.service === undefined && compose.name !== undefined) return answers;
-  return {
-    ...answers,
-    address: await askAddress(ask, given, { services: compose.services, domain, host, hint: undefined }),
-  };
+  return { ...answers, ...(await askAddress(ask, setting, { domain, host, hint: undefined, hasIngress: true })) };
 }
 
 function clusterName(text: string): string {
@@ -101,8 +110,8 @@ function clusterName(text: string): string {
 }
 
 /** With another name, `docker compose` and `deploy` would no longer find their containers and volumes. */
-function stackName({ project }: Setting, cluster: string): string {
-  return STACK.test(project) ? project : cluster;
+function stackName({ compose: { usualName } }: Setting, cluster: string): string {
+  return STACK.test(usualName) ? usualName : cluster;
 }
 
 const STACK = /^[a-z0-9][a-z0-9_-]{0,62}$/;
@@ -141,7 +150,7 @@ const OTHER_NAMES: Readonly<Record<Processor, RegExp>> = {
 
 function askProcessor(ask: Ask, { given, compose }: Setting, price: (one: Processor) => number): Promise<Processor> {
   const own: Processor = process.arch === 'arm64' ? 'arm64' : 'amd64';
-  const hasBuilds = compose.services.some(({ isBuilt }) => isBuilt);
+  const hasBuilds = compose.deployed.some(({ isBuilt }) => isBuilt);
   const usual = hasBuilds ? own : 'arm64';
   const all = ['arm64', 'amd64'] as const;
   return ask({
@@ -151,7 +160,7 @@ function askProcessor(ask: Ask, { given, compose }: Setting, price: (one: Proces
     text: 'Which processor do the machines have?',
     hint: `All your images must exist for it.${hasBuilds ? ` This computer builds fastest for ${own}.` : ''}`,
     choices: all.map((one) => ({ lead: one, text: `${monthly(price(one))} for each machine (${PROCESSORS[one]})` })),
-    fallback: compose.services.some(({ needsAmd64 }) => needsAmd64) ? 'amd64' : usual,
+    fallback: compose.deployed.some(({ needsAmd64 }) => needsAmd64) ? 'amd64' : usual,
     read: (answer) => all.find((one) => OTHER_NAMES[one].test(answer)) ?? new Refusal(all.join(' or ')),
   });
 }

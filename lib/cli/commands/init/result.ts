@@ -1,6 +1,7 @@
 import { EVERY_HOST } from '../../../cluster/addresses/labels.ts';
 import { estimateCost } from '../../../cost/estimate.ts';
 import { type OwnPrices, UnknownPriceError } from '../../../cost/prices.ts';
+import type { Address } from '../../../init/compose-file.ts';
 import { secureIngress } from '../../../spec/ingress.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import { counted } from '../../../words.ts';
@@ -18,20 +19,23 @@ export interface Outcome {
   readonly changed: readonly string[];
   /** The user said no. */
   readonly skipped: readonly string[];
+  /** A note's further lines are for a file. */
   readonly notes: readonly string[];
   /** The first host in the Compose file. */
   readonly host: string | undefined;
+  /** The one that this run has written. */
+  readonly address: Address | undefined;
   /** As the user named it. */
   readonly folder: string | undefined;
-  /** If `deploy` needs `-f`. */
-  readonly composeFile: string | undefined;
+  /** The words that `deploy` needs, such as `-f`. */
+  readonly composeOptions: readonly string[];
   /** The commands that must still install packages. */
   readonly installs: readonly string[];
 }
 
 /** What `init` has done, and the next commands. */
 export function resultOf({ paint, terminal }: CommandContext, outcome: Outcome): Result {
-  const { spec, account, created, changed, skipped, notes } = outcome;
+  const { spec, account, created, changed, skipped, notes, address } = outcome;
   const { columns } = terminal;
   const month = monthOf(outcome);
   const next = nextSteps(outcome, month);
@@ -44,6 +48,7 @@ export function resultOf({ paint, terminal }: CommandContext, outcome: Outcome):
       account: typeof account === 'object' ? account : null,
       cluster: spec.cluster,
       month,
+      address: address === undefined ? null : { service: address.service.name, port: address.port, host: address.host },
       created,
       changed,
       skipped,
@@ -53,13 +58,21 @@ export function resultOf({ paint, terminal }: CommandContext, outcome: Outcome):
     lines: () => [
       '',
       ...(files.length === 0 ? ['This folder is set up already. No file has changed.'] : files),
-      ...notes.flatMap((note) => wrapAfterLead(paint('busy', 'note: '), note, columns)),
+      ...(address === undefined ? [] : wrapAfterLead('Public   ', addressInWords(address), columns)),
+      ...notes.flatMap((note) => {
+        const [text = '', ...lines] = note.split('\n');
+        return [...wrapAfterLead(paint('busy', 'note: '), text, columns), ...lines.map((line) => `      ${line}`)];
+      }),
       '',
       ...accountLines({ paint, columns }, account),
       typeof account === 'object' ? 'Next:' : 'Next, with your AWS credentials and Region:',
       ...wrapList(steps, columns),
     ],
   };
+}
+
+function addressInWords({ service, port, host }: Address): string {
+  return `the service ${service.name} with its port ${port}, at ${host === EVERY_HOST ? "the load balancer's address" : host}`;
 }
 
 function monthOf({ spec, prices }: Outcome): number | undefined {
@@ -72,7 +85,7 @@ function monthOf({ spec, prices }: Outcome): number | undefined {
 }
 
 function nextSteps(outcome: Outcome, month: number | undefined): readonly { command: string; what: string }[] {
-  const { spec, folder, composeFile, installs, host } = outcome;
+  const { spec, folder, composeOptions, installs, host } = outcome;
   const machines = Object.values(spec.groups).reduce(
     (sum, { allocation }) => sum + (allocation.kind === 'size' ? allocation.size : allocation.logicalIds.length),
     0,
@@ -88,7 +101,7 @@ function nextSteps(outcome: Outcome, month: number | undefined): readonly { comm
       : [{ command: 'npx cdk bootstrap', what: 'once for each account and Region' }]),
     { command: 'npx cdk deploy', what: `the cluster ${spec.cluster}: ${counted(machines, 'machine')}${price}` },
     {
-      command: `everswarm deploy${composeFile === undefined ? '' : ` -f ${word(composeFile)}`}`,
+      command: ['everswarm deploy', ...composeOptions.map(word)].join(' '),
       what: `your services${host === undefined ? '' : address}`,
     },
   ];

@@ -1,0 +1,113 @@
+import { dirname, relative, resolve } from 'node:path';
+import { errorMessage } from '../../../aws/errors.ts';
+import { createComposeProblems } from '../../../compose/problems.ts';
+import { mergeFiles } from '../../../compose/read/merge.ts';
+import { parseFiles } from '../../../compose/read/parse-files.ts';
+import { readProject, readVariables } from '../../../compose/read/project.ts';
+import { nameOfStack } from '../../../compose/read/stack-name.ts';
+import { type Fields, fieldAt, textOf } from '../../../compose/tree.ts';
+import { type Choice, chooseService } from '../../../init/address/choose.ts';
+import { type ServiceFacts, serviceFacts } from '../../../init/compose-facts.ts';
+import { firstComposeFile } from '../../../init/compose-file.ts';
+import type { Folder } from '../../../init/folder.ts';
+import { InitError } from '../../../init/init-error.ts';
+import { SpecError } from '../../../spec/error.ts';
+import { CliError } from '../../cli-error.ts';
+import type { CliWorld } from '../../command-context.ts';
+import { findComposeFiles, USUAL_FILES } from '../../find-compose-files.ts';
+import { inspectLocal } from '../../inspect-local.ts';
+import type { InitOptions } from './options.ts';
+
+/** Texts by their paths in the project's folder. */
+export type Texts = ReadonlyMap<string, string>;
+
+/** The project as `deploy` reads it, but without its checks. */
+export interface ComposeProject {
+  /** The first Compose file, in the project's folder. */
+  readonly path: string;
+  /** Its text, or what it begins with if there is none. */
+  readonly text: string;
+  /** What `deploy` needs to read the same. */
+  readonly options: readonly string[];
+  /** With its variables as they are. */
+  readonly name: string | undefined;
+  /** What `docker compose` calls the project if it has no `name`. */
+  readonly usualName: string;
+  /** Those of all profiles. None if the files are no YAML. */
+  readonly services: readonly ServiceFacts[];
+  /** Those of the chosen profiles; all, if that leaves none. */
+  readonly deployed: readonly ServiceFacts[];
+  readonly choice: Choice;
+  readonly notes: readonly string[];
+  /** The services of all profiles, if these files had other texts. */
+  servicesWith(texts: Texts): Promise<readonly ServiceFacts[]>;
+}
+
+/** @throws InitError, CliError */
+export async function openProject(world: CliWorld, folder: Folder, given: InitOptions): Promise<ComposeProject> {
+  const inFolder = (path: string): string => resolve(folder.path, path);
+  const readWith = (texts: Texts) => async (path: string) => {
+    const name = relative(folder.path, inFolder(path));
+    const text = texts.get(name);
+    if (text !== undefined) return Buffer.from(text);
+    return await world.readFile(inFolder(path)).catch((error: unknown) => {
+      throw new InitError(`can't read ${name}: ${errorMessage(error)}`, 'Check the path and its permissions.');
+    });
+  };
+  const [environment, envFiles] = [world.variables, given.envFile.map(inFolder)];
+  const local = { environment, envFiles, read: readWith(new Map()), inspect: inspectLocal };
+  const [named, ...further] = given.file;
+  const found =
+    named === undefined
+      ? await findComposeFiles(local, folder.path).catch(unless(CliError))
+      : { paths: [named, ...further] as const, notes: [] };
+  const missing = found?.paths.find((one) => !folder.has(one));
+  if (missing !== undefined) {
+    const remedy = `Name a Compose file, or leave out -f to get a new ${USUAL_FILES[0]}.`;
+    throw new InitError(`there is no file ${missing}`, remedy);
+  }
+  const [first, ...others] = found?.paths ?? [USUAL_FILES[0]];
+  const path = relative(folder.path, inFolder(first));
+  const text = folder.read(path) ?? firstComposeFile(folder.read('Dockerfile'));
+  const paths = [inFolder(first), ...others.map(inFolder)] as const;
+  const own = new Map([[path, text]]);
+  const treeOf = async (texts: Texts, profiles: readonly string[]) => {
+    const options = { ...local, paths, profiles, stack: undefined, read: readWith(new Map([...own, ...texts])) };
+    return (await readProject(options).catch(unless(SpecError)))?.tree;
+  };
+  // If an included file is missing, the named ones still say much.
+  const namedOnly = async (texts: Texts): Promise<Fields | undefined> =>
+    await parseFiles(paths, readWith(new Map([...own, ...texts]))).then(mergeFiles, unless(SpecError));
+  const factsOf = (tree: Fields | undefined) => (tree === undefined ? [] : serviceFacts(tree));
+  const [whole, written] = [await treeOf(own, ['*']), await namedOnly(own)];
+  const services = factsOf(whole ?? written);
+  const chosen = factsOf(await treeOf(own, given.composeProfile)).map(({ name }) => name);
+  const deployed = chosen.length === 0 ? services : services.filter(({ name }) => chosen.includes(name));
+  // `deploy` reports the mistakes of `.env`.
+  const files = { ...local, folder: dirname(paths[0]), problems: createComposeProblems(), notes: [] };
+  const variables = await readVariables(envFiles, environment, files);
+  const isUsual = others.length === 0 && path === USUAL_FILES.find(folder.has);
+  const what = written === undefined ? path : `all that ${path} refers to`;
+  const unread = `Can't read ${what}. \`everswarm config\` says why. Fix it, and run \`everswarm init\` again.`;
+  return {
+    ...{ path, text, services, deployed },
+    options: [
+      ...(isUsual ? [] : given.file).flatMap((one) => ['-f', one]),
+      ...given.composeProfile.flatMap((one) => ['--compose-profile', one]),
+      ...given.envFile.flatMap((one) => ['--env-file', one]),
+    ],
+    name: textOf(fieldAt(written, 'name')),
+    usualName: nameOfStack([], { ...files, variables }),
+    choice: await chooseService(deployed, files),
+    notes: [...(whole === undefined ? [unread] : []), ...(found?.notes ?? []).map((note) => `${note}.`)],
+    servicesWith: async (texts) => factsOf(whole === undefined ? await namedOnly(texts) : await treeOf(texts, ['*'])),
+  };
+}
+
+/** Makes `undefined` of one kind of error. */
+function unless(kind: typeof SpecError | typeof CliError) {
+  return (error: unknown): undefined => {
+    if (!(error instanceof kind)) throw error;
+    return undefined;
+  };
+}

@@ -1,0 +1,157 @@
+import type { LocalFiles } from '../../compose/local-files.ts';
+import { settingsIn } from '../../compose/proxies/routes.ts';
+import { middlewaresIn } from '../../compose/proxies/traefik-routes.ts';
+import { fieldAt } from '../../compose/tree.ts';
+import { shortList } from '../../few.ts';
+import type { ServiceFacts } from '../compose-facts.ts';
+import { APPLICATION, FRONT, hasSocket, isProxy, isSide, isTool, privateKind } from './kinds.ts';
+import { type ProxySettings, proxySettings } from './proxy-settings.ts';
+import { isRoot, isUsualPort, speaksTls, webPorts } from './web-port.ts';
+
+/** Which service visitors come to. `doubt` says why none gets the address unasked; `service` is then only a proposal. */
+export type Choice =
+  | { readonly service: ServiceFacts; readonly port?: undefined; readonly doubt?: undefined }
+  | { readonly service: ServiceFacts | undefined; readonly port?: number; readonly doubt: string };
+
+interface Judged extends ServiceFacts {
+  readonly settings: ProxySettings;
+}
+
+/** A smaller lead over the next service would be a guess. */
+const CLEAR_LEAD = 2;
+
+/** @param services those that `deploy` deploys */
+export async function chooseService(
+  services: readonly ServiceFacts[],
+  local: Pick<LocalFiles, 'folder' | 'read' | 'inspect'>,
+): Promise<Choice> {
+  const all: Judged[] = [];
+  for (const service of services) all.push({ ...service, settings: await proxySettings(service.tree, local) });
+  const serving = all.filter((one) => webPorts(one).length > 0 || one.routes.length > 0 || speaksTls(one));
+  const shared = entryGuards(all);
+  const objections = new Map(serving.map((one) => [one, objectionTo(one, all, shared)]));
+  const candidates = serving.filter((one) => objections.get(one) === undefined);
+  const scores = new Map(candidates.map((one) => [one, scoreOf(one, candidates)]));
+  const score = (one: Judged): number => scores.get(one) ?? 0;
+  const ranked = candidates.toSorted((one, other) => score(other) - score(one));
+  const [best] = ranked;
+  if (best === undefined) {
+    const reasons = [...objections].map(([{ name }, objection]) => `${name} ${objection}`);
+    const doubt = reasons.length > 2 ? `${reasons[0]}, and no other service is for visitors` : reasons.join(', and ');
+    return { service: undefined, doubt: doubt || 'no service names a port for HTTP' };
+  }
+  const close = ranked.filter((one) => score(best) - score(one) < CLEAR_LEAD);
+  if (close.length > 1) {
+    return { service: best, doubt: `visitors may come to any of ${shortList(close.map(({ name }) => name))}` };
+  }
+  if (onlyRedirects(best)) {
+    const doubt = `${best.name} serves HTTPS itself, so its port for HTTP may only redirect`;
+    return { service: ranked[1], ...upstreamOf(best, all), doubt };
+  }
+  const doubt = doubtAbout(best, all);
+  return doubt === undefined ? { service: best } : { service: best, doubt };
+}
+
+/** Why the service is never made public unasked. It continues a sentence that begins with its name. */
+function objectionTo(service: Judged, all: readonly Judged[], shared: readonly string[]): string | undefined {
+  const { routes, needs, settings } = service;
+  const readsLabels = /providers[._](docker|swarm)|^\s*(docker|swarm):/im.test(
+    `${settings.options}\n${settings.files}`,
+  );
+  if (isProxy(service) && routes.length === 0 && (readsLabels || hasSocket(service))) return 'routes by labels';
+  const kind = privateKind(service);
+  if (kind !== undefined) return `is ${kind}`;
+  const [guard] = routes.flatMap(({ guards, proxy }) => [...guards, ...(proxy === 'Traefik' ? shared : [])]);
+  if (guard !== undefined) return `would lose ${guard}`;
+  if (!isProxy(service)) return undefined;
+  const others = all.filter((one) => one !== service);
+  const behind = needs.length > 0 ? others.filter(({ name }) => needs.includes(name)) : others;
+  const tools = behind.filter(isTool);
+  const isTheirs = tools.length > 0 && behind.every((one) => privateKind(one) !== undefined);
+  return isTheirs ? `may lead to ${tools[0]?.name}` : undefined;
+}
+
+/** What Traefik puts before all routes of an entry point. */
+function entryGuards(all: readonly Judged[]): readonly string[] {
+  const labels = new Map(
+    all.flatMap(({ tree }) => [
+      ...settingsIn(fieldAt(tree, 'labels')),
+      ...settingsIn(fieldAt(tree, 'deploy', 'labels')),
+    ]),
+  );
+  return all.flatMap(({ settings: { options, files } }) => [
+    ...[...options.matchAll(/entrypoints[._][\w-]+[._]http[._]middlewares[= ](\S+)/gi)].flatMap(
+      ([, list]) => middlewaresIn(list, labels).guards,
+    ),
+    ...(/^\[?entrypoints/im.test(files) && /^\s+middlewares\s*[:=]/m.test(files)
+      ? ["any password or IP list of Traefik's entry points"]
+      : []),
+  ]);
+}
+
+function scoreOf(service: Judged, candidates: readonly Judged[]): number {
+  const { name, ports, routes, isBuilt } = service;
+  const web = webPorts(service);
+  const own = ports.filter(({ target }) => web.includes(target));
+  const isOffered = routes.length > 0 || speaksTls(service) || own.some(({ reach }) => reach === 'open');
+  const isMain = !isSide(service);
+  const isNeeded = candidates.some((one) => one.needs.includes(name) && !isSide(one));
+  const points: readonly (readonly [number, boolean])[] = [
+    [5, isOffered],
+    [3, !isOffered && own.some(({ reach }) => reach === 'local')],
+    [5, isProxy(service) && isMain],
+    [3, FRONT.test(name) && isMain],
+    [1, isBuilt || (APPLICATION.test(name) && isMain)],
+    [1, web.some(isUsualPort)],
+    [2, speaksTls(service) || own.some(({ outside }) => outside === 80)],
+    // As `shop` beside `shop-search`.
+    [2, candidates.some((one) => one.name.replace(/[-_][^-_]+$/, '') === name && one !== service)],
+    [-2, isNeeded && !isProxy(service)],
+    [-3, !isMain],
+    [-4, routes.length > 0 && !routes.some(({ paths }) => isRoot(paths))],
+  ];
+  return points.reduce((sum, [worth, counts]) => sum + (counts ? worth : 0), 0);
+}
+
+const REDIRECT = /(return\s+30\d|rewrite(rule)?\s+\S+|redir(ect)?(\s+\S+){0,2})\s+"?https:|scheme https|redirections/i;
+
+/** Behind the load balancer, a redirect to HTTPS never ends. Caddy redirects without being told. */
+function onlyRedirects(service: Judged): boolean {
+  const { name, image, ports, settings } = service;
+  if (!speaksTls(service)) return false;
+  if (REDIRECT.test(`${settings.options}\n${settings.files}`) || /caddy/.test(`${name} ${image}`)) return true;
+  const hasHttp3 = ports.some(({ target, protocol }) => target === 443 && protocol === 'udp');
+  return hasHttp3 || webPorts(service).length === 0 || (isProxy(service) && settings.files === '');
+}
+
+/** The first service that the proxy's files name with a port. */
+function upstreamOf({ settings }: Judged, all: readonly Judged[]): { service?: Judged; port?: number } {
+  const named = [...settings.files.matchAll(/(?<![\w.-])([\w.-]+):(\d{2,5})\b/g)].flatMap(([, host, port]) => {
+    const service = all.find(({ name }) => name === host);
+    // Port 9000 is mostly PHP's FastCGI.
+    return service === undefined || port === '9000' || privateKind(service) ? [] : [{ service, port: Number(port) }];
+  });
+  return named[0] ?? {};
+}
+
+function doubtAbout(service: Judged, all: readonly Judged[]): string | undefined {
+  const { name, ports, routes } = service;
+  const web = webPorts(service);
+  if (web.length === 0) return `the files don't say at which port ${name} speaks HTTP`;
+  if (web.length > 1) return `${name} may speak HTTP at any of its ports ${shortList(web.map(String))}`;
+  if (routes.length > 0) {
+    const paths = routes.flatMap((route) => route.paths);
+    return routes.some((route) => isRoot(route.paths)) ? undefined : `${name} is public only at ${shortList(paths)}`;
+  }
+  const others = all.filter((one) => one !== service);
+  const main = others.find((one) => one.published.length > 0 && !isSide(one) && privateKind(one) === undefined);
+  if (isSide(service) && main !== undefined) return `${name} may be for those who operate ${main.name}`;
+  // The author lets visitors in elsewhere.
+  const entry = others.find((one) => one.routes.length > 0 || (isProxy(one) && one.published.length > 0));
+  const reach = ports.filter(({ target }) => web.includes(target)).map((port) => port.reach);
+  if (reach.includes('open')) return undefined;
+  if (entry !== undefined && isProxy(entry)) return `${name} is only reached through ${entry.name}`;
+  return reach.includes('local') || (web.every(isUsualPort) && entry === undefined)
+    ? undefined
+    : `${name} publishes no port`;
+}
