@@ -1,7 +1,7 @@
 import type { LocalFiles } from '../../compose/local-files.ts';
 import { settingsIn } from '../../compose/proxies/routes.ts';
 import { middlewaresIn } from '../../compose/proxies/traefik-routes.ts';
-import { fieldAt } from '../../compose/tree.ts';
+import { fieldAt, itemsOf } from '../../compose/tree.ts';
 import { shortList } from '../../few.ts';
 import type { ServiceFacts } from '../compose-facts.ts';
 import { APPLICATION, FRONT, hasSocket, isProxy, isSide, isTool, privateKind } from './kinds.ts';
@@ -35,8 +35,13 @@ export async function chooseService(
   const score = (one: Judged): number => scores.get(one) ?? 0;
   const ranked = candidates.toSorted((one, other) => score(other) - score(one));
   const [best] = ranked;
+  const unknown = best !== undefined && isProxy(best) ? undefined : unknownPort(all);
+  if (unknown !== undefined) return { service: undefined, doubt: unknown };
   if (best === undefined) {
-    const reasons = [...objections].map(([{ name }, objection]) => `${name} ${objection}`);
+    // A proxy says more about the project than its tools do.
+    const reasons = serving
+      .toSorted((one, other) => Number(!privateKind(other)) - Number(!privateKind(one)))
+      .map((one) => `${one.name} ${objections.get(one)}`);
     const doubt = reasons.length > 2 ? `${reasons[0]}, and no other service is for visitors` : reasons.join(', and ');
     return { service: undefined, doubt: doubt || 'no service names a port for HTTP' };
   }
@@ -46,7 +51,9 @@ export async function chooseService(
   }
   if (onlyRedirects(best)) {
     const doubt = `${best.name} serves HTTPS itself, so its port for HTTP may only redirect`;
-    return { service: ranked[1], ...upstreamOf(best, all), doubt };
+    // Port 9000 is mostly PHP's FastCGI.
+    const behind = upstreamsOf(best, all).find(({ service, port }) => port !== 9000 && !privateKind(service));
+    return { service: ranked[1], ...behind, doubt };
   }
   const doubt = doubtAbout(best, all);
   return doubt === undefined ? { service: best } : { service: best, doubt };
@@ -58,17 +65,18 @@ function objectionTo(service: Judged, all: readonly Judged[], shared: readonly s
   const readsLabels = /providers[._](docker|swarm)|^\s*(docker|swarm):/im.test(
     `${settings.options}\n${settings.files}`,
   );
-  if (isProxy(service) && routes.length === 0 && (readsLabels || hasSocket(service))) return 'routes by labels';
+  if (isProxy(service) && routes.length === 0 && (readsLabels || hasSocket(service)))
+    return 'is a proxy that reads labels';
   const kind = privateKind(service);
   if (kind !== undefined) return `is ${kind}`;
   const [guard] = routes.flatMap(({ guards, proxy }) => [...guards, ...(proxy === 'Traefik' ? shared : [])]);
   if (guard !== undefined) return `would lose ${guard}`;
   if (!isProxy(service)) return undefined;
   const others = all.filter((one) => one !== service);
-  const behind = needs.length > 0 ? others.filter(({ name }) => needs.includes(name)) : others;
-  const tools = behind.filter(isTool);
-  const isTheirs = tools.length > 0 && behind.every((one) => privateKind(one) !== undefined);
-  return isTheirs ? `may lead to ${tools[0]?.name}` : undefined;
+  const named = [...needs, ...upstreamsOf(service, all).map((one) => one.service.name)];
+  const isAlone = others.every((one) => privateKind(one) !== undefined);
+  const tool = others.find((one) => isTool(one) && (isAlone || named.includes(one.name)));
+  return tool && `may lead to ${tool.name}, which is ${privateKind(tool)}`;
 }
 
 /** What Traefik puts before all routes of an entry point. */
@@ -124,14 +132,21 @@ function onlyRedirects(service: Judged): boolean {
   return hasHttp3 || webPorts(service).length === 0 || (isProxy(service) && settings.files === '');
 }
 
-/** The first service that the proxy's files name with a port. */
-function upstreamOf({ settings }: Judged, all: readonly Judged[]): { service?: Judged; port?: number } {
-  const named = [...settings.files.matchAll(/(?<![\w.-])([\w.-]+):(\d{2,5})\b/g)].flatMap(([, host, port]) => {
+/** The services that the proxy's files name with a port. */
+function upstreamsOf({ settings }: Judged, all: readonly Judged[]): readonly { service: Judged; port: number }[] {
+  return [...settings.files.matchAll(/(?<![\w.-])([\w.-]+):(\d{2,5})\b/g)].flatMap(([, host, port]) => {
     const service = all.find(({ name }) => name === host);
-    // Port 9000 is mostly PHP's FastCGI.
-    return service === undefined || port === '9000' || privateKind(service) ? [] : [{ service, port: Number(port) }];
+    return service === undefined ? [] : [{ service, port: Number(port) }];
   });
-  return named[0] ?? {};
+}
+
+/** Without its variable, the port of the main service may be unknown. */
+function unknownPort(all: readonly Judged[]): string | undefined {
+  return all.flatMap((service) => {
+    const [unset] = itemsOf(fieldAt(service.tree, 'ports')).flatMap((one) => (one.kind === 'text' && one.unset) || []);
+    const counts = unset !== undefined && service.published.length === 0 && privateKind(service) === undefined;
+    return counts && service.hasOtherPorts ? [`the port of ${service.name} needs the variable ${unset}`] : [];
+  })[0];
 }
 
 function doubtAbout(service: Judged, all: readonly Judged[]): string | undefined {

@@ -114,6 +114,11 @@ describe('init reads the project as deploy does', () => {
     }
   });
 
+  it('makes nothing public while the port of a service needs a variable', async () => {
+    const { init } = await project({ 'compose.yaml': `${WEB}  shop: { build: ., ports: ["$PORT:$PORT"] }` });
+    assert.match((await init('--yes')).said, /Nothing is public, because the port of shop needs the variable PORT/);
+  });
+
   it('makes nothing public in doubt, but prints the lines, or asks', async () => {
     const tie = 'name: a\nservices:\n  vote:\n    ports: ["8080:80"]\n  result:\n    ports: ["8081:80"]\n';
     const quiet = await project({ 'compose.yaml': tie });

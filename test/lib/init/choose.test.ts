@@ -95,6 +95,13 @@ describe('nothing is public', () => {
     ['with a resolver', /DNS server/, 'server: { image: a, ports: ["53:53/udp", 8080] }'],
     ["with Docker's socket", /Docker/, 'a: { ports: [80], volumes: ["/var/run/docker.sock:/var/run/docker.sock"] }'],
     ['through a proxy for tools', /may lead to a/, 'a: { image: grafana/grafana }', 'nginx: { ports: [80] }'],
+    [
+      'through a proxy that also serves a tool',
+      /may lead to a/,
+      'a: { image: adminer }',
+      'b: {}',
+      'nginx: { ports: [80], depends_on: [a, b] }',
+    ],
     ['with the panel of a game', /operate game/, 'game: { ports: [25565] }', 'panel: { ports: [3000] }'],
     ['with several unusual ports', /3890, 17170/, 'a: { ports: [3890, 17170] }'],
     ['behind Caddy', /may only redirect/, 'caddy: { ports: ["80:80", "443:443"] }', 'app: { ports: [5678] }'],
