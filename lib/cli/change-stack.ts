@@ -75,7 +75,11 @@ export function printPlan({ terminal, paint, format, world }: CommandContext, pl
 }
 
 export function printWarnings({ terminal }: Pick<CommandContext, 'terminal'>, warnings: readonly string[]): void {
-  for (const warning of warnings) terminal.note(`${painter(terminal.noteColor)('busy', 'warning:')} ${warning}`);
+  for (const warning of warnings) {
+    const [first, ...further] = warning.split('\n');
+    terminal.note(`${painter(terminal.noteColor)('busy', 'warning:')} ${first}`);
+    for (const line of further) terminal.note(`  ${line}`);
+  }
 }
 
 /** The fields of `-o json` for a plan. They have no values of variables. */

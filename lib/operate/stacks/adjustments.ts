@@ -2,6 +2,7 @@ import { checkJobs } from '../jobs/check-jobs.ts';
 import { adjustAdditions } from './adjust-additions.ts';
 import type { Adjustment } from './adjust-specs.ts';
 import { keepValues, recordReading } from './adjust-variables.ts';
+import { checkVersions } from './check-versions.ts';
 import { DATA_GUARDS } from './data/guards.ts';
 import { keepPublishedPorts } from './keep-ports.ts';
 import { runOnce } from './order/run-once.ts';
@@ -23,5 +24,6 @@ export const ADJUSTMENTS: readonly Adjustment[] = [
   keepValues,
   ...DATA_GUARDS,
   adjustAdditions,
+  checkVersions,
   checkJobs,
 ];

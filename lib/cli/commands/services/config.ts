@@ -1,7 +1,10 @@
 import { parse } from 'yaml';
 import { databaseWarnings, forecast } from '../../../compose/mounts/unnamed/words.ts';
+import { movingImage, movingNote } from '../../../compose/moving-tags.ts';
 import { printCompose } from '../../../compose/print-compose.ts';
 import { assertNoProblems } from '../../../compose/problems.ts';
+import { servicesOf } from '../../../compose/tree.ts';
+import { printWarnings } from '../../change-stack.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { COMPOSE_OPTIONS, readStack, STACK_OPERAND } from '../../compose-files.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -27,10 +30,13 @@ export const config: CommandDefinition = {
     const bundle = await readStack(context.world, given);
     assertNoProblems(bundle.problems);
     const unnamed = forecast(bundle.results.unnamed);
-    for (const note of [...bundle.notes, ...unnamed.notes]) context.terminal.note(`note: ${note}`);
+    const moving = servicesOf(bundle.tree).flatMap(([name, service]) => {
+      const image = movingImage(name, service, bundle);
+      return image === undefined ? [] : [movingNote(name, image, bundle.results)];
+    });
+    for (const note of [...bundle.notes, ...unnamed.notes, ...moving]) context.terminal.note(`note: ${note}`);
     const databases = (bundle.results.leftOut ?? []).flatMap(databaseWarnings);
-    for (const warning of [...bundle.warnings, ...unnamed.warnings, ...databases])
-      context.terminal.note(`warning: ${warning}`);
+    printWarnings(context, [...bundle.warnings, ...unnamed.warnings, ...databases]);
     const text = printCompose(bundle.shown);
     // Docker reads 0440 as an octal number, as YAML 1.1 does.
     print(context, { data: parse(text, { version: '1.1' }), lines: () => text.trimEnd().split('\n') });
