@@ -6,6 +6,8 @@ import { type LeftOut, translateMounts } from './mounts/translate-mounts.ts';
 import { type Storage, type Unnamed, unnamedVolumes } from './mounts/unnamed/unnamed-volumes.ts';
 import { type StartOrder, startOrder } from './order/start-order.ts';
 import type { PublishedPort } from './ports.ts';
+import { proxies } from './proxies/proxies.ts';
+import { type ProxyFiles, proxyFiles } from './proxies/settings-files.ts';
 import type { Origin } from './read/origin.ts';
 import { repeats } from './repeats.ts';
 import { surprises } from './services.ts';
@@ -45,6 +47,8 @@ export interface Results {
   readonly leftOut?: readonly LeftOut[];
   /** The folders of which a line says that they are no volumes, e.g. `./data`. */
   readonly declined?: readonly string[];
+  /** By the name of the service. */
+  readonly proxyFiles?: ReadonlyMap<string, ProxyFiles>;
   /** Which project this is. */
   readonly origin?: Origin;
 }
@@ -60,6 +64,7 @@ export const TRANSLATIONS: readonly Translation[] = [
   limits,
   volumesFrom,
   readBuilds,
+  proxyFiles,
   translateMounts,
   loopbackPorts,
   jobTemplates,
@@ -76,4 +81,5 @@ export const TRANSLATIONS: readonly Translation[] = [
   // It must know whether the files were refused, so none that follows may have been a reason.
   environments,
   unnamedVolumes,
+  proxies,
 ];

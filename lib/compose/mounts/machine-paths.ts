@@ -21,12 +21,8 @@ export function timeZoneNote(services: readonly string[]): string {
 
 /** Where a path of the machine differs from one of a laptop. */
 export function machineNote({ service, source: { path, name }, isReadOnly }: Bind): string | undefined {
-  if (path.endsWith('/docker.sock')) {
-    return (
-      `${service} sees only the containers of its own machine through ${path}; to ask about the Swarm's services, it ` +
-      'needs the constraint node.role==manager'
-    );
-  }
+  // What the socket lacks depends on the program: proxies/proxies.ts
+  if (path.endsWith('/docker.sock')) return undefined;
   if (path === TIME_ZONE_FILE) {
     const remedy = `to leave the mount out, add the line ${answerLine(name, 'skip')}`;
     return `${service} can't start on a machine without ${path}, such as Amazon Linux; ${remedy}`;

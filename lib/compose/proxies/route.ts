@@ -34,3 +34,11 @@ export function portIn(text: string | undefined): number | undefined {
   const port = /^\d{1,5}$/.test(text ?? '') ? Number(text) : 0;
   return port >= 1 && port <= 65_535 ? port : undefined;
 }
+
+const HOST = /^(\*\.)?([a-z\d-]+\.)+[a-z]+$/i;
+const LOCAL = /\.(localhost|local|localdomain|test|internal|lan|home|docker|arpa)$/i;
+
+/** Whether the name can be one in the internet. */
+export function isPublicHost(host: string): boolean {
+  return HOST.test(host) && !LOCAL.test(host);
+}

@@ -6,10 +6,11 @@ import { traefikRoutes } from './traefik-routes.ts';
 /**
  * The HTTP routes that a service's labels and variables declare for Traefik, nginx-proxy or caddy-docker-proxy.
  * @param others the project's services, whose labels may define the middlewares. An unknown one counts as a guard.
+ * @param further more middlewares, as labels
  */
-export function routesOf(service: Tree, others: readonly Tree[] = []): readonly Route[] {
-  const everywhere = new Map([...others, service].flatMap((one) => [...labelsOf(one), ...labelsOf(one, 'deploy')]));
-  const inLabels = (labels: Settings) => [...traefikRoutes(labels, everywhere), ...caddyRoutes(labels)];
+export function routesOf(service: Tree, others: readonly Tree[] = [], further: Settings = new Map()): readonly Route[] {
+  const everywhere = new Map([...further, ...labelsOfAll([...others, service])]);
+  const inLabels = (own: Settings) => [...traefikRoutes(own, everywhere), ...caddyRoutes(own)];
   const onContainers = [...inLabels(labelsOf(service)), ...nginxRoutes(settingsIn(fieldAt(service, 'environment')))];
   return [
     ...inLabels(labelsOf(service, 'deploy')).map((route) => ({ ...route, isOnService: true })),
@@ -22,6 +23,11 @@ export function settingsIn(given: Tree | undefined): Settings {
   return new Map([...labelsIn(given)].map(([name, value]) => [name.trim().toLowerCase(), textOf(value)?.trim() ?? '']));
 }
 
+/** The labels of these services and of their containers. Of equal names, the last one counts. */
+export function labelsOfAll(services: readonly Tree[]): readonly (readonly [name: string, value: string])[] {
+  return services.flatMap((one) => [...labelsOf(one), ...labelsOf(one, 'deploy')]);
+}
+
 function labelsOf(service: Tree, ...below: readonly string[]): Settings {
   return settingsIn(fieldAt(service, ...below, 'labels'));
 }
@@ -31,7 +37,7 @@ function nginxRoutes(variables: Settings): readonly Declared[] {
   const [hosts = '', path = '', protocol = ''] = ['host', 'path', 'proto'].map((one) =>
     variables.get(`virtual_${one}`),
   );
-  if (hosts === '') return [];
+  if (!variables.has('virtual_host')) return [];
   return [
     {
       proxy: 'nginx-proxy',

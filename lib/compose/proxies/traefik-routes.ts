@@ -56,7 +56,10 @@ export function middlewaresIn(list: string | undefined, labels: Settings): Pick<
     const guard = kind === undefined ? 'any password or IP list of' : GUARDS.get(kind);
     if (guard !== undefined) guards.push(`${guard} the middleware ${name}`);
     if (REWRITES.test(kind ?? '')) rewrites.push(`the middleware ${name}`);
-    for (const inner of wordsIn(labels.get(`${prefix}chain.middlewares`))) names.add(inner);
+    const [provider = ''] = /@.*/.exec(name) ?? [];
+    for (const inner of wordsIn(labels.get(`${prefix}chain.middlewares`))) {
+      names.add(inner.includes('@') || provider !== '@file' ? inner : `${inner}${provider}`);
+    }
   }
   return { guards, rewrites };
 }

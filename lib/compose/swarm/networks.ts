@@ -52,13 +52,16 @@ export const networks: Translation = {
   },
 };
 
+/** The keys of the networks that a service joins. */
+export function networksOf(service: Tree): readonly string[] {
+  const own = fieldAt(service, 'networks');
+  const keys = [...fieldsOf(own).keys(), ...itemsOf(own).map((item) => textOf(item) ?? '')];
+  return keys.length === 0 ? ['default'] : keys;
+}
+
 /** Docker creates only such networks. */
-function isUsed(tree: Fields, key: string): boolean {
-  return [...fieldsOf(tree.fields.get('services')).values()].some((service) => {
-    const own = fieldAt(service, 'networks');
-    const keys = [...fieldsOf(own).keys(), ...itemsOf(own).map(textOf)];
-    return keys.length === 0 ? key === 'default' : keys.includes(key);
-  });
+export function isUsed(tree: Tree, key: string): boolean {
+  return [...fieldsOf(fieldAt(tree, 'services')).values()].some((service) => networksOf(service).includes(key));
 }
 
 function asOverlay(network: Fields, note: (name: string, follows: string) => void): Fields {

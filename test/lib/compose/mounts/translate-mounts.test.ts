@@ -170,8 +170,8 @@ describe('a path of the machine', () => {
     const mounts = ['/etc/localtime:/etc/localtime:ro', '/var/run/docker.sock:/d.sock', '/srv/data:/data'];
     const { file, notes } = await onLaptop(web(mounts.join(', ')));
     assert.deepEqual(file.services.web, { image: 'nginx', volumes: mounts });
-    assert.equal(notes.length, 2);
-    assert.match(notes.join('\n'), /node\.role==manager\n.*lost with that machine.*`x-everswarm \/srv\/data: volume`/);
+    assert.equal(notes.length, 1);
+    assert.match(notes.join('\n'), /lost with that machine.*`x-everswarm \/srv\/data: volume`/);
   });
 
   it('is left out if it is /etc/timezone, unless the stack runs with it or a line asks for it', async () => {
