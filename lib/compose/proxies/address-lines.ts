@@ -79,7 +79,6 @@ function entryOf({ name, service, routes }: Wanted, { hosts, path, port: declare
 
 /** Services that share a local name keep sharing one. */
 function standIn(service: string, local: string | undefined): string {
-  const first =
-    local === undefined ? service.replaceAll('_', '-') : (/^[a-z][a-z\d-]*(?=\.)/i.exec(local)?.[0] ?? 'www');
-  return `${first}.example.com`;
+  const first = local === undefined ? service : (/^[a-z][\w-]*(?=\.)/i.exec(local)?.[0] ?? 'www');
+  return `${first.replaceAll('_', '-')}.example.com`;
 }

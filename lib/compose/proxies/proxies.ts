@@ -59,7 +59,12 @@ function membersOf(tree: Fields, proxyFiles: ReadonlyMap<string, ProxyFiles>): r
     const before = owns.flatMap(({ finds, guards }) => (finds?.proxy === route.proxy ? guards : []));
     return { ...route, guards: [...new Set([...route.guards, ...before])] };
   };
-  return found.map((one) => ({ ...one, routes: routesOf(one.service, [], middlewares).map(guarded) }));
+  const all = found.map((one) => ({ ...one, routes: routesOf(one.service, [], middlewares).map(guarded) }));
+  // Beside labels for another proxy, VIRTUAL_HOST is a setting of the application.
+  const isMeant = ({ proxy }: Route): boolean =>
+    proxy !== 'nginx-proxy' || owns.some(({ finds }) => finds?.proxy === proxy);
+  const hasOthers = all.some(({ routes }) => routes.some(isMeant));
+  return hasOthers ? all.map((one) => ({ ...one, routes: one.routes.filter(isMeant) })) : all;
 }
 
 function isLocal({ own }: Member): boolean {
@@ -129,6 +134,8 @@ function certificateWarning(issuer: Member, members: readonly Member[]): readonl
   const steps = isHelper ? `Leave it out, and let ${front.name} ${step}` : `To use those, ${step}`;
   if (front.hasAddress) return [`${cause} ${steps} ${DOCS}`];
   const hosts = [...(front.own?.hosts ?? []), ...routed.flatMap(({ routes }) => routes.flatMap((one) => one.hosts))];
+  // It serves other stacks.
+  if (hosts.length === 0 && front.own?.finds !== undefined) hosts.push('*.example.com');
   const route = { hosts, paths: [], port, protocol: port === 443 ? 'https' : 'http', rewrites: [] };
   const lines = addressLines([{ ...front, routes: [{ ...route, guards: front.own?.ipLists ?? [] }] }]);
   return [[`${cause} ${steps} ${DOCS}. For a public address, add:`, ...lines].join('\n')];

@@ -4,7 +4,7 @@ import { publishedTargets } from './address-lines.ts';
 import { isPublicHost, type ProxyName, type Settings, wordsIn } from './route.ts';
 import { CADDY_GUARDS, type labelsOfAll, settingsIn } from './routes.ts';
 import type { ProxyFiles } from './settings-files.ts';
-import { middlewaresIn } from './traefik-routes.ts';
+import { clientCertificates, middlewaresIn } from './traefik-routes.ts';
 import { isOn, traefikSettings } from './traefik-settings.ts';
 
 /** What the files show of a service that is a proxy, or gets certificates for one. */
@@ -19,7 +19,7 @@ export interface OwnProxy {
   readonly guards: readonly string[];
   /** Its checks of the client's address. */
   readonly ipLists: readonly string[];
-  /** The middlewares in Traefik's files, as labels. */
+  /** The middlewares and TLS options in Traefik's files, as labels. */
   readonly middlewares?: Settings;
 }
 
@@ -71,14 +71,15 @@ export function recogniseProxy(service: Tree, { image, texts }: ProxyFiles, arou
     });
     // It reads services and containers.
     const where = socketOf(service) === undefined || isOnManager(service) ? 'swarm' : 'machine';
-    return { ...caddy([...texts.values(), ...inLabels], variables), finds: { proxy: 'caddy-docker-proxy', where } };
+    return {
+      ...caddy([...texts.values(), ...inLabels], variables, false),
+      finds: { proxy: 'caddy-docker-proxy', where },
+    };
   }
-  if (program.startsWith('caddy') || /caddyfile/i.test(paths)) {
-    const [, site] = /--(?:from|domain)[= ](\S+)/.exec(line) ?? [];
-    const own = caddy([...texts.values(), ...(site === undefined ? [] : [`${site} {\n}`])], variables);
-    // Then its sites are not on this computer.
-    const isUnknown = own.hosts.length === 0 && publishedTargets(service).includes(443);
-    return isUnknown ? { ...own, certificates: { ...OF_CADDY, isOptional: true } } : own;
+  if (/^(caddy|frankenphp)/.test(program) || /caddyfile/i.test(paths)) {
+    const site = /--(?:from|domain)[= ](\S+)/.exec(line)?.[1] ?? variables.get('server_name');
+    const all = texts.size > 0 || site === undefined ? [...texts.values()] : [site];
+    return caddy(all, variables, publishedTargets(service).includes(443));
   }
   if (/certbot$|^(acme-companion|acme\.sh|lego)$|letsencrypt.*companion/.test(program) && !/^nginx/.test(program)) {
     const step = 'serve HTTP without a redirect to HTTPS';
@@ -110,8 +111,8 @@ function traefik(service: Tree, settings: Settings, { labels, hasSocket, isForSe
   const where = isForSwarm ? 'swarm' : docker !== undefined || isUnknown ? 'machine' : undefined;
   const middlewares = new Map(
     [...settings].flatMap(([name, value]) => {
-      const [, own, rest] = /^http\.middlewares\.([^.]+)(\..*)/.exec(name) ?? [];
-      return own === undefined ? [] : [[`traefik.http.middlewares.${own}@file${rest}`, value] as const];
+      const [, own, rest] = /^((?:http\.middlewares|tls\.options)\.[^.]+)(\..*)/.exec(name) ?? [];
+      return own === undefined ? [] : [[`traefik.${own}@file${rest}`, value] as const];
     }),
   );
   const names = [...middlewares.keys(), ...labels.map(([name]) => name)];
@@ -122,7 +123,10 @@ function traefik(service: Tree, settings: Settings, { labels, hasSocket, isForSe
     finds: where && { proxy: 'Traefik', where },
     certificates: hasAcme ? { step: 'remove its certificate resolver', port: 443, isOptional: true } : undefined,
     hosts: valuesOf(/^http\.routers\..*\.rule$/).flatMap((rule) => rule.match(/(?<=Host\(`)[^`]+/g) ?? []),
-    guards: middlewaresIn(onEntry, new Map([...middlewares, ...labels])).guards,
+    guards: [
+      ...middlewaresIn(onEntry, new Map([...middlewares, ...labels])).guards,
+      ...valuesOf(/^entrypoints\.[^.]+\.http\.tls\.options$/).flatMap((one) => clientCertificates(one, middlewares)),
+    ],
     ipLists: names.flatMap((name) => {
       const [, list, own] = /^(traefik\.http\.middlewares\.([^.]+)\.ip(?:allow|white)list)\b/.exec(name) ?? [];
       const knowsBalancer = names.some((other) => other.startsWith(`${list}.ipstrategy`));
@@ -134,41 +138,52 @@ function traefik(service: Tree, settings: Settings, { labels, hasSocket, isForSe
 
 const withoutComments = (text: string): string => text.replace(/(^|\s)#.*/g, '$1');
 
-/** Caddy gets a certificate for each site with a public name. Source: https://caddyserver.com/docs/automatic-https */
-function caddy(texts: readonly string[], variables: Settings): OwnProxy {
+/**
+ * Caddy gets a certificate for each site with a name. Source: https://caddyserver.com/docs/automatic-https
+ * @param hasTlsPort then a local name counts, too, and so do sites that are not on this computer
+ */
+function caddy(texts: readonly string[], variables: Settings, hasTlsPort: boolean): OwnProxy {
   const text = texts
     .map(withoutComments)
     .join('\n')
-    .replace(/\{\$(\w+)(?::([^{}]*))?\}/g, (_, name: string, or = '') => variables.get(name.toLowerCase()) ?? or);
+    .replace(/\{\$(\w+)(?::([^{}]*))?\}/g, (_, name: string, or = '') => variables.get(name.toLowerCase()) || or);
   const words = wordsIn(text);
-  const lines = text.split('\n').map((line) => line.trim());
-  let depth = 0;
-  // A file with one site needs no braces.
-  const first = lines.find((line) => line !== '');
-  const sites = lines.flatMap((line) => {
-    const isSite = depth === 0 && (line === first || /[{,]$/.test(line)) && !/^(\(|import )/.test(line);
-    depth += Number(line.endsWith('{')) - Number(line === '}');
-    return isSite ? wordsIn(line.replace(/\{$/, '')) : [];
-  });
+  const sites = sitesIn(text);
   const hostOf = (site: string): string => site.replace(/^https?:\/\/|(:\d+)?(\/.*)?$/g, '');
-  const secure = sites.filter(
-    (site) => !/^http:|:80$/.test(site) && isPublicHost(hostOf(site).replace(/[<>{}_]/g, '')),
-  );
+  const named = sites.flatMap((site) => (/^http:|:80$/.test(site) ? [] : hostOf(site) || []));
+  const secure = hasTlsPort ? named : named.filter(isPublicHost);
+  const unknown: Certificates | undefined =
+    hasTlsPort && sites.length === 0 ? { ...OF_CADDY, isOptional: true } : undefined;
   const isTrusting = words.some((word) => word === 'trusted_proxies');
   const isOff = /^[ \t]*(auto_https (off|disable_certs)|local_certs)/m.test(text);
   const own = text.match(/^[ \t]*tls (internal|\S+\.(pem|crt) )/gm)?.length ?? 0;
   const guards = Object.entries(CADDY_GUARDS).flatMap(([word, guard]) => (words.includes(word) ? [guard] : []));
   return {
-    certificates: secure.length > own && !isOff ? OF_CADDY : undefined,
+    certificates: secure.length > own && !isOff ? OF_CADDY : unknown,
     hosts: sites.map(hostOf),
     guards: [],
     ipLists: guards.filter((guard) => guard.endsWith('remote_ip') || (guard.endsWith('client_ip') && !isTrusting)),
   };
 }
 
+/** The addresses before each block. A file with one site needs no braces. */
+function sitesIn(caddyfile: string): readonly string[] {
+  const sites: string[] = [];
+  let [depth, isBare] = [0, false];
+  for (const line of caddyfile.split('\n').map((one) => one.trim())) {
+    const isSite = depth === 0 && !isBare && !/^($|\{$|\(|import )/.test(line);
+    if (isSite && (/[{,]$/.test(line) || sites.length === 0)) {
+      sites.push(...wordsIn(line.replace(/\{$/, '')));
+      isBare = !/[{,]$/.test(line);
+    }
+    depth += Number(line.endsWith('{')) - Number(line === '}');
+  }
+  return sites;
+}
+
 function nginx(texts: ReadonlyMap<string, string>): OwnProxy {
   const text = [...texts.values()].map(withoutComments).join('\n');
-  const ipLists = /\ballow\s+[\d:]/.test(text) ? ["the IP list of nginx's allow"] : [];
+  const ipLists = /\ballow\s+(?!127\.)\d/.test(text) ? ["the IP list of nginx's allow"] : [];
   return {
     hosts: [...text.matchAll(/\bserver_name\s([^;\n]*)/g)].flatMap(([, names]) => wordsIn(names)),
     guards: [...(/\bauth_(basic|request)\b/.test(text) ? ["the password in nginx's settings"] : []), ...ipLists],

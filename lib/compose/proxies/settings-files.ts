@@ -14,7 +14,7 @@ export interface ProxyFiles {
   readonly texts: ReadonlyMap<string, string>;
 }
 
-const MAY_BE_PROXY = /traefik|caddy|nginx|openresty/i;
+const MAY_BE_PROXY = /traefik|caddy|frankenphp|nginx|openresty/i;
 const SETTINGS = /\.(ya?ml|toml|conf|template)$|caddyfile/i;
 /** A mount can be a whole disk. */
 const MOST = { paths: 200, bytes: 256 * 1024 } as const;

@@ -32,7 +32,14 @@ export function traefikRoutes(labels: Settings, everywhere: Settings): readonly 
     const used = middlewaresIn(field('middlewares'), everywhere);
     const protocol = server('scheme') === 'https' ? 'https' : 'http';
     const own = { hosts, paths, port: portIn(server('port')), protocol };
-    return [{ proxy: 'Traefik', ...own, guards: [...guards, ...used.guards], rewrites: used.rewrites }];
+    return [
+      {
+        proxy: 'Traefik',
+        ...own,
+        guards: [...guards, ...used.guards, ...clientCertificates(field('tls.options'), everywhere)],
+        rewrites: used.rewrites,
+      },
+    ];
   };
   if (routers.length > 0) return routers.flatMap(routeOf);
   const old = [...labels.keys()].flatMap((name) => /^(traefik\.(?:[^.]+\.)?)frontend\.rule$/.exec(name)?.[1] ?? []);
@@ -62,6 +69,14 @@ export function middlewaresIn(list: string | undefined, labels: Settings): Pick<
     }
   }
   return { guards, rewrites };
+}
+
+/** Source: https://doc.traefik.io/traefik/https/tls/#client-authentication-mtls */
+export function clientCertificates(options: string | undefined, labels: Settings): readonly string[] {
+  const name = options?.toLowerCase().replace(/@.*/, '') || 'default';
+  const fields = namesBelow(labels, `traefik.tls.options.${name}@file.`);
+  if (fields.includes('clientauth')) return [`the client certificates of the TLS options ${name}`];
+  return fields.length > 0 || name === 'default' ? [] : [`any client certificates of the TLS options ${name}`];
 }
 
 function namesBelow(labels: Settings, prefix: string): readonly string[] {

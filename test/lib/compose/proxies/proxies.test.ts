@@ -103,6 +103,16 @@ describe('a route with a password or an IP list', () => {
     assert.match(await said({ nginx, web: { image: 'a', environment: ['VIRTUAL_HOST=a.org'] } }), /any password in/);
   });
 
+  it('may ask for client certificates instead', async () => {
+    const files = {
+      'tls.yml': 'tls: { options: { staff: { clientAuth: { caFiles: [a] } }, new: { minVersion: a } } }',
+    };
+    const reading = { ...proxy, volumes: ['./tls.yml:/tls.yml:ro'] };
+    const using = (name: string) => ({ ...web, labels: { ...labels, 'traefik.http.routers.web.tls.options': name } });
+    assert.match(await said({ proxy: reading, web: using('staff@file') }, files), /without the client certificates/);
+    assert.doesNotMatch(await said({ proxy: reading, web: using('new@file') }, files), /to everybody/);
+  });
+
   it('gets a warning when the service has an address of its own', async () => {
     const open = { ...guarded, ports: ['3000'], deploy: { labels: { 'everswarm.host': 'a.example.com' } } };
     assert.match(await said({ web: open }), /^the address of web is open to everybody, without the password of/);
@@ -111,7 +121,7 @@ describe('a route with a password or an IP list', () => {
 
 describe('a proxy that asks the Swarm', () => {
   const forSwarm = (...command: string[]) => ({ ...TRAEFIK, command, deploy: ON_MANAGER });
-  const found = { image: 'shop', deploy: { labels } };
+  const found = { image: 'shop', environment: ['VIRTUAL_HOST=shop.example.com'], deploy: { labels } };
 
   it('gets no word', async () => {
     for (const one of [forSwarm('--providers.swarm'), forSwarm('--providers.docker.swarmMode=true'), forSwarm()]) {
@@ -137,12 +147,19 @@ describe('a proxy that gets certificates by itself', () => {
 
   it('is Caddy with a domain', async () => {
     const saidOf = (Caddyfile: string) => said({ caddy: { ...caddy, environment: ['SITE=a.org'] } }, { Caddyfile });
-    for (const text of ['a.org\nrespond 1', '{\n email a@b.org\n}\n{$SITE} {\n respond 1\n}']) {
+    for (const text of [
+      'a.org\nrespond 1',
+      '{\n admin off\n}\n{$SITE}\nheader {\n}',
+      '{\n email a@b.org\n}\n{$SITE} {\n respond 1\n}',
+    ]) {
       assert.match(await saidOf(text), /by itself.*http:\/\/.*\n.*\n.*\n.*host: "a.org", everswarm.port: "80"/);
     }
-    for (const text of ['http://a.org {\n}', ':80 {\n}', 'localhost {\n}', 'a.org {\n tls internal\n}']) {
+    for (const text of ['http://a.org {\n}', ':80 {\n}', ':80\nheader {\n}', 'a.org {\n tls internal\n}']) {
       assert.equal(await saidOf(text), '', text);
     }
+    const Caddyfile = 'localhost {\n}';
+    assert.match(await said({ caddy }, { Caddyfile }), ITSELF);
+    assert.equal(await said({ caddy: { ...caddy, ports: ['80'] } }, { Caddyfile }), '');
     assert.match(await saidOf('a.org {\n @office remote_ip 10.0.0.0/8\n}'), /without the IP list of remote_ip/);
   });
 
@@ -164,6 +181,17 @@ describe('a proxy that gets certificates by itself', () => {
     const manager = { npm: { image: 'jc21/nginx-proxy-manager', ports: ['80:80', '81:81'] } };
     assert.match(await said(manager), ITSELF);
     assert.deepEqual(await afterFollowing(manager), []);
+  });
+});
+
+describe('a proxy with an address', () => {
+  it("gets a warning if it has an IP list, until it reads the client's address", async () => {
+    const deploy = { labels: { 'everswarm.host': 'a.org' } };
+    const nginx = { image: 'nginx', ports: ['80'], volumes: ['./a.conf:/etc/nginx/conf.d/a.conf:ro'], deploy };
+    const saidOf = (text: string) => said({ nginx }, { 'a.conf': text });
+    assert.match(await saidOf('allow 10.0.0.0/8; deny all;'), /admits all clients or none/);
+    assert.equal(await saidOf('allow 10.0.0.0/8; real_ip_header X-Forwarded-For;'), '');
+    assert.equal(await saidOf('allow 127.0.0.1; deny all;'), '');
   });
 });
 
