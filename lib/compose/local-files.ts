@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
 import type { Json } from '../json-value.ts';
 import { utf8Text } from '../spec/utf8-text.ts';
+import { MOST_IN_FILE } from './limits.ts';
 import type { GitFacts } from './mounts/evidence/survey.ts';
-import type { ComposeProblems } from './problems.ts';
+import { type ComposeProblems, problemAt, throwProblems } from './problems.ts';
 import type { Place, TreePath } from './tree.ts';
 import type { Variables } from './variables/variables.ts';
 
@@ -57,6 +58,11 @@ export function inspectByReading(read: LocalFiles['read']): LocalFiles['inspect'
 
 /** The text of a file that people write. Some old editors end lines with only a carriage return. @throws SpecError */
 export function typedText(content: Uint8Array, file: string): string {
+  if (content.length > MOST_IN_FILE) {
+    const line = content.subarray(0, MOST_IN_FILE).reduce((lines, byte) => lines + Number(byte === 0x0a), 1);
+    const remedy = `a file with at most ${MOST_IN_FILE} bytes; this one has ${content.length}`;
+    throwProblems([problemAt({ file, line, column: 1 }, [], undefined, 'makes the file too long', remedy)]);
+  }
   const text = utf8Text(content, file);
   return text.includes('\n') ? text : text.replaceAll('\r', '\n');
 }

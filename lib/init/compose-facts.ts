@@ -47,7 +47,7 @@ export function serviceFacts(project: Fields): readonly ServiceFacts[] {
     const ports = [...own, ...exposed.flatMap(portIn).map((port): Port => ({ ...port, reach: 'exposed' }))];
     const tcp = ports.filter(({ protocol }) => protocol === 'tcp');
     const published = [...new Set(tcp.filter(({ reach }) => reach === 'open').map(({ target }) => target))];
-    const routes = routesOf(tree, all);
+    const routes = routesOf(tree).length === 0 ? [] : routesOf(tree, all);
     const named = [...tcp.map(({ target }) => target), ...routes.flatMap(({ port }) => port ?? [])];
     const [host, needed] = [addressLabelsOf(tree).get(ADDRESS_LABELS.host), fieldAt(tree, 'depends_on')];
     const linked = textsOf(fieldAt(tree, 'links')).map((link) => link.replace(/:.*/, ''));

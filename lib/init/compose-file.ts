@@ -26,13 +26,15 @@ export function firstComposeFile(dockerfile: string | undefined): string {
 
 /** Adds `name` above the first field. @returns `undefined` if that would change anything else */
 export function withName(text: string, name: string): string | undefined {
-  const { contents } = parseDocument(text, { logLevel: 'silent' });
+  const data = composeData(text);
+  if (!isObject(data)) return undefined;
+  const { contents } = parseDocument(text, { logLevel: 'silent', uniqueKeys: false });
   const first = isMap(contents) ? contents.items[0]?.key : undefined;
   if (!isMap(contents) || !isScalar(first)) return undefined;
   const at = first.range[0];
   const line = `${contents.flow ? '"name"' : 'name'}: ${scalar(name)}${contents.flow ? ', ' : lineEndOf(text)}`;
   const changed = text.slice(0, at) + line + text.slice(at);
-  return isDeepStrictEqual(composeData(changed), { ...Object(composeData(text)), name }) ? changed : undefined;
+  return isDeepStrictEqual(composeData(changed), { ...data, name }) ? changed : undefined;
 }
 
 interface Edit {

@@ -15,7 +15,7 @@ export interface Addition {
  * @returns `undefined` if the path leads to something else, e.g. an alias
  */
 export function insertYaml(text: string, path: readonly string[], addition: Addition): string | undefined {
-  let node: unknown = parseDocument(text, { logLevel: 'silent' }).contents;
+  let node: unknown = parseDocument(text, { logLevel: 'silent', uniqueKeys: false }).contents;
   let step = 2;
   for (const [depth, name] of path.entries()) {
     if (!isMap(node)) return undefined;

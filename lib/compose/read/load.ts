@@ -1,5 +1,6 @@
 import { dirname, join, relative, resolve } from 'node:path';
 import { withTypes } from '../field-types.ts';
+import { createScale, type Size, sizeOf } from '../limits.ts';
 import { type LocalFiles, typedText } from '../local-files.ts';
 import { problemAt, throwProblems } from '../problems.ts';
 import { inOneForm, withSinglePorts } from '../services.ts';
@@ -20,7 +21,7 @@ import { interpolate } from '../variables/interpolate.ts';
 import type { Variables } from '../variables/variables.ts';
 import { extendService, mergeFiles, withoutResets } from './merge.ts';
 import { readVariablesFile, type VariablesFile, withVariables } from './parse-files.ts';
-import { readCompose, sizeOf } from './read-compose.ts';
+import { readCompose } from './read-compose.ts';
 import { REMOTE, rebase, withContexts } from './rebase.ts';
 import { withoutExtensions } from './without-extensions.ts';
 
@@ -28,7 +29,6 @@ import { withoutExtensions } from './without-extensions.ts';
 export const MOST_LEVELS = 20;
 /** A few files that each include the next one twice can stand for millions. */
 const MOST_REFERENCES = 1000;
-const MOST_VALUES = 500_000;
 
 /** Where the paths of a file start, and where its variables come from. */
 interface Scope {
@@ -71,8 +71,8 @@ class Loader {
   readonly #stack: string;
   readonly #files: LocalFiles;
   readonly #parsed = new Map<string, Fields>();
+  readonly #scale = createScale('makes the files too large');
   #references = 0;
-  #values = 0;
 
   constructor(stack: string, files: LocalFiles) {
     this.#stack = stack;
@@ -102,13 +102,17 @@ class Loader {
 
   #prepare(parsed: Fields, { folder, variables }: Scope): Fields {
     const { problems } = this.#files;
-    const known = { variables, fallbacks: { COMPOSE_PROJECT_NAME: this.#stack } };
+    const known = { variables, fallbacks: { COMPOSE_PROJECT_NAME: this.#stack }, weigh: this.#scale };
     const interpolated = interpolate(withoutExtensions(parsed), known, problems);
     const { tree, isChanged } = withSinglePorts(interpolated.tree);
     this.wasRefused ||= interpolated.lacksValues || isChanged;
-    const plain = mapServices(withTypes(tree, problems), (service) =>
-      withEnvironmentMapping(inOneForm(service), variables),
-    );
+    const plain = mapServices(withTypes(tree, problems), (service, name) => {
+      const whole = withEnvironmentMapping(inOneForm(service), variables);
+      // A name alone has taken the value of its variable.
+      const characters = Math.max(0, sizeOf(whole).characters - sizeOf(service).characters);
+      this.#scale({ characters }, service.place, ['services', name]);
+      return whole;
+    });
     return mapServices(rebase(plain, relative(this.#files.folder, folder) || '.'), withLayer);
   }
 
@@ -153,11 +157,9 @@ class Loader {
     for (const one of overrides) parsed.push(await this.#parse(this.#locate(one, scope), one));
     const [directory] = listed('project_directory');
     const folder = directory === undefined ? dirname(path) : this.#locate(directory, scope);
-    const variables = withVariables(
-      await this.#variables(listed('env_file'), folder, scope),
-      scope.variables,
-      this.#files,
-    );
+    const own = await this.#variables(listed('env_file'), folder, scope);
+    const weigh = (size: Partial<Size>) => this.#scale(size, at.value.place, at.path);
+    const variables = withVariables(own, scope.variables, { ...this.#files, weigh });
     const project = await this.project(parsed, { folder, variables, parents: [...scope.parents, path] });
     const rebased = withContexts(project, relative(this.#files.folder, folder));
     return withFields(rebased, { name: undefined, version: undefined });
@@ -205,8 +207,7 @@ class Loader {
   }
 
   #weigh(at: At, tree: Tree): void {
-    this.#values += sizeOf(tree);
-    if (this.#values > MOST_VALUES) this.#fail(at, 'makes the files too large', `at most ${MOST_VALUES} values`);
+    this.#scale(sizeOf(tree), at.value.place, at.path);
   }
 
   #missing(at: At, path: string): never {

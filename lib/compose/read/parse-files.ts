@@ -1,9 +1,10 @@
 import { resolve } from 'node:path';
 import { SpecError } from '../../spec/error.ts';
+import { MOST_IN_FILE, type Size } from '../limits.ts';
 import { type LocalFiles, typedText } from '../local-files.ts';
 import { createComposeProblems, throwProblems } from '../problems.ts';
 import type { Fields } from '../tree.ts';
-import { DotEnvError, parseDotEnv } from '../variables/dotenv.ts';
+import { DotEnvError, parseDotEnv, TooLongError } from '../variables/dotenv.ts';
 import type { Variables } from '../variables/variables.ts';
 import { readCompose } from './read-compose.ts';
 
@@ -50,16 +51,22 @@ export interface VariablesFile {
 export function withVariables(
   files: readonly VariablesFile[],
   environment: Variables,
-  { problems, notes }: Pick<LocalFiles, 'problems' | 'notes'>,
+  {
+    problems,
+    notes,
+    weigh,
+  }: Pick<LocalFiles, 'problems' | 'notes'> & { readonly weigh?: (size: Partial<Size>) => void },
 ): Variables {
   let own: Variables = {};
   for (const { name, text } of files) {
     try {
-      const { variables, empty } = parseDotEnv(text, environment, own);
+      const { variables, empty, characters } = parseDotEnv(text, environment, own);
+      weigh?.({ values: Object.keys(variables).length, characters });
       notes.push(...empty.map((one) => `${name}:${one.line}: ${one.name} has no value, so it is an empty text there`));
       own = { ...own, ...variables };
     } catch (error) {
       if (!(error instanceof DotEnvError)) throw error;
+      weigh?.({ characters: error instanceof TooLongError ? MOST_IN_FILE : text.length });
       problems.add({ file: name, line: error.line, column: 1 }, [], undefined, error.found, error.remedy);
     }
   }

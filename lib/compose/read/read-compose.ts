@@ -3,6 +3,7 @@ import { SpecError } from '../../spec/error.ts';
 import { formatPath } from '../../spec/problems.ts';
 import { characterName, invisibleIn } from '../../spec/yaml/characters.ts';
 import { syntaxProblems } from '../../spec/yaml/syntax.ts';
+import { createScale, sizeOf } from '../limits.ts';
 import { problemAt } from '../problems.ts';
 import {
   type Fields,
@@ -17,8 +18,6 @@ import {
 
 /** Far more than any stack needs. */
 const MOST_CHARACTERS = 1024 * 1024;
-/** Counted after aliases were replaced: a few lines of them can stand for billions of values. */
-const MOST_VALUES = 500_000;
 const MOST_LEVELS = 100;
 
 /**
@@ -87,22 +86,19 @@ const TEXT_TAG = 'tag:yaml.org,2002:str';
 
 function createReader(placeOf: (offset: number) => Place) {
   const anchors = new Map<string, Tree>();
-  let values = 0;
+  const weigh = createScale('is too large after its aliases are replaced');
 
   function read(node: unknown, keyPlace: Place, path: TreePath): Tree {
     const place = keyPlace;
-    values += 1;
-    if (values > MOST_VALUES || path.length > MOST_LEVELS) {
-      const remedy = `at most ${MOST_VALUES} values in ${MOST_LEVELS} levels`;
-      throw failure(place, path, 'is too large after its aliases are replaced', remedy);
-    }
+    weigh({ values: 1 }, place, path);
+    if (path.length > MOST_LEVELS) throw tooDeep(place);
     if (isAlias(node)) {
       const target = anchors.get(node.source);
       if (target === undefined) {
         const found = `refers to the anchor "${node.source}", which does not exist before it`;
         throw failure(place, path, found, `\`&${node.source}\` at an earlier value`);
       }
-      values += sizeOf(target);
+      weigh(sizeOf(target), place, path);
       return { ...target, place };
     }
     const tree = readNode(node, place, path);
@@ -176,11 +172,4 @@ function withTag(tree: Tree, tag: string | undefined, path: TreePath): Tree {
   if (merging !== undefined) return { ...tree, merging };
   const found = `begins with ${tag}, which YAML takes for a type`;
   throw failure(tree.place, path, found, `quotes around ${formatPath(path) || 'the value'}`);
-}
-
-/** The number of values. */
-export function sizeOf(tree: Tree): number {
-  if (tree.kind === 'text') return 1;
-  const inner = tree.kind === 'list' ? tree.items : [...tree.fields.values()];
-  return inner.reduce((sum, one) => sum + sizeOf(one), 1);
 }

@@ -1,9 +1,12 @@
+import { MOST_IN_FILE, MOST_IN_VALUE, TOO_LONG } from '../limits.ts';
 import type { Problem } from '../translation.ts';
 import { substitute, type Variables } from './variables.ts';
 
 export interface DotEnv {
   readonly variables: Variables;
-  /** References to variables without a value. They became empty texts, as in Compose. */
+  /** Of the file, and of what its references add. */
+  readonly characters: number;
+  /** The first references to variables without a value. They became empty texts, as in Compose. */
   readonly empty: readonly { readonly line: number; readonly name: string }[];
 }
 
@@ -27,8 +30,14 @@ export class DotEnvError extends Error {
   }
 }
 
-/** White space, line ends and comments. */
-const BLANK = /(?:\s+|#[^\n]*)*/y;
+/** A line that makes a value or the file too long. */
+export class TooLongError extends DotEnvError {}
+
+/** The most notes or mistakes that one file gets. */
+export const MOST_TOLD = 100;
+
+/** White space with line ends, or a comment. A pattern that repeats them would overflow the stack. */
+const BLANK = /\s+|#[^\n]*/y;
 /** A name, and what follows it. A name alone is a line, too. */
 const NAME = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]+)[ \t]*([=:]|(?=\n)|$)[ \t]*/uy;
 const UNQUOTED = /[^\n]*/y;
@@ -57,8 +66,8 @@ const ESCAPED: Readonly<Record<string, string>> = {
  */
 export function parseDotEnv(given: string, environment: Variables, earlier: Variables = {}): DotEnv {
   const text = given.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
-  const own = new Map<string, string>();
-  const known: Record<string, string | undefined> = { ...earlier, ...environment };
+  const own: Record<string, string> = Object.create(null);
+  let characters = text.length;
   const empty: { readonly line: number; readonly name: string }[] = [];
   let at = 0;
   let line = 1;
@@ -67,16 +76,23 @@ export function parseDotEnv(given: string, environment: Variables, earlier: Vari
     const found = pattern.exec(text);
     if (found === null) return undefined;
     at += found[0].length;
-    line += found[0].split('\n').length - 1;
+    if (found[0].includes('\n')) line += found[0].split('\n').length - 1;
     return found;
   };
   const expand = (value: string, start: number): string => {
-    const { text: expanded, missing, invalid } = substitute(value, known);
+    const { text: expanded, missing, invalid, isTooLong } = substitute(value, environment, own, earlier);
+    if (isTooLong)
+      throw new TooLongError(start, 'has a value that is too long after its variables are replaced', TOO_LONG.remedy);
+    characters += Math.max(0, expanded.length - value.length);
+    if (characters > MOST_IN_FILE) {
+      const remedy = `at most ${MOST_IN_FILE} characters in a file`;
+      throw new TooLongError(start, 'makes the file too long after its variables are replaced', remedy);
+    }
     if (invalid !== undefined) {
       const remedy = `a reference such as \${NAME}, or single quotes around a text with dollar signs`;
       throw new DotEnvError(start, 'has a reference without an end or a name', remedy);
     }
-    for (const { name } of missing) empty.push({ line: start, name });
+    for (const { name } of missing.slice(0, MOST_TOLD - empty.length)) empty.push({ line: start, name });
     return expanded;
   };
   const takeValue = (): string => {
@@ -97,15 +113,17 @@ export function parseDotEnv(given: string, environment: Variables, earlier: Vari
     return expand(unescaped, start);
   };
 
-  for (take(BLANK); at < text.length; take(BLANK)) {
+  while (at < text.length) {
+    if (take(BLANK) !== undefined) continue;
     const [, name = '', separator] = take(NAME) ?? [];
     if (name === '') {
       throw new DotEnvError(line, 'does not begin with the name of a variable', 'NAME=value, or # before a comment');
     }
+    const start = line;
     const value = separator === '' ? environment[name] : takeValue();
     if (value === undefined) continue;
-    own.set(name, value);
-    known[name] = environment[name] ?? value;
+    if (value.length > MOST_IN_VALUE) throw new TooLongError(start, 'has a value that is too long', TOO_LONG.remedy);
+    own[name] = value;
   }
-  return { variables: Object.fromEntries(own), empty };
+  return { variables: { ...own }, empty, characters };
 }

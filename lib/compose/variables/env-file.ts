@@ -1,10 +1,18 @@
+import { MOST_IN_VALUE, TOO_LONG } from '../limits.ts';
+import { MOST_TOLD } from './dotenv.ts';
 import type { Variables } from './variables.ts';
+
+interface Mistake {
+  readonly line: number;
+  readonly found: string;
+  readonly remedy?: string;
+}
 
 export interface EnvFile {
   /** The last line of a name counts. */
   readonly values: ReadonlyMap<string, string>;
-  /** Lines that don't count, with the reason. */
-  readonly mistakes: readonly { readonly line: number; readonly found: string }[];
+  /** The first lines that don't count, with the reason. */
+  readonly mistakes: readonly Mistake[];
 }
 
 /**
@@ -13,7 +21,7 @@ export interface EnvFile {
  */
 export function parseEnvFile(text: string, environment: Variables): EnvFile {
   const values = new Map<string, string>();
-  const mistakes: { readonly line: number; readonly found: string }[] = [];
+  const mistakes: Mistake[] = [];
   const lines = text.replace(/^\uFEFF/, '').split(/\r?\n/);
   for (const [index, whole] of lines.entries()) {
     const line = whole.trimStart();
@@ -26,7 +34,8 @@ export function parseEnvFile(text: string, environment: Variables): EnvFile {
     }
     const value = name === line ? environment[name] : line.slice(name.length + 1);
     if (value === undefined) continue;
-    values.set(name, value);
+    if (value.length <= MOST_IN_VALUE) values.set(name, value);
+    else mistakes.push({ line: index + 1, found: 'has a value that is too long', remedy: TOO_LONG.remedy });
   }
-  return { values, mistakes };
+  return { values, mistakes: mistakes.slice(0, MOST_TOLD) };
 }

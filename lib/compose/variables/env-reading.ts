@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { shortList } from '../../few.ts';
 import { READING_LABEL } from '../../names.ts';
+import { createScale } from '../limits.ts';
 import { type LocalFiles, readNamedText } from '../local-files.ts';
 import { LAYERS } from '../read/merge.ts';
 import { hasForeignBraces, withBracesKept } from '../swarm/templates.ts';
@@ -40,18 +41,24 @@ interface Facts {
 export const environments: Translation<Facts> = {
   gather: async (tree, files) => ({ texts: await readTexts(tree, files), running: files.running }),
   translate(tree, { variables, wasRefused }, { texts, running }) {
-    const sources = { texts, variables };
+    const sources = () => ({ texts, variables, weigh: createScale('makes the services too large with its env_file') });
+    const [literally, asCompose] = [sources(), sources()];
     const all = new Map(
       servicesOf(tree).map(([name, service]) => [
         name,
-        { service, literal: literalEnvironment(service, sources), compose: composeEnvironment(service, sources) },
+        { service, literal: literalEnvironment(service, literally), compose: composeEnvironment(service, asCompose) },
       ]),
     );
     const both = [...all.values()];
     const failsLiterally = both.some(({ literal }) => literal.problems.length > 0);
     const hasBraces = both.some(({ literal }) => [...fieldsOf(literal.values).values()].some(hasForeignBraces));
+    // Earlier versions crashed on variables that multiply. A new stack must not get their references as values.
+    const isTooLong = both.some(({ compose }) => compose.isTooLong);
     const { chosen, problems } = settingOf(tree);
-    const wish: ReadingWish = { chosen, atFirst: wasRefused || failsLiterally || hasBraces ? 'compose' : 'literal' };
+    const wish: ReadingWish = {
+      chosen,
+      atFirst: wasRefused || failsLiterally || hasBraces || isTooLong ? 'compose' : 'literal',
+    };
     const reading = readingOf(wish, running);
     const differences = differencesOf(both, texts);
     const read = both.map((one) => one[reading]);
@@ -127,6 +134,9 @@ interface Readings {
 /** The names of the variables that the readings disagree about, by their file. None: Compose can't read the file. */
 function differencesOf(all: readonly Readings[], texts: Sources['texts']): ReadonlyMap<string, ReadonlySet<string>> {
   const byFile = new Map<string, Set<string>>();
+  const words = new Map(
+    [...texts].map(([file, text]) => [file, new Set([...text.split(/[\s=]/), ...text.split(/[\s=:]/)])]),
+  );
   for (const { service, literal, compose } of all) {
     for (const { place } of compose.problems) byFile.set(place.file, new Set());
     if (compose.problems.length > 0) continue;
@@ -138,7 +148,7 @@ function differencesOf(all: readonly Readings[], texts: Sources['texts']): Reado
     // The literal reading takes the further lines of a quoted value for names. They may be a part of a key.
     const names = new Set([...Object.keys(theirs), ...Object.keys(ours)].filter((name) => ours[name] !== theirs[name]));
     for (const name of names) {
-      const file = files.findLast((one) => texts.get(one)?.includes(name)) ?? 'env_file';
+      const file = files.findLast((one) => words.get(one)?.has(name)) ?? 'env_file';
       const named = byFile.get(file) ?? new Set();
       byFile.set(file, Object.hasOwn(theirs, name) ? named.add(name) : named);
     }

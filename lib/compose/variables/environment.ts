@@ -1,3 +1,4 @@
+import { MOST_IN_FILE, type Weigh } from '../limits.ts';
 import { LAYERS, mergeServices, withoutResets } from '../read/merge.ts';
 import type { Problem } from '../translation.ts';
 import {
@@ -14,7 +15,7 @@ import {
   textTree,
   withFields,
 } from '../tree.ts';
-import { DotEnvError, parseDotEnv } from './dotenv.ts';
+import { DotEnvError, parseDotEnv, TooLongError } from './dotenv.ts';
 import { parseEnvFile } from './env-file.ts';
 import type { Variables } from './variables.ts';
 
@@ -51,6 +52,8 @@ export interface Sources {
   /** By the path in the Compose file. */
   readonly texts: ReadonlyMap<string, string>;
   readonly variables: Variables;
+  /** Gets each file, each time that it is read. */
+  readonly weigh: Weigh;
 }
 
 export interface Environment {
@@ -58,6 +61,8 @@ export interface Environment {
   readonly values: Tree | undefined;
   readonly problems: readonly Problem[];
   readonly notes: readonly string[];
+  /** A file has a problem because of its length. */
+  readonly isTooLong?: boolean;
 }
 
 /** An entry of `env_file` whose file exists. */
@@ -75,10 +80,11 @@ function envFilesOf(service: Tree, { texts }: Sources): readonly EnvFile[] {
   });
 }
 
-function literalValues({ name, text, entry }: EnvFile, variables: Variables, problems: Problem[]) {
+function literalValues({ name, text, entry }: EnvFile, { variables, weigh }: Sources, problems: Problem[]) {
   const { values, mistakes } = parseEnvFile(text, variables);
-  const remedy = 'NAME=value, or # before a comment';
-  for (const { line, found } of mistakes)
+  const characters = [...values.values()].reduce((sum, value) => sum + value.length, 0);
+  weigh({ values: values.size + mistakes.length, characters: Math.max(text.length, characters) }, entry.place, []);
+  for (const { line, found, remedy = 'NAME=value, or # before a comment' } of mistakes)
     problems.push({ place: { file: name, line, column: 1 }, path: [], found, remedy });
   return [...values].map(([key, value]) => [key, textTree(value, entry.place)] as const);
 }
@@ -87,7 +93,7 @@ function literalValues({ name, text, entry }: EnvFile, variables: Variables, pro
 export function literalEnvironment(service: Fields, sources: Sources): Environment {
   const problems: Problem[] = [];
   const layers = itemsOf(service.fields.get(LAYERS)).map((layer) => {
-    const read = envFilesOf(layer, sources).flatMap((file) => literalValues(file, sources.variables, problems));
+    const read = envFilesOf(layer, sources).flatMap((file) => literalValues(file, sources, problems));
     const written = fieldAt(layer, 'environment');
     const { place, merging } = written ?? { place: layer.place };
     const values = { ...fieldsTree([...read, ...fieldsOf(written)], place), ...(merging && { merging }) };
@@ -101,29 +107,40 @@ export function literalEnvironment(service: Fields, sources: Sources): Environme
 /** As `docker compose` reads it: with quotes, comments and references, and `environment` counts more than all files. */
 export function composeEnvironment(service: Fields, sources: Sources): Environment {
   const [written, envFile] = [service.fields.get('environment'), service.fields.get('env_file')];
-  const known = { ...textsByName(fieldsOf(written)), ...sources.variables };
+  const files = envFilesOf(service, sources);
+  const known = files.length === 0 ? {} : { ...textsByName(fieldsOf(written)), ...sources.variables };
   const values = new Map<string, Tree>();
+  const earlier: Record<string, string | undefined> = Object.create(null);
+  const add = (name: string, value: Tree): void => {
+    values.set(name, value);
+    earlier[name] = textOf(value);
+  };
+  let isTooLong = false;
   const [problems, notes]: [Problem[], string[]] = [[], []];
-  for (const file of envFilesOf(service, sources)) {
+  for (const file of files) {
     const { name, text, entry } = file;
     if (textOf(fieldAt(entry, 'format')) === 'raw') {
-      for (const [key, value] of literalValues(file, known, problems)) values.set(key, value);
+      for (const [key, value] of literalValues(file, { ...sources, variables: known }, problems)) add(key, value);
       continue;
     }
     try {
-      const { variables, empty } = parseDotEnv(text, known, textsByName(values));
-      for (const [key, value = ''] of Object.entries(variables)) values.set(key, textTree(value, entry.place));
+      const { variables, empty, characters } = parseDotEnv(text, known, earlier);
+      const entries = Object.entries(variables);
+      sources.weigh({ values: entries.length + empty.length, characters }, entry.place, []);
+      for (const [key, value = ''] of entries) add(key, textTree(value, entry.place));
       // Not the name of the reference: it may be the end of a password.
       const lines = [...new Set(empty.map(({ line }) => line))];
       notes.push(...lines.map((line) => `${name}:${line}: ${EMPTY_REFERENCE}`));
     } catch (error) {
       if (!(error instanceof DotEnvError)) throw error;
       problems.push(error.problemIn(name));
+      isTooLong ||= error instanceof TooLongError;
+      sources.weigh({ characters: error instanceof TooLongError ? MOST_IN_FILE : text.length }, entry.place, []);
     }
   }
   const { place } = written ?? envFile ?? service;
   const all = written || envFile ? fieldsTree([...values, ...fieldsOf(written)], place) : undefined;
-  return { values: all, problems, notes };
+  return { values: all, problems, notes, isTooLong };
 }
 
 const EMPTY_REFERENCE = 'a variable without a value became an empty text; put the value in single quotes to keep a $';

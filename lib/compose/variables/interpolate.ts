@@ -1,4 +1,5 @@
-import type { ComposeProblems } from '../problems.ts';
+import { TOO_LONG, type Weigh } from '../limits.ts';
+import { type ComposeProblems, throwProblems } from '../problems.ts';
 import { type Fields, mapTexts, type Text, type TreePath } from '../tree.ts';
 import { substitute, type Variables } from './variables.ts';
 
@@ -6,22 +7,32 @@ interface Known {
   readonly variables: Variables;
   /** Only for references without a default. */
   readonly fallbacks: Variables;
+  /** Gets what the variables add. */
+  readonly weigh: Weigh;
 }
 
-/** Replaces the variables of a Compose file. One without a value becomes an empty text, and marks it as `unset`. */
+/**
+ * Replaces the variables of a Compose file. One without a value becomes an empty text, and marks it as `unset`.
+ * @throws SpecError if that makes a value or the files too long
+ */
 export function interpolate(
   file: Fields,
-  { variables, fallbacks }: Known,
+  { variables, fallbacks, weigh }: Known,
   problems: ComposeProblems,
 ): { readonly tree: Fields; readonly lacksValues: boolean } {
-  const all = { ...fallbacks, ...variables };
   let lacksValues = false;
   const tree = mapTexts(file, (value: Text, path: TreePath): Text => {
     if (!value.text.includes('$')) return value;
     const isBuild = path[0] === 'services' && path[2] === 'build';
     const first = substitute(value.text, variables);
     lacksValues ||= first.missing.length > 0 && !isBuild;
-    const { text, missing, invalid } = first.missing.length > 0 ? substitute(value.text, all) : first;
+    const { text, missing, invalid, isTooLong } =
+      first.missing.length > 0 ? substitute(value.text, variables, fallbacks) : first;
+    if (isTooLong) {
+      problems.add(value.place, path, undefined, TOO_LONG.found, TOO_LONG.remedy);
+      throwProblems(problems.all);
+    }
+    weigh({ characters: Math.max(0, text.length - value.text.length) }, value.place, path);
     const isBroken = BROKEN.some(([where, what]) => where.test(path.join('/')) && what.test(text));
     const mistakes = missing
       .filter(({ isRequired }) => isRequired || isBroken)

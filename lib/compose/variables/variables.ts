@@ -1,3 +1,5 @@
+import { MOST_IN_VALUE } from '../limits.ts';
+
 /** Values by name. */
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -7,6 +9,8 @@ export interface Substitution {
   readonly missing: readonly MissingVariable[];
   /** A reference that can't be read, e.g. `${TAG`. */
   readonly invalid: string | undefined;
+  /** Its variables make it longer than a value may be. Then `text` is empty. */
+  readonly isTooLong?: true;
 }
 
 export interface MissingVariable {
@@ -34,24 +38,32 @@ const MOST_LEVELS = 50;
  * Replaces the references in a text as Compose does: `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:?message}`,
  * `${NAME:+replacement}`, each also without the colon, and inside each other. `$$` is a dollar sign, and so is a `$` before
  * anything else. Source: https://docs.docker.com/reference/compose-file/interpolation/
+ * @param sources the first one with a value counts
  */
-export function substitute(text: string, variables: Variables): Substitution {
+export function substitute(text: string, ...sources: readonly Variables[]): Substitution {
   if (!text.includes('$')) return { text, missing: [], invalid: undefined };
   const parsed = parseTemplate(text);
   if (typeof parsed === 'string') return { text, missing: [], invalid: parsed };
   const missing: MissingVariable[] = [];
+  let added = 0;
   const lookUp = ({ name, operator, word }: Reference): string => {
-    const value = Object.hasOwn(variables, name) ? variables[name] : undefined;
+    const value = sources.find((one) => Object.hasOwn(one, name) && one[name] !== undefined)?.[name];
     const isSet = value !== undefined && !(operator.startsWith(':') && value === '');
     if (operator.endsWith('+')) return isSet ? join(word) : '';
-    if (isSet) return value;
+    if (isSet) {
+      added += value.length;
+      return added > MOST_IN_VALUE ? '' : value;
+    }
     if (operator.endsWith('-')) return join(word);
     missing.push({ name, message: operator === '' ? undefined : join(word) || undefined, isRequired: operator !== '' });
     return '';
   };
   const join = (parts: readonly Part[]): string =>
     parts.map((part) => (typeof part === 'string' ? part : lookUp(part))).join('');
-  return { text: join(parsed), missing, invalid: undefined };
+  const whole = join(parsed);
+  if (added > MOST_IN_VALUE || whole.length > MOST_IN_VALUE)
+    return { text: '', missing, invalid: undefined, isTooLong: true };
+  return { text: whole, missing, invalid: undefined };
 }
 
 /** @returns the text near a reference that can't be read, or the parts */

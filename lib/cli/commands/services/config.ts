@@ -38,8 +38,11 @@ export const config: CommandDefinition = {
     const databases = (bundle.results.leftOut ?? []).flatMap(databaseWarnings);
     printWarnings(context, [...bundle.warnings, ...unnamed.warnings, ...databases]);
     const text = printCompose(bundle.shown);
-    // Docker reads 0440 as an octal number, as YAML 1.1 does.
-    print(context, { data: parse(text, { version: '1.1' }), lines: () => text.trimEnd().split('\n') });
+    // Docker reads 0440 as an octal number, as YAML 1.1 does. The search for repeated keys takes quadratic time.
+    print(context, {
+      data: parse(text, { version: '1.1', uniqueKeys: false }),
+      lines: () => text.trimEnd().split('\n'),
+    });
     return EXIT.done;
   },
 };
