@@ -40,6 +40,6 @@ export interface PlacedTask {
   readonly nodeId: string | undefined;
   /** `unplaced`: no node is suitable. `running` includes its health check. All else is `starting`. */
   readonly state: 'running' | 'starting' | 'unplaced';
-  /** Milliseconds in this state. Reports count up to a minute. */
+  /** Milliseconds in this state. Reports count up to three minutes. */
   readonly age: number;
 }

@@ -17,6 +17,8 @@ export interface Readings {
 export interface Figures {
   /** `cpus` is in thousandths of a processor. */
   readonly measured: readonly { readonly machine: string; readonly cpus: number }[];
+  /** How much of their use is surely load, and no start. */
+  readonly load: number;
   /** Tasks that run, but have no figure. */
   readonly silent: number;
   /** The instance id of one of their machines. It stays the same while they do. */
@@ -28,6 +30,8 @@ export interface Figures {
 
 /** Milliseconds in which a new task's use is its start, and no load. Kubernetes waits as long for a pod's readiness. */
 export const WARMING = 30_000;
+/** So long a slow start may still show in a figure: two minutes, and the minute that the figure covers. */
+export const STARTING = 180_000;
 /** A task counts with at most this many times its reservation, so that one figure can't outweigh all others. */
 const MOST_TIMES_RESERVED = 4;
 
@@ -39,18 +43,21 @@ export function isWarm({ state, age }: PlacedTask): boolean {
 export function figuresOf(service: FollowingService, { machines, usage }: Readings): Figures {
   const most = Math.min(service.limit || Infinity, MOST_TIMES_RESERVED * service.reserved);
   const warm = service.tasks.filter(isWarm);
-  const measured = warm.flatMap(({ slot, nodeId = '' }) => {
+  const measured = warm.flatMap(({ slot, nodeId = '', age }) => {
     const machine = machines.get(nodeId) ?? '';
     const { tasks = [], seconds = 0 } = usage.get(machine) ?? {};
     // The container of a former task may still be stopping.
     const claims = tasks.filter((task) => task.service === service.name && task.slot === slot);
     if (claims.length === 0) return [];
-    return [{ slot, machine, seconds, cpus: Math.min(most, Math.max(...claims.map(({ used }) => used.cpus))) }];
+    return [{ slot, machine, seconds, age, cpus: Math.min(most, Math.max(...claims.map(({ used }) => used.cpus))) }];
   });
   const slots = new Set(measured.map(({ slot }) => slot));
   const unheard = warm.flatMap(({ slot, nodeId = '' }) => (slots.has(slot) ? [] : (machines.get(nodeId) ?? [])));
+  // Swarm spreads the requests. So what a young task uses beyond the busiest older one is its start.
+  const busiest = Math.max(0, ...measured.flatMap(({ age, cpus }) => (age >= STARTING ? [cpus] : [])));
   return {
     measured,
+    load: measured.reduce((sum, { cpus }) => sum + Math.min(cpus, busiest), 0),
     silent: warm.length - measured.length,
     silentMachine: unheard.toSorted(compareText)[0],
     unplaced: service.tasks.filter(({ state }) => state === 'unplaced').length,

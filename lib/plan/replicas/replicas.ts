@@ -107,10 +107,10 @@ function within({ min, max }: ReplicaWish, replicas: number): number {
 }
 
 /** @param lacking how many more replicas the use asks for */
-function whyItStays(lacking: number, { measured, silent, silentMachine, unplaced }: Figures): Why {
+function whyItStays(lacking: number, { measured, load, silent, silentMachine, unplaced }: Figures): Why {
   if (unplaced > 0) return { kind: 'unplaced', tasks: unplaced };
   if (silent > 0) return { kind: 'silent', tasks: silent, machine: silentMachine };
-  if (measured.length === 0) return { kind: 'starting' };
+  if (measured.length === 0 || (load === 0 && measured.some(({ cpus }) => cpus > 0))) return { kind: 'starting' };
   return { kind: lacking > 0 ? 'most' : lacking < 0 ? 'least' : 'steady' };
 }
 

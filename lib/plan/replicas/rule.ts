@@ -13,7 +13,7 @@ export function wantedReplicas(replicas: number, wish: ReplicaWish, figures: Fig
   const tasksFor = (cpus: number, among = 1) => (100 * cpus) / (among * wish.reserved * wish.target);
 
   // To grow, tasks without a figure count as idle.
-  const proven = tasksFor(sumOf(measured));
+  const proven = tasksFor(figures.load);
   if (100 * proven > replicas * (100 + TOLERANCE_PERCENT)) return Math.ceil(proven);
   if (silent > 0) return replicas;
 

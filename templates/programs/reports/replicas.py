@@ -19,7 +19,7 @@ OBSTACLES = ("everswarm.schedule", "everswarm.job", "everswarm.disk.")
 ROLLED_BACK = "everswarm.rolled-back"
 MOST_SERVICES = 100
 # Seconds. Equal ages take less room.
-OLDEST = 60
+OLDEST = 180
 
 
 def age_of(stamp: str) -> int:

@@ -9,7 +9,7 @@ import { listReport } from './list-report.ts';
 const SCALING = Object.values(REPLICA_LABELS);
 const REPORTED = [...SCALING, JOB_LABELS.schedule, RUN_LABEL, DISK_LABEL_PREFIX];
 /** Ages are counted up to this many seconds. */
-const OLDEST = 60;
+const OLDEST = 180;
 
 /** `replicas`. The list is never cut. */
 export function replicas(script: Script): Promise<Outcome> {

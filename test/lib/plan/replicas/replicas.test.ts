@@ -46,6 +46,16 @@ describe('one reading of the replicas', () => {
     assert.deepEqual(planReplicas(undefined, sharing(3, 2)).orders, [{ id: 'web1', version: 7, replicas: 3 }]);
   });
 
+  it('takes no slow start for load', () => {
+    const aged = (uses: readonly number[], minutes: readonly number[]) => {
+      const tasks = readingsOf(uses).list.services[0]?.tasks ?? [];
+      return decided(uses, { tasks: tasks.map((task, at) => ({ ...task, age: (minutes[at] ?? 1) * MINUTE })) });
+    };
+    assert.equal(aged([300, 300], [2.9, 1]), 'starting');
+    assert.equal(aged([60, 300, 300, 300], [3]), 'steady');
+    assert.equal(aged([90, 300, 90, 90], [3]), 6);
+  });
+
   it('at most doubles the replicas or adds four, and stays in the range', () => {
     assert.deepEqual(
       [2, 6, 15, 20].map((count) => decided(times(count, 400))),

@@ -14,7 +14,7 @@ export function readingsOf(uses: readonly Use[], change: Partial<FollowingServic
       slot: index + 1,
       nodeId: use === 'unplaced' ? undefined : `node${index % 3}`,
       state: use === 'starting' || use === 'unplaced' ? use : 'running',
-      age: use === 'young' ? 10_000 : MINUTE,
+      age: use === 'young' ? 10_000 : 3 * MINUTE,
     }),
   );
   const service: FollowingService = {
