@@ -34,6 +34,7 @@ const TONES: Readonly<Record<ServiceCondition, ServiceRow['tone']>> = {
   failing: 'bad',
   starting: 'busy',
   recovering: 'busy',
+  repeating: 'busy',
   healthy: 'good',
   done: 'off',
   scheduled: 'off',

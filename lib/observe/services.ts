@@ -50,6 +50,7 @@ function serviceOf(line: string): ListedService {
     isUpdating: flags.includes('u'),
     isStarting: flags.includes('s'),
     isWatched: !flags.includes('q'),
+    ...(flags.includes('a') && { repeats: true }),
     ...(flags.includes('r') && { follows: 'load' }),
     ...(flags.includes('j') && { follows: 'clock' }),
   };

@@ -23,11 +23,22 @@ export interface ServicesOverview {
  * - `failing`: it doesn't work right now, but the controller has not reported it
  * - `starting`: it lacks tasks or healthy targets, and Swarm is starting them
  * - `recovering`: it works again, and `Service Back` follows if that lasts
+ * - `repeating`: its tasks end with success, and Swarm starts them again
  * - `scheduled`: it is a job. `everswarm jobs` shows its runs, which are not listed here
  * - `done`: its tasks have ended with success
  * - `stopped`: it has no replicas
  */
-const CONDITIONS = ['down', 'failing', 'starting', 'recovering', 'healthy', 'scheduled', 'done', 'stopped'] as const;
+const CONDITIONS = [
+  'down',
+  'failing',
+  'starting',
+  'recovering',
+  'repeating',
+  'healthy',
+  'scheduled',
+  'done',
+  'stopped',
+] as const;
 export type ServiceCondition = (typeof CONDITIONS)[number];
 
 export interface ServiceOverview {
@@ -95,6 +106,8 @@ function rankOf({ condition, isWatched }: Verdict): number {
 
 const CALM = { why: undefined, since: undefined, next: undefined } as const;
 
+const REPEATS = 'it ends with exit code 0, and Swarm starts it again (`everswarm docs releases`)';
+
 /** The controller waits for the load balancer's verdict on such an address, but visitors get no answer meanwhile. */
 const SILENT: Symptom = { kind: 'address', why: "its address doesn't answer yet" };
 
@@ -111,6 +124,7 @@ function verdictReader(cluster: Cluster, ingress: IngressOverview | undefined): 
     const isUnproven = trouble?.kind === 'address' && !trouble.isRecovering && hasDeadAddress(name) === undefined;
     const symptom = state.symptom ?? (isUnproven ? trouble : wanted > 0 && silent.has(name) ? SILENT : undefined);
     if (symptom === undefined) {
+      if (state.repeats && trouble === undefined) return { ...common, condition: 'repeating', ...CALM, why: REPEATS };
       const idle = state.follows === 'clock' ? 'scheduled' : done > 0 ? 'done' : 'stopped';
       return { ...common, condition: wanted === 0 ? idle : trouble ? 'recovering' : 'healthy', ...CALM };
     }

@@ -56,6 +56,15 @@ describe('everswarm status with services', () => {
     assert.deepEqual([whole, services.total, services.list[0].since], [true, 4, '2026-01-02T02:52:05.000Z']);
   });
 
+  it('shows a service that Swarm repeats, but not as trouble', async () => {
+    const { out } = await (await clusterWith(['seed replicated 1 1 0 0 100 a - -'])).run('status');
+    assert.equal(titleOf(out), 'demo in eu-west-1: whole');
+    assert.match(
+      out.join('\n'),
+      /services {2}1 repeating\n {2}… seed {2}repeating: it ends with exit code 0, and Swarm/,
+    );
+  });
+
   it('excuses a start for ten minutes', async () => {
     const title = async (seconds: number) =>
       titleOf((await (await clusterWith([LISTED.starting('web', seconds)])).run('status')).out);

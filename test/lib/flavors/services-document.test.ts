@@ -121,7 +121,11 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
     { tasks: [exits(0, [14, 8]), exits(0, [8, 2]), waits(2)] },
     { wanted: 1, failures: [2_000, 8_000], lastEnd: 0 },
   ],
-  'works-in-rounds': [{ tasks: [exits(0, [132, 67]), exits(0, [67, 2]), waits(2)] }, { wanted: 0, failures: [] }],
+  'works-in-rounds': [
+    { tasks: [exits(0, [132, 67]), exits(0, [67, 2]), waits(2)] },
+    { wanted: 0, failures: [], repeats: true },
+  ],
+  'has-seeded-again': [{ tasks: [exits(0, [60, 20]), runs({ ages: [20, 14] })] }, { running: 1, repeats: true }],
   'runs-each-hour': [
     { delay: 3600, tasks: [exits(0, [902, 900]), waits(900)] },
     { wanted: 0, done: 1 },
@@ -151,6 +155,14 @@ describe("a manager's list of services", () => {
   let services: readonly ListedService[] = [];
   before(async () => {
     ({ services } = await listed(Object.fromEntries(Object.entries(CASES).map(([name, [given]]) => [name, given]))));
+  });
+
+  it('calls only those repeating that have just ended with 0 and began again at once', () => {
+    assert.deepEqual(services.flatMap(({ name, repeats }) => (repeats ? [name] : [])).sort(), [
+      'exits-with-0-at-once',
+      'has-seeded-again',
+      'works-in-rounds',
+    ]);
   });
 
   for (const [name, [, expected]] of Object.entries(CASES)) {
