@@ -7,11 +7,12 @@ import type { FindRoom } from '../operate/stacks/room.ts';
 import { shortName } from '../operate/stacks/service-spec.ts';
 import { type ManagerSession, mayPass } from '../operate/stacks/session.ts';
 import { readServices, runInWords, type ServiceState } from '../operate/stacks/stack-state.ts';
+import type { Examine, Readiness } from '../operate/stacks/start/readiness.ts';
 import { Uptimes } from '../operate/stacks/uptime.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Trouble } from './explain-tasks.ts';
 import { sleepUntilAborted } from './follow.ts';
-import { type Examine, tellSlowStart } from './slow-start.ts';
+import { tellSlowStart } from './slow-start.ts';
 
 export interface StackOutcome {
   /** `unfinished`: the time is over. `interrupted`: somebody pressed Ctrl-C. */
@@ -55,6 +56,8 @@ export interface FollowOptions {
   readonly watches?: ReadonlyMap<string, Watch>;
   /** Asks a task's machine about its health checks. @default nothing is printed about them */
   readonly examine?: Examine;
+  /** Share it between calls. @default a healthy task is ready, and each failure counts */
+  readonly readiness?: Readiness;
   /** Decides in the place of the services when the waiting ends. It may add to `only`. @returns true to end it */
   steer?(look: Look): Promise<boolean>;
 }
@@ -79,7 +82,7 @@ export async function followStack(
   const { stack, limit, began, changed, only, except, monitored, findRoom, signal = world.interruption() } = options;
   const counts = (name: string): boolean => only?.has(name) !== false && !except?.includes(name);
   const { clock } = world;
-  const { told = new Map<string, string>(), ending, steer, watches, examine } = options;
+  const { told = new Map<string, string>(), ending, steer, watches, examine, readiness } = options;
   const uptimes = new Uptimes();
   const earlierRollbacks = options.rolledBack && new Set(options.rolledBack);
   let runningSince: number | undefined;
@@ -101,7 +104,9 @@ export async function followStack(
     const since = now - (clock.monotonic() - began);
     const isShort = services.some((service) => lacksPlace(service, since));
     const roomOf = isShort ? await findRoom?.(services) : undefined;
-    const all = services.map((service): Followed => {
+    const moment = { stack: read.services, since, now };
+    const all: Followed[] = [];
+    for (const service of services) {
       const { id, name } = service;
       if (!isRolledBack(service)) earlierRollbacks?.delete(id);
       const wishes = {
@@ -109,10 +114,12 @@ export async function followStack(
         mustEnd: ending?.has(shortName(name, stack)) === true,
         wantsRollback: earlierRollbacks?.has(id),
         newDisks: watches?.get(shortName(name, stack))?.newDisks,
+        doubt: await readiness?.doubtOf(service, moment),
+        excuse: await readiness?.excuseOf(service, moment),
       };
       const progress = progressOf(service, { since, now, room: roomOf?.(name), ...wishes });
-      return { service, progress, missing: uptimes.missing(service, now) };
-    });
+      all.push({ service, progress, missing: uptimes.missing(service, now), doubt: wishes.doubt });
+    }
     for (const { service, progress } of all) {
       // The caller reports a failure, with its causes.
       if (progress.kind === 'failed') continue;
@@ -129,8 +136,7 @@ export async function followStack(
       const problems = troubled.map(({ service, reason }) => `${service.name}: ${reason}`);
       return { kind, services, addressed, problems, troubled, since };
     };
-    if (await steer?.({ all, stack: read.services, since, now }))
-      return result(signal.aborted ? 'interrupted' : 'failed');
+    if (await steer?.({ all, ...moment })) return result(signal.aborted ? 'interrupted' : 'failed');
     if (steer === undefined && all.some(({ progress }) => progress.kind === 'failed')) return result('failed');
     if (steer === undefined && all.every(({ progress }) => progress.kind === 'running'))
       runningSince ??= clock.monotonic();

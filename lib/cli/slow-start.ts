@@ -1,12 +1,10 @@
 import { lastOf } from '../operate/stacks/diagnosis.ts';
-import type { ServiceState, TaskState } from '../operate/stacks/stack-state.ts';
-import type { ContainerFacts } from '../operate/terminal/examine.ts';
+import type { ServiceState } from '../operate/stacks/stack-state.ts';
+import type { Examine } from '../operate/stacks/start/readiness.ts';
 import { age } from '../words.ts';
 import type { CommandContext } from './command-context.ts';
 import { wrapAfterLead } from './layout.ts';
 import { painter } from './style.ts';
-
-export type Examine = (task: TaskState) => Promise<{ readonly facts?: ContainerFacts }>;
 
 interface Start {
   /** The service's name without the stack's. */

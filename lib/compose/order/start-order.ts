@@ -14,6 +14,8 @@ export interface StartOrder {
   readonly servers: ReadonlySet<string>;
   /** The services that must become healthy, although the files give them no healthcheck. */
   readonly unchecked: ReadonlySet<string>;
+  /** Compose would not restart them, and nothing shows that they are servers. @default none */
+  readonly repeated?: readonly string[];
 }
 
 export const NO_ORDER: StartOrder = { needs: new Map(), once: new Map(), servers: new Set(), unchecked: new Set() };

@@ -6,18 +6,13 @@ import type { Operator } from '../operator.ts';
 import { runningManagers } from '../running-managers.ts';
 import { hostNameInUse, isGivenUp, rescueCommand, riskInWords, risksOf } from '../stacks/data/at-risk.ts';
 import { hostNameInWords } from '../stacks/data/before-end.ts';
-import {
-  HOSTNAME,
-  lacksStartPeriod,
-  servesDisk,
-  shortStartInWords,
-  startLimitOf,
-} from '../stacks/data/disk-defaults.ts';
+import { lacksStartPeriod, servesDisk, shortStartInWords, startLimitOf } from '../stacks/data/disk-defaults.ts';
 import { looker, lookIntoTasks, type TaskSeen } from '../stacks/data/look.ts';
 import { rivalInWords, rivalsOf } from '../stacks/data/one-writer.ts';
 import type { Advice } from '../stacks/data/verdicts.ts';
 import { nameOf, type ServiceSpec, shortName, textAt } from '../stacks/service-spec.ts';
 import { onAnyManager } from '../stacks/session.ts';
+import { HOSTNAME } from '../stacks/start/check-settings.ts';
 import { readUsers } from '../stacks/volumes/keep/users.ts';
 import { NAMESPACE, outlineOf, whySeveral } from '../stacks/volumes/mounts.ts';
 import type { DoctorFacts } from './facts.ts';

@@ -1,3 +1,4 @@
+import { hostsIn } from '../../compose/order/hosts.ts';
 import { printable, printableLine } from '../../printable.ts';
 import type { ContainerFacts } from '../terminal/examine.ts';
 import { shortName } from './service-spec.ts';
@@ -93,7 +94,7 @@ function otherProcessor({ task: { error = '' }, lines = [], facts }: Evidence): 
 
 function checkMistake({ service: { name, stack, disks }, task, facts }: Evidence, output: string): string | undefined {
   const names = [name, shortName(name, stack ?? '')];
-  const hosts = [...(facts?.healthCommand.join(' ') ?? '').matchAll(HOST)].map(([, host]) => host);
+  const hosts = hostsIn(facts?.healthCommand.join(' ') ?? '');
   const own = names.find((one) => hosts.includes(one));
   if (own !== undefined)
     return `The health check asks ${own}, but that name leads to a task only after it is healthy. Use 127.0.0.1.`;
@@ -104,9 +105,6 @@ function checkMistake({ service: { name, stack, disks }, task, facts }: Evidence
     `0.0.0.0. If the server starts slowly, ${isWaitedFor ? 'wait for it' : 'raise healthcheck.start_period'}.`
   );
 }
-
-/** The host in `http://api/`, `api:5000`, `-h api` and `--host=api`. */
-const HOST = /(?:\/\/|\s-h\s*|--host[= ]|\s(?=[\w.-]+:\d))([\w.-]+)/g;
 
 /** Why a running task refuses connections. */
 export interface Deafness {

@@ -1,6 +1,7 @@
 import { DISK_LINKS } from '../../names.ts';
 import type { Room } from './room.ts';
 import type { ServiceState, TaskState } from './stack-state.ts';
+import type { Doubt, Excuse } from './start/readiness.ts';
 
 /** How far a service is after a change. */
 export type Progress =
@@ -42,7 +43,16 @@ export interface When {
   readonly mustEnd?: boolean;
   /** Its volumes that this deployment has started empty. @default none */
   readonly newDisks?: readonly string[] | undefined;
+  /** @default a healthy task is ready */
+  readonly doubt?: Doubt | undefined;
+  /** @default each failure counts */
+  readonly excuse?: Excuse | undefined;
 }
+
+const DOUBTS: Readonly<Record<Doubt, string>> = {
+  imports: 'its check passes, but it has not opened a port yet',
+  early: 'waiting for the time of its first regular check',
+};
 
 export function progressOf(service: ServiceState, when: When): Progress {
   const { runsOnce, mode, desired } = service;
@@ -72,7 +82,7 @@ export function progressOf(service: ServiceState, when: When): Progress {
 
 function serverProgress(service: ServiceState, when: When): Progress {
   const { update, running, desired, tasks } = service;
-  const { since, now, room } = when;
+  const { since, now, room, doubt, excuse } = when;
   const stopped = whyIncomplete(service, when) ?? whyStopped(service, when);
   if (stopped !== undefined) return { kind: 'failed', reason: stopped };
   const failures = failuresOf(service, since).filter(({ isOutdated }) => !isOutdated);
@@ -80,6 +90,9 @@ function serverProgress(service: ServiceState, when: When): Progress {
   const isWhole = running >= desired && !tasks.some(isLeftOver);
   // With a restart policy, Swarm may have given up.
   const isGivenUp = failures.length > 0 && !tasks.some(({ wanted }) => wanted);
+  if (excuse !== undefined && !isWhole && !isGivenUp && (failures[0]?.createdAt ?? Infinity) < excuse.until) {
+    return { kind: 'waiting', reason: `it restarts, and may need ${excuse.suppliers.join(' and ')}: ${reason}` };
+  }
   if ((failures.length >= MOST_FAILURES || isGivenUp) && !isWhole) {
     const lead = failures.length === 1 ? 'a task failed' : `${failures.length} tasks failed, the last one`;
     return { kind: 'failed', reason: `${lead} with: ${reason}` };
@@ -90,6 +103,7 @@ function serverProgress(service: ServiceState, when: When): Progress {
   if (unplaced !== undefined && room?.isHopeless !== false && now - unplaced.createdAt > UNPLACED_MS) {
     return { kind: 'failed', reason: `no machine can take a task: ${room?.why ?? unplaced.error}` };
   }
+  if (isWhole && doubt !== undefined) return { kind: 'waiting', reason: DOUBTS[doubt] };
   if (isWhole && !isUpdating(service, when)) return { kind: 'running' };
   if (isWhole && update?.state === 'updating' && hasOnlyNewTasks(service))
     return { kind: 'waiting', reason: 'Swarm watches the new version (update_config.monitor)' };

@@ -20,6 +20,7 @@ import {
   textAt,
 } from './service-spec.ts';
 import type { ManagerSession } from './session.ts';
+import { type CheckState, checkStateOf } from './start/check-state.ts';
 import { followedVolume } from './volumes/fit.ts';
 import { LOCK_NAME } from './volumes/lock-port.ts';
 
@@ -58,6 +59,7 @@ export interface ServiceState {
   readonly hasTerminal?: true;
   /** It has a disk and a health check. */
   readonly hasCheck?: true;
+  readonly check?: CheckState;
   /** The volumes whose disks its machine must have. */
   readonly disks?: readonly string[];
   /** It is the template of a job on a schedule, with these labels. */
@@ -131,6 +133,7 @@ function serviceState(service: Service, given: readonly Task[]): ServiceState {
   const constraints = listAt(Spec, 'TaskTemplate', 'Placement', 'Constraints');
   const disks = constraints.flatMap((constraint) => followedVolume(String(constraint)) ?? []);
   const ports = (Endpoint?.Ports ?? []).filter(({ Name }) => Name !== LOCK_NAME);
+  const check = checkStateOf(Spec);
   const [jobLabels, runOf] = [jobLabelsOf(Spec), textAt(Spec, 'Labels', RUN_LABEL)];
   return {
     id: ID,
@@ -153,6 +156,7 @@ function serviceState(service: Service, given: readonly Task[]): ServiceState {
     ...(at(Spec, 'TaskTemplate', 'ContainerSpec', 'TTY') === true && { hasTerminal: true }),
     ...(disks.length > 0 && { disks }),
     ...(disks.length > 0 && hasHealthcheck(Spec) && { hasCheck: true }),
+    ...(check && { check }),
     ...(jobLabels && { jobLabels }),
     ...(runOf && { runOf }),
   };

@@ -59,12 +59,15 @@ def spec_for_once(spec, request):
         raise Refused(f"{spec['Name']} has no containers")
     # A first release step runs before its service exists, so it must ask for the disks itself.
     wishes = {name: value for name, value in (spec.get("Labels") or {}).items() if name.startswith(DISK)}
-    networks = [{**one, "Aliases": None} for one in task.get("Networks") or spec.get("Networks") or []]
+    joined = task.get("Networks") or spec.get("Networks") or []
+    networks = [{**one, "Aliases": None} for one in joined]
     own = {"User": request["user"], "Dir": request["directory"]}
     task["Networks"] = networks
-    # lib/operate/stacks/data/disk-defaults.ts gives this name. In another task, it would lead away from the service.
+    # `deploy` gives a service its own name as host name. In another task, that would lead away from the service.
     stack = (spec.get("Labels") or {}).get("com.docker.stack.namespace", "")
-    if wishes and task["ContainerSpec"].get("Hostname") == re.sub(r"[_.]", "-", spec["Name"][len(stack) + 1:]):
+    names = [spec["Name"], *(alias for one in joined for alias in one.get("Aliases") or [])]
+    dashed = [re.sub(r"[_.]", "-", spec["Name"][len(stack) + 1:])] if wishes else []
+    if task["ContainerSpec"].get("Hostname") in names + dashed:
         task["ContainerSpec"] = {**task["ContainerSpec"], "Hostname": ""}
     task["ContainerSpec"] = {
         **task["ContainerSpec"],

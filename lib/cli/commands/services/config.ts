@@ -3,6 +3,7 @@ import { databaseWarnings, forecast } from '../../../compose/mounts/unnamed/word
 import { movingImage, movingNote } from '../../../compose/moving-tags.ts';
 import { printCompose } from '../../../compose/print-compose.ts';
 import { assertNoProblems } from '../../../compose/problems.ts';
+import { repeatNotes } from '../../../compose/repeats.ts';
 import { servicesOf } from '../../../compose/tree.ts';
 import { printWarnings } from '../../change-stack.ts';
 import type { CommandDefinition } from '../../command.ts';
@@ -34,7 +35,8 @@ export const config: CommandDefinition = {
       const image = movingImage(name, service, bundle);
       return image === undefined ? [] : [movingNote(name, image, bundle.results)];
     });
-    for (const note of [...bundle.notes, ...unnamed.notes, ...moving]) context.terminal.note(`note: ${note}`);
+    for (const note of [...bundle.notes, ...unnamed.notes, ...moving, ...repeatNotes(bundle.results.order)])
+      context.terminal.note(`note: ${note}`);
     const databases = (bundle.results.leftOut ?? []).flatMap(databaseWarnings);
     printWarnings(context, [...bundle.warnings, ...unnamed.warnings, ...databases]);
     const text = printCompose(bundle.shown);

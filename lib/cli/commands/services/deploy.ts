@@ -18,6 +18,7 @@ import { type FindRoom, roomFinder } from '../../../operate/stacks/room.ts';
 import { onlyTriesAgain } from '../../../operate/stacks/safety/try-again.ts';
 import { type ManagerSession, mayPass, withSession } from '../../../operate/stacks/session.ts';
 import type { TaskState } from '../../../operate/stacks/stack-state.ts';
+import { Readiness } from '../../../operate/stacks/start/readiness.ts';
 import { hasVolumes } from '../../../operate/stacks/volumes/check-labels.ts';
 import { counted } from '../../../words.ts';
 import { BUILD_OPTIONS, withBuiltImages } from '../../build-images.ts';
@@ -144,13 +145,15 @@ async function carryOut(context: CommandContext, connection: Connection, deploym
   if (keepings.note !== undefined) context.terminal.note(`note: ${keepings.note}`);
   const changed = changes.length > 0;
   if (changed) await confirm(context, `Deploy this to ${operator.cluster}?`);
+  const examine = (task: TaskState) => examineTask(connection.containers, task);
   const follow = {
     ...{ stack, rolledBack, changed, began: context.world.clock.monotonic(), findRoom: roomFinder(operator) },
     monitored: monitoredServices(bundle.tree),
     ending: endingServices(bundle.results.order),
     told: new Map<string, string>(),
     watches: new Map(writtenServices(plan).map(({ name, watch = {} }) => [name, watch])),
-    examine: (task: TaskState) => examineTask(connection.containers, task),
+    examine,
+    readiness: new Readiness(plan, bundle.results.order?.needs ?? new Map(), examine),
   };
   const keeping = { ...deployment, planned: { ...planned, keeping: keepings.before } };
   const stopped = changed ? await writeStack(context, connection, keeping, follow) : undefined;

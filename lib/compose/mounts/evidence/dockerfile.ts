@@ -21,6 +21,8 @@ export interface Image {
   /** The words of its own `CMD`; empty without one. */
   readonly command: string;
   readonly hasEntrypoint: boolean;
+  /** It has an `EXPOSE` of its own. */
+  readonly hasPort?: true;
 }
 
 interface Stage extends Image {
@@ -28,6 +30,7 @@ interface Stage extends Image {
   readonly volumes: string[];
   command: string;
   hasEntrypoint: boolean;
+  hasPort?: true;
   /** `undefined`: that of the base image. */
   folder: string | undefined;
   readonly variables: Map<string, string>;
@@ -79,6 +82,7 @@ function apply(stage: Stage, instruction: string, typed: readonly string[], line
   }
   if (instruction === 'CMD') stage.command = words.join(' ').replaceAll(',', ' ').trim();
   if (instruction === 'ENTRYPOINT') stage.hasEntrypoint = /\w/.test(words.join());
+  if (instruction === 'EXPOSE') stage.hasPort = true;
   if (instruction === 'ENV' || instruction === 'ARG') {
     const pairs = words[0]?.includes('=') ? words.map((word) => word.split('=')) : [words];
     for (const [name = '', value] of pairs) if (value !== undefined) stage.variables.set(name, value);

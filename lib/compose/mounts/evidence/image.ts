@@ -18,7 +18,13 @@ export const IMAGE_SEEN = z.object({
   /** Its variables that name a path for data. */
   paths: z.record(z.string(), SEEN_PATH),
   check: z
-    .object({ Test: z.array(z.string()).nullish(), Interval: TIME, StartPeriod: TIME, Retries: z.number().optional() })
+    .object({
+      Test: z.array(z.string()).nullish(),
+      Interval: TIME,
+      StartPeriod: TIME,
+      StartInterval: TIME,
+      Retries: z.number().optional(),
+    })
     .nullable(),
   /** Some files of each kind, below its volumes and the paths that were asked for. */
   files: z.array(SEEN_PATH),

@@ -6,6 +6,7 @@ import { shortList } from '../../../few.ts';
 import { printableLine } from '../../../printable.ts';
 import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
 import { at, type ServiceSpec, textAt } from '../service-spec.ts';
+import { HOSTNAME } from '../start/check-settings.ts';
 import { fittingHomes, whyNoHome } from '../volumes/fit.ts';
 import type { Trouble } from '../volumes/kinds.ts';
 import { outlineOf, whySeveral } from '../volumes/mounts.ts';
@@ -13,7 +14,7 @@ import { volumeFor } from '../volumes/unnamed/mounts.ts';
 import { askedOtherwise } from '../volumes/unnamed/obstacles.ts';
 import { hostNameInUse, isGivenUp, type Risk, rescueCommand, riskInWords, risksOf } from './at-risk.ts';
 import type { Change } from './change.ts';
-import { HOSTNAME, servesDisk } from './disk-defaults.ts';
+import { servesDisk } from './disk-defaults.ts';
 import { type Advice, refusedUnlessSkipped, together, warnOf } from './verdicts.ts';
 
 /** A service that runs. `spec` is `undefined` if the deployment removes it. */

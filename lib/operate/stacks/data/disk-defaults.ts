@@ -1,43 +1,23 @@
 import type { ImageSeen } from '../../../compose/mounts/evidence/image.ts';
 import { age } from '../../../words.ts';
-import { isScheduled } from '../../jobs/template.ts';
 import type { Adjusted, Adjustment, PlannedService } from '../adjust-specs.ts';
-import { isJob, runsOnce, usesHostNetwork } from '../safety/condition.ts';
-import { at, listAt, numberAt, type ServiceSpec, textAt } from '../service-spec.ts';
+import { usesHostNetwork } from '../safety/condition.ts';
+import { at, numberAt, type ServiceSpec, textAt } from '../service-spec.ts';
+import { HOSTNAME, hasCheck, LONG_START, PACE, PERIOD, settingOf, staysUp } from '../start/check-settings.ts';
 import { outlineOf } from '../volumes/mounts.ts';
 import { withValue } from '../write-service.ts';
 import type { Change } from './change.ts';
 import { type Advice, warnOf } from './verdicts.ts';
 
-export const HOSTNAME = ['TaskTemplate', 'ContainerSpec', 'Hostname'] as const;
-const CHECK = ['TaskTemplate', 'ContainerSpec', 'Healthcheck'] as const;
-const PERIOD = [...CHECK, 'StartPeriod'] as const;
-const PACE = [...CHECK, 'StartInterval'] as const;
-
-/** In nanoseconds, as all times of a health check. */
-export const LONG_START = 30 * 60 * 1e9;
-/** Source: https://docs.docker.com/reference/dockerfile/#healthcheck */
-const DOCKERS = { Interval: 30e9, Retries: 3, StartPeriod: 0 };
-
 /** Whether it is one task that keeps running on a disk. */
 export function servesDisk(spec: ServiceSpec): boolean {
   const hasDisk = outlineOf(spec).mounts.some(({ kind }) => kind === 'disk');
-  return hasDisk && !isJob(spec) && !runsOnce(spec) && !isScheduled(spec);
-}
-
-/** `undefined`: only its image could tell. */
-function hasCheck(spec: ServiceSpec, image: ImageSeen | undefined): boolean | undefined {
-  const [kind = image && (image.check?.Test?.[0] ?? 'NONE')] = listAt(spec, ...CHECK, 'Test');
-  return kind === undefined ? undefined : kind !== 'NONE';
-}
-
-function settingOf(spec: ServiceSpec, image: ImageSeen | undefined, name: keyof typeof DOCKERS): number {
-  return numberAt(spec, ...CHECK, name) || image?.check?.[name] || DOCKERS[name];
+  return hasDisk && staysUp(spec);
 }
 
 /** The milliseconds after which Swarm kills a task that has never been healthy; `undefined` without a known check. */
 export function startLimitOf(spec: ServiceSpec, image: ImageSeen | undefined): number | undefined {
-  const of = (name: keyof typeof DOCKERS): number => settingOf(spec, image, name);
+  const of = (name: Parameters<typeof settingOf>[2]): number => settingOf(spec, image, name);
   return hasCheck(spec, image) ? (of('StartPeriod') + of('Retries') * of('Interval')) / 1e6 : undefined;
 }
 
@@ -53,7 +33,7 @@ export function withStartPeriod(spec: ServiceSpec, image: ImageSeen | undefined)
   if (!lacksStartPeriod(spec, image)) return spec;
   const longer = withValue(spec, PERIOD, LONG_START);
   if (!hasCheck(spec, image) || at(spec, ...PACE) || settingOf(spec, image, 'StartPeriod') > 0) return longer;
-  // In a start period, Docker 25 checks every 5 s. So early, a check can succeed against the server of a first import.
+  // In a start period, newer engines check every 5 s. Only with the pace of `addEarlyChecks` does `deploy` doubt that.
   return withValue(longer, PACE, settingOf(spec, image, 'Interval'));
 }
 

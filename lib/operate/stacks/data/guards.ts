@@ -9,6 +9,8 @@ import { getsImage } from '../safety/check-images.ts';
 import { runsOnce } from '../safety/condition.ts';
 import type { Situation } from '../safety/situation.ts';
 import type { ServiceSpec } from '../service-spec.ts';
+import { addEarlyChecks, keepEarlyChecks } from '../start/early-checks.ts';
+import { answerOwnName, keepOwnName } from '../start/own-name.ts';
 import { outlineOf } from '../volumes/mounts.ts';
 import { withValue } from '../write-service.ts';
 import { risksOf, SKIPPED, skippedIn } from './at-risk.ts';
@@ -25,6 +27,8 @@ import { sameProject } from './same-project.ts';
 export const DATA_GUARDS: readonly Adjustment[] = [
   sameProject,
   keepDefaults,
+  keepEarlyChecks,
+  keepOwnName,
   keepSkipped,
   // The rest of an approved plan was judged as a whole.
   ...[keepDisks, oneWriter, judgeNewDisks].map(
@@ -38,6 +42,8 @@ export const DATA_GUARDS: readonly Adjustment[] = [
 export function lastDataGuards(situation: Situation, asked: readonly PlannedService[]): readonly Adjustment[] {
   const guards: readonly ((service: PlannedService, change: Change, around: Surroundings) => Adjusted)[] = [
     addDefaults,
+    addEarlyChecks,
+    answerOwnName,
     noteSkipped,
     (service, _, around) => ({ needsSecondLook: needsSecondLook(service, around) }),
     ({ name, spec, current }, change, around) =>

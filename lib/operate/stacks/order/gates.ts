@@ -1,6 +1,7 @@
 import type { Need } from '../../../compose/order/needs.ts';
 import { failuresOf, isLeftOver, type Progress } from '../progress.ts';
 import type { ServiceState } from '../stack-state.ts';
+import type { Doubt } from '../start/readiness.ts';
 
 /** A service during a deployment. */
 export interface Followed {
@@ -8,6 +9,7 @@ export interface Followed {
   readonly progress: Progress;
   /** For how many more milliseconds its tasks must stay up. */
   readonly missing: number;
+  readonly doubt?: Doubt | undefined;
 }
 
 export type Verdict = 'met' | 'open' | 'failed';
@@ -17,6 +19,8 @@ export type Verdict = 'met' | 'open' | 'failed';
  * because the check may need the service that waits. Docker's first check comes after 30 s.
  */
 const UNHEALTHY_MS = 40_000;
+/** An engine that can't check early needs the check's interval, and this much more. */
+const CHECK_MS = 10_000;
 
 export interface Moment {
   /** When the deployment began, by the clock of the managers. */
@@ -27,8 +31,10 @@ export interface Moment {
 }
 
 /** Whether a service is as far as another one needs it. It doesn't wait while Swarm only watches an update. */
-export function verdictOf(until: Need['until'], { service, progress, missing }: Followed, moment: Moment): Verdict {
+export function verdictOf(until: Need['until'], followed: Followed, moment: Moment): Verdict {
+  const { service, progress, missing, doubt } = followed;
   if (progress.kind === 'failed') return 'failed';
+  if (doubt === 'imports' || (doubt === 'early' && until === 'healthy')) return 'open';
   if (until === 'completed') return progress.kind === 'running' ? 'met' : 'open';
   if (until === 'healthy') return isUp(service, missing) && !(moment.isUnchecked && missing > 0) ? 'met' : 'open';
   return isUp(service, missing) || hasBegun(service, moment) ? 'met' : 'open';
@@ -44,8 +50,10 @@ function isUp({ tasks, running, desired, mode, endsByItself }: ServiceState, mis
 
 /** A container has started, which is all that Compose asks for. It may crash until the service that waits is there. */
 function hasBegun(service: ServiceState, { since, now }: Moment): boolean {
+  const { check } = service;
+  const limit = Math.max(UNHEALTHY_MS, check === undefined || check.isEarly ? 0 : check.interval + CHECK_MS);
   const isSlow = service.tasks.some(
-    ({ isOutdated, state, changedAt }) => !isOutdated && state === 'starting' && now - changedAt > UNHEALTHY_MS,
+    ({ isOutdated, state, changedAt }) => !isOutdated && state === 'starting' && now - changedAt > limit,
   );
   const hasCrashed = failuresOf(service, since).some(({ isOutdated, container }) => !isOutdated && container);
   // After a crash, Swarm is about to pause an update or to roll it back.

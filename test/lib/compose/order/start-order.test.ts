@@ -39,7 +39,10 @@ describe('the order in Compose files', () => {
       { service: 'job', until: 'completed', isRequired: false, restarts: false },
       { service: 'cache', until: 'started', isRequired: true, restarts: false },
     ]);
-    assert.deepEqual(lines.get('web'), ['waits until cache runs, and db is healthy, and job is done']);
+    assert.deepEqual(lines.get('web'), [
+      'waits until cache runs, and db is healthy, and job is done',
+      'Swarm repeats it whenever it ends; to run it once, add restart: "no"',
+    ]);
     assert.deepEqual([...unchecked], ['db']);
   });
 

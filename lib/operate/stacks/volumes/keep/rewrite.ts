@@ -1,9 +1,10 @@
 import type { Clock } from '../../../../clock.ts';
 import { OperateError } from '../../../errors.ts';
 import { hostNameInUse } from '../../data/at-risk.ts';
-import { HOSTNAME, withStartPeriod } from '../../data/disk-defaults.ts';
+import { withStartPeriod } from '../../data/disk-defaults.ts';
 import { textAt } from '../../service-spec.ts';
 import { type ManagerSession, mayPass, SessionError } from '../../session.ts';
+import { HOSTNAME } from '../../start/check-settings.ts';
 import { withValue, writeService } from '../../write-service.ts';
 import { unmetConstraint } from '../fit.ts';
 import { CONSTRAINTS, mountOf, outlineOf, wishOf } from '../mounts.ts';

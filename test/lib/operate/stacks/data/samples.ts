@@ -35,6 +35,8 @@ export interface Scene extends Partial<PlanOptions> {
   readonly container?: ContainerSeen | null;
   /** Each new image. `null`: no machine has it */
   readonly image?: ImageSeen | null;
+  /** The version of the manager's Docker. @default unknown */
+  readonly engine?: string;
 }
 
 const NODE = {
@@ -44,7 +46,7 @@ const NODE = {
 
 /** Plans the stack `shop`. @param specs what Docker makes of the file */
 export async function plan(specs: readonly ServiceSpec[], scene: Scene = {}) {
-  const { running = [], container = containerSeen(), image = imageSeen(), file, results, ...options } = scene;
+  const { running = [], container = containerSeen(), image = imageSeen(), file, results, engine, ...options } = scene;
   const short = (spec: ServiceSpec) => nameOf({ Spec: spec }).replace('shop_', '');
   const own = running.filter((spec) => nameOf({ Spec: spec }).startsWith('shop_'));
   const gone = options.prune ? own.filter((spec) => !specs.some((one) => short(one) === short(spec))) : [];
@@ -70,6 +72,7 @@ export async function plan(specs: readonly ServiceSpec[], scene: Scene = {}) {
       },
       facts: {
         nodes: [NODE],
+        ...(engine && { engine: { version: engine, drivers: [], networks: [] } }),
         tasks: own.map((spec) => ({
           ...{ service: `id-${short(spec)}`, state: 'running', desired: 'running', isOutdated: false },
           ...{ machine: NODE.hostname, container: short(spec) },

@@ -56,7 +56,9 @@ export async function planWeb(spec: ServiceSpec, swarm: Swarm = {}): Promise<Sta
     facts: { nodes: [node(1), node(2)], ...swarm.facts },
   };
   const session: ManagerSession = { ask: async (_, schema) => schema.parse(answer), reconnect: async () => {} };
-  const bundle = await bundleOf(swarm.compose ?? 'services:\n  web:\n    image: nginx:1\n');
+  const bundle = await bundleOf(
+    swarm.compose ?? 'services:\n  web:\n    image: nginx:1\n    environment: [HOST=web]\n',
+  );
   return await planStack(session, bundle, { prune: false, ...swarm.options });
 }
 

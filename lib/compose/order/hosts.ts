@@ -1,0 +1,51 @@
+/** A host's name is the whole of such a word. */
+const WORD = /[\w.-]+/g;
+/** What stands before the host in `http://u:p@api`, `-h api`, `--host=api`, `host: 'api'` and `/dev/tcp/api`. */
+const BEFORE = /(\/\/([^\s/]*@)?|\/dev\/tcp\/|\s-[hH]\s+|(host(name)?|server)(=|:\s*|\s+))["']?$/i;
+/** What stands after it in `api:80`, `api:$PORT`, `nc api 80` and `("api", 80)`. */
+const AFTER = /^(:[\d$]|["']?,?\s+\d{2,5}\b|["'],\d)/;
+/** Their operand is a host, also without a port. */
+const CLIENT = /(^|[\s/(])(curl|wget|ping|nslookup|getent)\s[^|;&]*["']?$/;
+/** So much of the text around a word decides. */
+const CONTEXT = 200;
+/** A longer text is a script or a key. */
+const LONGEST = 10_000;
+
+interface Mention {
+  readonly host: string;
+  readonly at: number;
+}
+
+function mentionsIn(command: string): readonly Mention[] {
+  return [...command.slice(0, LONGEST).matchAll(WORD)].flatMap(({ 0: word, index }) => {
+    const end = index + word.length;
+    const [before, after] = [command.slice(Math.max(0, index - CONTEXT), index), command.slice(end, end + CONTEXT)];
+    // As in `mysql -hdb`.
+    if (/^-h\w/.test(word)) return [{ host: word.slice(2), at: index + 2 }];
+    const isUser = /^(:[^\s/]*)?@/.test(after);
+    const isOperand = /\s["']?$/.test(before) && CLIENT.test(before) && !/\s(-u|--user)\s+["']?$/.test(before);
+    return !isUser && (BEFORE.test(before) || AFTER.test(after) || isOperand) ? [{ host: word, at: index }] : [];
+  });
+}
+
+/** The words of a command that stand where a host would. Compare them with the names that you look for. */
+export function hostsIn(command: string): readonly string[] {
+  return mentionsIn(command).map(({ host }) => host);
+}
+
+/** The same words of a command with another host. A user or a database with the host's name stays. */
+export function withHost(words: readonly string[], host: string, other: string): string[] {
+  const places = mentionsIn(words.join(' ')).flatMap((one) => (one.host === host ? [one.at] : []));
+  let start = 0;
+  return words.map((word) => {
+    const own = places.map((at) => at - start).filter((at) => at >= 0 && at < word.length);
+    start += word.length + 1;
+    return own.reduceRight((text, at) => text.slice(0, at) + other + text.slice(at + host.length), word);
+  });
+}
+
+/** Those of the names that settings or commands have as a host, such as `DB_HOST=db` or `redis://cache`. */
+export function hostsAmong(names: readonly string[], texts: readonly string[]): readonly string[] {
+  const found = new Set(texts.flatMap(hostsIn));
+  return names.filter((name) => found.has(name));
+}

@@ -1,0 +1,52 @@
+import type { ImageSeen } from '../../../compose/mounts/evidence/image.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Change } from '../data/change.ts';
+import { servesDisk } from '../data/disk-defaults.ts';
+import { at, numberAt, type ServiceSpec } from '../service-spec.ts';
+import { withValue } from '../write-service.ts';
+import { EARLY, hasCheck, LONG_START, PACE, PERIOD, settingOf, staysUp } from './check-settings.ts';
+
+/** With such an interval, a task is found soon enough. */
+const SHORT_INTERVAL = 5e9;
+
+/** Source: moby's daemon/cluster/convert/container.go, which passes `StartInterval` to a task from 25.0.1 on. */
+function knowsPace(version = ''): boolean {
+  return Number.parseInt(version, 10) >= 25 && !/^25\.0\.0(\D|$)/.test(version);
+}
+
+/**
+ * The time of the first check whose failure would count anyway. With this start period, Swarm kills a bad task when it
+ * would have without early checks. Source: moby's daemon/health.go
+ */
+function periodOf(spec: ServiceSpec, image: ImageSeen | undefined): number {
+  const [period, interval] = [settingOf(spec, image, 'StartPeriod'), settingOf(spec, image, 'Interval')];
+  return period === LONG_START ? period : interval * Math.max(1, Math.ceil(period / interval));
+}
+
+/** Leaves a running service its early checks, so that an unchanged file restarts nothing. */
+export const keepEarlyChecks: Adjustment = ({ name, spec, current }, { evidence }) => {
+  if (numberAt(current, ...PACE) !== EARLY || at(spec, ...PACE)) return {};
+  const [image, period = 0] = [evidence?.images.get(name), numberAt(current, ...PERIOD)];
+  const isSame = image ? periodOf(spec, image) === period : settingOf(spec, image, 'StartPeriod') <= period;
+  return isSame ? { spec: withValue(withValue(spec, PERIOD, period), PACE, EARLY) } : {};
+};
+
+/** Swarm resolves a service's name only after a good check. So a service that gets new tasks is checked early. */
+export function addEarlyChecks(
+  { spec, current }: PlannedService,
+  { asked, image, getsTasks }: Change,
+  { engine }: Surroundings,
+): Adjusted {
+  if (!getsTasks || !staysUp(spec)) return {};
+  const own = servesDisk(spec)
+    ? spec
+    : [PERIOD, PACE].reduce((one, path) => withValue(one, path, at(asked, ...path)), spec);
+  // An unknown image may have a longer start period.
+  const isKnown = image !== undefined || Boolean(at(own, ...PERIOD));
+  const isLate = settingOf(asked, image, 'StartInterval') === 0 && settingOf(asked, image, 'Interval') > SHORT_INTERVAL;
+  if (!(isKnown && isLate && hasCheck(own, image) && knowsPace(engine?.version))) return { spec: own };
+  return {
+    spec: withValue(withValue(own, PERIOD, periodOf(own, image)), PACE, EARLY),
+    lines: numberAt(current, ...PACE) === EARLY ? [] : [`its health check runs every ${EARLY / 1e9} s while it starts`],
+  };
+}
