@@ -48,7 +48,7 @@ export const repeats: Translation<ReadonlyMap<string, Built>> = {
 
 /** The same without a plan. */
 export function repeatNotes({ repeated = [] }: StartOrder = NO_ORDER): readonly string[] {
-  return repeated.map((name) => `${name}: ${REPEATS}`);
+  return repeated.length === 0 ? [] : [`${repeated.join(', ')}: ${REPEATS}`];
 }
 
 const checkOf = (service: Fields): string => textsOf(fieldAt(service, 'healthcheck', 'test')).join(' ');

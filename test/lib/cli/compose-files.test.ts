@@ -5,7 +5,7 @@ import { READING_LABEL } from '../../../lib/names.ts';
 import { NOTHING_KNOWN, planned } from '../operate/stacks/samples.ts';
 import { type Answers, createServicesWorld } from './services-world.ts';
 
-const service = (name: string, fields = '') => `services: { ${name}: { image: a, ${fields} } }\n`;
+const service = (name: string, fields = '') => `services: { ${name}: { image: a, restart: always, ${fields} } }\n`;
 
 async function worldWith(files: Readonly<Record<string, string>>, answers: Answers = {}) {
   const world = await createServicesWorld(answers);

@@ -33,6 +33,7 @@ describe('everswarm deploy', () => {
       'shop on demo in eu-west-1',
       '',
       '  + web  new: nginx:1',
+      '         Swarm repeats it whenever it ends; to run it once, add restart: "no"',
       '         a failed update rolls back',
       '  ~ api  image nginx:1 → nginx:2',
       '         replicas 1 → 2',

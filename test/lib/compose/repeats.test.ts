@@ -26,7 +26,7 @@ describe('a service that may end on a laptop, and that Swarm repeats', () => {
       assert.match(await notesOf(fields), /^a: Swarm repeats it whenever it ends; .* add restart: "no"$/);
     }
     const shared = 'services: { a: &a { image: a, healthcheck: { test: ready } }, b: *a, c: { <<: *a, ports: [80] } }';
-    assert.match(await allOf(shared), /^a: Swarm repeats.*\nb: Swarm repeats.*$/);
+    assert.match(await allOf(shared), /^a, b: Swarm repeats.*$/);
   });
 
   it('is no server, and none whose policy the files decide', async () => {
