@@ -2,11 +2,13 @@ import { ADDRESS_LABELS } from '../names.ts';
 import { OperateError } from '../operate/errors.ts';
 import { logDecision } from '../operate/operator.ts';
 import { applyPlan } from '../operate/stacks/deploy-stack.ts';
+import type { StackChange } from '../operate/stacks/plan-stack.ts';
 import { planReturn, readTargets, type Target } from '../operate/stacks/previous/plan-return.ts';
 import { roomFinder } from '../operate/stacks/room.ts';
 import { at } from '../operate/stacks/service-spec.ts';
 import { type ManagerSession, withSession } from '../operate/stacks/session.ts';
 import { readServices } from '../operate/stacks/stack-state.ts';
+import { isCopyStep, keptFileWarnings } from '../operate/stacks/volumes/copy-steps.ts';
 import { suggest } from '../spec/suggest.ts';
 import { counted } from '../words.ts';
 import {
@@ -14,6 +16,7 @@ import {
   awaitWrites,
   planData,
   printPlan,
+  printWarnings,
   readSurroundings,
   settle,
   waitingFor,
@@ -23,7 +26,8 @@ import { CliError } from './cli-error.ts';
 import type { CommandContext, Connection } from './command-context.ts';
 import { confirm } from './confirm.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
-import { judgeStack } from './judge-stack.ts';
+import { followStack } from './follow-stack.ts';
+import { type JudgeOptions, judgeStack } from './judge-stack.ts';
 import { clockTime } from './times.ts';
 
 export interface ReturnOptions {
@@ -35,6 +39,9 @@ export interface ReturnOptions {
   /** How long to wait, in milliseconds. */
   readonly limit: number;
 }
+
+/** `--no-wait` still waits for the steps that copy files, as long as `--timeout` does by default. */
+const COPY_MS = 600_000;
 
 /** Returns a stack to its previous deployment: shows the plan, asks, and waits until it runs. */
 export async function returnStack(context: CommandContext, options: ReturnOptions): Promise<ExitCode> {
@@ -73,26 +80,40 @@ async function carryOut(
   }
   const began = clock.monotonic();
   const own = { stack, name: target.kept.name, drop: [] };
+  const told = new Map<string, string>();
+  const follow = { stack, told, began, changed, rolledBack: plan.rolledBack, findRoom: roomFinder(operator) };
+  let stopped: JudgeOptions['stopped'];
   if (changed) {
     const apply = applyOptionsOf(context);
     const keeping = { ...own, next: limit === 0 ? 'unjudged' : 'unfinished' } as const;
     const planRest = () => planReturn(session, target, { ...options, approved: plan });
-    await awaitWrites(context, { ...apply, stack }, () => applyPlan(session, { plan, keeping, planRest }, apply));
+    const write = (only: (change: StackChange) => boolean) =>
+      awaitWrites(context, { ...apply, stack }, () =>
+        applyPlan(session, { plan, keeping, planRest }, { ...apply, only }),
+      );
+    // The former files must be back before the services start.
+    const steps = new Set(plan.changes.filter(isCopyStep).map(({ name }) => name));
+    if (steps.size > 0) {
+      await write(isCopyStep);
+      const waiting = { only: steps, limit: limit || COPY_MS, signal: apply.signal };
+      const outcome = await followStack(context, session, { ...follow, ...waiting });
+      const held = plan.changes.flatMap(({ name }) => (steps.has(name) ? [] : [name]));
+      if (outcome.kind !== 'running') stopped = { outcome, held };
+      printWarnings(context, await keptFileWarnings(session, plan));
+    }
+    if (stopped === undefined) await write((change) => !isCopyStep(change));
     const reason = `returned to its previous deployment: ${counted(plan.changes.length, 'change')}`;
     await logDecision(operator, { name: 'deploy', subject: stack, reason });
     await wakeFor(operator, plan, ingress);
   }
   const drop = targets.slice(0, index).map(({ kept }) => kept.name);
   return await judgeStack(context, connection, session, {
-    stack,
+    ...follow,
+    stopped,
     data: { ...planData(plan, context.world.clock.now()), until: target.kept.until },
     ingress,
     limit,
-    rolledBack: plan.rolledBack,
     except: plan.untouched,
-    began,
-    changed,
-    findRoom: roomFinder(operator),
     onGood: () => settle(context, session, { stack, keeping: { ...own, next: 'good', drop } }),
   });
 }

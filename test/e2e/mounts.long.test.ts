@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -8,6 +9,17 @@ import { LIST_MOUNTS, writeProject } from '../../lab/bench/mounts/project.ts';
 import { runEverswarm } from '../../lab/cli/run-everswarm.ts';
 import { canRunRealMachines } from '../../lab/state.ts';
 import { sharedCluster } from './deployed-cluster.ts';
+
+/** It saves by a rename, as Node-RED does, and changes an owner, as Redis does. */
+const SAVES = `
+services:
+  app:
+    image: busybox
+    stop_grace_period: 0s
+    command: >-
+      sh -ec 'cd /data; echo saved > new; mv new flows.json; chown -R 999 .; cp theme/style.css at-start; exec sleep 1d'
+    volumes: [./data:/data]
+`;
 
 describe('mounted files on real engines', { skip: !canRunRealMachines() }, () => {
   const { get, lastTests } = sharedCluster('services');
@@ -45,6 +57,36 @@ describe('mounted files on real engines', { skip: !canRunRealMachines() }, () =>
     assert.match(stdout, /~ web +file \/var\/spool\/a\.conf changed\n/);
     assert.match(stdout, /unchanged: other/);
     assert.doesNotMatch(stdout + stderr, /a new content/);
+  });
+
+  it('fill a volume, where a change arrives unless the service has changed the file', async (context) => {
+    const cwd = await mkdtemp(join(tmpdir(), 'everswarm-mounts-'));
+    context.after(() => rm(cwd, { recursive: true, force: true }));
+    const write = (content: string) =>
+      Promise.all(['flows.json', 'theme/style.css'].map((name) => writeFile(join(cwd, 'data', name), content)));
+    await mkdir(join(cwd, 'data/theme'), { recursive: true });
+    await Promise.all([write('one'), writeFile(join(cwd, 'compose.yaml'), SAVES)]);
+    for (const words of [
+      ['init', '-q'],
+      ['add', '.'],
+    ])
+      execFileSync('git', words, { cwd });
+    const everswarm = async (...words: readonly string[]): Promise<string> => {
+      const { code, stdout, stderr } = await runEverswarm(words, { ...get().stage.lab.state, cwd, env: { PWD: cwd } });
+      assert.equal(code, 0, stdout + stderr);
+      return stdout + stderr;
+    };
+    const seen = () => everswarm('exec', 'saves_app', 'cat', '/data/flows.json', '/data/at-start');
+    await everswarm('deploy', 'saves', '--yes');
+    assert.match(await everswarm('deploy', 'saves'), /nothing to change/);
+
+    await write('two');
+    assert.match(await everswarm('deploy', 'saves', '--yes'), /a service has changed flows\.json in \.\/data/);
+    assert.match(await seen(), /saved\ntwo/);
+    await everswarm('rollback', 'saves', '--yes');
+    assert.match(await seen(), /saved\none/);
+    await everswarm('remove', 'saves', '--yes');
+    await everswarm('volumes', 'delete', 'saves_folder.data', '--yes');
   });
 
   lastTests();

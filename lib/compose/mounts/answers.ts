@@ -8,6 +8,7 @@ export const ANSWER_PREFIX = 'x-everswarm ';
 const MEANINGS = {
   volume: 'for a lasting volume that starts without these files',
   files: 'to send a read-only copy',
+  writable: 'for a lasting volume that starts with the files that Git tracks',
   both: 'for a lasting volume below the files that Git tracks',
   skip: 'to leave the mount out',
   machine: "for that path on the task's machine",
@@ -45,7 +46,7 @@ export function answersOf(tree: Fields, origin: Origin): Answers {
     const { name } = locate(key.slice(ANSWER_PREFIX.length).trim(), origin);
     if (answer !== undefined) given.set(name, { answer, key, place });
     else {
-      const remedy = 'volume, files, both, skip or machine';
+      const remedy = 'volume, files, writable, both, skip or machine';
       problems.push({ place, path: [key], value: textOf(value), found: 'is not a kind of mount', remedy });
     }
   }

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { fieldsTree, type Place, type Tree, textTree } from '../tree.ts';
+import { type Fields, fieldsTree, type Place, type Tree, textTree } from '../tree.ts';
 import type { Found } from './evidence/survey.ts';
 import { looksSecret } from './hints.ts';
 import { FILE_LABEL, PART_BYTES, PART_LABEL, PARTS_FOLDER } from './labels.ts';
@@ -40,7 +40,7 @@ export function isPrivate({ mode }: Pick<SentFile, 'mode'>): boolean {
 }
 
 /** Mappings and texts as a tree. */
-export function treeOf(values: Readonly<Record<string, Tree | string | undefined>>, place: Place): Tree {
+export function treeOf(values: Readonly<Record<string, Tree | string | undefined>>, place: Place): Fields {
   const fields = Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, typeof value === 'string' ? textTree(value, place) : value] as const],
   );

@@ -1,6 +1,8 @@
+import { REPLICA_LABELS, VOLUME_LABELS } from '../../names.ts';
+import { labelsIn } from '../labels.ts';
 import { splitMount } from '../mount-entry.ts';
 import { type Fields, fieldAt, itemsOf, servicesOf, type Tree, textOf } from '../tree.ts';
-import { locate, normal, type Origin, type Source } from './paths.ts';
+import { locate, normal, type Origin, type Source, volumeKeyOf } from './paths.ts';
 
 /** An entry of a service's `volumes` that names a path. */
 export interface Bind {
@@ -45,6 +47,21 @@ export function bindsOf(tree: Fields, origin: Origin): readonly Bind[] {
       return [{ service, index, entry, source, target, isReadOnly }];
     }),
   );
+}
+
+/** A disk serves one task of each service. */
+export function isDiskless({ service, source }: Bind, tree: Fields): boolean {
+  const deploy = fieldAt(tree, 'services', service, 'deploy');
+  const isGlobal = textOf(fieldAt(deploy, 'mode'))?.startsWith('global') === true;
+  const isSeveral = isGlobal || Number(textOf(fieldAt(deploy, 'replicas'))) > 1;
+  const isScaled = labelsIn(fieldAt(deploy, 'labels')).has(REPLICA_LABELS.range);
+  return isSeveral || isScaled || [deploy, fieldAt(tree, 'volumes', volumeKeyOf(source))].some(isDisposable);
+}
+
+/** @param labelled a volume, or the `deploy` of a service */
+export function isDisposable(labelled: Tree | undefined): boolean {
+  const { key, value } = VOLUME_LABELS.disposable;
+  return textOf(labelsIn(fieldAt(labelled, 'labels')).get(key)) === value;
 }
 
 /** The folder behind a named volume with `driver_opts: { o: bind, device: ./data }`. */

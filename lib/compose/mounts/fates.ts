@@ -23,6 +23,8 @@ export interface MountFacts {
   readonly built: ReadonlyMap<string, Built>;
   /** Whether a line says what happens to a service's data at a path. */
   hasLine(service: string, target: string): boolean;
+  /** Whether the files rule out a disk for this mount. */
+  isDiskless(bind: Bind): boolean;
 }
 
 /** What a mount becomes. */
@@ -62,7 +64,8 @@ function boundPath(mount: Json): string | undefined {
 
 function formerOf({ running }: MountFacts, { name }: Source): Deployed['kind'] | undefined {
   const kinds = running.flatMap(({ labels }) => deployedIn(labels)).filter((one) => one.name === name);
-  return (kinds.find(({ kind }) => kind === 'both') ?? kinds.find(({ kind }) => isLasting(kind)) ?? kinds[0])?.kind;
+  const lasting = (['both', 'writable', 'volume'] as const).find((one) => kinds.some(({ kind }) => kind === one));
+  return lasting ?? kinds[0]?.kind;
 }
 
 /** Decides about all mounts. Those with the same source get the same verdict. */
@@ -113,6 +116,7 @@ function judgeSources(binds: readonly Bind[], facts: MountFacts): ReadonlyMap<st
     binds: binds.filter((one) => one.source.path === source.path),
     answer: facts.answers.given.get(source.name)?.answer,
     former: formerOf(facts, source),
+    isDiskless: binds.some((one) => one.source.path === source.path && facts.isDiskless(one)),
   });
   const fates = new Map<string, Refusal | Arrival>();
   // Inner folders come first, because their data is no part of the outer ones.

@@ -3,7 +3,7 @@ import type { LocalFiles } from '../local-files.ts';
 import type { Results } from '../translations.ts';
 import type { Fields } from '../tree.ts';
 import { answersOf, pathInService } from './answers.ts';
-import { bindsOf } from './binds.ts';
+import { type Bind, bindsOf, isDiskless } from './binds.ts';
 import { mountsContext, readBuilt } from './evidence/built.ts';
 import { databasesIn } from './evidence/local-data.ts';
 import { type Found, type Survey, survey } from './evidence/survey.ts';
@@ -32,6 +32,7 @@ export async function gatherMounts(
     origin,
     hasLine: (service: string, path: string) =>
       lines.some((line) => line.service === service && below(line.target, path) !== undefined),
+    isDiskless: (bind: Bind) => isDiskless(bind, tree),
     binds: bindsOf(tree, origin),
     answers: answersOf(tree, origin),
     running: files.running ?? [],

@@ -61,6 +61,11 @@ export function mayBeHandWritten(path: string): boolean {
   return isHandWritten(path) || isPlaceholder(path) || BESIDE_THEM.has(extensionOf(path));
 }
 
+/** Whether it is a file of settings that its program refuses to start with, unless it can replace it. */
+export function isRewritten(path: string): boolean {
+  return /(^|\/)[\w-]*sentinel[\w-]*\.conf$/.test(path);
+}
+
 export function isDatabase(path: string): boolean {
   return DATABASE.test(posix.basename(path));
 }

@@ -11,6 +11,7 @@ import {
   isOnlyRead,
   isPlaceholder,
   isProgramOutput,
+  isRewritten,
   mayBeHandWritten,
 } from './hints.ts';
 import { isLasting, type MountKind } from './labels.ts';
@@ -24,6 +25,8 @@ export interface Evidence {
   readonly answer: Answer | undefined;
   /** What it is in the stack that runs. */
   readonly former: MountKind | undefined;
+  /** Its volume would get no disk. */
+  readonly isDiskless: boolean;
 }
 
 export interface Refusal {
@@ -50,7 +53,7 @@ export function judge(evidence: Evidence): Verdict {
     return refuse('is a file, and only a folder can be a volume', 'a mount of the folder that has the file');
   }
   if (chosen === 'volume') return VOLUME;
-  if (chosen === 'both') return withTracked(evidence);
+  if (chosen === 'both' || chosen === 'writable') return withTracked(evidence, chosen);
   const verdict = answer === 'files' ? allFiles(evidence) : byEvidence(evidence);
   if (verdict.kind === 'refused' || answer !== undefined) return verdict;
   if (former === 'files') {
@@ -78,10 +81,19 @@ function files(sent: readonly Found[]): Verdict {
 
 const isTracked = ({ git }: Found): boolean => git === 'tracked';
 
-/** Without its files, the volume would show the empty ones that Docker has made to mount them. */
-function withTracked(evidence: Evidence): Verdict {
-  const sent = evidence.survey.files.filter((one) => isTracked(one) && !isPlaceholder(one.path));
-  if (sent.length > 0) return { kind: 'both', sent };
+/** A step can fill only a disk. And a mount that runs as files stays so, with the same ones. */
+function lastingKind({ isDiskless, former }: Evidence): 'both' | 'writable' {
+  return isDiskless || former === 'files' ? 'both' : 'writable';
+}
+
+/** Without its files, the volume would lose them, or show the empty ones that Docker has made to mount them. */
+function withTracked(evidence: Evidence, kind = lastingKind(evidence)): Verdict {
+  const { survey, answer } = evidence;
+  // A program expects the folders that placeholders stand for.
+  const sent = survey.files.filter((one) => isTracked(one) && (kind === 'writable' || !isPlaceholder(one.path)));
+  if (sent.length > 0) return { kind, sent };
+  const own = answer === 'writable' ? survey.files.filter(({ git }) => git === 'new') : [];
+  if (own.length > 0) return { kind, sent: own };
   return ask(evidence, 'needs the files that Git tracks in it, but Git names none here', ['volume']);
 }
 
@@ -151,7 +163,7 @@ function judgeProject(evidence: Evidence, isWritten: boolean): Verdict {
   if (sent.length === 0) {
     return ask(evidence, 'is the whole project, so it is not sent unasked', ['files', 'skip', 'volume']);
   }
-  return { kind: isWritten && hintFor(evidence) === 'data' ? 'both' : 'files', sent };
+  return { kind: isWritten && hintFor(evidence) === 'data' ? lastingKind(evidence) : 'files', sent };
 }
 
 function judgeRead(evidence: Evidence, content: readonly Found[]): Verdict {
@@ -176,15 +188,17 @@ function judgeTracked(evidence: Evidence, content: readonly Found[]): Verdict {
   const hint = hintFor(evidence);
   const database = content.find((one) => isTracked(one) && isDatabase(one.path));
   if (database !== undefined) {
-    return ask(evidence, `has ${database.path} from Git, which a container could not change`, ['volume', 'files']);
+    return ask(evidence, `has ${database.path} from Git, which is not sent unasked`, ['writable', 'volume', 'files']);
   }
   const expectsMore = survey.files.some((one) => isTracked(one) && /(^|\/)\.(gitignore|(git)?keep)$/.test(one.path));
   if (hint === 'data' || hint === 'mixed' || (hint === undefined && expectsMore)) return withTracked(evidence);
+  const mustWrite = content.some((one) => isTracked(one) && isRewritten(one.path));
+  if (mustWrite && lastingKind(evidence) === 'writable') return withTracked(evidence);
   const data = content.find(({ path, git }) => {
     if (git === 'tracked') return false;
     return isProgramOutput(path) || (hint === undefined && (git === 'ignored' || !mayBeHandWritten(path)));
   });
-  return data === undefined ? allFiles(evidence) : mayBeData(evidence, data, ['both', 'files']);
+  return data === undefined ? allFiles(evidence) : mayBeData(evidence, data, [lastingKind(evidence), 'files']);
 }
 
 function judgeUntracked(evidence: Evidence, content: readonly Found[]): Verdict {

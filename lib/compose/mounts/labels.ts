@@ -9,8 +9,16 @@ export const PART_BYTES = 480 * 1024;
 /** Where a container has the parts of a large file: `<folder><target>/<number>`. */
 export const PARTS_FOLDER = '/.everswarm';
 
-/** `both`: a volume, with the files that Git tracks mounted over it. `empty`: a folder without files. */
-const KINDS = ['volume', 'both', 'files', 'empty'] as const;
+/** The label of the step that copies a `writable` folder into its volume. Its value is the folder's name. */
+export const STEP_LABEL = 'everswarm.copies';
+/** A container's label for each such mount, e.g. `everswarm.copied./data`. Its value changes with the files. */
+export const COPIED_LABEL_PREFIX = 'everswarm.copied.';
+
+/**
+ * `writable`: a volume, into which a step copies the files that Git tracks. `both`: a volume, with these files mounted
+ * over it. `empty`: a folder without files.
+ */
+const KINDS = ['volume', 'writable', 'both', 'files', 'empty'] as const;
 export type MountKind = (typeof KINDS)[number];
 
 /** What a mount of a running service became. */
@@ -34,6 +42,6 @@ export function deployedIn(labels: unknown): readonly Deployed[] {
   });
 }
 
-export function isLasting(kind: string | undefined): kind is 'volume' | 'both' {
-  return kind === 'volume' || kind === 'both';
+export function isLasting(kind: string | undefined): kind is 'volume' | 'writable' | 'both' {
+  return kind === 'volume' || kind === 'writable' || kind === 'both';
 }

@@ -46,20 +46,22 @@ export function rewrite(service: Fields, all: readonly Fated[], facts: Gathered)
   ];
   const skipped = fated.filter(({ fate }) => fate.kind === 'skipped').map(({ target }) => target);
   const targets = [...taken, ...fated.map(({ target }) => target)].filter((target) => !skipped.includes(target));
-  const files = fated.flatMap((one) => filesOf(one, targets, facts));
+  const files = fated.flatMap((one) => (one.fate.kind === 'writable' ? [] : filesOf(one, targets, facts)));
   const carriers = files.flatMap((file) => carriersOf(file, textOf(service.fields.get('user'))));
+  const changed = withFields(service, {
+    volumes: volumes.length === 0 ? undefined : listTree(volumes, fieldAt(service, 'volumes')?.place ?? service.place),
+  });
+  const result = { fated, files, carriers, dropped: dropped.map((entry) => mountOf(entry).target) };
+  return { ...result, service: withLabels(withCarriers(changed, carriers), fated) };
+}
+
+export function withCarriers(service: Fields, carriers: readonly Carrier[]): Fields {
   const listed = (section: Carrier['section']): Tree | undefined => {
     const added = carriers.filter((one) => one.section === section).map(({ reference }) => reference);
     const given = service.fields.get(section);
     return added.length === 0 ? given : listTree([...itemsOf(given), ...added], given?.place ?? service.place);
   };
-  const changed = withFields(service, {
-    volumes: volumes.length === 0 ? undefined : listTree(volumes, fieldAt(service, 'volumes')?.place ?? service.place),
-    configs: listed('configs'),
-    secrets: listed('secrets'),
-  });
-  const result = { fated, files, carriers, dropped: dropped.map((entry) => mountOf(entry).target) };
-  return { ...result, service: withLabels(changed, fated) };
+  return withFields(service, { configs: listed('configs'), secrets: listed('secrets') });
 }
 
 function otherTargets({ fields }: Fields): readonly string[] {
@@ -98,7 +100,11 @@ function entriesOf({ entry, source, target, isReadOnly, fate }: Fated, service: 
 }
 
 /** Without those that another mount of the service hides. */
-function filesOf({ source, target, fate, entry }: Fated, targets: readonly string[], facts: Gathered): SentFile[] {
+export function filesOf(
+  { source, target, fate, entry }: Fated,
+  targets: readonly string[],
+  facts: Gathered,
+): SentFile[] {
   const inner = targets.filter((other) => below(target, other));
   return ('sent' in fate ? fate.sent : []).flatMap((found) => {
     const [path, at] = [posix.join(source.path, found.path), posix.join(target, found.path)];

@@ -1,7 +1,7 @@
 import type { Bind } from './binds.ts';
 import type { MountFacts } from './fates.ts';
 import { hintOf, isPlaceholder } from './hints.ts';
-import { deployedIn } from './labels.ts';
+import { deployedIn, isLasting } from './labels.ts';
 import { below } from './paths.ts';
 import { isForUploads, isScratch } from './signs.ts';
 
@@ -40,7 +40,7 @@ function isWrittenByApp(others: readonly Bind[], target: string, { surveys, answ
   const survey = surveys.get(path);
   const hasTracked = survey?.files.some((one) => one.git === 'tracked' && !isPlaceholder(one.path));
   const answer = answers.given.get(name)?.answer ?? 'volume';
-  if (survey === undefined || survey.kind === 'file' || !['volume', 'both'].includes(answer)) return false;
+  if (survey === undefined || survey.kind === 'file' || !isLasting(answer)) return false;
   if (isForUploads(target)) return !hasTracked || others.some(({ isReadOnly }) => !isReadOnly);
   const isOnlyWriter = others.every((one) => one.isReadOnly || one.target === target);
   return isOnlyWriter && !hasTracked && hintOf(name) === 'data' && !isScratch(target);

@@ -10,6 +10,7 @@ import { beyondLimits, beyondPacked, FILE_LIMITS } from './limits.ts';
 import { below } from './paths.ts';
 import { rewrite, withDeclarations } from './rewrite.ts';
 import { apartWarnings, lineOf, notesOf } from './words.ts';
+import { withCopySteps } from './writable/steps.ts';
 
 /** Turns mounts of this computer's files and folders into configs, secrets and volumes (docs/mounts.md). */
 export const translateMounts: Required<Translation<Gathered>> = {
@@ -24,17 +25,18 @@ export const translateMounts: Required<Translation<Gathered>> = {
     );
     const fated = [...rewritten.values()].flatMap((one) => one.fated);
     const changed = mapServices(tree, (service, name) => rewritten.get(name)?.service ?? service);
+    const steps = withCopySteps(withDeclarations(changed, [...rewritten.values()]), fated, facts);
     const answers = [...tree.fields.keys()].filter((key) => isAboutSource(key, tree));
     const unused = [...facts.answers.given].filter(([name]) => !fated.some(({ source }) => source.name === name));
     return {
-      tree: withFields(
-        withDeclarations(changed, [...rewritten.values()]),
-        Object.fromEntries(answers.map((key) => [key, undefined])),
-      ),
-      lines: fated.flatMap((one) => {
-        const line = lineOf(one, tree, project.stack);
-        return line === undefined ? [] : [{ service: one.service, line }];
-      }),
+      tree: withFields(steps.tree, Object.fromEntries(answers.map((key) => [key, undefined]))),
+      lines: [
+        ...fated.flatMap((one) => {
+          const line = lineOf(one, tree, project.stack);
+          return line === undefined ? [] : [{ service: one.service, line }];
+        }),
+        ...steps.lines,
+      ],
       notes: [
         ...notesOf(rewritten),
         ...unused.map(([name, { key }]) => `the line \`${key}\` has no effect, because no service mounts ${name}`),

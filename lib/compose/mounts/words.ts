@@ -4,7 +4,7 @@ import { type Fields, fieldAt, textOf } from '../tree.ts';
 import { answerLine } from './answers.ts';
 import { isPrivate } from './as-objects.ts';
 import { type Arrival, type Fated, isInImage } from './fates.ts';
-import { hintOf, isPlaceholder } from './hints.ts';
+import { hintOf, isPlaceholder, mayBeHandWritten } from './hints.ts';
 import { isLasting } from './labels.ts';
 import { sizeInWords } from './limits.ts';
 import { machineNote, timeZoneNote } from './machine-paths.ts';
@@ -22,6 +22,7 @@ export function lineOf({ source, target, fate }: Fated, tree: Fields, stack: str
   const size = sizeInWords(fate.sent.reduce((sum, { bytes }) => sum + bytes, 0));
   const files = `${counted(fate.sent.length, 'file')} from ${source.name} (${size})`;
   if (fate.kind === 'volume') return `${target} is ${volume}, for ${source.name}`;
+  if (fate.kind === 'writable') return `${target} is ${volume}, which gets ${files}`;
   if (fate.kind === 'both') return `${target} is ${volume}, with ${files}`;
   if (fate.kind === 'empty') return `${target} is an empty folder, like ${source.name}`;
   return fate.survey.kind === 'file' ? `${target} is a copy of ${source.name} (${size})` : `${target} has ${files}`;
@@ -76,14 +77,16 @@ function arrivalNotes(
   const hasMore = staying.length > 0 || survey.closed.length > 0;
   const toSend = `to send them instead, add the line ${answerLine(name, 'files')}`;
   if (kind === 'volume') {
-    const other = hintOf(target) === 'data' ? '' : `; ${toSend}`;
+    const isOwn = staying.length > 0 && staying.every(({ path, git }) => git === 'new' && mayBeHandWritten(path));
+    const toStart = isOwn ? `; to start it with them, add the line ${answerLine(name, 'writable')}` : '';
+    const other = hintOf(target) === 'data' ? toStart : `; ${toSend}`;
     return hasMore ? [`${name} is a volume in the cluster, and its files here are not uploaded${other}`] : [];
   }
   const notes = survey.leftOut.map(({ path, why }) => `${name}/${path} is not sent: it is ${why}`);
   if (staying.length > 0) {
     const list = shortList(staying.map(({ path }) => path));
     notes.push(
-      `only the files that Git tracks are sent from ${name}, not ${list}${kind === 'both' ? '' : `; ${toSend}`}`,
+      `only the files that Git tracks are sent from ${name}, not ${list}${isLasting(kind) ? '' : `; ${toSend}`}`,
     );
   }
   if (kind === 'both' && !isReadOnly) notes.push(`containers can add files to ${name}, but not change those from Git`);
@@ -94,7 +97,9 @@ function arrivalNotes(
 function ownerNotes(name: string, { service, fated, files }: Rewritten): readonly string[] {
   const user = textOf(service.fields.get('user'));
   const closed = /^\d/.test(user ?? '') ? [] : files.filter(isPrivate).map((file) => file.name);
-  const written = fated.filter(({ fate, isReadOnly }) => isLasting(fate.kind) && !isReadOnly).map((one) => one.target);
+  const written = fated
+    .filter(({ fate: { kind }, isReadOnly }) => isLasting(kind) && kind !== 'writable' && !isReadOnly)
+    .map((one) => one.target);
   const notes: string[] = [];
   if (closed.length > 0) {
     notes.push(`${name}: only root can read ${shortList(closed)}; for another user, set \`user\` to its number`);

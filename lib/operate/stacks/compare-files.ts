@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { deployedIn, PARTS_FOLDER } from '../../compose/mounts/labels.ts';
+import { deployedIn, PARTS_FOLDER, STEP_LABEL } from '../../compose/mounts/labels.ts';
 import { below } from '../../compose/mounts/paths.ts';
+import { STEP_FOLDERS } from '../../compose/mounts/writable/script.ts';
 import type { Json } from '../../json-value.ts';
 import { compareText } from '../../text-order.ts';
 import type { Difference } from './compare-specs.ts';
@@ -13,7 +14,11 @@ const MOST_NAMED = 8;
 
 /** A spec without the configs and secrets that carry mounted files, and those by the path of their file. */
 export function splitFiles(spec: ServiceSpec): { rest: ServiceSpec; files: ReadonlyMap<string, readonly Json[]> } {
-  const mounts = deployedIn(at(spec, 'Labels')).filter(({ kind }) => kind === 'files' || kind === 'both');
+  const folder = textAt(spec, 'Labels', STEP_LABEL);
+  const mounts =
+    folder === undefined
+      ? deployedIn(at(spec, 'Labels')).filter(({ kind }) => kind !== 'volume' && kind !== 'empty')
+      : [{ target: STEP_FOLDERS.project }];
   const files = new Map<string, readonly Json[]>();
   const placeOf = (reference: Json): string => textAt(reference, 'File', 'Name') ?? '';
   let rest = spec;
@@ -23,8 +28,9 @@ export function splitFiles(spec: ServiceSpec): { rest: ServiceSpec; files: Reado
     for (const reference of listAt(spec, ...path).toSorted((a, b) => compareText(placeOf(a), placeOf(b)))) {
       const part = below(PARTS_FOLDER, placeOf(reference));
       const file = part === undefined ? placeOf(reference) : `/${part.replace(/\/\d+$/, '')}`;
+      const shown = folder === undefined ? file : `${folder}/${below(STEP_FOLDERS.project, file)}`;
       if (mounts.every(({ target }) => below(target, file) === undefined)) others.push(reference);
-      else files.set(file, [...(files.get(file) ?? []), reference]);
+      else files.set(shown, [...(files.get(shown) ?? []), reference]);
     }
     rest = withValue(
       rest,
@@ -35,15 +41,21 @@ export function splitFiles(spec: ServiceSpec): { rest: ServiceSpec; files: Reado
   return { rest, files };
 }
 
+type Split = ReturnType<typeof splitFiles>;
+
 /** Paths only, because a content can be a secret. */
-export function fileChanges(
-  old: ReadonlyMap<string, readonly Json[]>,
-  fresh: ReadonlyMap<string, readonly Json[]>,
-): readonly Difference[] {
+export function fileChanges({ files: old }: Split, { files: fresh, rest }: Split): readonly Difference[] {
+  const isIn = (folder: string) => (path: string) => below(folder, path) !== undefined;
+  const copied = deployedIn(at(rest, 'Labels')).filter(
+    ({ kind, target }) =>
+      kind === 'writable' && [...old.keys()].some(isIn(target)) && ![...fresh.keys()].some(isIn(target)),
+  );
+  const moved = copied.map(({ target }) => ({ what: `files in ${target}`, to: 'become writable' }));
   const changes = [...new Set([...old.keys(), ...fresh.keys()])]
+    .filter((path) => !copied.some(({ target }) => isIn(target)(path)))
     .filter((path) => !isDeepStrictEqual(old.get(path), fresh.get(path)))
     .sort(compareText)
     .map((path) => ({ what: `file ${path}`, to: old.has(path) ? (fresh.has(path) ? 'changed' : 'removed') : 'added' }));
-  if (changes.length <= MOST_NAMED) return changes;
-  return [...changes.slice(0, MOST_NAMED - 1), { what: `${changes.length - MOST_NAMED + 1} more files` }];
+  if (changes.length <= MOST_NAMED) return [...moved, ...changes];
+  return [...moved, ...changes.slice(0, MOST_NAMED - 1), { what: `${changes.length - MOST_NAMED + 1} more files` }];
 }

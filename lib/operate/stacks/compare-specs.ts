@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { MOUNT_LABEL_PREFIX } from '../../compose/mounts/labels.ts';
+import { COPIED_LABEL_PREFIX, MOUNT_LABEL_PREFIX } from '../../compose/mounts/labels.ts';
 import type { Json } from '../../json-value.ts';
 import { JOB_LABELS, PROJECT_LABEL, TRANSLATED_LABEL } from '../../names.ts';
 import { scheduleChanges } from '../jobs/template.ts';
@@ -80,7 +80,7 @@ export function compareSpecs(
     differences.push({ what: 'replicas', from: `${oldReplicas}`, to: `${newReplicas}` });
   }
   differences.push(...variableChanges(listAt(before, ...ENV), listAt(after, ...ENV)));
-  differences.push(...fileChanges(had.files, gets.files), ...scheduleChanges(before, after));
+  differences.push(...fileChanges(had, gets), ...scheduleChanges(before, after));
   const [old, fresh] = [flatten(withoutLock(before)), flatten(withoutLock(after))];
   const changed = [...new Set([...old.keys(), ...fresh.keys()])].filter(
     (path) => !isDeepStrictEqual(old.get(path), fresh.get(path)),
@@ -88,7 +88,8 @@ export function compareSpecs(
   if (changed.includes(FORCE_UPDATE.join('.'))) differences.push({ what: 'tasks', to: 'start again' });
   const isShown = (path: string): boolean => SHOWN.has(path) || (oldMode !== newMode && path.startsWith('Mode.'));
   const others = changed.filter((path) => !isShown(path)).map(wordFor);
-  differences.push(...[...new Set(others)].map((what) => ({ what })));
+  const unnamed = [...new Set(others)].filter((what) => !differences.some((one) => one.what === what));
+  differences.push(...unnamed.map((what) => ({ what })));
   // The lock comes and goes with a disk, so it is worth a word only if nothing else changes.
   const isOnlyLock = differences.length === 0 && lockPortOf(before) !== lockPortOf(after);
   return isOnlyLock ? [{ what: 'the port that guards its disk' }] : differences;
@@ -109,6 +110,8 @@ export function replicasOf(spec: ServiceSpec): number | undefined {
 
 function wordFor(path: string): string {
   if (path.startsWith(`Labels.${MOUNT_LABEL_PREFIX}`)) return 'volumes';
+  const [, folder] = path.split(`TaskTemplate.ContainerSpec.Labels.${COPIED_LABEL_PREFIX}`);
+  if (folder !== undefined) return `files in ${folder}`;
   return FIELDS.find(([prefix]) => path === prefix || path.startsWith(`${prefix}.`))?.[1] ?? path;
 }
 

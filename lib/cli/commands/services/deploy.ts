@@ -20,6 +20,7 @@ import { type ManagerSession, mayPass, withSession } from '../../../operate/stac
 import type { TaskState } from '../../../operate/stacks/stack-state.ts';
 import { Readiness } from '../../../operate/stacks/start/readiness.ts';
 import { hasVolumes } from '../../../operate/stacks/volumes/check-labels.ts';
+import { keptFileWarnings } from '../../../operate/stacks/volumes/copy-steps.ts';
 import { counted } from '../../../words.ts';
 import { BUILD_OPTIONS, withBuiltImages } from '../../build-images.ts';
 import {
@@ -157,6 +158,7 @@ async function carryOut(context: CommandContext, connection: Connection, deploym
   };
   const keeping = { ...deployment, planned: { ...planned, keeping: keepings.before } };
   const stopped = changed ? await writeStack(context, connection, keeping, follow) : undefined;
+  printWarnings(context, await keptFileWarnings(session, plan));
   return await judgeStack(context, connection, session, {
     ...{ ...follow, data: dataOf(planned, context.world.clock.now()), ingress, limit, stopped },
     async onGood() {

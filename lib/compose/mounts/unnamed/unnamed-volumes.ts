@@ -1,4 +1,3 @@
-import { VOLUME_LABELS } from '../../../names.ts';
 import { labelsIn } from '../../labels.ts';
 import type { LocalFiles } from '../../local-files.ts';
 import type { Problem, Translation } from '../../translation.ts';
@@ -18,7 +17,7 @@ import {
 } from '../../tree.ts';
 import { pathInService } from '../answers.ts';
 import { treeOf } from '../as-objects.ts';
-import { type Mount, mountOf } from '../binds.ts';
+import { isDisposable, type Mount, mountOf } from '../binds.ts';
 import { type Built, readBuilt } from '../evidence/built.ts';
 import type { ImageSeen } from '../evidence/image.ts';
 import { type LocalData, localDataOf } from '../evidence/local-data.ts';
@@ -147,11 +146,6 @@ function mistakesIn({ key, value }: Line): readonly Problem[] {
   return [
     { place: value.place, path: [key], value: textOf(value), found: 'is no choice for a path in a container', remedy },
   ];
-}
-
-function isDisposable(labelled: Tree | undefined): boolean {
-  const { key, value } = VOLUME_LABELS.disposable;
-  return textOf(labelsIn(fieldAt(labelled, 'labels')).get(key)) === value;
 }
 
 function isNameless({ type, source, isReadOnly }: Mount): boolean {

@@ -10,6 +10,7 @@ import { conditionsOf, isJob, neverRestarts, runsOnce } from '../safety/conditio
 import { hasVolume } from '../safety/safe-updates.ts';
 import { at, listAt, nameOf, type ServiceSpec, shortName, textAt } from '../service-spec.ts';
 import type { ManagerSession } from '../session.ts';
+import { copiedBy } from '../volumes/copy-steps.ts';
 import { withValue } from '../write-service.ts';
 import { KEPT, type Kept, type KeptService, servicesIn } from './kept.ts';
 
@@ -57,7 +58,8 @@ export async function planReturn(session: ManagerSession, target: Target, option
   const hasEnded = (spec: ServiceSpec): boolean =>
     now.get(short(spec)) === 'finished' && (neverRestarts(spec) || listAt(spec, 'EndpointSpec', 'Ports').length === 0);
   const once = target.services.filter(
-    ({ spec, isFinished }) => isFinished || isJob(spec) || runsOnce(spec) || hasEnded(spec),
+    ({ spec, isFinished }) =>
+      copiedBy(spec) === undefined && (isFinished || isJob(spec) || runsOnce(spec) || hasEnded(spec)),
   );
   const writes = answer.writes.flatMap((write): readonly Write[] => {
     const service = kept.get(nameOf({ Spec: write.current?.Spec ?? write.body ?? {} }));

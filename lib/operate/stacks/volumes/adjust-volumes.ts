@@ -4,6 +4,7 @@ import { shortList } from '../../../few.ts';
 import { VOLUME_LABELS } from '../../../names.ts';
 import { isScheduled } from '../../jobs/template.ts';
 import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
+import { adjustCopies, copiedBy } from './copy-steps.ts';
 import { unmetConstraint } from './fit.ts';
 import { diskInWords } from './kinds.ts';
 import { isTemplate, mountOf, outlineOf, volumesOf, wishOf } from './mounts.ts';
@@ -18,7 +19,7 @@ import { backupWords, diskCost, sumWords } from './words.ts';
 const DECIDED = new WeakMap<Surroundings, Decided>();
 
 /** Gives a service's named volumes their disks, and warns of those that stay local (docs/volumes.md). */
-export function adjustVolumes({ name, spec, current }: PlannedService, surroundings: Surroundings): Adjusted {
+export function adjustVolumes({ name, spec, current, entry }: PlannedService, surroundings: Surroundings): Adjusted {
   const decided = decide(surroundings);
   if (decided === undefined) return { notes: givenUp(current) };
   const service = decided.services.written.find(({ short }) => short === name);
@@ -30,11 +31,13 @@ export function adjustVolumes({ name, spec, current }: PlannedService, surroundi
     wishes.length === 0
       ? { spec: sized, notes: [] }
       : withDisks(sized, wishes, decided.services.lockPortFor(service.name));
+  const copies = adjustCopies({ name, spec: changed.spec, current, entry }, surroundings);
   return {
-    spec: changed.spec,
-    lines: disks.flatMap((disk) => linesOf(service, disk, decided)),
+    spec: copies.spec ?? changed.spec,
+    lines: [...disks.flatMap((disk) => linesOf(service, disk, decided)), ...(copies.lines ?? [])],
     notes: [
       ...changed.notes.map((note) => `${name}: ${note}`),
+      ...(copies.notes ?? []),
       ...(disks.length === 0 ? [] : sharedRestartNotes(surroundings, decided)),
       ...disks.flatMap((disk) => notesOf(service, disk, decided)),
       ...unusedDisks(decided),
@@ -51,7 +54,8 @@ function sharedRestartNotes({ planned, results }: Surroundings, decided: Decided
   const ending = endingServices(results?.order);
   const withDisk = decided.services.written.filter((service) => diskMounts(service, decided).length > 0);
   const all = planned
-    .filter(({ name, spec }) => !ending.has(name) && !isScheduled(spec) && withDisk.some(({ short }) => short === name))
+    .filter(({ name, spec }) => !ending.has(name) && !isScheduled(spec) && copiedBy(spec) === undefined)
+    .filter(({ name }) => withDisk.some(({ short }) => short === name))
     .flatMap(({ name, spec }) => restartNotes(spec).map((note) => ({ name, note })));
   const groups = Map.groupBy(all, ({ note }) => note);
   return [...groups].map(([note, same]) => `${shortList(same.map(({ name }) => name))}: ${note}`);

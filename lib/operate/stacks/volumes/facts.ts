@@ -51,6 +51,8 @@ export interface DiskFound {
   readonly createdAt: number | undefined;
   /** False if a restore has replaced it, or had not finished it. */
   readonly isCurrent: boolean;
+  /** It was made from a snapshot. */
+  readonly isRestored?: true;
   /** The logical ID whose machine it is attached to. */
   readonly attachedAt: string | undefined;
 }
@@ -83,10 +85,11 @@ export async function readVolumeFacts(operator: Operator, prices: OwnPrices): Pr
 }
 
 function disksFound({ diskVolumes, instancesById }: Cluster): readonly DiskFound[] {
-  return diskVolumes.filter(isThere).flatMap(({ id, disk, zone, createdAt, mark, attachedTo }) => {
+  return diskVolumes.filter(isThere).flatMap(({ id, disk, zone, createdAt, mark, attachedTo, snapshotId }) => {
     if (disk === undefined || mark === 'retired') return [];
     const attachedAt = instancesById.get(attachedTo ?? '')?.logicalId;
-    return [{ id, ...disk, zone, createdAt, isCurrent: mark === undefined, attachedAt }];
+    const origin = snapshotId === undefined ? {} : ({ isRestored: true } as const);
+    return [{ id, ...disk, zone, createdAt, isCurrent: mark === undefined, attachedAt, ...origin }];
   });
 }
 

@@ -1,7 +1,8 @@
 import { diskLabel } from '../../../cluster/disks/labels.ts';
+import { STEP_LABEL } from '../../../compose/mounts/labels.ts';
 import { VOLUME_LABELS } from '../../../names.ts';
 import type { ServiceProblem } from '../adjust-specs.ts';
-import { shortName } from '../service-spec.ts';
+import { shortName, textAt } from '../service-spec.ts';
 import type { VolumeFacts } from './facts.ts';
 import { followedVolume, unmetConstraint } from './fit.ts';
 import { keepCommand, type Trouble } from './kinds.ts';
@@ -87,8 +88,8 @@ function missesHome(service: Written, disk: DiskMount, decided: Decided): Troubl
 }
 
 /** A service with a new name would start while the old one still writes. Even `--prune` doesn't wait for its task. */
-function joinsOrphan({ short, before }: Written, disk: DiskMount, { services }: Decided): Trouble | undefined {
-  if (before !== undefined || disk.isReadOnly) return undefined;
+function joinsOrphan({ short, before, labels }: Written, disk: DiskMount, { services }: Decided): Trouble | undefined {
+  if (before !== undefined || disk.isReadOnly || textAt(labels, STEP_LABEL) !== undefined) return undefined;
   const { stack, running, written } = services;
   const orphan = running.find((one) => {
     const mount = mountOf(one, disk.volume);
