@@ -1,11 +1,10 @@
 import type { LocalFiles } from '../../compose/local-files.ts';
-import { settingsIn } from '../../compose/proxies/routes.ts';
-import { middlewaresIn } from '../../compose/proxies/traefik-routes.ts';
-import { fieldAt, itemsOf } from '../../compose/tree.ts';
+import { socketOf } from '../../compose/proxies/recognise.ts';
+import { type Fields, fieldAt, itemsOf, textsOf } from '../../compose/tree.ts';
 import { shortList } from '../../few.ts';
 import type { ServiceFacts } from '../compose-facts.ts';
-import { APPLICATION, FRONT, hasSocket, isProxy, isSide, isTool, privateKind } from './kinds.ts';
-import { type ProxySettings, proxySettings } from './proxy-settings.ts';
+import { APPLICATION, FRONT, isProxy, isSide, isTool, privateKind } from './kinds.ts';
+import { type Judged, withProxies } from './own-proxies.ts';
 import { isRoot, isUsualPort, speaksTls, webPorts } from './web-port.ts';
 
 /** Which service visitors come to. `doubt` says why none gets the address unasked; `service` is then only a proposal. */
@@ -13,23 +12,14 @@ export type Choice =
   | { readonly service: ServiceFacts; readonly port?: undefined; readonly doubt?: undefined }
   | { readonly service: ServiceFacts | undefined; readonly port?: number; readonly doubt: string };
 
-interface Judged extends ServiceFacts {
-  readonly settings: ProxySettings;
-}
-
 /** A smaller lead over the next service would be a guess. */
 const CLEAR_LEAD = 2;
 
-/** @param services those that `deploy` deploys */
-export async function chooseService(
-  services: readonly ServiceFacts[],
-  local: Pick<LocalFiles, 'folder' | 'read' | 'inspect'>,
-): Promise<Choice> {
-  const all: Judged[] = [];
-  for (const service of services) all.push({ ...service, settings: await proxySettings(service.tree, local) });
+/** @param project with the services that `deploy` deploys */
+export async function chooseService(project: Fields, files: LocalFiles): Promise<Choice> {
+  const all = await withProxies(project, files);
   const serving = all.filter((one) => webPorts(one).length > 0 || one.routes.length > 0 || speaksTls(one));
-  const shared = entryGuards(all);
-  const objections = new Map(serving.map((one) => [one, objectionTo(one, all, shared)]));
+  const objections = new Map(serving.map((one) => [one, objectionTo(one, all)]));
   const candidates = serving.filter((one) => objections.get(one) === undefined);
   const scores = new Map(candidates.map((one) => [one, scoreOf(one, candidates)]));
   const score = (one: Judged): number => scores.get(one) ?? 0;
@@ -53,23 +43,24 @@ export async function chooseService(
     const doubt = `${best.name} serves HTTPS itself, so its port for HTTP may only redirect`;
     // Port 9000 is mostly PHP's FastCGI.
     const behind = upstreamsOf(best, all).find(({ service, port }) => port !== 9000 && !privateKind(service));
-    return { service: ranked[1], ...behind, doubt };
+    // Lines for a service behind it would bypass its passwords.
+    const isGuarded = /auth_(basic|request)|basic_?auth|forward_auth|(remote|client)_ip|\ballow\s+\d/.test(
+      best.settings,
+    );
+    return isGuarded ? { service: undefined, doubt } : { service: ranked[1], ...behind, doubt };
   }
   const doubt = doubtAbout(best, all);
   return doubt === undefined ? { service: best } : { service: best, doubt };
 }
 
 /** Why the service is never made public unasked. It continues a sentence that begins with its name. */
-function objectionTo(service: Judged, all: readonly Judged[], shared: readonly string[]): string | undefined {
-  const { routes, needs, settings } = service;
-  const readsLabels = /providers[._](docker|swarm)|^\s*(docker|swarm):/im.test(
-    `${settings.options}\n${settings.files}`,
-  );
-  if (isProxy(service) && routes.length === 0 && (readsLabels || hasSocket(service)))
-    return 'is a proxy that reads labels';
+function objectionTo(service: Judged, all: readonly Judged[]): string | undefined {
+  const { routes, needs, proxy } = service;
+  const readsLabels = proxy?.finds !== undefined || (isProxy(service) && socketOf(service.tree) !== undefined);
+  if (readsLabels && routes.length === 0) return 'is a proxy that reads labels';
   const kind = privateKind(service);
   if (kind !== undefined) return `is ${kind}`;
-  const [guard] = routes.flatMap(({ guards, proxy }) => [...guards, ...(proxy === 'Traefik' ? shared : [])]);
+  const [guard] = routes.flatMap(({ guards }) => guards);
   if (guard !== undefined) return `would lose ${guard}`;
   if (!isProxy(service)) return undefined;
   const others = all.filter((one) => one !== service);
@@ -77,24 +68,6 @@ function objectionTo(service: Judged, all: readonly Judged[], shared: readonly s
   const isAlone = others.every((one) => privateKind(one) !== undefined);
   const tool = others.find((one) => isTool(one) && (isAlone || named.includes(one.name)));
   return tool && `may lead to ${tool.name}, which is ${privateKind(tool)}`;
-}
-
-/** What Traefik puts before all routes of an entry point. */
-function entryGuards(all: readonly Judged[]): readonly string[] {
-  const labels = new Map(
-    all.flatMap(({ tree }) => [
-      ...settingsIn(fieldAt(tree, 'labels')),
-      ...settingsIn(fieldAt(tree, 'deploy', 'labels')),
-    ]),
-  );
-  return all.flatMap(({ settings: { options, files } }) => [
-    ...[...options.matchAll(/entrypoints[._][\w-]+[._]http[._]middlewares[= ](\S+)/gi)].flatMap(
-      ([, list]) => middlewaresIn(list, labels).guards,
-    ),
-    ...(/^\[?entrypoints/im.test(files) && /^\s+middlewares\s*[:=]/m.test(files)
-      ? ["any password or IP list of Traefik's entry points"]
-      : []),
-  ]);
 }
 
 function scoreOf(service: Judged, candidates: readonly Judged[]): number {
@@ -123,18 +96,21 @@ function scoreOf(service: Judged, candidates: readonly Judged[]): number {
 
 const REDIRECT = /(return\s+30\d|rewrite(rule)?\s+\S+|redir(ect)?(\s+\S+){0,2})\s+"?https:|scheme https|redirections/i;
 
+const SERVES_HTTP = /\blisten\s+(\S*:)?80(80)?\b|^\s*(:80\b|http:\/\/)/m;
+
 /** Behind the load balancer, a redirect to HTTPS never ends. Caddy redirects without being told. */
 function onlyRedirects(service: Judged): boolean {
-  const { name, image, ports, settings } = service;
+  const { ports, settings, proxy, tree } = service;
+  if (proxy?.certificates !== undefined && !proxy.certificates.isHelper) return true;
   if (!speaksTls(service)) return false;
-  if (REDIRECT.test(`${settings.options}\n${settings.files}`) || /caddy/.test(`${name} ${image}`)) return true;
+  if (REDIRECT.test([settings, ...textsOf(fieldAt(tree, 'command'))].join('\n'))) return true;
   const hasHttp3 = ports.some(({ target, protocol }) => target === 443 && protocol === 'udp');
-  return hasHttp3 || webPorts(service).length === 0 || (isProxy(service) && settings.files === '');
+  return hasHttp3 || webPorts(service).length === 0 || (isProxy(service) && !SERVES_HTTP.test(settings));
 }
 
 /** The services that the proxy's files name with a port. */
 function upstreamsOf({ settings }: Judged, all: readonly Judged[]): readonly { service: Judged; port: number }[] {
-  return [...settings.files.matchAll(/(?<![\w.-])([\w.-]+):(\d{2,5})\b/g)].flatMap(([, host, port]) => {
+  return [...settings.matchAll(/(?<![\w.-])([\w.-]+):(\d{2,5})\b/g)].flatMap(([, host, port]) => {
     const service = all.find(({ name }) => name === host);
     return service === undefined ? [] : [{ service, port: Number(port) }];
   });

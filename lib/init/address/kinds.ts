@@ -1,5 +1,5 @@
-import { mountTarget } from '../../compose/mount-entry.ts';
-import { fieldAt, itemsOf, textsOf } from '../../compose/tree.ts';
+import { socketOf } from '../../compose/proxies/recognise.ts';
+import { fieldAt, textsOf } from '../../compose/tree.ts';
 import type { ServiceFacts } from '../compose-facts.ts';
 
 /** Finds one of the names as whole words: `dns` in `my-dns_1`, but not in `dnsimple`. */
@@ -9,7 +9,7 @@ function oneOf(names: string): RegExp {
 
 const METRICS = 'a tool for metrics or logs';
 const ADMINISTRATION = 'a tool for administrators';
-const DATABASE = 'a database or a queue';
+const DATABASE = 'a database, a queue or the like';
 const DNS = 'a DNS server';
 
 /** Programs that are not for visitors. Many of them ask for no password. */
@@ -17,17 +17,18 @@ const PRIVATE: Readonly<Record<string, RegExp>> = {
   [METRICS]: oneOf(`
     prometheus grafana alertmanager pushgateway exporter cadvisor victoria-metrics thanos mimir loki promtail tempo
     alloy jaeger(tracing)? zipkin otel opentelemetry netdata glances dozzle graphite telegraf chronograf statsd kibana
-    logstash graylog fluentd fluent-bit seq goaccess aspire-dashboard hystrix turbine zabbix
+    logstash graylog fluentd fluent-bit seq goaccess aspire-dashboard hystrix turbine zabbix checkmk check-mk-raw
     metrics monitoring tracing`),
   [ADMINISTRATION]: oneOf(`
     adminer (php)?(my|pg|ldap|redis|memcached?|mo)admin postfix-admin spring-boot-admin pgweb pghero dbgate cloudbeaver
     mongo-express redis-commander redis-insight kafdrop akhq cerebro portainer dockge watchtower visualizer flower
-    bull-board asynqmon rq-dashboard crowdsec socket-proxy wg-easy gluetun selenium browserless localstack azurite`),
+    bull-board asynqmon rq-dashboard crowdsec socket-proxy wg-easy
+    komodo rclone code-server gluetun selenium browserless localstack azurite`),
   [DATABASE]: oneOf(`
     postgres(ql)? postgis pgvector pgbouncer timescaledb mysql mariadb mssql mongo(db)? redis valkey memcached
     elasticsearch opensearch solr meilisearch typesense qdrant weaviate milvus chroma(db)? clickhouse influxdb couchdb
     couchbase neo4j arangodb rethinkdb cassandra cockroach(db)? dynamodb minio rabbitmq activemq kafka redpanda nats
-    mosquitto emqx zookeeper temporal(io)? ollama db database`),
+    mosquitto emqx zookeeper temporal(io)? db database`),
   [DNS]: oneOf('dns pi-hole adguard-(home)? unbound coredns dnsmasq bind9 powerdns cloudflared'),
   'a configuration server': oneOf('config-(server|service)? consul etcd vault eureka nacos discovery registry'),
   'a mail catcher': oneOf('mail-hog mailpit maildev mail-catcher mailcrab mailslurper smtp4dev inbucket papercut'),
@@ -52,11 +53,7 @@ export function privateKind(service: ServiceFacts): string | undefined {
   if (kind !== undefined) return kind;
   if (/\bflower\b/.test(textsOf(fieldAt(tree, 'command')).join(' '))) return ADMINISTRATION;
   if (ports.some(({ target }) => target === 53)) return DNS;
-  return hasSocket(service) ? "in control of its machine's Docker" : undefined;
-}
-
-export function hasSocket({ tree }: ServiceFacts): boolean {
-  return itemsOf(fieldAt(tree, 'volumes')).some((one) => mountTarget(one)?.endsWith('docker.sock'));
+  return socketOf(tree) !== undefined ? "in control of its machine's Docker" : undefined;
 }
 
 /** Whether it has pages that are only for the operators. */

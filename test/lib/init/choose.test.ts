@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { inspectByReading } from '../../../lib/compose/local-files.ts';
+import { createComposeProblems } from '../../../lib/compose/problems.ts';
 import { readCompose } from '../../../lib/compose/read/read-compose.ts';
 import { chooseService } from '../../../lib/init/address/choose.ts';
 import { webPorts } from '../../../lib/init/address/web-port.ts';
-import { serviceFacts } from '../../../lib/init/compose-facts.ts';
 
 /** @returns `web:80`, or the doubt. The order of the services must not matter. */
 async function chosen(services: readonly string[], config?: string): Promise<string> {
   const read = async (path: string) => (path === '/shop/site.conf' && config ? Buffer.from(config) : undefined);
   const inOrder = async (lines: readonly string[]) => {
-    const facts = serviceFacts(readCompose(`services:\n  ${lines.join('\n  ')}`, 'compose.yaml'));
-    return await chooseService(facts, { folder: '/shop', read, inspect: inspectByReading(read) });
+    const files = { folder: '/shop', read, inspect: inspectByReading(read), variables: {}, notes: [] };
+    const project = readCompose(`services:\n  ${lines.join('\n  ')}`, 'compose.yaml');
+    return await chooseService(project, { ...files, problems: createComposeProblems() });
   };
   const [one, other] = [await inOrder(services), await inOrder(services.toReversed())];
   if (one.doubt !== undefined) {

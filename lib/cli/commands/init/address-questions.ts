@@ -1,5 +1,6 @@
 import { EVERY_HOST } from '../../../cluster/addresses/labels.ts';
 import { isCovered } from '../../../cluster/addresses/secure-hosts.ts';
+import { shortList } from '../../../few.ts';
 import { webPorts } from '../../../init/address/web-port.ts';
 import type { ServiceFacts } from '../../../init/compose-facts.ts';
 import { addressLines } from '../../../init/compose-file.ts';
@@ -101,7 +102,7 @@ export async function askAddress(
 ): Promise<Pick<Answers, 'address' | 'notes'>> {
   const {
     given,
-    compose: { services, choice },
+    compose: { services, deployed, choice },
   } = setting;
   const { domain, hint } = offer;
   const none = { address: undefined, notes: [] };
@@ -131,12 +132,16 @@ export async function askAddress(
     given: given.port ?? (ports.length === 1 ? ports.join() : undefined),
     label: 'Port',
     text: `At which port does ${service.name} speak HTTP, inside its container?`,
-    fallback: `${(service === choice.service ? choice.port : undefined) ?? webPorts(service)[0] ?? ports[0] ?? 80}`,
+    fallback: `${(service.name === choice.service?.name ? choice.port : undefined) ?? webPorts(service)[0] ?? ports[0] ?? 80}`,
     read: (answer) =>
       /^[1-9]\d*$/.test(answer) && Number(answer) <= 65_535 ? Number(answer) : new Refusal('a port from 1 to 65535'),
   });
   const guards = [...new Set(service.routes.flatMap((route) => route.guards))];
   const notes = guards.map((guard) => `The address of ${service.name} bypasses the proxy, and so ${guard}.`);
+  const left = deployed.filter((one) => one.name !== service.name && one.routes.length > 0).map(({ name }) => name);
+  if (left.length > 0) {
+    notes.push(`The proxy's routes to ${shortList(left)} get no address: \`everswarm docs addresses\`.`);
+  }
   return { address: { service, host, port }, notes };
 }
 

@@ -5,7 +5,7 @@ import { mergeFiles } from '../../../compose/read/merge.ts';
 import { parseFiles } from '../../../compose/read/parse-files.ts';
 import { readProject, readVariables } from '../../../compose/read/project.ts';
 import { nameOfStack } from '../../../compose/read/stack-name.ts';
-import { type Fields, fieldAt, textOf } from '../../../compose/tree.ts';
+import { type Fields, fieldAt, servicesOf, textOf } from '../../../compose/tree.ts';
 import { type Choice, chooseService } from '../../../init/address/choose.ts';
 import { type ServiceFacts, serviceFacts } from '../../../init/compose-facts.ts';
 import { firstComposeFile } from '../../../init/compose-file.ts';
@@ -81,8 +81,8 @@ export async function openProject(world: CliWorld, folder: Folder, given: InitOp
   const factsOf = (tree: Fields | undefined) => (tree === undefined ? [] : serviceFacts(tree));
   const [whole, written] = [await treeOf(own, ['*']), await namedOnly(own)];
   const services = factsOf(whole ?? written);
-  const chosen = factsOf(await treeOf(own, given.composeProfile)).map(({ name }) => name);
-  const deployed = chosen.length === 0 ? services : services.filter(({ name }) => chosen.includes(name));
+  const chosen = await treeOf(own, given.composeProfile);
+  const active = chosen !== undefined && servicesOf(chosen).length > 0 ? chosen : (whole ?? written);
   // `deploy` reports the mistakes of `.env`.
   const files = { ...local, folder: dirname(paths[0]), problems: createComposeProblems(), notes: [] };
   const variables = await readVariables(envFiles, environment, files);
@@ -90,7 +90,7 @@ export async function openProject(world: CliWorld, folder: Folder, given: InitOp
   const what = written === undefined ? path : `all that ${path} refers to`;
   const unread = `Can't read ${what}. \`everswarm config\` says why. Fix it, and run \`everswarm init\` again.`;
   return {
-    ...{ path, text, services, deployed },
+    ...{ path, text, services, deployed: factsOf(active) },
     options: [
       ...(isUsual ? [] : given.file).flatMap((one) => ['-f', one]),
       ...given.composeProfile.flatMap((one) => ['--compose-profile', one]),
@@ -98,7 +98,10 @@ export async function openProject(world: CliWorld, folder: Folder, given: InitOp
     ],
     name: textOf(fieldAt(written, 'name')),
     usualName: nameOfStack([], { ...files, variables }),
-    choice: await chooseService(deployed, files),
+    choice:
+      active === undefined
+        ? { service: undefined, doubt: unread }
+        : await chooseService(active, { ...files, variables }),
     notes: [...(whole === undefined ? [unread] : []), ...(found?.notes ?? []).map((note) => `${note}.`)],
     servicesWith: async (texts) => factsOf(whole === undefined ? await namedOnly(texts) : await treeOf(texts, ['*'])),
   };
