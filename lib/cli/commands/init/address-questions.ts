@@ -127,12 +127,13 @@ export async function askAddress(
   }
   if (service === undefined || service.host !== undefined) return none;
   const ports = [...service.published, ...service.inner];
+  const proposed = service.name === choice.service?.name ? choice.port : undefined;
   const port = await ask({
     flag: '--port',
     given: given.port ?? (ports.length === 1 ? ports.join() : undefined),
     label: 'Port',
     text: `At which port does ${service.name} speak HTTP, inside its container?`,
-    fallback: `${(service.name === choice.service?.name ? choice.port : undefined) ?? webPorts(service)[0] ?? ports[0] ?? 80}`,
+    fallback: `${proposed ?? webPorts(service)[0] ?? ports[0] ?? 80}`,
     read: (answer) =>
       /^[1-9]\d*$/.test(answer) && Number(answer) <= 65_535 ? Number(answer) : new Refusal('a port from 1 to 65535'),
   });
@@ -140,7 +141,7 @@ export async function askAddress(
   const notes = guards.map((guard) => `The address of ${service.name} bypasses the proxy, and so ${guard}.`);
   const left = deployed.filter((one) => one.name !== service.name && one.routes.length > 0).map(({ name }) => name);
   if (left.length > 0) {
-    notes.push(`The proxy's routes to ${shortList(left)} get no address: \`everswarm docs addresses\`.`);
+    notes.push(`The routes to ${shortList(left)} get no address: \`everswarm docs addresses\`.`);
   }
   return { address: { service, host, port }, notes };
 }
