@@ -1,3 +1,4 @@
+import { whyReadOnly } from '../../compose/mounts/writable/read-only.ts';
 import { hostsIn } from '../../compose/order/hosts.ts';
 import { printable, printableLine } from '../../printable.ts';
 import type { ContainerFacts } from '../terminal/examine.ts';
@@ -6,7 +7,7 @@ import type { ServiceState, TaskState } from './stack-state.ts';
 
 /** What is known about a task that does not work. */
 export interface Evidence {
-  readonly service: Pick<ServiceState, 'name' | 'stack' | 'disks'>;
+  readonly service: Pick<ServiceState, 'name' | 'stack' | 'disks' | 'mounts'>;
   readonly task: Pick<TaskState, 'state' | 'error'>;
   /** What it wrote last; `undefined` if Docker did not return it. */
   readonly lines: readonly string[] | undefined;
@@ -34,6 +35,7 @@ export function diagnose(evidence: Evidence): Diagnosis {
   const causes = [
     lackOfMemory(evidence),
     otherProcessor(evidence),
+    whyReadOnly(evidence.service.mounts ?? [], evidence.lines ?? []),
     evidence.task.state === 'complete' ? whyEnded(check !== undefined) : undefined,
     check && checkMistake(evidence, check.output),
   ];

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { problemText, type ReplicaWish } from '../../cluster/replicas/labels.ts';
+import { type Deployed, deployedIn } from '../../compose/mounts/labels.ts';
 import { RUN_LABEL } from '../../names.ts';
 import type { AddressedService } from '../../observe/services-seen.ts';
 import { compareText } from '../../text-order.ts';
@@ -60,6 +61,8 @@ export interface ServiceState {
   /** It has a disk and a health check. */
   readonly hasCheck?: true;
   readonly check?: CheckState;
+  /** What it mounts of the project. */
+  readonly mounts?: readonly Deployed[];
   /** The volumes whose disks its machine must have. */
   readonly disks?: readonly string[];
   /** It is the template of a job on a schedule, with these labels. */
@@ -133,7 +136,7 @@ function serviceState(service: Service, given: readonly Task[]): ServiceState {
   const constraints = listAt(Spec, 'TaskTemplate', 'Placement', 'Constraints');
   const disks = constraints.flatMap((constraint) => followedVolume(String(constraint)) ?? []);
   const ports = (Endpoint?.Ports ?? []).filter(({ Name }) => Name !== LOCK_NAME);
-  const check = checkStateOf(Spec);
+  const [check, mounts] = [checkStateOf(Spec), deployedIn(at(Spec, 'Labels'))];
   const [jobLabels, runOf] = [jobLabelsOf(Spec), textAt(Spec, 'Labels', RUN_LABEL)];
   return {
     id: ID,
@@ -157,6 +160,7 @@ function serviceState(service: Service, given: readonly Task[]): ServiceState {
     ...(disks.length > 0 && { disks }),
     ...(disks.length > 0 && hasHealthcheck(Spec) && { hasCheck: true }),
     ...(check && { check }),
+    ...(mounts.length > 0 && { mounts }),
     ...(jobLabels && { jobLabels }),
     ...(runOf && { runOf }),
   };

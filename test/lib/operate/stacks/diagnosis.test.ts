@@ -27,6 +27,13 @@ describe('the diagnosis of a task', () => {
     assert.doesNotMatch(causesOf({ healthChecks: [{ exitCode: 1, output: '' }] }, { task }), /meant to end/);
   });
 
+  it('names the mount that a program could not write to, and its line', () => {
+    const mounts = [{ target: '/data', kind: 'both', name: './data' }] as const;
+    const service = { name: 'shop_api', stack: 'shop', mounts };
+    const lines = ['chown: /data/redis.conf: Read-only file system'];
+    assert.match(causesOf({}, { service, lines }), /x-everswarm \.\/data: writable/);
+  });
+
   it("tells the container's limit of memory from the machine's", () => {
     assert.match(causesOf({ isOutOfMemory: true, memoryLimit: 2 ** 26 }), /Its limit is 64 MiB/);
     assert.match(causesOf({ isOutOfMemory: true }), /on its machine/);
