@@ -29,6 +29,7 @@ services:
     container_name: shop-database
     networks: [inner]
   agent: { ${IDLE}, network_mode: host }
+  alone: { ${IDLE}, network_mode: none, ports: ["80"] }
   tools: { ${IDLE}, profiles: [tools] }
 networks:
   inner: { driver: bridge, ipam: { config: [{ subnet: 172.29.3.0/24, gateway: 172.29.3.254 }] } }
@@ -44,6 +45,7 @@ services:
   web: { image: busybox, init: true, command: sleep 9999, container_name: front, shm_size: 128m, tmpfs: /scratch,
          security_opt: [no-new-privileges], extra_hosts: ["a=192.0.2.7"], entrypoint: [], environment: [RELEASE] }
   agent: { image: busybox, init: true, command: sleep 9999, network_mode: host }
+  alone: { image: busybox, init: true, command: sleep 9999, network_mode: none, environment: [RELEASE] }
 `;
 
 describe('files for docker compose on real engines', {
@@ -81,6 +83,8 @@ describe('files for docker compose on real engines', {
     assert.match(sees, /\/dev\/shm tmpfs \S*size=131072k/);
     assert.match(sees, /NoNewPrivs:\s+1\n/);
     assert.match(await succeeds(['exec', 'laptop_agent', 'ip', 'link']), /docker_gwbridge/);
+    assert.match(await succeeds(['exec', 'laptop_web', 'ip', 'route']), /^default /m);
+    assert.doesNotMatch(await succeeds(['exec', 'laptop_alone', 'ip', 'route']), /^default /m);
     assert.match(await succeeds(deploy), /nothing to change/);
   });
 
@@ -88,15 +92,16 @@ describe('files for docker compose on real engines', {
     const script = 'RELEASE=1 docker stack deploy --detach --compose-file - earlier <<< "$1"';
     await get().stage.engines.onLeader(['bash', '-c', script, 'bash', EARLIER]);
     const tasks = () => docker('stack', 'ps', '--quiet', 'earlier');
-    const first = await get().progress.until('both tasks run', 120, async () => {
+    const first = await get().progress.until('all tasks run', 120, async () => {
       const states = await docker('stack', 'ps', '--format', '{{.CurrentState}}', 'earlier');
-      return states.match(/^Running/gm)?.length === 2 ? await tasks() : undefined;
+      return states.match(/^Running/gm)?.length === 3 ? await tasks() : undefined;
     });
     await folder.write('earlier.yaml', EARLIER);
     const deploy = ['deploy', 'earlier', '-f', 'earlier.yaml', '--yes'];
     const said = await succeeds(deploy, { RELEASE: '1' });
     assert.match(said, /web follows .*`container_name`.* only from its next change/);
     assert.match(said, /agent keeps its networks and ports/);
+    assert.match(said, /alone still reaches the internet/);
     assert.deepEqual((await tasks()).split('\n').sort(), first.split('\n').sort());
 
     assert.match(await succeeds([...deploy, '--no-wait'], { RELEASE: '2' }), /now follows .*`shm_size`/);

@@ -51,7 +51,7 @@ export const FATES: readonly Row[] = [
   service.works('mem_reservation', 'becomes a reservation, so a task starts only where that much is free'),
   service.works('tmpfs shm_size', 'becomes a mount of type `tmpfs`. With `exec`, it becomes a volume without a name'),
   service.works('volumes_from', "mounts the other service's named volumes. Refused if it has none"),
-  service.works('network_mode', '`host` and `bridge`. Other modes are left out with a note'),
+  service.works('network_mode', '`host`, `bridge`, and `none` as an `internal` network of its own. Others get a note'),
   service.works(
     'security_opt',
     '`no-new-privileges`, `label=disable`, `unconfined` for seccomp and AppArmor. Others get a note',

@@ -8,6 +8,7 @@ export type Addition = { readonly service: string; readonly field: string } & (
   | { readonly kind: 'host'; readonly entry: string }
   | { readonly kind: 'no entrypoint' }
   | { readonly kind: 'host network' }
+  | { readonly kind: 'no network' }
   // Docker's command line can't say the following ones, so they are not in the translated files.
   | { readonly kind: 'mode'; readonly target: string; readonly mode: number }
   | {

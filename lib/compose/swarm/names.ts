@@ -43,7 +43,9 @@ export const names: Translation = {
     });
     const aliased = mapServices(referring, (service, name) => {
       const own = withFields(service, { depends_on: rekeyed(service.fields.get('depends_on')) });
-      return renamed.has(name) && textOf(own.fields.get('network_mode')) !== 'host' ? withAlias(own, name, given) : own;
+      return renamed.has(name) && !['host', 'none'].includes(textOf(own.fields.get('network_mode')) ?? '')
+        ? withAlias(own, name, given)
+        : own;
     });
     const all = given.fields.get('networks');
     const named = (network: Tree, key: string): Tree => {

@@ -18,7 +18,24 @@ const AT_ONCE = `the label \`${TRANSLATED_LABEL}: "true"\` under \`deploy.labels
  * Adds what Docker's command line can't say. A service without the mark was deployed when these fields were ignored.
  * It gets them when its tasks are replaced anyway, so that an unchanged file restarts nothing.
  */
-export const adjustAdditions: Adjustment = ({ name, spec, current }, surroundings) => {
+export const adjustAdditions: Adjustment = (service, surroundings) => {
+  const { name, spec, current } = service;
+  const isolates = surroundings.results?.additions?.some((one) => one.service === name && one.kind === 'no network');
+  const isAsked = at(spec, ...MARK) !== undefined;
+  if (!isolates || current === undefined || hasSame(NETWORKS, [current, spec], surroundings)) {
+    return withAdditions(service, surroundings);
+  }
+  // The mark of a running service says nothing here: versions that set it still ignored `network_mode: none`.
+  const held = withAdditions({ ...service, spec: withNetworksOf(current, spec) }, surroundings);
+  if (!isAsked && hasSame(['TaskTemplate'], [current, held.spec ?? spec], surroundings)) {
+    const found = `${name} still reaches the internet, and follows \`network_mode: none\` only from its next change`;
+    return { ...held, warnings: [`${found}. To restart it for that now, add ${AT_ONCE}`] };
+  }
+  const whole = withAdditions(service, surroundings);
+  return { ...whole, lines: [...(whole.lines ?? []), 'now follows `network_mode: none`'] };
+};
+
+const withAdditions: Adjustment = ({ name, spec, current }, surroundings) => {
   const { results, engine } = surroundings;
   if (results === undefined) return {};
   const all = (results.additions ?? []).filter(({ service }) => service === name);
@@ -52,7 +69,7 @@ export const adjustAdditions: Adjustment = ({ name, spec, current }, surrounding
 function wasIgnored(addition: Addition, current: ServiceSpec): boolean {
   // Newer releases of Docker understand both spellings.
   if (addition.kind === 'host') return !listAt(current, ...HOSTS).includes(addition.entry);
-  return addition.kind !== 'host network' && !ONCE_REFUSED.has(`services.*.${addition.field}`);
+  return !['host network', 'no network'].includes(addition.kind) && !ONCE_REFUSED.has(`services.*.${addition.field}`);
 }
 
 function hostWarning(name: string): string {
@@ -107,6 +124,7 @@ function withoutAddition(spec: ServiceSpec, addition: Addition): ServiceSpec {
       // An empty mapping is enough to make Swarm replace the tasks.
       return withValue(spec, [...CONTAINER, ...addition.path.slice(0, 2)], undefined);
     case 'host network':
+    case 'no network':
       return spec;
   }
 }

@@ -9,10 +9,17 @@ import { checkAddresses } from './check-addresses.ts';
 import type { PlanOptions } from './plan-stack.ts';
 import { SERVICE } from './service-spec.ts';
 
+const NETWORK_SETTINGS = z.object({
+  isInternal: z.boolean(),
+  isAttachable: z.boolean(),
+  options: z.record(z.string(), z.string()),
+  subnets: z.array(z.string()),
+});
+
 const LISTED = z.object({
   secrets: z.array(z.string()),
   configs: z.array(z.string()),
-  networks: z.array(z.object({ id: z.string(), name: z.string() })),
+  networks: z.array(z.object({ id: z.string(), name: z.string(), settings: NETWORK_SETTINGS.optional() })),
   ports: z.array(z.object({ service: z.string(), published: z.number(), protocol: z.string(), mode: z.string() })),
   /** Services with the label `everswarm.host`, without their `TaskTemplate`. */
   addressed: z.array(SERVICE),

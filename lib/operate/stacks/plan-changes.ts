@@ -4,6 +4,7 @@ import type { Results } from '../../compose/translations.ts';
 import { type Fields, fieldAt, fieldsOf, textOf } from '../../compose/tree.ts';
 import { type AdjustedService, adjustSpecs, type ServiceProblem, type Surroundings } from './adjust-specs.ts';
 import { ADJUSTMENTS } from './adjustments.ts';
+import { changedNetworks } from './changed-networks.ts';
 import { compareSpecs, type Difference } from './compare-specs.ts';
 import { gatherEvidence, NO_EVIDENCE } from './data/evidence.ts';
 import { judgeRemoval, lastDataGuards, withEvidence } from './data/guards.ts';
@@ -106,7 +107,11 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
       ...unresolvedNotes(all, facts),
       ...new Set(all.flatMap(({ notes }) => notes)),
     ],
-    warnings: [...(source.warnings ?? []), ...new Set([...all, ...removals].flatMap(({ warnings = [] }) => warnings))],
+    warnings: [
+      ...(source.warnings ?? []),
+      ...(tree === undefined ? [] : changedNetworks(stack, tree, answer.known)),
+      ...new Set([...all, ...removals].flatMap(({ warnings = [] }) => warnings)),
+    ],
     risks: all.flatMap(({ risks = [] }) => risks),
     evidence: surroundings.evidence ?? NO_EVIDENCE,
     before: { stack, services, conditions, networks, kept: facts.kept },

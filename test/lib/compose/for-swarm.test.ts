@@ -68,6 +68,20 @@ networks: { my.net: }`);
     assert.equal(await notesOf('network_mode: bridge'), '');
   });
 
+  it('is alone in an internal network if it wants none, and gets a warning where it is not isolated', async () => {
+    const { services, networks } = await configOf('services: { a: { image: a, network_mode: none, ports: ["80"] } }');
+    assert.deepEqual([services.a, networks], [{ image: 'a', networks: ['a-none'] }, { 'a-none': { internal: true } }]);
+    const warningsOf = async (fields: string) =>
+      (
+        await bundleOf(`services: { a: { image: a, ${fields} } }\nnetworks: { in: { internal: true } }`)
+      ).warnings.join();
+    const addressed = 'network_mode: none, ports: ["80"], deploy: { labels: { everswarm.host: a.example.com } }';
+    assert.match(await warningsOf(addressed), /`network_mode: none` is left out.*reaches the internet/);
+    assert.match(await warningsOf('networks: [in], ports: ["80"]'), /reaches the internet because it has `ports`/);
+    assert.equal(await warningsOf('networks: [in], ports: ["127.0.0.1:80:80"]'), '');
+    assert.equal(await warningsOf('networks: [in, default], ports: ["80"]'), '');
+  });
+
   it('has its limits and its scale below deploy', async () => {
     const web = await webOf(
       'scale: 0, mem_limit: 1g, mem_reservation: 512M, cpu_quota: 25000, cpu_period: 50000, pids_limit: 9',

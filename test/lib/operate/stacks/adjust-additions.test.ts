@@ -80,6 +80,20 @@ describe('the fields that Docker ignores', () => {
     assert.match(warnings?.join() ?? '', /AWS credentials/);
   });
 
+  it('isolate a running service when its tasks are replaced anyway, or the user asks', async () => {
+    const ALONE = [{ Target: 'shop_web-none', Aliases: ['web'] }];
+    const isolated = (spec: ServiceSpec, current: ServiceSpec) =>
+      adjusted(adjustAdditions, 'network_mode: none', { spec, current });
+    const [open, alone] = [specOf({}, undefined, MARK), specOf({}, ALONE, MARK)];
+    const held = await isolated(specOf({}, ALONE), open);
+    assert.deepEqual(held.spec, open);
+    assert.match(held.warnings?.join() ?? '', /^web still reaches the internet/);
+    const changed = await isolated(specOf({}, ALONE), specOf({ User: 'old' }, undefined, MARK));
+    assert.deepEqual([changed.spec, changed.lines], [alone, ['now follows `network_mode: none`']]);
+    assert.deepEqual((await isolated(alone, open)).spec, alone);
+    assert.deepEqual(await isolated(specOf({}, ALONE), alone), { spec: alone, notes: [], warnings: [] });
+  });
+
   it('are left out with a note if the engine would drop them', async () => {
     const old = await adjusted(adjustAdditions, FIELDS, { spec, version: '20.10.24' });
     assert.equal(at(old.spec, 'TaskTemplate', 'ContainerSpec', 'Privileges'), undefined);
