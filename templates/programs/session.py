@@ -262,7 +262,7 @@ def plan(request):
 def known(request):
     """What the Swarm has already, so that a deployment can refer to it or must keep away from it."""
     names = {kind: [one["Spec"]["Name"] for one in read_engine(f"/{kind}")] for kind in ("secrets", "configs")}
-    networks = [{"id": one["Id"], "name": one["Name"]} for one in read_engine("/networks", filters={"scope": ["swarm"]})]
+    networks = [network_of(one) for one in read_engine("/networks", filters={"scope": ["swarm"]})]
     # Services refer to the Swarm's own copies of these networks, which the list leaves out.
     for name in ("host", "bridge"):
         status, _, body = ask_engine("GET", f"/networks/{name}?scope=swarm")
@@ -287,6 +287,17 @@ def known(request):
         "addressed": [without_task(one) for one in addressed],
         "services": [outline(one) for one in services],
     }
+
+
+def network_of(network):
+    """With the settings that a Compose file can ask for, and that no deployment can change."""
+    settings = {
+        "isInternal": bool(network.get("Internal")),
+        "isAttachable": bool(network.get("Attachable")),
+        "options": network.get("Options") or {},
+        "subnets": [one.get("Subnet", "") for one in (network.get("IPAM") or {}).get("Config") or []],
+    }
+    return {"id": network["Id"], "name": network["Name"], "settings": settings}
 
 
 def outline(service):

@@ -85,7 +85,11 @@ describe('files for docker compose on real engines', {
     assert.match(await succeeds(['exec', 'laptop_agent', 'ip', 'link']), /docker_gwbridge/);
     assert.match(await succeeds(['exec', 'laptop_web', 'ip', 'route']), /^default /m);
     assert.doesNotMatch(await succeeds(['exec', 'laptop_alone', 'ip', 'route']), /^default /m);
-    assert.match(await succeeds(deploy), /nothing to change/);
+    const again = await succeeds(deploy);
+    assert.match(again, /nothing to change/);
+    assert.doesNotMatch(again, /differs from the files/);
+    await folder.write('laptop.yaml', LAPTOP.replace('driver: bridge', 'driver: bridge, internal: true'));
+    assert.match(await succeeds(deploy), /laptop_inner differs from the files.*still reach the internet/);
   });
 
   it('restart no task that was deployed while their fields were ignored, until it changes anyway', async () => {
