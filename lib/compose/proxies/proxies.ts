@@ -44,7 +44,8 @@ export const proxies: Translation = {
   },
 };
 
-function membersOf(tree: Fields, proxyFiles: ReadonlyMap<string, ProxyFiles>): readonly Member[] {
+/** The services with what the project's proxies say. Their routes get the guards from the proxies' settings, too. */
+export function membersOf(tree: Fields, proxyFiles: ReadonlyMap<string, ProxyFiles>): readonly Member[] {
   const services = servicesOf(tree).map(([, service]) => service);
   const isForServices = services.some((one) => routesOf(one).some(({ isOnService }) => isOnService));
   const around = { labels: labelsOfAll(services), hasSocket: services.some(socketOf), isForServices };

@@ -60,7 +60,9 @@ export function recogniseProxy(service: Tree, { image, texts }: ProxyFiles, arou
   const line = ['entrypoint', 'command'].flatMap((field) => textsOf(fieldAt(service, field))).join(' ');
   const variables = settingsIn(fieldAt(service, 'environment'));
   const paths = [...texts.keys()].join(' ');
-  const isTraefik = /--providers\.(docker|swarm)\b/i.test(line) || /\/traefik\.(ya?ml|toml)\b/.test(paths);
+  // A web server may mount the whole project, with the settings of another proxy.
+  const hasItsFile = /\/traefik\.(ya?ml|toml)\b/.test(paths) && !/nginx|openresty|caddy|frankenphp/.test(program);
+  const isTraefik = /--providers\.(docker|swarm)\b/i.test(line) || hasItsFile;
   if (program === 'traefik' || isTraefik) return traefik(service, traefikSettings(service, texts), around);
   if (program === 'caddy-docker-proxy' || /(^|caddy )docker-proxy\b/.test(line)) {
     const inLabels = around.labels.flatMap(([name, value]) => {

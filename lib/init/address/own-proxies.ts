@@ -1,7 +1,7 @@
 import type { LocalFiles } from '../../compose/local-files.ts';
-import { type OwnProxy, recogniseProxy, socketOf } from '../../compose/proxies/recognise.ts';
-import { labelsOfAll, routesOf } from '../../compose/proxies/routes.ts';
-import { proxyFiles } from '../../compose/proxies/settings-files.ts';
+import { membersOf } from '../../compose/proxies/proxies.ts';
+import type { OwnProxy } from '../../compose/proxies/recognise.ts';
+import { type ProxyFiles, proxyFiles } from '../../compose/proxies/settings-files.ts';
 import type { Fields } from '../../compose/tree.ts';
 import { type ServiceFacts, serviceFacts } from '../compose-facts.ts';
 
@@ -12,25 +12,13 @@ export interface Judged extends ServiceFacts {
   readonly settings: string;
 }
 
-/** The services with what the settings of the project's proxies say. Their routes get the guards from there, too. */
+/** The services as `deploy` sees them beside the project's proxies. */
 export async function withProxies(project: Fields, files: LocalFiles): Promise<readonly Judged[]> {
-  const services = serviceFacts(project);
-  const trees = services.map(({ tree }) => tree);
-  const isForServices = services.some(({ routes }) => routes.some(({ isOnService }) => isOnService));
-  const around = { labels: labelsOfAll(trees), hasSocket: trees.some(socketOf), isForServices };
-  const found = await proxyFiles.gather?.(project, files, {}, '');
-  const all = services.map((service) => {
-    const own = found?.get(service.name);
-    const settings = [...(own?.texts.values() ?? [])].join('\n').replace(/#.*/g, '');
-    return { ...service, settings, proxy: own && recogniseProxy(service.tree, own, around) };
+  const found = (await proxyFiles.gather?.(project, files, {}, '')) ?? new Map<string, ProxyFiles>();
+  const members = new Map(membersOf(project, found).map((member) => [member.name, member]));
+  return serviceFacts(project).map((service) => {
+    const { own, routes = [] } = members.get(service.name) ?? {};
+    const settings = [...(found.get(service.name)?.texts.values() ?? [])].join('\n').replace(/#.*/g, '');
+    return { ...service, settings, proxy: own, routes };
   });
-  const proxies = all.flatMap(({ proxy }) => proxy ?? []);
-  const middlewares = new Map([...around.labels, ...proxies.flatMap((proxy) => [...(proxy.middlewares ?? [])])]);
-  return all.map((service) => ({
-    ...service,
-    routes: routesOf(service.tree, [], middlewares).map((route) => {
-      const shared = proxies.flatMap(({ finds, guards }) => (finds?.proxy === route.proxy ? guards : []));
-      return { ...route, guards: [...route.guards, ...shared] };
-    }),
-  }));
 }
