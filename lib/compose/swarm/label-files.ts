@@ -1,4 +1,5 @@
 import { labelsIn } from '../labels.ts';
+import { createScale, sizeOf } from '../limits.ts';
 import { readNamedText } from '../local-files.ts';
 import type { Problem, Translation } from '../translation.ts';
 import { fieldsTree, mapServices, oneOrMany, servicesOf, type Tree, textOf, textTree, withFields } from '../tree.ts';
@@ -18,11 +19,16 @@ export const labelFiles: Translation<ReadonlyMap<string, string | undefined>> = 
   },
   translate(given, _, texts) {
     const problems: Problem[] = [];
+    const weigh = createScale('makes the services too large with its label_file');
     const labelsOf = (entry: Tree): readonly (readonly [string, Tree])[] => {
       const file = textOf(entry) ?? '';
       try {
         const { variables } = parseDotEnv(texts.get(file) ?? '', {});
-        return Object.entries(variables).map(([name, value = '']) => [name, textTree(value, entry.place)]);
+        const labels = Object.entries(variables).map(
+          ([name, value = '']) => [name, textTree(value, entry.place)] as const,
+        );
+        weigh(sizeOf(fieldsTree(labels, entry.place)), entry.place, []);
+        return labels;
       } catch (error) {
         if (!(error instanceof DotEnvError)) throw error;
         problems.push(error.problemIn(file));

@@ -1,7 +1,7 @@
 import { mapFields, type Tree } from '../tree.ts';
 
 /** What a template for Swarm has: one of its three facts, a text, or a comment. */
-const FOR_SWARM = /\{\{(-?\s*("|`|\/\*)|[^}]*\.(Service|Node|Task)\b)/;
+const FOR_SWARM = /\{\{(-?\s*("|`|\/\*)|[^}]{0,1000}\.(Service|Node|Task)\b)/;
 
 /** Whether a value has braces for another program. Swarm would take them for a template, and refuse it. */
 export function hasForeignBraces(value: Tree): boolean {

@@ -28,6 +28,11 @@ describe('a project that is too large is refused with file and line', () => {
       { 'a.env': multiplying(9) },
       /^a\.env:7 has a value that is too long/,
     ],
+    'a label_file that many services share': [
+      services(900, 'label_file: a.env'),
+      { 'a.env': multiplying(5) },
+      /^compose\.yaml:\d+ .*too large with its label_file/,
+    ],
     'many long values in .env': [
       services(1, ''),
       { '.env': multiplying(5) + lines(9000, (at) => `A${at}=a$V5`) },
