@@ -4,10 +4,16 @@ import type { Change } from '../data/change.ts';
 import { servesDisk } from '../data/disk-defaults.ts';
 import { at, numberAt, type ServiceSpec } from '../service-spec.ts';
 import { withValue } from '../write-service.ts';
-import { EARLY, hasCheck, LONG_START, PACE, PERIOD, settingOf, staysUp } from './check-settings.ts';
+import { EARLY, hasCheck, LONG_START, PACE, PERIOD, settingOf, staysUp, testOf } from './check-settings.ts';
 
 /** With such an interval, a task is found soon enough. */
 const SHORT_INTERVAL = 5e9;
+
+/**
+ * These clients create Erlang's cookie if the server has not done so yet, and the server then can't read it.
+ * Source: https://github.com/docker-library/rabbitmq/issues/695
+ */
+const HARMS_A_START = /\b(rabbitmq-diagnostics|rabbitmqctl|rabbitmq-plugins|rabbitmq-queues|ejabberdctl)\b/;
 
 /** Source: moby's daemon/cluster/convert/container.go, which passes `StartInterval` to a task from 25.0.1 on. */
 function knowsPace(version = ''): boolean {
@@ -44,7 +50,8 @@ export function addEarlyChecks(
   // An unknown image may have a longer start period.
   const isKnown = image !== undefined || Boolean(at(own, ...PERIOD));
   const isLate = settingOf(asked, image, 'StartInterval') === 0 && settingOf(asked, image, 'Interval') > SHORT_INTERVAL;
-  if (!(isKnown && isLate && hasCheck(own, image) && knowsPace(engine?.version))) return { spec: own };
+  const isHarmless = hasCheck(own, image) && !HARMS_A_START.test(`${testOf(own, image)}`);
+  if (!(isKnown && isLate && isHarmless && knowsPace(engine?.version))) return { spec: own };
   return {
     spec: withValue(withValue(own, PERIOD, periodOf(own, image)), PACE, EARLY),
     lines: numberAt(current, ...PACE) === EARLY ? [] : [`its health check runs every ${EARLY / 1e9} s while it starts`],

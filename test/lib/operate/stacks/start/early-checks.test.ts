@@ -40,6 +40,12 @@ describe('early health checks', () => {
     for (const engine of ['20.10.24', '25.0.0']) assert.deepEqual(await first(web({ Test }), { engine }), [0, 0]);
   });
 
+  it("are not for RabbitMQ's client, which would take the cookie from the server", async () => {
+    const check = { Test: ['CMD', 'rabbitmq-diagnostics', '-q', 'ping'] };
+    assert.deepEqual(await first(web(check)), [0, 0]);
+    assert.deepEqual(await first(web(check, {}, [mount('shop_data')])), [1800, 30]);
+  });
+
   it('cause no restart later, regardless of what the machines tell then', async () => {
     const image = imageSeen({ check: { Test, Interval: 45 * S } });
     for (const spec of [web(), web({ Test, StartPeriod: 50 * S }), web({ Test }, {}, [mount('shop_data')])]) {
