@@ -25,7 +25,8 @@ const ACCOUNTS: readonly [what: string, settings: Partial<RegionSettings>, says:
   ],
 ];
 
-describe('the first deployment in an account', () => {
+// Each account mostly waits for the controller.
+describe('the first deployment in an account', { concurrency: true }, () => {
   let assembly: string;
 
   before(async () => {
