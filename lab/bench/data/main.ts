@@ -3,10 +3,13 @@ import { join } from 'node:path';
 import { UsageError } from '../../cli/usage-error.ts';
 import { deployedStage } from '../../demo/deployed-stage.ts';
 import { Progress } from '../../demo/progress.ts';
+import { type Options, readOptions } from '../row-options.ts';
 import { withLab } from '../with-lab.ts';
+import { HELP } from './help.ts';
 import { supply } from './images/images.ts';
-import { HELP, type Options, readOptions } from './options.ts';
 import { playAll } from './play.ts';
+import type { Row } from './rows/row.ts';
+import { ROWS } from './rows/rows.ts';
 import { reportText } from './score.ts';
 
 /** Tries to lose data with `everswarm deploy`: `npm run bench:data -- --help`. Needs real engines, so root on Linux. */
@@ -20,7 +23,11 @@ groups:
   workers: { flavor: swarm-worker, allocation: { logicalIds: [10.83.0.20] } }
 `;
 
-async function runBenchmark({ rows, verbose, docker }: Options, directory: string, progress: Progress): Promise<void> {
+async function runBenchmark(
+  { rows, verbose, docker }: Options<Row>,
+  directory: string,
+  progress: Progress,
+): Promise<void> {
   progress.heading('Deploying');
   const spec = join(directory, 'swarm.yaml');
   await writeFile(spec, SPEC);
@@ -43,7 +50,7 @@ async function runBenchmark({ rows, verbose, docker }: Options, directory: strin
 }
 
 try {
-  const options = readOptions(process.argv.slice(2));
+  const options = readOptions(process.argv.slice(2), ROWS, HELP);
   const progress = new Progress(process.stdout, { coloured: false });
   if (options.help) console.log(HELP);
   else

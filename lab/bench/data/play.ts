@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Progress } from '../../demo/progress.ts';
 import type { Stage } from '../../demo/stage.ts';
+import { inLanes } from '../lanes.ts';
 import { type Ended, Project } from './project.ts';
 import type { Row } from './rows/row.ts';
 import { Score } from './score.ts';
@@ -12,18 +13,9 @@ export interface Bench {
   readonly verbose: boolean;
 }
 
-/** Rows mostly wait for Swarm. With more at once, two cores would slow them all down. */
-const LANES = 4;
-
 /** Plays rows side by side. @returns their scores, in the order of the rows */
-export async function playAll(rows: readonly Row[], bench: Bench): Promise<readonly Score[]> {
-  const scores: Score[] = [];
-  const left = rows.entries();
-  const lane = async (): Promise<void> => {
-    for (const [at, row] of left) scores[at] = await play(row, bench);
-  };
-  await Promise.all(Array.from({ length: LANES }, lane));
-  return scores;
+export function playAll(rows: readonly Row[], bench: Bench): Promise<readonly Score[]> {
+  return inLanes(rows, (row) => play(row, bench));
 }
 
 async function play(row: Row, { stage, progress, directory, verbose }: Bench): Promise<Score> {

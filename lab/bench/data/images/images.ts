@@ -59,7 +59,7 @@ export const SQLITE: Image = {
   settings: [],
 };
 
-/** Gives an image to the machines of a lab, because they can't reach a registry. */
+/** Gives an image to the machines of a lab that lack it, because they can't reach a registry. */
 export async function supply(
   lab: string,
   { name, recipe, settings: all }: Image,
@@ -67,12 +67,17 @@ export async function supply(
 ): Promise<void> {
   // Docker 20.10 can't import this setting.
   const settings = all.filter((one) => docker !== 'oldest' || !one.startsWith('STOPSIGNAL'));
-  const archive = await ensureArchive(recipe);
   const words = ['docker', 'import', ...settings.flatMap((one) => ['--change', one]), '-', name];
+  const script = 'docker image inspect "$0" > /dev/null 2>&1 || "$@"';
+  await feedMachines(lab, await ensureArchive(recipe), ['sh', '-c', script, name, ...words]);
+}
+
+/** Runs a command on each machine of a lab, with a file of this computer as its input. */
+export async function feedMachines(lab: string, file: string, words: readonly string[]): Promise<void> {
   await Promise.all(
     processesNamed(lab, 'systemd').map(({ pid }) => {
       const { command, args } = enterCommand(pid, words);
-      return run('sh', ['-c', 'exec "$@" < "$0"', archive, command, ...args]);
+      return run('sh', ['-c', 'exec "$@" < "$0"', file, command, ...args]);
     }),
   );
 }

@@ -1,0 +1,72 @@
+import { join } from 'node:path';
+import { waitUntilWhole } from '../../demo/heal.ts';
+import type { DockerRelease } from '../../machines/image/recipe.ts';
+import { run } from '../../machines/real/run.ts';
+import { feedMachines, type Image, supply } from '../data/images/images.ts';
+import type { Bench } from '../data/play.ts';
+import { ensureArchive } from '../debian-archive.ts';
+import { inLanes } from '../lanes.ts';
+import type { App } from './apps.ts';
+import { COMPOSE, IMAGES } from './images/images.ts';
+import { filesOf, PROJECTS, Trial } from './trial.ts';
+
+const COMPOSE_FOLDER = '/srv/projects';
+
+/** Takes all projects through each step together, so that they share one cluster and each kill. */
+export class Judge {
+  readonly trials: readonly Trial[];
+  readonly images: readonly Image[];
+  readonly #bench: Bench;
+  readonly #docker: DockerRelease;
+
+  private constructor(trials: readonly Trial[], images: readonly Image[], bench: Bench, docker: DockerRelease) {
+    this.trials = trials;
+    this.images = images;
+    this.#bench = bench;
+    this.#docker = docker;
+  }
+
+  static async create(apps: readonly App[], bench: Bench, docker: DockerRelease): Promise<Judge> {
+    const { committed } = await bench.stage.store.load();
+    const trials = apps.map((app) => new Trial(app, bench, committed?.deployment.ingress?.dnsName));
+    const text = JSON.stringify(await Promise.all(apps.map(filesOf)));
+    const images = IMAGES.filter(({ name }) => text.includes(` ${name}`));
+    return new Judge(trials, images, bench, docker);
+  }
+
+  async supplyImages(): Promise<void> {
+    const { stage, progress } = this.#bench;
+    const supplied = inLanes(this.images, (image) => supply(stage.lab.state.name, image, this.#docker));
+    await progress.during(`the machines get ${this.images.length} images`, supplied);
+  }
+
+  async runCompose(): Promise<void> {
+    const { stage, directory } = this.#bench;
+    const projects = join(directory, 'projects.tar');
+    // The first user of a computer has this id, and Node-RED's image relies on that.
+    await run('tar', ['-c', '--owner=:1000', '--group=:1000', '-f', projects, '-C', PROJECTS, '.']);
+    const unpack = ['sh', '-c', 'mkdir -p "$0" && tar -x -C "$0"', COMPOSE_FOLDER];
+    for (const archive of [await ensureArchive(COMPOSE), projects])
+      await feedMachines(stage.lab.state.name, archive, unpack);
+    await inLanes(this.trials, (trial) => trial.underCompose(COMPOSE_FOLDER));
+  }
+
+  async deployAndUpdate(): Promise<void> {
+    await inLanes(this.trials, async (trial) => {
+      await trial.deploy();
+      await trial.deployAgain();
+      await trial.update();
+    });
+  }
+
+  /** Kills all machines of each group, one group after the other. */
+  async kill(...groups: readonly string[]): Promise<void> {
+    const { stage, progress } = this.#bench;
+    for (const group of groups) {
+      await Promise.all((await stage.machines.running(group)).map(({ id }) => stage.kill(id)));
+      await waitUntilWhole(stage, `the killed ${group} are replaced`, progress);
+      await this.supplyImages();
+    }
+    await Promise.all(this.trials.map((trial) => trial.afterKill()));
+  }
+}

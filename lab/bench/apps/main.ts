@@ -1,0 +1,80 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { table } from '../../../lib/cli/layout.ts';
+import { UsageError } from '../../cli/usage-error.ts';
+import { deployedStage } from '../../demo/deployed-stage.ts';
+import { Progress } from '../../demo/progress.ts';
+import { type Options, readOptions } from '../row-options.ts';
+import { withLab } from '../with-lab.ts';
+import { APPS, type App } from './apps.ts';
+import { Judge } from './judge.ts';
+import { COLUMNS } from './trial.ts';
+
+const NAME = `judge-apps-${process.pid}`;
+const SPEC = `
+cluster: apps
+network: { cidr: 10.84.0.0/16 }
+ingress: {}
+groups:
+  managers: { flavor: swarm-manager, allocation: { logicalIds: [10.84.0.10] } }
+  workers: { flavor: swarm-worker, allocation: { logicalIds: [10.84.0.20] } }
+`;
+const ROW_LINES = table(
+  ['ROW', 'PROJECT'],
+  APPS.map(({ name, what }) => [name, what]),
+  '  ',
+);
+const HELP = `Usage: npm run judge:apps -- [ROW…] [options]
+
+Runs projects with real programs under "docker compose up" and under "everswarm deploy", in a lab.
+Needs root on Linux, and micromamba for Docker Compose and Traefik. Without a ROW, it runs all.
+
+${ROW_LINES.join('\n')}
+
+  --docker WHICH  Docker on the machines: recent (26.1, the default) or newest (28.5)
+  --verbose       print the output of each command
+  --help          show this help
+
+Exit codes: 0 every cell says yes, 1 a cell says NO, 2 wrong usage.`;
+
+async function judgeApps(
+  { rows, verbose, docker }: Options<App>,
+  directory: string,
+  progress: Progress,
+): Promise<void> {
+  progress.heading('Deploying the cluster');
+  const spec = join(directory, 'swarm.yaml');
+  await writeFile(spec, SPEC);
+  const stage = await deployedStage(NAME, progress, { spec, output: join(directory, 'cdk.out') });
+  const judge = await Judge.create(rows, { stage, progress, directory, verbose }, docker);
+  await judge.supplyImages();
+
+  progress.heading('docker compose up');
+  await judge.runCompose();
+  progress.heading('everswarm deploy');
+  await judge.deployAndUpdate();
+  progress.heading('Killing each machine');
+  await judge.kill('workers', 'managers');
+  stage.close();
+
+  for (const { app, faults } of judge.trials.filter(({ faults }) => faults.length > 0)) {
+    progress.heading(`Wrong in ${app.name}`);
+    progress.say(faults.join('\n\n'));
+    process.exitCode = 1;
+  }
+  progress.heading(`Results after ${Math.round(progress.seconds)} s`);
+  const cells = judge.trials.map(({ app, cells }) => [app.name, ...COLUMNS.map((column) => cells.get(column) ?? '-')]);
+  progress.say(table(['ROW', ...COLUMNS.map((column) => column.toUpperCase())], cells).join('\n'));
+}
+
+try {
+  const options = readOptions(process.argv.slice(2), APPS, HELP);
+  const progress = new Progress(process.stdout, { coloured: false });
+  if (options.help) console.log(HELP);
+  else
+    await withLab({ name: NAME, docker: options.docker }, progress, (folder) => judgeApps(options, folder, progress));
+} catch (error) {
+  if (!(error instanceof UsageError)) throw error;
+  console.error(error.message);
+  process.exitCode = 2;
+}

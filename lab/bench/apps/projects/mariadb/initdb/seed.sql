@@ -1,0 +1,3 @@
+-- Stands for a large import.
+do sleep(20);
+create table notes (note text);

@@ -1,0 +1,1 @@
+module.exports = { editorTheme: { page: { title: 'release-1' } } };

@@ -1,0 +1,2 @@
+<?php
+header('X-Release: release-1');

@@ -1,0 +1,2 @@
+<?php
+// Hides the list of files.

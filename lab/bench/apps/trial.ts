@@ -1,0 +1,195 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { join, relative } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ClaimError } from '../../demo/progress.ts';
+import type { Bench } from '../data/play.ts';
+import { type Ended, Project } from '../data/project.ts';
+import { Score } from '../data/score.ts';
+import type { App } from './apps.ts';
+import { onManager, Visitor } from './visitor.ts';
+
+export const PROJECTS = join(import.meta.dirname, 'projects');
+export const COLUMNS = ['Compose', 'Everswarm', 'unchanged', 'update', 'after a kill'] as const;
+export type Column = (typeof COLUMNS)[number];
+
+/** `docker compose up` doesn't wait for a project, and nothing does after a kill. */
+const START_SECONDS = 240;
+/** `deploy` has waited, but it can't know when a service without a health check is ready. */
+const AFTER_DEPLOY_SECONDS = 90;
+
+/** The files of a project by their paths. */
+export async function filesOf({ name }: App): Promise<Readonly<Record<string, string>>> {
+  const folder = join(PROJECTS, name);
+  const entries = await readdir(folder, { recursive: true, withFileTypes: true });
+  const paths = entries.filter((one) => one.isFile()).map((one) => join(one.parentPath, one.name));
+  return Object.fromEntries(
+    await Promise.all(paths.map(async (path) => [relative(folder, path), await readFile(path, 'utf8')])),
+  );
+}
+
+/** One row of the table. Each public method fills one cell. */
+export class Trial {
+  readonly app: App;
+  readonly cells = new Map<Column, string>();
+  readonly project: Project;
+  readonly #bench: Bench;
+  readonly #score: Score;
+  readonly #host: string;
+  readonly #balancer: string | undefined;
+  readonly #files = ['compose.yaml'];
+  #hasStored = false;
+
+  /** @param balancer the name of the cluster's load balancer, if it has one */
+  constructor(app: App, bench: Bench, balancer: string | undefined) {
+    const { stage, progress, directory, verbose } = bench;
+    const onEnded = ({ transcript }: Ended): void =>
+      progress.say(
+        `${app.name}: ${verbose ? transcript.replaceAll('\n', '\n    ') : transcript.split('\n', 1).join()}`,
+      );
+    this.app = app;
+    this.#bench = bench;
+    this.#score = new Score(app.name, app.what);
+    this.#host = `${app.name}.example.com`;
+    this.#balancer = balancer;
+    this.project = new Project({ stage, score: this.#score, directory, onEnded }, app.name);
+  }
+
+  /** What went wrong, with the output that shows it. */
+  get faults(): readonly string[] {
+    return this.#score.faults;
+  }
+
+  /** @param folder has `docker-compose` and the projects, on the first manager */
+  async underCompose(folder: string): Promise<void> {
+    const { stage } = this.#bench;
+    // The machines have no buildx.
+    const program = ['env', 'DOCKER_BUILDKIT=0', `${folder}/docker-compose`];
+    const compose = (...words: readonly string[]) =>
+      onManager(stage, () => [...program, '--project-directory', join(folder, this.app.name), ...words]);
+    await this.#judge('Compose', async () => {
+      try {
+        await compose('up', '--detach');
+        await this.#store('first', START_SECONDS, new Visitor(stage, { host: this.#host, port: this.app.port }));
+      } catch (error) {
+        throw new ClaimError(messageOf(error), `\n${await compose('logs', '--tail=20')}`);
+      }
+    });
+    await compose('down', '--volumes', '--timeout=0');
+  }
+
+  async deploy(): Promise<void> {
+    await this.#judge('Everswarm', async () => {
+      await this.project.commit(await filesOf(this.app));
+      await this.#giveAddress();
+      const ended = await this.#deploy();
+      // A project that runs after a failed deployment still gets its other cells.
+      const stored = this.#store('first', AFTER_DEPLOY_SECONDS).then(() => {
+        this.#hasStored = true;
+      });
+      await stored.finally(() => succeeded(ended));
+    });
+  }
+
+  async deployAgain(): Promise<void> {
+    if (!this.#hasStored) return;
+    await this.#judge('unchanged', async () => {
+      const before = await this.project.tasks();
+      const ended = succeeded(await this.#deploy());
+      if (!ended.text.includes('nothing to change') || (await this.project.tasks()) !== before)
+        throw new ClaimError('a second deployment changes nothing', ended.transcript);
+    });
+  }
+
+  async update(): Promise<void> {
+    if (!this.#hasStored) return;
+    await this.#judge('update', async () => {
+      for (const path of Object.keys(await filesOf(this.app))) {
+        const text = await readFile(join(this.project.folder, path), 'utf8');
+        if (text.includes('release-1')) await this.project.commit({ [path]: text.replace('release-1', 'release-2') });
+      }
+      succeeded(await this.#deploy());
+      await eventually(AFTER_DEPLOY_SECONDS, () => this.#expect(this.#visitor, 'first', 'release-2'));
+    });
+  }
+
+  async afterKill(): Promise<void> {
+    if (!this.#hasStored) return;
+    await this.#judge('after a kill', async () => {
+      await this.#store('second', START_SECONDS);
+      await this.#expect(this.#visitor, 'first');
+    });
+  }
+
+  get #visitor(): Visitor {
+    return new Visitor(this.#bench.stage, { host: this.#host, port: this.app.port, balancer: this.#balancer });
+  }
+
+  #deploy(): Promise<Ended> {
+    return this.project.deploy(...this.#files.flatMap((file) => ['-f', file]));
+  }
+
+  /** A second file with the address is all that a user adds for Everswarm. */
+  async #giveAddress(): Promise<void> {
+    const { web, isWarned } = this.app;
+    if (web === undefined || this.#balancer === undefined) return;
+    const lines = isWarned
+      ? linesOfWarning(await this.#deploy())
+      : `services: { ${web}: { deploy: { labels: { everswarm.host: ${this.#host} } } } }\n`;
+    await this.project.commit({ 'address.yaml': lines });
+    this.#files.push('address.yaml');
+  }
+
+  async #store(word: string, seconds: number, visitor = this.#visitor): Promise<void> {
+    await eventually(seconds, async () => {
+      await this.app.write(visitor, wordOf(word));
+      await this.#expect(visitor, word, 'release-');
+    });
+  }
+
+  async #expect(visitor: Visitor, word: string, release = ''): Promise<void> {
+    const text = await this.app.read(visitor, wordOf(word));
+    const missing = [wordOf(word), release].find((one) => !text.includes(one));
+    if (missing !== undefined) throw new ClaimError(`the answer has ${missing}`, text.slice(0, 1_000));
+  }
+
+  async #judge(column: Column, step: () => Promise<void>): Promise<void> {
+    const { progress } = this.#bench;
+    const began = progress.seconds;
+    const fault = await step().then(() => undefined, messageOf);
+    const cell = fault === undefined ? `yes, ${Math.round(progress.seconds - began)} s` : 'NO';
+    if (fault !== undefined) this.#score.faults.push(`${column}: ${fault}`);
+    this.cells.set(column, cell);
+    progress.say(
+      `${this.app.name}: ${column}: ${cell}${fault !== undefined && this.#bench.verbose ? `\n${fault}` : ''}`,
+    );
+  }
+}
+
+/** No program says this by itself. */
+const wordOf = (word: string): string => `${word}_note`;
+
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+function succeeded(ended: Ended): Ended {
+  if (ended.code !== 0) throw new ClaimError('deploy succeeds', ended.transcript);
+  return ended;
+}
+
+function linesOfWarning({ transcript }: Ended): string {
+  const [, lines] = /^warning: .*\n(?:.+\n)*?(( +)services:\n(?:\2 .*\n)+)/m.exec(transcript) ?? [];
+  if (lines === undefined) throw new ClaimError('a warning has the lines of an address', transcript);
+  return lines;
+}
+
+/** Repeats a step until it succeeds. @throws its last error */
+async function eventually(seconds: number, step: () => Promise<void>): Promise<void> {
+  const deadline = performance.now() + seconds * 1_000;
+  for (;;) {
+    try {
+      return await step();
+    } catch (error) {
+      if (performance.now() > deadline) throw error;
+    }
+    await sleep(3_000);
+  }
+}
