@@ -10,7 +10,7 @@ import { runCampaign } from './campaign.ts';
 const FROM = 16;
 const LAST = 400;
 /** Without the variants, the campaign ends after this seed, or later when it has seen every kind of action. */
-const AT_LEAST = Math.max(115, ...variants(LAST));
+const AT_LEAST = Math.max(65, ...variants(LAST));
 const STEP = 50;
 
 /**
@@ -28,10 +28,13 @@ const RARE: ReadonlySet<ActionKind> = new Set([
   'unmarkVolume',
 ]);
 
+/** This action needs more than twice as many seeds as all others, so only the whole campaign waits for it. */
+const LATE: readonly ActionKind[] = AT_LEAST < LAST ? ['growDisk'] : [];
+
 const title = 'the controller performs every kind of action and breaks no rule under faults';
 
 it(`${title}: seeds ${FROM} to ${AT_LEAST} or more`, async () => {
-  let missed = keysOf(ACTIONS).filter((kind) => !RARE.has(kind));
+  let missed = keysOf(ACTIONS).filter((kind) => !RARE.has(kind) && !LATE.includes(kind));
   for (let [from, to] = [FROM, AT_LEAST]; missed.length > 0 && from <= LAST; [from, to] = [to + 1, to + STEP]) {
     const wanted = Math.min(to, LAST) - from + 1;
     const { failures, seeds, coverage } = await runCampaign({ from, seeds: wanted, mostFailures: 3 });
