@@ -33,32 +33,27 @@ describe('projects with real programs', { skip: await unfitHost() }, () => {
     );
   }
 
-  /** Another suite has another image with one of these names. */
-  async function forgetImages(): Promise<void> {
-    const { machines, engines } = get().stage;
-    const running = (await machines.all()).filter(({ state }) => state === 'running');
-    const words = ['docker', 'rmi', '--force', ...judge.images.map(({ name }) => name)];
-    await Promise.all(running.map(({ id }) => engines.run(id, words)));
-  }
-
   before(async () => {
     const { stage, progress } = get();
     directory = await mkdtemp(join(tmpdir(), 'everswarm-apps-'));
     const apps = APPS.filter(({ name }) => name in VOLUMES);
     judge = await Judge.create(apps, { stage, progress, directory, verbose: false }, DEFAULT_DOCKER);
     assert.equal(judge.trials.length, 3);
-    await forgetImages();
     await judge.supplyImages();
   });
 
   after(async () => {
+    const { stage } = get();
     const removed = judge.trials.map(async ({ project }) => {
       await project.everswarm('remove', project.stack, '--yes');
       const { code, transcript } = await project.everswarm('volumes', 'delete', VOLUMES[project.stack] ?? '', '--yes');
       assert.equal(code, 0, transcript);
     });
-    await wakeOften(get().stage, Promise.all(removed));
-    await forgetImages();
+    await wakeOften(stage, Promise.all(removed));
+    // Another suite has another image with one of these names.
+    const running = (await stage.machines.all()).filter(({ state }) => state === 'running');
+    const words = ['docker', 'rmi', '--force', ...judge.images.map(({ name }) => name)];
+    await Promise.all(running.map(({ id }) => stage.engines.run(id, words)));
     await rm(directory, { recursive: true, force: true });
   });
 

@@ -59,13 +59,12 @@ export class Judge {
     });
   }
 
-  /** Kills all machines of each group, one group after the other. */
+  /** Kills all machines of each group, one group after the other. Only logical IDs keep their images. */
   async kill(...groups: readonly string[]): Promise<void> {
     const { stage, progress } = this.#bench;
     for (const group of groups) {
       await Promise.all((await stage.machines.running(group)).map(({ id }) => stage.kill(id)));
       await waitUntilWhole(stage, `the killed ${group} are replaced`, progress);
-      await this.supplyImages();
     }
     await Promise.all(this.trials.map((trial) => trial.afterKill()));
   }

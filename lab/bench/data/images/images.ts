@@ -59,7 +59,7 @@ export const SQLITE: Image = {
   settings: [],
 };
 
-/** Gives an image to the machines of a lab that lack it, because they can't reach a registry. */
+/** Gives an image to the machines of a lab, because they can't reach a registry. */
 export async function supply(
   lab: string,
   { name, recipe, settings: all }: Image,
@@ -68,8 +68,7 @@ export async function supply(
   // Docker 20.10 can't import this setting.
   const settings = all.filter((one) => docker !== 'oldest' || !one.startsWith('STOPSIGNAL'));
   const words = ['docker', 'import', ...settings.flatMap((one) => ['--change', one]), '-', name];
-  const script = 'docker image inspect "$0" > /dev/null 2>&1 || "$@"';
-  await feedMachines(lab, await ensureArchive(recipe), ['sh', '-c', script, name, ...words]);
+  await feedMachines(lab, await ensureArchive(recipe), words);
 }
 
 /** Runs a command on each machine of a lab, with a file of this computer as its input. */
