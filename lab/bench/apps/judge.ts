@@ -63,7 +63,10 @@ export class Judge {
   async kill(...groups: readonly string[]): Promise<void> {
     const { stage, progress } = this.#bench;
     for (const group of groups) {
-      await Promise.all((await stage.machines.running(group)).map(({ id }) => stage.kill(id)));
+      const machines = await stage.machines.running(group);
+      // Linux flushes files after 30 s by default, but this computer may wait much longer.
+      await Promise.all(machines.map(({ id }) => stage.engines.run(id, ['sync'])));
+      await Promise.all(machines.map(({ id }) => stage.kill(id)));
       await waitUntilWhole(stage, `the killed ${group} are replaced`, progress);
     }
     await Promise.all(this.trials.map((trial) => trial.afterKill()));

@@ -17,6 +17,10 @@ const START_SECONDS = 240;
 /** `deploy` has waited, but it can't know when a service without a health check is ready. */
 const AFTER_DEPLOY_SECONDS = 90;
 
+/** The lab is removed at the end, and the cause of a fault with it. */
+const EVIDENCE = `docker stack ps --no-trunc --format '{{.Name}} {{.Node}} {{.CurrentState}} {{.Error}}' "$0"
+for one in $(docker stack services --quiet "$0"); do timeout 10 docker service logs --tail 20 "$one"; done 2>&1; true`;
+
 /** The files of a project by their paths. */
 export async function filesOf({ name }: App): Promise<Readonly<Record<string, string>>> {
   const folder = join(PROJECTS, name);
@@ -115,8 +119,13 @@ export class Trial {
   async afterKill(): Promise<void> {
     if (!this.#hasStored) return;
     await this.#judge('after a kill', async () => {
-      await this.#store('second', START_SECONDS);
-      await this.#expect(this.#visitor, 'first');
+      try {
+        await this.#store('second', START_SECONDS);
+        await this.#expect(this.#visitor, 'first');
+      } catch (error) {
+        const evidence = await onManager(this.#bench.stage, () => ['sh', '-c', EVIDENCE, this.project.stack]);
+        throw new ClaimError(messageOf(error), `\n${evidence}`);
+      }
     });
   }
 

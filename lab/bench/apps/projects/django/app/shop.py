@@ -14,7 +14,7 @@ from django.urls import path
 USER, PASSWORD = os.environ['POSTGRES_USER'], os.environ['POSTGRES_PASSWORD']
 DATABASE = {'ENGINE': 'django.db.backends.postgresql', 'HOST': 'db', 'NAME': USER, 'USER': USER, 'PASSWORD': PASSWORD}
 settings.configure(ALLOWED_HOSTS=['*'], DATABASES={'default': DATABASE}, ROOT_URLCONF=__name__, SECRET_KEY='shop',
-                   TIME_ZONE='UTC')
+                   TIME_ZONE='UTC', DEBUG=True)
 application = get_wsgi_application()
 queue = Celery('shop', broker='redis://redis')
 
