@@ -180,6 +180,8 @@ describe('real machines', { skip: await unfitHost() }, () => {
     await fleet.setNetwork('i-0b', 'down');
     assert.deepEqual([await reached(), fleet.isReachable('i-0b')], [false, false]);
     await fleet.setNetwork('i-0b', 'up');
+    // Linux repeats the lost ping's ARP request only after a second, when the next ping has given up.
+    assert.equal((await fleet.exec('i-0a2', ['ip', 'neigh', 'flush', 'to', WORKER])).code, 0);
     assert.deepEqual([await reached(), fleet.isReachable('i-0b')], [true, true]);
   });
 
