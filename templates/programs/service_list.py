@@ -68,28 +68,22 @@ class Service:
         wanted = [task for task in slot if task["DesiredState"] in ("running", "complete")]
         return any(state(task) == "running" and self.is_up(task) for task in wanted)
 
-    def lived(self, task: Json) -> int:
-        return seconds(task["UpdatedAt"]) - seconds(task["CreatedAt"]) - self.delay()
+    def failures(self, slot: list[Json]) -> list[Json]:
+        def is_brief(task: Json) -> bool:
+            lived = seconds(task["UpdatedAt"]) - seconds(task["CreatedAt"]) - self.delay()
+            return lived < BRIEF and self.delay() < BRIEF
 
-    def repeated(self, slot: list[Json]) -> list[Json]:
-        """The tasks that have exited with 0, and that Swarm has started again without a long delay."""
         def is_restarted(index: int) -> bool:
             """A deployment runs a finished task again too, but later or with another spec."""
             if index == 0 or slot[index - 1]["Spec"] != slot[index]["Spec"]:
                 return False
             return seconds(slot[index - 1]["CreatedAt"]) - seconds(slot[index]["UpdatedAt"]) <= 2
 
-        done = [task for index, task in enumerate(slot) if state(task) == "complete" and is_restarted(index)]
-        return done if self.delay() < BRIEF else []
-
-    def failures(self, slot: list[Json]) -> list[Json]:
-        brief = [task for task in self.repeated(slot) if self.lived(task) < BRIEF]
-        return [task for task in slot if state(task) in ("failed", "rejected") or task in brief]
-
-    def repeats(self, slot: list[Json]) -> bool:
-        """Whether its last run has ended by itself a short while ago, and the next one has followed."""
-        last = [task for task in slot[1:2] if task in self.repeated(slot) and state(slot[0]) not in ENDED]
-        return any(max(self.lived(task), self.now - seconds(task["UpdatedAt"])) < FORGOTTEN for task in last)
+        return [
+            task for index, task in enumerate(slot)
+            if state(task) in ("failed", "rejected")
+            or (state(task) == "complete" and is_brief(task) and is_restarted(index))
+        ]
 
     def is_done(self, slot: list[Json]) -> bool:
         """True also while Swarm waits to start the next round of a task that has done its work."""
@@ -162,7 +156,6 @@ class Service:
             "q": ONCE in labels or RUN in labels or labels.get(opt_out[0]) == opt_out[1],
             "j": SCHEDULE in labels or RUN in labels,
             "r": any(label in labels for label in SCALING),
-            "a": any(map(self.repeats, slots)),
         }
         mode = "replicated" if "Replicated" in spec["Mode"] else "global" if "Global" in spec["Mode"] else "job"
         ages = ",".join(str(max(0, self.now - seconds(task["UpdatedAt"]))) for task in failures)
@@ -172,7 +165,7 @@ class Service:
             "".join(flag for flag, is_set in flags.items() if is_set), ages, end_of(failures[0]) if failures else "",
         ]
         is_suspect = not flags["q"] and (running < wanted or len(failures) > 0)
-        urgency = 0 if is_suspect else 1 if ADDRESS in labels or flags["j"] or flags["r"] or flags["a"] else 2
+        urgency = 0 if is_suspect else 1 if ADDRESS in labels or flags["j"] or flags["r"] else 2
         return urgency, " ".join(str(word) or "-" for word in words)
 
 
@@ -195,6 +188,3 @@ def main() -> None:
     ranked = [Service(one, nodes, now).line(tasks.get(one["ID"], []), opt_out) for one in services]
     lines = [line for _, line in sorted(ranked)]
     print_packed("services", lines, MOST_LINES)
-
-
-main()

@@ -23,6 +23,7 @@ describe('a command line that is newer than the cluster', () => {
   it('knows the documents that the released version deploys', () => {
     assert.equal(formerDocument('demo', 'probe').name, 'everswarm-demo-probe-db1fe5acf8fa');
     assert.equal(formerDocument('demo', 'prove').name, 'everswarm-demo-prove-7647db32c157');
+    assert.equal(formerDocument('demo', 'services').name, 'everswarm-demo-services-6e3f3b600119');
   });
 
   for (const refusal of ['InvalidDocument', 'AccessDeniedException']) {
