@@ -98,12 +98,12 @@ describe('an HTTPS listener', { skip: await unfitHost() }, () => {
 
   it('keeps open connections when its rules change, and follows them', async () => {
     const session = connectHttp2(`https://${address}`, { ca, servername: HOST });
-    const open = session.request({ ':path': '/slow/1000', ':authority': HOST });
+    const open = text(session.request({ ':path': '/slow/1000', ':authority': HOST }));
     await sleep(300);
     await vpc.traffic.apply(secure(group([SECOND], [FIRST]), { ...TLS, names: [...TLS.names, 'example.org'] }));
     assert.equal(targetOf(await get()), SECOND);
     assert.equal((await get('/', { host: 'example.org' })).status, 404);
-    assert.match(await text(open), new RegExp(FIRST));
+    assert.match(await open, new RegExp(FIRST));
     session.close();
   });
 
