@@ -3,7 +3,16 @@ import { age } from '../../../words.ts';
 import type { Adjusted, Adjustment, PlannedService } from '../adjust-specs.ts';
 import { usesHostNetwork } from '../safety/condition.ts';
 import { at, numberAt, type ServiceSpec, textAt } from '../service-spec.ts';
-import { HOSTNAME, hasCheck, LONG_START, PACE, PERIOD, settingOf, staysUp } from '../start/check-settings.ts';
+import {
+  HOSTNAME,
+  hasCheck,
+  LONG_START,
+  PACE,
+  PERIOD,
+  settingOf,
+  staysUp,
+  withAskedStart,
+} from '../start/check-settings.ts';
 import { outlineOf } from '../volumes/mounts.ts';
 import { withValue } from '../write-service.ts';
 import type { Change } from './change.ts';
@@ -58,7 +67,7 @@ export const keepDefaults: Adjustment = ({ spec: given, current }) => {
 export function addDefaults(service: PlannedService, { asked, image, getsTasks }: Change): Adjusted {
   const { name, current } = service;
   if (!servesDisk(service.spec)) return {};
-  const own = [PERIOD, PACE].reduce((spec, path) => withValue(spec, path, at(asked, ...path)), service.spec);
+  const own = withAskedStart(service.spec, asked);
   const startLimit = keepsLimits(own) ? undefined : startLimitOf(own, image);
   if (!getsTasks) {
     const isShort = startLimit !== undefined && lacksStartPeriod(current ?? service.spec, image);

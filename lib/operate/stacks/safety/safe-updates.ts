@@ -1,11 +1,11 @@
 import { endingServices } from '../../../compose/order/start-order.ts';
 import { ADDRESS_LABELS } from '../../../names.ts';
-import { isScheduled } from '../../jobs/template.ts';
 import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
 import { replicasOf } from '../compare-specs.ts';
 import { at, listAt, numberAt, type ServiceSpec, textAt } from '../service-spec.ts';
+import { staysUp } from '../start/check-settings.ts';
 import { withValue } from '../write-service.ts';
-import { hasHealthcheck, isJob, runsOnce, usesHostNetwork } from './condition.ts';
+import { hasHealthcheck, usesHostNetwork } from './condition.ts';
 import { hasRoomForAnother } from './places.ts';
 import type { Situation } from './situation.ts';
 
@@ -36,7 +36,7 @@ const DEFAULTS: readonly Setting[] = [
 export function safeUpdates(situation: Situation): Adjustment {
   return (service, surroundings) => {
     const { spec, current } = service;
-    if (isJob(spec) || runsOnce(spec) || isScheduled(spec)) return {};
+    if (!staysUp(spec)) return {};
     if (current !== undefined) {
       // A default alone is no reason to write to a service. Swarm takes it from the new spec, so it can wait for that.
       const asNow = withDefaults(

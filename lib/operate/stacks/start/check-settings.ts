@@ -1,7 +1,8 @@
 import type { ImageSeen } from '../../../compose/mounts/evidence/image.ts';
 import { isScheduled } from '../../jobs/template.ts';
 import { isJob, runsOnce } from '../safety/condition.ts';
-import { listAt, numberAt, type ServiceSpec } from '../service-spec.ts';
+import { at, listAt, numberAt, type ServiceSpec } from '../service-spec.ts';
+import { withValue } from '../write-service.ts';
 
 export const HOSTNAME = ['TaskTemplate', 'ContainerSpec', 'Hostname'] as const;
 export const CHECK = ['TaskTemplate', 'ContainerSpec', 'Healthcheck'] as const;
@@ -39,4 +40,9 @@ export function hasCheck(spec: ServiceSpec, image: ImageSeen | undefined): boole
 /** The engine takes each setting from the service, or else from the image. */
 export function settingOf(spec: ServiceSpec, image: ImageSeen | undefined, name: keyof typeof DOCKERS): number {
   return numberAt(spec, ...CHECK, name) || image?.check?.[name] || DOCKERS[name];
+}
+
+/** Drops the start period and the pace that a default has set. @param asked what Docker made of the files */
+export function withAskedStart(spec: ServiceSpec, asked: ServiceSpec): ServiceSpec {
+  return [PERIOD, PACE].reduce((one, path) => withValue(one, path, at(asked, ...path)), spec);
 }

@@ -4,7 +4,17 @@ import type { Change } from '../data/change.ts';
 import { servesDisk } from '../data/disk-defaults.ts';
 import { at, numberAt, type ServiceSpec } from '../service-spec.ts';
 import { withValue } from '../write-service.ts';
-import { EARLY, hasCheck, LONG_START, PACE, PERIOD, settingOf, staysUp, testOf } from './check-settings.ts';
+import {
+  EARLY,
+  hasCheck,
+  LONG_START,
+  PACE,
+  PERIOD,
+  settingOf,
+  staysUp,
+  testOf,
+  withAskedStart,
+} from './check-settings.ts';
 
 /** With such an interval, a task is found soon enough. */
 const SHORT_INTERVAL = 5e9;
@@ -44,9 +54,7 @@ export function addEarlyChecks(
   { engine }: Surroundings,
 ): Adjusted {
   if (!getsTasks || !staysUp(spec)) return {};
-  const own = servesDisk(spec)
-    ? spec
-    : [PERIOD, PACE].reduce((one, path) => withValue(one, path, at(asked, ...path)), spec);
+  const own = servesDisk(spec) ? spec : withAskedStart(spec, asked);
   // An unknown image may have a longer start period.
   const isKnown = image !== undefined || Boolean(at(own, ...PERIOD));
   const isLate = settingOf(asked, image, 'StartInterval') === 0 && settingOf(asked, image, 'Interval') > SHORT_INTERVAL;

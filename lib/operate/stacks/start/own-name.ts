@@ -34,8 +34,8 @@ function askedName(service: PlannedService, image: ImageSeen | undefined): strin
   return hostsIn(command).find((host) => names.includes(host));
 }
 
-function onLoopback(spec: ServiceSpec, test: readonly string[], name: string): ServiceSpec {
-  return withValue(spec, TEST, withHost(test, name, LOOPBACK));
+function onLoopback(spec: ServiceSpec, name: string): ServiceSpec {
+  return withValue(spec, TEST, withHost(listAt(spec, ...TEST).map(String), name, LOOPBACK));
 }
 
 /** Leaves a running service what `answerOwnName` has given it, so that an unchanged file restarts nothing. */
@@ -46,7 +46,7 @@ export const keepOwnName: Adjustment = (service, { evidence }) => {
   const [name, test, hostname = ''] = [askedName(service, image), testOf(spec, image), textAt(current, ...HOSTNAME)];
   const isNeeded = test === undefined ? namesOf(service).includes(hostname) : name === hostname;
   if (isNeeded && !at(spec, ...HOSTNAME)) return { spec: withValue(spec, HOSTNAME, hostname) };
-  const changed = name === undefined ? spec : onLoopback(spec, listAt(spec, ...TEST).map(String), name);
+  const changed = name === undefined ? spec : onLoopback(spec, name);
   return `${at(changed, ...TEST)}` === `${at(current, ...TEST)}` ? { spec: changed } : {};
 };
 
@@ -65,7 +65,7 @@ export function answerOwnName(service: PlannedService, { image, getsTasks }: Cha
   }
   const test = listAt(spec, ...TEST).map(String);
   if (`${withHost(test, name, LOOPBACK)}` !== `${test}`) {
-    return { spec: onLoopback(spec, test, name), lines: [`its health check asks ${LOOPBACK} in the place of ${name}`] };
+    return { spec: onLoopback(spec, name), lines: [`its health check asks ${LOOPBACK} in the place of ${name}`] };
   }
   const what = `the health check of ${service.name} asks ${name}, which leads to a task only after it is healthy`;
   return { notes: [`${what}; let it ask ${LOOPBACK}`] };

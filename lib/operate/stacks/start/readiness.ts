@@ -57,10 +57,13 @@ export class Readiness {
   readonly #written: ReadonlyMap<string, StackChange>;
   readonly #stack: string;
   readonly #needs: Needs;
+  /** The same by the service that is needed. */
+  readonly #wishes: Needs;
   readonly #examine: Examine;
 
   constructor(plan: Pick<StackPlan, 'stack' | 'changes'>, needs: Needs, examine: Examine) {
     this.#written = new Map(writtenServices(plan).map((change) => [change.name, change]));
+    this.#wishes = Map.groupBy([...needs.values()].flat(), ({ service }) => service);
     [this.#stack, this.#needs, this.#examine] = [plan.stack, needs, examine];
   }
 
@@ -72,11 +75,10 @@ export class Readiness {
     const isEarly = check.isEarly && now - this.#sightingOf(task).startedAt < check.interval;
     // After Ctrl-C, the next command doesn't know that the disk is new.
     const isYoung = disks !== undefined && update === undefined && now - changedAt < LONG_START / 1e6;
-    const isFirst = isYoung || (this.#written.get(name)?.watch?.newDisks ?? []).length > 0;
-    const isAwaited = [...this.#needs.values()]
-      .flat()
-      .some((need) => need.service === name && need.until === 'healthy');
-    const mayImport = check.asksDatabase ? isFirst || isEarly : isFirst && isEarly && this.#isNeeded(name);
+    const isFirst = isYoung || this.#hasNewDisk(name);
+    const wishes = this.#wishes.get(name) ?? [];
+    const isAwaited = wishes.some(({ until }) => until === 'healthy');
+    const mayImport = check.asksDatabase ? isFirst || isEarly : isFirst && isEarly && wishes.length > 0;
     if (!mayImport && !(isEarly && isAwaited)) return undefined;
     const listens = await this.#listens(task, now);
     if (mayImport && listens === false) return 'imports';
@@ -120,13 +122,12 @@ export class Readiness {
       if (needs.some(({ service, until }) => service === other && until === 'healthy')) return false;
       if (reached.has(other) || named.includes(other)) return true;
       // The app's code can name its database, too.
-      const hasNewDisk = (this.#written.get(other)?.watch?.newDisks ?? []).length > 0;
-      return hasNewDisk && !reachedFrom(this.#needs, [other]).has(name);
+      return this.#hasNewDisk(other) && !reachedFrom(this.#needs, [other]).has(name);
     });
   }
 
-  #isNeeded(name: string): boolean {
-    return [...this.#needs.values()].flat().some(({ service }) => service === name);
+  #hasNewDisk(name: string): boolean {
+    return (this.#written.get(name)?.watch?.newDisks ?? []).length > 0;
   }
 
   /** Also notes when its tasks start, because a healthy task no longer shows that. */
