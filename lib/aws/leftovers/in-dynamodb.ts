@@ -2,7 +2,6 @@ import {
   type BackupSummary,
   DeleteTableCommand,
   DescribeTableCommand,
-  ListBackupsCommand,
   ListTablesCommand,
   ListTagsOfResourceCommand,
 } from '@aws-sdk/client-dynamodb';
@@ -11,6 +10,7 @@ import { GIB } from '../../spec/cost/stored-items.ts';
 import { tagOf } from '../calls/aws-fields.ts';
 import { isNotFound } from '../errors.ts';
 import { protectTable } from '../store/protect-table.ts';
+import { listTableBackups } from '../store/table-backups.ts';
 import { type History, idsOf } from './history.ts';
 import type { Leftover, RegionAccess } from './leftover.ts';
 
@@ -19,7 +19,7 @@ export async function leftTables(aws: RegionAccess, cluster: string, history: Hi
   const found: Leftover[] = [];
   for (const name of await tableNames(aws)) found.push(...(await ownTable(aws, cluster, name)));
   const names = new Set([...found.map(({ id }) => id), ...idsOf(history, 'AWS::DynamoDB::Table')]);
-  for (const name of names) found.push(...(await backupsOf(aws, name)).map(leftBackup));
+  for (const name of names) found.push(...(await listTableBackups(aws.dynamo, name, 'ALL')).map(leftBackup));
   return found;
 }
 
@@ -50,19 +50,6 @@ async function ownTable(aws: RegionAccess, cluster: string, TableName: string): 
     if (isNotFound(error)) return [];
     throw error;
   }
-}
-
-async function backupsOf({ dynamo }: RegionAccess, TableName: string): Promise<BackupSummary[]> {
-  const backups: BackupSummary[] = [];
-  let from: string | undefined;
-  do {
-    const page = await dynamo.send(
-      new ListBackupsCommand({ TableName, BackupType: 'ALL', ExclusiveStartBackupArn: from }),
-    );
-    backups.push(...(page.BackupSummaries ?? []));
-    from = page.LastEvaluatedBackupArn;
-  } while (from !== undefined);
-  return backups;
 }
 
 /** DynamoDB's own backup of a deleted table is free, and only DynamoDB can delete it. */

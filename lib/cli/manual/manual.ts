@@ -38,8 +38,15 @@ export interface PageFile {
   readonly file: string;
 }
 
+let listed: readonly PageFile[] | undefined;
+
 /** All pages in the order of reading, without the decisions of the developers. */
 export function pageFiles(): readonly PageFile[] {
+  listed ??= listPages();
+  return listed;
+}
+
+function listPages(): readonly PageFile[] {
   if (MANUAL === undefined) return [];
   const pagesIn = (path: string) =>
     readdirSync(path)

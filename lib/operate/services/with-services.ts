@@ -16,7 +16,8 @@ export async function withServices(
   return { ...listed, stacks };
 }
 
-async function withList(operator: Pick<Operator, 'run'>, situation: Situation): Promise<Situation> {
+/** Adds only the manager's list. */
+export async function withList(operator: Pick<Operator, 'run'>, situation: Situation): Promise<Situation> {
   const { swarm, committed, records } = situation.cluster;
   if (!situation.asked || !hasSwarm(committed.spec) || records.genesis === undefined) return situation;
   if (swarm.kind !== 'quorum') return { ...situation, services: { seen: false, reason: 'no leader can list them' } };

@@ -2,6 +2,7 @@
  * Grows disks before a deployment changes any service. On a full disk, a release step or a new task would fail, and Swarm
  * would roll the update back together with the new size.
  */
+
 import { volumeSubject } from '../../cluster/disks/disks.ts';
 import { type DiskWish, diskLabel, wishText } from '../../cluster/disks/labels.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
@@ -9,6 +10,7 @@ import { readSituation } from '../../operate/situation.ts';
 import type { Dialogue } from '../dialogue.ts';
 import type { PlanOptions, StackPlan } from '../plan/stack-plan.ts';
 import { runDocker } from '../swarm/manager.ts';
+import { ONE_COMMAND_LABEL } from '../swarm/service-spec.ts';
 import { type ManagerSession, withAnyManager } from '../swarm/session.ts';
 import type { Deployment } from '../tools.ts';
 import { readStack } from '../verdict/follow-stack.ts';
@@ -51,7 +53,10 @@ export async function growDisks(deployment: Tools, growth: Growth, watcher: Watc
   // The controller reads wishes only from services. This one has no task. If it stays, its first label lets `once.py`
   // remove it.
   const name = `everswarm-grow-${deployment.newId().slice(0, 8)}`;
-  const labels = ['everswarm.once=', ...growth.wishes.map((wish) => `${diskLabel(wish.volume)}=${wishText(wish)}`)];
+  const labels = [
+    `${ONE_COMMAND_LABEL}=`,
+    ...growth.wishes.map((wish) => `${diskLabel(wish.volume)}=${wishText(wish)}`),
+  ];
   const options = ['--detach', '--no-resolve-image', '--replicas=0', ...labels.map((label) => `--label=${label}`)];
   const { exitCode, stderr } = await docker('service', 'create', `--name=${name}`, ...options, 'none');
   try {

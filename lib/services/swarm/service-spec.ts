@@ -218,3 +218,6 @@ export const CONSTRAINTS = ['TaskTemplate', 'Placement', 'Constraints'] as const
 export function shortName(name: string, stack: string): string {
   return name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
 }
+
+/** Marks a service that runs one command (`templates/programs/terminal/once.py`). A release step has its stack here. */
+export const ONE_COMMAND_LABEL = 'everswarm.once';

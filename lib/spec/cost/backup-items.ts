@@ -3,6 +3,7 @@ import { backupOf } from '../settings/backup.ts';
 import type { GroupSpec } from '../spec.ts';
 import { type CostItem, costItem } from './item.ts';
 import { type OwnPrices, unitPrice } from './prices.ts';
+import { GIB } from './stored-items.ts';
 
 /**
  * What a backup of a manager stores, in GiB: the engine's images and logs, and the state of the Swarm. An assumption, as
@@ -11,8 +12,6 @@ import { type OwnPrices, unitPrice } from './prices.ts';
 const FIRST_GIB = 3;
 /** What each later backup adds, because it stores only what has changed. */
 const NEXT_GIB = 0.2;
-
-const GIB = 2 ** 30;
 
 /** What the backups of a group cost, if they are as large as assumed above. */
 export function backupItems(group: GroupSpec, own: OwnPrices): readonly CostItem[] {

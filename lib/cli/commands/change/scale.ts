@@ -1,7 +1,7 @@
 import { suggest } from '../../../base/text/suggest.ts';
 import { proposeScale } from '../../../operate/change/scale.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import { withServices } from '../../../operate/services/with-services.ts';
+import { withList } from '../../../operate/services/with-services.ts';
 import { loadMemory, type Situation } from '../../../operate/situation.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf, type TypedArguments } from '../../command.ts';
@@ -72,7 +72,7 @@ async function changeGroups(context: CommandContext, given: TypedArguments): Pro
   const [follow, sizes] = [optionsOf(given, FOLLOW), numbersOf(given)];
   const connection = await context.connect();
   const proposal = await proposeScale(connection.operator, sizes, { ask: true });
-  printWarnings(context, namesakes(await withServices(connection.operator, proposal.situation), sizes));
+  printWarnings(context, namesakes(await withList(connection.operator, proposal.situation), sizes));
   return await applyProposal(context, connection, proposal, follow);
 }
 

@@ -88,7 +88,8 @@ export const logs: CommandDefinition = {
         };
         lines.push(...(await readKeptLogs(operator, serviceLogs, { ...asked, limit, known: lines })));
       }
-      print(context, { data: byTime(lines), lines: () => byTime(lines).map((line) => formatted(line, context)) });
+      const sorted = byTime(lines);
+      print(context, { data: sorted, lines: () => sorted.map((line) => formatted(line, context)) });
       if (problems.size > 0 && !(follow && chosen.length > 1)) {
         throw new CliError(EXIT.failed, [...problems].join('; '), 'See `everswarm services`.');
       }

@@ -5,6 +5,7 @@ import {
   DescribeVolumesCommand,
   type Volume,
 } from '@aws-sdk/client-ec2';
+import { tagOf } from '../../../aws/calls/aws-fields.ts';
 import { isTokenMismatch } from '../../../aws/errors.ts';
 import { TAG } from '../../../base/names.ts';
 import { type Failed, failed } from '../../plan/action-outcome.ts';
@@ -56,7 +57,7 @@ async function madeWithOtherSettings(input: CreateVolumeCommandInput, { ec2 }: C
   const tags = input.TagSpecifications?.flatMap(({ Tags = [] }) => Tags) ?? [];
   const Filters = tags.map(({ Key, Value = '' }) => ({ Name: `tag:${Key}`, Values: [Value] }));
   const { Volumes = [] } = await ec2.send(new DescribeVolumesCommand({ Filters }));
-  const markOf = (some: Volume['Tags']) => some?.find(({ Key }) => Key === TAG.mark)?.Value;
+  const markOf = (some: Volume['Tags']) => tagOf(some, TAG.mark);
   const isForThisOrder = ({ State, Tags, SnapshotId }: Volume): boolean =>
     !LOST.has(State ?? '') && markOf(Tags) === markOf(tags) && (SnapshotId || undefined) === input.SnapshotId;
   const settings = ['AvailabilityZone', 'Size', 'VolumeType', 'Iops', 'KmsKeyId'] as const;

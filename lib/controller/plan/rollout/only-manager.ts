@@ -17,10 +17,10 @@ import { attachmentOf } from '../../../cluster/state-volumes/attachment.ts';
 import { windowText } from '../../../spec/settings/disks.ts';
 import type { Draft } from '../draft.ts';
 
-/** True if the machine is the only manager, and nothing allows its end. Otherwise this says what it waits for. */
+/** True if nothing allows the end of this only manager. Then this says what it waits for. */
 export function holdWithoutConsent(cluster: Cluster, draft: Draft, machine: Machine): boolean {
   const { group, instance } = machine;
-  if (!isOnlyManager(group.spec) || consentFor(cluster, machine) !== undefined) return false;
+  if (consentFor(cluster, machine) !== undefined) return false;
   const order = cluster.records.orders?.get(instance.id);
   const isOutdated = instance.configHash !== nextHash(cluster, group);
   const why = isOutdated ? 'a new configuration waits' : whyReplaced(cluster, machine);
@@ -41,10 +41,9 @@ export function holdWithoutConsent(cluster: Cluster, draft: Draft, machine: Mach
 
 /**
  * Checks that the next and the last good configuration can launch, and takes a snapshot, before the only manager stops.
- * @returns true if that is done, or the machine is no only manager
+ * @returns true if that is done
  */
 export function prepareOutage(cluster: Cluster, draft: Draft, machine: Machine): boolean {
-  if (!isOnlyManager(machine.group.spec)) return true;
   const consent = consentFor(cluster, machine);
   if (consent === undefined) return false;
   const outage = checkedOutage(cluster, machine);

@@ -13,7 +13,9 @@ export function appGraphs(cluster: string, balancer: IApplicationLoadBalancer | 
   const { metrics } = balancer;
   const { Color, Stats } = cloudwatch;
   const line = (label: string, color: string, statistic: string = Stats.SUM) => ({
-    ...{ label, color, statistic },
+    label,
+    color,
+    statistic,
     period: PERIOD,
   });
   const graph = (title: string, label: string, left: cloudwatch.Metric[]) => {

@@ -2,13 +2,10 @@ import { RUN_LABEL } from '../../../base/names.ts';
 import type { TaskPlace } from '../../data/look.ts';
 import { isRun } from '../../jobs/template.ts';
 import { readState, type StoredService } from '../../swarm/manager.ts';
-import { nameOf } from '../../swarm/service-spec.ts';
+import { nameOf, ONE_COMMAND_LABEL } from '../../swarm/service-spec.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import { type Outline, outlineOf } from '../mounts.ts';
 import { chooseLockPorts, lockPortOf, ownUdpPorts } from '../plan/lock-port.ts';
-
-/** The label of a service that runs one command. A new spec would run the command again. */
-const ONCE = 'everswarm.once';
 
 /** A service, which may mount named volumes. */
 export interface VolumeUser extends Outline {
@@ -29,7 +26,8 @@ export async function readUsers(session: ManagerSession): Promise<readonly Volum
   );
   return services.flatMap((service) => {
     const outline = outlineOf(service.Spec);
-    if (outline.labels[ONCE] !== undefined || isRun(service.Spec)) return [];
+    // A new spec would run the command again.
+    if (outline.labels[ONE_COMMAND_LABEL] !== undefined || isRun(service.Spec)) return [];
     const runs = services.filter(({ Spec }) => Spec.Labels?.[RUN_LABEL] === outline.name);
     const ids = new Set([service, ...runs].map(({ ID }) => ID));
     const ran = tasks.flatMap(({ service: id, machine, container, state, changedAt, createdAt }) => {

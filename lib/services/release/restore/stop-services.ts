@@ -2,6 +2,7 @@
  * Stops a stack's newer code before its data returns. The stop is in the specs, so it outlasts this command and any
  * machine. A service without tasks has no update that could fail, so Swarm doesn't roll it back.
  */
+
 import { JOB_LABELS, RUN_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Watcher } from '../../disks/orders/take-snapshots.ts';
@@ -13,6 +14,7 @@ import {
   CONSTRAINTS,
   constraintsOf,
   nameOf,
+  ONE_COMMAND_LABEL,
   type ServiceSpec,
   shortName,
   type Task,
@@ -25,8 +27,6 @@ import type { Target } from '../previous/target.ts';
 
 /** On a service that waits for volumes to return: their names. Its next spec lacks the label. */
 const STOPPED_LABEL = 'everswarm.stopped-for';
-/** `templates/programs/terminal/once.py`. For a release step, its value is the stack. */
-const ONE_COMMAND_LABEL = 'everswarm.once';
 /** Stops a service that has no number of replicas. */
 const NOWHERE = 'node.id==stopped';
 const ON_MACHINE: ReadonlySet<string> = new Set(['assigned', 'accepted', 'preparing', 'ready', 'starting', 'running']);

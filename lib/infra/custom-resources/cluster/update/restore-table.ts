@@ -2,7 +2,6 @@ import {
   type BackupSummary,
   DescribeTableCommand,
   DescribeTimeToLiveCommand,
-  ListBackupsCommand,
   RestoreTableFromBackupCommand,
   TagResourceCommand,
   UpdateContinuousBackupsCommand,
@@ -13,6 +12,7 @@ import { DeploymentError } from '../../../../aws/deployment-error.ts';
 import { isNotFound } from '../../../../aws/errors.ts';
 import { EXPIRES_AT } from '../../../../aws/store/keys.ts';
 import { type ProtectionTools, protectTable } from '../../../../aws/store/protect-table.ts';
+import { listTableBackups } from '../../../../aws/store/table-backups.ts';
 import { TAG } from '../../../../base/names.ts';
 
 const POLL_INTERVAL = 5_000;
@@ -61,15 +61,7 @@ async function statusOf({ dynamo, table }: LostTable): Promise<string | undefine
 }
 
 async function newestBackup({ dynamo, table, cluster }: LostTable): Promise<BackupSummary> {
-  const backups: BackupSummary[] = [];
-  let from: string | undefined;
-  do {
-    const page = await dynamo.send(
-      new ListBackupsCommand({ TableName: table, BackupType: 'SYSTEM', ExclusiveStartBackupArn: from }),
-    );
-    backups.push(...(page.BackupSummaries ?? []));
-    from = page.LastEvaluatedBackupArn;
-  } while (from !== undefined);
+  const backups = await listTableBackups(dynamo, table, 'SYSTEM');
   const time = ({ BackupCreationDateTime: at }: BackupSummary) => at?.getTime() ?? 0;
   const [newest] = backups.sort((a, b) => time(b) - time(a));
   if (newest !== undefined) return newest;
