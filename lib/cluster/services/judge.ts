@@ -175,7 +175,9 @@ function suspected(before: WatchedService | undefined, service: ListedService, s
   const since = before?.since ?? now - oldest;
   const counted = countedAt(now, before);
   const { checks } = counted;
-  const isMoved = before?.isMoved === true || (before === undefined && check.isRollingOut && service.isStarting);
+  // A rollout or a deployment before a gap doesn't excuse a symptom after it, which may be new.
+  const isMoved = checks === 1 ? check.isRollingOut && service.isStarting : before?.isMoved === true;
+  const seenFor = counted.seenAt === undefined ? 0 : now - since;
   const scaled = service.follows === 'load' && { wanted: before?.wanted ?? service.wanted };
   const isLacking = service.running < service.wanted;
   const facts = { ...counted, ...(isMoved && { isMoved }), ...scaled };
@@ -184,7 +186,7 @@ function suspected(before: WatchedService | undefined, service: ListedService, s
   // Otherwise its next failures would seem to have lasted since these.
   const isOver = loop.length > 0 && isResting(service) && newest >= WATCH.calm;
   if (isOver) return { watched, isPassing: true };
-  if (now - since < WATCH.excuse && (isMoved || isBeingDeployed(service, symptom, now - since))) return { watched };
+  if (now - since < WATCH.excuse && (isMoved || isBeingDeployed(service, symptom, seenFor))) return { watched };
 
   // While a crashing task runs, only its failures show how long the loop has lasted.
   const lasted = now - since - (isLacking ? 0 : newest);

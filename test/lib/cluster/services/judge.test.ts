@@ -240,6 +240,20 @@ describe('the verdict on a service', () => {
     );
   });
 
+  it('takes no excuse from before a time without answers, because the service may have worked since', () => {
+    const starting = (excuse: (minute: number) => Found) => (minute: number) =>
+      minute > 0 && minute < 3 ? undefined : { running: 0, isStarting: true, ...excuse(minute) };
+    const [deployed, moved] = [
+      starting((minute) => ({ changedFor: minute * MINUTE })),
+      starting((minute) => ({ isRollingOut: minute === 0 })),
+    ];
+    const stillUpdating = starting(() => ({ isUpdating: true }));
+    assert.deepEqual(
+      [when(12, deployed), when(12, moved), when(12, stillUpdating)],
+      [['5 down'], ['5 down'], ['8 down']],
+    );
+  });
+
   it('waits for a rollout only if that moves the service', () => {
     assert.deepEqual(
       when(20, (minute) => ({ running: 1, isStarting: true, isRollingOut: minute === 0 })),
