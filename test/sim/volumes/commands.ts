@@ -107,7 +107,7 @@ export class VolumeCommands {
   /** `everswarm volumes keep`. @param from `undefined`: `--empty` */
   async keep(home: string, from: string | undefined): Promise<void> {
     this.account.keptFrom = from;
-    this.account.beginsEmpty ||= from === undefined;
+    if (from === undefined) this.account.emptyAt.add(home);
     await this.order({ what: 'copy', home, sizeGiB: 10, from });
     await this.deploy({ home, sizeGiB: 10 });
   }

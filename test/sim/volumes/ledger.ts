@@ -16,8 +16,8 @@ export interface Account {
   readonly local: Map<string, number>;
   /** The place whose local data a person wants on the first disk. */
   keptFrom: string | undefined;
-  /** True from a person's `--empty`. Then local data on workers doesn't forbid an empty disk. */
-  beginsEmpty: boolean;
+  /** The homes that a person has named with `--empty`. Local data on other workers doesn't forbid an empty disk. */
+  readonly emptyAt: Set<string>;
   /** True from a person's order to delete it. */
   isGivenUp: boolean;
 }
@@ -54,7 +54,7 @@ export class Ledger {
       ordered: [],
       local: new Map(),
       keptFrom: undefined,
-      beginsEmpty: false,
+      emptyAt: new Set(),
       isGivenUp: false,
     };
     this.#accounts.set(volume, account);

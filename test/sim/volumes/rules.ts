@@ -71,11 +71,14 @@ export class VolumeRules {
 
   #createsEmptyDisk(volume: string): void {
     const { truth, report } = this.#parts;
-    const { disk, isGivenUp, beginsEmpty } = this.ledger.account(volume);
+    const { disk, isGivenUp, emptyAt } = this.ledger.account(volume);
     if (disk !== undefined && !isGivenUp && this.#hasData(volume)) {
       report('one-disk-for-a-volume', `the controller creates an empty disk for ${volume}, which has data`);
     }
-    for (const { id } of truth.live().filter((one) => !beginsEmpty || isManager(one))) {
+    const mustAgree = truth
+      .live()
+      .filter((one) => isManager(one) || [...emptyAt].every((home) => home === one.tags.get(TAG.logicalId)));
+    for (const { id } of mustAgree) {
       const docker = truth.engine(id)?.disk;
       if (docker === undefined || truth.lies(id) || localData(docker, volume) === undefined) continue;
       report('no-disk-beside-local-data', `the controller creates a disk for ${volume}, which is local on ${id}`);
