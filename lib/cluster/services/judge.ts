@@ -9,6 +9,8 @@ const WATCH = {
   lasting: 110_000,
   /** A service that works for this long is back. */
   calm: 170_000,
+  /** A service has not failed since the last check. */
+  quiet: 50_000,
   /** An event also names the services whose turn would come this much later. */
   together: 60_000,
   /** An event about trouble that is younger waits one check for services that will share it. */
@@ -123,7 +125,10 @@ function judge(
   const isOver = before?.toldAt !== undefined && isResting(service);
   const symptom = symptomOf(isOver ? { ...service, failures: [] } : service, address);
   if (symptom !== undefined) {
-    if (before?.toldAt !== undefined) return { watched: { ...before, ...symptom, worksSince: undefined } };
+    if (before?.toldAt !== undefined) {
+      const checks = symptom.kind === 'crashes' && isQuiet(service) ? oneMore(before) : undefined;
+      return { watched: { ...before, ...symptom, worksSince: undefined, checks } };
+    }
     // A loop has ended before this trouble if the last check found all tasks running.
     const isAfterLoop = before?.kind !== symptom.kind && (isResting(service) || before?.worksSince !== undefined);
     const isOtherTrouble = hasCaughtUp(before, service) || isAfterLoop;
@@ -143,7 +148,13 @@ function judge(
   const hasFailed = failedAt > (before.worksSince ?? -Infinity) + IMPRECISION;
   // A crash loop has ended with its last failure, although that shows only later.
   const worksSince = hasFailed && before.kind === 'crashes' ? failedAt : check.now;
-  return recovering(hasFailed ? { ...before, worksSince, checks: 0 } : before, 'it works again', check.now);
+  const checks = before.worksSince === undefined && isQuiet(service) ? before.checks : 0;
+  return recovering(hasFailed ? { ...before, worksSince, checks } : before, 'it works again', check.now);
+}
+
+/** Its crash loop may continue. If it turns out to be over, this check has confirmed that already. */
+function isQuiet({ running, wanted, failures: [newest = 0] }: ListedService): boolean {
+  return running >= wanted && newest >= WATCH.quiet;
 }
 
 /** The checks before a gap don't confirm a symptom after it. That holds once, so that rare answers still decide. */

@@ -122,6 +122,16 @@ describe('the verdict on a service', () => {
     assert.deepEqual(when(20, found), ['2 down', '10 back']);
   });
 
+  it('ends as soon as a slow loop is overdue, also if the ages of its failures are imprecise', () => {
+    assert.deepEqual(when(20, failing([...every(15).slice(0, 16), 330])), ['3 down', '9 back']);
+    // The gaps of 30 and 181 seconds are at the edge between one trouble and two.
+    const imprecise = (minute: number) => {
+      const { failures, ...others } = failing([...every(15).slice(0, 16), 407, 437])(minute);
+      return { ...others, failures: failures.map((age, index) => age + (index === 1 ? (minute % 2) * 1000 : 0)) };
+    };
+    assert.equal(when(20, imprecise).at(-1), '12 back');
+  });
+
   it('names a slow crash loop with two failures in the event of another service', () => {
     const services = [failing([1, 70, 139])(3), { ...failing([50, 119])(3), name: 'api' }].map((one) => ({
       ...WORKS,
