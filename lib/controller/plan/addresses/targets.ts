@@ -35,12 +35,10 @@ export function servingManagers(cluster: Cluster): readonly string[] {
 export function managersFor(cluster: Cluster, route: RouteSeen | undefined, port: number): readonly string[] {
   const registered = (route?.targets ?? []).filter(({ state }) => state !== 'draining');
   const serving = servingManagers(cluster);
-  // A broken one keeps its old port, and gets a new one when it works again.
-  const isBroken = (address: string) =>
-    cluster.allManagers.some(({ logicalId, health }) => logicalId === address && health.kind === 'broken');
+  // One that isn't known to work keeps its old port, and gets a new one when it works again.
   const staying = registered
     .filter(({ address }) => whyLeaving(cluster, address) === undefined)
-    .filter((target) => target.port === port || serving.length === 0 || !isBroken(target.address))
+    .filter((target) => target.port === port || serving.length === 0)
     .map(({ address }) => address);
   return [...new Set([...serving, ...staying])].sort(compareText);
 }

@@ -56,12 +56,15 @@ describe('a manager leaves the load balancer', () => {
   });
 });
 
-it('a manager whose engine is down keeps its port, but is not registered at the new port of a service', () => {
-  const cluster = wholeCluster();
-  stopEngines(cluster, M3);
-  balance(cluster, [addressed('web')], [route('web', { targets: targets() })]);
-  const at = (port: number) => managersFor(new Cluster(planInput(cluster)), route('web', { targets: targets() }), port);
-  assert.deepEqual([at(30_000), at(30_001)], [MANAGER_IPS, [FIRST, SECOND]]);
+it('a manager that is broken or silent keeps its port, but is not registered at the new port of a service', () => {
+  for (const harm of [stopEngines, silence]) {
+    const cluster = wholeCluster();
+    harm(cluster, M3);
+    const web = route('web', { targets: targets() });
+    balance(cluster, [addressed('web')], [web]);
+    const at = (port: number) => managersFor(new Cluster(planInput(cluster)), web, port);
+    assert.deepEqual([at(30_000), at(30_001)], [MANAGER_IPS, [FIRST, SECOND]]);
+  }
 });
 
 it('a target that is no manager is removed', () => {
