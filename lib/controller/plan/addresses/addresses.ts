@@ -124,10 +124,12 @@ function planRules(cluster: Cluster, draft: Draft, seen: BalancerSeen, { routes,
       draft.wait('the load balancer to find it healthy', address.service);
     }
     if (reason === undefined) continue;
-    // Another rule may still have the priority of a new one. And a new rule would get the requests of more exact ones that
-    // are missing: these come first.
+    // Another rule may still have the priority of a new one.
+    if (serving === undefined ? moved.length > 0 : waits.has(serving.rule?.arn ?? '')) continue;
+    // New conditions would get the requests of more exact rules that are missing. These come first, unless they wait above.
+    const isNew = serving?.rule === undefined || !areSame(serving.rule, conditionsOf(address));
     const isEarly = missing.some((one) => priorityOf(one) < priority && isMoreExact(one, address));
-    if (serving === undefined ? moved.length > 0 || isEarly : waits.has(serving.rule?.arn ?? '')) continue;
+    if (isNew && isEarly && moved.length === 0) continue;
     const targets = managersFor(cluster, wanted, address.port).map((manager) => ({
       address: manager,
       port: address.port,

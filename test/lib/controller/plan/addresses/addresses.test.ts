@@ -76,6 +76,15 @@ it('a new rule with a wildcard waits for the more exact ones, whose requests it 
   assert.deepEqual(opened([route('web', { targets: targets() })]), ['rest']);
 });
 
+it('a rule that gets a wildcard waits for the more exact ones, too', () => {
+  const rest = addressed('rest', { host: '*.example.com' });
+  const narrow = route('rest', { hosts: ['a.example.com'], priority: 40_000, targets: targets() });
+  const opened = (routes: readonly RouteSeen[]) =>
+    ofKind(planned(balanced([web, rest], routes)).actions, 'openAddress').map(({ address }) => address.service);
+  assert.deepEqual(opened([narrow]), ['web']);
+  assert.deepEqual(opened([narrow, route('web', { targets: targets() })]), ['rest']);
+});
+
 describe('a rule with other conditions never stands before more exact ones', () => {
   const exact = addressed('rest', { host: 'a.example.com' });
   const kindsFor = (host: string, former: string, [own, others]: readonly [number, number]) => {
