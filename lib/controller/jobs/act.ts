@@ -16,6 +16,8 @@ export interface JobBatchResult {
   readonly refusals: ReadonlyMap<string, string>;
   /** Why the batch may not have been carried out. */
   readonly failure?: string | undefined;
+  /** True if the machine itself has reported the failure. */
+  readonly isAnswered?: boolean;
 }
 
 /** Runs the document `job-runs`. */
@@ -35,6 +37,7 @@ export async function sendJobBatch(runner: CommandRunner, clock: Clock, batch: J
   return {
     refusals: new Map(refusals.map(([, run = '', why = '']) => [run, printableLine(why)])),
     failure: outcome.exitCode === 0 ? undefined : printableLine(outcome.stderr.trim().slice(-300)),
+    isAnswered: true,
   };
 }
 

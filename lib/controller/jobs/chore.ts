@@ -112,14 +112,19 @@ export class JobChore implements Chore {
     const machineOf = (one: JobCommand) =>
       one.step === 'start' ? one.via : one.step === 'stop' ? cluster.swarm.machines.get(one.nodeId) : via;
     const results: JobBatchResult[] = [];
+    const unstopped: JobCommand[] = [];
     const commandOne = async ([instanceId, own]: [string | undefined, readonly JobCommand[]]) => {
       for (const step of ['start', 'stop', 'cancel', 'remove']) {
         const [first, ...others] = own.filter((one) => one.step === step).slice(0, MOST_IN_BATCH);
         if (instanceId === undefined || first === undefined || !(await mayAct())) continue;
-        results.push(await this.#options.send({ instanceId, commands: [first, ...others], signal }));
+        const result = await this.#options.send({ instanceId, commands: [first, ...others], signal });
+        results.push(result);
+        if (step === 'stop' && result.isAnswered && result.failure !== undefined) unstopped.push(first, ...others);
       }
     };
     await Promise.all([...Map.groupBy(commands, machineOf)].map(commandOne));
+    // An engine whose API hangs may still obey the Swarm.
+    await commandOne([via, unstopped.map(({ run }) => ({ step: 'cancel', run }))]);
     return results;
   }
 }

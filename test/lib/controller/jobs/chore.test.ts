@@ -66,6 +66,17 @@ describe('the chore for jobs', () => {
     assert.deepEqual(sent, ['start on i-1 when starting', 'stop on i-worker when running']);
   });
 
+  it('lets the Swarm end a run at once whose machine answers that it cannot, but waits for a silent machine', async () => {
+    const { scene, sent, check } = await stage('1 0 * * *');
+    scene.minutes = Infinity;
+    await check(1);
+    const answer = { refusals: new Map(), failure: 'the engine does not answer' };
+    await assert.rejects(check(61, { answer }));
+    await assert.rejects(check(62, { answer: { ...answer, isAnswered: true } }));
+    const stop = 'stop on i-worker when running';
+    assert.deepEqual(sent.slice(1), [stop, stop, 'cancel on i-1 when running']);
+  });
+
   it('writes nothing while nothing changes', async () => {
     const { store, check } = await stage('@hourly');
     for (const minutes of [1, 2]) await check(minutes);
