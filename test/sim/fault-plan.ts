@@ -79,6 +79,7 @@ async function strikeRepeatedly(world: World, kind: StrikeKind, every: number, e
 export function endFaults(world: World): void {
   world.timeline.add('fault', 'all faults end');
   world.calmSince = world.now();
+  world.haveFaultsEnded = true;
   Object.assign(world.weather, calmWeather());
   Object.assign(world.region.settings, {
     shutdownMilliseconds: 2_000,

@@ -85,6 +85,8 @@ export interface World {
   readonly lostStates: string[];
   /** When the faults ended. `undefined` while they last. */
   calmSince: number | undefined;
+  /** True once the faults have ended, also while a machine still lies and `calmSince` is unset for that. */
+  haveFaultsEnded: boolean;
   /** Milliseconds since calm in which the controller waited for a person. They don't count against its time limits. */
   awaitedPerson: number;
   /** The number of calls by the controller that changed something in AWS or on a machine. */
@@ -287,6 +289,7 @@ export async function createWorld(options: WorldOptions): Promise<World> {
     tagger,
     lostStates,
     calmSince: undefined,
+    haveFaultsEnded: false,
     awaitedPerson: 0,
     get lastFoundWhole() {
       return code.lastFoundWhole;

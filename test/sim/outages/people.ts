@@ -70,7 +70,7 @@ export function failMachines(world: World, how: 'boot' | 'silence', isBad: (mach
 export async function changeOnlyManager(world: World): Promise<void> {
   const { clock, store, truth, outages, timeline } = world;
   const dice = world.dice(63);
-  failMachines(world, 'boot', ({ type }) => type === 't4g.large' && world.calmSince === undefined);
+  failMachines(world, 'boot', ({ type }) => type === 't4g.large' && !world.haveFaultsEnded);
   if (dice.chance(0.5)) await allowOutage(world, dice.pick(WINDOWS) ?? 'any');
   for (;;) {
     await clock.sleep(dice.within([5_000, 200_000]));
