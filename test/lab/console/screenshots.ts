@@ -1,5 +1,5 @@
-// Creates the pictures in docs/images: `node test/lab/console/screenshots.ts`. It runs for some minutes, so that the
-// graphs have data. `pngquant` (a Debian package) makes the files a third as large.
+// Creates the pictures in docs/images: `node test/lab/console/screenshots.ts`. They show the dashboard's map, after
+// a repair. `pngquant` (a Debian package) makes the files a third as large.
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { openBrowser, refresh } from './browser.ts';
@@ -24,7 +24,7 @@ async function kill(...addresses: readonly string[]): Promise<void> {
 
 async function take(name: string): Promise<void> {
   const path = `${IMAGES}${name}.png`;
-  await page.screenshot({ path });
+  await page.locator('section:has(.es)').screenshot({ path });
   spawnSync('pngquant', ['--force', '--speed', '1', '--output', path, '256', path]);
 }
 
