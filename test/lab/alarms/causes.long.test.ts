@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { METRIC } from '../../../lib/base/metrics.ts';
 import { ALARMS, type AlarmKey } from '../../../lib/base/names.ts';
-import type { ClusterSpec } from '../../../lib/spec/spec.ts';
+import { withGroup } from '../../sim/changes.ts';
 import { given } from '../region/support/lab-region.ts';
 import { createWithDisks } from '../volumes/services.ts';
 import { createWatchedCluster, type WatchedCluster } from './watched-cluster.ts';
@@ -107,7 +107,7 @@ describe('alarms', () => {
 
     it('report a new configuration with which EC2 launches no machine', async () => {
       const fix = cluster.refuse('RunInstances', 'Unsupported');
-      assert.equal(await cluster.deploy(withWorkersOf(cluster.spec, 't4g.large')), 'SUCCESS');
+      assert.equal(await cluster.deploy(withGroup(cluster.spec, 'workers', { instanceType: 't4g.large' })), 'SUCCESS');
       await untilAlarm('rollout-failed', 5);
       fix();
       assert.equal(await cluster.deploy(cluster.spec), 'SUCCESS');
@@ -160,6 +160,18 @@ describe('alarms', () => {
       assert.ok(cluster.published().includes('OK quorum-lost'));
       assert.deepEqual(cluster.failedActions(), []);
     });
+  });
+
+  it('stay silent while one manager grows to three, also if those come late', async () => {
+    const allocation = { kind: 'logicalIds', logicalIds: ['10.42.0.10'] } as const;
+    const cluster = await createWatchedCluster({ first: (spec) => withGroup(spec, 'managers', { allocation }) });
+    await cluster.minutes(10);
+    const fix = cluster.refuse('RunInstances', 'InsufficientInstanceCapacity');
+    void cluster.clock.sleep(6 * MINUTE).then(fix);
+    assert.equal(await cluster.deploy(cluster.spec), 'SUCCESS');
+    await cluster.minutes(20);
+    assert.equal(cluster.fleet.swarm.nodes().filter(({ role }) => role === 'manager').length, 3);
+    assert.deepEqual(cluster.published(), []);
   });
 
   describe('about old credentials and backups', () => {
@@ -231,9 +243,3 @@ describe('alarms', () => {
     );
   });
 });
-
-function withWorkersOf(spec: ClusterSpec, instanceType: string): ClusterSpec {
-  const { workers } = spec.groups;
-  assert.ok(workers !== undefined);
-  return { ...spec, groups: { ...spec.groups, workers: { ...workers, instanceType } } };
-}

@@ -29,11 +29,16 @@ const TIME_LIMIT = 5 * MINUTE;
 
 export type WatchedCluster = Awaited<ReturnType<typeof createWatchedCluster>>;
 
+interface Options extends Pick<SimulatedFleetOptions, 'timings'> {
+  /** What the cluster declares at first. The stack has the resources for all machines. @default all of them */
+  first?(spec: ClusterSpec): ClusterSpec;
+}
+
 /**
  * A deployed cluster in virtual time. Its own functions run on schedule and send the metrics, and the alarms of its own
  * template evaluate them.
  */
-export async function createWatchedCluster(options: Pick<SimulatedFleetOptions, 'timings'> = {}) {
+export async function createWatchedCluster({ first, ...options }: Options = {}) {
   const spec = declared();
   const { cluster } = spec;
   const world = await createDeployedWorld({ ...options, alarms: true });
@@ -241,7 +246,7 @@ export async function createWatchedCluster(options: Pick<SimulatedFleetOptions, 
   schedule().catch((error: unknown) => {
     throw error;
   });
-  assert.equal(await untilSettled(request('Create', serializeSpec(spec))), 'SUCCESS');
+  assert.equal(await untilSettled(request('Create', serializeSpec(first?.(spec) ?? spec))), 'SUCCESS');
   // A stack creates its alarms after the Swarm. Here they exist earlier and may go off while the Swarm starts.
   assert.ok(await clock.run(() => watched.alarming().length === 0, 10 * MINUTE));
   for (const { published } of topics.list()) published.length = 0;
