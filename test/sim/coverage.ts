@@ -22,7 +22,7 @@ export class Coverage {
   waited(line: string): void {
     const what = line.slice(line.indexOf(': ') + 2);
     this.count(
-      `waiting for ${what.replaceAll(/\b(i|eni|vol)-[0-9a-f]+/g, '$1').replaceAll(/\b[0-9a-z]{25}\b/g, 'node')}`,
+      `waiting for ${what.replaceAll(/\b(i|eni|vol|snap)-[0-9a-f]+/g, '$1').replaceAll(/\b[0-9a-z]{25}\b/g, 'node')}`,
     );
   }
 
