@@ -66,7 +66,7 @@ describe('the chore for jobs', () => {
     assert.deepEqual(sent, ['start on i-1 when starting', 'stop on i-worker when running']);
   });
 
-  it('lets the Swarm end a run at once whose machine answers that it cannot, but waits for a silent machine', async () => {
+  it('cancels a run at once if its machine cannot stop it, but waits for a silent machine', async () => {
     const { scene, sent, check } = await stage('1 0 * * *');
     scene.minutes = Infinity;
     await check(1);
