@@ -17,7 +17,7 @@ export interface JobBatchResult {
   /** Why the batch may not have been carried out. */
   readonly failure?: string | undefined;
   /** True if the machine itself has reported the failure. */
-  readonly isAnswered?: boolean;
+  readonly isReported?: boolean;
 }
 
 /** Runs the document `job-runs`. */
@@ -37,7 +37,7 @@ export async function sendJobBatch(runner: CommandRunner, clock: Clock, batch: J
   return {
     refusals: new Map(refusals.map(([, run = '', why = '']) => [run, printableLine(why)])),
     failure: outcome.exitCode === 0 ? undefined : printableLine(outcome.stderr.trim().slice(-300)),
-    isAnswered: true,
+    ...(outcome.exitCode !== 0 && { isReported: true }),
   };
 }
 

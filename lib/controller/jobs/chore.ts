@@ -119,7 +119,7 @@ export class JobChore implements Chore {
         if (instanceId === undefined || first === undefined || !(await mayAct())) continue;
         const result = await this.#options.send({ instanceId, commands: [first, ...others], signal });
         results.push(result);
-        if (step === 'stop' && result.isAnswered && result.failure !== undefined) unstopped.push(first, ...others);
+        if (step === 'stop' && result.isReported) unstopped.push(first, ...others);
       }
     };
     await Promise.all([...Map.groupBy(commands, machineOf)].map(commandOne));

@@ -72,7 +72,7 @@ describe('the chore for jobs', () => {
     await check(1);
     const answer = { refusals: new Map(), failure: 'the engine does not answer' };
     await assert.rejects(check(61, { answer }));
-    await assert.rejects(check(62, { answer: { ...answer, isAnswered: true } }));
+    await assert.rejects(check(62, { answer: { ...answer, isReported: true } }));
     const stop = 'stop on i-worker when running';
     assert.deepEqual(sent.slice(1), [stop, stop, 'cancel on i-1 when running']);
   });

@@ -90,8 +90,9 @@ describe('the document that starts a run', { concurrency: true }, () => {
 
   it('does nothing when it has expired', async () => {
     await using one = await manager([TEMPLATE]);
-    assert.match((await one.start(Date.parse(LONG_AGO))).failure ?? '', /^everswarm: 15 /);
-    assert.deepEqual(one.created, []);
+    const { failure = '', isReported } = await one.start(Date.parse(LONG_AGO));
+    assert.match(failure, /^everswarm: 15 /);
+    assert.deepEqual([one.created, isReported], [[], true]);
   });
 
   const [EARLIER, LATER] = ['report-202606010000', 'report-202606010200'];
