@@ -1,43 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import type { ListedService } from '../../../../lib/cluster/seen/service-list.ts';
-import { type Check, judgeServices } from '../../../../lib/cluster/services/judge.ts';
+import { judgeServices } from '../../../../lib/cluster/services/judge.ts';
 import type { WatchedService } from '../../../../lib/cluster/services/records.ts';
 import { serviceEventsOf } from '../../../../lib/controller/loop/events/service-events.ts';
-
-const MINUTE = 60_000;
-const WORKS: ListedService = {
-  ...{ name: 'web', mode: 'replicated', wanted: 2, running: 2, done: 0, unplaced: 0, failures: [], lastEnd: undefined },
-  ...{ changedFor: 1e9, isUpdating: false, isStarting: false, isWatched: true },
-};
-
-/** What a check finds of the service `web`. `undefined`: no manager answers. */
-type Found = (Partial<ListedService> & Partial<Omit<Check, 'now'>>) | undefined;
-
-/** Checks once a minute. @returns the events, with their minute */
-function heard(minutes: number, found: (minute: number) => Found): readonly string[] {
-  let services: readonly WatchedService[] = [];
-  return Array.from({ length: minutes }, (_, minute) => {
-    const seen = found(minute);
-    if (seen === undefined) return [];
-    const list = { services: [{ ...WORKS, ...seen }], total: 1, hasAllSuspects: true };
-    const check = { list, hasDeadAddress: () => false, isRollingOut: false, ...seen, now: minute * MINUTE };
-    const verdict = judgeServices(services, check);
-    services = verdict.services;
-    return serviceEventsOf(verdict, 'demo', check.now).map(({ name, reason }) => `${minute} ${name}: ${reason}`);
-  }).flat();
-}
-
-const when = (minutes: number, found: (minute: number) => Found) =>
-  heard(minutes, found).map((line) => line.split(':')[0]);
-
-/** A service that fails at these seconds, and runs whenever it is checked. */
-const failing = (seconds: readonly number[]) => (minute: number) => {
-  const ages = seconds.map((at) => minute * MINUTE - at * 1000).filter((age) => age >= 0);
-  return { failures: ages.reverse().slice(0, 3), lastEnd: 1 };
-};
-const every = (pace: number, from = 1) => Array.from({ length: 3600 / pace }, (_, index) => from + index * pace);
+import { every, type Found, failing, heard, MINUTE, WORKS, when } from './checks.ts';
 
 /** No answer until the last minute. Then the service works. */
 const after = (minute: number, last: number): Found => (minute > last ? {} : undefined);
@@ -53,43 +20,6 @@ describe('the verdict on a service', () => {
     );
   });
 
-  it('says that a killed task probably lacked memory, and names the command that can tell', () => {
-    const memory = 'exit code 137: killed, probably because it ran out of memory';
-    const [loop] = heard(6, (minute) => ({ ...failing(every(18))(minute), lastEnd: 137 }));
-    assert.match(loop ?? '', new RegExp(`again and again \\(${memory}\\), .*; run \`everswarm services web\`$`));
-    const [once] = heard(6, (minute) => ({ running: 0, failures: [minute * MINUTE], lastEnd: 137 }));
-    assert.match(once ?? '', new RegExp(`0 of 2 tasks run \\(the last one failed: ${memory}\\)`));
-    assert.doesNotMatch(heard(6, failing(every(18))).join(), /memory/);
-  });
-
-  it('comes within five minutes of a crash loop, and stays', () => {
-    for (const pace of [5, 18, 45, 60, 100]) {
-      for (const from of [1, 20, 40, 59]) {
-        const [first = '', ...more] = when(55, failing(every(pace, from)));
-        assert.ok(Number.parseInt(first, 10) * 60 - from <= 300, `${first}, each ${pace} s from ${from}`);
-        assert.deepEqual(more, []);
-      }
-    }
-    assert.deepEqual(when(55, failing(every(240))), ['9 down']);
-  });
-
-  it('is none for one failure long after two quick ones, unless the failures continue', () => {
-    assert.deepEqual(when(30, failing([10, 27, 525])), []);
-    assert.deepEqual(when(30, failing([10, 27, ...every(18, 525)])), ['11 down']);
-    assert.equal(when(30, failing([10, 27, 525, 765, 1005]))[0], '17 down');
-  });
-
-  it('takes a lack of tasks for new trouble if it comes long after two quick failures', () => {
-    const lacking = (from: number, until: number) => (minute: number) => ({
-      ...failing([10, 141, 147])(minute),
-      running: minute >= from && minute < until ? 1 : 2,
-    });
-    assert.deepEqual(when(20, lacking(6, 7)), []);
-    assert.deepEqual(when(20, lacking(6, 20)), ['8 down']);
-    assert.equal(when(20, lacking(3, 20)).length, 1);
-    assert.ok(Number.parseInt(when(20, lacking(3, 20))[0] ?? '', 10) <= 7);
-  });
-
   it('is none for a service whose replicas keep growing, unless its new tasks never start', () => {
     const growing = { follows: 'load', isStarting: true, changedFor: MINUTE } as const;
     assert.deepEqual(
@@ -100,48 +30,6 @@ describe('the verdict on a service', () => {
       when(30, (minute) => ({ ...growing, wanted: 4 + minute, running: 3 })),
       ['8 down'],
     );
-  });
-
-  it('is none for failures that end soon, or are rare', () => {
-    for (const seconds of [[1, 7, 13, 19], [1, 200], every(900)]) assert.deepEqual(when(55, failing(seconds)), []);
-  });
-
-  it('is none for two quick failures some minutes after another, unless they continue', () => {
-    assert.deepEqual(when(55, failing([1, 220, 226])), []);
-    assert.deepEqual(when(8, failing([1, ...every(6, 220)])), ['6 down']);
-  });
-
-  it('is none for short troubles with calm minutes between them, unless the last one continues', () => {
-    assert.deepEqual(when(30, failing([1, 340, 378, 805, 811])), []);
-    assert.deepEqual(when(30, failing([1, 340, 378, 820, 826, 832])), []);
-    assert.deepEqual(when(30, failing([1, 340, 378, ...every(6, 805)])), ['16 down']);
-  });
-
-  it('ends three minutes after the last failure, also if that came long after the others', () => {
-    const found = (minute: number) => ({ ...failing([113, 121, 405])(minute), running: minute < 7 ? 0 : 2 });
-    assert.deepEqual(when(20, found), ['2 down', '10 back']);
-  });
-
-  it('ends as soon as a slow loop is overdue, also if the ages of its failures are imprecise', () => {
-    assert.deepEqual(when(20, failing([...every(15).slice(0, 16), 330])), ['3 down', '9 back']);
-    // The gaps of 30 and 181 seconds are at the edge between one trouble and two.
-    const imprecise = (minute: number) => {
-      const { failures, ...others } = failing([...every(15).slice(0, 16), 407, 437])(minute);
-      return { ...others, failures: failures.map((age, index) => age + (index === 1 ? (minute % 2) * 1000 : 0)) };
-    };
-    assert.equal(when(20, imprecise).at(-1), '12 back');
-  });
-
-  it('names a slow crash loop with two failures in the event of another service', () => {
-    const services = [failing([1, 70, 139])(3), { ...failing([50, 119])(3), name: 'api' }].map((one) => ({
-      ...WORKS,
-      ...one,
-    }));
-    const check = { hasDeadAddress: () => false, isRollingOut: false, now: 3 * MINUTE };
-    const verdict = (some: readonly ListedService[]) =>
-      judgeServices([], { ...check, list: { services: some, total: some.length, hasAllSuspects: true } });
-    assert.equal(verdict(services).down.length, 2);
-    assert.deepEqual(verdict(services.slice(1)).services, []);
   });
 
   it('waits one check for a service that went down a minute later, but not for a third one', () => {
