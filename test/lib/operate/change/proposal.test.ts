@@ -8,7 +8,7 @@ import { OperateError } from '../../../../lib/operate/errors.ts';
 import { isWhole, readSituation } from '../../../../lib/operate/situation.ts';
 import { SpecError } from '../../../../lib/spec/error.ts';
 import { defaultUpdate } from '../../../../lib/spec/groups/update-policy.ts';
-import type { ClusterSpec, GroupSpec } from '../../../../lib/spec/spec.ts';
+import { withGroup } from '../../../sim/changes.ts';
 import { instanceId, terminate, wholeCluster } from '../../../support/cluster.ts';
 import { awsError } from '../../../support/fake-aws.ts';
 import { createOperateWorld } from '../world.ts';
@@ -16,12 +16,6 @@ import { createOperateWorld } from '../world.ts';
 const ASK = { ask: true };
 /** Reads from AWS before other machines are proposed. */
 const CHECKS = ['DescribeImagesCommand', 'DescribeInstanceTypeOfferingsCommand'];
-
-export function withGroup(spec: ClusterSpec, name: string, change: Partial<GroupSpec>): ClusterSpec {
-  const group = spec.groups[name];
-  assert.ok(group !== undefined);
-  return { ...spec, groups: { ...spec.groups, [name]: { ...group, ...change } } };
-}
 
 function refused(code: string, says: RegExp, remedy: RegExp) {
   return (error: unknown): boolean => {
