@@ -17,7 +17,7 @@ export interface ItemKey {
 
 export const count = z.number().int().nonnegative();
 export const time = z.number().nonnegative();
-/** DynamoDB can't store `undefined`, so it is stored as null. Null or a missing attribute is read as `undefined`. */
+/** A field that writers must name, although it may be absent. */
 export const maybe = <T extends z.ZodType>(schema: T) => schema.nullish().transform((value) => value ?? undefined);
 
 const LEASE = z.object({
@@ -176,15 +176,23 @@ function withLater(item: Item): Item {
   return { ...item, ...Object(item['later']) };
 }
 
-/** Plain data with null instead of `undefined`, which the document client refuses. */
+/**
+ * The one rule for missing values: `undefined` and null both mean absent, in writes and in reads. Earlier versions stored
+ * null, and all versions read an absent attribute.
+ */
 export function storable(value: object): Item {
-  const copy: Item = JSON.parse(JSON.stringify(value, (_, part: unknown) => (part === undefined ? null : part)));
-  return copy;
+  const present = Object.entries(value).filter(([, part]) => part !== undefined && part !== null);
+  return Object.fromEntries(present.map(([name, part]) => [name, storablePart(part)]));
+}
+
+function storablePart(part: unknown): unknown {
+  if (Array.isArray(part)) return part.map(storablePart);
+  return typeof part === 'object' && part !== null ? storable(part) : part;
 }
 
 /** @throws GarbledItemError */
 export function read<T extends z.ZodType>(schema: T, key: ItemKey, item: Item): z.output<T> {
-  const result = z.safeParse(schema, item);
+  const result = z.safeParse(schema, storable(item));
   if (result.success) return result.data;
   const found = result.error.issues.map((issue) => `${issue.path.join('.')}: ${issue.message}`).join('; ');
   throw new GarbledItemError(key, found);

@@ -34,12 +34,4 @@ const JOB = z.object({
   misses: TELLING.optional(),
 });
 
-export const JOBS: z.ZodType<JobsRecord> = z.preprocess(
-  withoutNulls,
-  z.object({ revision: count, jobs: z.array(JOB) }),
-);
-
-/** `storable` writes null for `undefined`. */
-function withoutNulls(item: unknown): unknown {
-  return JSON.parse(JSON.stringify(item), (_, part: unknown) => part ?? undefined);
-}
+export const JOBS: z.ZodType<JobsRecord> = z.object({ revision: count, jobs: z.array(JOB) });

@@ -3,6 +3,7 @@ import { DeploymentError } from '../../aws/deployment-error.ts';
 import { refuseMissingTypes } from '../../aws/ec2/instance-types.ts';
 import { confirmImages, keptPins } from '../../aws/ec2/pin-images.ts';
 import { isUnauthorized } from '../../aws/errors.ts';
+import { storable } from '../../aws/store/items.ts';
 import { SpecConflictError } from '../../aws/store/store.ts';
 import { wakeReconciler } from '../../aws/wake.ts';
 import type { ClusterSpec, CommittedSpec } from '../../spec/spec.ts';
@@ -75,7 +76,7 @@ export function propose(situation: Situation, wanted: Pick<CommittedSpec, 'spec'
   const { committed: before, observation, records, lastGoodGroups: former, now } = situation.cluster;
   const after = { ...wanted, deployment: before.deployment };
   const { spec, images, deployment } = before;
-  const changed = !isDeepStrictEqual(after, { spec, images, deployment });
+  const changed = !isDeepStrictEqual(storable(after), storable({ spec, images, deployment }));
   const next: CommittedSpec = { ...before, ...after, version: changed ? before.version + 1 : before.version };
   const preview = previewChange({ before, after: next, observation, records, former, now });
   const summary = preview.changes

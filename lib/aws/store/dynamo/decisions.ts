@@ -56,7 +56,7 @@ export function dynamoDecisions(
   return {
     async putRollout(lease, record) {
       const what = recordName('rollouts', record.group);
-      const { group, good, pause, resumedAt } = storable(record);
+      const { group, good = null, pause = null, resumedAt = null } = storable(record);
       const whole: Transaction[number] = {
         Update: {
           ...rollout(record.group),

@@ -9,6 +9,7 @@ import {
 } from '../../../../lib/aws/store/store.ts';
 import type { Clock } from '../../../../lib/base/clock.ts';
 import { RECORD_KINDS, recordId } from '../../../../lib/cluster/open-records.ts';
+import { assertSameData } from '../../../support/same-data.ts';
 import { RECORD_SAMPLES, REMOVED_KINDS, removeSample, writeSamples } from './record-samples.ts';
 import { launchRecord, nextSpec } from './records.ts';
 
@@ -57,10 +58,10 @@ export function storeContract(check: Check): void {
     assert.equal(records.genesis, undefined);
     assert.equal(records.mode, 'active');
     const { launches, suspicions, operations, missingVolumes } = records;
-    assert.deepEqual([launches.size, suspicions.size, operations.size, missingVolumes.size], [0, 0, 0, 0]);
+    assertSameData([launches.size, suspicions.size, operations.size, missingVolumes.size], [0, 0, 0, 0]);
     assert.equal(await store.status(), undefined);
     assert.equal(await store.version(1), undefined);
-    assert.deepEqual(await store.events(10), []);
+    assertSameData(await store.events(10), []);
   });
 
   check('a record of each kind is read as it was written, and removed once', async (store) => {
@@ -70,7 +71,7 @@ export function storeContract(check: Check): void {
     for (const kind of RECORD_KINDS) {
       const { record } = RECORD_SAMPLES[kind];
       const id = recordId(kind, record);
-      assert.deepEqual(records[kind], id === undefined ? record : new Map([[id, record]]), kind);
+      assertSameData(records[kind], id === undefined ? record : new Map([[id, record]]), kind);
     }
     for (const kind of REMOVED_KINDS) {
       await removeSample(store, lease, kind);
@@ -80,7 +81,7 @@ export function storeContract(check: Check): void {
     for (const kind of RECORD_KINDS) {
       const isLeft = !REMOVED_KINDS.some((one) => one === kind);
       const empty = recordId(kind, RECORD_SAMPLES[kind].record) === undefined ? undefined : new Map();
-      assert.deepEqual(left[kind], isLeft ? records[kind] : empty, kind);
+      assertSameData(left[kind], isLeft ? records[kind] : empty, kind);
     }
   });
 
@@ -102,8 +103,8 @@ export function storeContract(check: Check): void {
       return store.putWatch({ revision, services: [] }, [event]);
     };
     const stored = [await verdict(1, 'a'), await verdict(1, 'b'), await verdict(3, 'c'), await verdict(2, 'd')];
-    assert.deepEqual(stored, [true, false, false, true]);
-    assert.deepEqual((await store.unsent()).map(({ notice }) => notice.services?.[0]?.name).sort(), ['a', 'd']);
+    assertSameData(stored, [true, false, false, true]);
+    assertSameData((await store.unsent()).map(({ notice }) => notice.services?.[0]?.name).sort(), ['a', 'd']);
   });
 
   check('a record replaces the one with the same id, and no other', async (store) => {
@@ -131,18 +132,18 @@ export function storeContract(check: Check): void {
     await store.put(lease, 'genesis', RECORD_SAMPLES.genesis.record);
     await store.put(lease, 'genesis', { ...RECORD_SAMPLES.genesis.record, clusterId: 'swarm' });
     const { launches, operations, genesis } = (await store.load()).records;
-    assert.deepEqual([...launches.values()], [{ ...addressed, generation: 2 }, batch]);
-    assert.deepEqual([...operations.values()], [RECORD_SAMPLES.operations.record, rolling]);
+    assertSameData([...launches.values()], [{ ...addressed, generation: 2 }, batch]);
+    assertSameData([...operations.values()], [RECORD_SAMPLES.operations.record, rolling]);
     assert.equal(genesis?.clusterId, 'swarm');
   });
 
   check('each commit adds a version and keeps the older ones', async (store) => {
     const first = await store.commit(0, nextSpec('one'));
-    assert.deepEqual(first, { ...nextSpec('one'), version: 1 });
+    assertSameData(first, { ...nextSpec('one'), version: 1 });
     const second = await store.commit(1, nextSpec('two'));
-    assert.deepEqual((await store.load()).committed, second);
-    assert.deepEqual(await store.version(1), first);
-    assert.deepEqual(await store.version(2), second);
+    assertSameData((await store.load()).committed, second);
+    assertSameData(await store.version(1), first);
+    assertSameData(await store.version(2), second);
     assert.equal(await store.version(3), undefined);
   });
 
@@ -176,7 +177,7 @@ export function storeContract(check: Check): void {
     };
     await store.putStatus(lease, { ...status, whole: true });
     await store.putStatus(lease, status);
-    assert.deepEqual(await store.status(), status);
+    assertSameData(await store.status(), status);
   });
 
   check('an event for EventBridge is kept until it was sent, and only once', async (store, clock) => {
@@ -194,11 +195,11 @@ export function storeContract(check: Check): void {
     const { notice: _, ...only } = event(3, 'd');
     await store.log([...events, only]);
     await store.log([event(2, long), event(2, long)]);
-    assert.deepEqual(await store.unsent(), events);
+    assertSameData(await store.unsent(), events);
     await store.removeUnsent(['a', 'b']);
     await store.removeUnsent([]);
-    assert.deepEqual(await store.unsent(), events.slice(2));
-    assert.deepEqual((await store.events(10)).at(-1), events[0]);
+    assertSameData(await store.unsent(), events.slice(2));
+    assertSameData((await store.events(10)).at(-1), events[0]);
   });
 
   check('the last deployment or removal of each stack is kept apart from other events', async (store, clock) => {
@@ -208,7 +209,7 @@ export function storeContract(check: Check): void {
     await store.log([event('deploy', 'blog'), event('deploy', 'shop'), event('remove-stack', 'blog')]);
     await store.log([event('deploy', 'shop', 'action-failed'), event('launch', 'shop')]);
     const kept = (await store.stackEvents()).map(({ kind, name, subject }) => `${subject} ${kind} ${name}`);
-    assert.deepEqual(kept.sort(), ['blog action remove-stack', 'shop action-failed deploy']);
+    assertSameData(kept.sort(), ['blog action remove-stack', 'shop action-failed deploy']);
     assert.equal((await store.events(10)).length, 5);
   });
 
@@ -227,10 +228,10 @@ export function storeContract(check: Check): void {
     await store.log([]);
     const all = await store.events(100);
     assert.equal(all.length, 60);
-    assert.deepEqual(all[0], events[59]);
-    assert.deepEqual(all.at(-1), events[0]);
-    assert.deepEqual(await store.events(3), all.slice(0, 3));
-    assert.deepEqual(await store.events(0), []);
-    assert.deepEqual(await store.events(100, clock.now() + 28), all.slice(0, 4));
+    assertSameData(all[0], events[59]);
+    assertSameData(all.at(-1), events[0]);
+    assertSameData(await store.events(3), all.slice(0, 3));
+    assertSameData(await store.events(0), []);
+    assertSameData(await store.events(100, clock.now() + 28), all.slice(0, 4));
   });
 }

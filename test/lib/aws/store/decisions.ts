@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { LeaseLostError, type Store } from '../../../../lib/aws/store/store.ts';
 import type { MachineOrder, Recovery, RolloutPause, RolloutRecord } from '../../../../lib/cluster/records.ts';
+import { assertSameData } from '../../../support/same-data.ts';
 import { type Check, held } from './contract.ts';
 
 const HALT: RolloutPause = { hash: 'abc123', by: 'ada', reason: 'too slow', at: 5 };
@@ -25,7 +26,7 @@ export function decisionContract(check: Check): void {
     const managers: RolloutRecord = { group: 'managers', good: undefined, pause: HALT, resumedAt: 7 };
     await store.putRollout(lease, RECORD);
     await store.putRollout(lease, managers);
-    assert.deepEqual(
+    assertSameData(
       (await store.load()).records.rollouts,
       new Map([
         ['workers', RECORD],
@@ -33,7 +34,7 @@ export function decisionContract(check: Check): void {
       ]),
     );
     await store.putRollout(lease, { ...managers, pause: undefined, resumedAt: undefined });
-    assert.deepEqual((await store.load()).records.rollouts.get('managers'), {
+    assertSameData((await store.load()).records.rollouts.get('managers'), {
       group: 'managers',
       good: undefined,
       pause: undefined,
@@ -45,18 +46,18 @@ export function decisionContract(check: Check): void {
     'an operator pauses and resumes a rollout without the lease, and the last good version stays',
     async (store, clock) => {
       await store.setRolloutPause('workers', HALT);
-      assert.deepEqual(await rolloutOf(store), { ...RECORD, good: undefined, pause: HALT });
+      assertSameData(await rolloutOf(store), { ...RECORD, good: undefined, pause: HALT });
       const { lease } = await held(store.acquire('a'));
       await store.putRollout(lease, RECORD);
-      assert.deepEqual(await rolloutOf(store), RECORD);
+      assertSameData(await rolloutOf(store), RECORD);
       await store.setRolloutPause('workers', HALT);
-      assert.deepEqual(await rolloutOf(store), { ...RECORD, pause: HALT });
+      assertSameData(await rolloutOf(store), { ...RECORD, pause: HALT });
       const resumed = clock.now();
       await store.setRolloutPause('workers', undefined);
-      assert.deepEqual(await rolloutOf(store), { ...RECORD, resumedAt: resumed });
+      assertSameData(await rolloutOf(store), { ...RECORD, resumedAt: resumed });
       clock.advance(1000);
       await store.setRolloutPause('workers', { ...HALT, at: 6 });
-      assert.deepEqual(await rolloutOf(store), { ...RECORD, pause: { ...HALT, at: 6 }, resumedAt: resumed });
+      assertSameData(await rolloutOf(store), { ...RECORD, pause: { ...HALT, at: 6 }, resumedAt: resumed });
     },
   );
 
@@ -67,23 +68,23 @@ export function decisionContract(check: Check): void {
     await store.load();
     await store.setRolloutPause('workers', undefined);
     await store.putRollout(lease, byController);
-    assert.deepEqual(await rolloutOf(store), { ...byController, pause: undefined, resumedAt: clock.now() });
+    assertSameData(await rolloutOf(store), { ...byController, pause: undefined, resumedAt: clock.now() });
 
     await store.setRolloutPause('workers', HALT);
     await store.putRollout(lease, RECORD);
-    assert.deepEqual(await rolloutOf(store), { ...RECORD, pause: HALT, resumedAt: clock.now() });
+    assertSameData(await rolloutOf(store), { ...RECORD, pause: HALT, resumedAt: clock.now() });
 
     // The controller has seen the decision by now, so it can overwrite it.
     await store.putRollout(lease, RECORD);
-    assert.deepEqual(await rolloutOf(store), RECORD);
+    assertSameData(await rolloutOf(store), RECORD);
   });
 
   check('the newer of two decisions on a rollout wins', async (store) => {
     await store.setRolloutPause('workers', undefined);
     await store.setRolloutPause('workers', HALT);
-    assert.deepEqual((await rolloutOf(store))?.pause, HALT);
+    assertSameData((await rolloutOf(store))?.pause, HALT);
     await store.setRolloutPause('workers', { ...HALT, by: 'bob', at: 1 });
-    assert.deepEqual((await rolloutOf(store))?.pause, { ...HALT, by: 'bob', at: 1 });
+    assertSameData((await rolloutOf(store))?.pause, { ...HALT, by: 'bob', at: 1 });
   });
 
   check(
@@ -95,14 +96,14 @@ export function decisionContract(check: Check): void {
       assert.equal(await pauseOf(), undefined);
       const { lease } = await held(store.acquire('a'));
       await store.setPause({ by: 'ada', reason: 'to look at it', at: 5 });
-      assert.deepEqual(await pauseOf(), { by: 'ada', reason: 'to look at it', at: 5 });
+      assertSameData(await pauseOf(), { by: 'ada', reason: 'to look at it', at: 5 });
       await store.setPause({ by: 'bob', reason: 'longer', at: 6 });
-      assert.deepEqual(await pauseOf(), { by: 'bob', reason: 'longer', at: 6 });
+      assertSameData(await pauseOf(), { by: 'bob', reason: 'longer', at: 6 });
       // The removal of a cluster neither starts nor ends a pause.
       await store.put(lease, 'mode', 'removing');
-      assert.deepEqual([(await store.load()).records.mode, (await pauseOf())?.by], ['removing', 'bob']);
+      assertSameData([(await store.load()).records.mode, (await pauseOf())?.by], ['removing', 'bob']);
       await store.setPause(undefined);
-      assert.deepEqual([(await store.load()).records.mode, await pauseOf()], ['removing', undefined]);
+      assertSameData([(await store.load()).records.mode, await pauseOf()], ['removing', undefined]);
     },
   );
 
@@ -111,25 +112,25 @@ export function decisionContract(check: Check): void {
     assert.equal(await retryOf(), undefined);
     await store.setRetry({ by: 'ada', generations: { 'workers/us-east-1a': 9 } });
     await store.setRetry({ by: 'bob', generations: { '10.42.0.10': 8 } });
-    assert.deepEqual(await retryOf(), { by: 'bob', generations: { '10.42.0.10': 8 } });
+    assertSameData(await retryOf(), { by: 'bob', generations: { '10.42.0.10': 8 } });
   });
 
   check('an operator orders, changes and withdraws the order for a machine without the lease', async (store) => {
     const ordersOf = async () => [...((await store.load()).records.orders ?? [])];
-    assert.deepEqual(await ordersOf(), []);
+    assertSameData(await ordersOf(), []);
     await store.setOrder('i-1', undefined);
-    assert.deepEqual(await ordersOf(), []);
+    assertSameData(await ordersOf(), []);
     await store.setOrder('i-1', ORDER);
     await store.setOrder('i-2', { ...ORDER, instanceId: 'i-2' });
     await store.setOrder('i-1', { ...ORDER, what: 'drain', by: 'bob' });
-    assert.deepEqual(await ordersOf(), [
+    assertSameData(await ordersOf(), [
       ['i-1', { ...ORDER, what: 'drain', by: 'bob' }],
       ['i-2', { ...ORDER, instanceId: 'i-2' }],
     ]);
     await store.setOrder('i-1', undefined);
-    assert.deepEqual((await ordersOf()).length, 1);
+    assertSameData((await ordersOf()).length, 1);
     await store.setOrder('i-1', ORDER);
-    assert.deepEqual(new Map(await ordersOf()).get('i-1'), ORDER);
+    assertSameData(new Map(await ordersOf()).get('i-1'), ORDER);
   });
 
   check('only the holder of the lease can remove an order', async (store, clock) => {
@@ -149,23 +150,23 @@ export function decisionContract(check: Check): void {
     const recoveryOf = async () => (await store.load()).records.recovery;
     const other: Recovery = { ...RECOVERY, survivor: '10.42.2.10', by: 'bob', requestedAt: 10 };
     assert.equal(await store.setRecovery(undefined), undefined);
-    assert.deepEqual(await store.setRecovery(RECOVERY), RECOVERY);
+    assertSameData(await store.setRecovery(RECOVERY), RECOVERY);
     assert.equal(await store.setRecovery(undefined), undefined);
     assert.equal(await recoveryOf(), undefined);
     await store.setRecovery(RECOVERY);
-    assert.deepEqual(await store.setRecovery(other), other);
+    assertSameData(await store.setRecovery(other), other);
     const { lease } = await held(store.acquire('a'));
     assert.equal(await store.beginRecovery(lease, RECOVERY), false, 'another one is in force');
-    assert.deepEqual(await recoveryOf(), other);
+    assertSameData(await recoveryOf(), other);
     assert.equal(await store.beginRecovery(lease, other), true);
     const begun = { ...other, begunAt: clock.now() };
-    assert.deepEqual([await store.setRecovery(RECOVERY), await store.setRecovery(undefined)], [begun, begun]);
-    assert.deepEqual(await recoveryOf(), begun);
+    assertSameData([await store.setRecovery(RECOVERY), await store.setRecovery(undefined)], [begun, begun]);
+    assertSameData(await recoveryOf(), begun);
     await store.remove(lease, 'recovery', undefined);
     await store.remove(lease, 'recovery', undefined);
     assert.equal(await recoveryOf(), undefined);
     assert.equal(await store.beginRecovery(lease, other), false, 'it is over');
-    assert.deepEqual(await store.setRecovery(RECOVERY), RECOVERY);
+    assertSameData(await store.setRecovery(RECOVERY), RECOVERY);
   });
 
   check('a holder whose lease was taken over can neither write a rollout nor end a recovery', async (store, clock) => {
@@ -180,7 +181,7 @@ export function decisionContract(check: Check): void {
     await assert.rejects(store.putRollout(lease, RECORD), LeaseLostError);
     await assert.rejects(store.beginRecovery(lease, RECOVERY), LeaseLostError);
     await assert.rejects(store.remove(lease, 'recovery', undefined), LeaseLostError);
-    assert.deepEqual(await rolloutOf(store), { ...RECORD, good: undefined, pause: HALT });
-    assert.deepEqual((await store.load()).records.recovery, RECOVERY);
+    assertSameData(await rolloutOf(store), { ...RECORD, good: undefined, pause: HALT });
+    assertSameData((await store.load()).records.recovery, RECOVERY);
   });
 }

@@ -114,3 +114,11 @@ test("the items of a cluster of 1,000 machines are far below DynamoDB's size lim
   assert.ok(sizeOf(writeCommitted({ ...nextSpec(), spec, version: 1 })) < ITEM_LIMIT / 100);
   assert.ok(sizeOf(storable(batch('workers', 'us-east-1a', 0))) < ITEM_LIMIT / 10);
 });
+
+test('a service that stays down is readable, also as earlier versions stored it', () => {
+  const down = { name: 'shop_web', kind: 'tasks', why: '0 of 2 tasks run', since: 1, toldAt: 2 };
+  const stored = { revision: 4, services: [{ ...down, checks: null, seenAt: null, worksSince: null }] };
+  assert.deepEqual(readRecord('watch', KEY, stored), { revision: 4, services: [down] });
+  // Their readers refuse null here, and a colleague may still have one.
+  assert.deepEqual(storable({ services: [{ ...down, checks: undefined }] }), { services: [down] });
+});

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterStatus } from '../../../../lib/aws/store/store.ts';
 import type { LaunchRecord, RolloutRecord } from '../../../../lib/cluster/records.ts';
+import { assertSameData } from '../../../support/same-data.ts';
 import { handClock, held, type MakeStore } from './contract.ts';
 import { launchRecord, nextSpec } from './records.ts';
 
@@ -46,8 +47,8 @@ export function thousandMachines(name: string, makeStore: MakeStore): void {
 
     const memory = await store.load();
     assert.equal(memory.committed?.version, 1);
-    assert.deepEqual(memory.records.launches, new Map(records.map((record) => [record.slot, record])));
-    assert.deepEqual(memory.records.rollouts, new Map(rollouts.map((record) => [record.group, record])));
+    assertSameData(memory.records.launches, new Map(records.map((record) => [record.slot, record])));
+    assertSameData(memory.records.rollouts, new Map(rollouts.map((record) => [record.group, record])));
     assert.equal(memory.records.suspicions.size, suspicions.length);
   });
 
@@ -64,14 +65,14 @@ export function thousandMachines(name: string, makeStore: MakeStore): void {
     });
     const usual = thousand('one of three managers is reachable');
     await store.putStatus(lease, usual);
-    assert.deepEqual(await store.status(), usual);
+    assertSameData(await store.status(), usual);
     const long = thousand('ü'.repeat(1000));
     await store.putStatus(lease, long);
     const stored = await store.status();
     assert.ok(stored);
     assert.ok(stored.held.length > 50 && stored.held.length < 1000);
-    assert.deepEqual(stored.held, long.held.slice(0, stored.held.length));
-    assert.deepEqual(stored.waiting, long.waiting);
+    assertSameData(stored.held, long.held.slice(0, stored.held.length));
+    assertSameData(stored.waiting, long.waiting);
   });
 
   test(`${name}: events() reads many events from all pages, back to the given time`, async () => {
@@ -83,8 +84,8 @@ export function thousandMachines(name: string, makeStore: MakeStore): void {
     });
     await store.log(events);
     const newestFirst = events.toReversed();
-    assert.deepEqual(await store.events(1000), newestFirst);
-    assert.deepEqual(await store.events(500), newestFirst.slice(0, 500));
-    assert.deepEqual(await store.events(1000, clock.now() + 100), newestFirst.slice(0, 500));
+    assertSameData(await store.events(1000), newestFirst);
+    assertSameData(await store.events(500), newestFirst.slice(0, 500));
+    assertSameData(await store.events(1000, clock.now() + 100), newestFirst.slice(0, 500));
   });
 }

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { DeploymentError } from '../../../../aws/deployment-error.ts';
 import { refuseMissingTypes } from '../../../../aws/ec2/instance-types.ts';
 import { pinImages } from '../../../../aws/ec2/pin-images.ts';
+import { storable } from '../../../../aws/store/items.ts';
 import { SpecConflictError, type Store } from '../../../../aws/store/store.ts';
 import { wakeReconciler } from '../../../../aws/wake.ts';
 import type { ClusterSpec, CommittedSpec } from '../../../../spec/spec.ts';
@@ -82,7 +83,7 @@ async function commit(
     const known = before ?? (running && { spec: declared.spec, images: running.images });
     const images = earlier ?? (await pinImages(declared.spec, known, tools, clock.now()));
     const wanted = { ...declared, images };
-    if (before !== undefined && isDeepStrictEqual(wanted, contentOf(before)))
+    if (before !== undefined && isDeepStrictEqual(storable(wanted), storable(contentOf(before))))
       return { committed: before, changed: false, dropped };
     const next = { ...wanted, committedAt: clock.now(), committedBy: 'cloudformation' };
     try {

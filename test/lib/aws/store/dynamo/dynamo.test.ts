@@ -3,10 +3,12 @@ import { after, before, test } from 'node:test';
 import { PutCommand, QueryCommand } from '@aws-sdk/lib-dynamodb';
 import { createDynamoStore } from '../../../../../lib/aws/store/dynamo/dynamo.ts';
 import { GarbledItemError, StoreBusyError } from '../../../../../lib/aws/store/errors.ts';
+import { storable } from '../../../../../lib/aws/store/items.ts';
 import { jobEventOf } from '../../../../../lib/controller/jobs/events.ts';
 import { serviceEventsOf } from '../../../../../lib/controller/loop/events/service-events.ts';
 import { withShopRole } from '../../../../support/cluster-roles.ts';
 import { startTestDynamoDb, type TestDynamoDb } from '../../../../support/dynamodb.ts';
+import { assertSameData } from '../../../../support/same-data.ts';
 import { checker, handClock, held, type MakeStore, storeContract } from '../contract.ts';
 import { decisionContract } from '../decisions.ts';
 import { leaseContract } from '../lease-contract.ts';
@@ -62,7 +64,7 @@ test('DynamoDB: a version that knows no events about services and jobs finds non
   const logged = (await itemsIn(eventsPk, 'EVENT#')).map(({ kind, notice }) => [kind, notice]);
   assert.deepEqual([logged, await itemsIn(eventsPk, 'UNSENT#')], [events.map(() => ['warning', undefined]), []]);
 
-  assert.deepEqual([await store.events(9), await store.unsent()], [events.toReversed(), events]);
+  assertSameData([await store.events(9), await store.unsent()], [events.toReversed(), events]);
   await store.removeUnsent(events.map(({ notice }) => notice?.id ?? ''));
   assert.deepEqual(await store.unsent(), []);
 });
@@ -135,8 +137,8 @@ test('DynamoDB: a record of each kind is stored in the same item as in older ver
       ExpressionAttributeValues: { ':pk': pk, ':state': 'STATE#' },
     }),
   );
-  const expected = Object.values(RECORD_SAMPLES).map(({ item }) => [item.sk, { pk, ...item }] as const);
-  assert.deepEqual(new Map(Items?.map((item) => [String(item['sk']), item])), new Map(expected));
+  const expected = Object.values(RECORD_SAMPLES).map(({ item }) => [item.sk, storable({ pk, ...item })] as const);
+  assert.deepEqual(new Map(Items?.map((item) => [String(item['sk']), storable(item)])), new Map(expected));
 });
 
 test('DynamoDB: a launch keeps the history of its volume', async () => {
