@@ -38,6 +38,7 @@ export class Cluster implements PlanInput {
   readonly observation: PlanInput['observation'];
   readonly records: PlanInput['records'];
   readonly lastGoodGroups: PlanInput['lastGoodGroups'];
+  readonly unbuildable: PlanInput['unbuildable'];
   readonly lastWaits: PlanInput['lastWaits'];
   readonly lastLoads: PlanInput['lastLoads'];
   readonly now: number;
@@ -80,6 +81,7 @@ export class Cluster implements PlanInput {
     this.observation = own.observation;
     this.records = own.records;
     this.lastGoodGroups = own.lastGoodGroups;
+    this.unbuildable = own.unbuildable;
     this.lastWaits = own.lastWaits;
     this.lastLoads = own.lastLoads;
     this.now = own.now;

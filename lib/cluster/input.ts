@@ -7,8 +7,10 @@ export interface PlanInput {
   readonly committed: CommittedSpec;
   readonly observation: Observation;
   readonly records: Records;
-  /** The last good configuration of each group with a paused rollout. Lost machines come back with it. */
+  /** The last good configuration of each paused or unbuildable group. Lost machines come back with it. */
   readonly lastGoodGroups: ReadonlyMap<string, LastGoodGroup>;
+  /** Why no launch request can be built from the declared configuration, by group. @default all can */
+  readonly unbuildable?: ReadonlyMap<string, string> | undefined;
   /** What the last pass waited for. It shows since when. @default nothing */
   readonly lastWaits?: readonly Wait[] | undefined;
   /** What the last pass knew about the load. @default nothing */
@@ -51,4 +53,6 @@ export interface LastGoodGroup {
   readonly version: number;
   readonly spec: GroupSpec;
   readonly image: PinnedImage;
+  /** For the templates of its flavors. @default those of the newest spec */
+  readonly values?: CommittedSpec['spec']['values'];
 }

@@ -51,6 +51,8 @@ export async function proposeReplacement(operator: Operator, name: string): Prom
     .filter(({ condition, instanceId }) => condition !== 'healthy' && instanceId !== proposal.instanceId);
   const names = unhealthy.map(({ logicalId }) => logicalId).join(', ');
   const waits = unhealthy.length === 0 ? [] : [`the replacement waits until these managers are healthy: ${names}`];
+  const problem = proposal.cluster.unbuildable?.get(proposal.machine.group ?? '');
+  if (problem !== undefined) waits.push(`the replacement waits, because ${problem}`);
   return { ...proposal, warnings: [...proposal.warnings, ...waits], ...(outage && { outage }) };
 }
 

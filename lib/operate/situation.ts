@@ -4,7 +4,7 @@ import { isNetworkRule } from '../cluster/held-rules.ts';
 import type { Records } from '../cluster/records.ts';
 import type { ProbeOutcome, Sighting } from '../cluster/seen/observation.ts';
 import type { ServiceList } from '../cluster/seen/service-list.ts';
-import { lastGoodGroupsOf } from '../controller/loop/last-good-groups.ts';
+import { readConfigurations } from '../controller/loop/configurations.ts';
 import { waitsOf } from '../controller/loop/status.ts';
 import { askMachines } from '../controller/observe/addresses.ts';
 import type { Plan } from '../controller/plan/action.ts';
@@ -46,11 +46,11 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
     operator.observe(),
   ]);
   const { ingress } = committed.deployment;
-  const [former, balancer] = await Promise.all([
-    lastGoodGroupsOf(store, records),
+  const [configurations, balancer] = await Promise.all([
+    readConfigurations(store, { committed, records }),
     ingress && operator.observeBalancer(ingress),
   ]);
-  const memory = { committed, records, lastGoodGroups: former, lastWaits: waitsOf(status), lastLoads: status?.loads };
+  const memory = { committed, records, ...configurations, lastWaits: waitsOf(status), lastLoads: status?.loads };
   const withoutAnswers = { ...infrastructure, balancer };
   let cluster = new Cluster({ ...memory, observation: withoutAnswers, now: clock.now() });
   let decided = plan(cluster);

@@ -11,12 +11,12 @@ import type { StateVolumeHistory } from '../../cluster/launches/launch-record.ts
 import { renderFlavors, type Software } from '../../spec/flavors/render-flavors.ts';
 import { declaredGroup } from '../../spec/groups/groups.ts';
 import { settingsHash } from '../../spec/groups/settings-hash.ts';
-import type { CommittedSpec, GroupSpec } from '../../spec/spec.ts';
+import type { ClusterSpec, Deployment, GroupSpec } from '../../spec/spec.ts';
 import { MACHINE_PATHS, type MachinePaths } from './machine-paths.ts';
 import { USER_DATA_LIMIT, userDataOf } from './user-data.ts';
 
 export interface BootOptions {
-  readonly committed: CommittedSpec;
+  readonly committed: { readonly spec: ClusterSpec; readonly deployment: Pick<Deployment, 'logGroup'> };
   /** Name of the group. */
   readonly group: string;
   /** Only for machines with a logical ID: they wait for its volume. */
@@ -87,7 +87,7 @@ export function renderBoot(order: BootOptions, paths: MachinePaths = MACHINE_PAT
   if (size > USER_DATA_LIMIT) {
     throw new BootScriptError(
       `the compressed boot script of group "${order.group}" has ${size} bytes, but EC2 accepts only ` +
-        `${USER_DATA_LIMIT}. Download files and scripts in a command instead, and check their hash.`,
+        `${USER_DATA_LIMIT}. Shorten its flavors or \`initCommands\`: download files in a command, and check their hash.`,
     );
   }
   return text;

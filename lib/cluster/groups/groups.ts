@@ -16,8 +16,8 @@ export interface Group {
   /** Set while the rollout of this configuration is paused. */
   readonly pause: RolloutRecord['pause'];
   /**
-   * The spec version for launches. In a paused rollout, lost machines come back with the last good configuration, unless
-   * its image is gone.
+   * The spec version for launches. In a paused or unbuildable group, lost machines come back with the last good
+   * configuration, unless its image is gone.
    */
   readonly version: number;
 }
@@ -27,7 +27,8 @@ export function declaredGroups({
   committed,
   records,
   lastGoodGroups: former,
-}: Pick<PlanInput, 'committed' | 'records' | 'lastGoodGroups'>): readonly Group[] {
+  unbuildable,
+}: Pick<PlanInput, 'committed' | 'records' | 'lastGoodGroups' | 'unbuildable'>): readonly Group[] {
   return Object.entries(committed.spec.groups)
     .map(([name, spec]): Group => {
       const image = ownEntry(committed.images, name);
@@ -35,7 +36,7 @@ export function declaredGroups({
       const none = { group: name, good: undefined, pause: undefined, resumedAt: undefined };
       const rollout = records.rollouts.get(name) ?? none;
       const pause = rollout.pause?.hash === hash ? rollout.pause : undefined;
-      const good = pause && former.get(name);
+      const good = pause !== undefined || unbuildable?.has(name) ? former.get(name) : undefined;
       const isGone = good !== undefined && wasImageRefused(records, name, good.image.imageId);
       const version = good === undefined || isGone ? committed.version : good.version;
       return { name, spec, hash, rollout, pause, version };

@@ -7,7 +7,7 @@ import type { Machine } from '../machine.ts';
 import { hasBegun } from '../operations.ts';
 import type { MachineOrder, Records } from '../records.ts';
 import type { InstanceSeen } from '../seen/observation.ts';
-import { isLive, isOutdated } from './groups.ts';
+import { type Group, isLive, isOutdated } from './groups.ts';
 
 interface Facts {
   readonly records: Records;
@@ -52,12 +52,20 @@ function hasUnhealthyServices(cluster: Cluster, instance: InstanceSeen): boolean
 
 /**
  * True if the machine must be replaced now. A paused rollout keeps outdated machines, and a shared fault keeps those with
- * unhealthy services.
+ * unhealthy services. While the declared configuration is unbuildable, only repairs go on.
  */
 export function isReplacementDue(cluster: Cluster, machine: Member): boolean {
-  if (isOutdated(machine) && machine.group.pause === undefined) return true;
-  if (hasUrgentFault(cluster, machine.instance)) return true;
-  return hasUnhealthyServices(cluster, machine.instance) && keptByFault(cluster, machine) === undefined;
+  const { group, instance } = machine;
+  if (!hasSuccessor(cluster, group)) return false;
+  const isWanted = (isOutdated(machine) && group.pause === undefined) || isOrdered(cluster, instance.id, 'replace');
+  if (isWanted && !cluster.unbuildable?.has(group.name)) return true;
+  if (hasStuckStateVolume(cluster, instance)) return true;
+  return hasUnhealthyServices(cluster, instance) && keptByFault(cluster, machine) === undefined;
+}
+
+/** True if a launch request can be built, from the declared configuration or from the last good one. */
+export function hasSuccessor({ unbuildable, committed }: Cluster, { name, version }: Group): boolean {
+  return !unbuildable?.has(name) || version !== committed.version;
 }
 
 /** True if a started replacement should continue. Otherwise the controller puts the machine back to work. */

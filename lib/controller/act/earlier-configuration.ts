@@ -23,7 +23,10 @@ export function committedAtVersion(
   if (version === committed.version) return committed;
   const known = lastGoodGroups.get(group);
   const newest = ownEntry(committed.spec.groups, group);
-  if (known?.version === version && newest !== undefined) return withConfiguration(committed, group, newest, known);
+  if (known?.version === version && newest !== undefined) {
+    const spec = { ...committed.spec, values: known.values ?? committed.spec.values };
+    return withConfiguration({ ...committed, spec }, group, newest, known);
+  }
   const message = `version ${version} of group "${group}" is not at hand; the next pass plans again`;
   return failed('NoSuchVersion', message, 'soon');
 }

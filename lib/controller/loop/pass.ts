@@ -15,8 +15,8 @@ import { concernsBalancer, isBookkeeping, isDrastic, subjectOf } from '../plan/a
 import { plan } from '../plan/plan.ts';
 import { askMore } from './ask-more.ts';
 import type { BalancerLook } from './balancer-access.ts';
+import { readConfigurations } from './configurations.ts';
 import { lanesOf } from './lanes.ts';
-import { lastGoodGroupsOf } from './last-good-groups.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import { hasPostponed, seeBalancer } from './see-balancer.ts';
 
@@ -131,8 +131,8 @@ async function observe(deps: PassDependencies, { fence }: Lease): Promise<Facts 
     stored.then(({ committed: found }) => seeBalancer(deps, found?.deployment.ingress, { fence })),
   ]);
   if (committed === undefined) return undefined;
-  const lastGoodGroups = await lastGoodGroupsOf(deps.store, records);
-  return { committed, records, observation: { ...observation, balancer }, lastGoodGroups };
+  const configurations = await readConfigurations(deps.store, { committed, records });
+  return { committed, records, observation: { ...observation, balancer }, ...configurations };
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Cluster, ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import { type Group, isLive, isOutdated, slotOfLogicalId } from '../../../cluster/groups/groups.ts';
 import { hasProven } from '../../../cluster/groups/healthy-seconds.ts';
 import { isOnlyManager } from '../../../cluster/groups/only-manager.ts';
+import { hasSuccessor } from '../../../cluster/groups/replacement.ts';
 import { launchOutcome } from '../../../cluster/launches/launches.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { Machine } from '../../../cluster/machine.ts';
@@ -21,6 +22,7 @@ import { named } from '../named.ts';
 export function planRolloutOutcomes(cluster: ClusterWithQuorum, draft: Draft): void {
   for (const group of cluster.groups) {
     const { name, hash, pause, rollout } = group;
+    if (holdUnbuildable(cluster, draft, group)) continue;
     if (hash === undefined || pause !== undefined) continue;
     const members = cluster.machines.filter((machine) => machine.group === group);
     if (rollout.good?.hash !== hash && isDone(cluster, group, members)) {
@@ -140,4 +142,13 @@ export function holdPausedRollout(draft: Draft, { name, pause }: Group, machines
   const left = `${former} of ${machines.length} machines still have an old configuration`;
   const resume = `to continue, run "everswarm rollout resume ${name}"`;
   draft.hold('rollout-paused', name, `paused by ${pause.by}: ${pause.reason}; ${left}; ${resume}`);
+}
+
+/** Reports a group whose declared configuration gives no launch request. @returns true if it is one */
+export function holdUnbuildable(cluster: Cluster, draft: Draft, group: Group): boolean {
+  const problem = cluster.unbuildable?.get(group.name);
+  if (problem === undefined) return false;
+  const lost = hasSuccessor(cluster, group) ? `get version ${group.version}` : "can't come back";
+  draft.hold('refused', group.name, `healthy machines stay, and lost ones ${lost}, because ${problem}`);
+  return true;
 }

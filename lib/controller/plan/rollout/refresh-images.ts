@@ -26,6 +26,7 @@ export function refreshOldImages(cluster: ClusterWithQuorum, draft: Draft): void
 
 /** A held refresh still looks each day, because people need to hear of the hold only if there is a newer image. */
 function isLookDue(cluster: Cluster, group: Group): boolean {
+  if (cluster.unbuildable?.has(group.name)) return false;
   const isDue = isRefreshDue(cluster, group);
   if (!isDue && !wasRefreshHeld(cluster, group)) return false;
   if (refreshRefusal(cluster, group) === undefined) return !awaitsWindow(cluster, group);

@@ -1,10 +1,12 @@
 import { shutDown } from '../../../cluster/aws-delays.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { isLive, ownEntry } from '../../../cluster/groups/groups.ts';
+import { hasSuccessor } from '../../../cluster/groups/replacement.ts';
 import type { Recovery } from '../../../cluster/records.ts';
 import { isThere } from '../../../cluster/seen/is-there.ts';
 import type { EbsVolumeSeen } from '../../../cluster/seen/observation.ts';
 import type { Draft } from '../draft.ts';
+import { holdUnbuildable } from '../rollout/outcome.ts';
 
 /**
  * Gives managers volumes with the state of snapshots, on an operator's command. The others then join as new members
@@ -25,6 +27,11 @@ export function planRestoredStateVolumes(cluster: Cluster, draft: Draft, recover
   const used = new Set(made.map(({ id }) => id));
   if (discardUnusedStateVolumes(cluster, draft, used)) return false;
   if (begunAt === undefined) {
+    const group = cluster.groups.find(({ spec }) => spec.flavor === 'swarm-manager');
+    if (group !== undefined && !hasSuccessor(cluster, group)) {
+      holdUnbuildable(cluster, draft, group);
+      return false;
+    }
     for (const [logicalId, snapshotId] of wanted) planNewVolume(cluster, draft, { logicalId, snapshotId, recovery });
     if (made.length === wanted.length && made.every(({ state }) => state === 'available')) {
       const found = `${made.map(({ id }) => id).join(', ')}: the data of the backup is there`;

@@ -1,0 +1,57 @@
+import { logicalIdsOf } from '../../spec/flavors/render-flavors.ts';
+import { mostMachines } from '../../spec/groups/groups.ts';
+import type { ClusterSpec, Deployment } from '../../spec/spec.ts';
+import { type BootOptions, renderBoot } from './boot.ts';
+
+/** A spec, and what is known of its deployment. */
+export interface Bootable {
+  readonly spec: ClusterSpec;
+  readonly deployment: Pick<Deployment, 'logGroup' | 'volumes'>;
+}
+
+/** What a boot script says about the volume of a logical ID. */
+export type BootVolume = Pick<BootOptions, 'volumeId' | 'volumeHistory' | 'reserved'>;
+
+/** For a volume that doesn't exist yet. It compresses better than any real id, so a script that fits is never refused. */
+const UNKNOWN_VOLUME = 'vol-0';
+
+/**
+ * Renders the scripts of the machines that would replace those of a group.
+ * @param volumeOf @default the volume that the stack has created
+ * @returns why one of them can't be rendered; `undefined`: all can
+ */
+export function bootProblem(
+  committed: Bootable,
+  group: string,
+  volumeOf?: (logicalId: string) => BootVolume,
+): string | undefined {
+  const { spec, deployment } = committed;
+  try {
+    for (const logicalId of logicalIdsOf(spec, group)) {
+      if (logicalId === undefined) renderBoot({ committed, group });
+      else {
+        const volumeId = deployment.volumes?.[logicalId] ?? UNKNOWN_VOLUME;
+        renderBoot({ committed, group, logicalId, volumeId, volumeHistory: 'used', ...volumeOf?.(logicalId) });
+      }
+    }
+    return undefined;
+  } catch (error) {
+    // Whatever it is, the launch would fail with it too.
+    return error instanceof Error ? error.message : String(error);
+  }
+}
+
+/** The groups that may launch a machine. */
+export function launchingGroups({ groups }: ClusterSpec): readonly string[] {
+  return Object.entries(groups).flatMap(([name, group]) => (mostMachines(group) > 0 ? [name] : []));
+}
+
+/** The problems that a spec brings. One that `before` has already must not stop the changes of other groups. */
+export function newBootProblems(after: Bootable, before?: Bootable): readonly string[] {
+  return launchingGroups(after.spec).flatMap((group) => {
+    const problem = bootProblem(after, group);
+    if (problem === undefined) return [];
+    const isOld = before && launchingGroups(before.spec).includes(group) && bootProblem(before, group) === problem;
+    return isOld ? [] : [problem];
+  });
+}

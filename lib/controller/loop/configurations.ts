@@ -1,0 +1,19 @@
+import type { Store } from '../../aws/store/store.ts';
+import type { PlanInput } from '../../cluster/input.ts';
+import { committedAtVersion } from '../act/earlier-configuration.ts';
+import { requestProblem, unbuildableGroups } from '../act/machines/unbuildable.ts';
+import { lastGoodGroupsOf } from './last-good-groups.ts';
+
+/** Finds out which configurations machines can get. The planner can't, because that needs templates and old specs. */
+export async function readConfigurations(
+  store: Pick<Store, 'version'>,
+  { committed, records }: Pick<PlanInput, 'committed' | 'records'>,
+): Promise<Pick<PlanInput, 'lastGoodGroups' | 'unbuildable'>> {
+  const unbuildable = unbuildableGroups(committed, records);
+  const lastGoodGroups = await lastGoodGroupsOf(store, records, unbuildable);
+  const buildable = [...lastGoodGroups].filter(([group, { version }]) => {
+    const configured = committedAtVersion(version, group, { committed, lastGoodGroups });
+    return !('ok' in configured) && requestProblem(configured, group, records) === undefined;
+  });
+  return { lastGoodGroups: new Map(buildable), unbuildable };
+}
