@@ -3,24 +3,24 @@
 import { ADDRESS_LABELS } from '../base/names.ts';
 import { OperateError } from '../operate/errors.ts';
 import type { DeployOptions } from './deploy.ts';
-import { isScheduled } from './jobs/template.ts';
-import { FORCE_UPDATE, modeOf, REPLICAS, replicasOf, withNamedNetworks } from './plan/compare-specs.ts';
+import { isScheduled } from './swarm/specs/job-template.ts';
+import { FORCE_UPDATE, modeOf, REPLICAS, replicasOf, withNamedNetworks } from './swarm/specs/compare-specs.ts';
 import { failureOf, OLD_VERSION } from './plan/plan-answer.ts';
 import { planOf } from './plan/plan-changes.ts';
 import { ask, readSurroundings } from './plan/plan-deployment.ts';
-import { type Condition, conditionsOf, isJob, runsOnce } from './plan/safety/condition.ts';
-import type { PlanOptions, StackPlan } from './plan/stack-plan.ts';
-import { nextRelease } from './release/previous/kept.ts';
+import { type Condition, conditionsOf, isJob, runsOnce } from './swarm/specs/condition.ts';
+import type { PlanOptions, StackPlan } from './model/stack-plan.ts';
+import { nextRelease } from './plan/next-release.ts';
 import { releaseFormer } from './release/release.ts';
 import { refuseDuringRestore } from './release/restore/stop-services.ts';
-import { holdTurn, takeTurn } from './release/turn.ts';
-import { scalingOf } from './replicas/scaling-of.ts';
+import { holdTurn, takeTurn } from './release/lock.ts';
+import { scalingOf } from './swarm/specs/scaling-of.ts';
 import type { Write } from './swarm/answers.ts';
 import { askForPlan } from './swarm/manager.ts';
-import { imageOf, nameOf, type ServiceSpec, shortName, withValue } from './swarm/service-spec.ts';
+import { imageOf, nameOf, type ServiceSpec, shortName, withValue } from './docker/service-spec.ts';
 import { type ManagerSession, withAnyManager } from './swarm/session.ts';
 import { readSpecs } from './swarm/stack-state.ts';
-import type { Deployment } from './tools.ts';
+import type { Deployment } from './model/tools.ts';
 import { judge, type Outcome } from './verdict/judge-stack.ts';
 
 /** New tasks, or this number of replicas. */

@@ -7,13 +7,13 @@
 import { beginBuild } from './build/begin-build.ts';
 import { builderOf } from './build/build-images.ts';
 import { ask, plan, showOnly } from './plan/plan-deployment.ts';
-import type { ReadFiles } from './read-stack.ts';
+import type { ReadFiles } from './project/read-stack.ts';
 import { release } from './release/release.ts';
-import { holdTurn, takeTurn } from './release/turn.ts';
+import { holdTurn, takeTurn } from './release/lock.ts';
 import { undo } from './rollback.ts';
-import { recordSource } from './secrets/check-source.ts';
-import { type SourceOptions, withSecrets } from './secrets/source.ts';
-import { credentialsOf, onManager, type Tools } from './tools.ts';
+import { recordSource } from './project/secrets/check-source.ts';
+import { type SourceOptions, withSecrets } from './project/secrets/source.ts';
+import { credentialsOf, onManager, type Tools } from './model/tools.ts';
 import { withAdvice } from './verdict/advice.ts';
 import { judge, type Outcome } from './verdict/judge-stack.ts';
 

@@ -2,18 +2,18 @@ import { ADDRESS_LABELS } from '../base/names.ts';
 import { OperateError } from '../operate/errors.ts';
 import type { DeployOptions } from './deploy.ts';
 import { ask, readSurroundings } from './plan/plan-deployment.ts';
-import { type NextRelease, nextRelease } from './release/previous/kept.ts';
-import { planReturn } from './release/previous/plan-return.ts';
-import { readTarget, type TargetChoice } from './release/previous/target.ts';
+import { type NextRelease, nextRelease } from './plan/next-release.ts';
+import { planReturn } from './plan/rollback/plan-return.ts';
+import { readTarget, type TargetChoice } from './plan/rollback/target.ts';
 import { releaseFormer } from './release/release.ts';
-import { isDue, planRestore, replacedDisks } from './release/restore/plan-restore.ts';
+import { isDue, planRestore, replacedDisks } from './plan/rollback/plan-restore.ts';
 import { restoreData } from './release/restore/restore-data.ts';
-import { readOffers, returnCommand, servicesWithDisks } from './release/restore/snapshots.ts';
+import { readOffers, returnCommand, servicesWithDisks } from './plan/rollback/offers.ts';
 import { refuseDuringRestore, stopsOf } from './release/restore/stop-services.ts';
-import { holderInWords, holdTurn, takeTurn } from './release/turn.ts';
+import { holderInWords, holdTurn, takeTurn } from './release/lock.ts';
 import { inTurnOf } from './swarm/manager.ts';
 import { withAnyManager } from './swarm/session.ts';
-import { type Deployment, onManager, type Tools } from './tools.ts';
+import { type Deployment, onManager, type Tools } from './model/tools.ts';
 import { judge, type Outcome } from './verdict/judge-stack.ts';
 
 export interface RollbackOptions extends TargetChoice, Pick<DeployOptions, 'skip' | 'waits' | 'timeout'> {

@@ -40,11 +40,11 @@ describe('docs/reliability.md', () => {
     );
   });
 
-  it('has the same guarantees of deploy as lib/services/guarantees.ts', () => {
+  it('has the same guarantees of deploy as lib/services/rules/guarantees.ts', () => {
     const { text: own = '' } = sectionsOf(PAGE).find(({ anchor }) => anchor === 'guarantees-of-deploy') ?? {};
     const promised = [...own.matchAll(/^(\d+)\. /gm)].map(([, number]) => Number(number));
     assert.ok(promised.length > 0);
-    assert.deepEqual(new Set(citationsIn('lib/services/guarantees.ts').map(({ rule }) => rule)), new Set(promised));
+    assert.deepEqual(new Set(citationsIn('lib/services/rules/guarantees.ts').map(({ rule }) => rule)), new Set(promised));
   });
 
   it('leads to a page that says how many bugs are planted into the simulation', () => {

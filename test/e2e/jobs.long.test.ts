@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { canRunRealMachines } from '../../lab/state.ts';
-import type { jobData } from '../../lib/services/jobs/job-overview.ts';
+import type { jobData } from '../../lib/services/commands/jobs/job-overview.ts';
 import { sharedCluster } from './deployed-cluster.ts';
 import { ServiceFolder } from './service-folder.ts';
 import { wakeOften } from './wake-often.ts';

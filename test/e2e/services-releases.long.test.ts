@@ -6,8 +6,8 @@ import { operatorOf } from '../../lab/bench/roll/commit.ts';
 import { canRunRealMachines } from '../../lab/state.ts';
 import { withSession } from '../../lib/services/swarm/session.ts';
 import { readServices } from '../../lib/services/swarm/stack-state.ts';
-import { examineContainer } from '../../lib/services/terminal/examine.ts';
-import { whyDeaf } from '../../lib/services/verdict/diagnosis.ts';
+import { examineContainer } from '../../lib/services/swarm/terminal/examine.ts';
+import { whyDeaf } from '../../lib/services/follow/diagnosis.ts';
 import { sharedCluster } from './deployed-cluster.ts';
 import { ServiceFolder } from './service-folder.ts';
 

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Match } from 'aws-cdk-lib/assertions';
-import { bundleStack } from '../../lib/services/read-stack.ts';
+import { bundleStack } from '../../lib/services/project/read-stack.ts';
 import { synthesisedExample } from './synthesised.ts';
 
 test('only the machines of the Swarm reach the database, and its password is not in the template', async () => {

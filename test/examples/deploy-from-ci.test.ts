@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { inspectLocal } from '../../lib/cli/system/inspect-local.ts';
 import { missingSources } from '../../lib/services/build/check-sources.ts';
-import { bundleStack } from '../../lib/services/read-stack.ts';
+import { bundleStack } from '../../lib/services/project/read-stack.ts';
 import { synthesisedExample } from './synthesised.ts';
 
 test('only the main branch and the previews get the role that deploys, and there is no permanent key', async () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { bundleStack } from '../../lib/services/read-stack.ts';
+import { bundleStack } from '../../lib/services/project/read-stack.ts';
 import { estimateCost } from '../../lib/spec/cost/estimate.ts';
 import { readSpec } from '../../lib/spec/flavors/read-spec.ts';
 import { createServicesWorld } from '../lib/cli/services-world.ts';

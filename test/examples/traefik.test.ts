@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { bundleStack } from '../../lib/services/read-stack.ts';
+import { bundleStack } from '../../lib/services/project/read-stack.ts';
 
 for (const name of ['compose.yaml', 'shop.yaml']) {
   test(`${name} of the example with Traefik can be deployed`, async () => {

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { renderInput } from '../../lab/region/events/target-input.ts';
 import { SWARM_EVENT_SOURCE } from '../../lib/cluster/swarm-events.ts';
-import { bundleStack } from '../../lib/services/read-stack.ts';
+import { bundleStack } from '../../lib/services/project/read-stack.ts';
 import { synthesisedExample } from './synthesised.ts';
 
 test('the Compose file of the example can be deployed', async () => {

@@ -10,7 +10,7 @@ import { systemClock } from '../../base/system-clock.ts';
 import { restoreTable } from '../../infra/custom-resources/cluster/update/restore-table.ts';
 import { locateCluster } from '../../operate/locate.ts';
 import { createOperator } from '../../operate/operator.ts';
-import { containersOf } from '../../services/terminal/in-container.ts';
+import { containersOf } from '../../services/swarm/terminal/in-container.ts';
 import { CliError } from '../cli-error.ts';
 import type { ClusterLocation, Connection } from '../command-context.ts';
 import { EXIT } from '../exit-codes.ts';

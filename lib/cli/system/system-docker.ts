@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { z } from 'zod';
 import type { RegistryLogin } from '../../aws/ecr.ts';
 import { readIfPresent } from '../../base/read-if-present.ts';
-import type { BuildOutcome, LocalDocker } from '../../services/build/docker.ts';
+import type { BuildOutcome, LocalDocker } from '../../services/model/local-docker.ts';
 import type { Variables } from '../../services/compose/variables/variables.ts';
 import { CliError } from '../cli-error.ts';
 import { EXIT } from '../exit-codes.ts';

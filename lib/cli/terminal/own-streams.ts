@@ -1,4 +1,4 @@
-import type { EndingSignal, OperatorStreams } from '../../services/terminal/streams.ts';
+import type { EndingSignal, OperatorStreams } from '../../services/swarm/terminal/streams.ts';
 
 /** The streams of this process, for a command elsewhere. Disposing them returns the terminal to its normal mode. */
 export type OwnStreams = OperatorStreams & Disposable;

@@ -1,5 +1,5 @@
 import { shortList } from '../../base/text/few.ts';
-import type { MachineUsage, ServiceUsage, UsageOverview } from '../../services/usage/usage-overview.ts';
+import type { MachineUsage, ServiceUsage, UsageOverview } from '../../services/commands/usage/usage-overview.ts';
 import { dollars } from '../../spec/cost/dollars.ts';
 import { PRICE_LIST } from '../../spec/cost/prices.ts';
 import type { Tone } from '../terminal/style.ts';

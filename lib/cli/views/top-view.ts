@@ -1,5 +1,5 @@
 import { counted } from '../../base/text/words.ts';
-import type { MachineUsage, ServiceUsage, UsageOverview } from '../../services/usage/usage-overview.ts';
+import type { MachineUsage, ServiceUsage, UsageOverview } from '../../services/commands/usage/usage-overview.ts';
 import { alignBothEnds, wrapAfterLead } from '../terminal/layout.ts';
 import type { Paint } from '../terminal/style.ts';
 import { coloured } from './machine-rows.ts';

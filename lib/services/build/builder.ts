@@ -1,6 +1,6 @@
 import { printableLine } from '../../base/text/printable.ts';
 import { OperateError } from '../../operate/errors.ts';
-import type { LocalDocker } from './docker.ts';
+import type { LocalDocker } from '../model/local-docker.ts';
 
 /** What the user's current builder can do. */
 export interface Builder {

@@ -1,7 +1,7 @@
 import type { ServiceBuild } from '../compose/build/recipe.ts';
 import type { Builds } from '../compose/results.ts';
 import type { Problem } from '../compose/translation.ts';
-import { inWords } from '../plan/safety/check-images.ts';
+import { inWords } from '../rules/updates/check-images.ts';
 import type { Need } from './survey.ts';
 
 /** One run of buildx. */

@@ -3,20 +3,20 @@ import { OperateError } from '../../operate/errors.ts';
 import type { ServiceBuild } from '../compose/build/recipe.ts';
 import type { Builds } from '../compose/results.ts';
 import { mapServices, textTree, withFields } from '../compose/values/tree.ts';
-import { likelyQuestions } from '../data/evidence.ts';
-import type { Question } from '../data/look.ts';
+import { likelyQuestions } from '../plan/evidence.ts';
+import type { Question } from '../swarm/look.ts';
 import { failureOf, OLD_VERSION } from '../plan/plan-answer.ts';
 import { plannedServices } from '../plan/plan-changes.ts';
 import { planStack } from '../plan/plan-stack.ts';
-import { platformsOf } from '../plan/safety/check-images.ts';
-import type { PlanOptions } from '../plan/stack-plan.ts';
-import type { Bundle } from '../read-stack.ts';
+import { platformsOf } from '../rules/updates/check-images.ts';
+import type { PlanOptions } from '../model/stack-plan.ts';
+import type { Bundle } from '../project/read-stack.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import { askForPlan } from '../swarm/manager.ts';
-import { imageOf, type ServiceSpec, withValue } from '../swarm/service-spec.ts';
+import { imageOf, type ServiceSpec, withValue } from '../docker/service-spec.ts';
 import type { ManagerSession } from '../swarm/session.ts';
 import { type BuildMode, isCertain, whyMissing } from './choose.ts';
-import { NOT_BUILT } from './stand-in.ts';
+import { NOT_BUILT } from '../docker/stand-in.ts';
 
 /** A service that needs an image from its sources. */
 export interface Need {

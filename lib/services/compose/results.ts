@@ -1,5 +1,5 @@
-import type { SecretSource } from '../secrets/with-source.ts';
-import type { ContainerSpec, PathIn } from '../swarm/service-spec.ts';
+import type { SecretSource } from '../project/secrets/with-source.ts';
+import type { ContainerSpec, PathIn } from '../docker/service-spec.ts';
 import type { ServiceBuild } from './build/recipe.ts';
 import type { JudgedLeak } from './leaks/leak.ts';
 import type { Evidence, UnnamedPath } from './mounts/unnamed/find-data.ts';

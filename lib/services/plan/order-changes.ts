@@ -1,5 +1,5 @@
-import { portsOf, type ServiceSpec } from '../swarm/service-spec.ts';
-import type { StackChange } from './stack-plan.ts';
+import { portsOf, type ServiceSpec } from '../docker/service-spec.ts';
+import type { StackChange } from '../model/stack-plan.ts';
 
 const KINDS = ['network', 'secret', 'config', 'service'] as const;
 

@@ -1,32 +1,32 @@
 import { createHash } from 'node:crypto';
 import { VERSION_LABEL } from '../compose/objects.ts';
 import { fieldAt, fieldsOf, textOf } from '../compose/values/tree.ts';
-import { gatherEvidence, likelyQuestions, NO_EVIDENCE } from '../data/evidence.ts';
-import { withEvidence } from '../data/where-data-is.ts';
-import { isSharing } from '../disks/shared/sharing.ts';
-import { withDiskFacts } from '../disks/unnamed/with-facts.ts';
-import { judgeRemoval, rulesOf } from '../guarantees.ts';
-import { scalingOf, withoutScaledNumber } from '../replicas/scaling-of.ts';
-import { rolesOf } from '../roles/find-role.ts';
+import { gatherEvidence, likelyQuestions, NO_EVIDENCE } from './evidence.ts';
+import { withEvidence } from '../rules/data/where-data-is.ts';
+import { isSharing } from '../swarm/specs/sharing.ts';
+import { withDiskFacts } from './disk-facts.ts';
+import { judgeRemoval, rulesOf } from '../rules/guarantees.ts';
+import { scalingOf, withoutScaledNumber } from '../swarm/specs/scaling-of.ts';
+import { rolesOf } from './lookups/find-role.ts';
 import type { PlanAnswer, Write } from '../swarm/answers.ts';
-import { nameOf, type ServiceSpec, shortName, withValue } from '../swarm/service-spec.ts';
+import { nameOf, type ServiceSpec, shortName, withValue } from '../docker/service-spec.ts';
 import {
   type AdjustedService,
   adjustSpecs,
   type PlannedService,
   type ServiceProblem,
   type Surroundings,
-} from './adjust/adjust-specs.ts';
+} from '../rules/adjust-specs.ts';
 import { changedNetworks } from './checks/changed-networks.ts';
 import { withIssuers } from './checks/check-issuers.ts';
-import { compareSpecs, type Difference, REPLICAS } from './compare-specs.ts';
+import { compareSpecs, type Difference, REPLICAS } from '../swarm/specs/compare-specs.ts';
 import { notesOf } from './docker-notes.ts';
 import { orderChanges, publishedPorts } from './order-changes.ts';
-import { objectProblems, refusalProblem } from './safety/check-engine.ts';
-import { missingImage, unresolvedNotes } from './safety/check-images.ts';
-import { conditionsOf } from './safety/condition.ts';
-import type { Situation } from './safety/situation.ts';
-import type { PlanOptions, PlanSource, StackChange, StackPlan } from './stack-plan.ts';
+import { objectProblems, refusalProblem } from '../rules/updates/check-engine.ts';
+import { missingImage, unresolvedNotes } from '../rules/updates/check-images.ts';
+import { conditionsOf } from '../swarm/specs/condition.ts';
+import type { Situation } from '../rules/situation.ts';
+import type { PlanOptions, PlanSource, StackChange, StackPlan } from '../model/stack-plan.ts';
 
 export interface JudgedPlan {
   readonly plan: StackPlan;

@@ -1,5 +1,5 @@
 import { type Clock, sleepUntilAborted } from '../../base/clock.ts';
-import type { FindRoom, Waiter } from '../verdict/room.ts';
+import type { FindRoom, Waiter } from '../follow/room.ts';
 
 const POLL_MS = 2_000;
 

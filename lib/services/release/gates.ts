@@ -1,7 +1,7 @@
 import type { Need } from '../compose/order/needs.ts';
-import type { Doubt } from '../plan/start/readiness.ts';
+import type { Doubt } from '../follow/readiness.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
-import { failuresOf, isLeftOver, type Progress } from '../verdict/progress.ts';
+import { failuresOf, isLeftOver, type Progress } from '../follow/progress.ts';
 
 /** A service during a deployment. */
 export interface Followed {

@@ -1,7 +1,7 @@
 import { type Need, type Needs, reachedFrom } from '../compose/order/needs.ts';
 import { publishedPorts } from '../plan/order-changes.ts';
-import type { StackChange, StackPlan } from '../plan/stack-plan.ts';
-import { mountsOf, nameOf, type ServiceSpec, shortName } from '../swarm/service-spec.ts';
+import type { StackChange, StackPlan } from '../model/stack-plan.ts';
+import { mountsOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import type { Verdict } from './gates.ts';
 
 /** What happens to the services that a deployment has not written yet. */

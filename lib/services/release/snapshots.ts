@@ -3,12 +3,12 @@ import { errorMessage, isAwsError, isSnapshotTooSoon, isUnauthorized } from '../
 import type { DiskRecord } from '../../cluster/disks/records.ts';
 import { loadMemory } from '../../operate/situation.ts';
 import { releaseSnapshotDays } from '../../spec/settings/disks.ts';
-import { isCopyStep } from '../disks/copy-steps.ts';
-import { outlineOf, volumesOf } from '../disks/mounts.ts';
-import type { PlannedSnapshots, PlanOptions, StackChange, StackPlan } from '../plan/stack-plan.ts';
-import type { ServiceSpec } from '../swarm/service-spec.ts';
-import type { Deployment } from '../tools.ts';
-import { releaseStepOf } from './find-steps.ts';
+import { isCopyStep } from '../rules/disks/copy-steps.ts';
+import { outlineOf, volumesOf } from '../swarm/specs/mounts.ts';
+import type { PlannedSnapshots, PlanOptions, StackChange, StackPlan } from '../model/stack-plan.ts';
+import type { ServiceSpec } from '../docker/service-spec.ts';
+import type { Deployment } from '../model/tools.ts';
+import { releaseStepOf } from '../plan/release-steps.ts';
 import { writtenServices } from './next-services.ts';
 
 /**

@@ -1,5 +1,5 @@
-import type { StackChange, StackPlan } from '../plan/stack-plan.ts';
-import { labelOf } from '../plan/stack-plan.ts';
+import type { StackChange, StackPlan } from '../model/stack-plan.ts';
+import { labelOf } from '../model/stack-plan.ts';
 import type { ManagerSession } from '../swarm/session.ts';
 import { type Applied, type ApplyOptions, applyPlan, type PlannedStack, planRest } from './write-plan.ts';
 

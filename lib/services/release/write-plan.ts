@@ -1,10 +1,10 @@
 import type { Clock } from '../../base/clock.ts';
 import { OperateError } from '../../operate/errors.ts';
-import { removeSurplus } from '../disks/shared/end-sharing.ts';
+import { removeSurplus } from '../rules/shared/end-sharing.ts';
 import { planStack } from '../plan/plan-stack.ts';
-import type { PlanOptions, StackChange, StackPlan } from '../plan/stack-plan.ts';
-import { labelOf } from '../plan/stack-plan.ts';
-import type { Bundle } from '../read-stack.ts';
+import type { PlanOptions, StackChange, StackPlan } from '../model/stack-plan.ts';
+import { labelOf } from '../model/stack-plan.ts';
+import type { Bundle } from '../project/read-stack.ts';
 import { applyWrites } from '../swarm/manager.ts';
 import { type ManagerSession, mayPass, withAnyManager } from '../swarm/session.ts';
 

@@ -1,6 +1,6 @@
 import { ADDRESS_LABELS } from '../../base/names.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
-import { nameOf, type Service } from './service-spec.ts';
+import { nameOf, type Service } from '../docker/service-spec.ts';
 
 /** What the load balancer needs to know about a service; `undefined` if it has no label for an address. */
 export function addressedServiceOf(service: Service): AddressedService | undefined {

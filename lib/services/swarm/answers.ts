@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { RUN_LABEL, STACK_LABEL } from '../../base/names.ts';
 import { IMAGE_SEEN, SEEN_PATH } from '../compose/mounts/evidence/image.ts';
-import { MOUNT, OBJECT_SPEC, SERVICE, SERVICE_SPEC } from './service-spec.ts';
+import { MOUNT, OBJECT_SPEC, SERVICE, SERVICE_SPEC } from '../docker/service-spec.ts';
 
 const NETWORK_SETTINGS = z.object({
   isInternal: z.boolean(),

@@ -9,7 +9,7 @@ import { OperateError } from '../../operate/errors.ts';
 import { SIGNS } from '../compose/mounts/evidence/signs.ts';
 import { VERSION_LABEL } from '../compose/objects.ts';
 import { type About, KEPT, type Kept, KNOWN, type Known, LOOK, PLAN, type PlanAnswer } from './answers.ts';
-import { SERVICE, SERVICE_SPEC, type ServiceSpec, TASK } from './service-spec.ts';
+import { SERVICE, SERVICE_SPEC, type ServiceSpec, TASK } from '../docker/service-spec.ts';
 import type { ManagerSession } from './session.ts';
 
 /** Reads what the Swarm has already. */

@@ -6,14 +6,14 @@ import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { type Deployed, deployedIn } from '../compose/mounts/labels.ts';
 import { type Marks, readMarks } from '../compose/read/origin.ts';
-import { followedVolume } from '../disks/plan/fit.ts';
-import { LOCK_NAME } from '../disks/plan/lock-port.ts';
-import { isRun, jobLabelsOf } from '../jobs/template.ts';
-import { replicasOf, withoutDigest } from '../plan/compare-specs.ts';
-import { isJob, runsOnce } from '../plan/safety/condition.ts';
-import { hasCheck } from '../plan/start/check-settings.ts';
-import { type CheckState, checkStateOf } from '../plan/start/check-state.ts';
-import { readingOf } from '../replicas/scaling-of.ts';
+import { followedVolume } from '../rules/disks/fit.ts';
+import { LOCK_NAME } from './specs/lock-port.ts';
+import { isRun, jobLabelsOf } from './specs/job-template.ts';
+import { replicasOf, withoutDigest } from './specs/compare-specs.ts';
+import { isJob, runsOnce } from './specs/condition.ts';
+import { hasCheck } from './specs/check-settings.ts';
+import { type CheckState, checkStateOf } from './specs/check-state.ts';
+import { readingOf } from './specs/scaling-of.ts';
 import { addressedServiceOf } from './addressed-service.ts';
 import { readState, type StoredService } from './manager.ts';
 import {
@@ -24,7 +24,7 @@ import {
   type Service,
   type ServiceSpec,
   type Task,
-} from './service-spec.ts';
+} from '../docker/service-spec.ts';
 import type { ManagerSession } from './session.ts';
 
 /** A service as it runs now. */

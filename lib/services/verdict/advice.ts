@@ -1,12 +1,12 @@
 import { isAwsError } from '../../aws/errors.ts';
 import { OperateError } from '../../operate/errors.ts';
-import { lookAgain } from '../data/second-look.ts';
-import { targetIn } from '../release/previous/target.ts';
-import { type DataOffer, readOffers } from '../release/restore/snapshots.ts';
+import { lookAgain } from './second-look.ts';
+import { targetIn } from '../plan/rollback/target.ts';
+import { type DataOffer, readOffers } from '../plan/rollback/offers.ts';
 import type { PlannedStack } from '../release/write-plan.ts';
 import { readPrevious } from '../swarm/manager.ts';
 import { mayPass } from '../swarm/session.ts';
-import type { Deployment } from '../tools.ts';
+import type { Deployment } from '../model/tools.ts';
 import type { Outcome } from './judge-stack.ts';
 
 /** Adds what the person should do next: give data a disk after a success, or go back after a failure. */

@@ -1,17 +1,17 @@
 import { OperateError } from '../../operate/errors.ts';
 import type { StartOrder } from '../compose/results.ts';
 import type { Ingress } from '../plan/plan-deployment.ts';
-import type { StackPlan } from '../plan/stack-plan.ts';
-import type { DataOffer } from '../release/restore/snapshots.ts';
-import { shortName } from '../swarm/service-spec.ts';
+import type { StackPlan } from '../model/stack-plan.ts';
+import type { DataOffer } from '../plan/rollback/offers.ts';
+import { shortName } from '../docker/service-spec.ts';
 import { runInWords, type ServiceState, type TaskState } from '../swarm/stack-state.ts';
-import type { Deployment } from '../tools.ts';
+import type { Deployment } from '../model/tools.ts';
 import type { FollowedAddress } from './ask-address.ts';
-import { whyDeaf } from './diagnosis.ts';
-import { type Explanation, examineTask, explainServices, type Trouble } from './explain-tasks.ts';
+import { whyDeaf } from '../follow/diagnosis.ts';
+import { type Explanation, examineTask, explainServices, type Trouble } from '../follow/explain-tasks.ts';
 import { type AddressOutcome, followAddresses, notAnswering } from './follow-addresses.ts';
-import { type FollowOptions, followStack, readStack, type StackOutcome } from './follow-stack.ts';
-import { failuresOf, isRolledBack } from './progress.ts';
+import { type FollowOptions, followStack, readStack, type StackOutcome } from '../follow/follow-stack.ts';
+import { failuresOf, isRolledBack } from '../follow/progress.ts';
 import { tellWhatRuns } from './what-runs.ts';
 
 /** A change that has been written. */

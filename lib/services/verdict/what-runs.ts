@@ -1,9 +1,9 @@
 import { sleepUntilAborted } from '../../base/clock.ts';
-import { shortName } from '../swarm/service-spec.ts';
+import { shortName } from '../docker/service-spec.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
-import type { Deployment } from '../tools.ts';
-import { type FollowOptions, POLL_MS, readStack, type StackOutcome } from './follow-stack.ts';
-import { isRolledBack, progressOf } from './progress.ts';
+import type { Deployment } from '../model/tools.ts';
+import { type FollowOptions, POLL_MS, readStack, type StackOutcome } from '../follow/follow-stack.ts';
+import { isRolledBack, progressOf } from '../follow/progress.ts';
 
 export interface WhatRuns extends Pick<FollowOptions, 'stack'> {
   readonly services: readonly ServiceState[];

@@ -5,7 +5,7 @@ import type { Clock } from '../../../lib/base/clock.ts';
 import { clusterParameterName, roleTokenName } from '../../../lib/base/names.ts';
 import type { Operator } from '../../../lib/operate/operator.ts';
 import { loadMemory } from '../../../lib/operate/situation.ts';
-import { containersOf } from '../../../lib/services/terminal/in-container.ts';
+import { containersOf } from '../../../lib/services/swarm/terminal/in-container.ts';
 import type { Clients } from '../account.ts';
 import { checkBalancer } from '../balancer/check.ts';
 import { readCreated } from '../created.ts';

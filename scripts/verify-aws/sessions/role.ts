@@ -1,7 +1,7 @@
 import { GetParameterCommand, SSMClient } from '@aws-sdk/client-ssm';
 import { z } from 'zod';
 import { isUnauthorized } from '../../../lib/aws/errors.ts';
-import type { RoleAccess } from '../../../lib/services/roles/role-variables.ts';
+import type { RoleAccess } from '../../../lib/services/swarm/specs/role-variables.ts';
 import type { Findings } from '../findings.ts';
 import { type Executing, execute } from './exec.ts';
 

@@ -1,5 +1,5 @@
 import { diskConstraint, diskLabel, wishText } from '../../../lib/cluster/disks/labels.ts';
-import { deviceOf } from '../../../lib/services/disks/mounts.ts';
+import { deviceOf } from '../../../lib/services/swarm/specs/mounts.ts';
 
 export const VOLUME = 'verify_data';
 const NAME = 'verify-volume';

@@ -12,8 +12,8 @@ import { createOperator, type Operator } from '../../../lib/operate/operator.ts'
 import { pauseController, resumeController } from '../../../lib/operate/pause.ts';
 import { reconcileNow } from '../../../lib/operate/reconcile-now.ts';
 import { readSituation } from '../../../lib/operate/situation.ts';
-import { checkData } from '../../../lib/services/data/check-data.ts';
-import { readUsage } from '../../../lib/services/usage/read-usage.ts';
+import { checkData } from '../../../lib/services/commands/check-data.ts';
+import { readUsage } from '../../../lib/services/commands/usage/read-usage.ts';
 import type { ClusterSpec } from '../../../lib/spec/spec.ts';
 import type { DeployedWorld } from './deployed-world.ts';
 import { pushImage } from './images-check.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { BalancerSeen, TargetSeen } from '../../../lib/cluster/seen/balancer-seen.ts';
-import type { Containers } from '../../../lib/services/terminal/in-container.ts';
+import type { Containers } from '../../../lib/services/swarm/terminal/in-container.ts';
 import type { IngressSpec } from '../../../lib/spec/spec.ts';
 import { route } from '../../support/balancer.ts';
 import { wholeCluster } from '../../support/cluster.ts';

@@ -1,5 +1,5 @@
 import type { ServiceLogReader } from '../../../lib/aws/service-logs.ts';
-import type { Containers } from '../../../lib/services/terminal/in-container.ts';
+import type { Containers } from '../../../lib/services/swarm/terminal/in-container.ts';
 import type { TestCluster } from '../../support/cluster.ts';
 import { KeptReleases } from '../services/release/kept-releases.ts';
 import { managersThat, type Request } from '../services/release/managers.ts';

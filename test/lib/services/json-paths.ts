@@ -1,5 +1,5 @@
 import type { Json } from '../../../lib/base/json-value.ts';
-import { type ServiceSpec, withValue } from '../../../lib/services/swarm/service-spec.ts';
+import { type ServiceSpec, withValue } from '../../../lib/services/docker/service-spec.ts';
 
 /** Tests also read and write fields that the product doesn't know, so these helpers take any path. */
 export type Values = { readonly [key: string]: Json };

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { describe, it } from 'node:test';
 import type { Clock } from '../../../lib/base/clock.ts';
 import { systemClock } from '../../../lib/base/system-clock.ts';
-import type { Containers } from '../../../lib/services/terminal/in-container.ts';
+import type { Containers } from '../../../lib/services/swarm/terminal/in-container.ts';
 import { Findings } from '../../../scripts/verify-aws/findings.ts';
 import { checkExec } from '../../../scripts/verify-aws/sessions/exec.ts';
 import { readPreferences } from '../../../scripts/verify-aws/sessions/preferences.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { systemClock } from '../../../lib/base/system-clock.ts';
-import type { Containers } from '../../../lib/services/terminal/in-container.ts';
+import type { Containers } from '../../../lib/services/swarm/terminal/in-container.ts';
 import { Findings } from '../../../scripts/verify-aws/findings.ts';
 import { checkRole } from '../../../scripts/verify-aws/sessions/role.ts';
 import { rowsOf } from './rows.ts';

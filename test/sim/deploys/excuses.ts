@@ -1,4 +1,4 @@
-import { volumeFor } from '../../../lib/services/disks/unnamed/mounts.ts';
+import { volumeFor } from '../../../lib/services/rules/unnamed/mounts.ts';
 import { type Container, foldersOf, isInside, mountFor } from './model/container.ts';
 import { HOST } from './model/images.ts';
 import type { Service } from './model/swarm.ts';

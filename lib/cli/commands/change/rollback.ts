@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { proposeRollback } from '../../../operate/change/rollback.ts';
-import { STACK_NAME } from '../../../services/read-stack.ts';
+import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import { rollback as rollbackStack } from '../../../services/rollback.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';

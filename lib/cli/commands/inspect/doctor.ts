@@ -4,7 +4,7 @@ import { runChecks } from '../../../operate/doctor/doctor.ts';
 import { gatherFacts } from '../../../operate/doctor/facts.ts';
 import type { CheckResult, Severity } from '../../../operate/doctor/finding.ts';
 import { alarmInWords } from '../../../operate/services/in-words.ts';
-import { checkData } from '../../../services/data/check-data.ts';
+import { checkData } from '../../../services/commands/check-data.ts';
 import { pageOf } from '../../../services/verdict/ask-address.ts';
 import type { ClusterSpec, IngressDeployment } from '../../../spec/spec.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { OperateError } from '../../../operate/errors.ts';
-import { readUsage } from '../../../services/usage/read-usage.ts';
-import type { UsageOverview } from '../../../services/usage/usage-overview.ts';
+import { readUsage } from '../../../services/commands/usage/read-usage.ts';
+import type { UsageOverview } from '../../../services/commands/usage/usage-overview.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { keepDrawing } from '../../terminal/keep-drawing.ts';

@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import { basename } from 'node:path';
-import { hasVariables, refused } from '../../../services/secrets/choose-files.ts';
-import { filesOf } from '../../../services/secrets/store.ts';
-import { fileOfVariables } from '../../../services/secrets/stored-files.ts';
-import { mistakeIn, textIn } from '../../../services/secrets/variables.ts';
+import { hasVariables, refused } from '../../../services/project/secrets/choose-files.ts';
+import { filesOf } from '../../../services/project/secrets/store.ts';
+import { fileOfVariables } from '../../../services/project/secrets/stored-files.ts';
+import { mistakeIn, textIn } from '../../../services/project/secrets/variables.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { editPrivately } from '../../system/edit-privately.ts';

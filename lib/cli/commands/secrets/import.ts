@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { chooseFiles } from '../../../services/secrets/choose-files.ts';
-import { losesValues } from '../../../services/secrets/differences.ts';
-import { filesOf } from '../../../services/secrets/store.ts';
+import { chooseFiles } from '../../../services/project/secrets/choose-files.ts';
+import { losesValues } from '../../../services/project/secrets/differences.ts';
+import { filesOf } from '../../../services/project/secrets/store.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { printWarnings } from '../../terminal/output.ts';
 import { COMPOSE_OPTIONS } from '../stacks/compose-files.ts';

@@ -1,6 +1,6 @@
 import { counted } from '../../../base/text/words.ts';
-import { changesBetween, changesInWords, variablesOf } from '../../../services/secrets/differences.ts';
-import { filesOf, readHistory } from '../../../services/secrets/store.ts';
+import { changesBetween, changesInWords, variablesOf } from '../../../services/project/secrets/differences.ts';
+import { filesOf, readHistory } from '../../../services/project/secrets/store.ts';
 import { CliError } from '../../cli-error.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';

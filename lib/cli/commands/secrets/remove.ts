@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { stackSecretName } from '../../../base/names.ts';
-import { variablesOf } from '../../../services/secrets/differences.ts';
-import { filesOf, readVersion } from '../../../services/secrets/store.ts';
-import type { StoredFiles } from '../../../services/secrets/stored-files.ts';
-import { VARIABLE_NAME, withVariable } from '../../../services/secrets/variables.ts';
+import { variablesOf } from '../../../services/project/secrets/differences.ts';
+import { filesOf, readVersion } from '../../../services/project/secrets/store.ts';
+import type { StoredFiles } from '../../../services/project/secrets/stored-files.ts';
+import { VARIABLE_NAME, withVariable } from '../../../services/project/secrets/variables.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';

@@ -1,11 +1,11 @@
 import { isUtf8 } from 'node:buffer';
 import { z } from 'zod';
 import { STACK_LABEL } from '../../../base/names.ts';
-import { hasVariables, refused } from '../../../services/secrets/choose-files.ts';
-import { variablesOf } from '../../../services/secrets/differences.ts';
-import { filesOf } from '../../../services/secrets/store.ts';
-import { fileOfVariables, type StoredFiles } from '../../../services/secrets/stored-files.ts';
-import { VARIABLE_NAME, withVariable } from '../../../services/secrets/variables.ts';
+import { hasVariables, refused } from '../../../services/project/secrets/choose-files.ts';
+import { variablesOf } from '../../../services/project/secrets/differences.ts';
+import { filesOf } from '../../../services/project/secrets/store.ts';
+import { fileOfVariables, type StoredFiles } from '../../../services/project/secrets/stored-files.ts';
+import { VARIABLE_NAME, withVariable } from '../../../services/project/secrets/variables.ts';
 import { readKnown } from '../../../services/swarm/manager.ts';
 import { withSession } from '../../../services/swarm/session.ts';
 import { CliError } from '../../cli-error.ts';

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import { errorMessage } from '../../../aws/errors.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import { STACK_NAME } from '../../../services/read-stack.ts';
-import { readSecretsProject, type SecretsProject } from '../../../services/secrets/choose-files.ts';
-import { changesBetween, type FileChange, variablesInWords } from '../../../services/secrets/differences.ts';
+import { STACK_NAME } from '../../../services/project/read-stack.ts';
+import { readSecretsProject, type SecretsProject } from '../../../services/project/secrets/choose-files.ts';
+import { changesBetween, type FileChange, variablesInWords } from '../../../services/project/secrets/differences.ts';
 import {
   type Change,
   filesOf,
@@ -12,9 +12,9 @@ import {
   type StackStore,
   type Stored,
   writeChange,
-} from '../../../services/secrets/store.ts';
-import { keyOf, pack, type StoredFile, type StoredFiles } from '../../../services/secrets/stored-files.ts';
-import { recordUse } from '../../../services/secrets/swarm-record.ts';
+} from '../../../services/project/secrets/store.ts';
+import { keyOf, pack, type StoredFile, type StoredFiles } from '../../../services/project/secrets/stored-files.ts';
+import { recordUse } from '../../../services/project/secrets/swarm-record.ts';
 import { SessionError, withSession } from '../../../services/swarm/session.ts';
 import { CliError } from '../../cli-error.ts';
 import type { TypedArguments } from '../../command.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { z } from 'zod';
 import { errorMessage } from '../../../aws/errors.ts';
-import { openTunnel, type Tunnel } from '../../../services/terminal/tunnel.ts';
+import { openTunnel, type Tunnel } from '../../../services/swarm/terminal/tunnel.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';

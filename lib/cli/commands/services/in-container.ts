@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import type { ContainerCommand } from '../../../services/terminal/in-container.ts';
-import type { OperatorStreams } from '../../../services/terminal/streams.ts';
+import type { ContainerCommand } from '../../../services/swarm/terminal/in-container.ts';
+import type { OperatorStreams } from '../../../services/swarm/terminal/streams.ts';
 import { CliError } from '../../cli-error.ts';
 import type { Operand, OptionDefinition, TypedArguments } from '../../command.ts';
 import { optionsOf } from '../../command.ts';

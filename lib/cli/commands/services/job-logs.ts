@@ -1,5 +1,5 @@
-import { readRunLogs } from '../../../services/jobs/run-logs.ts';
-import { causeOf, isUnderWay, runsOf } from '../../../services/jobs/runs.ts';
+import { readRunLogs } from '../../../services/commands/jobs/run-logs.ts';
+import { causeOf, isUnderWay, runsOf } from '../../../services/commands/jobs/runs.ts';
 import { readKeptLogs } from '../../../services/swarm/cloudwatch-logs.ts';
 import { byTime, type LogLine } from '../../../services/swarm/service-logs.ts';
 import type { ManagerSession } from '../../../services/swarm/session.ts';

@@ -1,10 +1,10 @@
 import type { Operator } from '../../../operate/operator.ts';
-import { isUnderWay, runsOf } from '../../../services/jobs/runs.ts';
-import { containerOf, nameOf } from '../../../services/swarm/service-spec.ts';
+import { isUnderWay, runsOf } from '../../../services/commands/jobs/runs.ts';
+import { containerOf, nameOf } from '../../../services/docker/service-spec.ts';
 import { withSession } from '../../../services/swarm/session.ts';
 import { readServices, readSpecs } from '../../../services/swarm/stack-state.ts';
-import { withPipedInput } from '../../../services/terminal/piped-input.ts';
-import type { OperatorStreams } from '../../../services/terminal/streams.ts';
+import { withPipedInput } from '../../../services/swarm/terminal/piped-input.ts';
+import type { OperatorStreams } from '../../../services/swarm/terminal/streams.ts';
 import { CliError } from '../../cli-error.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';

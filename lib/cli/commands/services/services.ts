@@ -6,12 +6,12 @@ import type { IngressOverview } from '../../../operate/addresses/ingress-overvie
 import { readIngress } from '../../../operate/addresses/read-ingress.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
-import { isUnderWay } from '../../../services/jobs/runs.ts';
-import { listReleases } from '../../../services/release/previous/list-releases.ts';
-import { readReasons, scalingData } from '../../../services/replicas/read-reasons.ts';
+import { isUnderWay } from '../../../services/commands/jobs/runs.ts';
+import { listReleases } from '../../../services/commands/list-releases.ts';
+import { readReasons, scalingData } from '../../../services/commands/replicas/read-reasons.ts';
 import { withSession } from '../../../services/swarm/session.ts';
 import { readServices, runInWords, type ServiceState, type TaskState } from '../../../services/swarm/stack-state.ts';
-import { whyKilled } from '../../../services/verdict/explain-tasks.ts';
+import { whyKilled } from '../../../services/follow/explain-tasks.ts';
 import type { CommandDefinition } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { z } from 'zod';
 import { deploy as deployStack } from '../../../services/deploy.ts';
-import { STACK_NAME } from '../../../services/read-stack.ts';
+import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';

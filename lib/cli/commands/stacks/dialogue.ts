@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { counted } from '../../../base/text/words.ts';
-import type { Dialogue, Message, ShownPlan } from '../../../services/dialogue.ts';
-import type { Tools } from '../../../services/tools.ts';
+import type { Dialogue, Message, ShownPlan } from '../../../services/model/dialogue.ts';
+import type { Tools } from '../../../services/model/tools.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { inspectLocal } from '../../system/inspect-local.ts';
 import { ownPrices } from '../../system/own-prices.ts';

@@ -1,4 +1,4 @@
-import { listReleases } from '../../../services/release/previous/list-releases.ts';
+import { listReleases } from '../../../services/commands/list-releases.ts';
 import { withSession } from '../../../services/swarm/session.ts';
 import { readServices, unknownStack } from '../../../services/swarm/stack-state.ts';
 import type { CommandDefinition } from '../../command.ts';

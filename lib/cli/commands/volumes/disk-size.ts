@@ -1,4 +1,4 @@
-import { readSize } from '../../../services/disks/plan/size.ts';
+import { readSize } from '../../../services/swarm/specs/disk-size.ts';
 import { CliError } from '../../cli-error.ts';
 import { EXIT } from '../../exit-codes.ts';
 

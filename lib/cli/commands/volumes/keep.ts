@@ -4,8 +4,8 @@ import { ordersToWithdraw, withdrawDiskOrders } from '../../../operate/disks/dis
 import type { Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
 import { withSession } from '../../../services/swarm/session.ts';
-import { followStack } from '../../../services/verdict/follow-stack.ts';
-import { roomFinder } from '../../../services/verdict/room.ts';
+import { followStack } from '../../../services/follow/follow-stack.ts';
+import { roomFinder } from '../../../services/follow/room.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';

@@ -1,8 +1,8 @@
 import { age } from '../../../base/text/words.ts';
 import { isOpen, type RunOutcome, type RunRecord } from '../../../cluster/jobs/records.ts';
-import { type JobOverview, lengthOf } from '../../../services/jobs/job-overview.ts';
-import { scheduleInWords, type Timetable } from '../../../services/jobs/planned-jobs.ts';
-import { dueInWords, lengthInWords } from '../../../services/jobs/times.ts';
+import { type JobOverview, lengthOf } from '../../../services/commands/jobs/job-overview.ts';
+import { scheduleInWords, type Timetable } from '../../../services/commands/jobs/planned-jobs.ts';
+import { dueInWords, lengthInWords } from '../../../services/commands/jobs/times.ts';
 import { fitTable, table, wrapAfterLead, wrapList } from '../../terminal/layout.ts';
 import type { Tone } from '../../terminal/style.ts';
 import type { PreviewLook } from '../preview-view.ts';

@@ -1,5 +1,5 @@
 import { age } from '../../../base/text/words.ts';
-import type { ListedRelease } from '../../../services/release/previous/list-releases.ts';
+import type { ListedRelease } from '../../../services/commands/list-releases.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import type { Tone } from '../../terminal/style.ts';

@@ -1,4 +1,4 @@
-import type { Amounts, Declared } from '../../../services/usage/usage-overview.ts';
+import type { Amounts, Declared } from '../../../services/commands/usage/usage-overview.ts';
 import { type Paint, type Tone, widthOf } from '../../terminal/style.ts';
 
 /** A service, a task or a machine. */

@@ -1,7 +1,7 @@
 /** Nothing leaves the computer unasked. Translations find leaks, and `judgeLeaks` decides about them. */
 
 import { formatPath } from '../../../spec/read/problems.ts';
-import type { ServiceSpec } from '../../swarm/service-spec.ts';
+import type { ServiceSpec } from '../../docker/service-spec.ts';
 import { ANSWER_PREFIX, answerLine } from '../mounts/evidence/answers.ts';
 import type { Problem } from '../translation.ts';
 import { type Fields, textTree, withFields } from '../values/tree.ts';

@@ -1,4 +1,4 @@
-import type { Labels } from '../../swarm/service-spec.ts';
+import type { Labels } from '../../docker/service-spec.ts';
 /** A service's label for each mount from the user's computer, e.g. `everswarm.mount./data` = `volume ./data`. */
 export const MOUNT_LABEL_PREFIX = 'everswarm.mount.';
 /** The label of a config or secret that carries a mounted file. Its value is the file's name in the project. */

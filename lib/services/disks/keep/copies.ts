@@ -1,8 +1,8 @@
 import { age } from '../../../base/text/words.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import { mountOf } from '../mounts.ts';
-import type { MachineNow, VolumeFacts } from '../plan/facts.ts';
-import type { VolumeUser } from './users.ts';
+import { mountOf } from '../../swarm/specs/mounts.ts';
+import type { MachineNow, VolumeFacts } from '../../model/volume-facts.ts';
+import type { VolumeUser } from '../../swarm/volume-users.ts';
 
 /** A machine's local volume. */
 export interface Copy {

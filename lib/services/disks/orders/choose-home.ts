@@ -10,8 +10,8 @@ import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { readKnown } from '../../swarm/manager.ts';
 import { withSession } from '../../swarm/session.ts';
-import { tiedVolumes } from '../mounts.ts';
-import { fittingHomes, followedVolume, unmetConstraint, whyNoHome } from '../plan/fit.ts';
+import { tiedVolumes } from '../../swarm/specs/mounts.ts';
+import { fittingHomes, followedVolume, unmetConstraint, whyNoHome } from '../../rules/disks/fit.ts';
 
 /** Volumes that must have the same home, because services connect them. */
 export interface Household {

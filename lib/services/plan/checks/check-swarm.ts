@@ -1,10 +1,10 @@
 import { clash, type DeclaredPort } from '../../compose/checks/check-ports.ts';
 import { portKey } from '../../compose/ports.ts';
 import { fieldsOf, type Tree, textOf } from '../../compose/values/tree.ts';
-import type { Bundle } from '../../read-stack.ts';
-import { checkSource } from '../../secrets/check-source.ts';
+import type { Bundle } from '../../project/read-stack.ts';
+import { checkSource } from '../../project/secrets/check-source.ts';
 import type { Known } from '../../swarm/answers.ts';
-import type { PlanOptions } from '../stack-plan.ts';
+import type { PlanOptions } from '../../model/stack-plan.ts';
 import { checkAddresses } from './check-addresses.ts';
 
 /** Networks of each engine. They need no declaration in the Swarm. */

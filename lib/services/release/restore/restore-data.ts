@@ -13,8 +13,8 @@ import { loadMemory } from '../../../operate/situation.ts';
 import { awaitSnapshots, type Watcher } from '../../disks/orders/take-snapshots.ts';
 import { readPrevious } from '../../swarm/manager.ts';
 import { mayPass } from '../../swarm/session.ts';
-import type { Deployment } from '../../tools.ts';
-import type { DataReturn } from './plan-restore.ts';
+import type { Deployment } from '../../model/tools.ts';
+import type { DataReturn } from '../../plan/rollback/plan-restore.ts';
 import { stopServices } from './stop-services.ts';
 
 const POLL_MS = 1_000;

@@ -6,9 +6,9 @@
 import { JOB_LABELS, RUN_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Watcher } from '../../disks/orders/take-snapshots.ts';
-import type { VolumeFacts } from '../../disks/plan/facts.ts';
-import { isScheduled } from '../../jobs/template.ts';
-import { compareSpecs, REPLICAS, replicasOf } from '../../plan/compare-specs.ts';
+import type { VolumeFacts } from '../../model/volume-facts.ts';
+import { isScheduled } from '../../swarm/specs/job-template.ts';
+import { compareSpecs, REPLICAS, replicasOf } from '../../swarm/specs/compare-specs.ts';
 import { readState, runDocker, type StoredService, writeService } from '../../swarm/manager.ts';
 import {
   CONSTRAINTS,
@@ -19,11 +19,11 @@ import {
   shortName,
   type Task,
   withValue,
-} from '../../swarm/service-spec.ts';
+} from '../../docker/service-spec.ts';
 import { type ManagerSession, mayPass, SessionError } from '../../swarm/session.ts';
-import type { StackNow } from '../previous/kept.ts';
-import type { ReturnPlan } from '../previous/plan-return.ts';
-import type { Target } from '../previous/target.ts';
+import type { StackNow } from '../../plan/next-release.ts';
+import type { ReturnPlan } from '../../plan/rollback/plan-return.ts';
+import type { Target } from '../../plan/rollback/target.ts';
 
 /** On a service that waits for volumes to return: their names. Its next spec lacks the label. */
 const STOPPED_LABEL = 'everswarm.stopped-for';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { runChecks } from '../../../../lib/operate/doctor/doctor.ts';
 import { gatherFacts } from '../../../../lib/operate/doctor/facts.ts';
-import { checkData } from '../../../../lib/services/data/check-data.ts';
+import { checkData } from '../../../../lib/services/commands/check-data.ts';
 import { MANAGER_IPS, pinFromParameter, type TestCluster, wholeCluster } from '../../../support/cluster.ts';
 import { awsError } from '../../../support/fake-aws.ts';
 import { createOperateWorld, type OperateWorld } from '../world.ts';

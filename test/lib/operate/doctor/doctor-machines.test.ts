@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runChecks } from '../../../../lib/operate/doctor/doctor.ts';
 import { gatherFacts } from '../../../../lib/operate/doctor/facts.ts';
-import { checkData } from '../../../../lib/services/data/check-data.ts';
+import { checkData } from '../../../../lib/services/commands/check-data.ts';
 import { wholeCluster } from '../../../support/cluster.ts';
 import { W1 } from '../../controller/plan/planned.ts';
 import { createOperateWorld } from '../world.ts';

@@ -6,7 +6,7 @@ import { pauseRollout } from '../../../../lib/operate/change/rollout.ts';
 import { runChecks } from '../../../../lib/operate/doctor/doctor.ts';
 import { gatherFacts } from '../../../../lib/operate/doctor/facts.ts';
 import { readSituation } from '../../../../lib/operate/situation.ts';
-import { checkData } from '../../../../lib/services/data/check-data.ts';
+import { checkData } from '../../../../lib/services/commands/check-data.ts';
 import { changeGroup, instanceOf, MINUTE, terminate } from '../../../support/cluster.ts';
 import { answered, probeOf } from '../../../support/cluster-answers.ts';
 import { awsError } from '../../../support/fake-aws.ts';

@@ -6,7 +6,7 @@ import type { FindHost } from '../../../../lib/operate/addresses/dns-records.ts'
 import { runChecks } from '../../../../lib/operate/doctor/doctor.ts';
 import { gatherFacts } from '../../../../lib/operate/doctor/facts.ts';
 import { CHECKS, type CheckName, type Finding } from '../../../../lib/operate/doctor/finding.ts';
-import { checkData } from '../../../../lib/services/data/check-data.ts';
+import { checkData } from '../../../../lib/services/commands/check-data.ts';
 import type { ClusterSpec } from '../../../../lib/spec/spec.ts';
 import { instanceOf, type TestCluster, wholeCluster } from '../../../support/cluster.ts';
 import { answered, probeOf } from '../../../support/cluster-answers.ts';

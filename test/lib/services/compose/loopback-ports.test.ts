@@ -3,8 +3,8 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { portsOf, splitAddress } from '../../../../lib/services/compose/ports.ts';
 import { textTree } from '../../../../lib/services/compose/values/tree.ts';
-import { adjustSpecs, type Surroundings } from '../../../../lib/services/plan/adjust/adjust-specs.ts';
-import { keepPublishedPorts } from '../../../../lib/services/plan/adjust/keep-ports.ts';
+import { adjustSpecs, type Surroundings } from '../../../../lib/services/rules/adjust-specs.ts';
+import { keepPublishedPorts } from '../../../../lib/services/rules/settings/keep-ports.ts';
 import { bundleOf } from '../samples.ts';
 import { configOf, problemsOf, webOf } from './reading.ts';
 

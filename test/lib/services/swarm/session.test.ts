@@ -10,7 +10,7 @@ import { planStack } from '../../../../lib/services/plan/plan-stack.ts';
 import { StackWriter } from '../../../../lib/services/release/stack-writer.ts';
 import { removeUnused, runDocker } from '../../../../lib/services/swarm/manager.ts';
 import { withSession } from '../../../../lib/services/swarm/session.ts';
-import { DB, deploy } from '../disks/samples.ts';
+import { DB, deploy } from '../rules/disks/samples.ts';
 import { bundleOf } from '../samples.ts';
 import { SessionMachine } from './session-machine.ts';
 

@@ -4,7 +4,7 @@ import { TAG } from '../../../../lib/base/names.ts';
 import { awsError } from '../../../support/fake-aws.ts';
 import { createServicesWorld, task } from '../../cli/services-world.ts';
 import { DATA, serving } from '../../controller/plan/disks/with-disk.ts';
-import { DB, deploy } from '../disks/samples.ts';
+import { DB, deploy } from '../rules/disks/samples.ts';
 import { planned, service, serviceSpec, write } from '../samples.ts';
 
 const COMPOSE = `services:

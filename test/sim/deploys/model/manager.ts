@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { SERVICE_SPEC } from '../../../../lib/services/swarm/service-spec.ts';
+import { SERVICE_SPEC } from '../../../../lib/services/docker/service-spec.ts';
 import type { SessionRequest } from '../../../../lib/services/swarm/session.ts';
 import { at, listAt, textAt } from '../../../lib/services/json-paths.ts';
 import { KeptReleases } from '../../../lib/services/release/kept-releases.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import type { Mount, ServiceSpec } from '../../../../lib/services/swarm/service-spec.ts';
+import type { Mount, ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 
 export const NAMESPACE = 'com.docker.stack.namespace';
 

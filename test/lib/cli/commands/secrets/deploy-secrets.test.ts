@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { describe, it } from 'node:test';
 import { DeleteSecretCommand, PutSecretValueCommand } from '@aws-sdk/client-secrets-manager';
-import { bundleStack } from '../../../../../lib/services/read-stack.ts';
-import { buildsWithLocalValues } from '../../../../../lib/services/secrets/check-source.ts';
-import { SecretFiles } from '../../../../../lib/services/secrets/local-secrets.ts';
-import { fileOfVariables } from '../../../../../lib/services/secrets/stored-files.ts';
-import { withLocalSecrets, withStoredSecrets } from '../../../../../lib/services/secrets/with-source.ts';
+import { bundleStack } from '../../../../../lib/services/project/read-stack.ts';
+import { buildsWithLocalValues } from '../../../../../lib/services/project/secrets/check-source.ts';
+import { SecretFiles } from '../../../../../lib/services/project/secrets/local-secrets.ts';
+import { fileOfVariables } from '../../../../../lib/services/project/secrets/stored-files.ts';
+import { withLocalSecrets, withStoredSecrets } from '../../../../../lib/services/project/secrets/with-source.ts';
 import { planned, service, write } from '../../../services/samples.ts';
 import { createSecretsWorld, LAPTOP } from './secrets-world.ts';
 

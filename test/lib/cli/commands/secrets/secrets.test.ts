@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
-import { fileOfVariables, pack, unpack } from '../../../../../lib/services/secrets/stored-files.ts';
+import { fileOfVariables, pack, unpack } from '../../../../../lib/services/project/secrets/stored-files.ts';
 import { createSecretsWorld, LAPTOP } from './secrets-world.ts';
 
 async function imported() {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { PROJECT_LABEL, REPLICA_LABELS, STACK_LABEL } from '../../../../../lib/base/names.ts';
-import { imageOf, type ServiceSpec } from '../../../../../lib/services/swarm/service-spec.ts';
+import { imageOf, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import { HOME, serving } from '../../../controller/plan/disks/with-disk.ts';
 import { healthyCluster } from '../../../operate/doctor/findings.ts';
 import { LISTED } from '../../../operate/listed-services.ts';
-import { DB, deploy, factsWith, recordsOf } from '../../../services/disks/samples.ts';
+import { DB, deploy, factsWith, recordsOf } from '../../../services/rules/disks/samples.ts';
 import { planned, service, serviceSpec, write } from '../../../services/samples.ts';
 import { createServicesWorld, task } from '../../services-world.ts';
 import { createCliWorld } from '../../world.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OutputClosedError } from '../../../../../lib/cli/terminal/own-streams.ts';
 import { OperateError } from '../../../../../lib/operate/errors.ts';
-import type { Containers } from '../../../../../lib/services/terminal/in-container.ts';
+import type { Containers } from '../../../../../lib/services/swarm/terminal/in-container.ts';
 import { createCliWorld } from '../../world.ts';
 
 /** The command line with containers in which each command writes `hello` and ends with 7. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { describe, it } from 'node:test';
 import type { ScaledService } from '../../../../../lib/cluster/replicas/records.ts';
-import { NEW_IMAGE, scaled } from '../../../services/replicas/samples.ts';
+import { NEW_IMAGE, scaled } from '../../../services/rules/settings/replica-samples.ts';
 import { planned, service, write } from '../../../services/samples.ts';
 import { type Answers, createServicesWorld, task } from '../../services-world.ts';
 

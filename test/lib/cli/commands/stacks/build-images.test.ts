@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { parse } from 'yaml';
 import type { ImageRepository } from '../../../../../lib/aws/ecr.ts';
-import type { BuildCall, BuildOutcome, LocalDocker } from '../../../../../lib/services/build/docker.ts';
+import type { BuildCall, BuildOutcome, LocalDocker } from '../../../../../lib/services/model/local-docker.ts';
 import { textAt } from '../../../services/json-paths.ts';
 import { planned, service, serviceSpec, write } from '../../../services/samples.ts';
 import { createServicesWorld } from '../../services-world.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ServiceSpec } from '../../../../../lib/services/swarm/service-spec.ts';
+import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { DiskSettings } from '../../../../../lib/spec/spec.ts';
 import { wholeCluster } from '../../../../support/cluster.ts';
 import { awsError } from '../../../../support/fake-aws.ts';
-import { DB, deploy, FIRST, recordsOf, specOf } from '../../../services/disks/samples.ts';
+import { DB, deploy, FIRST, recordsOf, specOf } from '../../../services/rules/disks/samples.ts';
 import { planned, service, write } from '../../../services/samples.ts';
 import { createServicesWorld } from '../../services-world.ts';
 

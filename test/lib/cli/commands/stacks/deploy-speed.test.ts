@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { parse } from 'yaml';
 import type { ImageRepository } from '../../../../../lib/aws/ecr.ts';
 import type { Operator } from '../../../../../lib/operate/operator.ts';
-import type { LocalDocker } from '../../../../../lib/services/build/docker.ts';
+import type { LocalDocker } from '../../../../../lib/services/model/local-docker.ts';
 import { textAt } from '../../../services/json-paths.ts';
 import type { Request } from '../../../services/release/managers.ts';
 import { planned, service, serviceSpec, write } from '../../../services/samples.ts';

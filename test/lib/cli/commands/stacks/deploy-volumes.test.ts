@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ClusterStatus } from '../../../../../lib/aws/store/store.ts';
-import type { ServiceSpec } from '../../../../../lib/services/swarm/service-spec.ts';
-import type { Containers } from '../../../../../lib/services/terminal/in-container.ts';
-import { DB, deploy, FIRST, mount, REPLICAS, recordsOf, specOf } from '../../../services/disks/samples.ts';
+import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import type { Containers } from '../../../../../lib/services/swarm/terminal/in-container.ts';
+import { DB, deploy, FIRST, mount, REPLICAS, recordsOf, specOf } from '../../../services/rules/disks/samples.ts';
 import { containerFacts, planned, service, write } from '../../../services/samples.ts';
 import { createServicesWorld, task } from '../../services-world.ts';
 

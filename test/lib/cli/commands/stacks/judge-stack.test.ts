@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { servicesIn } from '../../../../../lib/services/release/previous/kept.ts';
-import type { Containers } from '../../../../../lib/services/terminal/in-container.ts';
+import { servicesIn } from '../../../../../lib/services/plan/next-release.ts';
+import type { Containers } from '../../../../../lib/services/swarm/terminal/in-container.ts';
 import { CREATED_AT, containerFacts, planned, service, serviceSpec, write } from '../../../services/samples.ts';
 import { type Answers, createServicesWorld, task } from '../../services-world.ts';
 

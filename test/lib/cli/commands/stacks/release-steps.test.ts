@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OperateError } from '../../../../../lib/operate/errors.ts';
-import type { Containers } from '../../../../../lib/services/terminal/in-container.ts';
+import type { Containers } from '../../../../../lib/services/swarm/terminal/in-container.ts';
 import { planned, service, serviceSpec, write } from '../../../services/samples.ts';
 import { type Answers, createServicesWorld, task } from '../../services-world.ts';
 

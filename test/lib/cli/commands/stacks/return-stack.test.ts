@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import type { ServiceSpec } from '../../../../../lib/services/swarm/service-spec.ts';
+import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import { at } from '../../../services/json-paths.ts';
-import { web } from '../../../services/plan/safety/planning.ts';
+import { web } from '../../../services/rules/updates/planning.ts';
 import { CREATED_AT, NOTHING_KNOWN, planned, service, serviceSpec, write } from '../../../services/samples.ts';
 import { createServicesWorld, task } from '../../services-world.ts';
 

@@ -1,5 +1,5 @@
 import type { Json } from '../../../../../lib/base/json-value.ts';
-import type { ServiceSpec } from '../../../../../lib/services/swarm/service-spec.ts';
+import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import { textAt, withAny } from '../../../services/json-paths.ts';
 import { CREATED_AT, planned, service, serviceSpec, write } from '../../../services/samples.ts';
 import { createServicesWorld, task } from '../../services-world.ts';

@@ -6,9 +6,9 @@ import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { readIfPresent } from '../../../../../lib/base/read-if-present.ts';
 import { inspectLocal } from '../../../../../lib/cli/system/inspect-local.ts';
-import { bundleStack } from '../../../../../lib/services/read-stack.ts';
-import { CONTAINER, imageSeen, plan } from '../../data/samples.ts';
-import { mount, specOf } from '../../disks/samples.ts';
+import { bundleStack } from '../../../../../lib/services/project/read-stack.ts';
+import { CONTAINER, imageSeen, plan } from '../../rules/data/samples.ts';
+import { mount, specOf } from '../../rules/disks/samples.ts';
 import { onLaptop } from './laptop.ts';
 
 const COPY_ALL = 'FROM busybox\nCOPY . /app\n';

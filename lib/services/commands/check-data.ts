@@ -1,0 +1,101 @@
+import { STACK_LABEL } from '../../base/names.ts';
+import { shortList } from '../../base/text/few.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { ServicesChecked } from '../../operate/doctor/facts.ts';
+import type { CheckResult, Finding } from '../../operate/doctor/finding.ts';
+import type { Operator } from '../../operate/operator.ts';
+import { runningManagers } from '../../operate/running-managers.ts';
+import { unnamedLine } from '../compose/mounts/unnamed/names.ts';
+import { readUsers } from '../swarm/volume-users.ts';
+import { outlineOf, type VolumeMount, whySeveral } from '../swarm/specs/mounts.ts';
+import { isOfStack } from '../rules/disks/services.ts';
+import { databaseIn, databaseInWords } from '../rules/shared/databases.ts';
+import { roleUsersOf } from './role-users.ts';
+import { containerOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
+import type { ManagerSession } from '../swarm/session.ts';
+import { onAnyManager } from '../swarm/session.ts';
+import { hostNameInUse, isGivenUp, rescueCommand, risksInWords, risksOf } from '../rules/data/at-risk.ts';
+import { hostNameInWords } from '../rules/data/before-end.ts';
+import { lacksStartPeriod, servesDisk, shortStartInWords, startLimitOf } from '../rules/start/disk-defaults.ts';
+import { imageIn, looker, lookIntoTasks, type TaskSeen } from '../swarm/look.ts';
+import { rivalInWords, rivalsOf } from '../rules/data/one-writer.ts';
+import type { Advice } from '../rules/verdicts.ts';
+
+/** A service, and what its machines say about its tasks. */
+interface ServiceSeen {
+  readonly spec: ServiceSpec;
+  readonly tasks: readonly TaskSeen[];
+}
+
+const isShared = (mount: VolumeMount): boolean => mount.isShared && !mount.isReadOnly;
+
+/** The check `data` of `doctor`. It looks into the tasks of all services, and doesn't wait for a manager. */
+export async function checkData(operator: Operator, cluster: Cluster): Promise<ServicesChecked> {
+  const users =
+    cluster.swarm.kind === 'quorum' ? await onAnyManager(operator, runningManagers(cluster), readUsers) : undefined;
+  if (users === undefined) return { check: 'data', said: 'no manager lists the services', looked: false, findings: [] };
+  const wanted = users.map(({ name, tasks, mounts }) => [name, { tasks, volumes: mounts.filter(isShared) }] as const);
+  const seen = await lookIntoTasks(looker(operator), new Map(wanted));
+  const data = judgeData(users.map(({ name, service }) => ({ spec: service.Spec, tasks: seen.get(name) ?? [] })));
+  return { ...data, roleUsers: roleUsersOf(users) };
+}
+
+/** Names the data that the next crash or repair would lose, as `deploy` does before it ends a task. */
+export function judgeData(services: readonly ServiceSeen[]): CheckResult {
+  const all = services.map(({ spec }) => outlineOf(spec));
+  const rivals = all.flatMap((own) =>
+    rivalsOf(own, all, () => false).flatMap((rival) => (own.name < rival.other ? rivalInWords(own.name, rival) : [])),
+  );
+  const witnesses = services.map((one) => ({ ...one, image: imageIn(one.tasks) }));
+  const shared = new Set(all.flatMap(({ mounts }) => mounts.filter(isShared).map(({ volume }) => volume)));
+  const databases = [...shared].flatMap((volume) => {
+    const sign = databaseIn(volume, witnesses);
+    return sign === undefined ? [] : [databaseInWords(volume, sign)];
+  });
+  const findings = [...rivals, ...databases, ...services.flatMap(adviceFor)].map(
+    ({ what, remedy }): Finding => ({ check: 'data', severity: 'warning', what, remedy: `${remedy}.` }),
+  );
+  const unseen = services.filter(({ tasks }) => tasks.some(({ container }) => container === undefined));
+  if (unseen.length > 0) {
+    const what = `no machine has answered about a task of ${shortList(unseen.map(({ spec }) => nameOf({ Spec: spec })))}`;
+    findings.push({ check: 'data', severity: 'note', what, remedy: 'Run `everswarm doctor` again when it answers.' });
+  }
+  return { check: 'data', said: 'no task has evident data outside a named volume', looked: true, findings };
+}
+
+function adviceFor({ spec, tasks }: ServiceSeen): readonly Advice[] {
+  const { name, mounts } = outlineOf(spec);
+  const image = imageIn(tasks);
+  const disks = mounts.flatMap(({ kind, isReadOnly, target }) => (kind === 'disk' && !isReadOnly ? [target] : []));
+  const host = servesDisk(spec) && !containerOf(spec).Hostname ? hostNameInUse(tasks, disks) : undefined;
+  const limit = lacksStartPeriod(spec, image) ? startLimitOf(spec, image) : undefined;
+  return [
+    ...riskAdvice({ spec, tasks }),
+    ...(host === undefined ? [] : [hostNameInWords(name, host)]),
+    ...(limit === undefined ? [] : [shortStartInWords(name, limit)]),
+  ];
+}
+
+function riskAdvice({ spec, tasks }: ServiceSeen): readonly Advice[] {
+  const risks = risksOf(spec, tasks).filter((risk) => !isGivenUp(spec, risk));
+  if (risks.length === 0) return [];
+  const [name, stack] = [nameOf({ Spec: spec }), spec.Labels?.[STACK_LABEL]];
+  const what = `${name} has ${risksInWords(risks)}`;
+  if (stack === undefined) return [{ what, remedy: 'Export the data, and give the service a named volume' }];
+  const lines = risks.map(({ path }) => unnamedLine(shortName(name, stack), path, 'skip')).join(' and ');
+  const keep = whySeveral(spec)
+    ? 'A disk serves one task, so use a database or S3'
+    : `To move it to a disk, run ${rescueCommand(spec, risks)}`;
+  return [{ what, remedy: `${keep}. If it may be lost, deploy it with ${lines}` }];
+}
+
+/** Warnings about the data that the removal of a stack ends, because it has no disk. @throws SessionError */
+export async function endingData(operator: Operator, session: ManagerSession, stack: string): Promise<string[]> {
+  const users = (await readUsers(session)).filter((user) => isOfStack(user, stack));
+  const seen = await lookIntoTasks(looker(operator), new Map(users.map((user) => [user.name, user])));
+  return users.flatMap(({ name, service: { Spec } }) => {
+    const risks = risksOf(Spec, seen.get(name) ?? []).filter((risk) => risk.file && !isGivenUp(Spec, risk));
+    if (risks.length === 0) return [];
+    return `${name} has ${risksInWords(risks)}. To keep it, run ${rescueCommand(Spec, risks)} first`;
+  });
+}

@@ -1,0 +1,104 @@
+import { JOB_LIMITS } from '../../../cluster/jobs/limits.ts';
+import { isOpen, type JobRecord, type JobsRecord, type RunRecord } from '../../../cluster/jobs/records.ts';
+import { runName } from '../../../spec/jobs/run-name.ts';
+import { nextTimes, problemInWords, readSchedule, type Schedule } from '../../../spec/jobs/schedule.ts';
+import type { ServiceState, ServicesRead } from '../../swarm/stack-state.ts';
+import { type Timetable, timetableData, timetableOf } from './planned-jobs.ts';
+import { causeOf } from './runs.ts';
+import { dueAsText } from './times.ts';
+
+/** A job as the Swarm has it now, with what the controller remembers of it. Times are milliseconds since the epoch. */
+export interface JobOverview {
+  readonly name: string;
+  readonly stack: string | undefined;
+  /** `undefined` if its labels are wrong. */
+  readonly timetable: Timetable | undefined;
+  /** Why it doesn't run, and what to do. */
+  readonly problem: string | undefined;
+  /** A time that has just passed, and whose run the controller is about to start. */
+  readonly dueNow: number | undefined;
+  /** The newest first. */
+  readonly runs: readonly RunRecord[];
+}
+
+/** The controller looks at the services each minute. */
+const UNSEEN_MS = 180_000;
+const UNSEEN =
+  'the controller has not noticed it. If the cluster is older than this program, run `npx cdk deploy`. ' +
+  'Otherwise run `everswarm doctor`.';
+
+/** Describes the services with a schedule, also those that the controller has not seen yet. */
+export function jobOverviews(read: ServicesRead, record: JobsRecord | undefined): readonly JobOverview[] {
+  return read.services.flatMap((service) => {
+    const { name, stack, jobLabels, changedAt } = service;
+    if (jobLabels === undefined) return [];
+    const { schedule, problems } = readSchedule(jobLabels);
+    const known = record?.jobs.find((job) => job.name === name);
+    const isSettled = read.at - changedAt > UNSEEN_MS;
+    const wrong = problems && problemInWords(problems[0]);
+    // A person may just have fixed what the controller complains about.
+    const noted = isSettled || service.desired > 0 ? known?.problem : undefined;
+    const problem = wrong ?? noted ?? (known === undefined && isSettled ? UNSEEN : undefined);
+    const serviceOf = ({ due }: RunRecord) => read.runs.find((run) => run.name === runName(name, due));
+    return {
+      name,
+      stack,
+      timetable: schedule && timetableOf(schedule, read.at),
+      problem,
+      dueNow: schedule && problem === undefined ? dueNow(schedule, { service, known, now: read.at }) : undefined,
+      runs: (known?.runs ?? []).map((run) => asNow(run, serviceOf(run))),
+    };
+  });
+}
+
+function dueNow(
+  schedule: Schedule,
+  { service, known, now }: { service: ServiceState; known: JobRecord | undefined; now: number },
+): number | undefined {
+  const after = Math.max(known?.decidedUntil ?? 0, service.changedAt, now - JOB_LIMITS.lateness);
+  return nextTimes(schedule, after, 3).findLast((due) => due <= now);
+}
+
+const EXIT_CODE = /^exit code (\d+)$/;
+
+/** The record can be a minute behind the Swarm. */
+function asNow(run: RunRecord, service: ServiceState | undefined): RunRecord {
+  const [task] = service?.tasks ?? [];
+  // The record has no text from machines, but only Docker's words say why a container could not start.
+  if (run.outcome === 'failed' && task?.error && !EXIT_CODE.test(task.error))
+    return { ...run, why: causeOf(task.error) };
+  if (!isOpen(run) || run.stoppedAt !== undefined || task === undefined) return run;
+  const begun = { due: run.due, startedAt: run.startedAt ?? task.createdAt };
+  if (task.state === 'running') return task.wanted ? { ...begun, outcome: 'running' } : run;
+  if (task.state === 'complete') return { ...begun, outcome: 'succeeded', endedAt: task.changedAt, exitCode: 0 };
+  if (task.state !== 'failed' && task.state !== 'rejected') return task.error ? { ...run, why: task.error } : run;
+  const [, code] = EXIT_CODE.exec(task.error ?? '') ?? [];
+  const end = code === undefined ? { why: task.error && causeOf(task.error) } : { exitCode: Number(code) };
+  return { ...begun, outcome: 'failed', endedAt: task.changedAt, ...end };
+}
+
+/** How long a run took, or has taken so far, in milliseconds. */
+export function lengthOf(run: RunRecord, now: number): number | undefined {
+  const end = isOpen(run) ? now : run.endedAt;
+  return run.startedAt === undefined || end === undefined ? undefined : Math.max(0, end - run.startedAt);
+}
+
+/** A job in `-o json`. */
+export function jobData({ name, stack, timetable, problem, runs }: JobOverview, now: number) {
+  const textOf = (at: number | undefined) => (at === undefined ? undefined : new Date(at).toISOString());
+  return {
+    name,
+    stack,
+    ...(timetable && timetableData(timetable)),
+    problem,
+    runs: runs.map((run) => {
+      const { due, outcome, exitCode, why, count = 1, startedAt, endedAt } = run;
+      const length = lengthOf(run, now);
+      return {
+        ...{ due: dueAsText(due, timetable?.schedule.timezone ?? 'UTC'), outcome, exitCode, why, count },
+        ...{ startedAt: textOf(startedAt), endedAt: textOf(endedAt) },
+        seconds: length === undefined ? undefined : Math.round(length / 1000),
+      };
+    }),
+  };
+}

@@ -1,0 +1,41 @@
+import { nextTimes, readSchedule, type Schedule } from '../../../spec/jobs/schedule.ts';
+import type { StackPlan } from '../../model/stack-plan.ts';
+import { nameOf, shortName } from '../../docker/service-spec.ts';
+import { jobLabelsOf } from '../../swarm/specs/job-template.ts';
+import { dueAsText, lengthInWords } from './times.ts';
+
+/** A job with its next three due times, in milliseconds since the epoch. */
+export interface Timetable {
+  readonly schedule: Schedule;
+  readonly next: readonly number[];
+}
+
+export function timetableOf(schedule: Schedule, now: number): Timetable {
+  return { schedule, next: nextTimes(schedule, now, 3) };
+}
+
+/** The jobs that a plan writes or leaves unchanged, by their names without the stack's. */
+export function plannedJobs({ stack, changes, unchanged, before }: StackPlan, now: number): Map<string, Timetable> {
+  const specs = [
+    ...changes.flatMap(({ kind, verb, spec }) => (kind === 'service' && verb !== 'remove' && spec ? [spec] : [])),
+    ...before.services.filter((one) => unchanged.includes(shortName(nameOf(one), stack))).map(({ Spec }) => Spec),
+  ];
+  return new Map(
+    specs.flatMap((Spec) => {
+      const labels = jobLabelsOf(Spec);
+      const schedule = labels && readSchedule(labels).schedule;
+      return schedule === undefined ? [] : [[shortName(nameOf({ Spec }), stack), timetableOf(schedule, now)]];
+    }),
+  );
+}
+
+/** E.g. `"30 2 * * *" in Europe/Berlin, time limit 1 h`. */
+export function scheduleInWords({ expression, timezone, timeout }: Schedule): string {
+  return `"${expression}" in ${timezone}, time limit ${lengthInWords(timeout)}`;
+}
+
+/** The fields of `-o json`. */
+export function timetableData({ schedule: { expression, timezone, timeout }, next }: Timetable) {
+  const times = next.map((at) => dueAsText(at, timezone));
+  return { schedule: expression, timezone, timeoutSeconds: timeout / 1000, next: times };
+}

@@ -1,0 +1,25 @@
+import { byTime, type LogLine, readServiceLogs } from '../../swarm/service-logs.ts';
+import type { ManagerSession } from '../../swarm/session.ts';
+import type { ServiceState } from '../../swarm/stack-state.ts';
+
+/** Docker needs less than a second for the lines of a run, unless its machine is silent. */
+const SECONDS = 10;
+
+/**
+ * Reads what runs of a job wrote, oldest first. A lost machine hides only its own runs.
+ * @returns `unread`: why Docker gave no whole answer, by the name of the run
+ */
+export async function readRunLogs(
+  session: ManagerSession,
+  runs: readonly ServiceState[],
+  range: { readonly from?: string | undefined; readonly tail?: number },
+): Promise<{ readonly lines: readonly LogLine[]; readonly unread: ReadonlyMap<string, string> }> {
+  const lines: LogLine[] = [];
+  const unread = new Map<string, string>();
+  for (const run of runs.filter(({ tasks }) => tasks.some(({ container }) => container !== undefined))) {
+    const read = await readServiceLogs(session, run, { ...range, seconds: SECONDS });
+    lines.push(...read.lines);
+    if (read.problem !== undefined) unread.set(run.name, read.problem);
+  }
+  return { lines: byTime(lines), unread };
+}

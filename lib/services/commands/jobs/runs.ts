@@ -1,0 +1,60 @@
+import { type DockerOutcome, runDocker } from '../../swarm/manager.ts';
+import type { ManagerSession } from '../../swarm/session.ts';
+import { readServices, type ServiceState, type ServicesRead } from '../../swarm/stack-state.ts';
+
+/** The services that the Swarm still has for the runs of a job, the oldest first. */
+export function runsOf({ runs }: Pick<ServicesRead, 'runs'>, job: string): readonly ServiceState[] {
+  return runs.filter(({ runOf }) => runOf === job);
+}
+
+const ENDED: ReadonlySet<string> = new Set(['complete', 'failed', 'rejected', 'shutdown', 'orphaned']);
+
+/** Whether a run's task has not reported its end. One on a silent machine may still work. */
+export function isUnderWay({ tasks, desired }: ServiceState): boolean {
+  return tasks.length === 0 ? desired > 0 : tasks.some(({ state }) => !ENDED.has(state));
+}
+
+/** The runs whose job has been removed. */
+export function runsWithoutJob({ services, runs }: ServicesRead): readonly ServiceState[] {
+  return runs.filter(({ runOf }) => !services.some(({ name }) => name === runOf));
+}
+
+/** A task's error, without the chain of programs that have passed it on. */
+export function causeOf(error: string): string {
+  return error
+    .replace(/^starting container failed: .*unable to start container process: /, '')
+    .replace(/: unknown$/, '');
+}
+
+/** The runs of a stack's jobs, also of those that were removed before their runs. */
+export function runsOfStack({ services, runs }: ServicesRead, stack: string): readonly ServiceState[] {
+  return runs.filter(({ runOf = '' }) => {
+    const job = services.find(({ name }) => name === runOf);
+    return job === undefined ? runOf.startsWith(`${stack}_`) : job.stack === stack;
+  });
+}
+
+/**
+ * Removes a stack, and the runs of its jobs. A run belongs to no stack, and would keep its networks and secrets in use.
+ * @returns how `docker stack rm` has ended, and the names of the runs. @throws SessionError, OperateError
+ */
+export async function removeWithRuns(
+  session: ManagerSession,
+  before: ServicesRead,
+  stack: string,
+): Promise<DockerOutcome & { readonly runs: readonly string[] }> {
+  const remove = async (services: readonly ServiceState[]): Promise<readonly string[]> => {
+    // If one stays, the stack's removal fails and says why.
+    if (services.length > 0) await runDocker(session, ['service', 'rm', ...services.map(({ id }) => id)]);
+    return services.map(({ name }) => name);
+  };
+  const removeStack = () => runDocker(session, ['stack', 'rm', stack]);
+  // The jobs go first, so that no further run begins, and none is reported as failed.
+  const jobs = await remove(before.services.filter((service) => service.stack === stack && service.jobLabels));
+  const runs = await remove(runsOfStack(jobs.length === 0 ? before : await readServices(session), stack));
+  const outcome = await removeStack();
+  if (outcome.exitCode === 0 || jobs.length === 0) return { ...outcome, runs };
+  // A manager may just have been starting a run.
+  const late = await remove(runsOfStack(await readServices(session), stack));
+  return { ...(late.length === 0 ? outcome : await removeStack()), runs: [...runs, ...late] };
+}

@@ -1,0 +1,41 @@
+import { compareText } from '../../base/text/text-order.ts';
+import { readPrevious } from '../swarm/manager.ts';
+import type { ManagerSession } from '../swarm/session.ts';
+import { historyOf, holderOf, MOST_RELEASES, stateOf } from '../swarm/history.ts';
+
+/** A release as `everswarm releases` shows it. Earlier versions of Everswarm recorded only the time and the end. */
+export interface ListedRelease {
+  readonly stack: string;
+  readonly number: number;
+  /** Milliseconds since the epoch. */
+  readonly at: number;
+  readonly by: string | undefined;
+  readonly commit: string | undefined;
+  readonly changes: readonly string[] | undefined;
+  /** For a rollback: the release to which it returned. */
+  readonly returnedTo: number | undefined;
+  readonly state: ReturnType<typeof stateOf>;
+  /** Whether `rollback --to` finds its specs. */
+  readonly canReturn: boolean;
+}
+
+/** The last releases of a stack, or of all stacks. The newest of each comes first. @throws as `ManagerSession.ask` */
+export async function listReleases(session: ManagerSession, chosen?: string): Promise<readonly ListedRelease[]> {
+  const { kept, isBusy } = await readPrevious(session, chosen);
+  const stacks = [...Map.groupBy(kept, ({ stack }) => stack)].sort(([a], [b]) => compareText(a, b));
+  const all: ListedRelease[] = [];
+  for (const [stack, own] of stacks) {
+    const history = historyOf(own);
+    const isLocked = chosen === undefined ? own[0]?.isOpen && (await readPrevious(session, stack)).isBusy : isBusy;
+    for (const release of history.slice(0, MOST_RELEASES)) {
+      const { number, beganAt: at, about } = release;
+      all.push({
+        ...{ stack, number, at, by: about?.by, commit: about?.commit, changes: about?.changes },
+        returnedTo: about?.from === undefined ? undefined : about.from - 1,
+        state: stateOf(release, history, isLocked === true),
+        canReturn: holderOf(history, number) !== undefined,
+      });
+    }
+  }
+  return all;
+}

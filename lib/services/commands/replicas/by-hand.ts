@@ -1,0 +1,33 @@
+import type { ServiceState } from '../../swarm/stack-state.ts';
+import { nearest } from '../../swarm/specs/scaling-of.ts';
+
+/** Whether a Docker command may set the replicas of services, or return them to their former spec. */
+export function mayScale(words: readonly string[]): boolean {
+  const [group, verb] = words;
+  if (group !== 'service') return false;
+  return (
+    verb === 'scale' || isRollback(words) || (verb === 'update' && words.some((one) => /^--replicas(=|$)/.test(one)))
+  );
+}
+
+function isRollback([, verb, ...rest]: readonly string[]): boolean {
+  return verb === 'rollback' || (verb === 'update' && rest.includes('--rollback'));
+}
+
+/** What the controller will do with the services that such a command has changed, one sentence each. */
+export function notesAfter(words: readonly string[], services: readonly ServiceState[]): readonly string[] {
+  const named = words.slice(2).map((word) => word.replace(/=\d+$/, ''));
+  return services.flatMap(({ id, name, stack, desired: placed, surplus = 0, scaling }) => {
+    const desired = placed + surplus;
+    if (scaling === undefined || !(named.includes(name) || named.includes(id))) return [];
+    const lead = `${name} follows CPU with ${scaling.min}-${scaling.max} replicas`;
+    if (isRollback(words)) {
+      const remedy = stack === undefined ? '' : `; \`everswarm rollback ${stack}\` returns to the previous deployment`;
+      return `${lead}, so this may only have undone the last scaling${remedy}`;
+    }
+    if (desired === 0) return `${lead}, but stays off until you scale or deploy it`;
+    const next = nearest(desired, scaling);
+    const fate = next === desired ? `keeps ${desired} only while the load needs that` : `returns it to ${next}`;
+    return `${lead}, so the controller ${fate}; for a fixed number, change its labels and deploy`;
+  });
+}

@@ -1,0 +1,75 @@
+import type { Cluster } from '../../../cluster/cluster.ts';
+import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
+import type { Reservations, ServiceReservation } from '../../../controller/observe/reports/reservations-report.ts';
+import { type Answer, observeReservations, observeUsage } from '../../../controller/observe/usage.ts';
+import { OperateError, refuseWithoutSwarm } from '../../../operate/errors.ts';
+import type { Operator } from '../../../operate/operator.ts';
+import { runningManagers } from '../../../operate/running-managers.ts';
+import { readSituation } from '../../../operate/situation.ts';
+import { hasSwarm } from '../../../spec/groups/groups.ts';
+import { type UsageFacts, type UsageOverview, usageOverview } from './usage-overview.ts';
+
+type Choice = (all: readonly ServiceReservation[]) => readonly ServiceReservation[];
+
+/**
+ * Asks the machines what they and their tasks use, and a manager what the services reserve.
+ * @param choose picks services. Then only their machines are asked. @default all services and machines
+ * @throws OperateError
+ */
+export async function readUsage(operator: Operator, choose?: Choice): Promise<UsageOverview> {
+  const { cluster } = await readSituation(operator, { ask: false });
+  const running = cluster.instances.filter(({ state }) => state === 'running');
+  const overview = (facts: Omit<UsageFacts, 'cluster' | 'at'>) =>
+    usageOverview({ cluster: cluster.name, at: operator.clock.now(), ...facts });
+  if (choose === undefined) {
+    const [machines, reservations] = await Promise.all([
+      askMachines(operator, running),
+      hasSwarm(cluster.committed.spec) ? askManagers(operator, cluster) : undefined,
+    ]);
+    return overview({ machines, reservations });
+  }
+  refuseWithoutSwarm(cluster);
+  const reservations = await askManagers(operator, cluster);
+  if (!reservations.seen) {
+    const remedy = 'See `everswarm status`. Without a name, `everswarm top` still shows the machines.';
+    throw new OperateError('NoWorkingManager', `no manager lists the services: ${reservations.reason}`, remedy);
+  }
+  const chosen = choose(reservations.value.services);
+  const used = running.filter(({ privateIp = '' }) => chosen.some((service) => service.running.has(privateIp)));
+  return overview({ machines: await askMachines(operator, used), reservations, chosen });
+}
+
+async function askMachines({ run }: Operator, instances: readonly InstanceSeen[]): Promise<UsageFacts['machines']> {
+  const answers = await observeUsage({ run, instanceIds: instances.map(({ id }) => id) });
+  refuseIfAllAreRefused([...answers.values()]);
+  return instances.flatMap((instance) => {
+    const answer = answers.get(instance.id);
+    return answer === undefined ? [] : [{ instance, answer }];
+  });
+}
+
+async function askManagers({ run }: Operator, cluster: Cluster): Promise<Answer<Reservations>> {
+  const { agentsOnline } = cluster.observation;
+  const isAway = (id: string) => Number(agentsOnline.seen && !agentsOnline.value.has(id));
+  const instanceIds = runningManagers(cluster).toSorted((a, b) => isAway(a) - isAway(b));
+  const answer = await observeReservations({ run, instanceIds });
+  refuseIfAllAreRefused([answer]);
+  return answer;
+}
+
+const DEPLOY = 'Run `npx cdk deploy` first.';
+
+/** A single machine may be refused because it has lost its tag. If all are, the cluster or the role is the reason. */
+function refuseIfAllAreRefused(answers: readonly Answer<unknown>[]): void {
+  const [first] = answers;
+  if (first === undefined || first.seen || answers.some((one) => one.seen || one.code !== first.code)) return;
+  if (first.code === 'DocumentMissing') {
+    const found = 'the cluster lacks the SSM documents for `top`, because another version of Everswarm deployed it';
+    throw new OperateError('NeedsDeploy', found, DEPLOY);
+  }
+  // A role of `grantOperate` may send only the deployed documents.
+  if (first.code === 'AccessDeniedException') {
+    const remedy = `Is the cluster older than this program? ${DEPLOY} Otherwise your role needs \`swarm.grantOperate(role)\`.`;
+    throw new OperateError('CommandRefused', 'you may not send the SSM documents for `top`', remedy);
+  }
+}

@@ -1,0 +1,175 @@
+import { compareText } from '../../../base/text/text-order.ts';
+import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
+import type { Reservations, ServiceReservation } from '../../../controller/observe/reports/reservations-report.ts';
+import type { Resources, UsageReport } from '../../../controller/observe/reports/usage-report.ts';
+import type { Answer } from '../../../controller/observe/usage.ts';
+import { type Surcharge, surchargeOf } from '../../../spec/cost/busy-machine.ts';
+import { isNamedAsRun } from '../../swarm/specs/job-template.ts';
+
+/** What `top` shows. An unknown figure is `undefined`, and never 0. */
+export interface UsageOverview {
+  readonly cluster: string;
+  /** Milliseconds since the epoch. */
+  readonly at: number;
+  /** The busiest first. `undefined`: no manager has listed them. */
+  readonly services: readonly ServiceUsage[] | undefined;
+  /** Why some or all services are missing. */
+  readonly unlisted: string | undefined;
+  /** By group and address. */
+  readonly machines: readonly MachineUsage[];
+}
+
+export interface Amounts {
+  /** Processors: 1.5 keeps one and a half busy. */
+  readonly cpus: number;
+  readonly memoryBytes: number;
+}
+
+/** A reservation or a limit. It can lack either part. */
+export type Declared = { readonly [Key in keyof Amounts]: number | undefined };
+
+export interface ServiceUsage {
+  readonly name: string;
+  readonly stack: string | undefined;
+  /** The sum of its tasks that have figures; `undefined` if none has. */
+  readonly used: Amounts | undefined;
+  /** Both are for all running tasks together. */
+  readonly reserved: Declared;
+  readonly limit: Declared;
+  /** Those that run, as a manager sees it. */
+  readonly tasks: readonly TaskOverview[];
+}
+
+export interface TaskOverview {
+  /** `undefined` for a global service, and without figures. */
+  readonly slot: number | undefined;
+  /** The address of its machine. */
+  readonly machine: string;
+  readonly used: Amounts | undefined;
+  readonly reserved: Declared;
+  readonly limit: Declared;
+}
+
+export interface MachineUsage {
+  readonly instanceId: string;
+  readonly address: string | undefined;
+  readonly group: string | undefined;
+  readonly instanceType: string | undefined;
+  /** Why it gave no figures. */
+  readonly noAnswer: string | undefined;
+  /** The CPU figures of the machine and its tasks are the mean of this time. */
+  readonly seconds: number | undefined;
+  /** Includes the system and containers that are no tasks. */
+  readonly used: Amounts | undefined;
+  /** By the tasks of all services. `undefined` unless a manager has listed them all. */
+  readonly reserved: Amounts | undefined;
+  readonly total: Amounts | undefined;
+  /** Only for a burstable machine above its baseline. */
+  readonly surcharge: Surcharge | undefined;
+}
+
+export interface UsageFacts {
+  readonly cluster: string;
+  readonly at: number;
+  /** The machines that were asked, with their answers. */
+  readonly machines: readonly { readonly instance: InstanceSeen; readonly answer: Answer<UsageReport> }[];
+  /** `undefined` if the cluster has no Swarm. */
+  readonly reservations: Answer<Reservations> | undefined;
+  /** @default all services */
+  readonly chosen?: readonly ServiceReservation[] | undefined;
+}
+
+export function usageOverview({ cluster, at, machines, reservations, chosen }: UsageFacts): UsageOverview {
+  const listed = reservations?.seen === true ? reservations.value : undefined;
+  const reports = new Map(
+    machines.flatMap(({ instance, answer }) => (answer.seen ? [[instance.privateIp, answer.value] as const] : [])),
+  );
+  const isCut = listed?.isCut === true;
+  const cut = isCut ? `a manager's report has room for only ${listed.services.length} services` : undefined;
+  // The ended runs of a job use nothing, and would crowd the list.
+  const shown =
+    chosen ?? listed?.services.filter((one, _, all) => one.running.size > 0 || !isNamedAsRun(one.name, all));
+  return {
+    cluster,
+    at,
+    services: shown?.map((service) => serviceUsage(service, reports)).sort(busiestFirst),
+    unlisted: reservations?.seen === false ? reservations.reason : cut,
+    machines: machines
+      .map(({ instance, answer }) => machineUsage(instance, answer, isCut ? undefined : listed?.services))
+      .sort((a, b) => compareText(a.group ?? '', b.group ?? '') || compareText(padded(a.address), padded(b.address))),
+  };
+}
+
+/** A worker can claim anything. So it is heard only about as many tasks of a service as a manager sees on it. */
+function serviceUsage(
+  service: ServiceReservation,
+  reports: ReadonlyMap<string | undefined, UsageReport>,
+): ServiceUsage {
+  const { name, stack, running } = service;
+  const each = { reserved: declared(service.reserved, 1), limit: declared(service.limit, 1) };
+  const measured = [...running].flatMap(([machine, count]) => {
+    const claimed = reports.get(machine)?.tasks.filter((task) => task.service === name) ?? [];
+    return Array.from({ length: count }, (_, index) => ({ machine, task: claimed[index] }));
+  });
+  const figures = measured.flatMap(({ task }) => task?.used ?? []);
+  return {
+    name,
+    stack,
+    used: figures.length === 0 ? undefined : amounts(sum(figures)),
+    reserved: declared(service.reserved, measured.length),
+    limit: declared(service.limit, measured.length),
+    tasks: measured
+      .map(({ machine, task }) => ({ slot: task?.slot, machine, used: task && amounts(task.used), ...each }))
+      .sort((a, b) => (a.slot ?? Number.MAX_VALUE) - (b.slot ?? Number.MAX_VALUE)),
+  };
+}
+
+function machineUsage(
+  { id, privateIp, group, instanceType }: InstanceSeen,
+  answer: Answer<UsageReport>,
+  services: readonly ServiceReservation[] | undefined,
+): MachineUsage {
+  const report = answer.seen ? answer.value : undefined;
+  const reserved = services?.map((one) => times(one.reserved, one.running.get(privateIp ?? '') ?? 0));
+  return {
+    instanceId: id,
+    address: privateIp,
+    group,
+    instanceType,
+    noAnswer: answer.seen ? undefined : answer.reason,
+    seconds: report?.seconds,
+    used: report && amounts(report.used),
+    reserved: reserved && amounts(sum(reserved)),
+    total: report && amounts(report.total),
+    surcharge: report && surchargeOf(instanceType ?? '', Math.round((100 * report.used.cpus) / report.total.cpus)),
+  };
+}
+
+/** Services without figures come before the idle ones, and those without tasks last. */
+function busiestFirst(a: ServiceUsage, b: ServiceUsage): number {
+  // In hundredths, as they are shown. Otherwise idle services would change places with each refresh.
+  const load = ({ used, tasks }: ServiceUsage) => (used ? Math.round(used.cpus * 100) : tasks.length > 0 ? 0.5 : -1);
+  return load(b) - load(a) || compareText(a.name, b.name);
+}
+
+function padded(address = ''): string {
+  return address.replace(/\d+/g, (part) => part.padStart(3, '0'));
+}
+
+function sum(all: readonly Resources[]): Resources {
+  const of = (key: keyof Resources) => all.reduce((total, one) => total + one[key], 0);
+  return { cpus: of('cpus'), memoryBytes: of('memoryBytes') };
+}
+
+function times({ cpus, memoryBytes }: Resources, count: number): Resources {
+  return { cpus: cpus * count, memoryBytes: memoryBytes * count };
+}
+
+function amounts({ cpus, memoryBytes }: Resources): Amounts {
+  return { cpus: cpus / 1000, memoryBytes };
+}
+
+function declared(each: Resources, count: number): Declared {
+  const { cpus, memoryBytes } = amounts(times(each, count));
+  return { cpus: cpus || undefined, memoryBytes: memoryBytes || undefined };
+}

@@ -1,0 +1,139 @@
+import { printable, printableLine } from '../../base/text/printable.ts';
+import { whyReadOnly } from '../compose/mounts/writable/read-only.ts';
+import { hostsIn } from '../compose/order/hosts.ts';
+import { shortName } from '../docker/service-spec.ts';
+import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
+import type { ContainerFacts } from '../swarm/terminal/examine.ts';
+
+/** What is known about a task that does not work. */
+export interface Evidence {
+  readonly service: Pick<ServiceState, 'name' | 'stack' | 'disks' | 'mounts'>;
+  readonly task: Pick<TaskState, 'state' | 'error'>;
+  /** What it wrote last; `undefined` if Docker did not return it. */
+  readonly lines: readonly string[] | undefined;
+  /** `undefined` if it never had a container, or its machine did not tell. */
+  readonly facts: ContainerFacts | undefined;
+}
+
+/** Why a task does not work. All text is printable. */
+export interface Diagnosis {
+  /** Each with its remedy. */
+  readonly causes: readonly string[];
+  /** The last health check, if it failed and matters. */
+  readonly healthCheck: { readonly exitCode: number; readonly lines: readonly string[] } | undefined;
+  readonly lines: readonly string[] | undefined;
+}
+
+export const MOST_LINES = 20;
+const MOST_CHECK_LINES = 5;
+const LONGEST_LINE = 500;
+/** The clients of MariaDB and MySQL begin each error with it. */
+const BELL = '\u0007';
+
+export function diagnose(evidence: Evidence): Diagnosis {
+  const check = failedCheck(evidence);
+  const causes = [
+    lackOfMemory(evidence),
+    otherProcessor(evidence),
+    whyReadOnly(evidence.service.mounts ?? [], evidence.lines ?? []),
+    evidence.task.state === 'complete' ? whyEnded(check !== undefined) : undefined,
+    check && checkMistake(evidence, check.output),
+  ];
+  return {
+    causes: causes.flatMap((cause) => (cause === undefined ? [] : [printableLine(cause)])),
+    healthCheck: check && { exitCode: check.exitCode, lines: lastOf([check.output], MOST_CHECK_LINES) },
+    lines: evidence.lines && lastOf(evidence.lines, MOST_LINES),
+  };
+}
+
+/** Compose leaves such a container alone, unless its `restart` is `always` or `unless-stopped`. */
+function whyEnded(wasUnhealthy: boolean): string {
+  if (wasUnhealthy) return 'It was not healthy when it ended.';
+  const remedy = 'If it is meant to end, add to deploy: restart_policy: { condition: on-failure }';
+  return `It ended without an error, and Swarm starts it again. ${remedy}.`;
+}
+
+export function lastOf(texts: readonly string[], most: number): readonly string[] {
+  const lines = texts
+    .flatMap((text) => printable(text.replaceAll(BELL, '')).split('\n'))
+    .filter((line) => line.trim() !== '');
+  const cut = (line: string) => (line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE).toWellFormed()}…` : line);
+  return lines.slice(-most).map((line) => cut(line.trimEnd()));
+}
+
+/** A crash explains failed checks. Swarm calls an unhealthy task `complete` if it exits with 0 when it is stopped. */
+function failedCheck({ task: { state, error = '' }, facts }: Evidence) {
+  const last = facts?.healthChecks.filter(hasRun).at(-1);
+  const matters = state !== 'failed' || error.includes('unhealthy');
+  return matters && last?.exitCode !== 0 ? last : undefined;
+}
+
+export function lackOfMemory({ facts }: Pick<Evidence, 'facts'>): string | undefined {
+  if (facts?.isOutOfMemory !== true) return undefined;
+  const killed = 'The kernel killed it for lack of memory';
+  if (facts.memoryLimit === null)
+    return `${killed} on its machine. Set deploy.resources.reservations.memory, or use larger machines.`;
+  return `${killed}. Its limit is ${Math.round(facts.memoryLimit / 2 ** 20)} MiB: raise deploy.resources.limits.memory.`;
+}
+
+/** Docker's names for those of Linux. */
+const PROCESSORS: ReadonlyMap<string, string> = new Map([
+  ['x86_64', 'amd64'],
+  ['aarch64', 'arm64'],
+]);
+
+function otherProcessor({ task: { error = '' }, lines = [], facts }: Evidence): string | undefined {
+  const machine = facts && PROCESSORS.get(facts.machineProcessor);
+  const image = facts?.imageProcessor;
+  const remedy = `Build it with \`docker build --platform linux/${machine ?? 'amd64,linux/arm64'}\`.`;
+  if (machine !== undefined && image && image !== machine)
+    return `The image is for ${image} processors, but the machine has ${machine}. ${remedy}`;
+  if (/unsupported platform|no matching manifest/.test(error))
+    return `The image is for another processor than the machines have. ${remedy}`;
+  if (![error, ...lines].some((line) => line.includes('exec format error'))) return undefined;
+  return `Its program is for another processor than the machine has, or is a script without a #! line. ${remedy}`;
+}
+
+function checkMistake({ service: { name, stack, disks }, task, facts }: Evidence, output: string): string | undefined {
+  const names = [name, shortName(name, stack ?? '')];
+  const hosts = hostsIn(facts?.healthCommand.join(' ') ?? '');
+  const own = names.find((one) => hosts.includes(one));
+  if (own !== undefined)
+    return `The health check asks ${own}, but that name leads to a task only after it is healthy. Use 127.0.0.1.`;
+  if (!/connection refused|ECONNREFUSED|couldn't connect|could not connect/i.test(output)) return undefined;
+  const isWaitedFor = disks !== undefined && task.state === 'starting';
+  return (
+    'Nothing listens where the health check asks. Check its port, ask 127.0.0.1, and let the server listen on ' +
+    `0.0.0.0. If the server starts slowly, ${isWaitedFor ? 'wait for it' : 'raise healthcheck.start_period'}.`
+  );
+}
+
+/** Why a running task refuses connections. */
+export interface Deafness {
+  readonly reason: string;
+  /** False if the server may only need more time. */
+  readonly isMistake: boolean;
+}
+
+/** Docker's name server is in each container. */
+const NAME_SERVER = '127.0.0.11';
+
+/** Explains why connections to a port of a container are refused; `undefined` if it listens there as it should. */
+export function whyDeaf({ listens }: Pick<ContainerFacts, 'listens'>, port: number): Deafness | undefined {
+  if (listens === null) return undefined;
+  const own = listens.filter(({ address }) => address !== NAME_SERVER);
+  const there = own.filter((socket) => socket.port === port).map(({ address }) => address);
+  if (there.includes('0.0.0.0') || there.includes('::')) return undefined;
+  if (there.length > 0) {
+    const found = `the server listens on port ${port} only at ${there.join(' and ')}, where no request arrives`;
+    return { reason: printableLine(`${found}. Let it listen on 0.0.0.0`), isMistake: true };
+  }
+  const others = [...new Set(own.map((socket) => socket.port))].slice(0, 5);
+  const hint = others.length === 0 ? ' yet' : `, but on ${others.join(' and ')}. If that stays, correct \`ports\``;
+  return { reason: `the task doesn't listen on port ${port}${hint}`, isMistake: false };
+}
+
+/** A check that Docker began while the task was stopping says nothing about the task. */
+function hasRun({ output }: { readonly output: string }): boolean {
+  return !output.includes('cannot exec in a stopped');
+}

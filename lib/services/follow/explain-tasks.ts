@@ -1,0 +1,78 @@
+import { errorMessage } from '../../aws/errors.ts';
+import { printableLine } from '../../base/text/printable.ts';
+import { KILLED } from '../../cluster/services/symptoms.ts';
+import { readLastLines } from '../swarm/service-logs.ts';
+import { mayPass } from '../swarm/session.ts';
+import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
+import type { ContainerFacts } from '../swarm/terminal/examine.ts';
+import type { Containers } from '../swarm/terminal/in-container.ts';
+import type { Deployment } from '../model/tools.ts';
+import { type Diagnosis, diagnose, lackOfMemory, MOST_LINES } from './diagnosis.ts';
+
+/** A service that does not work. */
+export interface Trouble {
+  readonly service: ServiceState;
+  readonly reason: string;
+  /** The task that shows it best. */
+  readonly task: TaskState | undefined;
+}
+
+export interface Explanation extends Partial<Diagnosis> {
+  readonly service: string;
+  readonly reason: string;
+  /** Why the task's machine told nothing. */
+  readonly unexamined?: string | undefined;
+}
+
+/** More services mostly fail for the same reason, and an SSM agent runs only five commands at once. */
+const MOST_EXAMINED = 3;
+
+/** Tells why these services don't work. Call it soon, because Swarm keeps only the last five tasks of a slot. */
+export async function explainServices(
+  deployment: Deployment,
+  troubled: readonly Trouble[],
+): Promise<readonly Explanation[]> {
+  const all = await Promise.all(
+    troubled.map((trouble, index) =>
+      explain(deployment, index < MOST_EXAMINED ? trouble : { ...trouble, task: undefined }),
+    ),
+  );
+  deployment.person.tell({ kind: 'failures', failures: all });
+  return all;
+}
+
+async function explain({ session, containers }: Deployment, { service, reason, task }: Trouble): Promise<Explanation> {
+  if (task === undefined) return { service: service.name, reason };
+  const reading = task.container === undefined ? undefined : readLastLines(session, task.id, MOST_LINES);
+  const [lines, { facts, unexamined }] = await Promise.all([
+    reading?.catch((error: unknown) => {
+      if (!mayPass(error)) throw error;
+      return undefined;
+    }),
+    examineTask(containers, task),
+  ]);
+  return { service: service.name, reason, ...diagnose({ service, task, lines, facts }), unexamined };
+}
+
+/** If the last failed task of a service was killed, this asks its machine whether it lacked memory. Never throws. */
+export async function whyKilled(
+  containers: Pick<Containers, 'examine'>,
+  { tasks }: ServiceState,
+): Promise<string | undefined> {
+  const [last] = tasks.filter(({ state }) => state === 'failed').sort((a, b) => b.changedAt - a.changedAt);
+  if (last?.error !== `exit code ${KILLED}`) return undefined;
+  return lackOfMemory({ facts: (await examineTask(containers, last)).facts });
+}
+
+/** Never throws: the failure of the task matters more than that of the question. */
+export async function examineTask(
+  containers: Pick<Containers, 'examine'>,
+  { instanceId: machine, container }: TaskState,
+): Promise<{ readonly facts?: ContainerFacts; readonly unexamined?: string }> {
+  if (machine === undefined || container === undefined) return {};
+  try {
+    return { facts: await containers.examine({ machine, container }) };
+  } catch (error) {
+    return { unexamined: printableLine(errorMessage(error)) };
+  }
+}

@@ -1,0 +1,216 @@
+import { DISK_LINKS } from '../../base/names.ts';
+import type { Doubt, Excuse } from './readiness.ts';
+import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
+import type { Room } from './room.ts';
+
+/** How far a service is after a change. */
+export type Progress =
+  /** All its tasks run, and have its present spec. */
+  | { readonly kind: 'running' }
+  /** Swarm still starts or replaces tasks. */
+  | { readonly kind: 'waiting'; readonly reason: string | undefined }
+  /** Waiting longer would not help. */
+  | { readonly kind: 'failed'; readonly reason: string };
+
+/** So many tasks of a service may fail before its deployment has failed. Swarm tries again after 5 s. */
+const MOST_FAILURES = 3;
+/** A task that no machine can take may wait for a machine that is just being launched. */
+const UNPLACED_MS = 60_000;
+/** The controller needs about a minute to create and attach a disk, and more to move one from a dead machine. */
+const DISK_MS = 300_000;
+/** Swarm watches a task for longer only if the file sets a long `delay`. Then waiting would outlast the command. */
+const WATCHED_MS = 30_000;
+
+/** So long `deploy` waits for the end of a service that runs once, if no other one needs it. It may be a server. */
+const UNAWAITED_MS = 30_000;
+
+const ENDED_BADLY: ReadonlySet<string> = new Set(['failed', 'rejected', 'orphaned']);
+/** A manager's new machine has its node's labels some seconds before it has mounted their disks. */
+const DISK_NOT_MOUNTED = 'no such file or directory';
+const PORT_IN_USE = 'host-mode port already in use';
+
+export interface When {
+  /** When the deployment began, by the clock of the managers. */
+  readonly since: number;
+  readonly now: number;
+  /** What the controller does for its tasks without a machine. @default nothing, so after a while they have failed */
+  readonly room?: Room | undefined;
+  /** Whether to wait as long as Swarm watches the new tasks (`update_config.monitor`). @default false */
+  readonly isMonitored?: boolean;
+  /** Its rollback began before this deployment, which wants the version that it leads to. @default by its time */
+  readonly wantsRollback?: boolean | undefined;
+  /** Another service needs it to end with exit code 0. @default false */
+  readonly mustEnd?: boolean;
+  /** Its volumes that this deployment has started empty. @default none */
+  readonly newDisks?: readonly string[] | undefined;
+  /** @default a healthy task is ready */
+  readonly doubt?: Doubt | undefined;
+  /** @default each failure counts */
+  readonly excuse?: Excuse | undefined;
+}
+
+const DOUBTS: Readonly<Record<Doubt, string>> = {
+  imports: 'its check passes, but it has not opened a port yet',
+  early: 'waiting for the time of its first regular check',
+};
+
+export function progressOf(service: ServiceState, when: When): Progress {
+  const { runsOnce, mode, desired } = service;
+  // After a rollback, the former version's run would count for this one.
+  if (mode === 'job' || !(runsOnce || when.mustEnd) || isTakenBack(service, when)) return serverProgress(service, when);
+  const slots = [
+    ...Map.groupBy(
+      service.tasks.filter(({ isOutdated }) => !isOutdated),
+      ({ slot }) => slot,
+    ).values(),
+  ];
+  const open = slots.filter((tasks) => !tasks.some(({ state }) => state === 'complete'));
+  const isPlaced = slots.length >= (mode === 'global' ? 1 : desired);
+  if (isPlaced && open.length === 0) return { kind: 'running' };
+  const [last] = open.find((tasks) => !tasks.some(({ wanted }) => wanted)) ?? [];
+  if (runsOnce && last !== undefined) {
+    const reason = ENDED_BADLY.has(last.state) ? inWords(last) : 'its machine was drained or lost before its end';
+    return { kind: 'failed', reason };
+  }
+  const isLong = ({ state, changedAt }: TaskState) => state === 'running' && when.now - changedAt > UNAWAITED_MS;
+  if (!when.mustEnd && isPlaced && open.every((tasks) => tasks.some(isLong))) return { kind: 'running' };
+  // Its restart policy says how often it may fail, and its update takes each end for a failure.
+  const tasks = service.tasks.filter(({ wanted, state }) => state === 'running' || (wanted && !ENDED_BADLY.has(state)));
+  const progress = serverProgress(runsOnce ? { ...service, tasks, running: 0, update: undefined } : service, when);
+  return progress.kind === 'running' ? { kind: 'waiting', reason: undefined } : progress;
+}
+
+function serverProgress(service: ServiceState, when: When): Progress {
+  const { update, running, desired, tasks } = service;
+  const { since, now, room, doubt, excuse } = when;
+  const stopped = whyIncomplete(service, when) ?? whyStopped(service, when);
+  if (stopped !== undefined) return { kind: 'failed', reason: stopped };
+  const failures = failuresOf(service, since).filter(({ isOutdated }) => !isOutdated);
+  const reason = failures[0] && inWords(failures[0]);
+  const isWhole = running >= desired && !tasks.some(isLeftOver);
+  // With a restart policy, Swarm may have given up.
+  const isGivenUp = failures.length > 0 && !tasks.some(({ wanted }) => wanted);
+  if (excuse !== undefined && !isWhole && !isGivenUp && (failures[0]?.createdAt ?? Infinity) < excuse.until) {
+    return { kind: 'waiting', reason: `it restarts, and may need ${excuse.suppliers.join(' and ')}: ${reason}` };
+  }
+  if ((failures.length >= MOST_FAILURES || isGivenUp) && !isWhole) {
+    const lead = failures.length === 1 ? 'a task failed' : `${failures.length} tasks failed, the last one`;
+    return { kind: 'failed', reason: `${lead} with: ${reason}` };
+  }
+  const unplaced = tasks.find(isUnplaced);
+  const disk = isWhole ? undefined : diskProgress(service, when);
+  if (disk !== undefined) return disk;
+  if (unplaced !== undefined && room?.isHopeless !== false && now - unplaced.createdAt > UNPLACED_MS) {
+    return { kind: 'failed', reason: `no machine can take a task: ${room?.why ?? unplaced.error}` };
+  }
+  if (isWhole && doubt !== undefined) return { kind: 'waiting', reason: DOUBTS[doubt] };
+  if (isWhole && !isUpdating(service, when)) return { kind: 'running' };
+  if (isWhole && update?.state === 'updating' && hasOnlyNewTasks(service))
+    return { kind: 'waiting', reason: 'Swarm watches the new version (update_config.monitor)' };
+  const starting = tasks.some(isLeftOver) ? 'waiting for the new version' : undefined;
+  return { kind: 'waiting', reason: (unplaced && room?.why) ?? unplaced?.error ?? reason ?? starting };
+}
+
+/** A database imports only into an empty folder. So its next task would call half of the data healthy. */
+function whyIncomplete(service: ServiceState, { since, newDisks = [] }: When): string | undefined {
+  const first = failuresOf(service, since).findLast(({ container }) => container !== undefined);
+  // Swarm calls an unhealthy task `complete` if it exits with 0 when it is stopped.
+  const wasKilled = first?.state === 'complete' ? service.hasCheck : /unhealthy|exit code 137/.test(first?.error ?? '');
+  if (first === undefined || !wasKilled || newDisks.length === 0) return undefined;
+  const again = newDisks.map((volume) => `\`everswarm volumes delete ${volume}\``).join(' and ');
+  return (
+    `its first task was ended with: ${inWords(first)}. The data in ${newDisks.join(' and ')} may be incomplete. ` +
+    `To begin again, remove the service, and run ${again}`
+  );
+}
+
+/** Whether Swarm has rolled back what this deployment wants. */
+function isTakenBack(service: ServiceState, { since, wantsRollback }: When): boolean {
+  return isRolledBack(service) && !(wantsRollback ?? service.changedAt < since);
+}
+
+/** @returns why Swarm won't bring the service to the deployed version; `undefined` if it may */
+function whyStopped(service: ServiceState, when: When): string | undefined {
+  const { since } = when;
+  const { update, changedAt, tasks } = service;
+  if (update === undefined) return undefined;
+  const [last] = failuresOf(service, since);
+  const shown = last ?? failuresOf(service, update.startedAt ?? since)[0];
+  const reason = shown === undefined ? update.message : inWords(shown);
+  if (isTakenBack(service, when)) return `Swarm rolled it back: ${reason}`;
+  if (!update.state.endsWith('paused')) return undefined;
+  // A pause changes nothing once all tasks are new. So one for a task that only waited for its disk does no harm.
+  const hasFailed = changedAt >= since && last !== undefined;
+  return hasFailed || tasks.some(isLeftOver) ? `Swarm paused its update: ${reason}` : undefined;
+}
+
+/** After the last new task has started, Swarm watches for a while before it calls the update complete. */
+function isUpdating(service: ServiceState, { isMonitored = false, now }: When): boolean {
+  const { update, tasks } = service;
+  // A rollback after the exit code 0 would leave the old version running, while CI is green.
+  const mayRollBack = update?.rollsBack && tasks.some((task) => task.wanted && now - task.changedAt < WATCHED_MS);
+  return update?.state === 'updating' && (isMonitored || mayRollBack === true || !hasOnlyNewTasks(service));
+}
+
+/** The age counts, because a task doesn't show all that Swarm replaces it for, such as its ports. */
+function hasOnlyNewTasks({ update, tasks }: ServiceState): boolean {
+  const isNew = ({ createdAt }: TaskState) => createdAt >= (update?.startedAt ?? Number.POSITIVE_INFINITY);
+  return tasks.some(isNew) && tasks.every((task) => !task.wanted || isNew(task));
+}
+
+function diskProgress(service: ServiceState, { since, now, room }: When): Progress | undefined {
+  if (service.disks === undefined) return undefined;
+  if (awaitsFormer(service)) return { kind: 'waiting', reason: 'waiting for its former task to end' };
+  if (!lacksPlace(service, since)) return undefined;
+  if (room?.isFinal) return { kind: 'failed', reason: room.why };
+  if (room?.isHopeless === false) return { kind: 'waiting', reason: room.why };
+  const what = `the disk of ${service.disks.join(' and ')}`;
+  // A service can be written long after the deployment began.
+  if (now - Math.max(since, service.changedAt) <= DISK_MS) return { kind: 'waiting', reason: `waiting for ${what}` };
+  return { kind: 'failed', reason: `no machine with room has ${what}. See \`everswarm volumes\`` };
+}
+
+/** True if a task has no machine, or the last one ended because its machine has not mounted its disk yet. */
+export function lacksPlace(service: ServiceState, since: number): boolean {
+  const { tasks } = service;
+  if (awaitsFormer(service)) return false;
+  const lastEnded = tasks.find(({ wanted, createdAt }) => !wanted && createdAt >= since);
+  return tasks.some(isUnplaced) || (lastEnded !== undefined && lacksDisk(lastEnded));
+}
+
+/** True if the lock of a service with a disk holds back its next task (`volumes/lock-port.ts`). */
+function awaitsFormer({ disks, tasks }: ServiceState): boolean {
+  const isLockedOut = tasks.some((task) => isUnplaced(task) && task.error?.includes(PORT_IN_USE));
+  return disks !== undefined && isLockedOut && tasks.some(({ wanted, state }) => !wanted && state === 'running');
+}
+
+function lacksDisk({ error = '' }: TaskState): boolean {
+  return error.includes(`${DISK_LINKS}/`) && error.includes(DISK_NOT_MOUNTED);
+}
+
+/** The tasks of this deployment that ended although they should run, newest first. */
+export function failuresOf({ tasks, endsByItself }: ServiceState, since: number): readonly TaskState[] {
+  const hasEnded = ({ state }: TaskState) => ENDED_BADLY.has(state) || (state === 'complete' && !endsByItself);
+  return tasks.filter((task) => task.createdAt >= since && hasEnded(task) && !lacksDisk(task));
+}
+
+/** True if Swarm returns the service to its former spec, or has done so. */
+export function isRolledBack({ update }: ServiceState): boolean {
+  return update?.state.startsWith('rollback') ?? false;
+}
+
+/** True if Swarm still keeps a task with an older spec. */
+export function isLeftOver({ wanted, isOutdated, state }: TaskState): boolean {
+  return wanted && isOutdated === true && state !== 'complete';
+}
+
+/** True if Swarm has found no machine for the task. */
+function isUnplaced({ wanted, state, error }: TaskState): boolean {
+  return wanted && state === 'pending' && error !== undefined;
+}
+
+function inWords({ error, state, address, instanceId }: TaskState): string {
+  const place = address ?? instanceId;
+  const what = error?.replace(/^task: non-zero exit \(\d+\): dockerexec: /, '');
+  return `${what ?? (state === 'complete' ? 'exit code 0' : state)}${place === undefined ? '' : ` (on ${place})`}`;
+}

@@ -1,0 +1,156 @@
+import { hostsAmong } from '../compose/order/hosts.ts';
+import { type Needs, reachedFrom } from '../compose/order/needs.ts';
+import { writtenServices } from '../release/next-services.ts';
+import { containerOf, shortName } from '../docker/service-spec.ts';
+import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
+import type { ContainerFacts } from '../swarm/terminal/examine.ts';
+import { failuresOf } from './progress.ts';
+import type { StackChange, StackPlan } from '../model/stack-plan.ts';
+import { LONG_START } from '../swarm/specs/check-settings.ts';
+
+export type Examine = (task: TaskState) => Promise<{ readonly facts?: ContainerFacts }>;
+
+/**
+ * Why a service that Swarm calls healthy may not be ready. At its first start, a database runs a temporary server without
+ * a port, and a plain `pg_isready` succeeds against that.
+ * - `imports`: it looks like that, so nothing that needs it should start.
+ * - `early`: Compose would not have checked it yet, so what waits until it is healthy should not start.
+ */
+export type Doubt = 'imports' | 'early';
+
+/** While these services start, the tasks of another one may fail. */
+export interface Excuse {
+  readonly suppliers: readonly string[];
+  /** For tasks that are created before this time. */
+  readonly until: number;
+}
+
+/** A stack at one moment. Times are by the clock of the managers. */
+interface Moment {
+  readonly stack: readonly ServiceState[];
+  readonly since: number;
+  readonly now: number;
+}
+
+/** A server may open a port this many milliseconds before it serves, as RabbitMQ does. */
+const WARMING_MS = 30_000;
+/** A supplier that has no port after this time may be a worker that never will. */
+const STARTING_MS = 180_000;
+/** Each question to a machine is a session of Systems Manager. The pause grows with the age of the task. */
+const LEAST_PAUSE_MS = 2_000;
+const LOOPBACK = /^(127\.|::1$|::ffff:127\.)/;
+
+interface Sighting {
+  /** When its container started, or a little later. */
+  readonly startedAt: number;
+  askedAt?: number;
+  /** `undefined`: its machine has not told. */
+  listens?: boolean | undefined;
+}
+
+/** Finds out whether the services of one deployment are ready for each other, by the ports that they have opened. */
+export class Readiness {
+  /** By the id of the task. */
+  readonly #sightings = new Map<string, Sighting>();
+  /** By the name of the service. */
+  readonly #lastUnready = new Map<string, number>();
+  readonly #written: ReadonlyMap<string, StackChange>;
+  readonly #stack: string;
+  readonly #needs: Needs;
+  /** The same by the service that is needed. */
+  readonly #wishes: Needs;
+  readonly #examine: Examine;
+
+  constructor(plan: Pick<StackPlan, 'stack' | 'changes'>, needs: Needs, examine: Examine) {
+    this.#written = new Map(writtenServices(plan).map((change) => [change.name, change]));
+    this.#wishes = Map.groupBy([...needs.values()].flat(), ({ service }) => service);
+    [this.#stack, this.#needs, this.#examine] = [plan.stack, needs, examine];
+  }
+
+  async doubtOf(service: ServiceState, { now }: Moment): Promise<Doubt | undefined> {
+    const { check, disks, update, changedAt } = service;
+    const task = this.#runningTask(service);
+    if (check === undefined || task === undefined) return undefined;
+    const name = shortName(service.name, this.#stack);
+    const isEarly = check.isEarly && now - this.#sightingOf(task).startedAt < check.interval;
+    // After Ctrl-C, the next command doesn't know that the disk is new.
+    const isYoung = disks !== undefined && update === undefined && now - changedAt < LONG_START / 1e6;
+    const isFirst = isYoung || this.#hasNewDisk(name);
+    const wishes = this.#wishes.get(name) ?? [];
+    const isAwaited = wishes.some(({ until }) => until === 'healthy');
+    const mayImport = check.asksDatabase ? isFirst || isEarly : isFirst && isEarly && wishes.length > 0;
+    if (!mayImport && !(isEarly && isAwaited)) return undefined;
+    const listens = await this.#listens(task, now);
+    if (mayImport && listens === false) return 'imports';
+    return isEarly && ((isAwaited && isFirst) || !listens) ? 'early' : undefined;
+  }
+
+  /** An app may restart until its database is ready. @returns `undefined` if nothing explains its failures */
+  async excuseOf(service: ServiceState, moment: Moment): Promise<Excuse | undefined> {
+    const { stack, since, now } = moment;
+    if (failuresOf(service, since)[0]?.container === undefined) return undefined;
+    const names = this.#suppliersOf(shortName(service.name, this.#stack), stack);
+    const times: number[] = [];
+    for (const supplier of stack.filter(({ name }) => names.includes(shortName(name, this.#stack)))) {
+      if (!this.#lastUnready.has(supplier.name) || (await this.#starts(supplier, moment))) {
+        this.#lastUnready.set(supplier.name, now);
+      }
+      times.push(this.#lastUnready.get(supplier.name) ?? now);
+    }
+    return times.length === 0 ? undefined : { suppliers: names, until: Math.max(...times) + WARMING_MS };
+  }
+
+  async #starts(supplier: ServiceState, moment: Moment): Promise<boolean> {
+    const { since, now } = moment;
+    if (failuresOf(supplier, since).length > 0) return false;
+    if (now - supplier.changedAt > STARTING_MS) return (await this.doubtOf(supplier, moment)) === 'imports';
+    const task = this.#runningTask(supplier);
+    return task === undefined || !(await this.#listens(task, now));
+  }
+
+  /** The servers of this deployment that a service may need, unless it has waited for their health. */
+  #suppliersOf(name: string, stack: readonly ServiceState[]): readonly string[] {
+    const servers = stack.filter(({ endsByItself, desired }) => !endsByItself && desired > 0);
+    const others = [...this.#written.keys()].filter((other) =>
+      servers.some((one) => one.name === `${this.#stack}_${other}` && other !== name),
+    );
+    const { Env, Command, Args } = containerOf(this.#written.get(name)?.spec);
+    const named = hostsAmong(others, [...(Env ?? []), [...(Command ?? []), ...(Args ?? [])].join(' ')]);
+    const reached = reachedFrom(this.#needs, [name]);
+    const needs = [...reached].flatMap((one) => this.#needs.get(one) ?? []);
+    return others.filter((other) => {
+      if (needs.some(({ service, until }) => service === other && until === 'healthy')) return false;
+      if (reached.has(other) || named.includes(other)) return true;
+      // The app's code can name its database, too.
+      return this.#hasNewDisk(other) && !reachedFrom(this.#needs, [other]).has(name);
+    });
+  }
+
+  #hasNewDisk(name: string): boolean {
+    return (this.#written.get(name)?.watch?.newDisks ?? []).length > 0;
+  }
+
+  /** Also notes when its tasks start, because a healthy task no longer shows that. */
+  #runningTask({ tasks }: ServiceState): TaskState | undefined {
+    const own = tasks.filter(({ wanted, isOutdated }) => wanted && !isOutdated);
+    for (const task of own) if (task.state === 'starting') this.#sightingOf(task);
+    return own.find(({ state }) => state === 'running');
+  }
+
+  #sightingOf({ id, changedAt }: TaskState): Sighting {
+    const sighting = this.#sightings.get(id) ?? { startedAt: changedAt };
+    this.#sightings.set(id, sighting);
+    return sighting;
+  }
+
+  /** Whether another container can connect to the task. */
+  async #listens(task: TaskState, now: number): Promise<boolean | undefined> {
+    const sighting = this.#sightingOf(task);
+    const { listens, askedAt = -Infinity, startedAt } = sighting;
+    if (listens || now - askedAt < Math.max(LEAST_PAUSE_MS, (now - startedAt) / 20)) return listens;
+    sighting.askedAt = now;
+    const sockets = (await this.#examine(task)).facts?.listens;
+    sighting.listens = sockets?.some(({ address }) => !LOOPBACK.test(address)) ?? listens;
+    return sighting.listens;
+  }
+}

@@ -1,0 +1,63 @@
+import type { Operator } from '../../operate/operator.ts';
+import { startPass } from '../../operate/reconcile-now.ts';
+import { loadMemory } from '../../operate/situation.ts';
+import { rangeOf } from '../../spec/groups/groups.ts';
+import { diskFinder } from './disk-waits.ts';
+
+/** What the controller does for tasks that no machine has room for. */
+export interface Room {
+  readonly why: string;
+  /** True if no new machine can help. */
+  readonly isHopeless: boolean;
+  /** True if the controller waits for a person. */
+  readonly isFinal?: boolean;
+  /** True if a volume of the task has no disk yet. */
+  readonly lacksDisk?: boolean;
+}
+
+/** By the name of a service. `undefined`: the spec declares how many machines there are, so waiting doesn't help. */
+export type RoomOf = (service: string) => Room | undefined;
+
+/** A service whose tasks may wait. */
+export interface Waiter {
+  readonly name: string;
+  /** The volumes whose disks its machine must have. */
+  readonly disks?: readonly string[];
+}
+
+export type FindRoom = (services: readonly Waiter[]) => Promise<RoomOf>;
+
+const COMING: Room = { why: 'waiting for a new machine', isHopeless: false };
+
+/**
+ * Finds out whether tasks without a machine will get one. The first call wakes the controller, because nothing else tells
+ * it about them.
+ */
+export function roomFinder(operator: Operator): FindRoom {
+  const [findMachines, findDisks] = [machineFinder(operator), diskFinder(operator)];
+  return async (services) => {
+    const machineFor = services.every(({ disks }) => disks !== undefined) ? undefined : await findMachines();
+    const waitOf = services.some(({ disks }) => disks !== undefined) ? await findDisks() : undefined;
+    return (service) => {
+      const { disks } = services.find(({ name }) => name === service) ?? {};
+      if (disks === undefined) return machineFor?.(service);
+      // No new machine helps a task that must stay with its disk.
+      const wait = waitOf?.(disks);
+      return wait && { ...wait, isHopeless: wait.isFinal };
+    };
+  };
+}
+
+function machineFinder(operator: Operator): () => Promise<RoomOf> {
+  let isElastic: boolean | undefined;
+  return async () => {
+    if (isElastic === undefined) {
+      const { groups } = (await loadMemory(operator)).committed.spec;
+      isElastic = Object.values(groups).some((group) => rangeOf(group) !== undefined);
+      if (isElastic) await startPass(operator);
+    }
+    if (!isElastic) return () => undefined;
+    const unplaced = (await operator.store.status())?.loads?.unplaced ?? [];
+    return (service) => unplaced.find((one) => one.service === service) ?? COMING;
+  };
+}

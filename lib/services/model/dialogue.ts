@@ -1,0 +1,51 @@
+import type { StackPlan } from './stack-plan.ts';
+import type { NextRelease } from '../plan/next-release.ts';
+import type { DataReturn } from '../plan/rollback/plan-restore.ts';
+import type { DataOffer } from '../plan/rollback/offers.ts';
+import type { Explanation } from '../follow/explain-tasks.ts';
+import type { WhatRuns } from '../verdict/what-runs.ts';
+
+/** How a deployment talks to the person who runs it. It knows no terminal, no colours and no exit codes. */
+export interface Dialogue {
+  /** A text is one line of progress. */
+  tell(message: string | Message): void;
+  /** Returns only if the person agrees. */
+  confirm(question: string): Promise<void>;
+  /**
+   * From this call on, the person's Ctrl-C aborts the signal.
+   * @param grace the milliseconds that the deployment needs to end @default 5000
+   */
+  interruption(grace?: number): AbortSignal;
+}
+
+export type Message =
+  /** A longer text after a lead such as `note: `, and the lines of a program that it quotes. */
+  | { readonly kind: 'text'; readonly lead: string; readonly text: string; readonly quoted?: readonly string[] }
+  | { readonly kind: 'warnings'; readonly warnings: readonly string[] }
+  | { readonly kind: 'builds'; readonly builds: readonly { readonly services: string; readonly origin: string }[] }
+  | { readonly kind: 'build'; readonly services: string; readonly text: string }
+  | ShownPlan
+  | { readonly kind: 'offers'; readonly offers: readonly DataOffer[] }
+  | { readonly kind: 'failures'; readonly failures: readonly Explanation[] }
+  | ({ readonly kind: 'whatRuns' } & WhatRuns);
+
+/** Times are milliseconds since the epoch. */
+export interface ShownPlan {
+  readonly kind: 'plan';
+  readonly plan: StackPlan;
+  readonly cluster: string;
+  readonly region: string;
+  readonly release: Pick<NextRelease, 'isTooLarge'> | undefined;
+  /** For a rollback: the release under way that it stops, in words. */
+  readonly stops?: string | undefined;
+  /** For a rollback: the number of the release to which it returns. */
+  readonly to?: number | undefined;
+  /** For a rollback: until when its deployment ran. */
+  readonly until?: number;
+  /** For a rollback: the same for the deployment that `--earlier` would return to. */
+  readonly earlierUntil?: number | undefined;
+  /** For a rollback: the data that returns, too. */
+  readonly data?: DataReturn | undefined;
+  /** For a rollback: the data that could return, too. */
+  readonly offers?: readonly DataOffer[];
+}

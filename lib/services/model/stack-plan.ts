@@ -1,0 +1,130 @@
+import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
+import type { Sighting } from '../../cluster/seen/observation.ts';
+import type { ClusterSpec, IngressDeployment } from '../../spec/spec.ts';
+import type { Results } from '../compose/results.ts';
+import type { Fields } from '../compose/values/tree.ts';
+import type { Evidence, Look, Question } from '../swarm/look.ts';
+import type { VolumeFacts } from './volume-facts.ts';
+import type { StackNow } from '../plan/next-release.ts';
+import type { FindRole } from '../plan/lookups/find-role.ts';
+import type { PlanAnswer } from '../swarm/answers.ts';
+import type { Bounds } from '../swarm/manager.ts';
+import type { ObjectSpec, ServiceSpec } from '../docker/service-spec.ts';
+import type { Difference } from '../swarm/specs/compare-specs.ts';
+import type { FindImage } from '../plan/lookups/find-image.ts';
+
+/** What `deploy` must know while a service starts. */
+export interface Watch {
+  /** The volumes that start empty. @default none */
+  readonly newDisks?: readonly string[] | undefined;
+  /** The milliseconds that its own health check allows for a start, if it has got a longer start period. */
+  readonly startLimit?: number | undefined;
+  /** @default false */
+  readonly needsSecondLook?: boolean;
+}
+
+/** One change that a deployment makes. */
+export interface StackChange {
+  /** The id of the write on the manager. */
+  readonly id: string;
+  readonly kind: 'service' | 'network' | 'secret' | 'config';
+  readonly verb: 'add' | 'change' | 'remove';
+  /** The name without the stack's. */
+  readonly name: string;
+  /** The new spec of the service, network, secret or config. */
+  readonly spec: (ServiceSpec & ObjectSpec) | undefined;
+  /** Only for a changed service. */
+  readonly differences: readonly Difference[];
+  /** What the adjustments say about a service. */
+  readonly lines: readonly string[];
+  /** A hash of the service's spec that this replaces, without a number that the controller sets. */
+  readonly base: string | undefined;
+  /** `Adjusted.bounds` */
+  readonly bounds?: Bounds | undefined;
+  readonly watch?: Watch | undefined;
+}
+
+/** E.g. `web` or `secret token`. */
+export function labelOf({ kind, name }: Pick<StackChange, 'kind' | 'name'>): string {
+  return kind === 'service' ? name : `${kind} ${name}`;
+}
+
+export interface StackPlan {
+  readonly stack: string;
+  readonly changes: readonly StackChange[];
+  /** Names of services that stay as they are. */
+  readonly unchanged: readonly string[];
+  /** Names of services that run, but are not in the files. */
+  readonly orphans: readonly string[];
+  /** What the Docker command line noted, e.g. options that Swarm ignores. */
+  readonly notes: readonly string[];
+  /** What can cost data. */
+  readonly warnings: readonly string[];
+  /** `Adjusted.risks` */
+  readonly risks?: readonly string[];
+  readonly evidence?: Evidence;
+  /** The stack as it is. Its specs have the values of variables, so never print it. */
+  readonly before: StackNow;
+  /** The instance ids of the managers that are up. */
+  readonly managers: readonly string[];
+  /** The ids of the services that Swarm is rolling back, or has rolled back, to the spec that this plan wants. */
+  readonly rolledBack: ReadonlySet<string>;
+  /** It has no files: it is a rollback, a restart or a scaling. So no release step runs. */
+  readonly isReturn?: true;
+  /** @default the release takes none */
+  readonly snapshots?: PlannedSnapshots | undefined;
+}
+
+/** The snapshots that a release takes before it changes anything. */
+export interface PlannedSnapshots {
+  /** Their names in Docker. */
+  readonly volumes: readonly string[];
+  /** A clause that fits after "before", e.g. `migrate runs`. */
+  readonly before: string;
+  /** For how long they stay. */
+  readonly days: number;
+}
+
+export interface PlanSource {
+  readonly stack: string;
+  /** `undefined` when a stack returns to its previous deployment. */
+  readonly tree: Fields | undefined;
+  readonly notes: readonly string[];
+  readonly warnings?: readonly string[];
+  /** What the translations say about each service, by its name. */
+  readonly lines?: ReadonlyMap<string, readonly string[]>;
+  readonly results?: Results;
+}
+
+export interface PlanOptions {
+  readonly prune: boolean;
+  /** The cluster's spec. Without it, only the present nodes count. */
+  readonly cluster?: ClusterSpec | undefined;
+  /** For `restart` and `scale`. Unlike a rollback, they are refused if they would lose data. @default false */
+  readonly isByHand?: boolean;
+  /** The controller is paused. @default false */
+  readonly isPaused?: boolean;
+  /** Without it, an image that its registry lacks only gets a note. */
+  readonly findImage?: FindImage | undefined;
+  /** Without it, the cluster has no roles. */
+  readonly findRole?: FindRole | undefined;
+  /** The plan that the operator has approved, if this one is for its rest. */
+  readonly approved?: Pick<StackPlan, 'changes' | 'evidence'> | undefined;
+  /** Without it, only the files tell where data is. */
+  readonly look?: Look | undefined;
+  /** `Looks.ahead` */
+  readonly lookAhead?: ((questions: readonly Question[]) => void) | undefined;
+  /** The volumes whose data a person does without. @default none */
+  readonly skip?: readonly string[] | undefined;
+  /** `undefined`: the cluster has no load balancer. */
+  readonly balancer?: Sighting<BalancerSeen> | undefined;
+  /** `IngressDeployment.secureHosts` */
+  readonly secureHosts?: readonly string[] | undefined;
+  readonly redirects?: IngressDeployment['redirects'];
+  /** Without them, no volume gets a disk. */
+  readonly volumes?: VolumeFacts | undefined;
+  /** For a stack whose files declare no volume, and that needs them anyway. */
+  readonly readVolumes?: () => Promise<VolumeFacts>;
+  /** Gets what the manager has noted down, before that is judged. */
+  onAnswer?(answer: PlanAnswer): void;
+}

@@ -1,0 +1,68 @@
+import type { ImageRepository } from '../../aws/ecr.ts';
+import type { SecretStore } from '../../aws/stack-secrets.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Operator } from '../../operate/operator.ts';
+import type { OwnPrices } from '../../spec/cost/prices.ts';
+import type { LocalDocker } from './local-docker.ts';
+import type { ProjectOptions } from '../compose/read/project.ts';
+import { Looks } from '../swarm/look.ts';
+import type { Dialogue } from './dialogue.ts';
+import type { Credentials } from '../project/check-credentials.ts';
+import { type ManagerSession, withSession } from '../swarm/session.ts';
+import type { Containers } from '../swarm/terminal/in-container.ts';
+import type { RequestPage } from '../verdict/ask-address.ts';
+
+/** What `deploy` and `rollback` need from the computer that runs them. */
+export interface Tools {
+  readonly person: Dialogue;
+  readonly clock: Clock;
+  readonly docker: LocalDocker;
+  /** The variables of the environment. */
+  readonly variables: ProjectOptions['environment'];
+  readonly inspect: NonNullable<ProjectOptions['inspect']>;
+  readonly requestPage: RequestPage;
+  prices(): OwnPrices;
+  /** A random id for a release. */
+  newId(): string;
+  connect(): Promise<ClusterAccess>;
+}
+
+export interface ClusterAccess {
+  readonly operator: Operator;
+  readonly region: string;
+  readonly containers: Containers;
+  /** Those that sign the requests, wherever the SDK has found them. */
+  readonly credentials?: Credentials;
+  /** `undefined` if an earlier version deployed the cluster's stack. */
+  findRepository?(): Promise<ImageRepository | undefined>;
+  /** @default no stack has stored secrets */
+  readonly secrets?: SecretStore;
+  /** Reads a secret of Secrets Manager. @throws AWS's errors */
+  readSecret?(name: string): Promise<string | undefined>;
+}
+
+/** What the steps of one deployment share. */
+export interface Deployment extends Tools, ClusterAccess {
+  readonly session: ManagerSession;
+  readonly looks: Looks;
+  /** The id of its release, while that has the stack's lock. */
+  readonly releaseId?: string | undefined;
+}
+
+/** `undefined` without a connection. The step that needs the cluster reports why. */
+export async function credentialsOf({ connect }: Tools): Promise<Credentials | undefined> {
+  const [access] = await Promise.allSettled([connect()]);
+  return access.status === 'fulfilled' ? access.value.credentials : undefined;
+}
+
+/** Runs steps with a session on a manager. @throws as `withSession` */
+export async function onManager<T>(tools: Tools, steps: (deployment: Deployment) => Promise<T>): Promise<T> {
+  const access = await tools.connect();
+  const looks = new Looks(access.operator);
+  const use = (session: ManagerSession) => steps({ ...tools, ...access, session, looks }).finally(() => looks.close());
+  return await withSession(access.operator, use, waitingFor(tools));
+}
+
+export function waitingFor({ person }: Pick<Tools, 'person'>): (reason: string) => void {
+  return (reason) => person.tell(`Waiting for the Swarm: ${reason}`);
+}

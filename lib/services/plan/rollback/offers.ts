@@ -1,0 +1,56 @@
+import { type DiskSnapshot, readDiskSnapshots } from '../../../aws/ec2/disk-snapshots.ts';
+import { compareText } from '../../../base/text/text-order.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
+import { shortName } from '../../docker/service-spec.ts';
+import type { Deployment } from '../../model/tools.ts';
+import type { ReturnPlan } from './plan-return.ts';
+import type { Target, TargetChoice } from './target.ts';
+
+/** The names of the target's services that mount a disk, without the stack's name. */
+export function servicesWithDisks(
+  { stack, services }: Target,
+  plan?: Pick<ReturnPlan, 'untouched'>,
+): readonly string[] {
+  return services
+    .filter(({ spec }) => outlineOf(spec).mounts.some(({ kind }) => kind === 'disk'))
+    .map(({ spec }) => shortName(spec.Name ?? '', stack))
+    .filter((name) => !plan?.untouched.includes(name));
+}
+
+/** For each volume, the earliest snapshot that one of the undone releases took. */
+export function snapshotsBefore(
+  { undone }: Pick<Target, 'undone'>,
+  all: readonly DiskSnapshot[],
+): ReadonlyMap<string, DiskSnapshot> {
+  const taken = all.filter(({ release, state }) => undone.includes(release?.id ?? '') && state !== 'error');
+  const ordered = taken.toSorted((a, b) => compareText(a.volume, b.volume) || b.takenAt - a.takenAt);
+  return new Map(ordered.map((one) => [one.volume, one]));
+}
+
+/** The command that returns a stack with these volumes. */
+export function returnCommand({ stack, earlier, to }: TargetChoice, volumes: readonly string[]): string {
+  const which = [...(earlier ? ['--earlier'] : []), ...(to === undefined ? [] : [`--to ${to}`])];
+  return ['everswarm rollback', stack, ...which, ...volumes.map((volume) => `--restore ${volume}`)].join(' ');
+}
+
+/** A volume that can return with the code. */
+export interface DataOffer {
+  readonly command: string;
+  /** Milliseconds since the epoch. */
+  readonly takenAt: number;
+}
+
+/** What `--restore` could add to a rollback. It needs only the rights of `grantDeploy`. @throws AWS's errors */
+export async function readOffers(
+  { operator }: Deployment,
+  target: Target,
+  choice: TargetChoice,
+): Promise<readonly DataOffer[]> {
+  if (servicesWithDisks(target).length === 0) return [];
+  const all = await readDiskSnapshots(operator.aws.ec2, operator.cluster);
+  const { history, holder } = target;
+  const returns = history[0]?.end === 'good' ? history.filter(({ about }) => about?.from === holder.number) : [];
+  const restored = returns.flatMap(({ about }) => Object.keys(about?.replacedDisks ?? {}));
+  const snapshots = [...snapshotsBefore(target, all).values()].filter(({ volume }) => !restored.includes(volume));
+  return snapshots.map(({ volume, takenAt }) => ({ command: returnCommand(choice, [volume]), takenAt }));
+}

@@ -1,0 +1,130 @@
+import type { DiskSnapshot } from '../../../aws/ec2/disk-snapshots.ts';
+import { suggest } from '../../../base/text/suggest.ts';
+import { diskById } from '../../../cluster/disks/disks.ts';
+import type { DiskOrder } from '../../../cluster/disks/records.ts';
+import { type DraftOrder, openOrder, refuseWithoutOrders } from '../../../operate/disks/disk-orders.ts';
+import { type DiskSituation, readDiskSituation, recordOf } from '../../../operate/disks/disk-situation.ts';
+import { OperateError } from '../../../operate/errors.ts';
+import { absenceOf, householdOf } from '../../disks/orders/choose-home.ts';
+import { refuseRestore, switchOf } from '../../disks/orders/propose-restore.ts';
+import { readKnown } from '../../swarm/manager.ts';
+import type { Deployment } from '../../model/tools.ts';
+import type { Target } from './target.ts';
+import { snapshotsBefore } from './offers.ts';
+import type { Stops } from '../../release/restore/stop-services.ts';
+
+/** How one volume returns to the data that it had before the undone releases. */
+export type VolumeReturn = {
+  readonly volume: string;
+  readonly snapshot: DiskSnapshot;
+} & (
+  | {
+      readonly stage: 'new';
+      readonly order: DraftOrder;
+      /** The disk that it has now. */
+      readonly diskId: string;
+      /** Sentences for the plan. */
+      readonly steps: readonly string[];
+      readonly warnings: readonly string[];
+    }
+  /** An earlier run of the command gave the order. */
+  | { readonly stage: 'ordered'; readonly order: DiskOrder }
+  | { readonly stage: 'done' }
+);
+
+/** The data's part of a rollback. */
+export interface DataReturn extends Stops {
+  readonly stack: string;
+  readonly volumes: readonly VolumeReturn[];
+  /** The whole command line. */
+  readonly command: string;
+}
+
+/** Whether a volume has yet to return. */
+export function isDue(data: Pick<DataReturn, 'volumes'> | undefined): boolean {
+  return data?.volumes.some(({ stage }) => stage !== 'done') === true;
+}
+
+/** `About.replacedDisks` */
+export function replacedDisks(volumes: readonly VolumeReturn[]): Record<string, string> | undefined {
+  const entries = volumes.flatMap((one) => (one.stage === 'new' ? [[one.volume, one.diskId] as const] : []));
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
+/**
+ * Plans the data's part of a rollback. It changes nothing.
+ * @throws OperateError `MayNotOrder`, `NoBackup`, `NotRestorable`, `OrderOpen`, `UnfitHome`; AWS's errors
+ */
+export async function planRestore(
+  { operator, session, prices }: Deployment,
+  target: Target,
+  volumes: readonly string[],
+): Promise<readonly VolumeReturn[]> {
+  if (volumes.length === 0) return [];
+  await refuseWithoutOrders(operator);
+  const [situation, { services }] = await Promise.all([readDiskSituation(operator), readKnown(session)]);
+  const { cluster } = situation;
+  const snapshots = snapshotsBefore(target, situation.snapshots);
+  const returns = volumes.map((volume): VolumeReturn => {
+    const snapshot = snapshots.get(volume);
+    if (snapshot === undefined) throw noSnapshot(target.stack, volume, [...snapshots.keys()]);
+    const order = openOrder(cluster.records, volume);
+    if (order?.what === 'restore' && order.snapshotId === snapshot.id)
+      return { volume, snapshot, stage: 'ordered', order };
+    refuseRestore(cluster, volume);
+    if (hasReturned(situation, target, snapshot)) return { volume, snapshot, stage: 'done' };
+    const request = { volume, household: householdOf(services, volume), own: prices() };
+    const { home, steps } = switchOf(cluster, request, snapshot.volumeSizeGiB);
+    return {
+      ...{ volume, snapshot, stage: 'new', steps },
+      order: { what: 'restore', volume, home: home.logicalId, snapshotId: snapshot.id },
+      diskId: recordOf(cluster, volume)?.diskId ?? '',
+      warnings: [...gapOf(target, snapshot), ...absenceOf(cluster, home)],
+    };
+  });
+  if (cluster.records.pause !== undefined && isDue({ volumes: returns })) {
+    const found = 'the controller is paused, so it restores no volume';
+    throw new OperateError('NotRestorable', found, 'Nothing has changed. First run `everswarm cluster resume`.');
+  }
+  return returns;
+}
+
+/**
+ * Whether an earlier run of this rollback has replaced the disk, and no other code has run since. A disk from the snapshot
+ * is no proof by itself: a person may have restored it under the newer code.
+ */
+export function hasReturned(
+  { cluster }: Pick<DiskSituation, 'cluster'>,
+  { history, holder }: Pick<Target, 'history' | 'holder'>,
+  { id, volume }: DiskSnapshot,
+): boolean {
+  const present = diskById(cluster, recordOf(cluster, volume)?.diskId);
+  for (const { about } of history) {
+    if (about?.from !== holder.number && !about?.isSame) return false;
+    const replaced = about.replacedDisks?.[volume];
+    if (replaced !== undefined) return present?.snapshotId === id && present.id !== replaced;
+  }
+  return false;
+}
+
+/** A warning if an undone deployment came before the snapshot. It took none, or that one has expired. */
+function gapOf({ history, holder }: Target, { volume, release }: DiskSnapshot): readonly string[] {
+  const earlier = history
+    .filter(({ number, about }) => number >= holder.number && number < (release?.number ?? 0) && !about?.from)
+    .map(({ number }) => number);
+  if (earlier.length === 0) return [];
+  const numbers = earlier.toReversed().join(' and ');
+  return [`${volume} has no snapshot from before release ${numbers}, so it keeps what changed there.`];
+}
+
+function noSnapshot(stack: string, volume: string, others: readonly string[]): OperateError {
+  const meant = others.includes(`${stack}_${volume}`) ? `${stack}_${volume}` : suggest(volume, others);
+  const rest = others.length === 0 ? '' : `These volumes have one: ${others.join(', ')}. `;
+  return new OperateError(
+    'NoBackup',
+    `"${volume}" has no snapshot from before the releases that this rollback undoes`,
+    meant === undefined
+      ? `Nothing has changed. ${rest}To use a backup, first roll the code back, then run \`everswarm volumes restore\`.`
+      : `Did you mean ${meant}?`,
+  );
+}

@@ -1,0 +1,134 @@
+import { OperateError } from '../../../operate/errors.ts';
+import { copiedBy } from '../../rules/disks/copy-steps.ts';
+import { FORCE_UPDATE, NEWER_BUILD } from '../../swarm/specs/compare-specs.ts';
+import { publishedPorts } from '../order-changes.ts';
+import { failureOf, OLD_VERSION } from '../plan-answer.ts';
+import { planOf } from '../plan-changes.ts';
+import { conditionsOf, isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
+import { unsafeMount } from '../../rules/updates/safe-updates.ts';
+import type { PlanOptions, StackChange, StackPlan } from '../../model/stack-plan.ts';
+import type { PlanAnswer, Write } from '../../swarm/answers.ts';
+import { askForPlan } from '../../swarm/manager.ts';
+import {
+  CONTAINER,
+  containerOf,
+  hostPortsOf,
+  imageOf,
+  mountsOf,
+  nameOf,
+  networksOf,
+  portsOf,
+  type ServiceSpec,
+  shortName,
+  withValue,
+} from '../../docker/service-spec.ts';
+import type { ManagerSession } from '../../swarm/session.ts';
+import type { Target } from './target.ts';
+
+export interface ReturnOptions extends PlanOptions {
+  /** The volumes whose data returns, too. @default none */
+  readonly restored?: readonly string[];
+}
+
+export interface ReturnPlan extends StackPlan {
+  /** Names of services that run only once. The return leaves them as they are, also if they have failed. */
+  readonly untouched: readonly string[];
+}
+
+/**
+ * Finds out what a return would change. Docker plans a file that has only the images, so that the writes have fresh
+ * credentials for their registries. Then the kept specs take the place of Docker's.
+ * @throws OperateError `NoWayBack` if the return is sure to fail; SessionError
+ */
+export async function planReturn(session: ManagerSession, target: Target, options: ReturnOptions): Promise<ReturnPlan> {
+  const { stack } = target;
+  const short = (spec: ServiceSpec): string => shortName(nameOf({ Spec: spec }), stack);
+  const services = Object.fromEntries(target.services.map(({ spec }) => [short(spec), { image: imageOf(spec) }]));
+  const compose = JSON.stringify({ version: OLD_VERSION, services });
+  const answer = await askForPlan(session, { stack, compose, cargo: new Map(), prune: true });
+  if (answer.exitCode !== 0) throw noWayBack(stack, [failureOf(answer)]);
+  const kept = new Map(target.services.map((service) => [nameOf({ Spec: service.spec }), service]));
+  const now = conditionsOf(stack, answer.services, answer.facts.tasks);
+  // A migration may still have been running when its spec was kept.
+  const hasEnded = (spec: ServiceSpec): boolean =>
+    now.get(short(spec)) === 'finished' && (neverRestarts(spec) || portsOf(spec).length === 0);
+  const once = target.services.filter(
+    ({ spec, isFinished }) =>
+      copiedBy(spec) === undefined && (isFinished || isJob(spec) || runsOnce(spec) || hasEnded(spec)),
+  );
+  const writes = answer.writes.flatMap((write): readonly Write[] => {
+    const service = kept.get(nameOf({ Spec: write.current?.Spec ?? write.body ?? {} }));
+    if (!write.path.startsWith('/services')) return [];
+    if (write.method === 'DELETE') return service === undefined ? [write] : [];
+    if (service === undefined || once.includes(service)) return [];
+    const forced = write.current?.Spec.TaskTemplate?.ForceUpdate;
+    return [{ ...write, refusal: undefined, body: withValue(withIds(service.spec, target), FORCE_UPDATE, forced) }];
+  });
+  const untouched = once.map(({ spec }) => short(spec));
+  // A restore removes some of them, and its plan says so.
+  const notes = (options.restored?.length ? [] : untouched).map(
+    (name) => `${name} runs only once, so it stays as it is`,
+  );
+  const { plan, problems } = await planOf({ stack, tree: undefined, notes }, { ...answer, writes }, options);
+  const written = plan.changes.flatMap(({ verb, spec }) => (verb === 'remove' || spec === undefined ? [] : [spec]));
+  const reasons = [
+    ...problems.map(({ path: [, name], value, found }) => `${name}${value === undefined ? '' : `: ${value}`} ${found}`),
+    ...written.flatMap((spec) => lacksOf(spec, target, answer).map((lack) => `${short(spec)} needs ${lack}`)),
+  ];
+  if (reasons.length > 0) throw noWayBack(stack, reasons);
+  const keepsData = (spec: ServiceSpec): boolean =>
+    unsafeMount(spec) !== undefined && !mountsOf(spec).some(({ Source }) => options.restored?.includes(Source ?? ''));
+  const older = plan.changes.filter(
+    ({ spec = {}, differences }) => keepsData(spec) && differences.some(({ what }) => what === 'image'),
+  );
+  const warnings = older.map(({ name }) => `${name} keeps today's data, and its former image may not understand it`);
+  return {
+    ...plan,
+    changes: plan.changes.map(withFormerBuild),
+    orphans: [],
+    warnings: [...plan.warnings, ...warnings],
+    isReturn: true,
+    untouched,
+  };
+}
+
+function withFormerBuild(change: StackChange): StackChange {
+  const differences = change.differences.map((one) => (one.to === NEWER_BUILD ? { ...one, to: FORMER_BUILD } : one));
+  return { ...change, differences };
+}
+
+const FORMER_BUILD = 'the build that ran then';
+
+function noWayBack(stack: string, reasons: readonly string[]): OperateError {
+  const found = `${stack} can't return to that deployment: ${reasons.join('; ')}`;
+  return new OperateError('NoWayBack', found, 'Nothing has changed. Fix that, or deploy Compose files that work.');
+}
+
+/** A person may have removed an external secret, and created it again. */
+function withIds(spec: ServiceSpec, { now: ids }: Target): ServiceSpec {
+  const { Secrets, Configs } = containerOf(spec);
+  const secrets = Secrets?.map((one) => withValue(one, ['SecretID'], ids.secrets[one.SecretName ?? '']));
+  const configs = Configs?.map((one) => withValue(one, ['ConfigID'], ids.configs[one.ConfigName ?? '']));
+  return withValue(withValue(spec, [...CONTAINER, 'Secrets'], secrets), [...CONTAINER, 'Configs'], configs);
+}
+
+/** What a kept spec refers to, and the Swarm no longer has for it. */
+function lacksOf(spec: ServiceSpec, { stack }: Target, { known }: PlanAnswer): readonly string[] {
+  const { Secrets, Configs } = containerOf(spec);
+  const objects = [
+    ...(Secrets ?? []).flatMap(({ SecretID, SecretName }) => (SecretID ? [] : `the secret ${SecretName}`)),
+    ...(Configs ?? []).flatMap(({ ConfigID, ConfigName }) => (ConfigID ? [] : `the config ${ConfigName}`)),
+  ];
+  const present = new Set(known.networks.map(({ name }) => name));
+  const networks = networksOf(spec)
+    .map((one) => one.Target ?? '')
+    .flatMap((name) => (present.has(name) ? [] : [`the network ${name}`]));
+  const own = publishedPorts(spec);
+  const ports = known.ports
+    .filter(
+      ({ service, published, protocol }) => !service.startsWith(`${stack}_`) && own.has(`${published}/${protocol}`),
+    )
+    .filter(({ mode, published }) => mode !== 'host' || !hostPortsOf(spec).includes(published))
+    .map(({ service, published }) => `port ${published}, which ${service} has now`);
+  return [...[...objects, ...networks].map((what) => `${what}, which is gone`), ...ports];
+}

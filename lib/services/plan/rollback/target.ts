@@ -1,0 +1,95 @@
+import { suggest } from '../../../base/text/suggest.ts';
+import { OperateError } from '../../../operate/errors.ts';
+import { type Previous, readPrevious } from '../../swarm/manager.ts';
+import type { ManagerSession } from '../../swarm/session.ts';
+import { readServices } from '../../swarm/stack-state.ts';
+import { historyOf, holderOf, type Release, successorOf, waysBack } from '../../swarm/history.ts';
+import { type KeptService, servicesIn } from '../next-release.ts';
+
+/** The specs to which a stack can return. */
+export interface Target {
+  readonly stack: string;
+  readonly services: readonly KeptService[];
+  /** The release that replaced them. */
+  readonly holder: Release;
+  /** The release that they belong to; `undefined` if the history no longer has it. */
+  readonly release: Release | undefined;
+  /** The ids of the releases that came after them, the oldest first. */
+  readonly undone: readonly string[];
+  /** The holder of the specs that `--earlier` would choose. */
+  readonly earlier: Release | undefined;
+  readonly history: readonly Release[];
+  /** Also the ids that secrets and configs have now. */
+  readonly now: Omit<Previous, 'kept'>;
+}
+
+export interface TargetChoice {
+  readonly stack: string;
+  /** Skips the newest way back. @default false */
+  readonly earlier?: boolean;
+  /** The number of a release. @default the previous one */
+  readonly to?: number | undefined;
+}
+
+/** @throws OperateError `NoWayBack`, `UnknownTarget`; SessionError */
+export async function readTarget(session: ManagerSession, choice: TargetChoice): Promise<Target> {
+  const { stack, to } = choice;
+  const previous = await readPrevious(session, stack, true);
+  const target = targetIn(previous, choice);
+  if (target !== undefined) return target;
+  const history = historyOf(previous.kept);
+  if (to !== undefined && history.length > 0) throw noRelease(stack, history, to);
+  throw await noTarget(session, stack, waysWithServices(history).length);
+}
+
+/** `undefined` if the Swarm keeps no such specs. */
+export function targetIn({ kept, ...now }: Previous, { stack, earlier, to }: TargetChoice): Target | undefined {
+  const history = historyOf(kept);
+  const ways = waysWithServices(history);
+  const holder = to === undefined ? ways[earlier ? 1 : 0] : holderOf(history, to);
+  const services = holder === undefined ? [] : servicesIn(holder);
+  if (holder === undefined || services.length === 0) return undefined;
+  const later = history.filter(({ number }) => number >= holder.number);
+  return {
+    ...{ stack, services, holder, history, now },
+    release: history.find(({ number }) => number === (to ?? holder.number - 1)),
+    undone: later.flatMap(({ about }) => about?.id ?? []).toReversed(),
+    earlier: to === undefined && !earlier ? ways[1] : undefined,
+  };
+}
+
+/** Before its first deployment, a stack had no services. */
+function waysWithServices(history: readonly Release[]): readonly Release[] {
+  return waysBack(history).filter((one) => servicesIn(one).length > 0);
+}
+
+function noRelease(stack: string, history: readonly Release[], to: number): OperateError {
+  const { end } = history.find(({ number }) => number === to) ?? {};
+  const good = history.flatMap(({ number }) => (holderOf(history, number) ? [number] : []));
+  const remedy = `${good.length === 0 ? 'See' : `The good ones are: ${good.join(', ')}. See`} \`everswarm releases ${stack}\`.`;
+  if (end === undefined)
+    return new OperateError('UnknownTarget', `the Swarm keeps no release ${to} of ${stack}`, remedy);
+  const isGood = end === 'good' || end === 'unjudged';
+  const kept = successorOf(history, to) === undefined ? 'it is the one that runs' : 'the Swarm has not kept its specs';
+  return new OperateError(
+    'NoWayBack',
+    `${stack} can't return to release ${to}: ${isGood ? kept : 'it did not succeed'}`,
+    remedy,
+  );
+}
+
+async function noTarget(session: ManagerSession, stack: string, count: number): Promise<Error> {
+  if (count > 0) {
+    const remedy = `Without --earlier, ${stack} returns to its previous one.`;
+    return new OperateError('NoWayBack', `the Swarm keeps only one earlier deployment of ${stack}`, remedy);
+  }
+  const stacks = [...new Set((await readServices(session)).services.flatMap((service) => service.stack ?? []))];
+  if (stacks.includes(stack)) {
+    const remedy = 'The Swarm keeps one from the moment at which `everswarm deploy` changes a stack that runs.';
+    return new OperateError('NoWayBack', `${stack} has no previous deployment`, remedy);
+  }
+  const meant = suggest(stack, stacks);
+  const remedy = `Use a number that \`everswarm cluster history\` shows, or a stack: ${stacks.join(', ') || 'there is none'}.`;
+  const found = `"${stack}" is not a version number, and no stack has this name`;
+  return new OperateError('UnknownTarget', found, meant === undefined ? remedy : `Did you mean ${meant}?`);
+}

@@ -1,0 +1,150 @@
+import { REPLICA_LABELS, VOLUME_LABELS } from '../../base/names.ts';
+import { REPLICA_LIMITS, type ReplicaProblem, readReplicaLabels } from '../../cluster/replicas/labels.ts';
+import type { Bundle } from '../compose/bundle.ts';
+import { labelsIn } from '../compose/labels.ts';
+import type { LocalFiles } from '../compose/local-files.ts';
+import { isShared, mountOf } from '../compose/mounts/binds.ts';
+import { portsOf } from '../compose/ports.ts';
+import { type Fields, fieldAt, fieldsOf, itemsOf, servicesOf, type Tree, textOf } from '../compose/values/tree.ts';
+import type { ServiceProblem } from '../rules/adjust-specs.ts';
+import { nearest } from '../swarm/specs/scaling-of.ts';
+
+const { range: RANGE, cpu: CPU } = REPLICA_LABELS;
+const { disposable: DISPOSABLE, shared: SHARED } = VOLUME_LABELS;
+const LABELS = ['deploy', 'labels'] as const;
+const RESERVED = ['deploy', 'resources', 'reservations', 'cpus'] as const;
+const LIMIT = ['deploy', 'resources', 'limits', 'cpus'] as const;
+const REMOVE = `remove ${RANGE} and ${CPU}`;
+
+type Files = Pick<Bundle, 'tree' | 'results'>;
+
+/** Reports services whose replicas could not follow their CPU as the labels say (docs/apps/replicas.md). */
+export function checkReplicaLabels(files: Files, { problems, notes }: Pick<LocalFiles, 'problems' | 'notes'>): void {
+  for (const [name, service] of servicesOf(files.tree)) {
+    const labels = labelsIn(fieldAt(service, ...LABELS));
+    const misplaced = [RANGE, CPU].filter((key) => labelsIn(fieldAt(service, 'labels')).has(key) && !labels.has(key));
+    if (misplaced.length > 0) {
+      notes.push(
+        `${name}: the controller doesn't see labels of containers; move ${misplaced.join(' and ')} to deploy.labels`,
+      );
+    }
+    const mode = textOf(fieldAt(service, 'deploy', 'mode')) ?? '';
+    const thousandths = (path: readonly string[]) => Math.round(Number(textOf(fieldAt(service, ...path))) * 1000) || 0;
+    const reading = readReplicaLabels({
+      labels: Object.fromEntries([...labels].map(([key, value]) => [key, textOf(value) ?? ''])),
+      mode: mode.endsWith('job') ? 'job' : mode === 'global' ? 'global' : 'replicated',
+      reserved: thousandths(RESERVED),
+      limit: thousandths(LIMIT),
+    });
+    const label = labels.get(RANGE) ?? labels.get(CPU);
+    if (reading === undefined || label === undefined) continue;
+    const all = [
+      ...(reading.problems ?? []).flatMap((problem) => inComposeWords(problem, service) ?? []),
+      ...(endsByItself(name, service, files) ? [ONCE] : []),
+      ...lastingVolumes(service, files.tree),
+    ];
+    for (const { path, value, found, remedy } of all) {
+      const own = path[1] === 'labels' ? labels.get(`${path[2]}`) : fieldAt(service, ...path);
+      problems.add((own ?? label).place, ['services', name, ...path], value, found, remedy);
+    }
+    if (reading.wish !== undefined) notes.push(...notesOf(service, reading.wish).map((note) => `${name}: ${note}`));
+  }
+}
+
+function inComposeWords({ about }: ReplicaProblem, service: Fields): ServiceProblem | undefined {
+  const labels = labelsIn(fieldAt(service, ...LABELS));
+  const at = (path: readonly string[], found: string, remedy: string): ServiceProblem => {
+    const value = textOf(path[1] === 'labels' ? labels.get(path[2] ?? '') : fieldAt(service, ...path));
+    return { path, ...(value !== undefined && { value }), found, remedy };
+  };
+  const label = (key: string, found: string, remedy: string): ServiceProblem =>
+    at([...LABELS, key], labels.has(key) ? found : `is missing, and ${key === CPU ? RANGE : CPU} needs it`, remedy);
+  switch (about) {
+    case 'range':
+      return label(
+        RANGE,
+        'is not a range of replicas',
+        `the fewest and then the most, from 1 to ${REPLICA_LIMITS.replicas}, such as 2-10`,
+      );
+    case 'cpu':
+      return label(
+        CPU,
+        'is not a percentage',
+        'the share of its reservation that a task should use, from 1% to 100%, such as 60%',
+      );
+    case 'reservation': {
+      const found = fieldAt(service, ...RESERVED) === undefined ? 'is missing' : 'is too little';
+      const remedy = `what one task needs, at least ${REPLICA_LIMITS.leastReserved / 1000}, such as '0.5'`;
+      return at(RESERVED, `${found}, and ${CPU} is a share of it`, remedy);
+    }
+    case 'limit':
+      return at(
+        LIMIT,
+        `keeps a task too near to ${CPU}, so the service would never grow`,
+        `a higher limit, or a lower ${CPU}`,
+      );
+    case 'mode':
+      return at(['deploy', 'mode'], 'has no number of replicas that could follow CPU', `replicated, or ${REMOVE}`);
+    case 'schedule':
+      return at([...LABELS, RANGE], 'is for a service that stays up, but this is a job', `no schedule, or ${REMOVE}`);
+    case 'volume':
+      // `checkVolumeLabels` refuses the label of a disk in a file.
+      return undefined;
+  }
+}
+
+const ONCE: ServiceProblem = {
+  path: [...LABELS, RANGE],
+  found: 'is for a service that stays up, but this one runs once',
+  remedy: `a service that Swarm restarts and for whose end no other one waits, or ${REMOVE}`,
+};
+
+function endsByItself(name: string, service: Fields, { results }: Files): boolean {
+  const policy = fieldAt(service, 'deploy', 'restart_policy');
+  const once = results.order?.once.get(name);
+  if (policy === undefined) return once !== undefined;
+  return once?.isAwaited === true || textOf(fieldAt(policy, 'condition')) === 'none';
+}
+
+/** A volume with a driver or options of the user's own can be shared, as NFS is. */
+function lastingVolumes(service: Fields, tree: Fields): readonly ServiceProblem[] {
+  const mayLose = (labels: Tree | undefined) => textOf(labelsIn(labels).get(DISPOSABLE.key)) === DISPOSABLE.value;
+  if (mayLose(fieldAt(service, ...LABELS))) return [];
+  const entries = itemsOf(service.fields.get('volumes'));
+  const shares = entries.some((entry) => isShared(fieldAt(tree, 'volumes', mountOf(entry).source)));
+  return entries.flatMap((entry, index) => {
+    const { type, source, isReadOnly } = mountOf(entry);
+    const volume = fieldAt(tree, 'volumes', source);
+    const isLocal = (textOf(fieldAt(volume, 'driver')) ?? 'local') === 'local';
+    const hasDriver = !isLocal || fieldsOf(fieldAt(volume, 'driver_opts')).size > 0;
+    if (type !== 'volume' || source === '' || hasDriver || mayLose(fieldAt(volume, 'labels'))) return [];
+    if (isShared(volume) || (shares && isReadOnly)) return [];
+    return {
+      path: ['volumes', index],
+      value: source,
+      found: `is a lasting volume, which serves one task, but ${RANGE} adds and removes tasks`,
+      remedy:
+        `another service for the data, or the volume's label \`${DISPOSABLE.key}: ${DISPOSABLE.value}\`. ` +
+        `For files such as uploads, use \`${SHARED.key}: ${SHARED.value}\``,
+    };
+  });
+}
+
+function notesOf(service: Fields, range: { readonly min: number; readonly max: number }): readonly string[] {
+  const { min, max } = range;
+  const declared = Number(textOf(fieldAt(service, 'deploy', 'replicas')) ?? min);
+  const port = itemsOf(service.fields.get('ports'))
+    .flatMap((entry) => portsOf(entry) ?? [])
+    .find(({ mode, published }) => mode === 'host' && published !== undefined);
+  const first = nearest(declared, range);
+  return [
+    ...(declared > 0 && first !== declared
+      ? [`replicas: ${declared} is outside ${min}-${max}, so a new service starts with ${first}`]
+      : []),
+    ...(port === undefined || max === 1
+      ? []
+      : [
+          `port ${port.published} has mode: host, so each replica needs a machine of its own; remove the mode to share machines`,
+        ]),
+  ];
+}

@@ -1,0 +1,76 @@
+import { DISK_LABEL_PREFIX, VOLUME_LABELS } from '../../base/names.ts';
+import { suggest } from '../../base/text/suggest.ts';
+import { labelsIn } from '../compose/labels.ts';
+import type { LocalFiles } from '../compose/local-files.ts';
+import { type Fields, fieldAt, fieldsOf, textOf } from '../compose/values/tree.ts';
+import { readSize } from '../swarm/specs/disk-size.ts';
+
+const { size, disposable, shared } = VOLUME_LABELS;
+const KNOWN: readonly string[] = [size, disposable.key];
+/** The default, so that a variable can choose: `${DATA:-kept}`. */
+const KEPT = 'kept';
+
+type Reports = Pick<LocalFiles, 'problems' | 'notes'>;
+
+/** Whether the files declare a named volume. */
+export function hasVolumes(tree: Fields): boolean {
+  return fieldsOf(tree.fields.get('volumes')).size > 0;
+}
+
+/** Reports labels for volumes that are invalid, or would have no effect. An empty label counts as none. */
+export function checkVolumeLabels(tree: Fields, reports: Reports): void {
+  checkVolumes(tree, reports);
+  checkServices(tree, reports);
+}
+
+function checkVolumes(tree: Fields, { problems, notes }: Reports): void {
+  for (const [name, volume] of fieldsOf(tree.fields.get('volumes'))) {
+    for (const [label, value] of labelsIn(fieldAt(volume, 'labels'))) {
+      const text = textOf(value) ?? '';
+      const mistake = text === '' ? undefined : mistakeIn(label, text);
+      if (mistake !== undefined) {
+        problems.add(value.place, ['volumes', name, 'labels', label], text, mistake.found, mistake.remedy);
+      }
+      if (KNOWN.includes(label) || !/^everswarm[._-]/i.test(label)) continue;
+      const [ending, endings] = [endingOf(label), KNOWN.map(endingOf)];
+      const meant =
+        suggest(ending, endings) ??
+        ([disposable, shared].some(({ value }) => value === ending) ? endingOf(disposable.key) : undefined);
+      const hint =
+        meant === undefined ? `a volume can have ${KNOWN.join(' and ')}` : `did you mean everswarm.${meant}?`;
+      notes.push(`volumes.${name}: the label ${label} has no effect; ${hint}`);
+    }
+  }
+}
+
+function endingOf(label: string): string {
+  return label.slice('everswarm.'.length);
+}
+
+function mistakeIn(label: string, text: string): { readonly found: string; readonly remedy: string } | undefined {
+  if (label === size) {
+    const read = readSize(text);
+    return 'found' in read ? read : undefined;
+  }
+  if (label !== disposable.key || [disposable.value, shared.value, KEPT].includes(text)) return undefined;
+  return {
+    found: 'is not a kind of data',
+    remedy: `${disposable.value} if the data may be lost, ${shared.value} if several tasks may use it at once, or ${KEPT}`,
+  };
+}
+
+function checkServices(tree: Fields, { problems, notes }: Reports): void {
+  for (const [name, service] of fieldsOf(tree.fields.get('services'))) {
+    const own = labelsIn(fieldAt(service, 'deploy', 'labels'));
+    for (const [label, { place }] of own) {
+      if (!label.startsWith(DISK_LABEL_PREFIX)) continue;
+      const remedy = `the label ${size} on the volume for a size, or \`everswarm volumes move\` for a home`;
+      problems.add(place, ['services', name, 'deploy', 'labels', label], undefined, 'is set by `deploy`', remedy);
+    }
+    const ofContainers = labelsIn(fieldAt(service, 'labels'));
+    const misplaced = KNOWN.filter((label) => ofContainers.has(label) || (label === size && own.has(label)));
+    for (const label of misplaced) {
+      notes.push(`services.${name}: the label ${label} has no effect here; set it below the top-level \`volumes\``);
+    }
+  }
+}

@@ -1,0 +1,75 @@
+/** A leak without a line is refused, unless the running stack has it already. Then it is a warning. */
+
+import { isBuiltFor } from '../docker/stand-in.ts';
+import type { Bundle } from '../compose/bundle.ts';
+import { isRefused, type JudgedLeak, type Leak, leakWarnings, problemOf } from '../compose/leaks/leak.ts';
+import { shortHash } from '../compose/mounts/paths.ts';
+import { servicesOf } from '../compose/values/tree.ts';
+import { historyOf } from '../swarm/history.ts';
+import type { About, Kept } from '../swarm/answers.ts';
+import { imageOf, nameOf, type Service } from '../docker/service-spec.ts';
+
+export interface RunningStack {
+  readonly services: readonly Pick<Service, 'Spec'>[];
+  /** The newest first. */
+  readonly kept: readonly Kept[];
+}
+
+export function hasNewLeaks({ results }: Bundle): boolean {
+  return results.leaks?.some(isRefused) === true;
+}
+
+/** Finds the leaks that the stack has already. It reports all others but those of builds, which `heedLeaks` must get. */
+export function judgeLeaks(bundle: Bundle, { services, kept }: RunningStack): Bundle {
+  const all = bundle.results.leaks ?? [];
+  const running = all.filter((leak) => {
+    const name = `${bundle.stack}_${leak.service}`;
+    const spec = services.find((one) => nameOf(one) === name)?.Spec;
+    if (spec === undefined || leak.isIn?.(spec) === false) return false;
+    return (!leak.isOfBuild || isBuiltFor(imageOf(spec), name)) && mayHaveBeenSent(leak, kept);
+  });
+  const leaks = all.map((leak): JudgedLeak => {
+    const isOld = running.some((one) => (leak.isFile ? markOf(one) === markOf(leak) : one === leak));
+    return isRefused(leak) && isOld ? { ...leak, state: 'running' } : leak;
+  });
+  const judged = { ...bundle, results: { ...bundle.results, leaks } };
+  return { ...judged, warnings: [...bundle.warnings, ...heedLeaks(judged, ({ isOfBuild }) => !isOfBuild)] };
+}
+
+/** Reports those of these leaks that are refused. @returns the warnings about the others */
+export function heedLeaks(bundle: Bundle, counts: (leak: Leak) => boolean): readonly string[] {
+  const leaks = (bundle.results.leaks ?? []).filter(counts);
+  for (const { place, path, value, found, remedy } of leaks.filter(isRefused).map(problemOf)) {
+    bundle.problems.add(place, path, value, found, remedy);
+  }
+  return leakWarnings(leaks.filter((leak) => !isRefused(leak)));
+}
+
+const markOf = ({ name, isOfBuild }: Leak): string => shortHash(`${isOfBuild ? 'build' : 'task'} ${name}`);
+
+/** What a release records. A spec can't show what its image holds, and a label would change each service. */
+export function sentBy({ tree, results }: Bundle): About['sent'] {
+  const sent = (results.leaks ?? []).filter(({ state }) => state !== 'new');
+  const marksOf = (name: string) => [...new Set(sent.filter(({ service }) => service === name).map(markOf))];
+  return Object.fromEntries(servicesOf(tree).map(([name]) => [name, marksOf(name)]));
+}
+
+/** Earlier versions recorded nothing, so their releases may have sent anything. */
+function mayHaveBeenSent(leak: Leak, kept: readonly Kept[]): boolean {
+  let isRecorded = false;
+  let undoneFrom = Number.POSITIVE_INFINITY;
+  for (const { number, about, end } of historyOf(kept)) {
+    if (number >= undoneFrom || about?.isByHand) continue;
+    if (about?.from !== undefined) {
+      undoneFrom = about.from;
+      continue;
+    }
+    if (about?.sent === undefined) return true;
+    const marks = Object.hasOwn(about.sent, leak.service) ? about.sent[leak.service] : undefined;
+    if (marks?.includes(markOf(leak))) return true;
+    // After any other end, the service may still be that of the release before.
+    if (marks !== undefined && end === 'good') return false;
+    isRecorded ||= marks !== undefined;
+  }
+  return !isRecorded;
+}

@@ -1,0 +1,94 @@
+import { STACK_LABEL } from '../../base/names.ts';
+import { OperateError } from '../../operate/errors.ts';
+import { type Bundle, bundleProject } from '../compose/bundle.ts';
+import { assertNoProblems } from '../compose/problems.ts';
+import { type ProjectOptions, readProject } from '../compose/read/project.ts';
+import { checkVolumeLabels } from './check-volume-labels.ts';
+import { type Credentials, credentialLeaks, credentialsInUse } from './check-credentials.ts';
+import { externalsOf } from '../plan/checks/check-swarm.ts';
+import { hasNewLeaks, judgeLeaks } from './judge-leaks.ts';
+import { checkReplicaLabels } from './check-replica-labels.ts';
+import { readKnown, readPrevious, readState } from '../swarm/manager.ts';
+import type { ManagerSession } from '../swarm/session.ts';
+
+export type { Bundle };
+
+/** Names that a stack may have: https://docs.docker.com/reference/cli/docker/stack/deploy/ */
+export const STACK_NAME = /^[a-z0-9][a-z0-9_-]{0,62}$/i;
+
+/** The Compose files that a person has chosen, and how to read them. */
+export interface ComposeFiles extends ProjectOptions {
+  /** About the choice. @default none */
+  readonly notes?: readonly string[];
+  /** Those that sign the command's requests. @default the keys in `environment`, unless it names a profile */
+  credentials?(): Promise<Credentials | undefined>;
+  /** Adds where the secrets came from. @default the bundle doesn't say */
+  withSource?(bundle: Bundle): Promise<Bundle>;
+}
+
+export interface ReadFiles {
+  /** What a new stack would get. */
+  readonly bundle: Bundle;
+  /** Reads the files again if the result depends on what runs. @throws as `bundleStack`, and SessionError */
+  inSwarm(session: ManagerSession): Promise<Bundle>;
+  /** Runs steps that need the cluster. The mistakes in the files take the place of any error of theirs. */
+  withMistakesFirst<T>(steps: () => Promise<T>): Promise<T>;
+}
+
+/** The first step of a deployment. It needs no cluster. @throws as `bundleStack` */
+export async function read(files: ComposeFiles): Promise<ReadFiles> {
+  const bundle = await bundleStack(files);
+  const needsSwarm = bundle.results.needsSwarm === true || hasNewLeaks(bundle);
+  let latest = bundle;
+  return {
+    bundle,
+    async inSwarm(session) {
+      if (!needsSwarm) return bundle;
+      const { services, configs } = await readKnown(session);
+      const running = services.filter(({ labels }) => labels[STACK_LABEL] === bundle.stack);
+      latest = await bundleStack({ ...files, running, configs });
+      if (!hasNewLeaks(latest)) return latest;
+      const { kept } = await readPrevious(session, bundle.stack);
+      return judgeLeaks(latest, { ...(await readState(session, bundle.stack)), kept });
+    },
+    async withMistakesFirst(steps) {
+      // Only the Swarm knows whether it has what the files don't create. Then the answer has all mistakes at once.
+      if (externalsOf(bundle).length === 0 && !needsSwarm) assertNoProblems(bundle.problems);
+      try {
+        return await steps();
+      } catch (error) {
+        // Without an answer of the Swarm, the known mistakes still help more than the reason.
+        assertNoProblems(latest.problems);
+        throw error;
+      }
+    },
+  };
+}
+
+/**
+ * Reads the Compose files and all files that they refer to, and translates them for a Swarm.
+ * @throws SpecError for files that can't be read at all; OperateError `StackName`
+ */
+export async function bundleStack({
+  notes: given = [],
+  credentials,
+  withSource,
+  ...options
+}: ComposeFiles): Promise<Bundle> {
+  const project = await readProject(options);
+  const { stack } = project;
+  if (!STACK_NAME.test(stack)) {
+    const found = stack === '' ? 'the stack has no name' : `"${stack}" can't be the name of a stack`;
+    throw new OperateError('StackName', found, 'Name it with letters, digits, - and _: `everswarm deploy shop`.');
+  }
+  const bundle = await bundleProject(project);
+  const notes = [...given, ...bundle.notes];
+  checkVolumeLabels(bundle.tree, { problems: bundle.problems, notes });
+  checkReplicaLabels(bundle, { problems: bundle.problems, notes });
+  // Mistakes in the files need no AWS.
+  const signing = bundle.problems.all.length === 0 ? await credentials?.() : undefined;
+  const own = await credentialLeaks(bundle, credentialsInUse(options.environment, signing), options.read);
+  const leaks = [...(bundle.results.leaks ?? []), ...own];
+  const checked = { ...bundle, notes, results: { ...bundle.results, ...(own.length > 0 && { leaks }) } };
+  return (await withSource?.(checked)) ?? checked;
+}

@@ -1,0 +1,48 @@
+import { OperateError } from '../../../operate/errors.ts';
+import type { Recipe } from '../../compose/build/recipe.ts';
+import type { Bundle } from '../../compose/bundle.ts';
+import type { PlannedDeployment } from '../../plan/plan-deployment.ts';
+import type { Known } from '../../swarm/answers.ts';
+import type { Deployment } from '../../model/tools.ts';
+import { RecordedUseError, recordedUse, recordUse, type Use } from './swarm-record.ts';
+import { valuesIn } from './variables.ts';
+
+function useOf({ stack, results }: Bundle): Use | undefined {
+  const stored = results.secrets?.stored;
+  return stored && (stored.of === stack ? 'own' : 'borrowed');
+}
+
+/** @throws RecordedUseError if the Swarm knows of stored secrets that the files were read without */
+export function checkSource(bundle: Bundle, known: Known): void {
+  const [recorded, use] = [recordedUse(known, bundle.stack), useOf(bundle)];
+  if (bundle.results.secrets === undefined || recorded === undefined || recorded === use || use === 'own') return;
+  throw new RecordedUseError(bundle.stack, recorded);
+}
+
+/**
+ * A build or another release can take long. Older secrets must not replace those that a colleague has deployed meanwhile.
+ * @throws OperateError `SecretsChanged`; AWS's errors
+ */
+export async function checkVersion({ secrets }: Deployment, { results }: Bundle): Promise<void> {
+  const stored = results.secrets?.stored;
+  const record = stored && (await secrets?.record(stored.of));
+  if (stored === undefined || record === undefined || record.version <= stored.version) return;
+  const found = `the secrets of ${stored.of} have changed meanwhile, from version ${stored.version} to ${record.version}`;
+  throw new OperateError('SecretsChanged', found, 'No service has changed. Run the command again.');
+}
+
+/** Gives the Swarm its record if it lacks it, e.g. after a restore. @throws as `recordUse` */
+export async function recordSource({ session }: Deployment, { bundle, known }: PlannedDeployment): Promise<void> {
+  const use = useOf(bundle);
+  if (use === undefined || (known !== undefined && recordedUse(known, bundle.stack) === use)) return;
+  await recordUse(session, bundle.stack, use);
+}
+
+/** Whether a build would get values of local files. It must then wait until the Swarm has confirmed that they count. */
+export function buildsWithLocalValues({ results: { secrets, builds } }: Bundle): boolean {
+  if (secrets === undefined || secrets.stored !== undefined) return false;
+  const values = secrets.local.flatMap(({ file }) => (file?.hasVariables ? [...valuesIn(file.content).values()] : []));
+  const takesOne = ({ args, secrets: own }: Recipe): boolean =>
+    own.length > 0 || args.some(([, arg]) => values.some((value) => value !== '' && arg.includes(value)));
+  return [...(builds?.values() ?? [])].some(({ recipe }) => takesOne(recipe));
+}

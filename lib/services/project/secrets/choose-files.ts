@@ -1,0 +1,132 @@
+/** Decides which files of this computer an import stores, and under which names. */
+
+import { basename, isAbsolute, resolve } from 'node:path';
+import { OperateError } from '../../../operate/errors.ts';
+import { SpecError } from '../../../spec/error.ts';
+import { STANDARD_INPUT } from '../../compose/read/parse-files.ts';
+import { bundleStack, type ComposeFiles } from '../read-stack.ts';
+import { folderOf, type LocalSecrets, onlyHere, readLocal, SecretFiles } from './local-secrets.ts';
+import type { Disk } from './overlay.ts';
+import { fileOfVariables, keyOf, type StoredFile, type StoredFiles } from './stored-files.ts';
+import { mistakeIn } from './variables.ts';
+
+/** What the Compose files of this computer say about secrets. */
+export interface SecretsProject extends Disk {
+  readonly folder: string;
+  /** Absolute. None if this directory has no Compose file. */
+  readonly composeFiles: readonly string[];
+  /** The absolute paths of all files that they read, also for mounts and configs. */
+  readonly touched: ReadonlySet<string>;
+  readonly used: readonly LocalSecrets[];
+  /** Those of `used` that this computer has, and Git lacks. */
+  readonly untracked: readonly LocalSecrets[];
+}
+
+/** Mistakes in the files don't matter here: a missing secret is one of them. */
+export async function readSecretsProject(files: ComposeFiles, disk: Disk): Promise<SecretsProject> {
+  const seen = new SecretFiles(files);
+  const touched = new Set<string>();
+  const read = (path: string) => {
+    touched.add(path);
+    return files.read(path);
+  };
+  const bundle = await bundleStack({ ...files, read, onSecrets: seen.onSecrets }).catch((error: unknown) => {
+    if (error instanceof SpecError) return undefined;
+    throw error;
+  });
+  const composeFiles = files.paths.map((path) => resolve(path));
+  const used = await seen.list(bundle);
+  for (const { path } of used) touched.add(path);
+  return { ...disk, folder: folderOf(files), composeFiles, touched, used, untracked: await onlyHere(used) };
+}
+
+const USUAL = '.env';
+
+/** Whether the lines of the file with this key are variables. */
+export function hasVariables({ used }: SecretsProject, key: string): boolean {
+  const uses = used.find((one) => one.key === key)?.uses;
+  return uses === undefined ? /(^|\.)env($|[.-])/i.test(basename(key)) : uses.has('variables') || uses.has('env_file');
+}
+
+export interface ImportChoice {
+  /** From the current directory. None: all that the Compose files use, and Git lacks. */
+  readonly names: readonly string[];
+  /** The name in the project, for one file. */
+  readonly as: string | undefined;
+}
+
+/** @throws OperateError `SecretsRefused` */
+export async function chooseFiles(
+  project: SecretsProject,
+  { names, as }: ImportChoice,
+  stored: StoredFiles,
+): Promise<StoredFiles> {
+  const { folder, untracked } = project;
+  if (as !== undefined && names.length !== 1) throw refused('--as names one file', 'Import the others separately.');
+  const paths =
+    names.length > 0
+      ? names.map((name) => (name === STANDARD_INPUT ? name : resolve(name)))
+      : untracked.map(({ path }) => path);
+  if (paths.length === 0)
+    throw refused('the Compose files use no file with secrets that is only on this computer', 'Name the files.');
+  const keys = paths.map((path) => keyOf(folder, path));
+  const chosen = new Map<string, StoredFile>();
+  for (const path of paths) {
+    const own = path === STANDARD_INPUT ? undefined : keyOf(folder, path);
+    const key = as === undefined ? own && placeOf(own, project, { keys, stored }) : keyOf(folder, as);
+    if (!key) throw refused('the file has no name in the project', 'Add e.g. `--as .env`.');
+    checkPlace(key, project, as);
+    const file = await readChosen(project, path, hasVariables(project, key));
+    const isMoved = own !== undefined && own !== key && !isAbsolute(own) && !own.startsWith('../');
+    chosen.set(key, isMoved ? { ...file, from: own } : file);
+  }
+  return chosen;
+}
+
+/** A stack's only file of variables, such as `.env.staging`, is its `.env`. Else it would get this computer's. */
+function placeOf(
+  own: string,
+  project: SecretsProject,
+  others: { readonly keys: readonly string[]; readonly stored: StoredFiles },
+): string {
+  const { keys, stored } = others;
+  const [former] = [...stored].find(([, { from }]) => from === own) ?? [];
+  if (stored.has(own) || project.touched.has(resolve(project.folder, own))) return own;
+  if (former !== undefined) return former;
+  const usual = project.used.find(({ key }) => key === USUAL);
+  const isFree = !stored.has(USUAL) && (usual?.file === undefined || project.untracked.includes(usual));
+  const isOnly = keys.filter((key) => hasVariables(project, key)).join() === own;
+  return isFree && isOnly && project.composeFiles.length > 0 ? USUAL : own;
+}
+
+function checkPlace(key: string, { folder, composeFiles }: SecretsProject, as: string | undefined): void {
+  if (composeFiles.includes(resolve(folder, key)))
+    throw refused(`${key} is a Compose file`, 'Keep it in Git, and import the files that it names.');
+  if (isAbsolute(key))
+    throw refused(`${key} is on another drive than the project`, 'Give it a name in the project with --as.');
+  if (composeFiles.length === 0 && as === undefined && key.includes('/')) {
+    throw refused(
+      `this directory has no Compose file, so the place of ${key} in the project is unknown`,
+      'Name the Compose file with -f.',
+    );
+  }
+}
+
+async function readChosen(project: SecretsProject, path: string, hasVariables: boolean): Promise<StoredFile> {
+  const piped = path === STANDARD_INPUT ? await project.read(path) : undefined;
+  const file = piped
+    ? { ...fileOfVariables(''), content: piped, hasVariables }
+    : await readLocal(project, { folder: project.folder, path, hasVariables });
+  if (file === undefined)
+    throw refused(`${path} is no file that you can read`, 'Check the path. Import a folder file by file.');
+  // The program before the pipe has probably failed.
+  if (file.content.length === 0 && (piped || !hasVariables))
+    throw refused(`${piped ? 'standard input' : path} is empty`, 'A secret needs at least one byte.');
+  const mistake = hasVariables ? mistakeIn(file.content) : undefined;
+  if (mistake !== undefined) throw refused(`${path}: ${mistake}`, 'Write NAME=value, or # before a comment.');
+  return file;
+}
+
+export function refused(found: string, remedy: string): OperateError {
+  return new OperateError('SecretsRefused', found, remedy);
+}

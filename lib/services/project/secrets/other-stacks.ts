@@ -1,0 +1,109 @@
+/** Warns if a second stack would get the secrets of a first one from a file that the command did not name. */
+
+import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
+import { shortList } from '../../../base/text/few.ts';
+import type { Bundle } from '../../compose/bundle.ts';
+import { looksSecret } from '../../compose/mounts/hints.ts';
+import { versionedName } from '../../compose/objects.ts';
+import { compareMarks, readMarks } from '../../compose/read/origin.ts';
+import { servicesOf } from '../../compose/values/tree.ts';
+import type { StackPlan } from '../../model/stack-plan.ts';
+import type { Known } from '../../swarm/answers.ts';
+import { readState } from '../../swarm/manager.ts';
+import { containerOf, nameOf, type Service, type ServiceSpec } from '../../docker/service-spec.ts';
+import type { ManagerSession } from '../../swarm/session.ts';
+import { onlyHere } from './local-secrets.ts';
+import type { StoredFile } from './stored-files.ts';
+import { valuesIn } from './variables.ts';
+
+/** Shorter values, such as `true` or a port, are equal by chance. */
+const TELLING_LENGTH = 12;
+
+interface Planned {
+  readonly bundle: Bundle;
+  readonly plan: StackPlan;
+  readonly known: Known;
+}
+
+/** It asks the manager only if another stack may come from the same files. @throws as `ManagerSession.ask` */
+export async function sharedSecretWarnings(session: ManagerSession, planned: Planned): Promise<readonly string[]> {
+  const { bundle, plan } = planned;
+  const unnamed = (bundle.results.secrets?.local ?? []).filter(({ isNamed }) => !isNamed);
+  const others = unnamed.length === 0 ? [] : siblingsOf(planned);
+  if (others.length === 0) return [];
+  const { services } = await readState(session, others.length === 1 ? others[0] : undefined);
+  const earlier = others
+    .map((stack) => ({ stack, services: services.filter(({ Spec }) => Spec.Labels?.[STACK_LABEL] === stack) }))
+    .filter((other) => ageOf(other.services) < ageOf(plan.before.services))
+    .toSorted((a, b) => ageOf(a.services) - ageOf(b.services));
+  const untracked = earlier.length === 0 ? [] : await onlyHere(unnamed);
+  return unnamed.flatMap((one) => {
+    const { key, file } = one;
+    const isTracked = !untracked.includes(one);
+    const shared = earlier.map((other) => ({
+      ...other,
+      names: file ? sharedWith(other, planned, { key, file, isTracked }) : [],
+    }));
+    const first = shared.find(({ names }) => names.length > 0);
+    if (first === undefined) return [];
+    const what = file?.hasVariables ? `${shortList(first.names)} from ${key}` : key;
+    return [
+      `${bundle.stack} gets the same secrets as ${first.stack}: ${what}, which this command did not name. ` +
+        `To give it its own: \`everswarm secrets import ${bundle.stack} FILE --as ${key}\``,
+    ];
+  });
+}
+
+function siblingsOf({ bundle: { stack, tree, results }, known }: Planned): readonly string[] {
+  const own = servicesOf(tree).map(([name]) => name);
+  const stacks = known.services.flatMap(({ name, labels }) => {
+    const [other = stack, marks] = [labels[STACK_LABEL], readMarks(labels[PROJECT_LABEL])];
+    const isSame = marks && results.origin && compareMarks(marks, results.origin.marks) === 'same';
+    return other !== stack && (isSame || own.includes(name.slice(other.length + 1))) ? [other] : [];
+  });
+  return [...new Set(stacks)];
+}
+
+/** When a stack began; infinite if it doesn't run. */
+function ageOf(services: readonly Service[]): number {
+  return Math.min(...services.map(({ CreatedAt }) => Date.parse(CreatedAt)));
+}
+
+/** The names of the file's secrets that both stacks get. */
+function sharedWith(
+  other: { readonly stack: string; readonly services: readonly Service[] },
+  { bundle, plan }: Planned,
+  { key, file, isTracked }: { readonly key: string; readonly file: StoredFile; readonly isTracked: boolean },
+): readonly string[] {
+  const theirs = other.services.map(({ Spec }) => Spec);
+  const written = plan.changes.flatMap(({ kind, spec }) => (kind === 'service' && spec ? [spec] : []));
+  const kept = plan.before.services.filter((one) => !written.some(({ Name }) => Name === nameOf(one)));
+  const ours = [...written, ...kept.map(({ Spec }) => Spec)];
+  const mounted = theirs.flatMap((spec) => containerOf(spec).Secrets ?? []).map(({ SecretName }) => SecretName);
+  const isMounted = (content: Uint8Array): boolean =>
+    [...bundle.cargo].some(
+      ([name, own]) =>
+        name.startsWith('secrets-') &&
+        Buffer.compare(own, content) === 0 &&
+        mounted.includes(versionedName(other.stack, name.slice('secrets-'.length), 'secrets', content)),
+    );
+  if (!file.hasVariables) return isMounted(file.content) ? [key] : [];
+  return [...valuesIn(file.content)].flatMap(([name, value]) => {
+    const isNamedSo = looksSecret(name, Buffer.from(`${name}=${value}`)) || /(^|_)(KEY|PASS|PWD?)(_|$)/i.test(name);
+    // What Git has is meant for all stacks.
+    const isSecret = isNamedSo || (!isTracked && value.length >= TELLING_LENGTH);
+    const isShared = () =>
+      (hasValue(theirs, name, value) && hasValue(ours, name, value)) || isMounted(Buffer.from(value));
+    return value !== '' && isSecret && isShared() ? [name] : [];
+  });
+}
+
+function hasValue(specs: readonly ServiceSpec[], name: string, value: string): boolean {
+  const texts = specs
+    .map(containerOf)
+    .flatMap(({ Env, Args, Command }) => [Env, Args, Command].flatMap((one) => one ?? []));
+  const isIn = (text: string): boolean =>
+    text.includes(value) &&
+    (value.length >= TELLING_LENGTH || text.startsWith(`${name}=`) || text.endsWith(`=${value}`));
+  return texts.some(isIn);
+}

@@ -1,0 +1,60 @@
+import { basename, dirname, resolve } from 'node:path';
+import { compareText } from '../../../base/text/text-order.ts';
+import type { LocalEntry, LocalFiles } from '../../compose/local-files.ts';
+import type { GitFacts } from '../../compose/mounts/evidence/survey.ts';
+import type { StoredFile, StoredFiles } from './stored-files.ts';
+
+export type Disk = Pick<LocalFiles, 'read' | 'inspect'>;
+
+export interface Overlay extends Disk {
+  /** Where it shows stored files. */
+  readonly paths: readonly string[];
+  /** The key of the stored file that counts at this path. */
+  keyAt(path: string): string | undefined;
+}
+
+/** This computer as it would be with the stored files in the project's folder. Nothing is written to it. */
+export async function overlay(disk: Disk, folder: string, files: StoredFiles): Promise<Overlay> {
+  const real = (await disk.inspect(folder))?.realPath ?? folder;
+  const places = new Map<string, { readonly key: string; readonly file: StoredFile; readonly realPath: string }>();
+  const folders = new Map<string, { readonly names: Set<string>; readonly realPath: string }>();
+  for (const root of [folder, real]) {
+    // `--env-file .env.staging` still means the file that was imported as `.env`.
+    for (const [key, file] of files)
+      places.set(resolve(root, file.from ?? key), { key, file, realPath: resolve(real, key) });
+    for (const [key, file] of files) {
+      places.set(resolve(root, key), { key, file, realPath: resolve(real, key) });
+      for (
+        let inner = key;
+        inner !== '.' && basename(inner) !== '..' && inner !== dirname(inner);
+        inner = dirname(inner)
+      ) {
+        const parent = resolve(root, dirname(inner));
+        const names = (folders.get(parent)?.names ?? new Set<string>()).add(basename(inner));
+        folders.set(parent, { names, realPath: resolve(real, dirname(inner)) });
+      }
+    }
+  }
+  const gitAt = (top: string) => async (): Promise<GitFacts> => ({
+    tracked: new Map(places.get(top)?.file.git === 'tracked' ? [['', 'plain']] : []),
+    ignored: async (paths) => new Set(paths.filter((path) => places.get(resolve(top, path))?.file.git === 'ignored')),
+  });
+  return {
+    paths: [...places.keys()],
+    keyAt: (path) => places.get(path)?.key,
+    read: async (path) => places.get(path)?.file.content ?? (await disk.read(path)),
+    async inspect(given): Promise<LocalEntry | undefined> {
+      const path = resolve(given);
+      const [place, inner] = [places.get(path), folders.get(path)];
+      if (place !== undefined) {
+        const { file, realPath } = place;
+        return { kind: 'file', mode: file.mode, bytes: file.content.length, realPath, names: [], git: gitAt(path) };
+      }
+      const entry = await disk.inspect(given);
+      if (inner === undefined) return entry;
+      const names = [...new Set([...(entry?.names ?? []), ...inner.names])].sort(compareText);
+      if (entry?.kind === 'folder') return { ...entry, names };
+      return { kind: 'folder', mode: 0o755, bytes: 0, realPath: inner.realPath, names, git: gitAt(path) };
+    },
+  };
+}

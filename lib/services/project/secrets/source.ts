@@ -1,0 +1,135 @@
+/** Finds out whether a stack uses the store, before anything is built. No failure leads back to the local files. */
+
+import { resolve } from 'node:path';
+import { errorMessage } from '../../../aws/errors.ts';
+import { stackSecretName } from '../../../base/names.ts';
+import { OperateError } from '../../../operate/errors.ts';
+import { SpecError } from '../../../spec/error.ts';
+import { createComposeProblems } from '../../compose/problems.ts';
+import { parseFiles } from '../../compose/read/parse-files.ts';
+import { readVariables } from '../../compose/read/project.ts';
+import { nameOfStack } from '../../compose/read/stack-name.ts';
+import { type ComposeFiles, type ReadFiles, read, STACK_NAME } from '../read-stack.ts';
+import { readKnown } from '../../swarm/manager.ts';
+import { withSession } from '../../swarm/session.ts';
+import type { Tools } from '../../model/tools.ts';
+import { diskOf, folderOf, SecretFiles } from './local-secrets.ts';
+import { readRecord, readStored, type StackStore, type Stored, unread } from './store.ts';
+import { RecordedUseError, recordedUse, type Use } from './swarm-record.ts';
+import { withLocalSecrets, withStoredSecrets } from './with-source.ts';
+
+export interface SourceOptions {
+  readonly files: ComposeFiles;
+  /** The stack whose stored secrets this one gets. @default its own, if it has any */
+  readonly secretsOf?: string | undefined;
+}
+
+/**
+ * Reads the Compose files with the secrets that count, and runs the steps. Without a record in the table or the Swarm, it
+ * makes no call to Secrets Manager.
+ * @param steps run again if their first plan finds a record that the table has lost
+ * @throws OperateError `SecretsUnread`, `SecretsRefused`; as `read`
+ */
+export async function withSecrets<T>(
+  tools: Tools,
+  { files, secretsOf }: SourceOptions,
+  steps: (files: ReadFiles) => Promise<T>,
+): Promise<T> {
+  const stack = await nameOf(files);
+  const seen = new SecretFiles(files);
+  const local = withLocalSecrets(files, seen);
+  const lacksFiles = async () => (await seen.needed()).some(({ file }) => file === undefined);
+  const found = await findStore(tools, stack).catch(async (error: unknown) => {
+    // The mistakes in the files help more than the reason, unless the store may have what they lack.
+    try {
+      return await (await read(local)).withMistakesFirst(() => Promise.reject(error));
+    } catch (first) {
+      if (first !== error && (await lacksFiles())) {
+        tools.person.tell(`note: can't tell whether ${stack} has stored secrets: ${errorMessage(error)}`);
+      }
+      throw first;
+    }
+  });
+  if (found === undefined) return await steps(await read(local));
+  const { store, record } = found;
+  const withStored = async (owner: StackStore & Stored): Promise<T> => {
+    try {
+      return await steps(await readWith(files, stack, owner));
+    } catch (error) {
+      // Without a plan, nothing else says that a change of the local files won't help.
+      const source = `the store of ${owner.stack} (\`everswarm secrets list ${owner.stack}\`)`;
+      if (error instanceof SpecError) tools.person.tell(`note: secrets come from ${source}`);
+      throw error instanceof RecordedUseError ? hasOwnSecrets(stack) : error;
+    }
+  };
+  if (secretsOf !== undefined && secretsOf !== stack) {
+    if (record?.isUsed) throw hasOwnSecrets(stack);
+    const owner = { ...store, stack: secretsOf };
+    return await withStored({ ...owner, ...(await readStored(owner, await readRecord(owner))) });
+  }
+  if (!record?.isUsed && secretsOf === undefined) {
+    try {
+      return await steps(await read(local));
+    } catch (error) {
+      const mayBeStored = error instanceof SpecError && (await lacksFiles());
+      const use = error instanceof RecordedUseError ? error.use : mayBeStored ? await askSwarm(store) : undefined;
+      if (use === undefined) throw error;
+      if (use === 'borrowed') throw hasBorrowed(stack);
+    }
+    const lost = `the table has lost its record that ${stack} uses the store. The next change of a secret writes it`;
+    tools.person.tell({ kind: 'warnings', warnings: [lost] });
+  }
+  return await withStored({ ...store, ...(await readStored(store, record)) });
+}
+
+async function findStore({ connect }: Tools, stack: string) {
+  if (!STACK_NAME.test(stack)) return undefined;
+  const { operator, secrets } = await connect();
+  const store = secrets && { stack, operator, secrets };
+  return store && { store, record: await readRecord(store) };
+}
+
+/** Without an answer, the mistakes in the files stop the deployment anyway. */
+function askSwarm({ operator, stack }: StackStore): Promise<Use | undefined> {
+  return withSession(operator, readKnown).then(
+    (known) => recordedUse(known, stack),
+    () => undefined,
+  );
+}
+
+/** As the files of this computer say, because the name leads to the store. */
+async function nameOf(files: ComposeFiles): Promise<string> {
+  const parsed = await parseFiles(files.paths, files.read);
+  if (files.stack !== undefined) return files.stack;
+  const unheard = { ...diskOf(files), folder: folderOf(files), problems: createComposeProblems(), notes: [] };
+  const envFiles: string[] = [];
+  for (const name of files.envFiles ?? []) if ((await files.read(resolve(name))) !== undefined) envFiles.push(name);
+  return nameOfStack(parsed, { ...unheard, variables: await readVariables(envFiles, files.environment, unheard) });
+}
+
+async function readWith(files: ComposeFiles, stack: string, owner: StackStore & Stored): Promise<ReadFiles> {
+  const { newest, operator } = owner;
+  if (newest === undefined || newest.hasLeft) {
+    const reason = newest
+      ? 'it has left the store'
+      : `Secrets Manager has no ${stackSecretName(operator.cluster, owner.stack)}`;
+    const remedy =
+      `Store them with \`everswarm secrets import ${owner.stack}\`, ` +
+      `or return to local files with \`everswarm secrets remove ${owner.stack} --all\`.`;
+    throw unread(owner, reason, remedy);
+  }
+  const result = await read(await withStoredSecrets(files, owner.stack, newest));
+  if (result.bundle.stack === stack) return result;
+  const found = `the files of this computer call the stack ${stack}, and its stored secrets call it ${result.bundle.stack}`;
+  throw new OperateError('StackName', found, `Name it: \`everswarm deploy ${stack}\`.`);
+}
+
+function hasOwnSecrets(stack: string): OperateError {
+  const remedy = `Leave out --secrets-of, or first run \`everswarm secrets remove ${stack} --all\`.`;
+  return new OperateError('SecretsRefused', `${stack} has stored secrets of its own`, remedy);
+}
+
+function hasBorrowed(stack: string): OperateError {
+  const remedy = `Add --secrets-of again. For the files of this computer, first run \`everswarm secrets remove ${stack} --all\`.`;
+  return new OperateError('SecretsRefused', `${stack} runs with the stored secrets of another stack`, remedy);
+}

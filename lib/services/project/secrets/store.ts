@@ -1,0 +1,127 @@
+import { isDeepStrictEqual } from 'node:util';
+import { errorCode, errorMessage, isAwsError, isUnauthorized } from '../../../aws/errors.ts';
+import type { SecretStore, SecretsRecord } from '../../../aws/stack-secrets.ts';
+import { stackSecretName } from '../../../base/names.ts';
+import { OperateError } from '../../../operate/errors.ts';
+import { fromTable } from '../../../operate/lost-table.ts';
+import { logDecision, type Operator } from '../../../operate/operator.ts';
+import { changesBetween, changesInWords, type FileChange, overlap } from './differences.ts';
+import { pack, type StoredFiles, unpack, type Version } from './stored-files.ts';
+
+/** The stored secrets of one stack. */
+export interface StackStore {
+  readonly stack: string;
+  readonly operator: Operator;
+  readonly secrets: SecretStore;
+}
+
+export interface Stored {
+  readonly record: SecretsRecord | undefined;
+  /** `undefined` if Secrets Manager has none. */
+  readonly newest: Version | undefined;
+}
+
+/** Calls only the table. @throws OperateError `NoTable`; AWS's errors */
+export function readRecord({ stack, operator, secrets }: StackStore): Promise<SecretsRecord | undefined> {
+  return fromTable(operator.cluster, () => secrets.record(stack));
+}
+
+/** @throws OperateError `SecretsUnread`; AWS's errors */
+export async function readStored(store: StackStore, record: SecretsRecord | undefined): Promise<Stored> {
+  const current = await readVersion(store);
+  // Secrets Manager may need a moment until a new version is the current one.
+  if (current === undefined || record === undefined || current.version >= record.version)
+    return { record, newest: current };
+  return { record, newest: await readVersion(store, record.version) };
+}
+
+/** @param version @default the current one @throws OperateError `SecretsUnread`; AWS's errors */
+export async function readVersion(store: StackStore, version?: number): Promise<Version | undefined> {
+  const { stack, operator, secrets } = store;
+  const name = stackSecretName(operator.cluster, stack);
+  const text = await secrets.read(stack, version).catch((error: unknown) => {
+    if (errorCode(error) === 'InvalidRequestException') {
+      throw unread(
+        store,
+        errorMessage(error),
+        `Bring it back: \`aws secretsmanager restore-secret --secret-id ${name}\`.`,
+      );
+    }
+    if (isUnauthorized(error)) {
+      const remedy = '`grantDeploy` and `grantOperate` allow it. After an update of Everswarm, run `npx cdk deploy`.';
+      throw unread(store, errorMessage(error), remedy);
+    }
+    throw isAwsError(error)
+      ? unread(store, `${errorCode(error)}: ${errorMessage(error)}`, 'Try again in a minute.')
+      : error;
+  });
+  const found = text === undefined ? undefined : unpack(text);
+  if (text === undefined || found !== undefined) return found;
+  const remedy = 'In the console of AWS, give the label AWSCURRENT to the version before.';
+  throw unread(store, `somebody has changed ${name} without Everswarm`, remedy);
+}
+
+export function unread({ stack }: StackStore, reason: string, remedy: string): OperateError {
+  const found = `can't read the stored secrets of ${stack}: ${reason}`;
+  return new OperateError('SecretsUnread', found, `Nothing has changed. ${remedy}`);
+}
+
+/** The newest version and those before it, as far as Secrets Manager has them. */
+export async function readHistory(store: StackStore, newest: Version, most: number): Promise<readonly Version[]> {
+  const numbers = Array.from({ length: Math.min(most, newest.version) - 1 }, (_, index) => newest.version - 1 - index);
+  const earlier = await Promise.all(numbers.map((number) => readVersion(store, number)));
+  return [newest, ...earlier.filter((one) => one !== undefined)];
+}
+
+export const filesOf = (version: Version | undefined): StoredFiles => version?.files ?? new Map();
+
+export interface Change {
+  /** It may be called again with the files of a colleague who was faster. */
+  apply(files: StoredFiles): StoredFiles;
+  /** @default the stack uses the store afterwards */
+  readonly leaves?: boolean;
+}
+
+export interface Written {
+  readonly version: number;
+  readonly changes: readonly FileChange[];
+}
+
+const MOST_TRIES = 10;
+
+/**
+ * Writes the next version and the table's record. If a colleague was faster and has changed something else, it makes the
+ * same change to that version.
+ * @throws OperateError `SecretsChanged`, `SecretsRefused`; AWS's errors
+ */
+export async function writeChange(store: StackStore, { record, newest }: Stored, change: Change): Promise<Written> {
+  const { stack, operator, secrets } = store;
+  const { apply, leaves = false } = change;
+  const seen = filesOf(newest);
+  const changes = changesBetween(seen, apply(seen));
+  const isSame = changes.length === 0 && (newest === undefined ? leaves : (newest.hasLeft ?? false) === leaves);
+  let [base, version] = [seen, Math.max(newest?.version ?? 0, record?.version ?? 0)];
+  for (let tries = 1; !isSame; tries += 1) {
+    version += 1;
+    const about = { version, by: operator.by, at: operator.clock.now(), hasLeft: leaves || undefined };
+    if (await secrets.write(stack, version, pack({ ...about, files: apply(base) }))) break;
+    const faster = await readVersion(store, version);
+    base = filesOf(faster);
+    const theirs = changesBetween(seen, base);
+    const isApart = faster !== undefined && !faster.hasLeft && !leaves && !overlap(changes, theirs);
+    const isSameChange = () => isDeepStrictEqual(variablesOf(changesBetween(base, apply(base))), variablesOf(changes));
+    if (tries < MOST_TRIES && isApart && isSameChange()) continue;
+    const what = theirs.length === 0 ? '' : ` (${changesInWords(theirs)})`;
+    const found = `${faster?.by ?? 'somebody'} has changed the secrets of ${stack} meanwhile${what}`;
+    throw new OperateError('SecretsChanged', found, 'Your change is not stored. Run the command again.');
+  }
+  if (!isSame || record?.isUsed !== !leaves) await secrets.putRecord(stack, { isUsed: !leaves, version });
+  if (!isSame) {
+    const reason = `version ${version}: ${leaves ? 'left the store' : changesInWords(changes)}`;
+    await logDecision(operator, { name: 'change-secrets', subject: stack, reason });
+  }
+  return { version, changes };
+}
+
+/** Two writers may both add the same file, each for a variable of their own. */
+const variablesOf = (changes: readonly FileChange[]) => changes.map(({ file, variables }) => ({ file, variables }));

@@ -1,0 +1,92 @@
+/**
+ * The store keeps a stack's files, and no parsed variables. So it gives the same values as the local files gave.
+ *
+ * Read on in `source.ts` for how `deploy` uses it, and in `store.ts` for how it changes.
+ */
+
+import { isUtf8 } from 'node:buffer';
+import path, { type PlatformPath } from 'node:path';
+import { z } from 'zod';
+import { OperateError } from '../../../operate/errors.ts';
+
+const ABOUT = z.object({
+  /** Whether its lines are variables. Only then may people see its words before a `=`. */
+  hasVariables: z.boolean(),
+  /** The local file that it was imported from, if that has another name. */
+  from: z.string().optional(),
+  /** As it was when it was imported. With them, a mount of it means the same on every computer. */
+  mode: z.number().default(0o600),
+  git: z.enum(['tracked', 'ignored', 'new']).default('ignored'),
+});
+
+export interface StoredFile extends z.output<typeof ABOUT> {
+  readonly content: Uint8Array;
+}
+
+/** By `keyOf`. */
+export type StoredFiles = ReadonlyMap<string, StoredFile>;
+
+export interface Version {
+  readonly version: number;
+  readonly by: string;
+  /** Milliseconds since the epoch. */
+  readonly at: number;
+  /** With this version, the stack has left the store. */
+  readonly hasLeft?: boolean | undefined;
+  readonly files: StoredFiles;
+}
+
+const NAMED = ABOUT.extend({ path: z.string() });
+const PACKED = z.object({
+  version: z.number().int().positive(),
+  by: z.string(),
+  at: z.number(),
+  hasLeft: z.boolean().optional(),
+  files: z.array(z.union([NAMED.extend({ text: z.string() }), NAMED.extend({ base64: z.string() })])),
+});
+
+/** Source: https://docs.aws.amazon.com/secretsmanager/latest/userguide/reference_limits.html */
+export const MOST_BYTES = 65_536;
+
+/** The path of a file from the folder of the first Compose file, with `/` also on Windows. */
+export function keyOf(folder: string, file: string, { relative, resolve, sep }: PlatformPath = path): string {
+  return relative(folder, resolve(folder, file)).split(sep).join('/');
+}
+
+export function fileOfVariables(text: string): StoredFile {
+  return { ...ABOUT.parse({ hasVariables: true }), content: Buffer.from(text) };
+}
+
+/** The text of the secret. @throws OperateError `SecretsRefused` if it is too long */
+export function pack({ files, ...about }: Version): string {
+  const packed = [...files].map(([key, { content, ...file }]) => {
+    const bytes = Buffer.from(content);
+    const isText = isUtf8(bytes) && !bytes.includes(0);
+    return { path: key, ...file, ...(isText ? { text: bytes.toString() } : { base64: bytes.toString('base64') }) };
+  });
+  const text = JSON.stringify({ ...about, files: packed });
+  const size = Buffer.byteLength(text);
+  if (size <= MOST_BYTES) return text;
+  const [largest] = [...files].toSorted(([, a], [, b]) => b.content.length - a.content.length);
+  const found = `the files need ${size} bytes, and Secrets Manager stores at most ${MOST_BYTES}`;
+  const remedy = `Nothing has changed. The largest is ${largest?.[0]}. Make it smaller, or make it an external secret.`;
+  throw new OperateError('SecretsRefused', found, remedy);
+}
+
+/** @returns `undefined` if this program did not write the text. A parser's error would quote it. */
+export function unpack(text: string): Version | undefined {
+  let json: unknown;
+  try {
+    json = JSON.parse(text);
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+  const packed = PACKED.safeParse(json).data;
+  if (packed === undefined) return undefined;
+  const files = packed.files.map((file) => {
+    const content = 'text' in file ? Buffer.from(file.text) : Buffer.from(file.base64, 'base64');
+    return [file.path, { ...ABOUT.parse(file), content }] as const;
+  });
+  return { ...packed, files: new Map(files) };
+}

@@ -1,0 +1,48 @@
+/**
+ * The Swarm's own record that a stack uses the store, for the case that the table loses its one. It is a config to which
+ * no service refers. So it restarts no task, no rollback undoes it, and each plan sees it without a further request.
+ */
+
+import { createHash } from 'node:crypto';
+import { STACK_LABEL } from '../../../base/names.ts';
+import { OperateError } from '../../../operate/errors.ts';
+import type { Known } from '../../swarm/answers.ts';
+import { readKnown, runDocker } from '../../swarm/manager.ts';
+import type { ManagerSession } from '../../swarm/session.ts';
+
+/** `own`: the stack has stored secrets. `borrowed`: it was deployed with those of another stack. */
+export type Use = 'own' | 'borrowed';
+
+function nameOf(stack: string, use: Use): string {
+  return `everswarm-${use}-secrets-${createHash('sha256').update(stack).digest('hex').slice(0, 16)}`;
+}
+
+export function recordedUse({ configs }: Pick<Known, 'configs'>, stack: string): Use | undefined {
+  return (['own', 'borrowed'] as const).find((use) => configs.includes(nameOf(stack, use)));
+}
+
+/** @param use `undefined` removes the record @throws OperateError `EngineRefused`; as `ManagerSession.ask` */
+export async function recordUse(session: ManagerSession, stack: string, use: Use | undefined): Promise<void> {
+  // `everswarm remove` takes a config with this label along. A stack's own secrets outlive it.
+  const labels = use === 'borrowed' ? ['--label', `${STACK_LABEL}=${stack}`] : [];
+  const words =
+    use === undefined
+      ? ['config', 'rm', nameOf(stack, 'own'), nameOf(stack, 'borrowed')]
+      : ['config', 'create', ...labels, nameOf(stack, use), '-'];
+  const { exitCode, stderr } = await runDocker(session, words, { input: Buffer.from(stack), seconds: 30 });
+  // Docker also fails if it is as it should be.
+  if (exitCode === 0 || recordedUse(await readKnown(session), stack) === use) return;
+  const found = `the Swarm has not recorded where the secrets of ${stack} are: ${stderr.trim()}`;
+  throw new OperateError('EngineRefused', found, 'Run the command again.');
+}
+
+/** Ends a plan that was made from local files, although the Swarm has a record. */
+export class RecordedUseError extends Error {
+  readonly code = 'RecordedUse';
+  readonly use: Use;
+  constructor(stack: string, use: Use) {
+    super(`${stack} uses stored secrets`);
+    this.name = 'RecordedUseError';
+    this.use = use;
+  }
+}

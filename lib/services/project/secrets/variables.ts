@@ -1,0 +1,83 @@
+/** Lists and changes the variables of a file, and leaves its other lines as they are. */
+
+import { OperateError } from '../../../operate/errors.ts';
+import { SpecError } from '../../../spec/error.ts';
+import { typedText } from '../../compose/local-files.ts';
+import { DotEnvError, parseDotEnv } from '../../compose/variables/dotenv.ts';
+import { lineFor, parseEnvFile } from '../../compose/variables/env-file.ts';
+
+export const VARIABLE_NAME = /^[a-z_][\w.-]*$/i;
+
+/** A line with a name, and with the further lines of a quoted value. */
+const ENTRY =
+  /^([ \t]*(?:export[ \t]+)?)([\p{L}\p{N}_.[\]-]+)[ \t]*[=:][ \t]*((?:"(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*')?[^\n]*)(\n|$)/gmu;
+
+/** With Unix line ends. @returns `undefined` if the file is no text */
+export function textIn(content: Uint8Array): string | undefined {
+  try {
+    return typedText(content, '')
+      .replace(/^\uFEFF/, '')
+      .replaceAll('\r\n', '\n');
+  } catch (error) {
+    if (error instanceof SpecError) return undefined;
+    throw error;
+  }
+}
+
+/** The values as they are typed, by name. */
+export function entriesIn(content: Uint8Array): ReadonlyMap<string, string> {
+  const entries = [...(textIn(content) ?? '').matchAll(ENTRY)].map(([, , name = '', typed = '']) => ({ name, typed }));
+  // The last line of a key without quotes ends with `=`, too.
+  const named = entries.filter(({ name, typed }) => !/^=?$/.test(typed) || /^[A-Z\d]*_\w*$|^[A-Z]+$/.test(name));
+  return new Map(named.map(({ name, typed }) => [name, typed]));
+}
+
+/** The values as `docker compose` reads them; as they are typed if it can't. */
+export function valuesIn(content: Uint8Array): ReadonlyMap<string, string> {
+  const values = asCompose(textIn(content) ?? '');
+  return new Map([...entriesIn(content)].map(([name, typed]) => [name, values?.[name] ?? typed]));
+}
+
+/** @returns the first line that neither reading of an `env_file` understands */
+export function mistakeIn(content: Uint8Array): string | undefined {
+  const text = textIn(content);
+  if (text === undefined) return 'it is no text in UTF-8';
+  const [mistake] = parseEnvFile(text, {}).mistakes;
+  return mistake === undefined || asCompose(text) !== undefined ? undefined : `line ${mistake.line} ${mistake.found}`;
+}
+
+function asCompose(text: string) {
+  try {
+    return parseDotEnv(text, {}).variables;
+  } catch (error) {
+    if (error instanceof DotEnvError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Gives a variable this value in both readings of an `env_file`.
+ * @param value `undefined` removes the variable
+ * @throws OperateError `SecretsRefused` if other lines of the file would change the value
+ */
+export function withVariable(content: Uint8Array, name: string, value: string | undefined): Uint8Array {
+  const before = textIn(content);
+  const line = value === undefined ? '' : `${lineFor(name, value)}\n`;
+  let isThere = false;
+  // It keeps its place, because later lines may refer to it.
+  const replaced = (before ?? '').replace(ENTRY, (entry: string, _lead: string, own: string) => {
+    isThere ||= own === name;
+    return own === name ? line : entry;
+  });
+  const text = isThere || replaced === '' || replaced.endsWith('\n') ? replaced : `${replaced}\n`;
+  const after = isThere ? text : text + line;
+  const composed = asCompose(after);
+  const isComposed =
+    composed === undefined
+      ? asCompose(before ?? '') === undefined
+      : new Map(Object.entries(composed)).get(name) === value;
+  if (before !== undefined && isComposed && parseEnvFile(after, {}).values.get(name) === value)
+    return Buffer.from(after);
+  const found = `can't change ${name}: with the other lines of the file, a service could get another value`;
+  throw new OperateError('SecretsRefused', found, 'Nothing has changed. Fix the file with `everswarm secrets edit`.');
+}

@@ -1,0 +1,135 @@
+/** Gives the reader of Compose files its source of secrets, and lets the plan say which one counts. */
+
+import { isUtf8 } from 'node:buffer';
+import { resolve } from 'node:path';
+import { shortList } from '../../../base/text/few.ts';
+import type { BuildSecret, ServiceBuild } from '../../compose/build/recipe.ts';
+import type { Bundle } from '../../compose/bundle.ts';
+import type { Variables } from '../../compose/variables/variables.ts';
+import type { ComposeFiles } from '../read-stack.ts';
+import { changesBetween, variablesInWords } from './differences.ts';
+import { diskOf, folderOf, type LocalSecrets, onlyHere, readLocal, SecretFiles } from './local-secrets.ts';
+import { type Disk, overlay } from './overlay.ts';
+import type { StoredFile, Version } from './stored-files.ts';
+import { valuesIn } from './variables.ts';
+
+/** Where the secrets of a deployment come from. */
+export interface SecretSource {
+  /** `undefined` if the files of this computer count. */
+  readonly stored: { readonly of: string; readonly version: number } | undefined;
+  /** The files of this computer that count. */
+  readonly local: readonly LocalSecrets[];
+}
+
+export function withLocalSecrets(files: ComposeFiles, seen: SecretFiles): ComposeFiles {
+  return {
+    ...files,
+    onSecrets: seen.onSecrets,
+    async withSource(bundle) {
+      const local = (await seen.list(bundle)).filter(({ file }) => file !== undefined);
+      const notes = [...bundle.notes, ...unnamedNotes(files, local)];
+      return { ...bundle, notes, results: { ...bundle.results, secrets: { stored: undefined, local } } };
+    },
+  };
+}
+
+function unnamedNotes({ envFiles = [] }: ComposeFiles, local: readonly LocalSecrets[]): readonly string[] {
+  const isRead = local.some(({ key, uses, isNamed }) => key === '.env' && uses.has('env_file') && !isNamed);
+  return envFiles.length > 0 && isRead ? [`--env-file serves only \${…}; \`env_file\` still reads .env`] : [];
+}
+
+/** @param of the stack that owns the secrets */
+export async function withStoredSecrets(files: ComposeFiles, of: string, newest: Version): Promise<ComposeFiles> {
+  const [disk, folder, seen] = [diskOf(files), folderOf(files), new SecretFiles(files)];
+  const laid = await overlay(disk, folder, newest.files);
+  const touched = new Set<string | undefined>();
+  const read = (path: string) => {
+    touched.add(laid.keyAt(path));
+    return laid.read(path);
+  };
+  const storedAt = (path: string): StoredFile | undefined => {
+    touched.add(laid.keyAt(path));
+    return newest.files.get(laid.keyAt(path) ?? '');
+  };
+  return {
+    ...files,
+    read,
+    inspect: laid.inspect,
+    stored: { paths: laid.paths, disk },
+    onSecrets: seen.onSecrets,
+    async withSource(bundle) {
+      const all = await seen.list(bundle);
+      const local = all.filter(({ path, file }) => file !== undefined && laid.keyAt(path) === undefined);
+      const builds =
+        bundle.results.builds &&
+        new Map([...bundle.results.builds].map(([name, build]) => [name, withContents(build, storedAt, bundle)]));
+      const used = [...newest.files].filter(([key]) => touched.has(key));
+      const unused = [...newest.files.keys()].filter((key) => !touched.has(key));
+      const ofVariables = all.flatMap(({ path, uses }) => (uses.has('variables') && storedAt(path)) || []);
+      const source = `the store of ${of}, version ${newest.version} by ${newest.by}`;
+      const notes = [
+        `secrets come from ${source}: ${used.map(([key]) => key).join(', ') || 'no file'}`,
+        ...(await Promise.all(used.map(([key, file]) => differenceNotes(disk, folder, [key, file])))).flat(),
+        ...overriddenNotes(ofVariables, files.environment),
+        ...(unused.length === 0 ? [] : [`the store has ${shortList(unused)}, which the Compose files don't use`]),
+        ...local
+          .filter(({ isNamed }) => isNamed)
+          .map(({ key }) => `${key} comes from this computer, as --env-file says`),
+      ];
+      const warnings = (await onlyHere(local.filter(({ isNamed }) => !isNamed))).map(
+        ({ key }) =>
+          `${key} comes from this computer, because the store lacks it. To store it: \`everswarm secrets import ${of} ${key}\``,
+      );
+      const secrets = { stored: { of, version: newest.version }, local };
+      return {
+        ...bundle,
+        notes: [...notes, ...bundle.notes],
+        warnings: [...warnings, ...bundle.warnings],
+        results: { ...bundle.results, secrets, ...(builds && { builds }) },
+      };
+    },
+  };
+}
+
+/** Docker would read the file of a build's secret from this computer. */
+function withContents(
+  build: ServiceBuild,
+  storedAt: (path: string) => StoredFile | undefined,
+  { problems }: Bundle,
+): ServiceBuild {
+  const secrets = build.recipe.secrets.map((secret): BuildSecret => {
+    const content = 'file' in secret ? storedAt(secret.file)?.content : undefined;
+    if (content === undefined) return secret;
+    if (!isUtf8(content) || content.includes(0)) {
+      const [found, remedy] = ["is a stored file that is no text, so a build can't get it", 'the file in Base64'];
+      problems.add(build.place, ['services', build.owner, 'build', 'secrets'], secret.id, found, remedy);
+    }
+    return { id: secret.id, content: Buffer.from(content).toString() };
+  });
+  return { ...build, recipe: { ...build.recipe, secrets } };
+}
+
+const HERE = { changed: 'with another value', added: 'only here', removed: 'only in the store' } as const;
+
+async function differenceNotes(
+  disk: Disk,
+  folder: string,
+  [key, stored]: readonly [string, StoredFile],
+): Promise<readonly string[]> {
+  const name = stored.from ?? key;
+  const local = await readLocal(disk, { folder, path: resolve(folder, name), hasVariables: stored.hasVariables });
+  const [change] = local === undefined ? [] : changesBetween(new Map([[key, stored]]), new Map([[key, local]]));
+  if (change === undefined || (stored.hasVariables && change.variables.length === 0)) return [];
+  const names = change.variables.length === 0 ? '' : `: ${variablesInWords(change, HERE)}`;
+  return [`${name} of this computer doesn't count, and differs${names}`];
+}
+
+function overriddenNotes(files: readonly StoredFile[], environment: Variables): readonly string[] {
+  const values = files.flatMap(({ content }) => [...valuesIn(content)]);
+  const names = values
+    .filter(([name, value]) => Object.hasOwn(environment, name) && (environment[name] ?? value) !== value)
+    .map(([name]) => name);
+  return names.length === 0
+    ? []
+    : [`your environment has another ${names.join(', ')} than the store, and counts more for \${…}`];
+}

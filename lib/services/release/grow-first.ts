@@ -1,0 +1,118 @@
+/**
+ * Grows disks before a deployment changes any service. On a full disk, a release step or a new task would fail, and Swarm
+ * would roll the update back together with the new size.
+ */
+
+import { volumeSubject } from '../../cluster/disks/disks.ts';
+import { type DiskWish, diskLabel, wishText } from '../../cluster/disks/labels.ts';
+import { startPass } from '../../operate/reconcile-now.ts';
+import { readSituation } from '../../operate/situation.ts';
+import type { Dialogue } from '../model/dialogue.ts';
+import type { PlanOptions, StackPlan } from '../model/stack-plan.ts';
+import { runDocker } from '../swarm/manager.ts';
+import { ONE_COMMAND_LABEL } from '../docker/service-spec.ts';
+import { type ManagerSession, withAnyManager } from '../swarm/session.ts';
+import type { Deployment } from '../model/tools.ts';
+import { readStack } from '../follow/follow-stack.ts';
+import { failuresOf } from '../follow/progress.ts';
+import { outlineOf, volumesOf, wishOf } from '../swarm/specs/mounts.ts';
+import type { Watcher } from '../disks/orders/take-snapshots.ts';
+
+const POLL_MS = 2_000;
+/** A service with a failed task of this age may suffer from its full disk. */
+const RECENT_MS = 120_000;
+
+/** The wishes of a plan for disks that exist, and are smaller. */
+export function growingDisks({ changes }: Pick<StackPlan, 'changes'>, facts: PlanOptions['volumes']): DiskWish[] {
+  const services = changes.flatMap(({ kind, spec }) => (kind === 'service' && spec ? [outlineOf(spec)] : []));
+  return volumesOf(services).flatMap((volume) => {
+    const record = facts?.records.get(volume);
+    const disk = facts?.disks.find(({ id }) => id === record?.diskId);
+    if (disk === undefined || facts?.orders.has(volume)) return [];
+    const wishes = services.flatMap((service) => wishOf(service, volume) ?? []);
+    const [largest] = wishes.toSorted((a, b) => b.sizeGiB - a.sizeGiB);
+    return largest !== undefined && largest.sizeGiB > disk.sizeGiB ? [largest] : [];
+  });
+}
+
+type Tools = Pick<Deployment, 'session' | 'operator' | 'clock' | 'newId'> & { readonly person: Pick<Dialogue, 'tell'> };
+
+export interface Growth {
+  readonly stack: string;
+  readonly wishes: readonly DiskWish[];
+}
+
+/**
+ * Asks the controller for larger disks, and waits for their file systems. It only warns about those that don't grow,
+ * because the services ask for them again.
+ * @throws OperateError, AWS's errors
+ */
+export async function growDisks(deployment: Tools, growth: Growth, watcher: Watcher): Promise<void> {
+  const { session, person } = deployment;
+  const docker = (...words: string[]) => withAnyManager(deployment, () => runDocker(session, words, { seconds: 20 }));
+  // The controller reads wishes only from services. This one has no task. If it stays, its first label lets `once.py`
+  // remove it.
+  const name = `everswarm-grow-${deployment.newId().slice(0, 8)}`;
+  const labels = [
+    `${ONE_COMMAND_LABEL}=`,
+    ...growth.wishes.map((wish) => `${diskLabel(wish.volume)}=${wishText(wish)}`),
+  ];
+  const options = ['--detach', '--no-resolve-image', '--replicas=0', ...labels.map((label) => `--label=${label}`)];
+  const { exitCode, stderr } = await docker('service', 'create', `--name=${name}`, ...options, 'none');
+  try {
+    const left =
+      exitCode === 0
+        ? await awaitGrowth(deployment, growth, watcher)
+        : new Map(growth.wishes.map(({ volume }) => [volume, stderr.trim()]));
+    const warnings = [...left].map(([volume, why]) => `the disk of ${volume} has not grown yet: ${why}`);
+    person.tell({ kind: 'warnings', warnings });
+  } finally {
+    await docker('service', 'rm', name);
+  }
+}
+
+/** @returns why disks have not grown, by volume */
+async function awaitGrowth(
+  { operator, session }: Tools,
+  { stack, wishes }: Growth,
+  watcher: Watcher,
+): Promise<ReadonlyMap<string, string>> {
+  const left = new Map(wishes.map(({ volume }) => [volume, 'the controller has not answered']));
+  /** The last pass when EC2 first showed the new size. Only a later one knows about the file system. */
+  const earlierPass = new Map<string, number | undefined>();
+  for (const { volume, sizeGiB } of wishes) watcher.tell(`${volume}: growing its disk to ${sizeGiB} GiB`);
+  await startPass(operator);
+  while (await watcher.pause(POLL_MS)) {
+    const { cluster } = await readSituation(operator, { ask: false });
+    const { at, held = [], waiting = [] } = (await operator.store.status()) ?? {};
+    const stuck: string[] = [];
+    for (const { volume, sizeGiB } of wishes.filter((wish) => left.has(wish.volume))) {
+      const hold = held.find(({ subject }) => subject === volumeSubject(volume))?.reason;
+      const wait = waiting.find(({ subject }) => subject === volumeSubject(volume));
+      const why = hold ?? (wait && `waiting for ${wait.what}`);
+      if (why !== undefined) left.set(volume, why);
+      if (hold !== undefined) stuck.push(volume);
+      const present = cluster.disks.find((one) => one.volume === volume)?.seen?.disk?.sizeGiB ?? 0;
+      if (present < sizeGiB) continue;
+      if (!earlierPass.has(volume)) {
+        earlierPass.set(volume, at);
+        await startPass(operator);
+      } else if (why === undefined && at !== earlierPass.get(volume)) {
+        left.delete(volume);
+        watcher.tell(`${volume}: its disk has ${sizeGiB} GiB`);
+      }
+    }
+    if (stuck.length < left.size) continue;
+    // The controller tries again. That is worth the wait only for services that fail.
+    if (left.size === 0 || !(await haveFailingUsers(session, stack, stuck))) break;
+    for (const [volume, why] of left) watcher.tell(`${volume}: ${why}`);
+  }
+  return left;
+}
+
+async function haveFailingUsers(session: ManagerSession, stack: string, volumes: readonly string[]): Promise<boolean> {
+  const { services = [], at = 0 } = (await readStack(session, stack)) ?? {};
+  return services
+    .filter(({ disks }) => disks?.some((volume) => volumes.includes(volume)))
+    .some((service) => service.running < service.desired || failuresOf(service, at - RECENT_MS).length > 0);
+}

@@ -1,0 +1,166 @@
+/**
+ * One release of a stack at a time. The newest release is the lock (`templates/programs/releases.py`). A command takes it
+ * after its question.
+ */
+import { errorMessage, isAwsError } from '../../aws/errors.ts';
+import { shortList } from '../../base/text/few.ts';
+import { age } from '../../base/text/words.ts';
+import { OperateError } from '../../operate/errors.ts';
+import { logDecision } from '../../operate/operator.ts';
+import type { StackPlan } from '../model/stack-plan.ts';
+import type { Kept } from '../swarm/answers.ts';
+import { beginRelease, endRelease, inTurnOf, readPrevious, removeUnused } from '../swarm/manager.ts';
+import { mayPass, withAnyManager } from '../swarm/session.ts';
+import type { Deployment } from '../model/tools.ts';
+import type { Outcome } from '../verdict/judge-stack.ts';
+import type { NextRelease } from '../plan/next-release.ts';
+
+export interface Turn {
+  readonly plan: Pick<StackPlan, 'stack' | 'before'>;
+  /** `undefined` if the plan needs none. */
+  readonly release: NextRelease | undefined;
+  /** It takes the lock from the release that has it. @default it waits */
+  readonly takesOver?: boolean;
+}
+
+const POLL_MS = 2_000;
+
+/**
+ * Plans, asks, and takes the lock. If another release has the lock or was faster, it waits and begins again.
+ * @param timeout the most milliseconds to wait
+ * @throws OperateError `StackUnfinished` after that time
+ */
+export async function takeTurn<Planned extends Turn>(
+  deployment: Deployment,
+  timeout: number,
+  steps: { plan(): Promise<Planned>; ask(planned: Planned): Promise<void> },
+): Promise<Planned> {
+  let left = timeout;
+  const wait = async (stack: string): Promise<boolean> => {
+    const waited = await awaitLock(deployment, stack, left);
+    left -= waited ?? 0;
+    return waited !== undefined;
+  };
+  for (;;) {
+    const planned = await steps.plan();
+    const { plan, release, takesOver = false } = planned;
+    if (!takesOver && plan.before.kept[0]?.isOpen && (await wait(plan.stack))) continue;
+    await steps.ask(planned);
+    if (release === undefined) return planned;
+    if (await withAnyManager(deployment, () => beginRelease(deployment.session, release, takesOver))) return planned;
+    if (!(await wait(plan.stack))) deployment.person.tell(`Another release has changed ${plan.stack}. Planning again.`);
+  }
+}
+
+/** @returns the milliseconds that it has waited; `undefined` if the lock was free */
+async function awaitLock(deployment: Deployment, stack: string, timeout: number): Promise<number | undefined> {
+  const { clock, person, session } = deployment;
+  const began = clock.monotonic();
+  let told: string | undefined;
+  for (;;) {
+    const { kept, isBusy } = await withAnyManager(deployment, () => readPrevious(session, stack));
+    if (!isBusy && told === undefined) return undefined;
+    if (!isBusy) {
+      person.tell(`${stack} is free. Planning again.`);
+      return clock.monotonic() - began;
+    }
+    const holder = holderInWords(stack, kept[0]);
+    if (clock.monotonic() - began >= timeout) {
+      const remedy = `Nothing has changed. Run the command again, or stop that release with \`everswarm rollback ${stack}\`.`;
+      throw new OperateError('StackUnfinished', `${holder} is still under way`, remedy);
+    }
+    const since = kept[0]?.isOpen ? ` It began ${age(clock.now() - kept[0].beganAt)} ago.` : '';
+    if (holder !== told) person.tell(`Waiting until ${holder} has ended.${since}`);
+    told = holder;
+    await clock.sleep(POLL_MS);
+  }
+}
+
+/** Who keeps a stack busy. */
+export function holderInWords(stack: string, newest: Kept | undefined): string {
+  const about = newest?.isOpen ? newest.about : undefined;
+  return about === undefined ? `a release step of ${stack}` : `release ${about.number} of ${stack} by ${about.by}`;
+}
+
+/**
+ * Runs the steps of a release while it has the lock, and records its end. Without a release, the steps only read. Either
+ * way they stop if a newer release begins, so no command succeeds with another one's version.
+ * @param onFailure runs before the lock is free
+ */
+export async function holdTurn(
+  deployment: Deployment,
+  { plan: { stack, before }, release }: Turn,
+  steps: { run(deployment: Deployment): Promise<Outcome>; onFailure?(): Promise<Outcome | undefined> },
+): Promise<Outcome> {
+  const session = inTurnOf(deployment.session, { stack, name: (release ?? before.kept[0])?.name ?? '' });
+  const own = { ...deployment, session, releaseId: release?.about.id };
+  if (release === undefined) return await steps.run(own);
+  const finish = async (end: Kept['end'], troubled: readonly string[] = []): Promise<Outcome | undefined> => {
+    try {
+      await logEnd(deployment, release, { end, troubled });
+      return end === 'failed' || end === 'timeout' ? await steps.onFailure?.() : undefined;
+    } finally {
+      const note = `note: no manager has recorded the end of release ${release.about.number}; run the command again`;
+      await orNote(deployment, note, () => endRelease(deployment.session, release, end));
+    }
+  };
+  let outcome: Outcome;
+  try {
+    outcome = await steps.run(own);
+    const note = `note: the former secrets and configs of ${stack} stay until its next release`;
+    if (outcome.kind === 'running') await orNote(own, note, () => removeUnused(session, stack));
+  } catch (error) {
+    // The first error says more than one that follows from it.
+    await finish(endOf(error)).catch(() => undefined);
+    throw error;
+  }
+  const ends = { running: 'good', written: 'unjudged', stopped: endOf(outcome.error) } as const;
+  const troubled = (outcome.failures ?? []).map(({ service }) => service);
+  return { ...outcome, release: release.about.number, undone: await finish(ends[outcome.kind], troubled) };
+}
+
+const FAILED: Readonly<Partial<Record<Kept['end'], string>>> = {
+  failed: 'failed',
+  timeout: 'timed out',
+  interrupted: 'was interrupted',
+};
+
+/** `status` and the dashboard show a failed release until the next event about its stack. A write logs its own. */
+async function logEnd(
+  { operator, person }: Deployment,
+  { stack, about }: NextRelease,
+  { end, troubled }: { readonly end: Kept['end']; readonly troubled: readonly string[] },
+): Promise<void> {
+  const verb = FAILED[end];
+  if (verb === undefined && about.changes.length > 0) return;
+  // An error may quote a command or a container, and so a secret. The log gets only names.
+  const result = `${verb ?? 'had nothing to change'}${troubled.length === 0 ? '' : ` at ${shortList(troubled)}`}`;
+  const event = {
+    name: 'deploy',
+    subject: stack,
+    reason: `release ${about.number} ${result}`,
+    correlationId: about.id,
+  };
+  try {
+    await logDecision(operator, { ...event, kind: verb === undefined ? 'action' : 'action-failed' });
+  } catch (error) {
+    // The rollback and the verdict matter more than this event.
+    if (!isAwsError(error)) throw error;
+    person.tell(`note: the event log lacks the end of release ${about.number}: ${errorMessage(error)}`);
+  }
+}
+
+function endOf(error: unknown): Kept['end'] {
+  const code = error instanceof OperateError ? error.code : undefined;
+  return code === 'Interrupted' ? 'interrupted' : code === 'StackUnfinished' ? 'timeout' : 'failed';
+}
+
+/** A lost manager doesn't make a deployment fail that has ended. */
+async function orNote(deployment: Deployment, note: string, request: () => Promise<unknown>): Promise<void> {
+  try {
+    await withAnyManager(deployment, request);
+  } catch (error) {
+    if (!mayPass(error)) throw error;
+    deployment.person.tell(note);
+  }
+}

@@ -1,0 +1,99 @@
+import type { Results } from '../compose/results.ts';
+import type { Tree, TreePath } from '../compose/values/tree.ts';
+import type { Evidence } from '../swarm/look.ts';
+import type { RoleAccess } from '../swarm/specs/role-variables.ts';
+import type { Facts, Known, NodeFacts } from '../swarm/answers.ts';
+import type { Bounds } from '../swarm/manager.ts';
+import type { ServiceSpec } from '../docker/service-spec.ts';
+import type { PlanOptions, Watch } from '../model/stack-plan.ts';
+
+/** A service that a deployment writes. */
+export interface PlannedService {
+  /** The name without the stack's. */
+  readonly name: string;
+  /** The engine's spec that it will get. */
+  readonly spec: ServiceSpec;
+  /** The spec that it has now; `undefined` if it is new. */
+  readonly current: ServiceSpec | undefined;
+  /** Its entry in the Compose files; `undefined` when a stack returns to its previous deployment. */
+  readonly entry: Tree | undefined;
+}
+
+/** What an adjustment may know beside the service. */
+export interface Surroundings {
+  readonly stack: string;
+  /** The Compose files; `undefined` when a stack returns to its previous deployment. */
+  readonly tree: Tree | undefined;
+  /** What the translations of the files have found. @default nothing */
+  readonly results?: Results;
+  /** All services of the deployment, also this one and the unchanged ones, as the former adjustments left them. */
+  readonly planned: readonly PlannedService[];
+  readonly known: Known;
+  /** @default their free resources are unknown */
+  readonly nodes?: readonly NodeFacts[];
+  /** That of the manager which plans. */
+  readonly engine?: Facts['engine'];
+  /** @default no engine was asked about images and tasks */
+  readonly evidence?: Evidence;
+  /** The cluster's roles that the services name. @default none */
+  readonly roles?: ReadonlyMap<string, RoleAccess>;
+  readonly options: PlanOptions;
+}
+
+/** A reason to refuse the deployment. */
+export interface ServiceProblem {
+  /** Below the service's entry, e.g. `['volumes', 0]`. */
+  readonly path: TreePath;
+  readonly value?: string;
+  readonly found: string;
+  readonly remedy: string;
+}
+
+export interface Adjusted extends Watch {
+  /** @default the spec stays */
+  readonly spec?: ServiceSpec;
+  /** The write keeps the number that the service has by then, within these. @default it has the spec's number */
+  readonly bounds?: Bounds;
+  /** The plan shows them below the service, if it adds or changes the service. */
+  readonly lines?: readonly string[];
+  /** What the user should know, one sentence each. The plan shows equal ones once. */
+  readonly notes?: readonly string[];
+  /** The same for what can cost data. */
+  readonly warnings?: readonly string[];
+  /** Those of the warnings that come from a look into its tasks. */
+  readonly risks?: readonly string[];
+  readonly problems?: readonly ServiceProblem[];
+}
+
+/** A pure rule that changes or judges the spec that Docker made of the files. It sees unchanged services, too. */
+export type Adjustment = (service: PlannedService, surroundings: Surroundings) => Adjusted;
+
+export type AdjustedService = PlannedService &
+  Adjusted &
+  Required<Pick<Adjusted, 'lines' | 'notes' | 'warnings' | 'risks' | 'problems'>>;
+
+/** Passes all services through the first adjustment, then all through the next one. */
+export function adjustSpecs(
+  adjustments: readonly Adjustment[],
+  { planned, ...surroundings }: Surroundings,
+): readonly AdjustedService[] {
+  let services = planned.map(
+    (service): AdjustedService => ({ ...service, lines: [], notes: [], warnings: [], risks: [], problems: [] }),
+  );
+  for (const adjust of adjustments) {
+    const around = { ...surroundings, planned: services };
+    services = services.map((service) => {
+      const { lines = [], notes = [], warnings = [], risks = [], problems = [], ...changed } = adjust(service, around);
+      return {
+        ...service,
+        ...changed,
+        lines: [...service.lines, ...lines],
+        notes: [...service.notes, ...notes],
+        warnings: [...service.warnings, ...warnings],
+        risks: [...service.risks, ...risks],
+        problems: [...service.problems, ...problems],
+      };
+    });
+  }
+  return services;
+}

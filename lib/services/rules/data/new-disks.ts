@@ -1,0 +1,79 @@
+import { posix } from 'node:path';
+import { shortList } from '../../../base/text/few.ts';
+import { isBuiltFor } from '../../docker/stand-in.ts';
+import { below } from '../../compose/mounts/paths.ts';
+import { databaseWarnings } from '../../compose/mounts/unnamed/words.ts';
+import type { LocalData } from '../../compose/results.ts';
+import { knownOutline, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
+import { isOfStack } from '../disks/services.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import { imageOf } from '../../docker/service-spec.ts';
+import { together } from '../verdicts.ts';
+
+/** Safety 32: a new disk starts as the plan says. */
+export const judgeNewDisks: Adjustment = (service, surroundings) => {
+  const { mounts } = outlineOf(service.spec);
+  const fresh = mounts.filter((mount) => isNewDisk(mount, surroundings));
+  const isNew = service.current === undefined;
+  const sources = (surroundings.results?.leftOut ?? []).filter((one) => isNew && one.service === service.name);
+  const verdict = together([
+    ...mounts.map((mount) => judgeLocalData(mount, fresh.includes(mount), localDataAt(mount, service, surroundings))),
+    ...fresh.map((mount) => (isNew ? judgeLeftOver(mount, service, surroundings) : {})),
+    { warnings: sources.flatMap(databaseWarnings) },
+  ]);
+  const written = fresh.filter(({ isReadOnly }) => !isReadOnly);
+  return { ...verdict, newDisks: written.map(({ volume }) => volume) };
+};
+
+function isNewDisk({ kind, volume }: VolumeMount, { options: { volumes } }: Surroundings): boolean {
+  if (kind !== 'disk' || volumes === undefined || volumes.orders.has(volume)) return false;
+  const state = volumes.records.get(volume)?.state;
+  return state === 'wanted' || (state === undefined && !volumes.disks.some((disk) => disk.volume === volume));
+}
+
+/** The files of this computer that the service's image has where the volume is. */
+function localDataAt({ target }: VolumeMount, { name, spec }: PlannedService, surroundings: Surroundings) {
+  const { stack, results, evidence } = surroundings;
+  if (!isBuiltFor(imageOf(spec), `${stack}_${name}`)) return [];
+  const inImage = (evidence?.images.get(name)?.files ?? []).filter((file) => below(target, file));
+  const names = new Set(inImage.map((file) => posix.basename(file).replace(/\*$/, '')));
+  return (results?.storage?.get(name)?.localData ?? []).filter(
+    (one) => one.target === target && (one.isCertain || names.has(posix.basename(one.file))),
+  );
+}
+
+function judgeLocalData({ volume, target, index }: VolumeMount, isNew: boolean, data: readonly LocalData[]): Adjusted {
+  if (data.length === 0) return {};
+  const files = `${shortList(data.map(({ file }) => file))} from this computer`;
+  const lines = [...new Set(data.map(({ line }) => `\`${line}\``))];
+  const ignore = `the ${lines.length === 1 ? 'line' : 'lines'} ${shortList(lines)} in .dockerignore`;
+  if (!isNew) {
+    const found = `the build puts ${files} into the image at ${target}, and ${volume} has begun with what an image had there`;
+    return { warnings: [`${found}. Check its data, and add ${ignore}`] };
+  }
+  const found = `would start with ${files}, which is not in Git: the build copies it to ${target}`;
+  const remedy = `${ignore}. If the disk should start with it, add it to Git`;
+  return { problems: [{ path: ['volumes', index], value: volume, found, remedy }] };
+}
+
+/** No service shows any more that a removed stack, or a service with another name, had this data. */
+function judgeLeftOver(
+  { volume, target }: VolumeMount,
+  { name }: PlannedService,
+  surroundings: Surroundings,
+): Adjusted {
+  const { stack, known, planned, options } = surroundings;
+  const running = known.services.map(knownOutline);
+  const own = running.filter((one) => isOfStack(one, stack));
+  const written = planned.map(({ spec }) => outlineOf(spec));
+  const used = volumesOf([...written, ...running.filter((one) => !own.includes(one))]);
+  const gone = own.filter((one) => !written.some((other) => other.name === one.name));
+  const former =
+    own.length === 0
+      ? [...(options.volumes?.records.values() ?? [])].flatMap((one) => (one.state === 'used' ? one.volume : []))
+      : gone.flatMap(({ mounts }) => mounts.flatMap((one) => (one.target === target ? one.volume : [])));
+  const idle = former.filter((one) => !used.includes(one) && (own.length > 0 || one.startsWith(`${stack}_`)));
+  if (idle.length === 0) return {};
+  const found = `${name} starts with an empty ${volume}, while no service in the files uses ${shortList(idle)}`;
+  return { warnings: [`${found}. If that is its data, mount a volume with \`name: ${idle[0]}\` at ${target}`] };
+}

@@ -1,0 +1,28 @@
+import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
+import { compareMarks, marksInWords, mergeMarks, readMarks } from '../../compose/read/origin.ts';
+import type { Adjustment } from '../adjust-specs.ts';
+import { withValue } from '../../docker/service-spec.ts';
+
+/** Safety 29: notes the project on each service, and refuses another one that only its folder gives the same name. */
+export const sameProject: Adjustment = ({ name, spec }, { stack, results, known, planned }) => {
+  if (results?.origin === undefined) return {};
+  const { marks, isNamedByFolder } = results.origin;
+  // A service that a deployment doesn't change keeps its older label.
+  const noted = known.services.flatMap(
+    ({ labels }) => (labels[STACK_LABEL] === stack && readMarks(labels[PROJECT_LABEL])) || [],
+  );
+  const same = noted.filter((former) => compareMarks(former, marks) === 'same');
+  const merged = same.reduce((own, former) => mergeMarks(former, own), marks);
+  const labelled = { spec: withValue(spec, ['Labels', PROJECT_LABEL], JSON.stringify(merged)) };
+  const [former] = noted;
+  if (former === undefined || same.length > 0 || !isNamedByFolder || name !== planned[0]?.name) return labelled;
+  const another = 'a name of its own: `everswarm deploy NAME`, or `name: NAME` in the file';
+  if (compareMarks(former, marks) === 'moved') {
+    return { ...labelled, warnings: [`${stack} came from another folder. If this is another project, use ${another}`] };
+  }
+  const found =
+    `would go into the stack ${stack}, only because the folder has that name. That stack came from ` +
+    `${marksInWords(former)}, and this is ${marksInWords(marks)}`;
+  const remedy = `${another}. If it is the same project, run \`everswarm deploy ${stack}\``;
+  return { ...labelled, problems: [{ path: [], found, remedy }] };
+};

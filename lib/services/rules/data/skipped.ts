@@ -1,0 +1,24 @@
+import { MOUNT_LABEL_PREFIX } from '../../compose/mounts/labels.ts';
+import { below } from '../../compose/mounts/paths.ts';
+import { isScheduled } from '../../swarm/specs/job-template.ts';
+import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
+import { runsOnce } from '../../swarm/specs/condition.ts';
+import { withValue } from '../../docker/service-spec.ts';
+import { risksOf, SKIPPED, skippedIn } from './at-risk.ts';
+import type { Change } from '../change.ts';
+
+function withSkipped({ name, spec }: PlannedService, { results }: Surroundings, counts: (path: string) => boolean) {
+  const paths = runsOnce(spec) || isScheduled(spec) ? [] : (results?.storage?.get(name)?.skipped ?? []).filter(counts);
+  return { spec: paths.reduce((own, path) => withValue(own, ['Labels', MOUNT_LABEL_PREFIX + path], SKIPPED), spec) };
+}
+
+/** Leaves a running service its labels about `skip` lines, so that an unchanged file writes nothing. */
+export function keepSkipped(service: PlannedService, around: Surroundings): Adjusted {
+  return withSkipped(service, around, (path) => skippedIn(service.current).includes(path));
+}
+
+/** `doctor` has no files, so labels tell it of the `skip` lines. Alone, a new one is worth a write only for data. */
+export function noteSkipped(service: PlannedService, { getsTasks, tasks }: Change, around: Surroundings): Adjusted {
+  const files = risksOf(service.current ?? {}, tasks).map(({ path, file = path }) => file);
+  return withSkipped(service, around, (path) => getsTasks || files.some((file) => below(path, file) !== undefined));
+}

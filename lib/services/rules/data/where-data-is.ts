@@ -1,0 +1,49 @@
+import { unnamedIn } from '../../compose/mounts/unnamed/unnamed-volumes.ts';
+import type { Results } from '../../compose/results.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
+import { isSharing } from '../../swarm/specs/sharing.ts';
+import { isScheduled } from '../../swarm/specs/job-template.ts';
+import type { PlannedService, Surroundings } from '../adjust-specs.ts';
+import { getsImage } from '../updates/check-images.ts';
+import { runsOnce } from '../../swarm/specs/condition.ts';
+import type { PlanSource } from '../../model/stack-plan.ts';
+import { risksOf } from './at-risk.ts';
+import type { Evidence } from '../../swarm/look.ts';
+
+/**
+ * Safety 30: finds the data in volumes without a name again, with what the engines say about the images. For a task that
+ * runs, what it has written counts more than what its image declares.
+ */
+export function withEvidence(
+  { tree, results = {} }: PlanSource,
+  planned: readonly PlannedService[],
+  { images, tasks }: Evidence,
+): Results {
+  const unnamed = new Map(results.unnamed);
+  for (const service of planned) {
+    const { name, current } = service;
+    const storage = results.storage?.get(name);
+    if (storage === undefined || tree === undefined) continue;
+    const { paths, skipped } = unnamedIn(tree, name, { ...storage, image: images.get(name) });
+    const seen = (tasks.get(name) ?? []).flatMap(({ container }) => Object.keys(container?.unnamed ?? {}));
+    const risky = risksOf(current ?? {}, tasks.get(name) ?? []).map(({ path }) => path);
+    const written = (results.unnamed?.get(name)?.paths ?? []).map(({ target }) => target);
+    const isOpen = (path: string): boolean => !risky.includes(path) && (written.includes(path) || !seen.includes(path));
+    unnamed.set(name, { paths: paths.filter(({ target }) => isOpen(target)), skipped });
+  }
+  return { ...results, unnamed };
+}
+
+/** Whether only a look after its start can tell where a service keeps data. */
+export function needsSecondLook(service: PlannedService, { evidence, results }: Surroundings): boolean {
+  const image = evidence?.images.get(service.name);
+  const mounted = outlineOf(service.spec).mounts.map(({ target }) => target);
+  if (!getsImage(service) || runsOnce(service.spec) || isScheduled(service.spec)) return false;
+  const hasSources = results?.leftOut?.some((one) => one.service === service.name) === true;
+  return (
+    image === undefined ||
+    // Only a task shows whether it puts a database there.
+    (isSharing(service.spec) && !isSharing(service.current)) ||
+    (service.current === undefined && (hasSources || image.volumes.some((path) => !mounted.includes(path))))
+  );
+}

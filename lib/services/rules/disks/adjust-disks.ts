@@ -1,0 +1,180 @@
+import { VOLUME_LABELS } from '../../../base/names.ts';
+import { shortList } from '../../../base/text/few.ts';
+import { DISK_LIMITS, type DiskWish } from '../../../cluster/disks/labels.ts';
+import { endingServices } from '../../compose/order/start-order.ts';
+import { isScheduled } from '../../swarm/specs/job-template.ts';
+import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
+import { adjustCopies, copiedBy } from './copy-steps.ts';
+import { diskInWords } from './kinds.ts';
+import { isTemplate, mountOf, outlineOf, volumesOf, wishOf } from '../../swarm/specs/mounts.ts';
+import { isOfStack, servicesOf, usersOf, type Written } from './services.ts';
+import { uploadsHint } from '../../swarm/specs/sharing.ts';
+import { backupWords, diskCost, sumWords } from './words.ts';
+import { unmetConstraint } from './fit.ts';
+import { unlocked } from '../../swarm/specs/lock-port.ts';
+import { placeVolumes } from './place.ts';
+import { type Decided, type DiskMount, diskMounts, refusalsOf } from './refusals.ts';
+import { disksLeft } from './staying.ts';
+import { restartNotes, withDisks, withRunningSizes } from './with-disks.ts';
+
+/** All services of a deployment get the same surroundings, and so share one decision. */
+const DECIDED = new WeakMap<Surroundings, Decided>();
+
+/** Gives a service's named volumes their disks, and warns of those that stay local (docs/apps/volumes.md). */
+export function adjustVolumes({ name, spec, current, entry }: PlannedService, surroundings: Surroundings): Adjusted {
+  const decided = decide(surroundings);
+  if (decided === undefined) return { notes: givenUp(current) };
+  const service = decided.services.written.find(({ short }) => short === name);
+  if (service === undefined) return {};
+  const disks = [...new Map(diskMounts(service, decided).map((disk) => [disk.volume, disk])).values()];
+  const wishes = disks.map((disk) => wishFor(service, disk));
+  const sized = withRunningSizes(spec, current);
+  const changed =
+    wishes.length === 0
+      ? { spec: sized, notes: [] }
+      : withDisks(sized, wishes, service.shares ? undefined : decided.services.lockPortFor(service.name));
+  const own = service.shares && wishes.length > 0 ? unlocked(changed.spec, current) : changed.spec;
+  const copies = adjustCopies({ name, spec: own, current, entry }, surroundings);
+  return {
+    spec: copies.spec ?? own,
+    lines: [...disks.flatMap((disk) => linesOf(service, disk, decided)), ...(copies.lines ?? [])],
+    notes: [
+      ...changed.notes.map((note) => `${name}: ${note}`),
+      ...(copies.notes ?? []),
+      ...(disks.length === 0 ? [] : sharedRestartNotes(surroundings, decided)),
+      ...disks.flatMap((disk) => notesOf(service, disk, decided)),
+      ...unusedDisks(decided),
+      ...manyDisks(decided),
+      ...volumesOf([service]).flatMap((volume) => unshared(volume, decided)),
+    ],
+    warnings: volumesOf([service]).flatMap((volume) => warningOf(volume, decided) ?? []),
+    problems: refusalsOf(service, decided),
+  };
+}
+
+/** One note for all services with disks and the same condition. A service for whose end others wait is no server. */
+function sharedRestartNotes({ planned, results }: Surroundings, decided: Decided): readonly string[] {
+  const ending = endingServices(results?.order);
+  const withDisk = decided.services.written.filter((service) => diskMounts(service, decided).length > 0);
+  const all = planned
+    .filter(({ name, spec }) => !ending.has(name) && !isScheduled(spec) && copiedBy(spec) === undefined)
+    .filter(({ name }) => withDisk.some(({ short }) => short === name))
+    .flatMap(({ name, spec }) => restartNotes(spec).map((note) => ({ name, note })));
+  const groups = Map.groupBy(all, ({ note }) => note);
+  return [...groups].map(([note, same]) => `${shortList(same.map(({ name }) => name))}: ${note}`);
+}
+
+/** Files without any volume need no facts about disks, so this knows no price. */
+function givenUp(current: PlannedService['current']): readonly string[] {
+  const disks = outlineOf(current ?? {}).mounts.filter(({ kind }) => kind === 'disk');
+  return disks.map(({ volume }) => `${volume} keeps its disk; to delete it: \`everswarm volumes delete ${volume}\``);
+}
+
+function decide(surroundings: Surroundings): Decided | undefined {
+  const facts = surroundings.options.volumes;
+  if (facts === undefined) return undefined;
+  const known = DECIDED.get(surroundings);
+  if (known !== undefined) return known;
+  const services = servicesOf(surroundings);
+  const decided = { services, facts, placed: placeVolumes(services, facts) };
+  DECIDED.set(surroundings, decided);
+  return decided;
+}
+
+/** A service keeps the wish that it has, unless it asks for more. So a move or a restore changes no service. */
+function wishFor(service: Written, { volume, placed, sizeGiB: labelled }: DiskMount): DiskWish {
+  const running = service.before && wishOf(service.before, volume);
+  const asked = labelled ?? wishOf(service, volume)?.sizeGiB;
+  const isKnown = placed.kind === 'disk' || (placed.kind === 'found' && placed.disk.attachedAt !== undefined);
+  if (running !== undefined && isKnown) return { ...running, sizeGiB: Math.max(running.sizeGiB, asked ?? 0) };
+  const size = Math.max(asked ?? 0, presentSize(placed) ?? 0) || DISK_LIMITS.defaultGiB;
+  return { volume, home: placed.home, sizeGiB: size, ...(placed.kind === 'found' && { diskId: placed.disk.id }) };
+}
+
+function presentSize(placed: DiskMount['placed']): number | undefined {
+  if (placed.kind === 'new') return undefined;
+  return placed.kind === 'disk' ? placed.sizeGiB : placed.disk.sizeGiB;
+}
+
+function linesOf(service: Written, disk: DiskMount, { services, facts }: Decided): readonly string[] {
+  const { volume, placed } = disk;
+  const { sizeGiB } = wishFor(service, disk);
+  const [first] = usersOf(services.written, volume);
+  if (placed.kind !== 'disk' && first !== service) return [`shares ${volume} with ${first?.short}, at ${placed.home}`];
+  const price = diskCost(sizeGiB, facts);
+  if (placed.kind === 'new') {
+    return [`new disk for ${volume}: ${sizeGiB} GiB at ${placed.home}, ${price}`, backupWords(sizeGiB, facts)];
+  }
+  const present = presentSize(placed) ?? sizeGiB;
+  const grows = sizeGiB > present ? [`the disk of ${volume} grows: ${present} → ${sizeGiB} GiB, ${price}`] : [];
+  if (placed.kind === 'found') {
+    return [`takes over the data of ${volume} on ${diskInWords(placed.disk, facts)}, at ${placed.home}`, ...grows];
+  }
+  const hasIt = service.before !== undefined && mountOf(service.before, volume)?.kind === 'disk';
+  return hasIt ? grows : [`uses the disk of ${volume} with its data: ${present} GiB at ${placed.home}`, ...grows];
+}
+
+function notesOf({ short, constraints }: Written, disk: DiskMount, { facts }: Decided): readonly string[] {
+  const { volume, placed, sizeGiB: asked } = disk;
+  const present = presentSize(placed) ?? 0;
+  const home = facts.homes.find(({ logicalId }) => logicalId === placed.home);
+  const unmet = home && unmetConstraint(constraints, home);
+  return [
+    ...(asked !== undefined && asked < present
+      ? [`${volume} keeps its ${present} GiB, because a disk can't shrink to ${asked}`]
+      : []),
+    ...(unmet === undefined
+      ? []
+      : [
+          `${short}: the next machine at ${placed.home}, the home of ${volume}, won't meet ${unmet}; remove that constraint`,
+        ]),
+  ];
+}
+
+function warningOf(volume: string, { placed, services }: Decided): string | undefined {
+  const local = placed.get(volume);
+  if (local?.kind !== 'local') return undefined;
+  const users = usersOf(services.written, volume);
+  const { key, value } = VOLUME_LABELS.disposable;
+  const where = users.some((user) => mountOf(user, volume)?.isExternal) ? 'service' : 'volume';
+  const [hint = ''] = users.flatMap((user) =>
+    user.several === undefined
+      ? []
+      : user.mounts.flatMap((one) => (one.volume === volume ? uploadsHint(user, one) : [])),
+  );
+  return (
+    `${volume} stays a local volume, because ${local.found}. Its data is lost when a task of ` +
+    `${users.map(({ short }) => short).join(' or ')} moves, or its machine is replaced. ` +
+    `To keep it, ${local.remedy}${hint}. ` +
+    `If it may be lost, label the ${where} \`${key}: ${value}\`.`
+  );
+}
+
+/** On a laptop, all services see one folder. */
+function unshared(volume: string, { placed, services }: Decided): readonly string[] {
+  const users = usersOf(services.written, volume);
+  const mounts = users.flatMap((user) => mountOf(user, volume) ?? []);
+  const isLocal = mounts.every(({ kind, isExternal }) => kind === 'local' && !isExternal);
+  const hasNoDisk = ['local', 'untouched'].includes(placed.get(volume)?.kind ?? '');
+  if (users.length < 2 || !isLocal || !hasNoDisk || isTemplate(volume)) return [];
+  const names = shortList(users.map(({ short }) => short));
+  return [`${volume} has no disk, so ${names} see each other's files only while they run on the same machine`];
+}
+
+/** So many new disks get their sum. */
+const MANY_DISKS = 4;
+
+function manyDisks(decided: Decided): readonly string[] {
+  const { services, facts } = decided;
+  const wishes = services.written.flatMap((service) =>
+    diskMounts(service, decided).flatMap((disk) => (disk.placed.kind === 'new' ? wishFor(service, disk) : [])),
+  );
+  const sizes = [...new Map(wishes.map(({ volume, sizeGiB }) => [volume, sizeGiB])).values()];
+  return sizes.length < MANY_DISKS ? [] : [sumWords(sizes, facts)];
+}
+
+/** The disks whose last mount the deployment removes. */
+function unusedDisks({ services, facts }: Decided): readonly string[] {
+  const before = services.running.filter((one) => isOfStack(one, services.stack));
+  return disksLeft(before, [...services.written, ...services.others], facts).map(({ words }) => words);
+}

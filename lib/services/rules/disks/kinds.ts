@@ -1,0 +1,103 @@
+import { age } from '../../../base/text/words.ts';
+import { type DiskWish, isVolumeName } from '../../../cluster/disks/labels.ts';
+import { isTemplate, mayLose, mountOf, wishOf } from '../../swarm/specs/mounts.ts';
+import { type DiskFound, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { type Services, usersOf, type Written } from './services.ts';
+
+/** What stands in the way, and what a person can do. Both are parts of a sentence. */
+export interface Trouble {
+  readonly found: string;
+  readonly remedy: string;
+}
+
+/** What a volume of a deployment is, before new disks have their homes. */
+export type VolumeKind =
+  /** It has a disk, or a service has asked for one. `sizeGiB` is `undefined` until a restore has made it. */
+  | { readonly kind: 'disk'; readonly home: string; readonly sizeGiB: number | undefined }
+  /** It has a disk that the controller doesn't know. */
+  | { readonly kind: 'found'; readonly disk: DiskFound }
+  /** It gets a disk if a home fits. */
+  | { readonly kind: 'new' }
+  /** Its data can be lost. */
+  | ({ readonly kind: 'local' } & Trouble)
+  /** Its data may be lost, or the user's own driver keeps it. */
+  | { readonly kind: 'untouched' }
+  | ({ readonly kind: 'refused' } & Trouble);
+
+export function keepCommand(volume: string): string {
+  return `\`everswarm volumes keep ${volume}\``;
+}
+
+/** For a shared volume whose service has more tasks than its home can take. */
+export function crowdedHome({ short, several }: Written): Trouble {
+  return { found: `is shared at one home, but ${short} ${several}`, remedy: 'one replica' };
+}
+
+export function kindOf(volume: string, services: Services, facts: VolumeFacts): VolumeKind {
+  const wish = services.running.flatMap((service) => wishOf(service, volume) ?? [])[0];
+  const recorded = recordedDisk(facts, volume);
+  const runsLocally = wish === undefined && services.running.some((one) => mountOf(one, volume)?.kind === 'local');
+  // Such a record is what a withdrawn copy leaves.
+  const isLeftOver = runsLocally && facts.records.get(volume)?.state === 'wanted' && !facts.orders.has(volume);
+  if (isBlocked(volume, facts) && usersOf(services.others, volume).length === 0) {
+    // It has no disk yet. So a file that no longer wants one ends the hold.
+    const kind = withoutDisk(volume, services, runsLocally);
+    if (kind.kind === 'untouched' || usersOf(services.written, volume).some(({ several }) => several)) return kind;
+  }
+  if (recorded !== undefined && !isLeftOver) return { kind: 'disk', home: recorded.home, sizeGiB: recorded.sizeGiB };
+  const unrecorded = runsLocally ? undefined : withoutRecord(volume, wish, facts);
+  return unrecorded ?? withoutDisk(volume, services, runsLocally);
+}
+
+/** Whether a machine's local volume keeps the controller from making the first disk. */
+function isBlocked(volume: string, { records, orders }: VolumeFacts): boolean {
+  const record = records.get(volume);
+  return record?.state === 'wanted' && (record.obstacle?.localOn ?? []).length > 0 && !orders.has(volume);
+}
+
+function withoutRecord(volume: string, wish: DiskWish | undefined, facts: VolumeFacts): VolumeKind | undefined {
+  const disks = facts.disks.filter((one) => one.volume === volume);
+  const [disk, ...more] = disks.filter(({ isCurrent }) => isCurrent);
+  if (disk !== undefined && more.length === 0) return { kind: 'found', disk };
+  const restore = `everswarm volumes restore ${volume}`;
+  const orEmpty = `or \`everswarm volumes delete ${volume}\` to begin without data`;
+  if (disks.length > 0) {
+    const list = disks.map((one) => diskInWords(one, facts)).join(' and ');
+    const found = `has the data of an earlier deployment on ${list}, and only you know which is right`;
+    return { kind: 'refused', found, remedy: `\`${restore} --disk ID\`, ${orEmpty}` };
+  }
+  const newest = facts.snapshots.find((one) => one.volume === volume);
+  if (newest !== undefined) {
+    const found = `has no disk, but a backup of ${age(facts.now - newest.takenAt)} ago, so it would start empty`;
+    return { kind: 'refused', found, remedy: `\`${restore}\`, ${orEmpty}` };
+  }
+  return wish && { kind: 'disk', home: wish.home, sizeGiB: wish.sizeGiB };
+}
+
+/** E.g. `vol-0ab1 (10 GiB, 3 d old)`. */
+export function diskInWords({ id, sizeGiB, createdAt }: DiskFound, { now }: Pick<VolumeFacts, 'now'>): string {
+  return `${id} (${sizeGiB} GiB${createdAt === undefined ? '' : `, ${age(now - createdAt)} old`})`;
+}
+
+function withoutDisk(volume: string, services: Services, runsLocally: boolean): VolumeKind {
+  const users = usersOf(services.written, volume);
+  const mounts = users.flatMap((user) => mountOf(user, volume) ?? []);
+  const isDisposable = users.every((user) => user.mounts.some((one) => one.volume === volume && mayLose(user, one)));
+  const hasOptions = usersOf([...users, ...services.running], volume).some(
+    (one) => mountOf(one, volume)?.kind === 'other',
+  );
+  if (mounts.some(({ kind }) => kind === 'disk')) return { kind: 'new' };
+  if (isDisposable || hasOptions) return { kind: 'untouched' };
+  const local = (found: string, remedy: string): VolumeKind => ({ kind: 'local', found, remedy });
+  const keep = keepCommand(volume);
+  if (isTemplate(volume)) return local('each task has its own', 'give each task a service and a volume of its own');
+  if (!isVolumeName(volume)) return local('its name is too short or too long for a disk', 'use 2 to 128 characters');
+  const crowded = users.find(({ several }) => several !== undefined);
+  if (crowded !== undefined && !runsLocally && mounts.some(({ isShared }) => isShared))
+    return { kind: 'refused', ...crowdedHome(crowded) };
+  if (crowded !== undefined) return local(`${crowded.short} ${crowded.several}`, `run one replica, then ${keep}`);
+  if (mounts.some(({ isExternal }) => isExternal))
+    return local('it is external, unless you gave it a driver or options', `run ${keep}`);
+  if (runsLocally || services.isReturn) return local('it began without a disk', `run ${keep}`);
+  return { kind: 'new' };
+}

@@ -1,0 +1,164 @@
+import { DRAINED_LABEL } from '../../../base/names.ts';
+import { DISK_LIMITS } from '../../../cluster/disks/labels.ts';
+import { diskInWords, keepCommand, kindOf, type Trouble, type VolumeKind } from './kinds.ts';
+import { mayLose, mountOf, type Outline, tiedVolumes, volumesOf } from '../../swarm/specs/mounts.ts';
+import { type Services, usersOf, type Written } from './services.ts';
+import { type DiskFound, type HomeNow, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { fittingHomes, followedVolume, type Need, runsImages, whyNoHome } from './fit.ts';
+
+/** What a deployment does with a volume. */
+export type Placed =
+  | Exclude<VolumeKind, { kind: 'new' | 'found' }>
+  | { readonly kind: 'new'; readonly home: string }
+  | { readonly kind: 'found'; readonly home: string; readonly disk: DiskFound };
+
+/** Decides for each volume of the Swarm's services whether it has a disk, and where. */
+export function placeVolumes(services: Services, facts: VolumeFacts): ReadonlyMap<string, Placed> {
+  const all = [...services.written, ...services.others];
+  const own = volumesOf(services.written);
+  const kinds = new Map<string, VolumeKind>();
+  for (const volume of new Set([...own, ...all.flatMap(tiesOf), ...facts.records.keys(), ...facts.orders.keys()])) {
+    const kind = kindOf(volume, services, facts);
+    if (own.includes(volume) || kind.kind === 'disk') kinds.set(volume, kind);
+  }
+  for (const volume of own) keepWithLocalData(volume, kinds, services);
+  const placed = new Map<string, Placed>();
+  for (const [volume, kind] of kinds) {
+    if (kind.kind !== 'new' && kind.kind !== 'found') placed.set(volume, kind);
+  }
+  const onDisk = (volume: string): boolean => ['disk', 'found', 'new'].includes(kinds.get(volume)?.kind ?? '');
+  const ties = all.map((service) => tiesOf(service).filter(onDisk));
+  for (const volume of own) {
+    if (placed.has(volume)) continue;
+    const group = new Map([...kinds].filter(([name]) => tiedVolumes(volume, ties).has(name)));
+    for (const [name, one] of placeGroup(group, { services, facts, placed })) placed.set(name, one);
+  }
+  return placed;
+}
+
+/** The volumes that a service mounts, and those that it follows by a constraint. */
+function tiesOf(service: Outline): readonly string[] {
+  return [...volumesOf([service]), ...service.constraints.flatMap((one) => followedVolume(one) ?? [])];
+}
+
+/** A running service would leave its local data behind if it went to the home of a new disk. */
+function keepWithLocalData(volume: string, kinds: Map<string, VolumeKind>, { written }: Services): void {
+  if (kinds.get(volume)?.kind !== 'new') return;
+  for (const user of usersOf(written, volume)) {
+    const other = leftBehind(user, kinds);
+    if (other === undefined) continue;
+    const found = `${user.short} must stay with its local volume ${other}`;
+    kinds.set(volume, { kind: 'local', found, remedy: `run ${keepCommand(other)} after this deployment` });
+  }
+}
+
+/** A volume with local data that a service uses now, and would lose at its first home. */
+export function leftBehind(user: Written, kinds: ReadonlyMap<string, { readonly kind: string }>): string | undefined {
+  const { before } = user;
+  if (before === undefined || before.mounts.some(({ kind }) => kind === 'disk')) return undefined;
+  return user.mounts.find(
+    (mount) => kinds.get(mount.volume)?.kind === 'local' && !mayLose(user, mount) && mountOf(before, mount.volume),
+  )?.volume;
+}
+
+interface SoFar {
+  readonly services: Services;
+  readonly facts: VolumeFacts;
+  readonly placed: ReadonlyMap<string, Placed>;
+}
+
+/** Gives one home to the new and found disks among volumes that belong together. */
+function placeGroup(group: ReadonlyMap<string, VolumeKind>, soFar: SoFar): readonly (readonly [string, Placed])[] {
+  const open = [...group].filter(([, { kind }]) => kind === 'new' || kind === 'found');
+  const home = homeFor(group, open.length, soFar);
+  return open.map(([volume, one]): [string, Placed] => {
+    if (one.kind !== 'found') {
+      if (typeof home === 'string') return [volume, { kind: 'new', home }];
+      // An earlier deployment gave it a disk, and this one returns to it.
+      const hadDisk = soFar.services.written.some((user) => mountOf(user, volume)?.kind === 'disk');
+      if (hadDisk)
+        return [volume, { kind: 'refused', found: `gets no disk: ${home.found}`, remedy: `a home: ${home.remedy}` }];
+      return [volume, { kind: 'local', found: home.found, remedy: `${home.remedy}, then run ${keepCommand(volume)}` }];
+    }
+    const at = one.disk.attachedAt ?? home;
+    if (typeof at === 'string') return [volume, { ...one, home: at }];
+    const found = `has the disk ${diskInWords(one.disk, soFar.facts)} in ${one.disk.zone}, but ${at.found}`;
+    return [
+      volume,
+      { kind: 'refused', found, remedy: `\`everswarm volumes restore ${volume} --to HOME\`, or ${at.remedy}` },
+    ];
+  });
+}
+
+function homeFor(group: ReadonlyMap<string, VolumeKind>, disks: number, soFar: SoFar): string | Trouble {
+  const { services, facts, placed } = soFar;
+  const kinds = [...group.values()];
+  const found = kinds.flatMap((one) => (one.kind === 'found' ? [one.disk] : []));
+  const fixed = new Set([
+    ...kinds.flatMap((one) => (one.kind === 'disk' ? [one.home] : [])),
+    ...found.flatMap(({ attachedAt }) => attachedAt ?? []),
+  ]);
+  if (fixed.size > 1) {
+    const remedy = 'bring their disks to one home with `everswarm volumes move`';
+    return { found: `its services have disks at ${[...fixed].join(' and ')}`, remedy };
+  }
+  const taken = [...placed].flatMap(([name, one]) =>
+    'home' in one ? one.home : (recordedDisk(facts, name)?.home ?? []),
+  );
+  if (taken.length + disks > DISK_LIMITS.inCluster) {
+    const remedy = 'delete a disk with `everswarm volumes delete`';
+    return { found: `a cluster has ${DISK_LIMITS.inCluster} disks at most`, remedy };
+  }
+  const isUser = (service: Outline): boolean => tiesOf(service).some((volume) => group.has(volume));
+  const need: Need = {
+    constraints: [...services.written, ...services.others].filter(isUser).flatMap(({ constraints }) => constraints),
+    architectures: services.written.filter(isUser).map(({ architectures }) => architectures),
+    disks,
+  };
+  const homes = facts.homes.filter(
+    ({ logicalId, zone }) => (fixed.size === 0 || fixed.has(logicalId)) && found.every((disk) => disk.zone === zone),
+  );
+  const fitting = fittingHomes(homes, need, taken);
+  if (fitting.length === 0) return whyNoHome(homes, need);
+  const home = workingHome(fitting, { need, isUser }, soFar);
+  // Data that exists must get its home, even if its task then waits.
+  return typeof home !== 'string' && fixed.size + found.length > 0 ? (fitting[0]?.logicalId ?? home) : home;
+}
+
+/** The best of these homes on which the tasks can run. With a disk at another one, they would wait forever. */
+function workingHome(
+  homes: readonly HomeNow[],
+  { need, isUser }: { readonly need: Need; readonly isUser: (one: Outline) => boolean },
+  soFar: SoFar,
+): string | Trouble {
+  const add = (workers: string): string => `add a group of ${workers} with \`logicalIds\` to the spec`;
+  const { nodes } = soFar.services;
+  const nodeOf = ({ instanceId = '' }: HomeNow) => nodes.get(instanceId);
+  const able = homes.filter((home) => runsImages(home, need, nodeOf(home)?.architecture));
+  if (able.length === 0) {
+    return { found: 'no home for its disk has a processor for the image', remedy: add('such workers') };
+  }
+  const roomy = able.filter((home) => hasRoom(home, isUser, soFar));
+  if (roomy.length === 0) {
+    const found = 'no home for its disk has room for the reservations of its services';
+    return { found, remedy: add('larger workers') };
+  }
+  // The controller ends its own drains. And if no machine takes tasks, they wait anyway.
+  const isWorthWaiting = (home: HomeNow): boolean =>
+    Object.hasOwn(nodeOf(home)?.labels ?? {}, DRAINED_LABEL) || [...nodes.values()].every((node) => !node.isActive);
+  const home = roomy.find((one) => nodeOf(one)?.isActive !== false) ?? roomy.find(isWorthWaiting);
+  const remedy = `activate one, or ${add('workers')}`;
+  return home?.logicalId ?? { found: 'a person has drained or paused each home for its disk', remedy };
+}
+
+/** Whether a home has what these services reserve, beside those that the deployment already sends there. */
+function hasRoom({ instanceId = '', logicalId }: HomeNow, isUser: (one: Outline) => boolean, soFar: SoFar): boolean {
+  const { services, placed } = soFar;
+  const isThere = (one: Placed | undefined): boolean => one !== undefined && 'home' in one && one.home === logicalId;
+  const coming = services.written.filter((one) => isUser(one) || tiesOf(one).some((name) => isThere(placed.get(name))));
+  const free = services.nodes.get(instanceId);
+  return (['cpus', 'memory'] as const).every((what) => {
+    const needed = coming.reduce((sum, { reserves }) => sum + reserves[what], 0);
+    return free === undefined || needed === 0 || needed <= free[what];
+  });
+}

@@ -1,0 +1,112 @@
+import { VOLUME_LABELS } from '../../../base/names.ts';
+import { diskLabel } from '../../../cluster/disks/labels.ts';
+import { STEP_LABEL } from '../../compose/mounts/labels.ts';
+import type { ServiceProblem } from '../adjust-specs.ts';
+import { shortName } from '../../docker/service-spec.ts';
+import { crowdedHome, keepCommand, type Trouble } from './kinds.ts';
+import { mountOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
+import { isOfStack, type Services, type Written } from './services.ts';
+import { uploadsHint } from '../../swarm/specs/sharing.ts';
+import type { VolumeFacts } from '../../model/volume-facts.ts';
+import { followedVolume, unmetConstraint } from './fit.ts';
+import { leftBehind, type Placed } from './place.ts';
+
+/** All that is decided about the volumes of a deployment. */
+export interface Decided {
+  readonly services: Services;
+  readonly facts: VolumeFacts;
+  readonly placed: ReadonlyMap<string, Placed>;
+}
+
+/** A service's mount of a volume that has a disk or gets one. */
+export type DiskMount = VolumeMount & { readonly placed: Extract<Placed, { home: string }> };
+
+export function diskMounts({ mounts }: Written, { placed: all }: Decided): readonly DiskMount[] {
+  return mounts.flatMap((mount) => {
+    const placed = all.get(mount.volume);
+    return placed !== undefined && 'home' in placed ? [{ ...mount, placed }] : [];
+  });
+}
+
+/** What would start a service without its data, or never, or beside another one on its disk. */
+export function refusalsOf(service: Written, decided: Decided): readonly ServiceProblem[] {
+  const disks = diskMounts(service, decided);
+  const troubleOf = (mount: VolumeMount): Trouble | undefined => {
+    const placed = decided.placed.get(mount.volume);
+    if (placed?.kind === 'refused') return placed;
+    const disk = disks.find(({ index }) => index === mount.index);
+    if (disk === undefined) return undefined;
+    return leavesDisk(service, disk) ?? missesHome(service, disk, decided) ?? joinsOrphan(service, disk, decided);
+  };
+  return service.mounts.flatMap((mount) => {
+    const trouble = troubleOf(mount);
+    if (trouble === undefined) return [];
+    return [{ path: ['volumes', mount.index], value: mount.volume, found: trouble.found, remedy: trouble.remedy }];
+  });
+}
+
+function leavesDisk(service: Written, disk: DiskMount): Trouble | undefined {
+  const [{ short, several }, { volume, kind, isDisposable, isShared }] = [service, disk];
+  const giveUp = `To give up the data, remove the service, and run \`everswarm volumes delete ${volume}\``;
+  if (several !== undefined) {
+    if (isShared) return crowdedHome(service);
+    const remedy = `one replica${uploadsHint(service, disk)}. ${giveUp}`;
+    return { found: `has a disk, which serves one task, but ${short} ${several}`, remedy };
+  }
+  if (kind === 'other') {
+    return {
+      found: 'has a disk, so it can have no other driver',
+      remedy: `no \`driver\` or \`driver_opts\`. ${giveUp}`,
+    };
+  }
+  if (!isDisposable) return undefined;
+  const { key, value } = VOLUME_LABELS.disposable;
+  return { found: `has a disk, so it can't become ${value}`, remedy: `the volume without the label ${key}. ${giveUp}` };
+}
+
+function missesHome(service: Written, disk: DiskMount, decided: Decided): Trouble | undefined {
+  const { short, constraints, before } = service;
+  const { volume, placed } = disk;
+  const move = `\`everswarm volumes move ${volume} HOME\` first`;
+  const left = leftBehind(service, decided.placed);
+  if (left !== undefined) {
+    const found = `would take ${short} to ${placed.home}, away from the data in its local volume ${left}`;
+    return { found, remedy: `${keepCommand(left)} first` };
+  }
+  // What runs already is not refused, e.g. between the moves of two disks.
+  const isNew = before === undefined || mountOf(before, volume)?.kind !== 'disk';
+  const apart = diskMounts(service, decided).find((other) => other.placed.home !== placed.home);
+  if (isNew && apart !== undefined) {
+    const found = `is at ${placed.home}, but ${short} also needs ${apart.volume} at ${apart.placed.home}`;
+    return { found, remedy: move.replace('HOME', apart.placed.home) };
+  }
+  const home = decided.facts.homes.find(({ logicalId }) => logicalId === placed.home);
+  const added = constraints.filter((one) => isNew || !before.constraints.includes(one));
+  const against = added.find(
+    (one) => followedVolume(one) !== volume && one.split(/[=!]/)[0]?.trim() === `node.labels.${diskLabel(volume)}`,
+  );
+  const unmet = against ?? (home && unmetConstraint(added, home));
+  if (unmet === undefined) return undefined;
+  const found = `has its disk at ${placed.home}, which doesn't meet the constraint ${unmet} of ${short}`;
+  return { found, remedy: `constraints that its group in the spec meets, or ${move}` };
+}
+
+/** A service with a new name would start while the old one still writes. Even `--prune` doesn't wait for its task. */
+function joinsOrphan(
+  { short, before, labels, shares }: Written,
+  disk: DiskMount,
+  { services }: Decided,
+): Trouble | undefined {
+  if (before !== undefined || shares || disk.isReadOnly || labels[STEP_LABEL] !== undefined) return undefined;
+  const { stack, running, written } = services;
+  const orphan = running.find((one) => {
+    const mount = mountOf(one, disk.volume);
+    const isGone = isOfStack(one, stack) && !written.some(({ name }) => name === one.name);
+    return isGone && mount?.target === disk.target && !mount.isReadOnly;
+  });
+  if (orphan === undefined) return undefined;
+  const old = shortName(orphan.name, stack);
+  const found = `is in use by ${old}, which is not in the files, and ${short} would write beside it`;
+  const host = `If it files its data under its host name, as RabbitMQ does, give it the \`hostname\` that ${old} has`;
+  return { found, remedy: `\`everswarm docker -- service rm ${orphan.name}\` first, and let its task end. ${host}` };
+}

@@ -1,0 +1,96 @@
+import { STACK_LABEL } from '../../../base/names.ts';
+import type { Surroundings } from '../adjust-specs.ts';
+import type { NodeFacts } from '../../swarm/answers.ts';
+import { nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { knownOutline, mountOf, type Outline, outlineOf } from '../../swarm/specs/mounts.ts';
+import { chooseLockPorts, lockPortOf, ownUdpPorts } from '../../swarm/specs/lock-port.ts';
+import { dissentOf, isSharing, mayShare, whyCrowded } from '../../swarm/specs/sharing.ts';
+
+/** In billionths of a processor, and in bytes. */
+export type Resources = Pick<NodeFacts, 'cpus' | 'memory'>;
+
+/** A service that the deployment writes. */
+export interface Written extends Outline {
+  /** The name without the stack's. */
+  readonly short: string;
+  /** As it runs now. */
+  readonly before: Outline | undefined;
+  /** Several of its tasks may use its disks at once. */
+  readonly shares: boolean;
+  /** From `whyCrowded`. */
+  readonly several: string | undefined;
+  readonly architectures: readonly string[];
+  /** What its tasks will take from a machine. Those of a running service have it already. */
+  readonly reserves: Resources;
+}
+
+/** All services of the Swarm, before and after a deployment. */
+export interface Services {
+  readonly stack: string;
+  readonly written: readonly Written[];
+  /** All that run now. */
+  readonly running: readonly Outline[];
+  /** Those that run, and that the deployment neither writes nor removes. */
+  readonly others: readonly Outline[];
+  /** True if the stack returns to its previous deployment. */
+  readonly isReturn: boolean;
+  /** The port that a written service needs if it has a disk, by its full name. */
+  readonly lockPortFor: (name: string) => number;
+  /** By instance id. */
+  readonly nodes: ReadonlyMap<string, NodeFacts>;
+}
+
+export function servicesOf({ stack, planned, known, options, tree, nodes = [] }: Surroundings): Services {
+  const outlines = planned.map(({ spec }) => outlineOf(spec));
+  const left = known.services.map(knownOutline).filter(({ name }) => !outlines.some((one) => one.name === name));
+  const others = left.filter((one) => !(options.prune && isOfStack(one, stack)));
+  // A rollback leaves the services that ran once as they are.
+  const rivals = others.filter((one) => tree !== undefined || !isOfStack(one, stack));
+  const written = planned.map(({ name, spec, current }) => {
+    const own = outlineOf(spec);
+    // An unchanged file restarts nothing, even if another stack has joined since.
+    const veto = dissentOf(own, isSharing(current) ? outlines : [...outlines, ...rivals]);
+    return {
+      ...own,
+      short: name,
+      before: current && outlineOf(current),
+      shares: mayShare(own) && veto === undefined,
+      several: whyCrowded(spec, veto),
+      reserves: reservedBy(current === undefined ? spec : {}),
+      architectures: spec.TaskTemplate?.Placement?.Platforms?.map(({ Architecture }) => Architecture ?? '') ?? [],
+    };
+  });
+  return {
+    stack,
+    written,
+    running: [...written.flatMap(({ before }) => before ?? []), ...left],
+    others,
+    isReturn: tree === undefined,
+    lockPortFor: lockPortsOf(planned, known),
+    nodes: new Map(nodes.map((node) => [node.hostname, node])),
+  };
+}
+
+function lockPortsOf(planned: Surroundings['planned'], { ports }: Surroundings['known']): Services['lockPortFor'] {
+  const present = new Map(planned.map(({ spec, current }) => [nameOf({ Spec: spec }), lockPortOf(current)]));
+  const others = ports.filter(
+    ({ service, protocol, published }) => protocol === 'udp' && present.get(service) !== published,
+  );
+  const taken = [...others.map(({ published }) => published), ...planned.flatMap(({ spec }) => ownUdpPorts(spec))];
+  return chooseLockPorts(present, taken);
+}
+
+function reservedBy(spec: ServiceSpec): Resources {
+  const { NanoCPUs, MemoryBytes } = spec.TaskTemplate?.Resources?.Reservations ?? {};
+  const tasks = spec.Mode?.Replicated?.Replicas || 1;
+  return { cpus: tasks * (NanoCPUs ?? 0), memory: tasks * (MemoryBytes ?? 0) };
+}
+
+export function isOfStack({ labels }: Pick<Outline, 'labels'>, stack: string): boolean {
+  return labels[STACK_LABEL] === stack;
+}
+
+/** Those that mount the volume. */
+export function usersOf<T extends Outline>(services: readonly T[], volume: string): readonly T[] {
+  return services.filter((service) => mountOf(service, volume) !== undefined);
+}

@@ -1,0 +1,109 @@
+import { REPLICA_LABELS, SCALES_AT_HOME_LABEL, SERVICE_LABELS, VOLUME_LABELS } from '../../../base/names.ts';
+import { type DiskWish, diskConstraint, diskLabel, wishText } from '../../../cluster/disks/labels.ts';
+import {
+  CONSTRAINTS,
+  constraintsOf,
+  MOUNTS,
+  type Mount,
+  mountsOf,
+  type ServiceSpec,
+  withValue,
+} from '../../docker/service-spec.ts';
+import { deviceOf } from '../../swarm/specs/mounts.ts';
+import { followedVolume } from './fit.ts';
+import { lockPortOf, withLock, withoutLock } from '../../swarm/specs/lock-port.ts';
+
+interface Overridden {
+  readonly spec: ServiceSpec;
+  /** What was overridden. */
+  readonly notes: readonly string[];
+}
+
+/**
+ * A service's spec in which these volumes are disks. It changes nothing in its own result.
+ * @param lockPort `undefined`: several tasks may use them at once
+ */
+export function withDisks(given: ServiceSpec, wishes: readonly DiskWish[], lockPort: number | undefined): Overridden {
+  const volumes = wishes.map(({ volume }) => volume);
+  const own = constraintsOf(given).filter((one) => !volumes.includes(followedVolume(one) ?? ''));
+  const constraints = [...own, ...volumes.toSorted().map(diskConstraint)];
+  let spec = mapVolumeMounts(given, (mount, volume) => (volumes.includes(volume) ? asDisk(mount, volume) : mount));
+  spec = withValue(spec, CONSTRAINTS, constraints);
+  for (const wish of wishes) spec = withValue(spec, ['Labels', diskLabel(wish.volume)], wishText(wish));
+  const guarded = lockPort === undefined ? forSeveralTasks(spec) : forOneTask(spec, lockPort);
+  const overridden = withOverrides(guarded.spec);
+  return { spec: overridden.spec, notes: [...guarded.notes, ...overridden.notes] };
+}
+
+const MAX_REPLICAS = ['TaskTemplate', 'Placement', 'MaxReplicas'] as const;
+const SCALES_AT_HOME = ['Labels', SCALES_AT_HOME_LABEL] as const;
+
+/** Safety 22: no two tasks of the service use its disks together. */
+function forOneTask(given: ServiceSpec, lockPort: number): Overridden {
+  // Then `docker service scale` starts no second task.
+  let spec = withLock(withValue(withValue(given, MAX_REPLICAS, 1), SCALES_AT_HOME, undefined), lockPort);
+  const notes: string[] = [];
+  for (const kind of ['Update', 'Rollback'] as const) {
+    if (spec[`${kind}Config`]?.Order !== 'start-first') continue;
+    spec = withValue(spec, [`${kind}Config`, 'Order'], 'stop-first');
+    const why = 'because two tasks must not write to one disk';
+    notes.push(`${kind.toLowerCase()}_config.order is stop-first instead of start-first, ${why}`);
+  }
+  return { spec, notes };
+}
+
+/** The spec of an earlier deployment may have a lock, with the limit that comes with it. */
+function forSeveralTasks(given: ServiceSpec): Overridden {
+  const spec = lockPortOf(given) === undefined ? given : withValue(withoutLock(given), MAX_REPLICAS, undefined);
+  const followsCpu = spec.Labels?.[REPLICA_LABELS.range] !== undefined;
+  return { spec: withValue(spec, SCALES_AT_HOME, followsCpu ? 'true' : undefined), notes: [] };
+}
+
+/** Overrides the settings that a service with a disk can't have. */
+function withOverrides(given: ServiceSpec): Overridden {
+  let spec = given;
+  const notes: string[] = [];
+  if (spec.TaskTemplate?.RestartPolicy?.MaxAttempts) {
+    spec = withValue(spec, ['TaskTemplate', 'RestartPolicy', 'MaxAttempts'], undefined);
+    notes.push('restart_policy.max_attempts is ignored, because the task must try until its disk is back');
+  }
+  for (const { key } of Object.values(SERVICE_LABELS)) {
+    if (spec.Labels?.[key] === undefined) continue;
+    spec = withValue(spec, ['Labels', key], undefined);
+    notes.push(`the label ${key} is ignored, because the task stays with its disk`);
+  }
+  return { spec, notes };
+}
+
+/** Only the user knows whether the task is a migration, which must not start again. So the condition stays. */
+export function restartNotes(spec: ServiceSpec): readonly string[] {
+  const condition = spec.TaskTemplate?.RestartPolicy?.Condition || 'any';
+  if (condition === 'any' || typeof spec.Mode?.ReplicatedJob?.MaxConcurrent === 'number') return [];
+  const when = condition === 'none' ? 'ends' : 'ends with exit code 0';
+  return [
+    `with restart_policy.condition ${condition}, a task that ${when} when its home shuts down doesn't come back; ` +
+      'a server needs condition any',
+  ];
+}
+
+const SIZE_LABEL = ['VolumeOptions', 'Labels', VOLUME_LABELS.size] as const;
+
+function asDisk(mount: Mount, volume: string): Mount {
+  const driver = { Name: 'local', Options: { type: 'ext4', device: deviceOf(volume) } };
+  // The wish has the size. In the mount, a new one would restart the task.
+  return withValue(withValue(mount, SIZE_LABEL, undefined), ['VolumeOptions', 'DriverConfig'], driver);
+}
+
+/** Leaves the sizes in the mounts as they run, because a restart can take a task away from its local volume. */
+export function withRunningSizes(spec: ServiceSpec, current: ServiceSpec | undefined): ServiceSpec {
+  return mapVolumeMounts(spec, (mount, volume) => {
+    const running = mountsOf(current).find((one) => one.Source === volume);
+    const size = running?.VolumeOptions?.Labels?.[VOLUME_LABELS.size];
+    return running === undefined ? mount : withValue(mount, SIZE_LABEL, size);
+  });
+}
+
+function mapVolumeMounts(spec: ServiceSpec, change: (mount: Mount, volume: string) => Mount): ServiceSpec {
+  const mounts = mountsOf(spec).map((mount) => (mount.Type === 'volume' ? change(mount, mount.Source ?? '') : mount));
+  return mounts.length === 0 ? spec : withValue(spec, MOUNTS, mounts);
+}

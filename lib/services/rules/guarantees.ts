@@ -1,0 +1,133 @@
+/**
+ * The rules that every plan of `deploy` and `rollback` passes, in their order. They are pure. Each one can change a
+ * service's spec, add a line or a warning to the plan, or refuse the deployment. `planOf` is their only caller, and both
+ * commands write only the changes of a plan.
+ *
+ * "Safety" names the guarantees in docs/reliability.md. Five other places complete them:
+ * - `applyPlan` writes only what the person has approved, also when it must plan again.
+ * - `judge` fails the deployment if Swarm kills a first task on a new disk (Safety 33).
+ * - `lookAgain` asks about an image after the first start, if no engine had it before (Safety 30).
+ * - `restoreData` stops the newer code before the older data returns (Safety 35).
+ * - `withSecrets` reads the store of a stack that has a record, or stops (Safety 36).
+ */
+
+import { judgeEnd } from './data/before-end.ts';
+import { type Change, changeOf } from './change.ts';
+import { addDefaults, keepDefaults } from './start/disk-defaults.ts';
+import { keepDisks } from './data/keep-disks.ts';
+import { judgeNewDisks } from './data/new-disks.ts';
+import { oneWriter } from './data/one-writer.ts';
+import { sameProject } from './data/same-project.ts';
+import { keepSkipped, noteSkipped } from './data/skipped.ts';
+import { needsSecondLook } from './data/where-data-is.ts';
+import { adjustFolders } from './disks/mounted-folders.ts';
+import { adjustVolumes } from './disks/adjust-disks.ts';
+import { boundLastTask } from './shared/end-sharing.ts';
+import { judgeSharing } from './shared/judge-sharing.ts';
+import { keepUnnamed } from './unnamed/keep-unnamed.ts';
+import { checkJobs } from './settings/check-jobs.ts';
+import { adjustAdditions } from './settings/adjust-additions.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from './adjust-specs.ts';
+import { recordReading } from './settings/adjust-variables.ts';
+import { keepPublishedPorts } from './settings/keep-ports.ts';
+import { keepValues } from './settings/keep-values.ts';
+import { checkVersions } from './updates/check-versions.ts';
+import { checkIdentity } from './updates/check-engine.ts';
+import { checkProcessor } from './updates/check-images.ts';
+import { safeUpdates } from './updates/safe-updates.ts';
+import type { Situation } from './situation.ts';
+import { tryAgain } from './updates/try-again.ts';
+import { addEarlyChecks, keepEarlyChecks } from './start/early-checks.ts';
+import { answerOwnName, keepOwnName } from './start/own-name.ts';
+import { runOnce } from './settings/run-once.ts';
+import { checkScaling, keepNumber } from './settings/keep-number.ts';
+import { makeRoom } from './updates/make-room.ts';
+import { checkRoleMachines, giveRole } from './settings/give-role.ts';
+import type { Service, ServiceSpec } from '../docker/service-spec.ts';
+
+/** What the files mean for this cluster. The later rules judge the result. */
+const MEANING: readonly Adjustment[] = [
+  keepUnnamed, // Safety 30: the data of a new service gets a disk
+  keepNumber,
+  keepPublishedPorts,
+  adjustFolders,
+  adjustVolumes, // A service with a disk has one task, unless its volumes are shared
+  boundLastTask,
+  runOnce,
+  checkScaling,
+  recordReading,
+  giveRole,
+  keepValues,
+  sameProject, // Safety 29: a folder's name doesn't replace another project
+];
+
+/** An unchanged file restarts nothing. So a service keeps what it has got, before any rule compares two specs. */
+const UNCHANGED: readonly Adjustment[] = [keepDefaults, keepEarlyChecks, keepOwnName, keepSkipped];
+
+const DISKS: readonly Adjustment[] = [
+  keepDisks, // Safety 28: a running service keeps its disk
+  oneWriter, // Safety 29: two stacks don't write to one disk
+  judgeNewDisks, // Safety 32: a new disk starts as the plan says
+];
+
+type TaskRule = (service: PlannedService, change: Change, around: Surroundings) => Adjusted;
+
+/** These must know whether tasks end, so they follow every rule that can cause this. */
+const TASKS: readonly TaskRule[] = [
+  addDefaults, // Safety 33, 34: a service with a disk gets time to start, and one host name
+  addEarlyChecks,
+  answerOwnName,
+  noteSkipped,
+  (service, _, around) => ({ needsSecondLook: needsSecondLook(service, around) }), // Safety 30
+  keepData, // Safety 31: no task ends with data that has no disk
+  judgeSharing,
+];
+
+/**
+ * @param asked what Docker made of the files
+ * @param running the services that the stack has now
+ */
+export function rulesOf(
+  situation: Situation,
+  asked: readonly PlannedService[],
+  running: readonly Service[],
+): readonly Adjustment[] {
+  const withChange =
+    (rule: TaskRule): Adjustment =>
+    (service, around) =>
+      rule(service, changeOf(service, around, { ...situation, asked }), around);
+  return [
+    ...MEANING,
+    ...UNCHANGED,
+    ...DISKS.map(untilApproved),
+    adjustAdditions,
+    checkVersions,
+    checkJobs,
+    checkRoleMachines,
+    tryAgain(situation),
+    makeRoom(situation, running),
+    ...TASKS.map(withChange),
+    // The spec is complete, so these can tell how Swarm should replace the tasks, and whether it can.
+    safeUpdates(situation),
+    checkIdentity,
+    checkProcessor(situation),
+  ];
+}
+
+/** The rest of an approved plan was judged as a whole. */
+function untilApproved(rule: Adjustment): Adjustment {
+  return (service, around) => (around.options.approved === undefined ? rule(service, around) : {});
+}
+
+function keepData({ name, spec, current }: PlannedService, change: Change, around: Surroundings): Adjusted {
+  if (current === undefined || around.options.approved !== undefined) return {};
+  const verdict = judgeEnd({ name, spec, current }, change, around);
+  return { ...verdict, risks: verdict.warnings ?? [] };
+}
+
+/** Safety 31 for a service that `--prune` removes. */
+export function judgeRemoval(name: string, current: ServiceSpec, around: Surroundings): Adjusted {
+  const tasks = around.options.approved === undefined ? (around.evidence?.tasks.get(name) ?? []) : [];
+  const change = { asked: current, image: undefined, tasks, getsTasks: false, endsTasks: true, rollsBack: false };
+  return judgeEnd({ name, current, spec: undefined }, change, around);
+}

@@ -1,0 +1,125 @@
+import { LOGICAL_ID_LABEL } from '../../base/names.ts';
+import { diskLabel } from '../../cluster/disks/labels.ts';
+import { factsOfNext, isAllowed } from '../../controller/plan/services/constraints.ts';
+import { isFreeOfWorkloads, machineCount, mostMachines } from '../../spec/groups/groups.ts';
+import type { ClusterSpec, GroupSpec } from '../../spec/spec.ts';
+import { outlineOf, wishOf } from '../swarm/specs/mounts.ts';
+import { followedVolume } from './disks/fit.ts';
+import type { NodeFacts } from '../swarm/answers.ts';
+import { constraintsOf, type ServiceSpec } from '../docker/service-spec.ts';
+import { replicasOf } from '../swarm/specs/compare-specs.ts';
+
+/** Keys of constraints whose value a machine gets only when it runs. */
+const LATER = /^\s*node\.(ip\b|labels\.zone\b)/i;
+const ONE_NODE = /^\s*node\.(id|hostname)\s*/i;
+
+function constraintsNow(spec: ServiceSpec): readonly string[] {
+  // A node gets the label of a new disk only after the deployment.
+  return constraintsOf(spec).filter((one) => followedVolume(one) === undefined);
+}
+
+/** Whether a disk keeps all its tasks on one machine. */
+export function hasHome(spec: ServiceSpec): boolean {
+  return constraintsOf(spec).some((one) => followedVolume(one) !== undefined);
+}
+
+/** The home has the label of the disk. Before that, the service's wish names it. */
+function nodesAtHome(spec: ServiceSpec, nodes: readonly NodeFacts[]): readonly NodeFacts[] {
+  const [volume] = constraintsOf(spec).flatMap((one) => followedVolume(one) ?? []);
+  if (volume === undefined) return nodes;
+  const labelled = nodes.filter(({ labels }) => Object.hasOwn(labels, diskLabel(volume)));
+  const home = wishOf(outlineOf(spec), volume)?.home;
+  return labelled.length > 0 ? labelled : nodes.filter(({ engineLabels }) => engineLabels[LOGICAL_ID_LABEL] === home);
+}
+
+/** The nodes that take tasks and meet a service's constraints. Some may be down. */
+export function eligibleNodes(spec: ServiceSpec, nodes: readonly NodeFacts[]): readonly NodeFacts[] {
+  // Swarm ignores the case of a key, but not that of a label's name.
+  const constraints = constraintsNow(spec)
+    .map((one) => one.replace(/^\s*(\w+\.labels\.|[\w.]+)/i, (key) => key.toLowerCase()))
+    .filter((one) => !/^\s*node\.ip\b/.test(one));
+  const keys = constraints.map((one) => one.split(/==|!=/, 1)[0]?.trim() ?? '');
+  return nodes.filter(({ id, hostname, role, labels, engineLabels, architecture, isActive }) => {
+    const facts = new Map<string, string>([
+      ...keys.map((key) => [key, ''] as const),
+      ['node.id', id],
+      ['node.hostname', hostname],
+      ['node.role', role],
+      ['node.platform.os', 'linux'],
+      ['node.platform.arch', architecture],
+      ...Object.entries(labels).map(([name, value]) => [`node.labels.${name}`, value] as const),
+      ...Object.entries(engineLabels).map(([name, value]) => [`engine.labels.${name}`, value] as const),
+    ]);
+    return isActive && isAllowed(constraints, facts);
+  });
+}
+
+/** The groups whose next machine may meet a service's constraints, by name. */
+export function eligibleGroups(spec: ServiceSpec, cluster: ClusterSpec | undefined): readonly [string, GroupSpec][] {
+  const all = constraintsNow(spec);
+  if (cluster === undefined || all.some((one) => ONE_NODE.test(one) && one.includes('=='))) return [];
+  const constraints = all.filter((one) => !LATER.test(one) && !ONE_NODE.test(one));
+  return Object.entries(cluster.groups).filter(([, group]) => {
+    const role = /^swarm-(manager|worker)$/.exec(group.flavor)?.[1];
+    if (role === undefined || mostMachines(group) === 0 || isFreeOfWorkloads(cluster, group)) return false;
+    return isAllowed(constraints, new Map([...factsOfNext(group), ['node.role', role]]));
+  });
+}
+
+export interface RoomQuestion {
+  readonly spec: ServiceSpec;
+  /** Whether its tasks are still to come. */
+  readonly isNew: boolean;
+  /** Other new services, whose tasks need room, too. */
+  readonly others: readonly ServiceSpec[];
+  readonly nodes: readonly NodeFacts[];
+  readonly cluster: ClusterSpec | undefined;
+}
+
+/** Whether Swarm can start one more task of a service beside those that it should have. */
+export function hasRoomForAnother({ spec, isNew, others, nodes, cluster }: RoomQuestion): boolean {
+  const { cpus, memory, most } = needsOf(spec);
+  if (cpus === 0 && memory === 0 && most === Infinity) return true;
+  const free = nodes.filter(({ isReady }) => isReady).map((node): Free => ({ ...node }));
+  for (const other of others) place(other, free, replicasOf(other));
+  const replicas = replicasOf(spec);
+  if (replicas === undefined) {
+    const rounds = isNew ? 2 : 1;
+    return Array.from({ length: rounds }, () => place(spec, free, undefined)).every(Boolean);
+  }
+  const groups = hasHome(spec) ? [] : eligibleGroups(spec, cluster);
+  if (groups.some(([, group]) => mostMachines(group) > machineCount(group))) return true;
+  return (
+    eligibleNodes(spec, nodesAtHome(spec, free)).length * most > replicas && place(spec, free, isNew ? replicas + 1 : 1)
+  );
+}
+
+type Free = { -readonly [K in keyof NodeFacts]: NodeFacts[K] };
+
+function needsOf(spec: ServiceSpec) {
+  const { Resources, Placement } = spec.TaskTemplate ?? {};
+  const { NanoCPUs, MemoryBytes } = Resources?.Reservations ?? {};
+  return { cpus: NanoCPUs ?? 0, memory: MemoryBytes ?? 0, most: Placement?.MaxReplicas || Infinity };
+}
+
+/**
+ * Spreads tasks over the nodes, and takes their reservations from them.
+ * @param count `undefined`: one on each node
+ * @returns whether all found a place
+ */
+function place(spec: ServiceSpec, nodes: readonly Free[], count: number | undefined): boolean {
+  const { cpus, memory, most } = needsOf(spec);
+  if (cpus === 0 && memory === 0) return true;
+  const eligible: readonly Free[] = eligibleNodes(spec, nodesAtHome(spec, nodes));
+  let left = count ?? eligible.length;
+  for (let round = 0; left > 0 && round < (count === undefined ? 1 : most); round++) {
+    const fitting = eligible.filter((node) => node.cpus >= cpus && node.memory >= memory).slice(0, left);
+    if (fitting.length === 0) break;
+    for (const node of fitting) {
+      node.cpus -= cpus;
+      node.memory -= memory;
+    }
+    left -= fitting.length;
+  }
+  return left === 0;
+}

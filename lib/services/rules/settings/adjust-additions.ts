@@ -1,0 +1,137 @@
+import { TRANSLATED_LABEL } from '../../../base/names.ts';
+import { ONCE_REFUSED } from '../../compose/fates/table.ts';
+import type { Addition } from '../../compose/results.ts';
+import {
+  CONTAINER,
+  containerOf,
+  MOUNTS,
+  mountsOf,
+  networksOf,
+  PORTS,
+  type ServiceSpec,
+  withValue,
+} from '../../docker/service-spec.ts';
+import { compareSpecs, onlyTemplate } from '../../swarm/specs/compare-specs.ts';
+import type { Adjustment, Surroundings } from '../adjust-specs.ts';
+
+const NETWORKS = ['TaskTemplate', 'Networks'] as const;
+const MARK = ['Labels', TRANSLATED_LABEL] as const;
+const AT_ONCE = `the label \`${TRANSLATED_LABEL}: "true"\` under \`deploy.labels\``;
+
+/**
+ * Adds what Docker's command line can't say. A service without the mark was deployed when these fields were ignored.
+ * It gets them when its tasks are replaced anyway, so that an unchanged file restarts nothing.
+ */
+export const adjustAdditions: Adjustment = (service, surroundings) => {
+  const { name, spec, current } = service;
+  const isolates = surroundings.results?.additions?.some((one) => one.service === name && one.kind === 'no network');
+  const isAsked = spec.Labels?.[TRANSLATED_LABEL] !== undefined;
+  if (!isolates || current === undefined || hasSame(onlyNetworks, [current, spec], surroundings)) {
+    return withAdditions(service, surroundings);
+  }
+  // The mark of a running service says nothing here: versions that set it still ignored `network_mode: none`.
+  const held = withAdditions({ ...service, spec: withNetworksOf(current, spec) }, surroundings);
+  if (!isAsked && hasSame(onlyTemplate, [current, held.spec ?? spec], surroundings)) {
+    const found = `${name} still reaches the internet, and follows \`network_mode: none\` only from its next change`;
+    return { ...held, warnings: [`${found}. To restart it for that now, add ${AT_ONCE}`] };
+  }
+  const whole = withAdditions(service, surroundings);
+  return { ...whole, lines: [...(whole.lines ?? []), 'now follows `network_mode: none`'] };
+};
+
+const withAdditions: Adjustment = ({ name, spec, current }, surroundings) => {
+  const { results, engine } = surroundings;
+  if (results === undefined) return {};
+  const all = (results.additions ?? []).filter(({ service }) => service === name);
+  const release = Number.parseInt(engine?.version ?? '', 10);
+  const tooNew = all.filter((one) => one.kind === 'setting' && one.since > release);
+  const own = all.filter((one) => !tooNew.includes(one));
+  const notes = tooNew.map(
+    ({ field }) => `${name}: a part of \`${field}\` is left out, because Docker ${release} lacks it`,
+  );
+  const whole = own.reduce(withAddition, spec);
+  const marked = withValue(whole, MARK, 'true');
+  const wantsHost = own.some(({ kind }) => kind === 'host network');
+  if (current === undefined || [current, spec].some((one) => one.Labels?.[TRANSLATED_LABEL] !== undefined)) {
+    const isNew = wantsHost && (current === undefined || !hasSame(onlyNetworks, [current, whole], surroundings));
+    return { spec: marked, notes, warnings: isNew ? [hostWarning(name)] : [] };
+  }
+  // In its machine's network, the other services would no longer find it.
+  const safe = wantsHost ? withNetworksOf(current, whole) : marked;
+  if (wantsHost) notes.push(`${name} keeps its networks and ports. To follow \`network_mode\`, add ${AT_ONCE}`);
+  const ignored = own.filter((one) => wasIgnored(one, current));
+  if (ignored.length === 0 || hasSame(onlyTemplate, [current, safe], surroundings)) return { spec: safe, notes };
+  const former = withValue(ignored.reduce(withoutAddition, safe), MARK, undefined);
+  const fields = [...new Set(ignored.map(({ field }) => `\`${field}\``))].join(', ');
+  if (!hasSame(onlyTemplate, [current, former], surroundings)) {
+    return { spec: safe, notes, lines: [`now follows ${fields}`] };
+  }
+  const note = `${name} follows ${fields} only from its next change. To restart it for that now, add ${AT_ONCE}`;
+  return { spec: former, notes: [...notes, note] };
+};
+
+function wasIgnored(addition: Addition, current: ServiceSpec): boolean {
+  // Newer releases of Docker understand both spellings.
+  if (addition.kind === 'host') return !containerOf(current).Hosts?.includes(addition.entry);
+  return !['host network', 'no network'].includes(addition.kind) && !ONCE_REFUSED.has(`services.*.${addition.field}`);
+}
+
+function hostWarning(name: string): string {
+  return `${name} uses its machine's network: it reaches the machine's AWS credentials, and no service by its name`;
+}
+
+const onlyNetworks = (spec: ServiceSpec): ServiceSpec => ({ TaskTemplate: { Networks: networksOf(spec) } });
+
+function hasSame(
+  part: (spec: ServiceSpec) => ServiceSpec,
+  specs: readonly [ServiceSpec, ServiceSpec],
+  { known }: Surroundings,
+): boolean {
+  const networks = new Map(known.networks.map(({ id, name }) => [id, name]));
+  return compareSpecs(part(specs[0]), part(specs[1]), networks).length === 0;
+}
+
+function withNetworksOf({ TaskTemplate, EndpointSpec }: ServiceSpec, spec: ServiceSpec): ServiceSpec {
+  return withValue(withValue(spec, NETWORKS, TaskTemplate?.Networks), PORTS, EndpointSpec?.Ports);
+}
+
+function withMode(spec: ServiceSpec, target: string, mode: number | undefined): ServiceSpec {
+  const mounts = mountsOf(spec).map((mount) =>
+    mount.Target === target && mount.Type === 'tmpfs' ? withValue(mount, ['TmpfsOptions', 'Mode'], mode) : mount,
+  );
+  return withValue(spec, MOUNTS, mounts);
+}
+
+function withAddition(spec: ServiceSpec, addition: Addition): ServiceSpec {
+  if (addition.kind === 'mode') return withMode(spec, addition.target, addition.mode);
+  return addition.kind === 'setting' ? withValue(spec, [...CONTAINER, ...addition.path], addition.value) : spec;
+}
+
+const without = (all: readonly string[] | null | undefined, one: string) => all?.filter((other) => other !== one) ?? [];
+
+function withoutAddition(spec: ServiceSpec, addition: Addition): ServiceSpec {
+  switch (addition.kind) {
+    case 'alias': {
+      const networks = networksOf(spec).map((one) => ({ ...one, Aliases: without(one.Aliases, addition.name) }));
+      return withValue(spec, NETWORKS, networks);
+    }
+    case 'mount': {
+      const others = mountsOf(spec).filter(({ Target }) => Target !== addition.target);
+      return withValue(spec, MOUNTS, others);
+    }
+    case 'host':
+      return withValue(spec, [...CONTAINER, 'Hosts'], without(containerOf(spec).Hosts, addition.entry));
+    case 'no entrypoint':
+      return withValue(spec, [...CONTAINER, 'Command'], undefined);
+    case 'mode':
+      return withMode(spec, addition.target, undefined);
+    case 'setting': {
+      const { path } = addition;
+      // An empty mapping is enough to make Swarm replace the tasks.
+      return withValue(spec, path.length === 3 ? [...CONTAINER, path[0], path[1]] : [...CONTAINER, ...path], undefined);
+    }
+    case 'host network':
+    case 'no network':
+      return spec;
+  }
+}

@@ -1,0 +1,83 @@
+import { ROLE_LABEL, SERVES_ROLES_LABEL } from '../../../base/names.ts';
+import { shortList } from '../../../base/text/few.ts';
+import { suggest } from '../../../base/text/suggest.ts';
+import { howToServeRoles } from '../../../operate/doctor/services/check-credentials.ts';
+import { asFields } from '../../compose/read/merge.ts';
+import { fieldAt, textOf } from '../../compose/values/tree.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import { eligibleNodes } from '../places.ts';
+import { networksOf, portsOf, variableOf } from '../../docker/service-spec.ts';
+import { CREDENTIALS_VARIABLE, type RoleAccess, rivalOfRole, withRole } from '../../swarm/specs/role-variables.ts';
+
+const path = ['deploy', 'labels', ROLE_LABEL];
+
+/**
+ * Gives a service with the label `everswarm.role` the variables of that role. A rollback gets today's, because
+ * the role may have been created again since.
+ */
+export const giveRole: Adjustment = (service, around) => {
+  const { name, spec, current, entry } = service;
+  const role = spec.Labels?.[ROLE_LABEL];
+  if (role === undefined) return {};
+  const access = around.roles?.get(role);
+  if (access === undefined) return { problems: [{ path, value: role, ...unknownRole(role, around) }] };
+  const buckets = [...access.buckets].map(([variable, bucket]) => `${variable}=${bucket}`);
+  const line = `gets the role ${role}${buckets.length === 0 ? '' : `, with ${buckets.join(' and ')}`}`;
+  const rival = rivalOfRole(spec);
+  const ignored = `${name} has the variable ${rival}, so AWS's SDKs ignore its role ${role}. Remove the variable`;
+  return {
+    spec: withRole(spec, access),
+    lines: current?.Labels?.[ROLE_LABEL] === role ? [] : [line],
+    warnings: [...(rival === undefined ? [] : [ignored]), ...(entry === undefined ? [] : overwritten(service, access))],
+    problems: entry === undefined ? [] : networkProblems(service, around),
+  };
+};
+
+/** Refuses a role while a machine that may get a task can't serve it. A rollback may be urgent, so it only warns. */
+export const checkRoleMachines: Adjustment = ({ name, spec, entry }, { nodes = [], roles, options }) => {
+  const role = spec.Labels?.[ROLE_LABEL];
+  if (role === undefined || !roles?.has(role) || options.approved !== undefined) return {};
+  const old = eligibleNodes(spec, nodes).filter((one) => one.isReady && !(SERVES_ROLES_LABEL in one.engineLabels));
+  if (old.length === 0) return {};
+  const machines = old.map(({ hostname, role }) => ({ id: hostname, isManager: role === 'manager' }));
+  const which = `${shortList(machines.map(({ id }) => id))} can't serve roles yet`;
+  const how = howToServeRoles(machines, options.cluster);
+  if (entry === undefined) return { warnings: [`${which}, so ${name} gets no credentials there. ${how}`] };
+  const remedy = `the label when ${old.length === 1 ? 'that machine is' : 'these machines are'} replaced. ${how}`;
+  return { problems: [{ path, value: role, found: `needs newer machines: ${which}`, remedy }] };
+};
+
+function unknownRole(role: string, { options }: Surroundings) {
+  const known = Object.keys(options.cluster?.roles ?? {});
+  const near = suggest(role, known);
+  const found = `is no role of this cluster${near === undefined ? '' : ` (did you mean \`${near}\`?)`}`;
+  const declared = 'a role that you have added to `roles` in swarm.yaml, after `npx cdk deploy`';
+  return { found, remedy: known.length === 0 ? declared : `one of ${known.join(', ')}, or ${declared}` };
+}
+
+function overwritten({ name, spec }: PlannedService, access: RoleAccess): readonly string[] {
+  const given = withRole(spec, access);
+  return [CREDENTIALS_VARIABLE, ...access.buckets.keys()]
+    .filter((variable) => variableOf(spec, variable) && variableOf(spec, variable) !== variableOf(given, variable))
+    .map((variable) => `${name} gets ${variable} from its role, and not the value in your files`);
+}
+
+/** A machine answers only requests that come over one of Docker's bridges. */
+function networkProblems({ spec, entry }: PlannedService, { tree }: Surroundings): NonNullable<Adjusted['problems']> {
+  if (networksOf(spec).some(({ Target }) => Target === 'host')) {
+    const found = "has no effect in the machine's network, where only the machine's own role is offered";
+    return [{ path, found, remedy: 'a network of the stack, with `ports` in the mode `host` if you need them' }];
+  }
+  const named = fieldAt(entry, 'networks');
+  const own = named === undefined ? [] : [...asFields(named).fields.keys()];
+  const isInternal = (key: string): boolean => textOf(fieldAt(tree, 'networks', key, 'internal')) === 'true';
+  // A published port is a way out.
+  if (portsOf(spec).length > 0 || !(own.length === 0 ? ['default'] : own).every(isInternal)) return [];
+  return [
+    {
+      path,
+      found: "has no effect, because the service's networks don't reach AWS",
+      remedy: 'a network that is not `internal`',
+    },
+  ];
+}

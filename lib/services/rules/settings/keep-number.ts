@@ -1,0 +1,39 @@
+import { REPLICA_LABELS } from '../../../base/names.ts';
+import { counted } from '../../../base/text/words.ts';
+import type { Adjustment } from '../adjust-specs.ts';
+import { replicasOf } from '../../swarm/specs/compare-specs.ts';
+import { runsOnce } from '../../swarm/specs/condition.ts';
+import { nearest, readingOf, scalingOf, withNumber } from '../../swarm/specs/scaling-of.ts';
+
+/** Leaves the number of a service that follows CPU to the controller (docs/apps/replicas.md). */
+export const keepNumber: Adjustment = ({ spec, current }) => {
+  const [had, gets] = [scalingOf(current), scalingOf(spec)];
+  const [present, declared] = [current && replicasOf(current), replicasOf(spec)];
+  if (declared === undefined || (had === undefined && gets === undefined)) return {};
+  const fixed = { min: declared, max: declared };
+  if (gets === undefined) {
+    return { bounds: fixed, lines: [`no longer follows CPU, and stays at ${counted(declared, 'replica')}`] };
+  }
+  if (declared === 0) return { bounds: fixed, lines: ["doesn't follow CPU while it has replicas: 0"] };
+  const { min, max, target } = gets;
+  // A service that gets its labels back must not begin again from the minimum.
+  const bounds = { min: had === undefined ? nearest(declared, gets) : min, max };
+  const rule = `follows CPU with ${min}-${max} replicas, target ${target}% of the reservation`;
+  if (present === undefined) {
+    return { spec: withNumber(spec, declared, bounds), lines: [`${rule}; starts with ${bounds.min}`] };
+  }
+  const isSame = had?.min === min && had.max === max && had.target === target;
+  return { spec: withNumber(spec, present, bounds), bounds, lines: isSame ? [] : [rule] };
+};
+
+/** Refuses what the files don't show, because it comes from the service that runs: its disk, or its single run. */
+export const checkScaling: Adjustment = ({ spec }) => {
+  const reading = readingOf(spec);
+  const hasDisk = reading?.problems?.some(({ about }) => about === 'volume') === true;
+  if (reading === undefined || !(hasDisk || runsOnce(spec))) return {};
+  const path = ['deploy', 'labels', REPLICA_LABELS.range];
+  const [found, remedy] = hasDisk
+    ? ['is for a service without a disk, because a disk serves one task', 'another service for the data']
+    : ['is for a service that stays up, but this one was deployed to run once', '`restart: always`'];
+  return { problems: [{ path, found, remedy: `${remedy}, or remove the labels` }] };
+};

@@ -1,0 +1,32 @@
+import { shortList } from '../../../base/text/few.ts';
+import { OPEN_TO } from '../../compose/loopback-ports.ts';
+import { portKey } from '../../compose/ports.ts';
+import { PORTS, type Port, portsOf, withValue } from '../../docker/service-spec.ts';
+import type { Adjustment } from '../adjust-specs.ts';
+
+const publishedOf = (port: Port): number | undefined => port.PublishedPort || undefined;
+
+function keyOf(port: Port): string {
+  const protocol = port.Protocol ?? 'tcp';
+  return `${port.TargetPort} ${portKey({ published: publishedOf(port), protocol })}`;
+}
+
+/** A port for the loopback that a service publishes already stays, because somebody may depend on it. */
+export const keepPublishedPorts: Adjustment = ({ name, spec, current }, { stack, results }) => {
+  const closed = new Set(results?.loopback?.get(name)?.map((port) => `${port.target} ${portKey(port)}`));
+  const own = portsOf(spec);
+  const taken = new Set(own.map(keyOf));
+  const kept = portsOf(current).filter((port) => closed.has(keyOf(port)) && !taken.has(keyOf(port)));
+  const [first] = kept;
+  if (first === undefined) return {};
+  // In the order that they have now. Another one would count as a change.
+  const order = new Map(portsOf(current).map((port, index) => [keyOf(port), index]));
+  const placeOf = (port: Port): number => order.get(keyOf(port)) ?? order.size;
+  const all = [...own, ...kept].sort((a, b) => placeOf(a) - placeOf(b));
+  const numbers = shortList(kept.map((port) => `${publishedOf(port) ?? port.TargetPort}`));
+  const forward = `everswarm forward ${stack}_${name} ${first.TargetPort}`;
+  const warning =
+    `${name}: port ${numbers} is meant for 127.0.0.1, but is published already. It stays ${OPEN_TO}. ` +
+    `To close it, deploy once without it; \`${forward}\` needs no port`;
+  return { spec: withValue(spec, PORTS, all), warnings: [warning] };
+};

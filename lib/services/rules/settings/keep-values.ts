@@ -1,0 +1,162 @@
+/** No running service loses a value because a variable is unset or empty. */
+
+import { z } from 'zod';
+import { VARIABLES_LABEL } from '../../../base/names.ts';
+import { shortList } from '../../../base/text/few.ts';
+import { formatPath } from '../../../spec/read/problems.ts';
+import type { Results } from '../../compose/results.ts';
+import type { Problem } from '../../compose/translation.ts';
+import { bare, EDGE, type ServiceUse } from '../../compose/variables/service-uses.ts';
+import { containerOf, type ServiceSpec, variableOf, withValue } from '../../docker/service-spec.ts';
+import { textInSpec } from '../../docker/text-in-spec.ts';
+import type { Adjustment } from '../adjust-specs.ts';
+
+/** Where a secret can stand. Elsewhere, an empty variable is a setting that the plan shows. */
+const GUARDED =
+  /^(environment|env_file|command|entrypoint|healthcheck\/test|(deploy\/)?labels|logging|secrets|configs|build\/(args|secrets|dockerfile_inline))(\/|$)/;
+/** The fields whose text the spec has. Of the others, only the label knows what they had. */
+const READABLE = /^(environment|command|entrypoint|healthcheck|labels|deploy)$/;
+
+const BUILD = 'build:';
+const isOfBuild = ({ path }: ServiceUse): boolean => path[0] === 'build';
+const keyOf = (use: ServiceUse): string => (isOfBuild(use) ? `${BUILD}${use.name}` : use.name);
+const isWhole = ({ around, path }: ServiceUse): boolean =>
+  READABLE.test(`${path[0]}`) && around?.every((side) => side === EDGE) === true;
+
+/** Refuses such a loss, and notes on the service which of its variables have values. */
+export const keepValues: Adjustment = ({ name, spec, current }, { results }) => {
+  if (results === undefined) return {};
+  const isBuilt = results.built?.has(name) === true;
+  const uses = [...usesOfTasks(name, results), ...(isBuilt ? usesOfBuild(name, results) : [])];
+  const ofImage = isBuilt ? [] : [...(recordOf(current) ?? [])].filter(([key]) => key.startsWith(BUILD));
+  const record = new Map([...ofImage, ...entriesOf(uses)]);
+  const label = record.size === 0 ? undefined : JSON.stringify(Object.fromEntries(record));
+  const labelled = withValue(spec, ['Labels', VARIABLES_LABEL], label);
+  if (current === undefined) return { spec: labelled };
+  const having = (verdict: Verdict) => uses.filter((use) => verdictOn(use, current, spec) === verdict);
+  const lost = having('lost');
+  const hasFile = uses.some(({ path }) => path[0] === 'env_file');
+  const gone = hasFile ? goneVariables(current, spec) : [];
+  return {
+    spec: labelled,
+    problems: lost.map((use) => ({ path: use.path, ...refusalOf(use) })),
+    warnings: [
+      ...having('replaced').map((use) => `${placeOf(use)} loses the value of ${use.name}, and gets its default`),
+      ...having('unknown').map(
+        (use) => `${placeOf(use)} gets no value from ${use.name}. It may have had one until now`,
+      ),
+      ...(gone.length === 0 ? [] : [`${name} loses ${shortList(gone)}. If you don't mean that, check its env_file`]),
+    ],
+  };
+};
+
+/** The same refusals for the image of a service, before it is built. */
+export function lostByBuild(name: string, results: Results, current: ServiceSpec | undefined): readonly Problem[] {
+  return usesOfBuild(name, results)
+    .filter((use) => current !== undefined && verdictOn(use, current, {}) === 'lost')
+    .map((use) => ({ place: use.place, path: ['services', use.service, ...use.path], ...refusalOf(use) }));
+}
+
+/** Whether `lostByBuild` may refuse a build. Only the Swarm knows. */
+export function buildLacksValues({ uses = [] }: Results): boolean {
+  return uses.some((use) => isOfBuild(use) && isGuarded(use) && use.gives !== 'value' && use.gives !== 'default');
+}
+
+const isGuarded = ({ path }: ServiceUse): boolean => GUARDED.test(path.join('/'));
+
+function usesOfTasks(name: string, { uses = [] }: Results): readonly ServiceUse[] {
+  return uses.filter((use) => use.service === name && !isOfBuild(use) && isGuarded(use));
+}
+
+/** With those of the images on which it is built. */
+function usesOfBuild(name: string, { uses = [], builds }: Results): readonly ServiceUse[] {
+  const owners = new Set([builds?.get(name)?.owner ?? name]);
+  for (const one of owners) for (const [, base] of builds?.get(one)?.recipe.bases ?? []) owners.add(base);
+  return uses.filter((use) => owners.has(use.service) && isOfBuild(use) && isGuarded(use));
+}
+
+/** A later entry counts more. A whole text that is empty needs none, because the spec shows that. */
+function entriesOf(uses: readonly ServiceUse[]): readonly (readonly [string, boolean])[] {
+  const given = uses.filter(({ gives }) => gives === 'value');
+  const others = uses.filter((use) => use.gives !== 'value' && !isWhole(use));
+  return [...given, ...others].map((use) => [keyOf(use), use.gives === 'value']);
+}
+
+const RECORD = z.record(z.string(), z.boolean());
+
+/** Whether each variable had a value when the service got this spec. Earlier versions noted nothing. */
+function recordOf(spec: ServiceSpec | undefined): ReadonlyMap<string, boolean> | undefined {
+  try {
+    return new Map(Object.entries(RECORD.parse(JSON.parse(spec?.Labels?.[VARIABLES_LABEL] ?? ''))));
+  } catch (error) {
+    if (error instanceof SyntaxError || error instanceof z.ZodError) return undefined;
+    throw error;
+  }
+}
+
+/** `replaced`: by a default. `unknown`: nothing tells what the service has. */
+type Verdict = 'kept' | 'lost' | 'replaced' | 'unknown';
+
+function verdictOn(use: ServiceUse, current: ServiceSpec, spec: ServiceSpec): Verdict {
+  if (use.gives === 'value') return 'kept';
+  const record = recordOf(current);
+  const had = record?.get(keyOf(use));
+  if (use.path[0] === 'env_file') return had && goneVariables(current, spec).length > 0 ? 'lost' : 'kept';
+  const old = textInSpec(current, use.path) ?? '';
+  if (bare(old) === '' || old === textInSpec(spec, use.path)) return 'kept';
+  if (use.gives === 'default') return had ? 'replaced' : 'kept';
+  if (had || isWhole(use)) return 'lost';
+  if (had === false) return 'kept';
+  if (READABLE.test(`${use.path[0]}`)) return fillsGap(old, use) ? 'lost' : 'kept';
+  return record === undefined ? 'unknown' : 'kept';
+}
+
+/** So few characters on both sides must be the same. The files may have changed further away. */
+const NEAR = 3;
+
+/** Whether the running text has something where the new one has a gap. */
+function fillsGap(old: string, { around: [before, after] = ['', ''] }: ServiceUse): boolean {
+  const text = `${EDGE}${bare(old)}${EDGE}`;
+  if (text.includes(`${before}${after}`)) return false;
+  const [left, right] = [before.slice(-NEAR), after.slice(0, NEAR)];
+  const start = text.includes(before) ? text.indexOf(before) + before.length : text.indexOf(left) + left.length;
+  return text.includes(left) && !text.startsWith(right, start) && text.includes(right, start);
+}
+
+function goneVariables(current: ServiceSpec, spec: ServiceSpec): readonly string[] {
+  const names = (containerOf(current).Env ?? []).flatMap((one) => /^[^=]+(?==.)/s.exec(one)?.[0] ?? []);
+  return names.filter((name) => variableOf(spec, name) === undefined);
+}
+
+const placeOf = ({ service, path }: ServiceUse): string => formatPath(['services', service, ...path]);
+
+function refusalOf(use: ServiceUse): Pick<Problem, 'found' | 'remedy'> {
+  const { name, gives, file, isBare, path } = use;
+  const running = isOfBuild(use) ? 'the running image was built with one' : 'the running service has one';
+  const lacks = gives === 'empty' ? 'is empty' : 'has no value';
+  const onPurpose = 'To remove the value on purpose,';
+  if (path[0] === 'env_file') {
+    return {
+      found: `needs ${name}, which is missing or empty, while the running service has variables from it`,
+      remedy: 'the file with its lines. To remove its variables on purpose, take it out of `env_file`',
+    };
+  }
+  if (gives === 'part') {
+    return {
+      found: `needs ${name}, whose line in ${file ?? '.env'} refers to a variable without a value, while ${running}`,
+      remedy: `a value for that variable, or single quotes to keep a $. ${onPurpose} write \${NAME:-} in that line`,
+    };
+  }
+  if (file !== undefined && !isBare) {
+    return {
+      found: `is empty in ${file}, while the running service has a value`,
+      remedy: `a value for ${name} there. ${onPurpose} delete its line`,
+    };
+  }
+  const hint = gives === 'empty' ? '; an empty variable of the shell counts more than .env' : '';
+  const removal = !isBare ? `write \${${name}:-}` : `delete this entry${file === undefined ? '' : ` in ${file}`}`;
+  return {
+    found: `needs the variable ${name}, which ${lacks}, while ${running}`,
+    remedy: `${name}=… before the command or in .env${hint}. ${onPurpose} ${removal}`,
+  };
+}

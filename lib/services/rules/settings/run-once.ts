@@ -1,0 +1,52 @@
+import { ONCE_LABEL } from '../../compose/order/once.ts';
+import { fieldAt, isNothing } from '../../compose/values/tree.ts';
+import { isScheduled } from '../../swarm/specs/job-template.ts';
+import type { Adjustment } from '../adjust-specs.ts';
+import { isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
+import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+
+const POLICY = ['TaskTemplate', 'RestartPolicy'] as const;
+
+/**
+ * Makes Swarm run a service once. It doesn't become a job: a service can't change its mode, and Swarm replaces a
+ * job's failed task in spite of the condition `none` (swarmkit, manager/orchestrator/jobs/replicated/reconciler.go).
+ */
+export const runOnce: Adjustment = ({ name, spec, current, entry }, { results }) => {
+  if (results?.order === undefined || isJob(spec) || isScheduled(spec)) return {};
+  const wish = results.order.once.get(name);
+  const isFresh = current === undefined || runsOnce(current) || isScheduled(current);
+  const hasPolicy = !isNothing(fieldAt(entry, 'deploy', 'restart_policy'));
+  if (hasPolicy && !neverRestarts(spec)) return {};
+  if (wish === undefined) {
+    if (current === undefined || !runsOnce(current) || results.order.servers.has(name)) return {};
+    // A migration must not run again because the last service that waited for it is gone.
+    if (hasPolicy) return { spec: asOnce(spec) };
+    const notes = [`${name} still runs once, as it was deployed; a server needs restart: always`];
+    return { spec: asOnce(withValue(spec, POLICY, current.TaskTemplate?.RestartPolicy)), notes };
+  }
+  if (!isFresh && neverRestarts(current)) {
+    // The label would be a change, and each change runs it again.
+    return hasPolicy ? {} : { spec: withValue(spec, POLICY, current.TaskTemplate?.RestartPolicy) };
+  }
+  if (!isFresh && !hasPolicy) {
+    const remedy = 'to run it once, add to deploy: restart_policy: { condition: none }';
+    return { notes: [`${name} keeps the restart policy that it runs with, so Swarm may repeat it; ${remedy}`] };
+  }
+  const retries = hasPolicy ? 0 : wish.retries;
+  const policy: RestartPolicy =
+    retries === 0 ? { Condition: 'none' } : { Condition: 'on-failure', MaxAttempts: retries };
+  const line = retries === 0 ? 'runs once' : `runs once, with up to ${retries + 1} tries`;
+  const server = 'nothing restarts it, not even on a new machine; a server needs restart: always';
+  return {
+    spec: asOnce(hasPolicy ? spec : withValue(spec, POLICY, policy)),
+    lines: wish.isAwaited ? [line] : [`${line}, because of restart: "no"`, server],
+  };
+};
+
+function asOnce(spec: ServiceSpec): ServiceSpec {
+  const labelled = withValue(spec, ['Labels', ONCE_LABEL.key], ONCE_LABEL.value);
+  // Swarm kills an unhealthy task, and a migration fails the check of the server whose image it uses.
+  const unchecked = withValue(labelled, ['TaskTemplate', 'ContainerSpec', 'Healthcheck'], { Test: ['NONE'] });
+  // An update takes each end of a task for a failure. A rollback would run the former version again.
+  return withValue(unchecked, ['UpdateConfig'], { Parallelism: 0, FailureAction: 'continue', Order: 'stop-first' });
+}

@@ -1,0 +1,78 @@
+import { posix } from 'node:path';
+import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
+import { evidentData } from '../../compose/mounts/evidence/signs.ts';
+import { below, normal } from '../../compose/mounts/paths.ts';
+import { recognise } from '../../compose/mounts/unnamed/known-images.ts';
+import type { TaskSeen } from '../../swarm/look.ts';
+import type { Advice } from '../verdicts.ts';
+import { containerOf, imageOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
+import { SHARED_WORDS } from '../../swarm/specs/sharing.ts';
+
+/** A service, and what the engines say about it. */
+export interface Witness {
+  readonly spec: ServiceSpec;
+  readonly image: ImageSeen | undefined;
+  readonly tasks: readonly TaskSeen[];
+}
+
+export interface DatabaseSign {
+  /** E.g. `/data/app.db`, or `its variable DATABASE_URL names one`. */
+  readonly words: string;
+  /** A server assumes that it is alone, so a second one destroys the data. SQLite locks its file. */
+  readonly isServer: boolean;
+}
+
+const SERVERS = 'postgres mysqld mongod couchdb cassandra influxd redis-server rabbitmq-server'.split(' ');
+const OF_A_SERVER = /\/(PG_VERSION|ibdata1|schema\.DAT|WiredTiger\w*\.wt)$/;
+
+const overlaps = (one: string, other: string): boolean => (below(one, other) ?? below(other, one)) !== undefined;
+
+/** What shows that these services keep a database in a volume. A server's comes first. */
+export function databaseIn(volume: string, witnesses: readonly Witness[]): DatabaseSign | undefined {
+  const signs = witnesses.flatMap((witness) =>
+    outlineOf(witness.spec)
+      .mounts.filter((mount) => mount.volume === volume && !mount.isReadOnly)
+      .flatMap(({ target }) => signsAt(normal(target), volume, witness)),
+  );
+  return signs.find(({ isServer }) => isServer) ?? signs[0];
+}
+
+function signsAt(target: string, volume: string, { spec, image, tasks }: Witness): readonly DatabaseSign[] {
+  const known = recognise(imageOf(spec), image);
+  const { Env, Command, Args } = containerOf(spec);
+  const variables = (Env ?? []).map((one) => ({
+    name: one.split('=', 1)[0] ?? '',
+    value: one.replace(/^[^=]*=?/, ''),
+  }));
+  const folder = variables.find(({ name }) => name === known?.variable)?.value ?? known?.folder ?? '';
+  const server = overlaps(target, folder) ? SERVERS.find((one) => known?.server.test(one)) : undefined;
+  // A path can be relative, as in `file:./data/app.db`.
+  const namesOne = (text: string): boolean =>
+    (text.match(/[\w./-]+/g) ?? []).some(
+      (word) => `/${word}`.includes(`/${posix.basename(target)}/`) && evidentData(word) === 'database',
+    );
+  const named = [
+    ...variables.flatMap(({ name, value }) => (namesOne(value) ? [`the variable ${name}`] : [])),
+    ...([...(Command ?? []), ...(Args ?? [])].some(namesOne) ? ['the command'] : []),
+  ];
+  return [
+    ...(server === undefined ? [] : [{ words: `${server} keeps its data there`, isServer: true }]),
+    ...tasks
+      .flatMap(({ databases }) => databases?.get(volume) ?? [])
+      .map((file) => ({ words: file, isServer: OF_A_SERVER.test(file) })),
+    // The value can have a password.
+    ...named.map((what) => ({ words: `${what} names its file`, isServer: false })),
+  ];
+}
+
+/** For a shared volume. */
+export function databaseInWords(volume: string, { words, isServer }: DatabaseSign): Advice {
+  const harm = isServer
+    ? "Two servers destroy each other's data"
+    : 'Two versions write to it at once, and a rollback starts the old one on what the new one has migrated';
+  return {
+    what: `${volume} is shared, but has a database (${words}). ${harm}`,
+    remedy: `Remove the label ${SHARED_WORDS} from the volume, or keep the database elsewhere`,
+  };
+}

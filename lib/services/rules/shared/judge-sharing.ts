@@ -1,0 +1,130 @@
+import { ADDRESS_LABELS } from '../../../base/names.ts';
+import { shortList } from '../../../base/text/few.ts';
+import { isForUploads } from '../../compose/mounts/evidence/signs.ts';
+import type { Change } from '../change.ts';
+import { servesDisk } from '../start/disk-defaults.ts';
+import { together, warnOf } from '../verdicts.ts';
+import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
+import { unsafeMount } from '../updates/safe-updates.ts';
+import { staysUp } from '../../swarm/specs/check-settings.ts';
+import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { knownOutline, mountOf, outlineOf, type VolumeMount, whySeveral } from '../../swarm/specs/mounts.ts';
+import { lockPortOf } from '../../swarm/specs/lock-port.ts';
+import { isOfStack } from '../disks/services.ts';
+import { databaseIn, databaseInWords, type Witness } from './databases.ts';
+import { dissentOf, isSharing, SHARED_WORDS, sharingLine, unsharedMounts } from '../../swarm/specs/sharing.ts';
+
+/** The volumes in which a look at a running service should search for a database. */
+export function doubtfulVolumes({ spec, current }: Pick<PlannedService, 'spec' | 'current'>): readonly VolumeMount[] {
+  const own = outlineOf(spec);
+  return outlineOf(current ?? {}).mounts.filter(
+    ({ volume, isReadOnly }) => !isReadOnly && (hasAddress(spec) || mountOf(own, volume)?.isShared),
+  );
+}
+
+const hasAddress = (spec: ServiceSpec): boolean => spec.Labels?.[ADDRESS_LABELS.host] !== undefined;
+
+/** Says what the label of a shared volume does to a service, where it is a danger, and where it would help. */
+export function judgeSharing(service: PlannedService, { getsTasks }: Change, around: Surroundings): Adjusted {
+  const witnesses = around.planned.map(({ name, spec }) => ({
+    spec,
+    image: around.evidence?.images.get(name),
+    tasks: around.evidence?.tasks.get(name) ?? [],
+  }));
+  const shared = outlineOf(service.spec).mounts.filter(({ isShared }) => isShared);
+  const databases = together(shared.map((mount) => judgeDatabase(service, mount, { witnesses, around })));
+  const warnings = [...(databases.warnings ?? []), ...dissentWarnings(service, around)];
+  const verdict = { ...databases, warnings, risks: databases.warnings ?? [] };
+  if (!getsTasks || !staysUp(service.spec)) return verdict;
+  const notes = [...whyNoEffect(service), ...twoSteps(service), ...proposalFor(service, witnesses, around)];
+  return { ...verdict, lines: linesOf(service), notes };
+}
+
+function judgeDatabase(
+  { current }: PlannedService,
+  { volume, index, isReadOnly }: VolumeMount,
+  { witnesses, around }: { readonly witnesses: readonly Witness[]; readonly around: Surroundings },
+): Adjusted {
+  const sign = isReadOnly ? undefined : databaseIn(volume, witnesses);
+  if (sign === undefined) return {};
+  const isNew = mountOf(outlineOf(current ?? {}), volume)?.isShared !== true;
+  if (!sign.isServer || !isNew || around.tree === undefined) return warnOf(databaseInWords(volume, sign));
+  const found = `has a database (${sign.words}), and two servers destroy each other's data`;
+  return {
+    problems: [{ path: ['volumes', index], value: volume, found, remedy: `the volume without ${SHARED_WORDS}` }],
+  };
+}
+
+/** Both sides hear of it, whichever deploys. */
+function dissentWarnings({ spec }: PlannedService, { planned, known, options, stack }: Surroundings): string[] {
+  const [own, written] = [outlineOf(spec), planned.map((one) => outlineOf(one.spec))];
+  const others = known.services
+    .map(knownOutline)
+    .filter((one) => !written.some(({ name }) => name === one.name) && !(options.prune && isOfStack(one, stack)));
+  const remedy = `Give the volume the label ${SHARED_WORDS} in all files, or in none`;
+  const dissent = dissentOf(own, [...written, ...others]);
+  const sides = [
+    ...(dissent === undefined ? [] : [{ ...dissent, sharer: own.name }]),
+    ...others.flatMap((one) => {
+      const found = dissentOf(one, [own]);
+      return found === undefined ? [] : [{ ...found, sharer: one.name }];
+    }),
+  ];
+  return sides.map(({ volume, other, sharer }) => {
+    const effect = sharer === own.name && !isSharing(spec) ? `, so ${sharer} keeps one task` : '';
+    return `${volume} is shared for ${sharer}, but ${other} writes to it without that label${effect}. ${remedy}`;
+  });
+}
+
+function linesOf({ spec, current }: PlannedService): readonly string[] {
+  if (isSharing(spec) === isSharing(current)) return [];
+  if (!isSharing(spec)) return servesDisk(spec) ? ['has one task again, and an update stops it first'] : [];
+  const volumes = outlineOf(spec).mounts.flatMap(({ isShared, volume }) => (isShared ? [volume] : []));
+  return [`several tasks may use ${shortList([...new Set(volumes)])} at once`];
+}
+
+/** On real engines, Swarm's rollback from three replicas to the one with the lock has restarted the good task. */
+function twoSteps({ name, spec, current }: PlannedService): readonly string[] {
+  if (lockPortOf(current) === undefined || !isSharing(spec) || whySeveral(spec) === undefined) return [];
+  return [
+    `if this version of ${name} fails, its rollback can pause it; to avoid that, add the replicas in a later deployment`,
+  ];
+}
+
+/** Why a service with a shared volume doesn't get the safe updates. */
+function whyNoEffect({ name, spec }: PlannedService): readonly string[] {
+  const own = outlineOf(spec);
+  const shared = own.mounts.find(({ isShared, isReadOnly }) => isShared && !isReadOnly);
+  if (shared === undefined || spec.UpdateConfig?.Order === 'start-first') return [];
+  const stops = `an update of ${name} stops the old task first and doesn't roll back, because`;
+  const [unshared] = unsharedMounts(own);
+  if (unshared !== undefined) return [`${stops} it also writes to ${unshared.volume}, which is not shared`];
+  if (shared.kind === 'local') return [`${stops} ${shared.volume} has no disk`];
+  const other = isSharing(spec) ? unsafeMount(spec) : undefined;
+  if (other === undefined || spec.UpdateConfig?.Order) return [];
+  const remedy = 'add to deploy: update_config: { order: start-first, failure_action: rollback }';
+  return [`${stops} it also writes to ${other.Source}; if two tasks may, ${remedy}`];
+}
+
+/** Folders that their names give to a server's own state. */
+const FOR_A_DATABASE = /^\/(var\/lib|bitnami)\/|[/_.-](db|databases?|sqlite3?|pgdata|prometheus)($|[/_.-])/i;
+
+/** Only the person knows the program, so this never sets the label. */
+function proposalFor({ name, spec }: PlannedService, witnesses: readonly Witness[], around: Surroundings): string[] {
+  const mounts = unsharedMounts(outlineOf(spec));
+  if (around.tree === undefined || !hasAddress(spec) || mounts.length === 0) return [];
+  const usesSqlite = (containerOf(spec).Env ?? []).some((one) => /sqlite/i.test(one));
+  const isForFiles = ({ volume, target, kind, isExternal }: VolumeMount): boolean =>
+    kind === 'disk' &&
+    !isExternal &&
+    databaseIn(volume, witnesses) === undefined &&
+    (isForUploads(target) || !(usesSqlite || FOR_A_DATABASE.test(target) || FOR_A_DATABASE.test(volume)));
+  if (!mounts.every(isForFiles)) return [];
+  const volumes = [...new Set(mounts.map(({ volume }) => volume))];
+  const have = `${shortList(volumes)} ${volumes.length > 1 ? 'have' : 'has'}`;
+  const lines = volumes.map((volume) => sharingLine(volume, around)).join(' and ');
+  return [
+    `${name} pauses in each update, and a bad version stays. If ${have} ` +
+      `only files such as uploads, and no database, avoid both with ${lines} below the top-level \`volumes\``,
+  ];
+}

@@ -1,0 +1,67 @@
+import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
+import type { Change } from '../change.ts';
+import { servesDisk } from './disk-defaults.ts';
+import type { ServiceSpec } from '../../docker/service-spec.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import {
+  checkOf,
+  EARLY,
+  hasCheck,
+  LONG_START,
+  settingOf,
+  staysUp,
+  testOf,
+  withAskedStart,
+  withStart,
+} from '../../swarm/specs/check-settings.ts';
+
+/** With such an interval, a task is found soon enough. */
+const SHORT_INTERVAL = 5e9;
+
+/**
+ * These clients create Erlang's cookie if the server has not done so yet, and the server then can't read it.
+ * Source: https://github.com/docker-library/rabbitmq/issues/695
+ */
+const HARMS_A_START = /\b(rabbitmq-diagnostics|rabbitmqctl|rabbitmq-plugins|rabbitmq-queues|ejabberdctl)\b/;
+
+/** Source: moby's daemon/cluster/convert/container.go, which passes `StartInterval` to a task from 25.0.1 on. */
+function knowsPace(version = ''): boolean {
+  return Number.parseInt(version, 10) >= 25 && !/^25\.0\.0(\D|$)/.test(version);
+}
+
+/**
+ * The time of the first check whose failure would count anyway. With this start period, Swarm kills a bad task when it
+ * would have without early checks. Source: moby's daemon/health.go
+ */
+function periodOf(spec: ServiceSpec, image: ImageSeen | undefined): number {
+  const [period, interval] = [settingOf(spec, image, 'StartPeriod'), settingOf(spec, image, 'Interval')];
+  return period === LONG_START ? period : interval * Math.max(1, Math.ceil(period / interval));
+}
+
+/** Leaves a running service its early checks, so that an unchanged file restarts nothing. */
+export const keepEarlyChecks: Adjustment = ({ name, spec, current }, { evidence }) => {
+  if (checkOf(current).StartInterval !== EARLY || checkOf(spec).StartInterval) return {};
+  const [image, period] = [evidence?.images.get(name), checkOf(current).StartPeriod ?? 0];
+  const isSame = image ? periodOf(spec, image) === period : settingOf(spec, image, 'StartPeriod') <= period;
+  return isSame ? { spec: withStart(spec, period, EARLY) } : {};
+};
+
+/** Swarm resolves a service's name only after a good check. So a service that gets new tasks is checked early. */
+export function addEarlyChecks(
+  { spec, current }: PlannedService,
+  { asked, image, getsTasks }: Change,
+  { engine }: Surroundings,
+): Adjusted {
+  if (!getsTasks || !staysUp(spec)) return {};
+  const own = servesDisk(spec) ? spec : withAskedStart(spec, asked);
+  // An unknown image may have a longer start period.
+  const isKnown = image !== undefined || Boolean(checkOf(own).StartPeriod);
+  const isLate = settingOf(asked, image, 'StartInterval') === 0 && settingOf(asked, image, 'Interval') > SHORT_INTERVAL;
+  const isHarmless = hasCheck(own, image) && !HARMS_A_START.test(`${testOf(own, image)}`);
+  if (!(isKnown && isLate && isHarmless && knowsPace(engine?.version))) return { spec: own };
+  return {
+    spec: withStart(own, periodOf(own, image), EARLY),
+    lines:
+      checkOf(current).StartInterval === EARLY ? [] : [`its health check runs every ${EARLY / 1e9} s while it starts`],
+  };
+}

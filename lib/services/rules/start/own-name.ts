@@ -1,0 +1,76 @@
+import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
+import { hostsIn, withHost } from '../../compose/order/hosts.ts';
+import type { Change } from '../change.ts';
+import { servesDisk } from './disk-defaults.ts';
+import {
+  containerOf,
+  HOSTNAME,
+  nameOf,
+  networksOf,
+  type ServiceSpec,
+  variableOf,
+  withValue,
+} from '../../docker/service-spec.ts';
+import type { Adjusted, Adjustment, PlannedService } from '../adjust-specs.ts';
+import { usesHostNetwork } from '../../swarm/specs/condition.ts';
+import { checkOf, staysUp, TEST, testOf } from '../../swarm/specs/check-settings.ts';
+
+const LOOPBACK = '127.0.0.1';
+/** Linux takes no longer host name. */
+const LONGEST_NAME = 64;
+
+/** The names that lead to a service, but only once a task is healthy. Those in `extra_hosts` lead elsewhere. */
+function namesOf({ name, spec }: PlannedService): readonly string[] {
+  const aliases = networksOf(spec).flatMap((network) => network.Aliases ?? []);
+  const fixed = (containerOf(spec).Hosts ?? []).flatMap((entry) => entry.split(' '));
+  const names = [name, nameOf({ Spec: spec }), ...aliases];
+  return names.filter((one) => !fixed.includes(one) && one.length <= LONGEST_NAME);
+}
+
+/** The name of its own that a service's check asks for, also through a variable. */
+function askedName(service: PlannedService, image: ImageSeen | undefined): string | undefined {
+  const { spec } = service;
+  if (!staysUp(spec) || usesHostNetwork(spec)) return undefined;
+  const command = (testOf(spec, image) ?? [])
+    .join(' ')
+    .replace(/\$(?:(\w+)|\{(\w+)[^{}]*\})/g, (whole, plain, braced) => variableOf(spec, plain ?? braced) ?? whole);
+  const names = namesOf(service);
+  return hostsIn(command).find((host) => names.includes(host));
+}
+
+function onLoopback(spec: ServiceSpec, name: string): ServiceSpec {
+  return withValue(spec, TEST, withHost(checkOf(spec).Test ?? [], name, LOOPBACK));
+}
+
+/** Leaves a running service what `answerOwnName` has given it, so that an unchanged file restarts nothing. */
+export const keepOwnName: Adjustment = (service, { evidence }) => {
+  const { spec, current } = service;
+  if (current === undefined) return {};
+  const image = evidence?.images.get(service.name);
+  const [name, test, hostname] = [askedName(service, image), testOf(spec, image), containerOf(current).Hostname ?? ''];
+  const isNeeded = test === undefined ? namesOf(service).includes(hostname) : name === hostname;
+  if (isNeeded && !containerOf(spec).Hostname) return { spec: withValue(spec, HOSTNAME, hostname) };
+  const changed = name === undefined ? spec : onLoopback(spec, name);
+  return `${checkOf(changed).Test}` === `${checkOf(current).Test}` ? { spec: changed } : {};
+};
+
+/**
+ * Lets a check reach its own task by the service's name, as under Compose. As the host name, that name leads to the
+ * task's own address, so a server that listens there stays reachable.
+ */
+export function answerOwnName(service: PlannedService, { image, getsTasks }: Change): Adjusted {
+  const { spec, current } = service;
+  const [name, hostname] = [getsTasks ? askedName(service, image) : undefined, containerOf(spec).Hostname];
+  if (name === undefined || name === hostname) return {};
+  // Programs file their data under the host name.
+  if (!hostname && !(current !== undefined && servesDisk(current))) {
+    const lines = [`has the host name ${name}, because its health check asks for that`];
+    return { spec: withValue(spec, HOSTNAME, name), lines };
+  }
+  const test = checkOf(spec).Test ?? [];
+  if (`${withHost(test, name, LOOPBACK)}` !== `${test}`) {
+    return { spec: onLoopback(spec, name), lines: [`its health check asks ${LOOPBACK} in the place of ${name}`] };
+  }
+  const what = `the health check of ${service.name} asks ${name}, which leads to a task only after it is healthy`;
+  return { notes: [`${what}; let it ask ${LOOPBACK}`] };
+}

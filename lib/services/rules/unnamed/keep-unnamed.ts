@@ -1,0 +1,122 @@
+import { unnamedLine } from '../../compose/mounts/unnamed/names.ts';
+import { addVolume, lossWarning, withoutDisk } from '../../compose/mounts/unnamed/words.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import { modeOf } from '../../swarm/specs/compare-specs.ts';
+import type { Trouble } from '../disks/kinds.ts';
+import { outlineOf, volumesOf, whySeveral, wishOf } from '../../swarm/specs/mounts.ts';
+import { recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { inRunningOrder, keptPaths, mountAt, volumeFor, withVolumes } from './mounts.ts';
+import { askedOtherwise, noPlace, tryOut } from './obstacles.ts';
+import { stayWithDisk } from './stay-with-disk.ts';
+
+/** The volumes of all services compete for the homes, so one decision serves them all. */
+const DECIDED = new WeakMap<Surroundings, ReadonlyMap<string, Adjusted>>();
+
+/**
+ * Names the volumes in which a new service keeps data without a name, so that they get disks. A service that runs
+ * stays as it is, with such a disk or without one (docs/decisions/0027).
+ */
+export const keepUnnamed: Adjustment = ({ name }, surroundings) => {
+  const decided = DECIDED.get(surroundings) ?? decide(surroundings);
+  DECIDED.set(surroundings, decided);
+  return decided.get(name) ?? {};
+};
+
+/** A service, and what is decided about its paths. */
+interface Choice {
+  readonly service: PlannedService;
+  /** The paths with disks. */
+  readonly kept: readonly string[];
+  /** The other paths with data. */
+  readonly open: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+function decide(surroundings: Surroundings): ReadonlyMap<string, Adjusted> {
+  const choices = surroundings.planned.map((service) => withFormerDisks(service, surroundings));
+  for (const [index, choice] of choices.entries()) {
+    if (choice.open.length > 0) choices[index] = withNewDisks(choice, choices, surroundings);
+  }
+  return new Map(choices.map((choice) => [choice.service.name, adjustedOf(choice, surroundings)]));
+}
+
+/** Data on a disk stays in use, also without evidence in the files. Only a line or another mount gives it up. */
+function withFormerDisks(service: PlannedService, surroundings: Surroundings): Choice {
+  const { stack, results, options } = surroundings;
+  const { name, current } = service;
+  const { paths = [], skipped = [] } = results?.unnamed?.get(name) ?? {};
+  const volumeOf = (target: string): string => volumeFor(stack, name, target);
+  // Only the number of tasks can be set aside.
+  const isPossible = current === undefined && (modeOf(service.spec) === 'replicated' || !whySeveral(service.spec));
+  const left = paths.map(({ target }) => target).filter((one) => isPossible && hasData(volumeOf(one), options.volumes));
+  const former = [...keptPaths(stack, service), ...left].filter((target) => !skipped.includes(target));
+  const mounted = volumesOf([outlineOf(service.spec)]);
+  const kept = former.filter(
+    (target) => !mountAt(service, target, surroundings) && !mounted.includes(volumeOf(target)),
+  );
+  const open = paths.flatMap(({ target, kind }) => (kind === 'data' && !kept.includes(target) ? [target] : []));
+  const warnings: string[] = [];
+  const [first] = kept;
+  if (first === undefined) return { service, kept, open, warnings };
+  const home = homeOf(volumeOf(first), service, options.volumes);
+  const withKept = inRunningOrder(withVolumes(service, kept, surroundings), current);
+  const { spec, ignored } = stayWithDisk(withKept, { home, current });
+  if (ignored.length > 0) {
+    warnings.push(
+      `${name} keeps its one task at the disk of ${volumeOf(first)}, so \`deploy\` ignores ${ignored.join(' and ')}. ` +
+        `If the data may be lost, add the line ${kept.map((target) => unnamedLine(name, target, 'skip')).join(' and ')}`,
+    );
+  }
+  return { service: { ...service, spec }, kept, open, warnings };
+}
+
+/** Whether an earlier deployment has left a disk or a backup. */
+function hasData(volume: string, facts: VolumeFacts | undefined): boolean {
+  if (facts === undefined) return false;
+  return (
+    recordedDisk(facts, volume) !== undefined ||
+    [...facts.disks, ...facts.snapshots].some((one) => one.volume === volume)
+  );
+}
+
+function homeOf(volume: string, { current }: PlannedService, facts: VolumeFacts | undefined) {
+  const { home } = (facts && recordedDisk(facts, volume)) ?? wishOf(outlineOf(current ?? {}), volume) ?? {};
+  return facts?.homes.find(({ logicalId }) => logicalId === home);
+}
+
+const RUNS: Trouble = { found: 'it began without a disk', remedy: '' };
+const UNREAD: Trouble = { found: "you may not read the cluster's disks", remedy: 'get the rights of `grantDeploy`' };
+
+function withNewDisks(choice: Choice, all: readonly Choice[], surroundings: Surroundings): Choice {
+  const { service, kept, open } = choice;
+  const { name, current } = service;
+  const changed = { ...service, spec: withVolumes(service, open, surroundings) };
+  const placeFor = (facts: VolumeFacts): Trouble | undefined => {
+    const before = all.map((one) => one.service);
+    const after = before.map((one) => (one === service ? changed : one));
+    const volumes = open.map((target) => volumeFor(surroundings.stack, name, target));
+    return noPlace(volumes, tryOut(before, surroundings, facts), tryOut(after, surroundings, facts));
+  };
+  const { volumes: facts } = surroundings.options;
+  const trouble = askedOtherwise(changed, surroundings) ?? (current ? RUNS : facts ? placeFor(facts) : UNREAD);
+  if (trouble === undefined) return { ...choice, service: changed, kept: [...kept, ...open], open: [] };
+  const warnings = open.map((target) => {
+    const rescue = `run \`everswarm volumes keep ${surroundings.stack}_${name}:${target}\` while it has that folder, or else`;
+    const remedy =
+      trouble === RUNS
+        ? `${rescue} ${addVolume(name, target)}`
+        : [trouble.remedy, addVolume(name, target)].filter(Boolean).join(', and ');
+    return lossWarning(name, target, { found: trouble.found, remedy });
+  });
+  return { ...choice, warnings: [...choice.warnings, ...warnings] };
+}
+
+function adjustedOf({ service: { name, spec }, kept, warnings }: Choice, { stack, results }: Surroundings): Adjusted {
+  const rest = (results?.unnamed?.get(name)?.paths ?? []).filter(({ target }) => !kept.includes(target));
+  const lost = withoutDisk(name, rest);
+  const lines = kept.flatMap((target) => [
+    `${target} is the volume ${volumeFor(stack, name, target)}, so that its data lasts`,
+    `if it may be lost, add the line ${unnamedLine(name, target, 'skip')}`,
+  ]);
+  return { spec, lines, notes: lost.notes, warnings: [...warnings, ...lost.warnings] };
+}

@@ -1,0 +1,66 @@
+import { STACK_LABEL, VOLUME_LABELS } from '../../../base/names.ts';
+import { labelsIn } from '../../compose/labels.ts';
+import { deployedIn } from '../../compose/mounts/labels.ts';
+import { normal } from '../../compose/mounts/paths.ts';
+import { unnamedKey } from '../../compose/mounts/unnamed/names.ts';
+import { fieldAt, textOf } from '../../compose/values/tree.ts';
+import type { PlannedService, Surroundings } from '../adjust-specs.ts';
+import { MOUNTS, type Mount, mountsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
+
+/** Its name in Docker. */
+export function volumeFor(stack: string, service: string, target: string): string {
+  return `${stack}_${unnamedKey(service, target)}`;
+}
+
+/** The paths that have got disks in this way. Their names show it, so no label has to. */
+export function keptPaths(stack: string, { name, current }: Pick<PlannedService, 'name' | 'current'>): string[] {
+  return outlineOf(current ?? {})
+    .mounts.filter(({ kind, volume, target }) => kind === 'disk' && volume === volumeFor(stack, name, target))
+    .map(({ target }) => target);
+}
+
+function isAt(mount: Mount, target: string): boolean {
+  return normal(mount.Target ?? '') === target;
+}
+
+/** What a service mounts at a path, unless the files mean a volume without a name. */
+export function mountAt({ name, spec }: PlannedService, target: string, { results }: Surroundings): Mount | undefined {
+  const found = mountsOf(spec).find((mount) => isAt(mount, target));
+  // The folder below mounted files has no name either, and neither has a `tmpfs` with `exec`.
+  const isOther =
+    deployedIn(spec.Labels).some((one) => one.target === target) ||
+    results?.additions?.some((one) => one.service === name && one.kind === 'mount' && one.target === target);
+  return found?.Type === 'volume' && !found.Source && !isOther ? undefined : found;
+}
+
+/** Docker ignores the order of mounts, but Swarm replaces a task for it. `volumes keep` adds each one at the end. */
+export function inRunningOrder(spec: ServiceSpec, current: ServiceSpec | undefined): ServiceSpec {
+  const mounts = mountsOf(spec);
+  const ordered = mountsOf(current).flatMap((former) => mounts.filter((one) => one.Target === former.Target));
+  return ordered.length === mounts.length ? withValue(spec, MOUNTS, ordered) : spec;
+}
+
+/** Mounts the volumes of these paths as Docker would if the files named them. */
+export function withVolumes(
+  { name, spec }: Pick<PlannedService, 'name' | 'spec'>,
+  targets: readonly string[],
+  { stack, tree }: Pick<Surroundings, 'stack' | 'tree'>,
+): ServiceSpec {
+  return targets.toSorted().reduce((result, target) => {
+    const mounts = mountsOf(result);
+    const options = mounts.find((one) => isAt(one, target))?.VolumeOptions;
+    const declared = labelsIn(fieldAt(tree, 'volumes', unnamedKey(name, target), 'labels'));
+    const size = textOf(declared.get(VOLUME_LABELS.size));
+    const { key, value } = VOLUME_LABELS.shared;
+    const shared = textOf(declared.get(key)) === value && { [key]: value };
+    const Labels = { [STACK_LABEL]: stack, ...(size && { [VOLUME_LABELS.size]: size }), ...shared };
+    const mount = {
+      Type: 'volume',
+      Source: volumeFor(stack, name, target),
+      Target: target,
+      VolumeOptions: { ...options, Labels },
+    };
+    return withValue(result, MOUNTS, [...mounts.filter((one) => !isAt(one, target)), mount]);
+  }, spec);
+}

@@ -1,0 +1,65 @@
+import { JOB_LABELS, REPLICA_LABELS } from '../../../base/names.ts';
+import type { PlannedService, Surroundings } from '../adjust-specs.ts';
+import { isJob } from '../../swarm/specs/condition.ts';
+import { hostPortsOf, nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import type { Trouble } from '../disks/kinds.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
+import type { VolumeFacts } from '../../model/volume-facts.ts';
+import { placeVolumes } from '../disks/place.ts';
+import { type Decided, refusalsOf } from '../disks/refusals.ts';
+import { servicesOf } from '../disks/services.ts';
+import { mayShare, whyCrowded } from '../../swarm/specs/sharing.ts';
+
+/** What the files ask of a service, and a disk would forbid. Without a remedy, the user's line is enough. */
+export function askedOtherwise({ name, spec }: PlannedService, surroundings: Surroundings): Trouble | undefined {
+  const [several, shares] = [whyCrowded(spec), mayShare(outlineOf(spec))];
+  if (!shares && spec.Labels?.[REPLICA_LABELS.range] !== undefined) {
+    return {
+      found: `it has the label ${REPLICA_LABELS.range}, and a disk serves one task`,
+      remedy: 'remove that label',
+    };
+  }
+  if (spec.Labels?.[JOB_LABELS.schedule] !== undefined) return { found: 'it runs on a schedule', remedy: '' };
+  if (several !== undefined) return { found: `it ${several}, and a disk serves one task`, remedy: 'run one replica' };
+  if (isJob(spec) || surroundings.results?.order?.once.get(name)?.isAwaited)
+    return { found: 'it runs once', remedy: '' };
+  if (!shares && [spec.UpdateConfig?.Order, spec.RollbackConfig?.Order].includes('start-first')) {
+    return { found: 'it has the order start-first, and a disk serves one task', remedy: 'remove that order' };
+  }
+  const port = sharedHostPort(spec, surroundings);
+  if (port === undefined) return undefined;
+  return { found: `another service may have port ${port} on the machine of its disk`, remedy: 'choose another port' };
+}
+
+/** Swarm keeps such services on different machines, which it can't do for one with a home. */
+function sharedHostPort(spec: ServiceSpec, { planned, known }: Surroundings): number | undefined {
+  const others = [
+    ...planned.flatMap((one) => (one.spec.Name === spec.Name ? [] : hostPortsOf(one.spec))),
+    ...known.ports.flatMap(({ service, mode, published }) =>
+      mode === 'host' && service !== nameOf({ Spec: spec }) ? [published] : [],
+    ),
+  ];
+  return hostPortsOf(spec).find((port) => others.includes(port));
+}
+
+/** What the deployment would do with the volumes of these services. */
+export function tryOut(planned: readonly PlannedService[], surroundings: Surroundings, facts: VolumeFacts): Decided {
+  const services = servicesOf({ ...surroundings, planned });
+  return { services, facts, placed: placeVolumes(services, facts) };
+}
+
+/** Why these volumes get no disks, or what else they would spoil. */
+export function noPlace(volumes: readonly string[], before: Decided, after: Decided): Trouble | undefined {
+  const lost = [...before.placed].flatMap(([volume, placed]) => ('home' in placed ? [volume] : []));
+  for (const volume of [...volumes, ...lost]) {
+    const placed = after.placed.get(volume);
+    if (placed !== undefined && 'home' in placed) continue;
+    if (placed === undefined || !('found' in placed)) return { found: `${volume} would get no disk`, remedy: '' };
+    // The rest of the remedy is for a volume that exists.
+    return { found: placed.found, remedy: placed.remedy.replace(/, then .*/, '') };
+  }
+  const refusals = (decided: Decided) => decided.services.written.flatMap((service) => refusalsOf(service, decided));
+  const known = refusals(before).map(({ value }) => value);
+  const refusal = refusals(after).find(({ value }) => !known.includes(value));
+  return refusal && { found: `with a disk, ${refusal.value} ${refusal.found}`, remedy: `use ${refusal.remedy}` };
+}

@@ -1,0 +1,42 @@
+import { REPLICA_LABELS } from '../../../base/names.ts';
+import { replicasOf } from '../../swarm/specs/compare-specs.ts';
+import { CONSTRAINTS, constraintsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
+import type { HomeNow } from '../../model/volume-facts.ts';
+import { unmetConstraint } from '../disks/fit.ts';
+import { mayShare } from '../../swarm/specs/sharing.ts';
+
+/**
+ * Sets aside what would take a service away from its disks. Files that name a volume are refused for that. These never
+ * asked for the disk, so they keep deploying.
+ * @returns `ignored`: what it has set aside, in the words of the files
+ */
+export function stayWithDisk(
+  given: ServiceSpec,
+  { home, current }: { readonly home: HomeNow | undefined; readonly current: ServiceSpec | undefined },
+): { readonly spec: ServiceSpec; readonly ignored: readonly string[] } {
+  let spec = given;
+  const ignored: string[] = [];
+  const shares = mayShare(outlineOf(spec));
+  if (!shares && spec.Labels?.[REPLICA_LABELS.range] !== undefined) {
+    for (const label of Object.values(REPLICA_LABELS)) spec = withValue(spec, ['Labels', label], undefined);
+    ignored.push(`the label ${REPLICA_LABELS.range}`);
+  }
+  const replicas = replicasOf(spec) ?? 0;
+  if (!shares && replicas > 1) {
+    spec = withValue(spec, ['Mode', 'Replicated', 'Replicas'], 1);
+    if (ignored.length === 0) ignored.push(`\`replicas: ${replicas}\``);
+  }
+  const constraints = constraintsOf(spec);
+  const added = constraints.filter((one) => !constraintsOf(current).includes(one));
+  const unmet = added.filter((one) => home !== undefined && unmetConstraint([one], home) !== undefined);
+  if (unmet.length === 0) return { spec, ignored };
+  return {
+    spec: withValue(
+      spec,
+      CONSTRAINTS,
+      constraints.filter((one) => !unmet.includes(one)),
+    ),
+    ignored: [...ignored, ...unmet.map((one) => `the constraint ${one}`)],
+  };
+}

@@ -1,0 +1,94 @@
+import { isIP } from 'node:net';
+import { STACK_LABEL } from '../../../base/names.ts';
+import type { Facts } from '../../swarm/answers.ts';
+import type { ObjectSpec } from '../../docker/service-spec.ts';
+import type { Adjustment, ServiceProblem } from '../adjust-specs.ts';
+import { modeOf } from '../../swarm/specs/compare-specs.ts';
+
+/** Refuses what the engine notices only after it has accepted a spec: a name that is taken, or another mode. */
+export const checkIdentity: Adjustment = ({ name, spec, current }, { stack, known }) => {
+  const full = `${stack}_${name}`;
+  if (current === undefined) {
+    const other = known.services.find((one) => one.name.toLowerCase() === full.toLowerCase());
+    // Another person may have deployed this stack a moment ago.
+    if (other === undefined || (other.name === full && other.labels[STACK_LABEL] === stack)) return {};
+    const found = `gets the name ${other.name}, which another service of the Swarm has`;
+    return { problems: [{ path: [], found, remedy: 'another name, or remove that service first' }] };
+  }
+  if (modeOf(current) === modeOf(spec)) return {};
+  const found = `becomes ${modeOf(spec)}, but Swarm can't change the mode of a ${modeOf(current)} service`;
+  const remedy = `another name for the service, or first \`everswarm docker -- service rm ${full}\``;
+  return { problems: [{ path: ['deploy', 'mode'], found, remedy }] };
+};
+
+/** The fields of a Compose file that the engine's messages are about. The first that fits decides. */
+const FIELDS: readonly (readonly [RegExp, ...string[]])[] = [
+  [/update.config|update-|update (order|failure)|failure action/i, 'deploy', 'update_config'],
+  [/restart/i, 'deploy', 'restart_policy'],
+  [/(cpu|memory) value/, 'deploy', 'resources'],
+  [/HealthConfig/, 'healthcheck'],
+  [/mount point/, 'volumes'],
+  [/secret ref/, 'secrets'],
+  [/config ref/, 'configs'],
+  [/EndpointSpec/, 'ports'],
+  [/ingress network/, 'networks'],
+  [/repository\/tag|image reference/, 'image'],
+  [/constraint|key '|value '|operator/, 'deploy', 'placement'],
+];
+
+/** The engine's reason to refuse a service, as a problem. */
+export function refusalProblem(message: string): ServiceProblem {
+  const reason = message.replace(/^rpc error: .*? desc = /, '');
+  if (reason.startsWith('expanding env')) {
+    // The engine quotes the whole variable, which may hold a password.
+    const name = /"([^"=]+)=/.exec(reason)?.[1] ?? 'a variable';
+    const found = `has {{ in the value of ${name}, and Swarm can't read that as a template`;
+    return { path: ['environment'], found, remedy: '{{"{{"}} in the place of {{' };
+  }
+  const [, ...path] = FIELDS.find(([pattern]) => pattern.test(reason)) ?? [];
+  return { path: path.map(String), found: `is refused by Swarm: ${reason}`, remedy: 'a value that Swarm accepts' };
+}
+
+/** Their networks exist on one machine only. */
+const LOCAL_DRIVERS: ReadonlySet<string> = new Set(['bridge', 'host', 'null', 'macvlan', 'ipvlan']);
+/** From this release on, the engine refuses a subnet whose address is not its first one. */
+const STRICT_RELEASE = 25;
+
+type Engine = NonNullable<Facts['engine']>;
+
+/** What the engine would refuse about a new network, secret or config. Paths begin at its entry in the files. */
+export function objectProblems(
+  { kind, spec }: { readonly kind: string; readonly spec: ObjectSpec },
+  stack: string,
+  engine: Engine,
+): readonly ServiceProblem[] {
+  const driver = (typeof spec.Driver === 'string' ? spec.Driver : spec.Driver?.Name) ?? '';
+  if (kind === 'network' && LOCAL_DRIVERS.has(driver)) {
+    const found = "makes a network on one machine, which services can't use";
+    return [{ path: ['driver'], value: driver, found, remedy: 'overlay, or no `driver`' }];
+  }
+  if (!['', 'overlay'].includes(driver) && !engine.drivers.some((one) => [driver, `${driver}:latest`].includes(one))) {
+    const remedy = 'no `driver`, or install this plugin on the machines';
+    return [{ path: ['driver'], value: driver, found: 'is not a driver of the managers', remedy }];
+  }
+  if (kind !== 'network') return [];
+  const name = spec.Name ?? '';
+  if (engine.networks.some((one) => one.name.toLowerCase() === name.toLowerCase() && one.stack !== stack)) {
+    const found = `gets the name ${name}, which a network outside this stack has`;
+    return [{ path: [], found, remedy: '`external: true` to join that network, or another name' }];
+  }
+  return (spec.IPAM?.Config ?? []).flatMap((config, index) => {
+    const value = config.Subnet ?? '';
+    if (isSubnet(value, Number.parseInt(engine.version, 10) >= STRICT_RELEASE)) return [];
+    const remedy = 'its first address and the length of its prefix, such as 10.200.0.0/24';
+    return [{ path: ['ipam', 'config', index, 'subnet'], value, found: 'is not a subnet', remedy }];
+  });
+}
+
+function isSubnet(text: string, isStrict: boolean): boolean {
+  const [, address = '', digits] = /^(.+)\/(\d{1,3})$/.exec(text) ?? [];
+  const [family, length] = [isIP(address), Number(digits)];
+  if (family !== 4) return family === 6 && length <= 128;
+  const number = address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+  return length <= 32 && (!isStrict || number % 2 ** (32 - length) === 0);
+}

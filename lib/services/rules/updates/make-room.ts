@@ -1,0 +1,39 @@
+import { mostMachines } from '../../../spec/groups/groups.ts';
+import type { ClusterSpec } from '../../../spec/spec.ts';
+import type { Adjustment } from '../adjust-specs.ts';
+import { forTasks, replicasOf } from '../../swarm/specs/compare-specs.ts';
+import { eligibleGroups, eligibleNodes, hasHome, hasRoomForAnother } from '../places.ts';
+import type { Situation } from '../situation.ts';
+import type { NodeFacts } from '../../swarm/answers.ts';
+import { nameOf, type Service, type ServiceSpec } from '../../docker/service-spec.ts';
+import { scalingOf, withNumber } from '../../swarm/specs/scaling-of.ts';
+
+/**
+ * Gives up replicas for an update if scaling has filled the machines. Swarm waits forever for a new task without a
+ * machine, and the controller waits for the update. Afterwards it adds them again.
+ */
+export function makeRoom({ facts, compare }: Situation, services: readonly Service[]): Adjustment {
+  return ({ spec, current }, { options: { cluster } }) => {
+    const [scaling, number] = [scalingOf(spec), replicasOf(spec)];
+    if (current === undefined || scaling === undefined || number === undefined) return {};
+    if (compare(forTasks(current), forTasks(spec)).length === 0 || mayGetMachine(spec, facts.nodes, cluster)) return {};
+    const id = services.find((one) => nameOf(one) === nameOf({ Spec: current }))?.ID;
+    const pending = facts.tasks.filter(
+      (one) => one.service === id && one.desired === 'running' && one.state === 'pending',
+    );
+    const order = spec.UpdateConfig?.Order || current.UpdateConfig?.Order;
+    const question = { spec: current, isNew: false, others: [], nodes: facts.nodes, cluster: undefined };
+    const lacksSpare = order === 'start-first' && (pending.length > 0 || !hasRoomForAnother(question));
+    const fitting = (replicasOf(current) ?? 0) - pending.length - (lacksSpare ? 1 : 0);
+    const bounds = { min: scaling.min, max: Math.max(scaling.min, fitting), shrinksFirst: true };
+    if ((pending.length === 0 && !lacksSpare) || bounds.max >= number) return {};
+    const line = 'has fewer replicas until the update has ended, because the machines are full';
+    return { spec: withNumber(spec, number, bounds), bounds, lines: [line] };
+  };
+}
+
+function mayGetMachine(spec: ServiceSpec, nodes: readonly NodeFacts[], cluster: ClusterSpec | undefined): boolean {
+  if (hasHome(spec)) return false;
+  const most = eligibleGroups(spec, cluster).reduce((sum, [, group]) => sum + mostMachines(group), 0);
+  return eligibleNodes(spec, nodes).filter(({ isReady }) => isReady).length < most;
+}

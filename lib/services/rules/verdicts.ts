@@ -1,0 +1,36 @@
+import type { Adjusted, ServiceProblem, Surroundings } from './adjust-specs.ts';
+
+/** The words of several verdicts on one service. */
+export function together(all: readonly Adjusted[]): Adjusted {
+  return {
+    warnings: all.flatMap(({ warnings = [] }) => warnings),
+    problems: all.flatMap(({ problems = [] }) => problems),
+  };
+}
+
+/**
+ * Refuses a change that takes a volume's data away from a service, unless the command names that volume.
+ * @param accepted the verdict if it does
+ */
+export function refusedUnlessSkipped(
+  volume: string,
+  { options, tree }: Surroundings,
+  accepted: Adjusted,
+  problem: ServiceProblem,
+): Adjusted {
+  if (options.skip?.includes(volume)) return accepted;
+  const consent = `To continue without that data, add \`--skip ${volume}\` to the command`;
+  // A rollback has no files to change, and shows only what was found.
+  if (tree === undefined) return { problems: [{ ...problem, found: `${problem.found}. ${consent}` }] };
+  return { problems: [{ ...problem, remedy: `${problem.remedy}. ${consent}` }] };
+}
+
+/** A state that can cost data, as `deploy` and `doctor` tell it. Neither part ends with a full stop. */
+export interface Advice {
+  readonly what: string;
+  readonly remedy: string;
+}
+
+export function warnOf({ what, remedy }: Advice): Adjusted {
+  return { warnings: [`${what}. ${remedy}`] };
+}

@@ -1,0 +1,83 @@
+/**
+ * A release is a deployment or a rollback that has begun to change a stack. Its config has the specs that it replaced, so
+ * the specs of release 4 are in the config of release 5. They include what people changed by hand in between.
+ */
+import type { Kept } from './answers.ts';
+
+export interface Release extends Kept {
+  readonly number: number;
+}
+
+/** So many releases of a stack stay. */
+export const MOST_RELEASES = 10;
+
+/** Numbers the configs of one stack, also those that an earlier version of Everswarm wrote. The newest comes first. */
+export function historyOf(kept: readonly Kept[]): readonly Release[] {
+  const oldestFirst = kept.toReversed();
+  const first = oldestFirst.findIndex(({ about }) => about !== undefined);
+  let number = (oldestFirst[first]?.about?.number ?? 1) - first - 1;
+  return oldestFirst
+    .map((one) => {
+      number = one.about?.number ?? number + 1;
+      return { ...one, number };
+    })
+    .toReversed();
+}
+
+const hasSpecs = ({ about }: Release): boolean => about?.hasSpecs !== false;
+
+/**
+ * The releases whose configs have the specs for `rollback`, for `--earlier`, and so on. A rollback leads to its own target,
+ * so a second one goes no further.
+ */
+export function waysBack(history: readonly Release[]): readonly Release[] {
+  const ways: Release[] = [];
+  let target = Number.POSITIVE_INFINITY;
+  for (const release of history) {
+    if (release.number > target) continue;
+    const { from } = release.about ?? {};
+    if (from !== undefined && release.number !== target) target = from;
+    else if (hasSpecs(release)) ways.push(release);
+  }
+  return ways;
+}
+
+/** The release that replaced the specs of this one; `undefined` if none has. */
+export function successorOf(history: readonly Release[], number: number): Release | undefined {
+  return history.findLast((one) => one.number > number && !one.about?.isSame);
+}
+
+/** The release whose config has the specs of this one; `undefined` if it was not good, or still runs. */
+export function holderOf(history: readonly Release[], number: number): Release | undefined {
+  const { end = 'good' } = history.find((one) => one.number === number) ?? {};
+  const successor = successorOf(history, number);
+  // Without the release that followed it, nothing says that later specs are its own.
+  const isKnown = history.some((one) => one.number === number + 1);
+  return isKnown && (end === 'good' || end === 'unjudged') && successor && hasSpecs(successor) ? successor : undefined;
+}
+
+/** What the next release removes. However many releases fail, the ways back stay. */
+export function expired(history: readonly Release[]): readonly Release[] {
+  const needed = waysBack(history).slice(0, 2);
+  // The newest rollback says which way back comes first.
+  const rollback = history.find(({ about }) => about?.from === needed[0]?.number);
+  // Its end says whether what runs is worth keeping.
+  const deployed = history.find(({ about }) => !about?.isByHand);
+  return history.slice(MOST_RELEASES - 1).filter((one) => ![...needed, rollback, deployed].includes(one));
+}
+
+/** How a release has ended, for people. @param isBusy whether its stack is locked */
+export function stateOf(release: Release, history: readonly Release[], isBusy: boolean) {
+  const { end, isOpen } = release;
+  if (!isOpen) return END_IN_WORDS[end];
+  return isBusy && release === history[0] ? 'under way' : 'abandoned';
+}
+
+const END_IN_WORDS = {
+  good: 'succeeded',
+  unjudged: 'not awaited',
+  unfinished: 'failed',
+  failed: 'failed',
+  timeout: 'timed out',
+  interrupted: 'interrupted',
+} as const;

@@ -1,0 +1,205 @@
+import { batchesOf } from '../../aws/calls/in-batches.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Operator } from '../../operate/operator.ts';
+import type { ImageSeen } from '../compose/mounts/evidence/image.ts';
+import { evidentData } from '../compose/mounts/evidence/signs.ts';
+import { below, normal } from '../compose/mounts/paths.ts';
+import type { VolumeMount } from './specs/mounts.ts';
+import type { ContainerSeen } from './answers.ts';
+import { INSTANCE_ID } from './leftovers.ts';
+import { MachineSessions } from './machine-sessions.ts';
+import { type ContainerQuestion, type ImageQuestion, lookAt } from './manager.ts';
+import { onMachine, unlessRefused } from './session.ts';
+
+export type Question = { readonly machine: string } & ({ image: ImageQuestion } | { container: ContainerQuestion });
+
+/** It lacks what no machine has told. */
+export interface Looked {
+  readonly images: ReadonlyMap<string, ImageSeen>;
+  readonly containers: ReadonlyMap<string, ContainerSeen>;
+}
+
+/** Asks machines about their images and containers: `templates/programs/look.py`. */
+export type Look = (questions: readonly Question[]) => Promise<Looked>;
+
+const MACHINES_AT_ONCE = 10;
+/** A worker's answer has one page. */
+const QUESTIONS_AT_ONCE = 10;
+
+/** Each look has sessions of its own. */
+export function looker(operator: Operator): Look {
+  return lookThrough((machine, use) => onMachine(operator, machine, use).catch(unlessRefused));
+}
+
+function lookThrough(on: MachineSessions['on']): Look {
+  return async (all) => {
+    const [images, containers] = [new Map<string, ImageSeen>(), new Map<string, ContainerSeen>()];
+    const ask = (machine: string, own: readonly Question[]) =>
+      on(machine, async (session) => {
+        for (const some of batchesOf(own, QUESTIONS_AT_ONCE)) {
+          const request = {
+            images: some.flatMap((one) => ('image' in one ? one.image : [])),
+            containers: some.flatMap((one) => ('container' in one ? one.container : [])),
+          };
+          const answer = await lookAt(session, request);
+          // A machine speaks only about what it was asked.
+          for (const [name, seen] of Object.entries(answer.images)) {
+            if (request.images.some((one) => one.name === name)) images.set(name, seen);
+          }
+          for (const [id, seen] of Object.entries(answer.containers)) {
+            if (request.containers.some((one) => one.id === id)) containers.set(id, seen);
+          }
+        }
+      });
+    const machines = [...Map.groupBy(all, ({ machine }) => machine)].filter(([id]) => INSTANCE_ID.test(id));
+    for (const batch of batchesOf(machines, MACHINES_AT_ONCE)) await Promise.all(batch.map((one) => ask(...one)));
+    return { images, containers };
+  };
+}
+
+/** A task writes all the time. So an answer counts only if its question is younger than this. */
+const FRESH_MS = 5_000;
+
+/** The looks of one deployment. They share their sessions, and can begin before the plan needs them. */
+export class Looks {
+  readonly #clock: Clock;
+  readonly #sessions: MachineSessions;
+  readonly #ask: Look;
+  /** By question. */
+  readonly #ahead = new Map<string, { readonly at: number; readonly looked: Promise<Looked> }>();
+
+  constructor(operator: Operator) {
+    this.#clock = operator.clock;
+    this.#sessions = new MachineSessions(operator);
+    this.#ask = lookThrough((machine, use) => this.#sessions.on(machine, use));
+  }
+
+  /** Connects to machines that will be asked. */
+  expect(machines: readonly string[]): void {
+    const known = [...new Set(machines)].filter((id) => INSTANCE_ID.test(id));
+    for (const id of known.slice(0, MACHINES_AT_ONCE)) this.#sessions.open(id);
+  }
+
+  /** Begins to ask. The next `look` with one of these questions takes its answer, and no later one does. */
+  readonly ahead = (questions: readonly Question[]): void => {
+    const open = questions.filter((question) => this.#freshAnswer(question) === undefined);
+    const asked = { at: this.#clock.monotonic(), looked: this.#ask(open) };
+    // Only a look that takes the answer gets its error.
+    asked.looked.catch(() => undefined);
+    for (const question of open) this.#ahead.set(JSON.stringify(question), asked);
+  };
+
+  readonly look: Look = async (questions) => {
+    const early = questions.map((question) => this.#freshAnswer(question));
+    for (const question of questions) this.#ahead.delete(JSON.stringify(question));
+    const rest = this.#ask(questions.filter((_, at) => early[at] === undefined));
+    const [, ...answers] = await Promise.all([rest, ...early.map((looked) => looked ?? rest)]);
+    const [images, containers] = [new Map<string, ImageSeen>(), new Map<string, ContainerSeen>()];
+    for (const [at, question] of questions.entries()) {
+      if ('image' in question) copy(question.image.name, answers[at]?.images, images);
+      else copy(question.container.id, answers[at]?.containers, containers);
+    }
+    return { images, containers };
+  };
+
+  close(): Promise<void> {
+    return this.#sessions.close();
+  }
+
+  #freshAnswer(question: Question): Promise<Looked> | undefined {
+    const asked = this.#ahead.get(JSON.stringify(question));
+    return asked !== undefined && this.#clock.monotonic() - asked.at < FRESH_MS ? asked.looked : undefined;
+  }
+}
+
+function copy<T>(key: string, from: ReadonlyMap<string, T> | undefined, to: Map<string, T>): void {
+  const value = from?.get(key);
+  if (value !== undefined) to.set(key, value);
+}
+
+/** A task, as far as a look needs it. */
+export interface TaskPlace {
+  readonly state?: string | null | undefined;
+  readonly desired?: string | null | undefined;
+  readonly machine?: string | null | undefined;
+  readonly container?: string | null | undefined;
+}
+
+export interface TaskSeen {
+  readonly machine: string;
+  /** `undefined`: its machine did not answer. */
+  readonly container: ContainerSeen | undefined;
+  /** The files of databases, by the volumes that were asked for. */
+  readonly databases?: ReadonlyMap<string, readonly string[]>;
+}
+
+/** What the engines say about the services of a stack, by their names without the stack's. */
+export interface Evidence {
+  /** The images that they will have. It lacks those that no machine has yet. */
+  readonly images: ReadonlyMap<string, ImageSeen>;
+  /** The tasks that they have now. */
+  readonly tasks: ReadonlyMap<string, readonly TaskSeen[]>;
+}
+
+/** The image of the first task whose machine has answered. */
+export function imageIn(tasks: readonly TaskSeen[]): ImageSeen | undefined {
+  return tasks.find(({ container }) => container !== undefined)?.container?.image;
+}
+
+/** Replicas write alike. */
+const MOST_TASKS = 10;
+
+/** The containers that a service has now. One that waits for its first health check counts as `starting`. */
+export function containersOf(tasks: readonly TaskPlace[]): readonly { machine: string; id: string }[] {
+  return tasks
+    .filter(({ state, desired }) => desired === 'running' && (state === 'running' || state === 'starting'))
+    .flatMap(({ machine, container }) => (machine && container ? [{ machine, id: container }] : []))
+    .slice(0, MOST_TASKS);
+}
+
+interface Wanted {
+  readonly tasks: readonly TaskPlace[];
+  readonly paths?: readonly string[];
+  /** Named volumes to search for databases. */
+  readonly volumes?: readonly VolumeMount[];
+}
+
+/** By any key. */
+export type WantedTasks = ReadonlyMap<string, Wanted>;
+
+export function taskQuestions(wanted: WantedTasks): readonly Question[] {
+  return [...wanted.values()].flatMap(({ tasks, paths: given = [], volumes = [] }) => {
+    const paths = [...given, ...volumes.map(({ volume }) => volume)];
+    return containersOf(tasks).map(({ machine, id }) => ({ machine, container: { id, paths } }));
+  });
+}
+
+/** Looks into the containers of services. */
+export async function lookIntoTasks(
+  look: Look,
+  wanted: WantedTasks,
+): Promise<ReadonlyMap<string, readonly TaskSeen[]>> {
+  const { containers } = await look(taskQuestions(wanted));
+  return new Map(
+    [...wanted].map(([key, { tasks, volumes = [] }]) => [
+      key,
+      containersOf(tasks).map(({ machine, id }) => taskSeen(machine, containers.get(id), volumes)),
+    ]),
+  );
+}
+
+/** A machine describes a volume whose name is among the paths as it does one without a name. This tells them apart. */
+function taskSeen(machine: string, seen: ContainerSeen | undefined, volumes: readonly VolumeMount[]): TaskSeen {
+  if (seen === undefined || volumes.length === 0) return { machine, container: seen };
+  const named = new Map(volumes.map(({ target, volume }) => [normal(target), volume]));
+  const deepestFirst = Object.keys(seen.unnamed).toSorted((a, b) => b.length - a.length);
+  const volumeOf = (file: string) => named.get(deepestFirst.find((path) => below(path, file) !== undefined) ?? '');
+  const written = Object.values(seen.unnamed).flatMap((all) => all.flatMap((one) => (one.isDatabase ? one.file : [])));
+  // What is older than the container is listed with its image.
+  const older = seen.image.files.filter((file) => evidentData(file) === 'database');
+  const unnamed = Object.fromEntries(Object.entries(seen.unnamed).filter(([path]) => !named.has(path)));
+  const image = { ...seen.image, files: seen.image.files.filter((file) => volumeOf(file) === undefined) };
+  const filesIn = (volume: string) => [...written, ...older].filter((file) => volumeOf(file) === volume);
+  const databases = new Map(volumes.map(({ volume }) => [volume, filesIn(volume)]));
+  return { machine, container: { ...seen, unnamed, image }, databases };
+}

@@ -1,0 +1,215 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Json } from '../../../base/json-value.ts';
+import { JOB_LABELS, PROJECT_LABEL, TRANSLATED_LABEL, VARIABLES_LABEL } from '../../../base/names.ts';
+import { COPIED_LABEL_PREFIX, MOUNT_LABEL_PREFIX } from '../../compose/mounts/labels.ts';
+import { lockPortOf, withoutLock } from './lock-port.ts';
+import { scheduleChanges } from './job-template.ts';
+import { containerOf, imageOf, networksOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { fileChanges, splitFiles } from './compare-files.ts';
+
+/** One difference between two specs of a service. */
+export interface Difference {
+  /** E.g. `image`, `replicas`, `variable LOG_LEVEL`. */
+  readonly what: string;
+  /** For people; `undefined` if it is too long, or may be a secret. */
+  readonly from?: string;
+  readonly to?: string;
+}
+
+/** Fields of a service spec, in the words of Compose files. The first path that fits decides. */
+const FIELDS: readonly (readonly [path: string, what: string])[] = [
+  ['TaskTemplate.ContainerSpec.Command', 'entrypoint'],
+  ['TaskTemplate.ContainerSpec.Args', 'command'],
+  ['TaskTemplate.ContainerSpec.Mounts', 'volumes'],
+  ['TaskTemplate.ContainerSpec.Secrets', 'secrets'],
+  ['TaskTemplate.ContainerSpec.Configs', 'configs'],
+  ['TaskTemplate.ContainerSpec.Healthcheck', 'healthcheck'],
+  ['TaskTemplate.ContainerSpec.StopGracePeriod', 'stop_grace_period'],
+  ['TaskTemplate.ContainerSpec.Labels', 'container labels'],
+  ['TaskTemplate.ContainerSpec', 'container settings'],
+  ['TaskTemplate.Resources', 'resources'],
+  ['TaskTemplate.RestartPolicy', 'restart_policy'],
+  ['TaskTemplate.Placement', 'placement'],
+  ['TaskTemplate.Networks', 'networks'],
+  ['TaskTemplate.LogDriver', 'logging'],
+  ['TaskTemplate', 'task settings'],
+  ['UpdateConfig', 'update_config'],
+  ['RollbackConfig', 'rollback_config'],
+  ['EndpointSpec', 'ports'],
+  ['Labels', 'labels'],
+  ['Mode', 'mode'],
+];
+
+export const REPLICAS = ['Mode', 'Replicated', 'Replicas'] as const;
+/** Swarm replaces all tasks when this number changes. */
+export const FORCE_UPDATE = ['TaskTemplate', 'ForceUpdate'] as const;
+/** Paths that have differences of their own, and those that only follow from the image. */
+const SHOWN: ReadonlySet<string> = new Set([
+  ...[REPLICAS, FORCE_UPDATE].map((path) => path.join('.')),
+  'TaskTemplate.ContainerSpec.Image',
+  'TaskTemplate.ContainerSpec.Env',
+  'TaskTemplate.Placement.Platforms',
+  'Labels.com.docker.stack.image',
+  `Labels.${TRANSLATED_LABEL}`,
+  `Labels.${PROJECT_LABEL}`,
+  `Labels.${VARIABLES_LABEL}`,
+  ...Object.values(JOB_LABELS).map((label) => `Labels.${label}`),
+]);
+
+/**
+ * What an update would change. None if the specs mean the same to Swarm: it fills in defaults, and the Docker command line
+ * leaves them out.
+ * @param networks names by id, because the engine stores the ids of the networks
+ */
+export function compareSpecs(
+  from: ServiceSpec,
+  to: ServiceSpec,
+  networks: ReadonlyMap<string, string>,
+): readonly Difference[] {
+  const [had, gets] = [splitFiles(from), splitFiles(to)];
+  const [before, after] = [withNamedNetworks(had.rest, networks), withNamedNetworks(gets.rest, networks)];
+  const differences: Difference[] = [];
+  const [oldImage, newImage] = [imageOf(before), imageOf(after)];
+  // Without a digest, the registry did not answer. That is no reason to replace the containers.
+  if (oldImage !== newImage && withoutDigest(oldImage) !== newImage) {
+    differences.push({ what: 'image', ...imageChange(oldImage, newImage) });
+  }
+  const [oldMode, newMode] = [modeOf(before), modeOf(after)];
+  if (oldMode !== newMode) differences.push({ what: 'mode', from: oldMode, to: newMode });
+  const [oldReplicas, newReplicas] = [replicasOf(before), replicasOf(after)];
+  if (oldReplicas !== undefined && newReplicas !== undefined && oldReplicas !== newReplicas) {
+    differences.push({ what: 'replicas', from: `${oldReplicas}`, to: `${newReplicas}` });
+  }
+  differences.push(...variableChanges(before, after));
+  differences.push(...fileChanges(had, gets), ...scheduleChanges(before, after));
+  const [old, fresh] = [flatten(withoutLock(before)), flatten(withoutLock(after))];
+  const changed = [...new Set([...old.keys(), ...fresh.keys()])].filter(
+    (path) => !isDeepStrictEqual(old.get(path), fresh.get(path)),
+  );
+  if (changed.includes(FORCE_UPDATE.join('.'))) differences.push({ what: 'tasks', to: 'start again' });
+  const isShown = (path: string): boolean => SHOWN.has(path) || (oldMode !== newMode && path.startsWith('Mode.'));
+  const others = changed.filter((path) => !isShown(path)).map(wordFor);
+  const unnamed = [...new Set(others)].filter((what) => !differences.some((one) => one.what === what));
+  differences.push(...unnamed.map((what) => ({ what })));
+  // The lock comes and goes with a disk, so it is worth a word only if nothing else changes.
+  const isOnlyLock = differences.length === 0 && lockPortOf(before) !== lockPortOf(after);
+  return isOnlyLock ? [{ what: 'the port that guards its disk' }] : differences;
+}
+
+/** In the words of Compose files, e.g. `replicated` or `global-job`. */
+export function modeOf(spec: ServiceSpec): string {
+  const [mode = 'Replicated'] = Object.keys(spec.Mode ?? {});
+  return mode.replace(/(?<=[a-z])(?=[A-Z])/, '-').toLowerCase();
+}
+
+/** The number of tasks that a service should have; `undefined` if it is global or a job. */
+export function replicasOf(spec: ServiceSpec): number | undefined {
+  const replicated = spec.Mode?.Replicated;
+  return replicated === undefined ? undefined : (replicated?.Replicas ?? 1);
+}
+
+/** The parts of a spec for which Swarm replaces tasks. */
+export function forTasks({ TaskTemplate, EndpointSpec }: ServiceSpec): ServiceSpec {
+  return { TaskTemplate: TaskTemplate ?? {}, EndpointSpec: EndpointSpec ?? {} };
+}
+
+export const onlyTemplate = ({ TaskTemplate }: ServiceSpec): ServiceSpec => ({ TaskTemplate: TaskTemplate ?? {} });
+
+function wordFor(path: string): string {
+  if (path.startsWith(`Labels.${MOUNT_LABEL_PREFIX}`)) return 'volumes';
+  const [, folder] = path.split(`TaskTemplate.ContainerSpec.Labels.${COPIED_LABEL_PREFIX}`);
+  if (folder !== undefined) return `files in ${folder}`;
+  return FIELDS.find(([prefix]) => path === prefix || path.startsWith(`${prefix}.`))?.[1] ?? path;
+}
+
+export const NEWER_BUILD = 'a newer build of it';
+
+/** An image without its digest, unless only the digest differs. */
+function imageChange(from: string, to: string): Pick<Difference, 'from' | 'to'> {
+  const [oldName, newName] = [withoutDigest(from), withoutDigest(to)];
+  if (oldName !== newName) return { from: oldName, to: newName };
+  return { from: oldName, to: from === oldName ? 'the build that the registry has now' : NEWER_BUILD };
+}
+
+export function withoutDigest(image: string): string {
+  return image.replace(/@sha256:[0-9a-f]+$/, '');
+}
+
+/** Names only, because a value can be a secret. */
+function variableChanges(from: ServiceSpec, to: ServiceSpec): readonly Difference[] {
+  const [old, fresh] = [variablesOf(from), variablesOf(to)];
+  return [...new Set([...old.keys(), ...fresh.keys()])]
+    .filter((name) => old.get(name) !== fresh.get(name))
+    .map((name) => {
+      if (!old.has(name)) return { what: `variable ${name}`, to: 'added' };
+      return { what: `variable ${name}`, to: fresh.has(name) ? 'changed' : 'removed' };
+    });
+}
+
+function variablesOf(spec: ServiceSpec): ReadonlyMap<string, string> {
+  return new Map(containerOf(spec).Env?.map((one) => /^([^=]*)=?(.*)$/s.exec(one)?.slice(1) as [string, string]));
+}
+
+/** The values that Swarm uses for missing fields: github.com/moby/swarmkit, api/defaults/service.go */
+const DEFAULTS: Readonly<Record<string, Json>> = {
+  'Mode.Replicated.Replicas': 1,
+  'TaskTemplate.Runtime': 'container',
+  'TaskTemplate.ContainerSpec.Isolation': 'default',
+  'TaskTemplate.ContainerSpec.StopGracePeriod': 10_000_000_000,
+  'TaskTemplate.RestartPolicy.Condition': 'any',
+  'TaskTemplate.RestartPolicy.Delay': 5_000_000_000,
+  'EndpointSpec.Mode': 'vip',
+  'EndpointSpec.Ports.Protocol': 'tcp',
+  'EndpointSpec.Ports.PublishMode': 'ingress',
+  'UpdateConfig.Parallelism': 1,
+  'UpdateConfig.FailureAction': 'pause',
+  'UpdateConfig.Order': 'stop-first',
+  'RollbackConfig.Parallelism': 1,
+  'RollbackConfig.FailureAction': 'pause',
+  'RollbackConfig.Order': 'stop-first',
+};
+
+export function withNamedNetworks(spec: ServiceSpec, networks: ReadonlyMap<string, string>): ServiceSpec {
+  const Networks = networksOf(spec).map((one) => {
+    const target = one.Target ?? '';
+    return { ...one, Target: networks.get(target) ?? target };
+  });
+  return withValue(spec, ['TaskTemplate', 'Networks'], Networks);
+}
+
+/** Values by path. Leaves out what means the same as nothing. Lists are values. */
+function flatten(spec: ServiceSpec): ReadonlyMap<string, Json> {
+  const values = new Map<string, Json>();
+  const add = (value: Json, path: string): void => {
+    if (isObject(value)) {
+      for (const [key, inner] of Object.entries(value)) add(inner, path === '' ? key : `${path}.${key}`);
+    } else if (!isDefault(value, path)) {
+      values.set(path, compact(value, path));
+    }
+  };
+  add(spec, '');
+  return values;
+}
+
+/** Go leaves out a field with its zero value, so both mean the same. The fields in `DEFAULTS` are exceptions. */
+function isDefault(value: Json, path: string): boolean {
+  if (value === null || value === '') return true;
+  if (path in DEFAULTS) return value === DEFAULTS[path];
+  return value === false || value === 0 || (Array.isArray(value) && value.length === 0);
+}
+
+/** The same for the objects in a list. */
+function compact(value: Json, path: string): Json {
+  if (Array.isArray(value)) return value.map((item) => compact(item, path));
+  if (!isObject(value)) return value;
+  const fields = Object.entries(value).flatMap(([key, inner]) => {
+    const compacted = compact(inner, `${path}.${key}`);
+    const isEmpty = isObject(compacted) && Object.keys(compacted).length === 0;
+    return isEmpty || isDefault(compacted, `${path}.${key}`) ? [] : [[key, compacted] as const];
+  });
+  return Object.fromEntries(fields);
+}
+
+function isObject(value: Json): value is { readonly [key: string]: Json } {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

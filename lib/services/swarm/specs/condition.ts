@@ -1,0 +1,62 @@
+import { ONCE_LABEL } from '../../compose/order/once.ts';
+import type { TaskFacts } from '../answers.ts';
+import { nameOf, networksOf, type Service, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
+import { replicasOf } from './compare-specs.ts';
+
+/**
+ * How a service is before a deployment.
+ * - `finished`: its tasks have done their work, as those of a migration do.
+ * - `paused`: Swarm has stopped its last update, and some tasks don't run the new version.
+ * - `failed`: its tasks fail, and none runs or Swarm has given one up.
+ * - `fine`: it runs, or Swarm is starting it.
+ */
+export type Condition = 'fine' | 'finished' | 'paused' | 'failed';
+
+/** By the name of a service without the stack's. */
+export type Conditions = ReadonlyMap<string, Condition>;
+
+export function conditionsOf(stack: string, services: readonly Service[], tasks: readonly TaskFacts[]): Conditions {
+  return new Map(
+    services.map((service) => {
+      const own = tasks.filter((task) => task.service === service.ID);
+      return [shortName(nameOf(service), stack), conditionOf(service, own)];
+    }),
+  );
+}
+
+const ENDED: ReadonlySet<string> = new Set(['complete', 'failed', 'rejected']);
+const WANTED: ReadonlySet<string> = new Set(['ready', 'running', 'complete']);
+
+/** @param tasks the newest first */
+function conditionOf({ Spec, UpdateStatus }: Service, tasks: readonly TaskFacts[]): Condition {
+  const replicas = replicasOf(Spec);
+  if (replicas === 0) return 'fine';
+  const wanted = tasks.filter(({ desired, state }) => WANTED.has(desired) && !ENDED.has(state));
+  const running = wanted.filter(({ isOutdated, state }) => !isOutdated && state === 'running');
+  const last = tasks.find(({ isOutdated, state }) => !isOutdated && ENDED.has(state));
+  const own = tasks.filter(({ isOutdated }) => !isOutdated);
+  const isWhole = !runsOnce(Spec) || own.filter(({ state }) => state === 'complete').length >= (replicas ?? own.length);
+  if (last?.state === 'complete' && wanted.length === 0 && isWhole) return 'finished';
+  // A drain or a lost machine has interrupted it.
+  if (runsOnce(Spec) && wanted.length === 0 && tasks.length > 0) return 'failed';
+  if (UpdateStatus?.State?.endsWith('paused') === true && running.length < wanted.length) return 'paused';
+  if (last === undefined || last.state === 'complete') return 'fine';
+  return running.length === 0 || wanted.length < (replicas ?? 0) ? 'failed' : 'fine';
+}
+
+export function isJob(spec: ServiceSpec): boolean {
+  return spec.Mode?.ReplicatedJob !== undefined || spec.Mode?.GlobalJob !== undefined;
+}
+
+/** Whether `deploy` has made it run once (`order/run-once.ts`). */
+export function runsOnce(spec: ServiceSpec): boolean {
+  return spec.Labels?.[ONCE_LABEL.key] === ONCE_LABEL.value;
+}
+
+export function neverRestarts(spec: ServiceSpec): boolean {
+  return spec.TaskTemplate?.RestartPolicy?.Condition === 'none';
+}
+
+export function usesHostNetwork(spec: ServiceSpec): boolean {
+  return networksOf(spec).some((network) => network.Target === 'host');
+}

@@ -1,0 +1,46 @@
+import { JOB_LABELS, RUN_LABEL } from '../../../base/names.ts';
+import { dueOfRun } from '../../../spec/jobs/run-name.ts';
+import type { Difference } from './compare-specs.ts';
+import type { ServiceSpec } from '../../docker/service-spec.ts';
+
+/** Whether a service is the template of a job. */
+export function isScheduled(spec: ServiceSpec): boolean {
+  return spec.Labels?.[JOB_LABELS.schedule] !== undefined && !isRun(spec);
+}
+
+/** Whether the controller has made a service for one run of a job. A new spec would run it again. */
+export function isRun(spec: ServiceSpec): boolean {
+  return spec.Labels?.[RUN_LABEL] !== undefined;
+}
+
+/** Whether a service is a run of one of the others, for reports that have no labels. */
+export function isNamedAsRun(name: string, others: readonly { readonly name: string }[]): boolean {
+  return /-\d{12}$/.test(name) && others.some((job) => dueOfRun(job.name, name) !== undefined);
+}
+
+/** The labels that describe a job; `undefined` for any other service. */
+export function jobLabelsOf(spec: ServiceSpec): Readonly<Record<string, string>> | undefined {
+  if (!isScheduled(spec)) return undefined;
+  return Object.fromEntries(
+    Object.values(JOB_LABELS).flatMap((label) => {
+      const value = spec.Labels?.[label];
+      return value === undefined ? [] : [[label, value]];
+    }),
+  );
+}
+
+const WORDS = [
+  [JOB_LABELS.schedule, 'schedule'],
+  [JOB_LABELS.timezone, 'time zone'],
+  [JOB_LABELS.timeout, 'time limit'],
+] as const;
+
+/** How the labels of a job differ between two specs. */
+export function scheduleChanges(before: ServiceSpec, after: ServiceSpec): readonly Difference[] {
+  return WORDS.flatMap(([label, what]): readonly Difference[] => {
+    const [from, to] = [before, after].map((spec) => spec.Labels?.[label]);
+    if (from === to) return [];
+    if (from === undefined || to === undefined) return [{ what, to: to === undefined ? 'removed' : 'added' }];
+    return [what === 'schedule' ? { what, from: `"${from}"`, to: `"${to}"` } : { what, from, to }];
+  });
+}

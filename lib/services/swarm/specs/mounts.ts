@@ -1,0 +1,126 @@
+import { DISK_LINKS, STACK_LABEL, VOLUME_LABELS } from '../../../base/names.ts';
+import { type DiskWish, diskLabel, readWish } from '../../../cluster/disks/labels.ts';
+import type { Known } from '../answers.ts';
+import { constraintsOf, type Labels, type Mount, mountsOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { readSize } from './disk-size.ts';
+
+/** How a service mounts a named volume. */
+export interface VolumeMount {
+  /** Its name in Docker, e.g. `shop_data`. It can be a template. */
+  readonly volume: string;
+  readonly target: string;
+  /** Its place among all mounts of the service. */
+  readonly index: number;
+  /** `local`: in a folder of the machine. `other`: it has a driver or options of the user's choice. */
+  readonly kind: 'disk' | 'local' | 'other';
+  /** The files don't create it, so its real kind is unknown. */
+  readonly isExternal: boolean;
+  readonly isReadOnly: boolean;
+  /** By a label of the volume. */
+  readonly isDisposable: boolean;
+  /** By a label of the volume: several tasks may use it at once. */
+  readonly isShared: boolean;
+  /** By a label of the volume. */
+  readonly sizeGiB: number | undefined;
+}
+
+/** A service, as far as its volumes depend on it. */
+export interface Outline {
+  /** The full name. */
+  readonly name: string;
+  readonly labels: Labels;
+  readonly mounts: readonly VolumeMount[];
+  readonly constraints: readonly string[];
+}
+
+export function outlineOf(spec: ServiceSpec): Outline {
+  return {
+    name: spec.Name ?? '',
+    labels: spec.Labels ?? {},
+    mounts: volumeMounts(mountsOf(spec)),
+    constraints: constraintsOf(spec),
+  };
+}
+
+export function knownOutline(service: Known['services'][number]): Outline {
+  return { ...service, mounts: volumeMounts(service.mounts) };
+}
+
+function volumeMounts(mounts: readonly Mount[]): readonly VolumeMount[] {
+  return mounts.flatMap((mount, index): VolumeMount[] => {
+    const volume = mount.Source ?? '';
+    if (mount.Type !== 'volume' || volume === '') return [];
+    const labels = mount.VolumeOptions?.Labels ?? {};
+    const size = readSize(labels[VOLUME_LABELS.size] ?? '');
+    return [
+      {
+        volume,
+        target: mount.Target ?? '',
+        index,
+        kind: kindOf(volume, mount),
+        isExternal: labels[STACK_LABEL] === undefined,
+        isReadOnly: mount.ReadOnly === true,
+        isDisposable: saysDisposable(labels),
+        isShared: labels[VOLUME_LABELS.shared.key] === VOLUME_LABELS.shared.value,
+        sizeGiB: 'sizeGiB' in size ? size.sizeGiB : undefined,
+      },
+    ];
+  });
+}
+
+/** `driver: local` without options only spells out Docker's default. */
+function kindOf(volume: string, { VolumeOptions }: Mount): VolumeMount['kind'] {
+  const { Name, Options } = VolumeOptions?.DriverConfig ?? {};
+  if ((Name || 'local') !== 'local') return 'other';
+  if (Options?.device === deviceOf(volume)) return 'disk';
+  return Object.keys(Options ?? {}).length === 0 ? 'local' : 'other';
+}
+
+export function deviceOf(volume: string): string {
+  return `${DISK_LINKS}/${volume}`;
+}
+
+function saysDisposable(labels: Labels): boolean {
+  return labels[VOLUME_LABELS.disposable.key] === VOLUME_LABELS.disposable.value;
+}
+
+/** Whether the data may be lost. The service's own label covers all its local volumes, also external ones. */
+export function mayLose({ labels }: Outline, { isDisposable }: VolumeMount): boolean {
+  return isDisposable || saysDisposable(labels);
+}
+
+export function mountOf({ mounts }: Outline, volume: string): VolumeMount | undefined {
+  return mounts.find((one) => one.volume === volume);
+}
+
+export function wishOf({ labels }: Pick<Outline, 'labels'>, volume: string): DiskWish | undefined {
+  return readWish(diskLabel(volume), labels[diskLabel(volume)] ?? '');
+}
+
+/** The names of the volumes that these services mount, each once. */
+export function volumesOf(services: readonly Outline[]): readonly string[] {
+  return [...new Set(services.flatMap(({ mounts }) => mounts.map(({ volume }) => volume)))];
+}
+
+/** Why a service runs several tasks at once, e.g. `has 3 replicas`; `undefined` if it runs one at most. */
+export function whySeveral(spec: ServiceSpec): string | undefined {
+  const { Global, GlobalJob, Replicated, ReplicatedJob } = spec.Mode ?? {};
+  if (Global || GlobalJob) return 'is global';
+  const count = Replicated?.Replicas ?? ReplicatedJob?.MaxConcurrent ?? 0;
+  return count > 1 ? `has ${count} replicas` : undefined;
+}
+
+/** Swarm fills in such a name for each task, e.g. `data-{{.Task.Slot}}`. */
+export function isTemplate(volume: string): boolean {
+  return volume.includes('{{');
+}
+
+/** This volume and all that must be on one machine with it, because a chain of services mounts them. */
+export function tiedVolumes(volume: string, services: readonly (readonly string[])[]): ReadonlySet<string> {
+  const tied = new Set([volume]);
+  // A set's iterator also visits what is added meanwhile.
+  for (const one of tied) {
+    for (const volumes of services.filter((own) => own.includes(one))) for (const other of volumes) tied.add(other);
+  }
+  return tied;
+}

@@ -1,0 +1,73 @@
+import { Duplex } from 'node:stream';
+import { printableLine } from '../../../base/text/printable.ts';
+
+/** What a machine says when its terminal passes on every byte. */
+const GREETING = '\neverswarm-terminal 1\n';
+/** So much of what a shell printed instead is kept. */
+const MOST_TEXT = 2_000;
+/**
+ * So many bytes wait here for a slow reader. That is more than a machine sends ahead, even in frames of one byte. The agent
+ * can't be slowed down: it repeats messages that were refused, but only ten a second.
+ */
+const MOST_UNREAD = 8 * 2 ** 20;
+const ARMOURED = /^[A-Za-z0-9+/]+={0,2}$/;
+
+/** The stream inside a terminal. */
+export interface ArmouredStream {
+  readonly stream: Duplex;
+  /** Why the stream has ended: the terminal's error, or the program's last line of plain text. Empty if there is none. */
+  lastWords(): string;
+}
+
+/**
+ * Passes bytes through a terminal as lines of base64, because a terminal and the SSM agent change some bytes. Resolves
+ * when the machine has greeted. However the terminal ends then, the stream only ends, because an error would destroy
+ * what has arrived and is not read yet.
+ * @throws Error with the terminal's last words if it ends before, or the terminal's error
+ */
+export function armoured(terminal: Duplex): Promise<ArmouredStream> {
+  const { promise, resolve, reject } = Promise.withResolvers<ArmouredStream>();
+  let text = '';
+  let hasGreeted = false;
+  let words = '';
+  const stream = new Duplex({
+    readableHighWaterMark: MOST_UNREAD,
+    read: () => void terminal.resume(),
+    write: (chunk: Buffer, _encoding, done) => void terminal.write(`${chunk.toString('base64')}\n`, () => done()),
+    destroy(error, done) {
+      terminal.destroy();
+      done(error);
+    },
+  });
+  terminal.on('data', (chunk: Buffer) => {
+    text += chunk.toString('latin1');
+    if (!hasGreeted) {
+      const at = text.indexOf(GREETING);
+      if (at === -1) {
+        text = text.slice(-MOST_TEXT);
+        return;
+      }
+      hasGreeted = true;
+      text = text.slice(at + GREETING.length);
+      resolve({ stream, lastWords: () => words });
+    }
+    const lines = text.split('\n');
+    text = lines.pop() ?? '';
+    const bytes = Buffer.concat(lines.filter((line) => ARMOURED.test(line)).map((line) => Buffer.from(line, 'base64')));
+    words = lastLine(lines.filter((line) => !ARMOURED.test(line))) || words;
+    if (bytes.length > 0 && !stream.push(bytes)) terminal.pause();
+  });
+  terminal.on('error', (error) => {
+    reject(error);
+    words = error.message;
+  });
+  terminal.on('close', () => {
+    reject(new Error(lastLine(text.split('\n')) || 'it ended the session'));
+    stream.push(null);
+  });
+  return promise;
+}
+
+function lastLine(lines: readonly string[]): string {
+  return printableLine(lines.findLast((line) => line.trim() !== '') ?? '').trim();
+}

@@ -1,0 +1,163 @@
+import { OperateError } from '../../../operate/errors.ts';
+import type { Operator } from '../../../operate/operator.ts';
+import type { ServiceSpec } from '../../docker/service-spec.ts';
+import { type ContainerFacts, type ContainerPlace, examineContainer } from './examine.ts';
+import { openTerminal } from './open-terminal.ts';
+import { accepted, askManager } from './requests.ts';
+import { type OperatorStreams, passStreams } from './streams.ts';
+
+/** A command for a container. */
+export interface ContainerCommand {
+  readonly service: string;
+  readonly command: readonly string[];
+  /** Each as `NAME=value`. */
+  readonly env: readonly string[];
+  /** Empty: the container's own. */
+  readonly user: string;
+  /** Empty: the container's own. */
+  readonly directory: string;
+}
+
+/** A command for a service that may not exist yet. */
+export type PlannedCommand = Omit<ContainerCommand, 'service'> & {
+  readonly spec: ServiceSpec;
+  /** No other release of this stack begins while the command runs. @default none */
+  readonly stack?: string;
+};
+
+/** Runs commands in the containers of a cluster. */
+export interface Containers {
+  /** `executeInTask` */
+  execute(command: ContainerCommand & { readonly task: string }, streams: OperatorStreams): Promise<number>;
+  /** `runOnce` */
+  runOnce(
+    command: ContainerCommand | PlannedCommand,
+    streams: OperatorStreams,
+    waiting: (reason: string) => void,
+  ): Promise<number>;
+  /** `examineContainer` */
+  examine(place: ContainerPlace): Promise<ContainerFacts>;
+}
+
+export function containersOf(operator: Operator): Containers {
+  return {
+    execute: (command, streams) => executeInTask(operator, command, streams),
+    runOnce: (command, streams, waiting) => runOnce(operator, command, streams, waiting),
+    examine: (place) => examineContainer(operator, place),
+  };
+}
+
+/** The exit code of a command that Ctrl-C ended, as shells report it. */
+const INTERRUPTED = 130;
+/** The machine of a lost manager is replaced within two minutes. */
+const REMOVAL_MS = 180_000;
+const REMOVAL_RETRY_MS = 5_000;
+
+/**
+ * Runs a command in a running task of a service, and resolves with its exit code.
+ * @param task its number, its machine, or the start of its id; empty: the first one
+ * @throws OperateError, AWS's errors, Error if the connection is lost
+ */
+export async function executeInTask(
+  operator: Operator,
+  { task, ...command }: ContainerCommand & { readonly task: string },
+  streams: OperatorStreams,
+): Promise<number> {
+  const { manager, place } = await askManager(operator, { action: 'execute', ...command, ...sides(streams), task });
+  try {
+    const { machine, container } = place;
+    if (machine === undefined) return await passStreams(manager, streams);
+    return await executeInContainer(operator, { ...command, machine, container }, streams);
+  } finally {
+    manager.close();
+  }
+}
+
+/** Runs a command in a container whose machine is known, and resolves with its exit code. */
+export function executeInContainer(
+  operator: Pick<Operator, 'aws' | 'cluster'>,
+  { machine, ...command }: ContainerCommand & { readonly machine: string; readonly container: string | undefined },
+  streams: OperatorStreams,
+): Promise<number> {
+  return onMachine(operator, machine, { action: 'execute', ...command, ...sides(streams) }, streams);
+}
+
+/**
+ * Runs a command as a new task of a service, and resolves with its exit code. The task is removed afterwards, also if the
+ * connection breaks. Ctrl-C also ends a command that has not started yet.
+ * @param waiting called with each reason why the command has not started
+ */
+export async function runOnce(
+  operator: Operator,
+  command: ContainerCommand | PlannedCommand,
+  streams: OperatorStreams,
+  waiting: (reason: string) => void,
+): Promise<number> {
+  const interrupted = new AbortController();
+  const stopListening = streams.onInterrupt(() => interrupted.abort());
+  const request = { action: 'once', ...command, ...sides(streams) };
+  const asked = await askManager(operator, request, waiting, interrupted.signal)
+    .catch((error: unknown) => {
+      if (interrupted.signal.aborted) return undefined;
+      throw error;
+    })
+    .finally(stopListening);
+  if (asked === undefined) return INTERRUPTED;
+  const { manager, place } = asked;
+  try {
+    const { machine = manager.instanceId, container, service } = place;
+    const attach = { action: 'attach', container, ...sides(streams) };
+    const code = await onMachine(operator, machine, attach, streams);
+    try {
+      await manager.send('D');
+      // The service is gone after this.
+      await manager.receive();
+    } catch {
+      // The manager was lost while the command ran.
+      await removeElsewhere(operator, service, waiting);
+    }
+    return code;
+  } finally {
+    manager.close();
+  }
+}
+
+/** Has another manager remove the service of a command, or the same one when its machine is replaced. */
+async function removeElsewhere(
+  operator: Operator,
+  service: string | undefined,
+  waiting: (reason: string) => void,
+): Promise<void> {
+  const deadline = operator.clock.monotonic() + REMOVAL_MS;
+  for (;;) {
+    try {
+      const { manager } = await askManager(operator, { action: 'remove', service });
+      return manager.close();
+    } catch (error) {
+      const mayPass = error instanceof OperateError && ['NoWorkingManager', 'SessionLost'].includes(error.code);
+      if (!mayPass || operator.clock.monotonic() > deadline) throw error;
+      waiting(`the command has ended, but no manager can remove ${service}`);
+    }
+    await operator.clock.sleep(REMOVAL_RETRY_MS);
+  }
+}
+
+function sides({ isTerminal, input, size }: OperatorStreams) {
+  return { tty: isTerminal, input: input !== undefined, size: size() };
+}
+
+async function onMachine(
+  operator: Pick<Operator, 'aws' | 'cluster'>,
+  instanceId: string,
+  request: object,
+  streams: OperatorStreams,
+): Promise<number> {
+  const terminal = await openTerminal(operator, instanceId);
+  try {
+    await terminal.send('R', request);
+    await accepted(terminal);
+    return await passStreams(terminal, streams);
+  } finally {
+    terminal.close();
+  }
+}

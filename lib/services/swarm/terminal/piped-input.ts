@@ -1,0 +1,72 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { OperateError } from '../../../operate/errors.ts';
+import { NoShellError, type OperatorStreams } from './streams.ts';
+
+/** An empty input shows its end at once. If it takes longer, the command only gets that end through a pipe. */
+const END_MS = 100;
+
+/**
+ * Runs a one-off task with the operator's input. Without a terminal, that needs a shell in the image
+ * (`templates/programs/terminal/piped.py`). An image without one still runs while the input is silent, as it is in CI.
+ * @param start runs the task, and resolves with its exit code
+ * @throws OperateError if the input has bytes that the command can't get
+ */
+export async function withPipedInput(
+  streams: OperatorStreams,
+  start: (streams: OperatorStreams) => Promise<number>,
+  warn: (text: string) => void,
+): Promise<number> {
+  if (streams.isTerminal || streams.input === undefined) return start(streams);
+  const input = new PeekedInput(streams.input);
+  const withoutInput = { ...streams, input: undefined };
+  await Promise.race([input.known, sleep(END_MS)]);
+  if (input.state === 'empty') return start(withoutInput);
+  try {
+    return await start({ ...streams, input });
+  } catch (error) {
+    if (!(error instanceof NoShellError) || input.hasContent()) throw error;
+  }
+  if (input.state === 'silent') warn('the command gets no input, because the image has no /bin/sh');
+  const code = await start(withoutInput);
+  if (!input.hasContent()) return code;
+  const found = `the command ended with exit code ${code}, but did not get your input: the image has no /bin/sh`;
+  throw new OperateError('EngineRefused', found, 'Send the input with `everswarm exec`.');
+}
+
+/** An input whose first bytes are read ahead. */
+class PeekedInput implements AsyncIterable<Buffer> {
+  #state: 'silent' | 'empty' | 'content' = 'silent';
+  /** Resolves when the input is no longer silent. */
+  readonly known: Promise<void>;
+  readonly #chunks: AsyncIterator<Buffer>;
+  readonly #first: Promise<IteratorResult<Buffer>>;
+
+  constructor(input: AsyncIterable<Buffer>) {
+    this.#chunks = input[Symbol.asyncIterator]();
+    this.#first = this.#chunks.next();
+    this.known = this.#first.then(
+      ({ done }) => {
+        this.#state = done === true ? 'empty' : 'content';
+      },
+      (error: unknown) => {
+        // `nohup` leaves an input that is open only for writing. The reader reports each other error.
+        const isClosed = error instanceof Error && 'code' in error && error.code === 'EBADF';
+        this.#state = isClosed ? 'empty' : 'content';
+      },
+    );
+  }
+
+  get state() {
+    return this.#state;
+  }
+
+  hasContent(): boolean {
+    return this.#state === 'content';
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<Buffer, void> {
+    await this.known;
+    if (this.#state === 'empty') return;
+    for (let next = await this.#first; next.done !== true; next = await this.#chunks.next()) yield next.value;
+  }
+}

@@ -1,0 +1,58 @@
+import { z } from 'zod';
+import { OperateError } from '../../../operate/errors.ts';
+import type { Operator } from '../../../operate/operator.ts';
+import { openManager } from './open-manager.ts';
+import type { MachineTerminal } from './open-terminal.ts';
+import { refusal } from './streams.ts';
+
+const PLACE = z.object({
+  machine: z.string().optional(),
+  container: z.string().optional(),
+  /** That of a one-off task. */
+  service: z.string().optional(),
+});
+const NOTE = z.object({ waiting: z.string() });
+
+/**
+ * Sends a request to the first manager that accepts it. One without a leader doesn't.
+ * @param signal ends the request
+ * @throws OperateError
+ */
+export async function askManager(
+  operator: Operator,
+  request: object,
+  waiting?: (reason: string) => void,
+  signal?: AbortSignal,
+): Promise<{ readonly manager: MachineTerminal; readonly place: z.infer<typeof PLACE> }> {
+  const refused = new Map<string, OperateError>();
+  for (;;) {
+    const manager = await openManager(operator, new Set(refused.keys())).catch((error: unknown) => {
+      throw [...refused.values()][0] ?? error;
+    });
+    signal?.addEventListener('abort', manager.close, { once: true });
+    try {
+      signal?.throwIfAborted();
+      await manager.send('R', request);
+      return { manager, place: await accepted(manager, waiting) };
+    } catch (error) {
+      manager.close();
+      if (!(error instanceof OperateError && error.code === 'NoWorkingManager')) throw error;
+      refused.set(manager.instanceId, error);
+    } finally {
+      signal?.removeEventListener('abort', manager.close);
+    }
+  }
+}
+
+/** Waits until the machine has accepted the request. @returns where the container is, if it is on another machine */
+export async function accepted(
+  terminal: MachineTerminal,
+  waiting?: (reason: string) => void,
+): Promise<z.infer<typeof PLACE>> {
+  for (;;) {
+    const { kind, content } = await terminal.receive();
+    if (kind === 'A' || kind === 'P') return PLACE.parse(JSON.parse(content.toString()));
+    if (kind === 'F') throw refusal(content);
+    if (kind === 'N') waiting?.(NOTE.parse(JSON.parse(content.toString())).waiting);
+  }
+}

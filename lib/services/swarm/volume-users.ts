@@ -1,0 +1,41 @@
+import { RUN_LABEL } from '../../base/names.ts';
+import type { TaskPlace } from './look.ts';
+import { isRun } from './specs/job-template.ts';
+import { readState, type StoredService } from './manager.ts';
+import { nameOf, ONE_COMMAND_LABEL } from '../docker/service-spec.ts';
+import type { ManagerSession } from './session.ts';
+import { type Outline, outlineOf } from './specs/mounts.ts';
+import { chooseLockPorts, lockPortOf, ownUdpPorts } from './specs/lock-port.ts';
+
+/** A service, which may mount named volumes. */
+export interface VolumeUser extends Outline {
+  readonly service: StoredService;
+  /** The port that it needs with a disk. */
+  readonly lockPort: number;
+  readonly tasks: readonly TaskPlace[];
+  /** Its tasks, or those of its runs, that have had a container. `idleMs` is `undefined` while it runs. */
+  readonly ran: readonly { readonly instanceId: string; readonly idleMs: number | undefined }[];
+}
+
+/** @throws SessionError, OperateError */
+export async function readUsers(session: ManagerSession): Promise<readonly VolumeUser[]> {
+  const { clock, services, tasks } = await readState(session);
+  const lockPortFor = chooseLockPorts(
+    new Map(services.map((service) => [nameOf(service), lockPortOf(service.Spec)])),
+    services.flatMap(({ Spec }) => ownUdpPorts(Spec)),
+  );
+  return services.flatMap((service) => {
+    const outline = outlineOf(service.Spec);
+    // A new spec would run the command again.
+    if (outline.labels[ONE_COMMAND_LABEL] !== undefined || isRun(service.Spec)) return [];
+    const runs = services.filter(({ Spec }) => Spec.Labels?.[RUN_LABEL] === outline.name);
+    const ids = new Set([service, ...runs].map(({ ID }) => ID));
+    const ran = tasks.flatMap(({ service: id, machine, container, state, changedAt, createdAt }) => {
+      if (!ids.has(id) || !machine || !container) return [];
+      const idleMs = state === 'running' ? undefined : clock - Date.parse(changedAt ?? createdAt);
+      return [{ instanceId: machine, idleMs }];
+    });
+    const own = tasks.filter((task) => task.service === service.ID);
+    return [{ ...outline, service, tasks: own, lockPort: lockPortFor(outline.name), ran }];
+  });
+}

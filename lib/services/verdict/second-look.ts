@@ -1,0 +1,48 @@
+import { SpecError } from '../../spec/error.ts';
+import { unnamedIn } from '../compose/mounts/unnamed/unnamed-volumes.ts';
+import { addVolume, lossWarning } from '../compose/mounts/unnamed/words.ts';
+import { outlineOf } from '../swarm/specs/mounts.ts';
+import { planStack } from '../plan/plan-stack.ts';
+import type { StackPlan } from '../model/stack-plan.ts';
+import type { PlannedStack } from '../release/write-plan.ts';
+import { nameOf } from '../docker/service-spec.ts';
+import { type ManagerSession, mayPass } from '../swarm/session.ts';
+import { risksOf } from '../rules/data/at-risk.ts';
+
+/**
+ * Checks after the first start what no engine could tell before it. It plans the same files again.
+ * @returns the warnings that the first plan lacked
+ */
+export async function lookAgain(session: ManagerSession, planned: PlannedStack): Promise<readonly string[]> {
+  const { plan, bundle } = planned;
+  const names = plan.changes.flatMap(({ name, watch }) => (watch?.needsSecondLook ? [name] : []));
+  if (names.length === 0 || planned.look === undefined) return [];
+  let again: StackPlan;
+  try {
+    again = await planStack(session, bundle, planned);
+  } catch (error) {
+    if (!mayPass(error) && !(error instanceof SpecError)) throw error;
+    return [`can't check where ${names.join(', ')} keeps data; run \`everswarm doctor\``];
+  }
+  const empty = names
+    .filter((name) => !plan.evidence?.images.has(name))
+    .flatMap((name) => emptyVolumes(name, again, planned));
+  return [...(again.risks ?? []), ...empty].filter((warning) => !plan.warnings.includes(warning));
+}
+
+/** The folders that an image turns out to declare for data, and that have none yet. */
+function emptyVolumes(name: string, { evidence, before }: StackPlan, { bundle }: PlannedStack): readonly string[] {
+  const { stack, tree, results } = bundle;
+  const storage = results.storage?.get(name);
+  const spec = before.services.find((service) => nameOf(service) === `${stack}_${name}`)?.Spec;
+  if (storage === undefined || spec === undefined) return [];
+  const told = [
+    ...(results.unnamed?.get(name)?.paths ?? []).map(({ target }) => target),
+    ...outlineOf(spec).mounts.map(({ target }) => target),
+    ...risksOf(spec, evidence?.tasks.get(name) ?? []).map(({ path }) => path),
+  ];
+  const found = 'no machine had its image before, which declares that `VOLUME`';
+  return unnamedIn(tree, name, { ...storage, image: evidence?.images.get(name) })
+    .paths.filter(({ target, kind }) => kind !== 'cache' && !told.includes(target))
+    .map(({ target }) => lossWarning(name, target, { found, remedy: addVolume(name, target) }));
+}

@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { copyOutOf, foldersNamed, withFolders } from '../../../../../lib/services/disks/keep/folders.ts';
+import { refuseOtherData } from '../../../../../lib/services/disks/keep/other-data.ts';
+import { planKeep } from '../../../../../lib/services/disks/keep/plan-keep.ts';
+import { keptSpec } from '../../../../../lib/services/disks/keep/rewrite.ts';
+import { readUsers } from '../../../../../lib/services/swarm/volume-users.ts';
+import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import type { ManagerSession } from '../../../../../lib/services/swarm/session.ts';
+import { containerSeen, plan, written } from '../../rules/data/samples.ts';
+import { CREATED_AT, service } from '../../samples.ts';
+import { FIRST, factsWith, mount, recordsOf, specOf } from '../../rules/disks/samples.ts';
+
+const WEB = specOf('web', []);
+const VOLUME = 'shop_unnamed.web.app.media';
+
+function usersOf(Spec: ServiceSpec, state = 'running') {
+  const task = { id: 't', service: 'id-web', machine: 'i-worker', container: 'c', createdAt: CREATED_AT };
+  const answer = {
+    clock: 0,
+    services: [service('web', { more: { Spec } })],
+    tasks: [{ ...task, state, desired: state }],
+  };
+  const session: ManagerSession = { ask: async (_, schema) => schema.parse(answer), reconnect: async () => {} };
+  return readUsers(session);
+}
+
+describe('keeping a folder of a container', async () => {
+  const users = await usersOf(WEB);
+  const folders = foldersNamed(['shop_web:/app/media/'], users) ?? assert.fail();
+
+  it('copies from the task that runs, and leaves a spec that the same file keeps', async () => {
+    const copy = { machine: 'i-worker', container: 'c', folders: { [VOLUME]: '/app/media' } };
+    assert.deepEqual(copyOutOf(folders, users, factsWith()), copy);
+    const kept = planKeep(
+      { volume: VOLUME },
+      users.map((user) => withFolders(user, folders)),
+      factsWith(),
+    );
+    const seen = new Map([
+      ['shop_web', [{ machine: 'i-worker', container: containerSeen({ byHostName: ['/app/media'] }) }]],
+    ]);
+    const running = kept.users.map((user) => keptSpec(user, { ...kept, seen }).spec);
+    assert.match(JSON.stringify(running), /"Hostname":"0123456789ab"/);
+    const { changes, warnings, problems } = await plan([WEB], { running });
+    assert.deepEqual([changes, warnings, problems], [[], '', '']);
+  });
+
+  it("ends none of the task's other data, unless the command names that", () => {
+    const kept = planKeep(
+      { volume: VOLUME },
+      users.map((user) => withFolders(user, folders)),
+      factsWith(),
+    );
+    const own = [written('/app/media/a.jpg', '/app/media'), written('/app/var/app.db', '/app/var')];
+    const seen = new Map([['shop_web', [{ machine: 'i-worker', container: containerSeen({ own }) }]]]);
+    const remedy = /keep shop_web:\/app\/media shop_web:\/app\/var`.*`--skip shop_unnamed.web.app.var`/;
+    assert.throws(() => refuseOtherData({ ...kept, folders, seen }, []), { remedy });
+    refuseOtherData({ ...kept, folders, seen }, ['shop_unnamed.web.app.var']);
+  });
+
+  it('makes no second copy when it continues', async () => {
+    const again = await usersOf(specOf('web', [{ ...mount(VOLUME), Target: '/app/media' }]), 'shutdown');
+    assert.equal(copyOutOf(folders, again, factsWith()), undefined);
+  });
+
+  it('replaces no disk, and needs a task', async () => {
+    const facts = factsWith({ records: recordsOf({ [VOLUME]: FIRST }) });
+    assert.throws(() => copyOutOf(folders, users, facts), /has had the disk/);
+    const stopped = await usersOf(WEB, 'shutdown');
+    assert.throws(() => copyOutOf(folders, stopped, factsWith()), /runs no task/);
+  });
+
+  it('refuses operands that are no separate folders of one service', async () => {
+    const wrong = [
+      ['a', 'b'],
+      ['shop_web:/'],
+      ['shop_web:app'],
+      ['shop_web:/a', 'shop_web:/a/b'],
+      ['shop_web:/a', 'x:/b'],
+    ];
+    for (const operands of wrong) assert.throws(() => foldersNamed(operands, users), /can't keep/);
+    assert.throws(() => foldersNamed(['web:/a'], users), { remedy: 'Did you mean shop_web?' });
+    const named = await usersOf(specOf('web', [mount('shop_data')]));
+    assert.throws(() => foldersNamed(['shop_web:/data'], named), /has the volume shop_data/);
+  });
+});

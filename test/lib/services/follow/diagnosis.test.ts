@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { ContainerFacts } from '../../../../lib/services/swarm/terminal/examine.ts';
+import { diagnose, type Evidence, whyDeaf } from '../../../../lib/services/follow/diagnosis.ts';
+import { containerFacts } from '../samples.ts';
+
+const UNHEALTHY = { state: 'failed', error: 'task: non-zero exit (143): dockerexec: unhealthy container' };
+
+function diagnosis(facts: Partial<ContainerFacts> | undefined, more: Partial<Evidence> = {}) {
+  const common = { service: { name: 'shop_api', stack: 'shop' }, task: { state: 'failed', error: 'exit code 1' } };
+  return diagnose({ ...common, lines: [], facts: facts && containerFacts(facts), ...more });
+}
+
+const causesOf = (...given: Parameters<typeof diagnosis>) => diagnosis(...given).causes.join('\n');
+
+describe('the diagnosis of a task', () => {
+  it('names no cause for a plain crash, and keeps its last lines short and printable', () => {
+    const lines = [...Array.from({ length: 30 }, (_, at) => `${at}`), '\u001b[2Jdown\u202e', 'x'.repeat(9_000)];
+    const found = diagnosis({}, { lines });
+    assert.deepEqual([found.causes, found.lines?.length], [[], 20]);
+    assert.deepEqual(found.lines?.slice(-2), ['down\ufffd', `${'x'.repeat(500)}…`]);
+  });
+
+  it('names the setting for a service that is meant to end', () => {
+    const task = { state: 'complete', error: undefined };
+    assert.match(causesOf({}, { task }), /If it is meant to end.*restart_policy/);
+    assert.doesNotMatch(causesOf({ healthChecks: [{ exitCode: 1, output: '' }] }, { task }), /meant to end/);
+  });
+
+  it('names the mount that a program could not write to, and its line', () => {
+    const mounts = [{ target: '/data', kind: 'both', name: './data' }] as const;
+    const service = { name: 'shop_api', stack: 'shop', mounts };
+    const lines = ['chown: /data/redis.conf: Read-only file system'];
+    assert.match(causesOf({}, { service, lines }), /x-everswarm \.\/data: writable/);
+  });
+
+  it("tells the container's limit of memory from the machine's", () => {
+    assert.match(causesOf({ isOutOfMemory: true, memoryLimit: 2 ** 26 }), /Its limit is 64 MiB/);
+    assert.match(causesOf({ isOutOfMemory: true }), /on its machine/);
+  });
+
+  it('names both processors, or guesses from the error if the machine is silent', () => {
+    assert.match(
+      causesOf({ imageProcessor: 'amd64' }),
+      /for amd64 processors, but the machine has arm64.*linux\/arm64/,
+    );
+    assert.match(causesOf(undefined, { lines: ['exec /app: exec format error'] }), /for another processor/);
+    const task = { state: 'pending', error: 'no suitable node (unsupported platform on 5 nodes)' };
+    assert.match(causesOf(undefined, { task }), /for another processor/);
+  });
+
+  it('shows the health check of an unhealthy task, also if that ended with 0, but not of a crashed one', () => {
+    const facts = { healthChecks: [{ exitCode: 7, output: 'no database\n' }] };
+    const shown = { exitCode: 7, lines: ['no database'] };
+    assert.deepEqual(diagnosis(facts, { task: UNHEALTHY }).healthCheck, shown);
+    assert.deepEqual(diagnosis(facts, { task: { state: 'complete', error: undefined } }).healthCheck, shown);
+    assert.equal(diagnosis(facts).healthCheck, undefined);
+  });
+
+  it('skips a check that Docker began while the task was stopping', () => {
+    const late = { exitCode: -1, output: 'OCI runtime exec failed: exec failed: cannot exec in a stopped container' };
+    const { healthCheck } = diagnosis(
+      { healthChecks: [{ exitCode: 7, output: 'no database' }, late] },
+      { task: UNHEALTHY },
+    );
+    assert.deepEqual(healthCheck, { exitCode: 7, lines: ['no database'] });
+  });
+
+  it("notices a health check that asks for the service's own name, and never prints the command", () => {
+    const about = (command: string, output = '') =>
+      causesOf({ healthCommand: ['CMD-SHELL', command], healthChecks: [{ exitCode: 1, output }] }, { task: UNHEALTHY });
+    for (const command of ['curl http://api:5000/', 'curl shop_api:80', 'mysqladmin -h api -phunter2 ping']) {
+      assert.match(about(command), /^The health check asks (shop_)?api, .* Use 127\.0\.0\.1\.$/, command);
+      assert.doesNotMatch(about(command), /hunter2/);
+    }
+    for (const command of ['curl http://127.0.0.1/api', 'curl http://api.example.com/', 'api check'])
+      assert.equal(about(command), '', command);
+    assert.match(about('wget localhost', "can't connect to remote host: Connection refused"), /listen on 0\.0\.0\.0/);
+  });
+});
+
+describe('a task that refuses connections', () => {
+  const why = (...sockets: readonly (readonly [string, number])[]) =>
+    whyDeaf({ listens: sockets.map(([address, port]) => ({ address, port })) }, 3000);
+
+  it('has a mistake if it listens only at one address', () => {
+    assert.deepEqual(why(['10.0.1.3', 3000]), {
+      reason: 'the server listens on port 3000 only at 10.0.1.3, where no request arrives. Let it listen on 0.0.0.0',
+      isMistake: true,
+    });
+    assert.equal(why(['127.0.0.1', 3000], ['::', 3000]), undefined);
+  });
+
+  it('may need more time if it listens on other ports, or on none', () => {
+    assert.deepEqual(why(['127.0.0.11', 41_000]), {
+      reason: "the task doesn't listen on port 3000 yet",
+      isMistake: false,
+    });
+    assert.match(why(['0.0.0.0', 8080])?.reason ?? '', /but on 8080/);
+  });
+});

@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { diskWaitOf } from '../../../../lib/services/follow/disk-waits.ts';
+import { FIRST, recordsOf } from '../rules/disks/samples.ts';
+
+const subject = 'volume shop_data';
+const HELD = { held: [{ rule: 'disk', subject, reason: 'why' }], waiting: [] };
+
+function withObstacle(localOn?: readonly string[]) {
+  const obstacle = { step: '', reason: 'why', at: 0, localOn };
+  return { disks: recordsOf({ shop_data: FIRST }, { state: 'wanted', diskId: undefined, obstacle }), pause: undefined };
+}
+
+describe('a deployment that waits for a disk', () => {
+  it("repeats the controller's wait for this volume only", () => {
+    const status = { held: [], waiting: [{ subject, what: 'a disk in a' }] };
+    assert.equal(diskWaitOf('shop_data', status, withObstacle())?.why, 'shop_data waits for a disk in a');
+    assert.equal(diskWaitOf('shop_logs', status, withObstacle()), undefined);
+  });
+
+  it('continues after a failed step, and ends for a local volume or another hold', () => {
+    assert.equal(diskWaitOf('shop_data', HELD, withObstacle())?.isFinal, false);
+    assert.equal(diskWaitOf('shop_data', HELD, withObstacle(['i-1']))?.isFinal, true);
+    assert.equal(diskWaitOf('shop_data', HELD, { disks: new Map(), pause: undefined })?.isFinal, true);
+  });
+
+  it('ends if the controller is paused', () => {
+    const pause = { by: 'ada', reason: 'a test', at: 0 };
+    const wait = diskWaitOf('shop_data', { held: [], waiting: [] }, { disks: new Map(), pause });
+    assert.match(wait?.isFinal ? wait.why : '', /everswarm cluster resume/);
+  });
+});

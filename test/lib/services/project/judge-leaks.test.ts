@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { judgeLeaks, sentBy } from '../../../../lib/services/project/judge-leaks.ts';
+import { type About, KEPT, type Kept } from '../../../../lib/services/swarm/answers.ts';
+import { bundleOf, service } from '../samples.ts';
+
+const bundleWith = (fields: string, more = '') =>
+  bundleOf(`services: { web: { image: a, ${fields} }, new: { image: a, ${fields} } }\n${more}`, {
+    files: { '../a.env': 'A=1', '../b.env': 'B=1' },
+  });
+const LEAK = 'env_file: ../a.env';
+const CLEAN = { sent: sentBy(await bundleWith('')) };
+const ALLOWED = { sent: sentBy(await bundleWith(LEAK, 'x-everswarm ../a.env: send')) };
+const EARLIER_VERSION = {};
+
+type Release = Partial<About> & { readonly end?: Kept['end'] };
+
+/** @param releases the oldest first */
+function keptOf(releases: readonly Release[]): readonly Kept[] {
+  const all = releases.map(({ end = 'good', ...more }, at) => {
+    const about = { number: at + 1, id: '', by: '', changes: [], hasSpecs: true, isSame: false, migrations: [] };
+    const Labels = { 'everswarm.kept': end, 'everswarm.kept.about': JSON.stringify({ ...about, ...more }) };
+    return KEPT.parse({ Name: `${at}`, at: '', Labels });
+  });
+  return all.toReversed();
+}
+
+async function verdictAfter(releases: readonly Release[], { fields = LEAK, services = [service('web')] } = {}) {
+  const { problems, warnings } = judgeLeaks(await bundleWith(fields), { services, kept: keptOf(releases) });
+  return problems.all.length > 0 ? 'refused' : warnings.length > 0 ? 'warned' : 'silent';
+}
+
+describe('a leak without a line', () => {
+  it('is refused for a new stack, and for one that was deployed without it', async () => {
+    assert.equal(await verdictAfter([], { services: [] }), 'refused');
+    assert.equal(await verdictAfter([CLEAN]), 'refused');
+    assert.equal(await verdictAfter([{ ...CLEAN, end: 'failed' }]), 'refused');
+    assert.equal(await verdictAfter([EARLIER_VERSION, CLEAN]), 'refused');
+    assert.equal(await verdictAfter([ALLOWED], { fields: 'env_file: ../b.env' }), 'refused');
+    assert.equal(await verdictAfter([CLEAN, ALLOWED, { from: 2 }]), 'refused');
+  });
+
+  it('is a warning while the stack may have it', async () => {
+    for (const releases of [
+      [],
+      [EARLIER_VERSION],
+      [CLEAN, EARLIER_VERSION],
+      [CLEAN, ALLOWED],
+      [EARLIER_VERSION, { ...CLEAN, end: 'failed' }],
+      [EARLIER_VERSION, CLEAN, { from: 2 }],
+      [ALLOWED, { sent: { other: [] } }],
+    ] satisfies Release[][]) {
+      assert.equal(await verdictAfter(releases), 'warned', JSON.stringify(releases));
+    }
+  });
+
+  it('stays a warning after a release that warned', async () => {
+    const first = judgeLeaks(await bundleWith(LEAK), { services: [service('web')], kept: [] });
+    assert.equal(await verdictAfter([{ sent: sentBy(first) }]), 'warned');
+  });
+});

@@ -1,0 +1,152 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { judgeData } from '../../../../../lib/services/commands/check-data.ts';
+import { outlineOf } from '../../../../../lib/services/swarm/specs/mounts.ts';
+import type { ContainerSeen } from '../../../../../lib/services/swarm/answers.ts';
+import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import { mount, REPLICAS, specOf } from '../disks/samples.ts';
+import type { Values } from '../../json-paths.ts';
+import { CONTAINER, containerSeen, deployed, imageSeen, plan, written } from './samples.ts';
+
+const IMAGE = { [`${CONTAINER}.Image`]: 'acme/store:1' };
+const web = (more: Values = {}) => specOf('web', [], { ...IMAGE, ...more });
+const changed = (more: Values = {}) => web({ [`${CONTAINER}.Env`]: ['A=1'], ...more });
+const running = [web()];
+const SKIP = 'services: { web: { image: a } }\nx-everswarm web:/srv/store: skip';
+const container = containerSeen({
+  unnamed: { '/srv/store': [written('/srv/store/orders')] },
+  image: imageSeen({ volumes: ['/srv/store'] }),
+});
+
+function doctor(specs: readonly ServiceSpec[], seen: ContainerSeen): string {
+  const value = specs.map((spec) => ({ spec, tasks: [{ machine: 'i-1', container: seen }] }));
+  const { findings } = judgeData(value);
+  return findings.map(({ what, remedy }) => `${what}. ${remedy}`).join('\n');
+}
+
+describe("the VOLUME of a new service's image", () => {
+  const disksWith = async (image: ReturnType<typeof imageSeen>, file?: string) => {
+    const { specs, warnings } = await plan([web()], { image, ...(file && { file }) });
+    return [
+      outlineOf(specs[0] ?? {})
+        .mounts.map(({ target }) => target)
+        .join(),
+      warnings !== '',
+    ];
+  };
+
+  it('gets a disk, regardless of the name of the image', async () => {
+    assert.deepEqual(await disksWith(imageSeen({ volumes: ['/opt/thing', '/var/cache/thing'] })), [
+      '/opt/thing',
+      false,
+    ]);
+  });
+
+  it('gets a warning instead if the image has code there', async () => {
+    assert.deepEqual(await disksWith(imageSeen({ volumes: ['/opt/app'], files: ['/opt/app/main.py'] })), ['', true]);
+  });
+
+  it('gets none in a cache or a client that descends from a well-known image', async () => {
+    assert.deepEqual(await disksWith(imageSeen({ volumes: ['/data'], command: ['valkey-server'] })), ['', false]);
+    const postgres = imageSeen({ volumes: ['/var/lib/postgresql/data'], command: ['postgres'] });
+    assert.deepEqual(await disksWith(postgres), ['/var/lib/postgresql/data', false]);
+    assert.deepEqual(await disksWith(postgres, 'services: { web: { image: a, command: psql } }'), ['', false]);
+  });
+
+  it('is pulled by one machine, or else checked after the start', async () => {
+    const pinned = [web({ [`${CONTAINER}.Image`]: `a:1@sha256:${'0'.repeat(64)}` })];
+    const { questions, changes } = await plan(pinned);
+    assert.deepEqual(
+      [questions.map((one) => 'image' in one && one.image.pull), changes[0]?.watch?.needsSecondLook],
+      [[true], false],
+    );
+    assert.equal((await plan(pinned, { image: null })).changes[0]?.watch?.needsSecondLook, true);
+  });
+});
+
+describe('a task with data in a volume without a name', () => {
+  const command = /`everswarm volumes keep shop_web:\/srv\/store`/;
+
+  it('is not replaced or pruned', async () => {
+    assert.match((await plan([changed()], { running, container })).problems, command);
+    const pruned = await plan([specOf('other', [])], { running, container, prune: true });
+    assert.match(pruned.problems, /`--skip shop_unnamed.web.srv.store`/);
+  });
+
+  it('keeps running with the same file, and `deploy` and `doctor` warn', async () => {
+    const { changes, problems, warnings } = await plan([web()], { running, container });
+    assert.deepEqual([changes, problems], [[], '']);
+    assert.match(warnings, command);
+    assert.match(doctor(running, container), command);
+  });
+
+  it('ends for a line, of which `doctor` knows afterwards', async () => {
+    const { specs, problems, warnings } = await plan([changed()], { running, container, file: SKIP });
+    assert.equal(problems + warnings + doctor(specs, container), '');
+    assert.deepEqual((await plan([changed()], { running: specs, container, file: SKIP })).changes, []);
+  });
+
+  it('ends with a warning in a rollback, without a possible disk, and if its machine is silent', async () => {
+    const several = { [REPLICAS]: 2 };
+    const all = [
+      [await plan([changed()], { running, container, file: null }), command],
+      [await plan([changed(several)], { running: [web(several)], container }), /can't have a disk, because it has 2/],
+      [await plan([changed()], { running, container: null }), /did not answer/],
+    ] as const;
+    for (const [{ problems, warnings }, warning] of all)
+      assert.deepEqual([problems, warning.test(warnings)], ['', true]);
+  });
+
+  it('causes no word while the volume is empty, or is that of a cache', async () => {
+    const image = imageSeen({ volumes: ['/data'], command: ['redis-server'] });
+    const quiet = [
+      { ...container, unnamed: { '/srv/store': [] } },
+      containerSeen({ image, unnamed: { '/data': [written('/data/nodes', '/data')] } }),
+    ];
+    for (const seen of quiet) {
+      const { problems, warnings } = await plan([changed()], { running, container: seen });
+      assert.equal(problems + warnings + doctor(running, seen), '');
+    }
+  });
+});
+
+describe("data in a container's own files", () => {
+  const own = [
+    written('/app/media/a.jpg', '/app/media'),
+    written('/app/var/app.db', '/app/var'),
+    written('/app/x.txt'),
+  ];
+  const scene = { running, container: containerSeen({ own }) };
+  const command = /`everswarm volumes keep shop_web:\/app\/media shop_web:\/app\/var`/;
+
+  it('stops a deployment below sources that are left out, and one command saves all of it', async () => {
+    const results = { leftOut: [{ service: 'web', target: '/app', databases: [] }] };
+    assert.match((await plan([changed()], { ...scene, results })).problems, command);
+  });
+
+  it('gets a warning elsewhere, also from `doctor`', async () => {
+    const { problems, warnings } = await plan([changed()], scene);
+    assert.deepEqual([problems, command.test(warnings)], ['', true]);
+    assert.match(doctor(running, scene.container), command);
+  });
+});
+
+describe('a service that files its data under a host name that Docker made up', async () => {
+  const queue = (more: Values = {}) => specOf('queue', [mount('shop_data')], more);
+  const [spec = {}] = await deployed([queue({ [`${CONTAINER}.Hostname`]: 'x' })]);
+  const old = JSON.parse(JSON.stringify(spec).replace(',"Hostname":"x"', ''));
+  const scene = { running: [old], container: containerSeen({ byHostName: ['/data'] }) };
+
+  it('gets a new task only with that name', async () => {
+    const env = { [`${CONTAINER}.Env`]: ['A=1'] };
+    assert.match((await plan([queue(env)], scene)).problems, /Use `hostname: "0123456789ab"`/);
+    const named = await plan([queue({ ...env, [`${CONTAINER}.Hostname`]: '0123456789ab' })], scene);
+    assert.equal(named.problems + named.warnings, '');
+  });
+
+  it('keeps running with the same file, and `deploy` and `doctor` warn', async () => {
+    const { changes, warnings } = await plan([queue()], scene);
+    assert.deepEqual(changes, []);
+    for (const text of [warnings, doctor([old], scene.container)]) assert.match(text, /`hostname: "0123456789ab"`/);
+  });
+});

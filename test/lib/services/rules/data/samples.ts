@@ -1,0 +1,119 @@
+import type { ImageSeen } from '../../../../../lib/services/compose/mounts/evidence/image.ts';
+import type { Results } from '../../../../../lib/services/compose/results.ts';
+import type { Look, Question } from '../../../../../lib/services/swarm/look.ts';
+import { outlineOf } from '../../../../../lib/services/swarm/specs/mounts.ts';
+import { planOf } from '../../../../../lib/services/plan/plan-changes.ts';
+import type { PlanOptions } from '../../../../../lib/services/model/stack-plan.ts';
+import type { ContainerSeen, WrittenFile } from '../../../../../lib/services/swarm/answers.ts';
+import { askForPlan } from '../../../../../lib/services/swarm/manager.ts';
+import { CONSTRAINTS, MOUNTS, nameOf, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import type { ManagerSession } from '../../../../../lib/services/swarm/session.ts';
+import { FIRST, factsWith, recordsOf } from '../disks/samples.ts';
+import { at, listAt } from '../../json-paths.ts';
+import { bundleOf, NOTHING_KNOWN, planned, service, write } from '../../samples.ts';
+
+export const CONTAINER = 'TaskTemplate.ContainerSpec';
+
+export function imageSeen(more: Partial<ImageSeen> = {}): ImageSeen {
+  return { volumes: [], command: ['serve'], paths: {}, check: null, files: [], ...more };
+}
+
+export function containerSeen(more: Partial<ContainerSeen> = {}): ContainerSeen {
+  const nothing = { unnamed: {}, own: [], byHostName: [], filled: [] };
+  return { hostname: '0123456789ab', folder: '/app', ...nothing, image: imageSeen(), ...more };
+}
+
+export function written(file: string, folder: string | null = null): WrittenFile {
+  return { file, folder, isDatabase: file.endsWith('.db') };
+}
+
+export interface Scene extends Partial<PlanOptions> {
+  /** @default each service has only an image. `null`: a rollback */
+  readonly file?: string | null;
+  readonly results?: Results;
+  /** The services of all stacks. */
+  readonly running?: readonly ServiceSpec[];
+  /** What each of their tasks has. `null`: its machine doesn't answer */
+  readonly container?: ContainerSeen | null;
+  /** Each new image. `null`: no machine has it */
+  readonly image?: ImageSeen | null;
+  /** The version of the manager's Docker. @default unknown */
+  readonly engine?: string;
+}
+
+const NODE = {
+  ...{ id: 'n', hostname: `i-${FIRST}`, role: 'manager', labels: {}, engineLabels: {}, architecture: '' },
+  ...{ isActive: true, isReady: true, cpus: 0, memory: 0 },
+};
+
+/** Plans the stack `shop`. @param specs what Docker makes of the file */
+export async function plan(specs: readonly ServiceSpec[], scene: Scene = {}) {
+  const { running = [], container = containerSeen(), image = imageSeen(), file, results, engine, ...options } = scene;
+  const short = (spec: ServiceSpec) => nameOf({ Spec: spec }).replace('shop_', '');
+  const own = running.filter((spec) => nameOf({ Spec: spec }).startsWith('shop_'));
+  const gone = options.prune ? own.filter((spec) => !specs.some((one) => short(one) === short(spec))) : [];
+  const answer = planned(
+    [
+      ...specs.map((spec) =>
+        write(
+          short(spec),
+          spec,
+          own.find((one) => short(one) === short(spec)),
+        ),
+      ),
+      ...gone.map((Spec) => ({ id: 'gone', method: 'DELETE', path: '/services/x', body: null, current: { Spec } })),
+    ],
+    {
+      services: own.map((Spec) => service(short(Spec), { more: { Spec } })),
+      known: {
+        ...NOTHING_KNOWN,
+        services: running.map((spec) => ({
+          ...{ name: nameOf({ Spec: spec }), labels: at(spec, 'Labels') ?? {} },
+          ...{ mounts: listAt(spec, ...MOUNTS), constraints: listAt(spec, ...CONSTRAINTS) },
+        })),
+      },
+      facts: {
+        nodes: [NODE],
+        ...(engine && { engine: { version: engine, drivers: [], networks: [] } }),
+        tasks: own.map((spec) => ({
+          ...{ service: `id-${short(spec)}`, state: 'running', desired: 'running', isOutdated: false },
+          ...{ machine: NODE.hostname, container: short(spec) },
+        })),
+      },
+    },
+  );
+  const session: ManagerSession = { ask: async (_, schema) => schema.parse(answer), reconnect: async () => {} };
+  const questions: Question[] = [];
+  const look: Look = async (asked) => {
+    questions.push(...asked);
+    return {
+      images: new Map(asked.flatMap((one) => ('image' in one && image ? [[one.image.name, image]] : []))),
+      containers: new Map(
+        asked.flatMap((one) => ('container' in one && container ? [[one.container.id, container]] : [])),
+      ),
+    };
+  };
+  const bundle = await bundleOf(file ?? `services: { ${specs.map((spec) => `${short(spec)}: { image: a }`)} }`);
+  const source =
+    file === null
+      ? { stack: 'shop', tree: undefined, notes: [] }
+      : { ...bundle, results: { ...bundle.results, ...results } };
+  const disks = running.flatMap((spec) => outlineOf(spec).mounts.filter(({ kind }) => kind === 'disk'));
+  const volumes = factsWith({ records: recordsOf(Object.fromEntries(disks.map(({ volume }) => [volume, FIRST]))) });
+  const asked = await askForPlan(session, { stack: 'shop', compose: '', cargo: new Map(), prune: false });
+  const judged = await planOf(source, asked, { prune: false, volumes, look, ...options });
+  const { changes, warnings } = judged.plan;
+  return {
+    changes,
+    questions,
+    specs: changes.flatMap(({ spec }) => (spec === undefined ? [] : [spec])),
+    warnings: warnings.join('\n'),
+    notes: judged.plan.notes.join('\n'),
+    problems: judged.problems.map(({ found, remedy }) => `${found}. Use ${remedy}`).join('\n'),
+  };
+}
+
+/** The specs with which these services run after their first deployment. */
+export async function deployed(specs: readonly ServiceSpec[], scene: Scene = {}): Promise<readonly ServiceSpec[]> {
+  return (await plan(specs, scene)).specs;
+}

@@ -1,0 +1,74 @@
+import { execFile } from 'node:child_process';
+import { Duplex } from 'node:stream';
+import { TLSSocket } from 'node:tls';
+import { promisify } from 'node:util';
+import type { ServiceInputTypes } from '@aws-sdk/client-ssm';
+import { encodeFrame, type Frame, framesOf } from '../../../../../lib/services/swarm/terminal/frames.ts';
+import { type MachineTerminal, openTerminal } from '../../../../../lib/services/swarm/terminal/open-terminal.ts';
+import { fakeEc2, fakeLambda, fakeSsm } from '../../../../support/fake-aws.ts';
+import { SessionHost } from '../../../aws/ssm/session-manager/session-host.ts';
+
+const ARGUMENTS = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=test';
+
+/** A machine with a terminal, and the operator's connection to it. */
+export class TerminalMachine implements AsyncDisposable {
+  readonly host: SessionHost;
+  /** The names of the calls to Systems Manager. */
+  readonly calls: string[] = [];
+  /** What StartSession throws. */
+  refusal: Error | undefined;
+
+  private constructor(host: SessionHost) {
+    this.host = host;
+  }
+
+  static async create(): Promise<TerminalMachine> {
+    return new TerminalMachine(await SessionHost.create());
+  }
+
+  open(): Promise<MachineTerminal> {
+    const ssm = fakeSsm((command: string, _input: ServiceInputTypes) => {
+      this.calls.push(command.replace('Command', ''));
+      if (this.refusal !== undefined) throw this.refusal;
+      const { streamUrl, token } = this.host.ticket;
+      return { $metadata: {}, SessionId: 'ana-1', StreamUrl: streamUrl, TokenValue: token };
+    });
+    const unused = () => {
+      throw new Error('unexpected call');
+    };
+    return openTerminal({ cluster: 'demo', aws: { ssm, ec2: fakeEc2(unused), lambda: fakeLambda(unused) } }, 'i-1');
+  }
+
+  /** Greets as `templates/programs/terminal` does, and returns the machine's end of the encrypted connection. */
+  async greet() {
+    const { stdout } = await promisify(execFile)('openssl', [...ARGUMENTS.split(' '), '-keyout', '-', '-out', '-']);
+    const inside = new Duplex({
+      read() {},
+      write: (chunk: Buffer, _encoding, done) => {
+        this.host.say(`${chunk.toString('base64')}\n`);
+        done();
+      },
+    });
+    let line = '';
+    this.host.onInput = (bytes) => {
+      const lines = (line + bytes.toString()).split('\n');
+      line = lines.pop() ?? '';
+      for (const one of lines) inside.push(Buffer.from(one, 'base64'));
+    };
+    const secure = new TLSSocket(inside, { isServer: true, key: stdout, cert: stdout });
+    secure.on('error', () => {});
+    this.host.say('Welcome!\r\n\neverswarm-terminal 1\n');
+    const frames = framesOf(secure);
+    return {
+      async receive(): Promise<Frame | undefined> {
+        return (await frames.next()).value ?? undefined;
+      },
+      send: (kind: string, content: object | string = '') =>
+        new Promise((resolve) => secure.write(encodeFrame(kind, content), resolve)),
+    };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.host[Symbol.asyncDispose]();
+  }
+}
