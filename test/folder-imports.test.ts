@@ -9,6 +9,9 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 /** In the order of docs/architecture.md. */
 const PARTS = ['base', 'spec', 'cluster', 'aws', 'controller', 'infra', 'operate', 'services', 'cli'];
 
+/** The folders of `lib/services`, in the order of docs/architecture.md. The files beside them come last. */
+const LAYERS = 'docker compose swarm model project rules disks plan build follow release verdict commands'.split(' ');
+
 interface Import {
   /** Path from the project's root. */
   readonly file: string;
@@ -89,7 +92,8 @@ describe('the folders of the product', () => {
     ['lib/cluster'],
     ...PLANNERS.map((planner) => [planner, ...PLANNERS, 'lib/cluster']),
     ['lib/operate/preview', ...PLANNERS, 'lib/cluster'],
-    ['lib/services/compose', ...LIBRARIES],
+    ['lib/services/docker', ...LIBRARIES],
+    ['lib/services/compose', 'lib/services/docker', ...LIBRARIES],
   ] as [string, ...string[]][]) {
     it(`keep ${folder} pure: it imports nothing that reads or changes anything`, () => {
       const pure = [folder, ...others, 'lib/spec', 'lib/base/text', 'lib/base/names.ts', 'lib/base/capacity-codes.ts'];
@@ -178,5 +182,33 @@ describe('the folders of the product', () => {
       product.filter(({ file, target }) => below(file, 'lambdas') && below(target, 'lib/infra/constructs')),
       'lambdas',
     );
+  });
+});
+
+describe('the folders of lib/services', () => {
+  const inner = importsBelow('lib/services').filter(({ target }) => below(target, 'lib/services'));
+
+  it('are the layers', () => {
+    const folders = readdirSync(join(ROOT, 'lib/services')).filter((name) => !name.endsWith('.ts'));
+    assert.deepEqual(folders.toSorted(), LAYERS.toSorted());
+  });
+
+  it('import only the layers before them, types too', () => {
+    const folders = [...LAYERS.map((layer) => `lib/services/${layer}`), 'lib/services'];
+    const rank = (path: string): number => folders.findIndex((folder) => below(path, folder));
+    assertNone(
+      inner.filter(({ file, target }) => rank(target) > rank(file)),
+      LAYERS.join(' < '),
+    );
+  });
+
+  it('have no files that import each other in a circle, types too', () => {
+    let left = inner;
+    for (let before = 0; before !== left.length; ) {
+      before = left.length;
+      const [files, targets] = [new Set(left.map(({ file }) => file)), new Set(left.map(({ target }) => target))];
+      left = left.filter(({ file, target }) => targets.has(file) && files.has(target));
+    }
+    assertNone(left, 'circles');
   });
 });

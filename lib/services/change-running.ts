@@ -2,26 +2,27 @@
 
 import { ADDRESS_LABELS } from '../base/names.ts';
 import { OperateError } from '../operate/errors.ts';
-import type { DeployOptions } from './deploy.ts';
-import { isScheduled } from './swarm/specs/job-template.ts';
-import { FORCE_UPDATE, modeOf, REPLICAS, replicasOf, withNamedNetworks } from './swarm/specs/compare-specs.ts';
+import { imageOf, nameOf, type ServiceSpec, shortName, withValue } from './docker/service-spec.ts';
+import { FORCE_UPDATE, modeOf, REPLICAS, replicasOf, withNamedNetworks } from './docker/spec-parts.ts';
+import type { DeployOptions } from './model/options.ts';
+import type { Outcome } from './model/outcome.ts';
+import type { PlanOptions, StackPlan } from './model/stack-plan.ts';
+import type { Deployment } from './model/tools.ts';
+import { nextRelease } from './plan/next-release.ts';
 import { failureOf, OLD_VERSION } from './plan/plan-answer.ts';
 import { planOf } from './plan/plan-changes.ts';
 import { ask, readSurroundings } from './plan/plan-deployment.ts';
-import { type Condition, conditionsOf, isJob, runsOnce } from './swarm/specs/condition.ts';
-import type { PlanOptions, StackPlan } from './model/stack-plan.ts';
-import { nextRelease } from './plan/next-release.ts';
-import { releaseFormer } from './release/release.ts';
-import { refuseDuringRestore } from './release/restore/stop-services.ts';
+import { refuseDuringRestore } from './plan/stops.ts';
 import { holdTurn, takeTurn } from './release/lock.ts';
-import { scalingOf } from './swarm/specs/scaling-of.ts';
+import { releaseFormer } from './release/release.ts';
 import type { Write } from './swarm/answers.ts';
 import { askForPlan } from './swarm/manager.ts';
-import { imageOf, nameOf, type ServiceSpec, shortName, withValue } from './docker/service-spec.ts';
 import { type ManagerSession, withAnyManager } from './swarm/session.ts';
+import { type Condition, conditionsOf, isJob, runsOnce } from './swarm/specs/condition.ts';
+import { isScheduled } from './swarm/specs/job-template.ts';
+import { scalingOf } from './swarm/specs/scaling-of.ts';
 import { readSpecs } from './swarm/stack-state.ts';
-import type { Deployment } from './model/tools.ts';
-import { judge, type Outcome } from './verdict/judge-stack.ts';
+import { judge } from './verdict/judge-stack.ts';
 
 /** New tasks, or this number of replicas. */
 export type Wish = 'restart' | number;

@@ -1,42 +1,23 @@
 /**
  * `services` is what runs on the cluster: it deploys Compose files as stacks, and gives people their logs, jobs, disks and
- * terminals. This file is the story of a deployment, and `rollback.ts` uses the same steps. `guarantees.ts` lists the
- * rules that every plan must pass.
+ * terminals. This file is the story of a deployment, and `rollback.ts` uses the same steps. `rules/guarantees.ts`
+ * lists the rules that every plan must pass.
  */
 
 import { beginBuild } from './build/begin-build.ts';
 import { builderOf } from './build/build-images.ts';
+import type { DeployOptions } from './model/options.ts';
+import type { Outcome } from './model/outcome.ts';
+import { credentialsOf, onManager, type Tools } from './model/tools.ts';
 import { ask, plan, showOnly } from './plan/plan-deployment.ts';
 import type { ReadFiles } from './project/read-stack.ts';
-import { release } from './release/release.ts';
-import { holdTurn, takeTurn } from './release/lock.ts';
-import { undo } from './rollback.ts';
 import { recordSource } from './project/secrets/check-source.ts';
-import { type SourceOptions, withSecrets } from './project/secrets/source.ts';
-import { credentialsOf, onManager, type Tools } from './model/tools.ts';
+import { withSecrets } from './project/secrets/source.ts';
+import { holdTurn, takeTurn } from './release/lock.ts';
+import { release } from './release/release.ts';
+import { undo } from './rollback.ts';
 import { withAdvice } from './verdict/advice.ts';
-import { judge, type Outcome } from './verdict/judge-stack.ts';
-
-export interface DeployOptions extends SourceOptions {
-  /** True builds every service with sources, and false none. `undefined` builds those whose image no registry has. */
-  readonly build: boolean | undefined;
-  /** Removes the services that are no longer in the files. */
-  readonly prune: boolean;
-  /** `PlanOptions.skip` */
-  readonly skip: readonly string[];
-  /** Whether to wait for the result. What other services need is awaited anyway. */
-  readonly waits: boolean;
-  /** Milliseconds. */
-  readonly timeout: number;
-  /** Whether the timeout ends a release step, too. */
-  readonly endsSteps: boolean;
-  /** Whether to roll the stack back if this release fails. */
-  readonly undoes: boolean;
-  /** Only shows the plan: it builds nothing, takes no lock and changes nothing. @default false */
-  readonly isDryRun?: boolean;
-  /** For the history. */
-  readonly commit: string | undefined;
-}
+import { judge } from './verdict/judge-stack.ts';
 
 /**
  * Deploys Compose files as a stack. No service changes before `release`. If another release comes first, `takeTurn`

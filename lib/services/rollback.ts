@@ -1,20 +1,23 @@
 import { ADDRESS_LABELS } from '../base/names.ts';
 import { OperateError } from '../operate/errors.ts';
-import type { DeployOptions } from './deploy.ts';
+import { isDue } from './model/data-return.ts';
+import type { DeployOptions } from './model/options.ts';
+import type { Outcome } from './model/outcome.ts';
+import type { NextRelease } from './model/planned.ts';
+import { type Deployment, onManager, type Tools } from './model/tools.ts';
+import { nextRelease } from './plan/next-release.ts';
 import { ask, readSurroundings } from './plan/plan-deployment.ts';
-import { type NextRelease, nextRelease } from './plan/next-release.ts';
+import { readOffers, returnCommand, servicesWithDisks } from './plan/rollback/offers.ts';
+import { planRestore, replacedDisks } from './plan/rollback/plan-restore.ts';
 import { planReturn } from './plan/rollback/plan-return.ts';
 import { readTarget, type TargetChoice } from './plan/rollback/target.ts';
-import { releaseFormer } from './release/release.ts';
-import { isDue, planRestore, replacedDisks } from './plan/rollback/plan-restore.ts';
-import { restoreData } from './release/restore/restore-data.ts';
-import { readOffers, returnCommand, servicesWithDisks } from './plan/rollback/offers.ts';
-import { refuseDuringRestore, stopsOf } from './release/restore/stop-services.ts';
+import { refuseDuringRestore, stopsOf } from './plan/stops.ts';
 import { holderInWords, holdTurn, takeTurn } from './release/lock.ts';
+import { releaseFormer } from './release/release.ts';
+import { restoreData } from './release/restore/restore-data.ts';
 import { inTurnOf } from './swarm/manager.ts';
 import { withAnyManager } from './swarm/session.ts';
-import { type Deployment, onManager, type Tools } from './model/tools.ts';
-import { judge, type Outcome } from './verdict/judge-stack.ts';
+import { judge } from './verdict/judge-stack.ts';
 
 export interface RollbackOptions extends TargetChoice, Pick<DeployOptions, 'skip' | 'waits' | 'timeout'> {
   /** The volumes whose data returns, too. @default none */

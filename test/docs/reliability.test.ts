@@ -44,7 +44,10 @@ describe('docs/reliability.md', () => {
     const { text: own = '' } = sectionsOf(PAGE).find(({ anchor }) => anchor === 'guarantees-of-deploy') ?? {};
     const promised = [...own.matchAll(/^(\d+)\. /gm)].map(([, number]) => Number(number));
     assert.ok(promised.length > 0);
-    assert.deepEqual(new Set(citationsIn('lib/services/rules/guarantees.ts').map(({ rule }) => rule)), new Set(promised));
+    assert.deepEqual(
+      new Set(citationsIn('lib/services/rules/guarantees.ts').map(({ rule }) => rule)),
+      new Set(promised),
+    );
   });
 
   it('leads to a page that says how many bugs are planted into the simulation', () => {

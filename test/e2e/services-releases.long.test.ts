@@ -4,10 +4,10 @@ import { BAD_VERSIONS, composeOf, type Version } from '../../lab/bench/releases/
 import { Caller } from '../../lab/bench/roll/caller.ts';
 import { operatorOf } from '../../lab/bench/roll/commit.ts';
 import { canRunRealMachines } from '../../lab/state.ts';
+import { whyDeaf } from '../../lib/services/follow/diagnosis.ts';
 import { withSession } from '../../lib/services/swarm/session.ts';
 import { readServices } from '../../lib/services/swarm/stack-state.ts';
 import { examineContainer } from '../../lib/services/swarm/terminal/examine.ts';
-import { whyDeaf } from '../../lib/services/follow/diagnosis.ts';
 import { sharedCluster } from './deployed-cluster.ts';
 import { ServiceFolder } from './service-folder.ts';
 

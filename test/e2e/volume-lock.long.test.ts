@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { LOCK_NAME, LOCK_PORTS, lockPortOf, withLock } from '../../lib/services/swarm/specs/lock-port.ts';
 import { SERVICE } from '../../lib/services/docker/service-spec.ts';
+import { LOCK_NAME, LOCK_PORTS, lockPortOf, withLock } from '../../lib/services/swarm/specs/lock-port.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { MANAGER, sharedSwarm } from './small-swarm.ts';
 

@@ -1,8 +1,7 @@
 import { execFile } from 'node:child_process';
 import { hostname } from 'node:os';
 import { basename, dirname } from 'node:path';
-import type { LocalEntry } from '../../services/compose/local-files.ts';
-import type { GitFacts } from '../../services/compose/mounts/evidence/survey.ts';
+import type { GitFacts, LocalEntry } from '../../services/compose/local-files.ts';
 import { shortHash } from '../../services/compose/mounts/paths.ts';
 import { type Marks, repositoryName } from '../../services/compose/read/origin.ts';
 

@@ -5,7 +5,7 @@ import { get as getSecurely } from 'node:https';
 import { type PeerCertificate, TLSSocket } from 'node:tls';
 import { printableLine } from '../../base/text/printable.ts';
 import type { CertificateProblem } from '../../operate/addresses/certificate.ts';
-import type { Page, PageAnswer } from '../../services/verdict/ask-address.ts';
+import type { Page, PageAnswer } from '../../services/model/page.ts';
 
 const CONNECT_MS = 3_000;
 /** The first request to a new task can be slow. */

@@ -1,20 +1,20 @@
 import type { ServiceBuild } from '../compose/build/recipe.ts';
-import { assertNoProblems } from '../compose/problems.ts';
+import type { Bundle } from '../compose/bundle.ts';
+import { assertNoProblems, type Problem } from '../compose/problems.ts';
 import type { Builds } from '../compose/results.ts';
-import type { Problem } from '../compose/translation.ts';
-import { containersOf } from '../swarm/look.ts';
-import { lostByBuild } from '../rules/settings/keep-values.ts';
-import { heedLeaks } from '../project/judge-leaks.ts';
+import { NOT_BUILT } from '../docker/stand-in.ts';
+import type { Deployment, Tools } from '../model/tools.ts';
 import { plannedServices } from '../plan/plan-changes.ts';
 import { readSurroundings, wantsOf } from '../plan/plan-deployment.ts';
-import type { Bundle, ReadFiles } from '../project/read-stack.ts';
-import type { Deployment, Tools } from '../model/tools.ts';
+import { heedLeaks } from '../project/judge-leaks.ts';
+import type { ReadFiles } from '../project/read-stack.ts';
+import { lostByBuild } from '../rules/settings/keep-values.ts';
+import { containersOf } from '../swarm/look.ts';
 import type { BegunBuild } from './begin-build.ts';
 import { originOf } from './build-all.ts';
 import { missingSources } from './check-sources.ts';
 import { isCertain } from './choose.ts';
 import { type Job, jobsOf, platformProblems } from './jobs.ts';
-import { NOT_BUILT } from '../docker/stand-in.ts';
 import { type Need, questionsAfter, surveyStack, withImages } from './survey.ts';
 
 /** Returns a function that gives each plan its files, with the digests of the images. Only the first call builds. */

@@ -1,7 +1,7 @@
 import { csv, type ServiceBuild } from '../compose/build/recipe.ts';
-import type { Variables } from '../compose/variables/variables.ts';
-import type { Builder } from './builder.ts';
+import type { Variables } from '../compose/variables/use.ts';
 import type { BuildCall } from '../model/local-docker.ts';
+import type { Builder } from './builder.ts';
 
 export interface BuildOrder {
   readonly build: ServiceBuild;

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { isRemote, type ServiceBuild } from '../compose/build/recipe.ts';
 import type { LocalFiles } from '../compose/local-files.ts';
-import type { Problem } from '../compose/translation.ts';
+import type { Problem } from '../compose/problems.ts';
 
 /** Reports the folders and files that a build needs, and this computer lacks. */
 export async function missingSources(build: ServiceBuild, inspect: LocalFiles['inspect']): Promise<Problem[]> {

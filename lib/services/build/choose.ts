@@ -1,5 +1,5 @@
 import type { ServiceBuild } from '../compose/build/recipe.ts';
-import { withoutDigest } from '../swarm/specs/compare-specs.ts';
+import { withoutDigest } from '../docker/spec-parts.ts';
 
 /** `all`: `--build`. `none`: `--no-build`. */
 export type BuildMode = 'all' | 'missing' | 'none';

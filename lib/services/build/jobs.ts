@@ -1,6 +1,6 @@
 import type { ServiceBuild } from '../compose/build/recipe.ts';
+import type { Problem } from '../compose/problems.ts';
 import type { Builds } from '../compose/results.ts';
-import type { Problem } from '../compose/translation.ts';
 import { inWords } from '../rules/updates/check-images.ts';
 import type { Need } from './survey.ts';
 

@@ -1,10 +1,10 @@
 import { shortList } from '../../base/text/few.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { architectureOf } from '../../spec/groups/instance-type.ts';
-import { readState, type StoredService } from '../swarm/manager.ts';
 import { imageOf } from '../docker/service-spec.ts';
-import { withSession } from '../swarm/session.ts';
 import type { ClusterAccess } from '../model/tools.ts';
+import { readState, type StoredService } from '../swarm/manager.ts';
+import { withSession } from '../swarm/session.ts';
 
 const NAMES = { arm64: ['arm64', 'aarch64'], x86_64: ['amd64', 'x86_64'] };
 

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import type { ImageRepository } from '../../aws/ecr.ts';
 import { OperateError } from '../../operate/errors.ts';
-import type { Variables } from '../compose/variables/variables.ts';
+import type { Variables } from '../compose/variables/use.ts';
+import type { LocalDocker } from '../model/local-docker.ts';
 import { inWords } from '../rules/updates/check-images.ts';
 import type { Builder } from './builder.ts';
 import { buildCall } from './buildx-arguments.ts';
-import type { LocalDocker } from '../model/local-docker.ts';
 import { type Job, servicesOf } from './jobs.ts';
 import type { Need } from './survey.ts';
 

@@ -1,22 +1,22 @@
 import { printableLine } from '../../base/text/printable.ts';
 import { OperateError } from '../../operate/errors.ts';
 import type { ServiceBuild } from '../compose/build/recipe.ts';
+import type { Bundle } from '../compose/bundle.ts';
 import type { Builds } from '../compose/results.ts';
 import { mapServices, textTree, withFields } from '../compose/values/tree.ts';
+import { imageOf, type ServiceSpec, withValue } from '../docker/service-spec.ts';
+import { NOT_BUILT } from '../docker/stand-in.ts';
+import type { PlanOptions } from '../model/stack-plan.ts';
 import { likelyQuestions } from '../plan/evidence.ts';
-import type { Question } from '../swarm/look.ts';
 import { failureOf, OLD_VERSION } from '../plan/plan-answer.ts';
 import { plannedServices } from '../plan/plan-changes.ts';
 import { planStack } from '../plan/plan-stack.ts';
 import { platformsOf } from '../rules/updates/check-images.ts';
-import type { PlanOptions } from '../model/stack-plan.ts';
-import type { Bundle } from '../project/read-stack.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
+import type { Question } from '../swarm/look.ts';
 import { askForPlan } from '../swarm/manager.ts';
-import { imageOf, type ServiceSpec, withValue } from '../docker/service-spec.ts';
 import type { ManagerSession } from '../swarm/session.ts';
 import { type BuildMode, isCertain, whyMissing } from './choose.ts';
-import { NOT_BUILT } from '../docker/stand-in.ts';
 
 /** A service that needs an image from its sources. */
 export interface Need {

@@ -6,20 +6,20 @@ import type { CheckResult, Finding } from '../../operate/doctor/finding.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { runningManagers } from '../../operate/running-managers.ts';
 import { unnamedLine } from '../compose/mounts/unnamed/names.ts';
-import { readUsers } from '../swarm/volume-users.ts';
-import { outlineOf, type VolumeMount, whySeveral } from '../swarm/specs/mounts.ts';
-import { isOfStack } from '../rules/disks/services.ts';
-import { databaseIn, databaseInWords } from '../rules/shared/databases.ts';
-import { roleUsersOf } from './role-users.ts';
 import { containerOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
-import type { ManagerSession } from '../swarm/session.ts';
-import { onAnyManager } from '../swarm/session.ts';
 import { hostNameInUse, isGivenUp, rescueCommand, risksInWords, risksOf } from '../rules/data/at-risk.ts';
 import { hostNameInWords } from '../rules/data/before-end.ts';
-import { lacksStartPeriod, servesDisk, shortStartInWords, startLimitOf } from '../rules/start/disk-defaults.ts';
-import { imageIn, looker, lookIntoTasks, type TaskSeen } from '../swarm/look.ts';
 import { rivalInWords, rivalsOf } from '../rules/data/one-writer.ts';
+import { isOfStack } from '../rules/disks/services.ts';
+import { databaseIn, databaseInWords } from '../rules/shared/databases.ts';
+import { lacksStartPeriod, servesDisk, shortStartInWords, startLimitOf } from '../rules/start/disk-defaults.ts';
 import type { Advice } from '../rules/verdicts.ts';
+import { imageIn, looker, lookIntoTasks, type TaskSeen } from '../swarm/look.ts';
+import type { ManagerSession } from '../swarm/session.ts';
+import { onAnyManager } from '../swarm/session.ts';
+import { outlineOf, type VolumeMount, whySeveral } from '../swarm/specs/mounts.ts';
+import { readUsers } from '../swarm/volume-users.ts';
+import { roleUsersOf } from './role-users.ts';
 
 /** A service, and what its machines say about its tasks. */
 interface ServiceSeen {

@@ -1,7 +1,7 @@
 import { compareText } from '../../base/text/text-order.ts';
+import { historyOf, holderOf, MOST_RELEASES, stateOf } from '../swarm/history.ts';
 import { readPrevious } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
-import { historyOf, holderOf, MOST_RELEASES, stateOf } from '../swarm/history.ts';
 
 /** A release as `everswarm releases` shows it. Earlier versions of Everswarm recorded only the time and the end. */
 export interface ListedRelease {

@@ -1,7 +1,7 @@
 import { ROLE_LABEL, STACK_LABEL } from '../../base/names.ts';
 import type { RoleUser } from '../../operate/doctor/services/check-credentials.ts';
-import type { VolumeUser } from '../swarm/volume-users.ts';
 import { iamNameOf, rivalOfRole } from '../swarm/specs/role-variables.ts';
+import type { VolumeUser } from '../swarm/volume-users.ts';
 
 /** What `doctor` must know about the services with a role. It has no token. */
 export function roleUsersOf(

@@ -2,10 +2,9 @@ import { resolve } from 'node:path';
 import type { Json } from '../../base/json-value.ts';
 import { utf8Text } from '../../spec/read/utf8-text.ts';
 import { MOST_IN_FILE } from './limits.ts';
-import type { GitFacts } from './mounts/evidence/survey.ts';
 import { type ComposeProblems, problemAt, throwProblems } from './problems.ts';
 import type { Place, TreePath } from './values/tree.ts';
-import type { Variables } from './variables/variables.ts';
+import type { Variables } from './variables/use.ts';
 
 /** What the deployment reads on this computer, and what it found there. */
 export interface LocalFiles {
@@ -107,4 +106,11 @@ export async function readNamedText(
     files.problems.addAll(error, name);
     return undefined;
   }
+}
+
+/** What Git knows about a file or folder. Paths start there, so that of a single file is empty. */
+export interface GitFacts {
+  readonly tracked: ReadonlyMap<string, 'plain' | 'executable'>;
+  /** Those of these paths that Git ignores. */
+  ignored(paths: readonly string[]): Promise<ReadonlySet<string>>;
 }

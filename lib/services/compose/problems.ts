@@ -60,3 +60,13 @@ export function throwProblems(all: readonly SpecProblem[]): never {
     files.join(' and '),
   );
 }
+
+/** A reason to refuse the files. */
+export interface Problem {
+  readonly place: Place;
+  readonly path: TreePath;
+  /** Leave it out if the path says enough, or if it may be a secret. */
+  readonly value?: string | undefined;
+  readonly found: string;
+  readonly remedy: string;
+}

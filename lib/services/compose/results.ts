@@ -1,4 +1,3 @@
-import type { SecretSource } from '../project/secrets/with-source.ts';
 import type { ContainerSpec, PathIn } from '../docker/service-spec.ts';
 import type { ServiceBuild } from './build/recipe.ts';
 import type { JudgedLeak } from './leaks/leak.ts';
@@ -7,7 +6,9 @@ import type { Needs } from './order/needs.ts';
 import type { Once } from './order/once.ts';
 import type { PublishedPort } from './ports.ts';
 import type { Origin } from './read/origin.ts';
-import type { ServiceUse } from './variables/service-uses.ts';
+import type { SecretSource } from './secret-source.ts';
+import type { Place, TreePath } from './values/tree.ts';
+import type { Use } from './variables/use.ts';
 
 /** What translations find out for the deployment. Each field belongs to one of them, and is optional. */
 export interface Results {
@@ -142,4 +143,14 @@ export interface Issuer {
   readonly warning: string;
   /** It listens on its machine's own port 443, as in examples/one-machine. Then only the plan can warn. */
   readonly isDirect: boolean;
+}
+
+/** A variable on its way into a service or its build. */
+export interface ServiceUse extends Use {
+  readonly service: string;
+  /** Below the service. The words of a command count as one text. */
+  readonly path: TreePath;
+  readonly place: Place;
+  /** The `bare` text on both sides, up to the next gap. It may be a secret. `undefined` if it gives a value. */
+  readonly around?: readonly [before: string, after: string];
 }

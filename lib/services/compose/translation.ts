@@ -1,8 +1,9 @@
 import type { JudgedLeak, Leak } from './leaks/leak.ts';
 import type { LocalFiles } from './local-files.ts';
+import type { Problem } from './problems.ts';
 import type { Addition, Results } from './results.ts';
-import type { Fields, Place, TreePath } from './values/tree.ts';
-import type { Variables } from './variables/variables.ts';
+import type { Fields } from './values/tree.ts';
+import type { Variables } from './variables/use.ts';
 
 /** What a translation knows beside the files. */
 export interface Project {
@@ -14,16 +15,6 @@ export interface Project {
   readonly results: Results;
   /** Whether the reader or one of them has said so. */
   readonly wasRefused?: boolean;
-}
-
-/** A reason to refuse the files. */
-export interface Problem {
-  readonly place: Place;
-  readonly path: TreePath;
-  /** Leave it out if the path says enough, or if it may be a secret. */
-  readonly value?: string | undefined;
-  readonly found: string;
-  readonly remedy: string;
 }
 
 /** A line that the plan shows below a service, if it adds or changes the service. */

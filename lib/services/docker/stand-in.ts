@@ -1,4 +1,4 @@
-import { withoutDigest } from '../swarm/specs/compare-specs.ts';
+import { withoutDigest } from './spec-parts.ts';
 
 /** The tag of an image in a plan that is made before the build. No build has this tag, because each has a `_`. */
 export const NOT_BUILT = 'not-built-yet';

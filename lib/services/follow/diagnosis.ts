@@ -2,6 +2,7 @@ import { printable, printableLine } from '../../base/text/printable.ts';
 import { whyReadOnly } from '../compose/mounts/writable/read-only.ts';
 import { hostsIn } from '../compose/order/hosts.ts';
 import { shortName } from '../docker/service-spec.ts';
+import type { Diagnosis } from '../model/outcome.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { ContainerFacts } from '../swarm/terminal/examine.ts';
 
@@ -13,15 +14,6 @@ export interface Evidence {
   readonly lines: readonly string[] | undefined;
   /** `undefined` if it never had a container, or its machine did not tell. */
   readonly facts: ContainerFacts | undefined;
-}
-
-/** Why a task does not work. All text is printable. */
-export interface Diagnosis {
-  /** Each with its remedy. */
-  readonly causes: readonly string[];
-  /** The last health check, if it failed and matters. */
-  readonly healthCheck: { readonly exitCode: number; readonly lines: readonly string[] } | undefined;
-  readonly lines: readonly string[] | undefined;
 }
 
 export const MOST_LINES = 20;

@@ -1,13 +1,14 @@
 import { errorMessage } from '../../aws/errors.ts';
 import { printableLine } from '../../base/text/printable.ts';
 import { KILLED } from '../../cluster/services/symptoms.ts';
+import type { Explanation } from '../model/outcome.ts';
+import type { Deployment } from '../model/tools.ts';
 import { readLastLines } from '../swarm/service-logs.ts';
 import { mayPass } from '../swarm/session.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { ContainerFacts } from '../swarm/terminal/examine.ts';
 import type { Containers } from '../swarm/terminal/in-container.ts';
-import type { Deployment } from '../model/tools.ts';
-import { type Diagnosis, diagnose, lackOfMemory, MOST_LINES } from './diagnosis.ts';
+import { diagnose, lackOfMemory, MOST_LINES } from './diagnosis.ts';
 
 /** A service that does not work. */
 export interface Trouble {
@@ -15,13 +16,6 @@ export interface Trouble {
   readonly reason: string;
   /** The task that shows it best. */
   readonly task: TaskState | undefined;
-}
-
-export interface Explanation extends Partial<Diagnosis> {
-  readonly service: string;
-  readonly reason: string;
-  /** Why the task's machine told nothing. */
-  readonly unexamined?: string | undefined;
 }
 
 /** More services mostly fail for the same reason, and an SSM agent runs only five commands at once. */

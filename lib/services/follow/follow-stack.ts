@@ -1,15 +1,14 @@
 import { sleepUntilAborted } from '../../base/clock.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
-import type { Watch } from '../model/stack-plan.ts';
-import type { Examine, Readiness } from './readiness.ts';
-import type { Followed } from '../release/gates.ts';
-import { withoutSurplus } from './placed.ts';
 import { shortName } from '../docker/service-spec.ts';
+import type { Watch } from '../model/stack-plan.ts';
+import type { Tools } from '../model/tools.ts';
 import { type ManagerSession, mayPass } from '../swarm/session.ts';
 import { readServices, runInWords, type ServiceState } from '../swarm/stack-state.ts';
-import type { Tools } from '../model/tools.ts';
 import type { Trouble } from './explain-tasks.ts';
-import { failuresOf, isRolledBack, lacksPlace, type Progress, progressOf } from './progress.ts';
+import { withoutSurplus } from './placed.ts';
+import { type Doubt, failuresOf, isRolledBack, lacksPlace, type Progress, progressOf } from './progress.ts';
+import type { Examine, Readiness } from './readiness.ts';
 import type { FindRoom } from './room.ts';
 import { tellSlowStart } from './slow-start.ts';
 import { Uptimes } from './uptime.ts';
@@ -189,4 +188,13 @@ export function troubleOf({ service, progress, missing }: Followed, since: numbe
     reason: reason ?? (service.runsOnce ? 'it has not ended yet' : `${running} of ${desired} tasks run`),
     task,
   };
+}
+
+/** A service during a deployment. */
+export interface Followed {
+  readonly service: ServiceState;
+  readonly progress: Progress;
+  /** For how many more milliseconds its tasks must stay up. */
+  readonly missing: number;
+  readonly doubt?: Doubt | undefined;
 }

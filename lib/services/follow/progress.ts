@@ -1,5 +1,4 @@
 import { DISK_LINKS } from '../../base/names.ts';
-import type { Doubt, Excuse } from './readiness.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { Room } from './room.ts';
 
@@ -178,7 +177,7 @@ export function lacksPlace(service: ServiceState, since: number): boolean {
   return tasks.some(isUnplaced) || (lastEnded !== undefined && lacksDisk(lastEnded));
 }
 
-/** True if the lock of a service with a disk holds back its next task (`volumes/lock-port.ts`). */
+/** True if the lock of a service with a disk holds back its next task (`swarm/specs/lock-port.ts`). */
 function awaitsFormer({ disks, tasks }: ServiceState): boolean {
   const isLockedOut = tasks.some((task) => isUnplaced(task) && task.error?.includes(PORT_IN_USE));
   return disks !== undefined && isLockedOut && tasks.some(({ wanted, state }) => !wanted && state === 'running');
@@ -213,4 +212,19 @@ function inWords({ error, state, address, instanceId }: TaskState): string {
   const place = address ?? instanceId;
   const what = error?.replace(/^task: non-zero exit \(\d+\): dockerexec: /, '');
   return `${what ?? (state === 'complete' ? 'exit code 0' : state)}${place === undefined ? '' : ` (on ${place})`}`;
+}
+
+/**
+ * Why a service that Swarm calls healthy may not be ready. At its first start, a database runs a temporary server without
+ * a port, and a plain `pg_isready` succeeds against that.
+ * - `imports`: it looks like that, so nothing that needs it should start.
+ * - `early`: Compose would not have checked it yet, so what waits until it is healthy should not start.
+ */
+export type Doubt = 'imports' | 'early';
+
+/** While these services start, the tasks of another one may fail. */
+export interface Excuse {
+  readonly suppliers: readonly string[];
+  /** For tasks that are created before this time. */
+  readonly until: number;
 }

@@ -1,29 +1,13 @@
 import { hostsAmong } from '../compose/order/hosts.ts';
 import { type Needs, reachedFrom } from '../compose/order/needs.ts';
-import { writtenServices } from '../release/next-services.ts';
 import { containerOf, shortName } from '../docker/service-spec.ts';
+import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import { LONG_START } from '../swarm/specs/check-settings.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { ContainerFacts } from '../swarm/terminal/examine.ts';
-import { failuresOf } from './progress.ts';
-import type { StackChange, StackPlan } from '../model/stack-plan.ts';
-import { LONG_START } from '../swarm/specs/check-settings.ts';
+import { type Doubt, type Excuse, failuresOf } from './progress.ts';
 
 export type Examine = (task: TaskState) => Promise<{ readonly facts?: ContainerFacts }>;
-
-/**
- * Why a service that Swarm calls healthy may not be ready. At its first start, a database runs a temporary server without
- * a port, and a plain `pg_isready` succeeds against that.
- * - `imports`: it looks like that, so nothing that needs it should start.
- * - `early`: Compose would not have checked it yet, so what waits until it is healthy should not start.
- */
-export type Doubt = 'imports' | 'early';
-
-/** While these services start, the tasks of another one may fail. */
-export interface Excuse {
-  readonly suppliers: readonly string[];
-  /** For tasks that are created before this time. */
-  readonly until: number;
-}
 
 /** A stack at one moment. Times are by the clock of the managers. */
 interface Moment {

@@ -1,8 +1,8 @@
 import { age } from '../../base/text/words.ts';
 import type { Dialogue } from '../model/dialogue.ts';
-import type { Examine } from './readiness.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
 import { lastOf } from './diagnosis.ts';
+import type { Examine } from './readiness.ts';
 
 interface Start {
   /** The service's name without the stack's. */

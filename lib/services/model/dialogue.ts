@@ -1,9 +1,7 @@
+import type { DataOffer, DataReturn } from './data-return.ts';
+import type { Explanation, WhatRuns } from './outcome.ts';
+import type { NextRelease } from './planned.ts';
 import type { StackPlan } from './stack-plan.ts';
-import type { NextRelease } from '../plan/next-release.ts';
-import type { DataReturn } from '../plan/rollback/plan-restore.ts';
-import type { DataOffer } from '../plan/rollback/offers.ts';
-import type { Explanation } from '../follow/explain-tasks.ts';
-import type { WhatRuns } from '../verdict/what-runs.ts';
 
 /** How a deployment talks to the person who runs it. It knows no terminal, no colours and no exit codes. */
 export interface Dialogue {

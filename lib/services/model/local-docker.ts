@@ -1,5 +1,5 @@
 import type { RegistryLogin } from '../../aws/ecr.ts';
-import type { Variables } from '../compose/variables/variables.ts';
+import type { Variables } from '../compose/variables/use.ts';
 
 /** A run of `docker buildx build`. */
 export interface BuildCall {

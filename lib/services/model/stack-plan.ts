@@ -2,16 +2,15 @@ import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ClusterSpec, IngressDeployment } from '../../spec/spec.ts';
 import type { Results } from '../compose/results.ts';
-import type { Fields } from '../compose/values/tree.ts';
+import type { Fields, TreePath } from '../compose/values/tree.ts';
+import type { ObjectSpec, Service, ServiceSpec } from '../docker/service-spec.ts';
+import type { Difference } from '../docker/spec-parts.ts';
+import type { Kept, PlanAnswer } from '../swarm/answers.ts';
 import type { Evidence, Look, Question } from '../swarm/look.ts';
-import type { VolumeFacts } from './volume-facts.ts';
-import type { StackNow } from '../plan/next-release.ts';
-import type { FindRole } from '../plan/lookups/find-role.ts';
-import type { PlanAnswer } from '../swarm/answers.ts';
 import type { Bounds } from '../swarm/manager.ts';
-import type { ObjectSpec, ServiceSpec } from '../docker/service-spec.ts';
-import type { Difference } from '../swarm/specs/compare-specs.ts';
-import type { FindImage } from '../plan/lookups/find-image.ts';
+import type { Conditions } from '../swarm/specs/condition.ts';
+import type { RoleAccess } from '../swarm/specs/role-variables.ts';
+import type { VolumeFacts } from './volume-facts.ts';
 
 /** What `deploy` must know while a service starts. */
 export interface Watch {
@@ -127,4 +126,33 @@ export interface PlanOptions {
   readonly readVolumes?: () => Promise<VolumeFacts>;
   /** Gets what the manager has noted down, before that is judged. */
   onAnswer?(answer: PlanAnswer): void;
+}
+
+export interface StackNow {
+  readonly stack: string;
+  readonly services: readonly (Service & { readonly PreviousSpec?: ServiceSpec | null | undefined })[];
+  readonly conditions: Conditions;
+  /** Names by id. */
+  readonly networks: ReadonlyMap<string, string>;
+  /** The newest first. */
+  readonly kept: readonly Kept[];
+}
+
+/** Whether one of these machines has an image; `undefined` if that is not certain. */
+export type FindImage = (image: string, instanceIds: readonly string[]) => Promise<boolean | undefined>;
+
+/** @returns `undefined` if the cluster has no such role @throws OperateError `NoToken`, AWS's errors */
+export type FindRole = (name: string) => Promise<RoleAccess | undefined>;
+
+export function writtenServices({ changes }: Pick<StackPlan, 'changes'>): readonly StackChange[] {
+  return changes.filter(({ kind, verb }) => kind === 'service' && verb !== 'remove');
+}
+
+/** A reason to refuse the deployment. */
+export interface ServiceProblem {
+  /** Below the service's entry, e.g. `['volumes', 0]`. */
+  readonly path: TreePath;
+  readonly value?: string;
+  readonly found: string;
+  readonly remedy: string;
 }

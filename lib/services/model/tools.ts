@@ -3,14 +3,13 @@ import type { SecretStore } from '../../aws/stack-secrets.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Operator } from '../../operate/operator.ts';
 import type { OwnPrices } from '../../spec/cost/prices.ts';
-import type { LocalDocker } from './local-docker.ts';
 import type { ProjectOptions } from '../compose/read/project.ts';
 import { Looks } from '../swarm/look.ts';
-import type { Dialogue } from './dialogue.ts';
-import type { Credentials } from '../project/check-credentials.ts';
 import { type ManagerSession, withSession } from '../swarm/session.ts';
 import type { Containers } from '../swarm/terminal/in-container.ts';
-import type { RequestPage } from '../verdict/ask-address.ts';
+import type { Dialogue } from './dialogue.ts';
+import type { LocalDocker } from './local-docker.ts';
+import type { RequestPage } from './page.ts';
 
 /** What `deploy` and `rollback` need from the computer that runs them. */
 export interface Tools {
@@ -65,4 +64,11 @@ export async function onManager<T>(tools: Tools, steps: (deployment: Deployment)
 
 export function waitingFor({ person }: Pick<Tools, 'person'>): (reason: string) => void {
   return (reason) => person.tell(`Waiting for the Swarm: ${reason}`);
+}
+
+/** As the AWS SDK has them. */
+export interface Credentials {
+  readonly accessKeyId?: string | undefined;
+  readonly secretAccessKey?: string | undefined;
+  readonly sessionToken?: string | undefined;
 }

@@ -1,14 +1,7 @@
-import { type DiskSnapshot, isCurrentBackup, readDiskSnapshots } from '../../aws/ec2/disk-snapshots.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
-import { liveMachineAt } from '../../cluster/disks/disks.ts';
-import { type Home, homesOf } from '../../cluster/disks/homes.ts';
+import type { DiskSnapshot } from '../../aws/ec2/disk-snapshots.ts';
+import type { Home } from '../../cluster/disks/homes.ts';
 import type { DiskOrder, DiskRecord } from '../../cluster/disks/records.ts';
-import { isLive } from '../../cluster/groups/groups.ts';
-import { isThere } from '../../cluster/seen/is-there.ts';
-import type { Operator } from '../../operate/operator.ts';
-import { readSituation } from '../../operate/situation.ts';
 import type { OwnPrices } from '../../spec/cost/prices.ts';
-import { diskBackupOf } from '../../spec/settings/disks.ts';
 import type { BackupSpec } from '../../spec/spec.ts';
 
 /** What a deployment must know about the cluster to give volumes their disks. */
@@ -55,42 +48,6 @@ export interface DiskFound {
   readonly isRestored?: true;
   /** The logical ID whose machine it is attached to. */
   readonly attachedAt: string | undefined;
-}
-
-/** Needs only the rights of `grantDeploy`, and asks no machine. @throws OperateError, AWS's errors */
-export async function readVolumeFacts(operator: Operator, prices: OwnPrices): Promise<VolumeFacts> {
-  const [{ cluster }, snapshots] = await Promise.all([
-    readSituation(operator, { ask: false }),
-    readDiskSnapshots(operator.aws.ec2, operator.cluster),
-  ]);
-  const { disks: records = [], diskOrders: orders = [] } = cluster.records;
-  return {
-    homes: homesOf(cluster.committed).map((home) => ({
-      ...home,
-      instanceId: liveMachineAt(cluster, home.logicalId)?.id,
-    })),
-    machines: cluster.machines
-      .filter(({ group, instance }) => group.spec.flavor !== 'vanilla' && isLive(instance))
-      .map(({ instance: { id, logicalId, privateIp, zone } }) => {
-        return { instanceId: id, name: logicalId ?? privateIp ?? id, lasting: logicalId ?? id, zone };
-      }),
-    records: new Map([...records].filter(([, { state }]) => state !== 'ended')),
-    orders: new Map([...orders].filter(([volume, { at }]) => at !== cluster.records.disks?.get(volume)?.doneOrder)),
-    disks: disksFound(cluster),
-    snapshots: snapshots.filter((one) => isCurrentBackup(one) && one.state !== 'error'),
-    backup: diskBackupOf(cluster.committed.spec),
-    prices,
-    now: operator.clock.now(),
-  };
-}
-
-function disksFound({ diskVolumes, instancesById }: Cluster): readonly DiskFound[] {
-  return diskVolumes.filter(isThere).flatMap(({ id, disk, zone, createdAt, mark, attachedTo, snapshotId }) => {
-    if (disk === undefined || mark === 'retired') return [];
-    const attachedAt = instancesById.get(attachedTo ?? '')?.logicalId;
-    const origin = snapshotId === undefined ? {} : ({ isRestored: true } as const);
-    return [{ id, ...disk, zone, createdAt, isCurrent: mark === undefined, attachedAt, ...origin }];
-  });
 }
 
 /** The home and size that a volume has, or gets by an open order. `undefined`: the controller knows no such disk. */

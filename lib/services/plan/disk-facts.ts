@@ -1,11 +1,11 @@
 import { isUnauthorized } from '../../aws/errors.ts';
-import { risksOf } from '../rules/data/at-risk.ts';
-import type { Evidence } from '../swarm/look.ts';
-import type { PlanOptions } from '../model/stack-plan.ts';
-import type { Bundle } from '../project/read-stack.ts';
-import type { PlanAnswer } from '../swarm/answers.ts';
+import type { Bundle } from '../compose/bundle.ts';
 import { nameOf, shortName } from '../docker/service-spec.ts';
+import type { PlanOptions } from '../model/stack-plan.ts';
+import { risksOf } from '../rules/data/at-risk.ts';
 import { keptPaths } from '../rules/unnamed/mounts.ts';
+import type { PlanAnswer } from '../swarm/answers.ts';
+import type { Evidence } from '../swarm/look.ts';
 
 /** Reads the facts about disks if only volumes without a name need them. @throws OperateError, AWS's errors */
 export async function withDiskFacts(

@@ -1,19 +1,17 @@
 import type { ImageSeen } from '../compose/mounts/evidence/image.ts';
-import { below } from '../compose/mounts/paths.ts';
-import { outlineOf } from '../swarm/specs/mounts.ts';
+import { imageOf, nameOf, shortName } from '../docker/service-spec.ts';
+import { withoutDigest } from '../docker/spec-parts.ts';
+import type { PlanSource } from '../model/stack-plan.ts';
+import type { PlannedService } from '../rules/adjust-specs.ts';
+import { newInnerPaths } from '../rules/data/keep-disks.ts';
+import { eligibleNodes } from '../rules/places.ts';
 import { doubtfulVolumes } from '../rules/shared/judge-sharing.ts';
 import { keptPaths } from '../rules/unnamed/mounts.ts';
-import { isScheduled } from '../swarm/specs/job-template.ts';
-import type { PlannedService } from '../rules/adjust-specs.ts';
-import { withoutDigest } from '../swarm/specs/compare-specs.ts';
 import { getsImage } from '../rules/updates/check-images.ts';
-import { eligibleNodes } from '../rules/places.ts';
-import type { PlanSource } from '../model/stack-plan.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
-import { imageOf, mountsOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
-import type { Evidence } from '../swarm/look.ts';
 import {
   containersOf,
+  type Evidence,
   imageIn,
   type Look,
   lookIntoTasks,
@@ -21,6 +19,8 @@ import {
   taskQuestions,
   type WantedTasks,
 } from '../swarm/look.ts';
+import { isScheduled } from '../swarm/specs/job-template.ts';
+import { outlineOf } from '../swarm/specs/mounts.ts';
 
 export const NO_EVIDENCE: Evidence = { images: new Map(), tasks: new Map() };
 
@@ -97,19 +97,4 @@ function imageQuestions(
   const eligible = eligibleNodes(service.spec, ready);
   const machine = around.machine ?? eligible[around.turn % eligible.length]?.hostname;
   return machine === undefined ? [] : [{ machine, image: { name, paths, mounted, pull: true } }];
-}
-
-/** Where it has mounts of any type, also volumes without a name. */
-export function targetsOf(spec: ServiceSpec | undefined): readonly string[] {
-  return mountsOf(spec).map((mount) => mount.Target ?? '');
-}
-
-/** The paths inside the service's disks at which it will have another mount. */
-export function newInnerPaths({ spec, current }: PlannedService, image: ImageSeen | undefined): readonly string[] {
-  const before = outlineOf(current ?? {}).mounts;
-  const after = [...targetsOf(spec), ...(image?.volumes ?? [])];
-  return [...new Set(after)].filter(
-    (path) =>
-      !targetsOf(current).includes(path) && before.some(({ kind, target }) => kind === 'disk' && below(target, path)),
-  );
 }

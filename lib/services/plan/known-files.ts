@@ -1,6 +1,6 @@
+import type { Bundle } from '../compose/bundle.ts';
 import { FILE_LABEL } from '../compose/mounts/labels.ts';
 import { fieldAt, fieldsOf, fieldsTree, textOf, textTree, withPath } from '../compose/values/tree.ts';
-import type { Bundle } from '../project/read-stack.ts';
 import { readKnown } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
 

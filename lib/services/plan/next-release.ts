@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
-import { withNamedNetworks } from '../swarm/specs/compare-specs.ts';
-import { type Conditions, neverRestarts } from '../swarm/specs/condition.ts';
+import { nameOf, SERVICE_SPEC, shortName } from '../docker/service-spec.ts';
+import { withNamedNetworks } from '../docker/spec-parts.ts';
+import type { NextRelease } from '../model/planned.ts';
+import { labelOf, type StackChange, type StackNow } from '../model/stack-plan.ts';
 import { onlyTriesAgain } from '../rules/updates/try-again.ts';
-import { labelOf, type StackChange } from '../model/stack-plan.ts';
 import type { About, Kept } from '../swarm/answers.ts';
-import type { Opening } from '../swarm/manager.ts';
-import { nameOf, SERVICE_SPEC, type Service, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import { expired, historyOf, type Release } from '../swarm/history.ts';
+import { neverRestarts } from '../swarm/specs/condition.ts';
 
 const CONTENT = z.array(
   z.object({ spec: SERVICE_SPEC, /** It runs only once, and had ended. */ isFinished: z.boolean() }),
@@ -22,25 +22,10 @@ export function servicesIn({ data }: Pick<Kept, 'data'>): readonly KeptService[]
 /** SwarmKit refuses a config of this size: manager/controlapi/config.go */
 const TOO_MANY_BYTES = 1000 * 1024;
 
-export interface StackNow {
-  readonly stack: string;
-  readonly services: readonly (Service & { readonly PreviousSpec?: ServiceSpec | null | undefined })[];
-  readonly conditions: Conditions;
-  /** Names by id. */
-  readonly networks: ReadonlyMap<string, string>;
-  /** The newest first. */
-  readonly kept: readonly Kept[];
-}
-
 /** What a command knows about its release. */
 export interface Intent
   extends Pick<About, 'id' | 'by' | 'commit' | 'from' | 'migrations' | 'replacedDisks' | 'sent' | 'isByHand'> {
   readonly changes: readonly StackChange[];
-}
-
-export interface NextRelease extends Opening {
-  /** What runs was worth keeping, but is too large. */
-  readonly isTooLarge: boolean;
 }
 
 /**

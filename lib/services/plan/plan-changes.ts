@@ -1,32 +1,27 @@
 import { createHash } from 'node:crypto';
 import { VERSION_LABEL } from '../compose/objects.ts';
 import { fieldAt, fieldsOf, textOf } from '../compose/values/tree.ts';
-import { gatherEvidence, likelyQuestions, NO_EVIDENCE } from './evidence.ts';
-import { withEvidence } from '../rules/data/where-data-is.ts';
-import { isSharing } from '../swarm/specs/sharing.ts';
-import { withDiskFacts } from './disk-facts.ts';
-import { judgeRemoval, rulesOf } from '../rules/guarantees.ts';
-import { scalingOf, withoutScaledNumber } from '../swarm/specs/scaling-of.ts';
-import { rolesOf } from './lookups/find-role.ts';
-import type { PlanAnswer, Write } from '../swarm/answers.ts';
 import { nameOf, type ServiceSpec, shortName, withValue } from '../docker/service-spec.ts';
-import {
-  type AdjustedService,
-  adjustSpecs,
-  type PlannedService,
-  type ServiceProblem,
-  type Surroundings,
-} from '../rules/adjust-specs.ts';
+import { type Difference, REPLICAS } from '../docker/spec-parts.ts';
+import type { PlanOptions, PlanSource, ServiceProblem, StackChange, StackPlan } from '../model/stack-plan.ts';
+import { type AdjustedService, adjustSpecs, type PlannedService, type Surroundings } from '../rules/adjust-specs.ts';
+import { withEvidence } from '../rules/data/where-data-is.ts';
+import { judgeRemoval, rulesOf } from '../rules/guarantees.ts';
+import type { Situation } from '../rules/situation.ts';
+import { objectProblems, refusalProblem } from '../rules/updates/check-engine.ts';
+import type { PlanAnswer, Write } from '../swarm/answers.ts';
+import { compareSpecs } from '../swarm/specs/compare-specs.ts';
+import { conditionsOf } from '../swarm/specs/condition.ts';
+import { scalingOf, withoutScaledNumber } from '../swarm/specs/scaling-of.ts';
+import { isSharing } from '../swarm/specs/sharing.ts';
 import { changedNetworks } from './checks/changed-networks.ts';
 import { withIssuers } from './checks/check-issuers.ts';
-import { compareSpecs, type Difference, REPLICAS } from '../swarm/specs/compare-specs.ts';
+import { missingImage, unresolvedNotes } from './checks/missing-images.ts';
+import { withDiskFacts } from './disk-facts.ts';
 import { notesOf } from './docker-notes.ts';
+import { gatherEvidence, likelyQuestions, NO_EVIDENCE } from './evidence.ts';
+import { rolesOf } from './lookups/find-role.ts';
 import { orderChanges, publishedPorts } from './order-changes.ts';
-import { objectProblems, refusalProblem } from '../rules/updates/check-engine.ts';
-import { missingImage, unresolvedNotes } from '../rules/updates/check-images.ts';
-import { conditionsOf } from '../swarm/specs/condition.ts';
-import type { Situation } from '../rules/situation.ts';
-import type { PlanOptions, PlanSource, StackChange, StackPlan } from '../model/stack-plan.ts';
 
 export interface JudgedPlan {
   readonly plan: StackPlan;

@@ -1,45 +1,33 @@
 import { loadMemory } from '../../operate/situation.ts';
-import type { IngressDeployment, IngressSpec } from '../../spec/spec.ts';
+import type { Bundle } from '../compose/bundle.ts';
 import { wantAddresses } from '../compose/checks/address-labels.ts';
 import { endingServices } from '../compose/order/start-order.ts';
-import type { DeployOptions } from '../deploy.ts';
+import { readVolumeFacts } from '../disks/read-facts.ts';
+import { isDue } from '../model/data-return.ts';
 import type { ShownPlan } from '../model/dialogue.ts';
+import type { DeployOptions } from '../model/options.ts';
+import type { Outcome } from '../model/outcome.ts';
+import type { Ingress, PlannedDeployment } from '../model/planned.ts';
+import { type PlanOptions, writtenServices } from '../model/stack-plan.ts';
+import type { Deployment } from '../model/tools.ts';
+import type { VolumeFacts } from '../model/volume-facts.ts';
 import { hasVolumes } from '../project/check-volume-labels.ts';
-import { readVolumeFacts, type VolumeFacts } from '../model/volume-facts.ts';
-import type { Bundle } from '../project/read-stack.ts';
-import { writtenServices } from '../release/next-services.ts';
-import { type NextRelease, nextRelease } from './next-release.ts';
-import { isDue } from './rollback/plan-restore.ts';
-import { refuseDuringRestore } from '../release/restore/stop-services.ts';
-import { type DiskRecords, planSnapshots } from '../release/snapshots.ts';
-import type { PlannedStack } from '../release/write-plan.ts';
-import { roleFinder } from './lookups/find-role.ts';
+import { sentBy } from '../project/judge-leaks.ts';
 import { checkVersion } from '../project/secrets/check-source.ts';
 import { sharedSecretWarnings } from '../project/secrets/other-stacks.ts';
-import type { Known, PlanAnswer } from '../swarm/answers.ts';
+import type { PlanAnswer } from '../swarm/answers.ts';
 import { withAnyManager } from '../swarm/session.ts';
-import type { Deployment } from '../model/tools.ts';
-import type { Outcome } from '../verdict/judge-stack.ts';
-import { sentBy } from '../project/judge-leaks.ts';
-import { planStack } from './plan-stack.ts';
 import { imageFinder } from './lookups/find-image.ts';
-import type { PlanOptions } from '../model/stack-plan.ts';
-
-/** The load balancer, and what the spec says about the records that lead to it. */
-export interface Ingress {
-  readonly deployment: IngressDeployment;
-  readonly spec: IngressSpec;
-}
+import { roleFinder } from './lookups/find-role.ts';
+import { nextRelease } from './next-release.ts';
+import { type DiskRecords, planSnapshots } from './plan-snapshots.ts';
+import { planStack } from './plan-stack.ts';
+import { refuseDuringRestore } from './stops.ts';
 
 interface Surroundings extends Omit<PlanOptions, 'prune'> {
   /** `undefined` if no service wants an address. */
   readonly ingress: Ingress | undefined;
   readonly records: DiskRecords;
-}
-
-export interface PlannedDeployment extends PlannedStack, Pick<Surroundings, 'ingress'> {
-  readonly release: NextRelease | undefined;
-  readonly known: Known | undefined;
 }
 
 /** Plans a deployment of Compose files. It changes nothing. @throws as `planStack` */

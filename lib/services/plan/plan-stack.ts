@@ -1,20 +1,19 @@
 import { SpecError } from '../../spec/error.ts';
+import type { Bundle } from '../compose/bundle.ts';
 import { printCompose } from '../compose/print-compose.ts';
 import { assertNoProblems } from '../compose/problems.ts';
 import { fieldAt, fieldsOf, textOf, textTree, withFields } from '../compose/values/tree.ts';
-import type { Bundle } from '../project/read-stack.ts';
-import { mostReplicas } from '../swarm/specs/scaling-of.ts';
+import type { PlanOptions, ServiceProblem, StackPlan } from '../model/stack-plan.ts';
+import { hasHome } from '../rules/places.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import { askForPlan, readKnown } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
-import type { ServiceProblem } from '../rules/adjust-specs.ts';
+import { mostReplicas } from '../swarm/specs/scaling-of.ts';
 import { checkAgainstSwarm } from './checks/check-swarm.ts';
 import { withoutKnownFiles } from './known-files.ts';
 import { failureOf, OLD_VERSION } from './plan-answer.ts';
 import { planOf } from './plan-changes.ts';
 import { setAside } from './refusal.ts';
-import { hasHome } from '../rules/places.ts';
-import type { PlanOptions, StackPlan } from '../model/stack-plan.ts';
 
 /** Docker reports one error of a file at a time. A person fixes a few at once. */
 const MOST_PROBLEMS = 10;

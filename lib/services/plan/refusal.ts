@@ -1,5 +1,5 @@
+import type { Bundle } from '../compose/bundle.ts';
 import { type Fields, fieldAt, type TreePath, withoutPath } from '../compose/values/tree.ts';
-import type { Bundle } from '../project/read-stack.ts';
 
 /**
  * Records the problem that Docker's message names, and deletes its field, so that the next attempt finds the next problem.

@@ -2,11 +2,10 @@ import { RELEASE_LABEL } from '../../base/names.ts';
 import { reachedFrom } from '../compose/order/needs.ts';
 import { NO_ORDER } from '../compose/order/start-order.ts';
 import { commandWords } from '../compose/values/command-words.ts';
-import { runsOnce } from '../swarm/specs/condition.ts';
-import type { StackChange, StackPlan } from '../model/stack-plan.ts';
 import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
-import { writtenServices } from '../release/next-services.ts';
-import type { PlannedStack } from '../release/write-plan.ts';
+import type { PlannedStack } from '../model/planned.ts';
+import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import { runsOnce } from '../swarm/specs/condition.ts';
 
 /** A command that must succeed before a service changes. */
 export interface ReleaseStep {

@@ -14,16 +14,10 @@ import {
   textsIn,
 } from '../compose/values/tree.ts';
 import { objectsOf } from '../compose/variables/service-uses.ts';
-import type { Variables } from '../compose/variables/variables.ts';
+import type { Variables } from '../compose/variables/use.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
-import { textInSpec } from '../docker/text-in-spec.ts';
-
-/** As the AWS SDK has them. */
-export interface Credentials {
-  readonly accessKeyId?: string | undefined;
-  readonly secretAccessKey?: string | undefined;
-  readonly sessionToken?: string | undefined;
-}
+import type { Credentials } from '../model/tools.ts';
+import { textInSpec } from '../swarm/specs/text-in-spec.ts';
 
 /** Its line allows all three parts. */
 const SECRET = 'AWS_SECRET_ACCESS_KEY';

@@ -6,7 +6,7 @@ import type { LocalFiles } from '../compose/local-files.ts';
 import { isShared, mountOf } from '../compose/mounts/binds.ts';
 import { portsOf } from '../compose/ports.ts';
 import { type Fields, fieldAt, fieldsOf, itemsOf, servicesOf, type Tree, textOf } from '../compose/values/tree.ts';
-import type { ServiceProblem } from '../rules/adjust-specs.ts';
+import type { ServiceProblem } from '../model/stack-plan.ts';
 import { nearest } from '../swarm/specs/scaling-of.ts';
 
 const { range: RANGE, cpu: CPU } = REPLICA_LABELS;

@@ -1,13 +1,13 @@
 /** A leak without a line is refused, unless the running stack has it already. Then it is a warning. */
 
-import { isBuiltFor } from '../docker/stand-in.ts';
 import type { Bundle } from '../compose/bundle.ts';
 import { isRefused, type JudgedLeak, type Leak, leakWarnings, problemOf } from '../compose/leaks/leak.ts';
 import { shortHash } from '../compose/mounts/paths.ts';
 import { servicesOf } from '../compose/values/tree.ts';
-import { historyOf } from '../swarm/history.ts';
-import type { About, Kept } from '../swarm/answers.ts';
 import { imageOf, nameOf, type Service } from '../docker/service-spec.ts';
+import { isBuiltFor } from '../docker/stand-in.ts';
+import type { About, Kept } from '../swarm/answers.ts';
+import { historyOf } from '../swarm/history.ts';
 
 export interface RunningStack {
   readonly services: readonly Pick<Service, 'Spec'>[];

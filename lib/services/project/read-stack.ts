@@ -2,29 +2,18 @@ import { STACK_LABEL } from '../../base/names.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { type Bundle, bundleProject } from '../compose/bundle.ts';
 import { assertNoProblems } from '../compose/problems.ts';
-import { type ProjectOptions, readProject } from '../compose/read/project.ts';
-import { checkVolumeLabels } from './check-volume-labels.ts';
-import { type Credentials, credentialLeaks, credentialsInUse } from './check-credentials.ts';
-import { externalsOf } from '../plan/checks/check-swarm.ts';
-import { hasNewLeaks, judgeLeaks } from './judge-leaks.ts';
-import { checkReplicaLabels } from './check-replica-labels.ts';
+import { readProject } from '../compose/read/project.ts';
+import type { ComposeFiles } from '../model/options.ts';
 import { readKnown, readPrevious, readState } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
-
-export type { Bundle };
+import { credentialLeaks, credentialsInUse } from './check-credentials.ts';
+import { checkReplicaLabels } from './check-replica-labels.ts';
+import { checkVolumeLabels } from './check-volume-labels.ts';
+import { externalsOf } from './externals.ts';
+import { hasNewLeaks, judgeLeaks } from './judge-leaks.ts';
 
 /** Names that a stack may have: https://docs.docker.com/reference/cli/docker/stack/deploy/ */
 export const STACK_NAME = /^[a-z0-9][a-z0-9_-]{0,62}$/i;
-
-/** The Compose files that a person has chosen, and how to read them. */
-export interface ComposeFiles extends ProjectOptions {
-  /** About the choice. @default none */
-  readonly notes?: readonly string[];
-  /** Those that sign the command's requests. @default the keys in `environment`, unless it names a profile */
-  credentials?(): Promise<Credentials | undefined>;
-  /** Adds where the secrets came from. @default the bundle doesn't say */
-  withSource?(bundle: Bundle): Promise<Bundle>;
-}
 
 export interface ReadFiles {
   /** What a new stack would get. */

@@ -1,16 +1,7 @@
 import type { Need } from '../compose/order/needs.ts';
-import type { Doubt } from '../follow/readiness.ts';
+import type { Followed } from '../follow/follow-stack.ts';
+import { failuresOf, isLeftOver } from '../follow/progress.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
-import { failuresOf, isLeftOver, type Progress } from '../follow/progress.ts';
-
-/** A service during a deployment. */
-export interface Followed {
-  readonly service: ServiceState;
-  readonly progress: Progress;
-  /** For how many more milliseconds its tasks must stay up. */
-  readonly missing: number;
-  readonly doubt?: Doubt | undefined;
-}
 
 export type Verdict = 'met' | 'open' | 'failed';
 

@@ -7,16 +7,16 @@ import { volumeSubject } from '../../cluster/disks/disks.ts';
 import { type DiskWish, diskLabel, wishText } from '../../cluster/disks/labels.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
 import { readSituation } from '../../operate/situation.ts';
-import type { Dialogue } from '../model/dialogue.ts';
-import type { PlanOptions, StackPlan } from '../model/stack-plan.ts';
-import { runDocker } from '../swarm/manager.ts';
+import type { Watcher } from '../disks/orders/take-snapshots.ts';
 import { ONE_COMMAND_LABEL } from '../docker/service-spec.ts';
-import { type ManagerSession, withAnyManager } from '../swarm/session.ts';
-import type { Deployment } from '../model/tools.ts';
 import { readStack } from '../follow/follow-stack.ts';
 import { failuresOf } from '../follow/progress.ts';
+import type { Dialogue } from '../model/dialogue.ts';
+import type { PlanOptions, StackPlan } from '../model/stack-plan.ts';
+import type { Deployment } from '../model/tools.ts';
+import { runDocker } from '../swarm/manager.ts';
+import { type ManagerSession, withAnyManager } from '../swarm/session.ts';
 import { outlineOf, volumesOf, wishOf } from '../swarm/specs/mounts.ts';
-import type { Watcher } from '../disks/orders/take-snapshots.ts';
 
 const POLL_MS = 2_000;
 /** A service with a failed task of this age may suffer from its full disk. */

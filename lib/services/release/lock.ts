@@ -7,13 +7,13 @@ import { shortList } from '../../base/text/few.ts';
 import { age } from '../../base/text/words.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { logDecision } from '../../operate/operator.ts';
+import type { Outcome } from '../model/outcome.ts';
+import type { NextRelease } from '../model/planned.ts';
 import type { StackPlan } from '../model/stack-plan.ts';
+import type { Deployment } from '../model/tools.ts';
 import type { Kept } from '../swarm/answers.ts';
 import { beginRelease, endRelease, inTurnOf, readPrevious, removeUnused } from '../swarm/manager.ts';
 import { mayPass, withAnyManager } from '../swarm/session.ts';
-import type { Deployment } from '../model/tools.ts';
-import type { Outcome } from '../verdict/judge-stack.ts';
-import type { NextRelease } from '../plan/next-release.ts';
 
 export interface Turn {
   readonly plan: Pick<StackPlan, 'stack' | 'before'>;

@@ -1,7 +1,7 @@
 import { type Need, type Needs, reachedFrom } from '../compose/order/needs.ts';
-import { publishedPorts } from '../plan/order-changes.ts';
-import type { StackChange, StackPlan } from '../model/stack-plan.ts';
 import { mountsOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
+import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import { publishedPorts } from '../plan/order-changes.ts';
 import type { Verdict } from './gates.ts';
 
 /** What happens to the services that a deployment has not written yet. */
@@ -58,10 +58,6 @@ type Plan = Pick<StackPlan, 'stack' | 'changes' | 'before'>;
 
 function specNow({ stack, before }: Plan, name: string): ServiceSpec {
   return before.services.find((service) => shortName(nameOf(service), stack) === name)?.Spec ?? {};
-}
-
-export function writtenServices({ changes }: Pick<Plan, 'changes'>): readonly StackChange[] {
-  return changes.filter(({ kind, verb }) => kind === 'service' && verb !== 'remove');
 }
 
 /** Lets a service that takes a port wait for the one that gives it up, which then can't wait for it in turn. */

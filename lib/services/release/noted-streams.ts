@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import { sleepUntilAborted } from '../../base/clock.ts';
-import type { EndingSignal, OperatorStreams } from '../swarm/terminal/streams.ts';
 import type { Tools } from '../model/tools.ts';
+import type { EndingSignal, OperatorStreams } from '../swarm/terminal/streams.ts';
 
 /** How long a command may need to clean up after Ctrl-C. */
 const ENDING_MS = 10_000;

@@ -5,20 +5,20 @@ import { logDecision, type Operator } from '../../operate/operator.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
 import { endingServices } from '../compose/order/start-order.ts';
 import { fieldAt, fieldsOf, type Tree } from '../compose/values/tree.ts';
-import type { DeployOptions } from '../deploy.ts';
-import { isCopyStep, keptFileWarnings } from '../rules/disks/copy-steps.ts';
-import { growDisks, growingDisks } from './grow-first.ts';
-import type { Ingress, PlannedDeployment } from '../plan/plan-deployment.ts';
-import type { StackChange, StackPlan } from '../model/stack-plan.ts';
+import { examineTask } from '../follow/explain-tasks.ts';
+import { type FollowOptions, followStack, type StackOutcome } from '../follow/follow-stack.ts';
 import { Readiness } from '../follow/readiness.ts';
+import { roomFinder } from '../follow/room.ts';
+import type { DeployOptions } from '../model/options.ts';
+import type { Outcome } from '../model/outcome.ts';
+import type { Ingress, PlannedDeployment } from '../model/planned.ts';
+import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import { type Deployment, waitingFor } from '../model/tools.ts';
+import { isCopyStep } from '../rules/disks/copy-steps.ts';
 import { removeLocalNetworks } from '../swarm/leftovers.ts';
 import type { TaskState } from '../swarm/stack-state.ts';
-import { type Deployment, waitingFor } from '../model/tools.ts';
-import { examineTask } from '../follow/explain-tasks.ts';
-import { followStack, type StackOutcome } from '../follow/follow-stack.ts';
-import type { Released } from '../verdict/judge-stack.ts';
-import { roomFinder } from '../follow/room.ts';
-import { writtenServices } from './next-services.ts';
+import { growDisks, growingDisks } from './grow-first.ts';
+import { keptFileWarnings } from './kept-files.ts';
 import { watcherOf } from './restore/restore-data.ts';
 import { runReleaseSteps } from './run-steps.ts';
 import { takeSnapshots } from './snapshots.ts';
@@ -203,4 +203,12 @@ async function wakeFor(
   const labels = changes.flatMap(({ spec }) => Object.keys(spec?.Labels ?? {}));
   const isWanted = (label: string): boolean => label.startsWith(DISK_LABEL_PREFIX) || label === JOB_LABELS.schedule;
   if (ingress !== undefined || labels.some(isWanted)) await startPass(operator);
+}
+
+/** A change that has been written. */
+export interface Released
+  extends Omit<FollowOptions, 'only' | 'signal' | 'steer'>,
+    Pick<Outcome, 'plan' | 'ingress' | 'snapshotIds'> {
+  /** Why the deployment has left services as they were, and their names. @default it has written all */
+  readonly stopped?: { readonly outcome: StackOutcome; readonly held: readonly string[] } | undefined;
 }

@@ -1,13 +1,13 @@
 import { sleepUntilAborted } from '../../base/clock.ts';
 import { OperateError } from '../../operate/errors.ts';
-import { outlineOf } from '../swarm/specs/mounts.ts';
-import { withAnyManager } from '../swarm/session.ts';
-import type { Deployment } from '../model/tools.ts';
 import { explainServices } from '../follow/explain-tasks.ts';
 import { followStack } from '../follow/follow-stack.ts';
 import type { FindRoom } from '../follow/room.ts';
-import { watchFirstDisks } from './await-disks.ts';
+import type { Deployment } from '../model/tools.ts';
 import { neededServices, type ReleaseStep, releaseSteps } from '../plan/release-steps.ts';
+import { withAnyManager } from '../swarm/session.ts';
+import { outlineOf } from '../swarm/specs/mounts.ts';
+import { watchFirstDisks } from './await-disks.ts';
 import { notedStreams } from './noted-streams.ts';
 import type { StackWriter } from './stack-writer.ts';
 import { type OrderOptions, startInOrder } from './start-in-order.ts';

@@ -1,53 +1,9 @@
 import { type SnapshotRelease, takeDiskSnapshot } from '../../aws/ec2/disk-snapshots.ts';
 import { errorMessage, isAwsError, isSnapshotTooSoon, isUnauthorized } from '../../aws/errors.ts';
-import type { DiskRecord } from '../../cluster/disks/records.ts';
 import { loadMemory } from '../../operate/situation.ts';
-import { releaseSnapshotDays } from '../../spec/settings/disks.ts';
-import { isCopyStep } from '../rules/disks/copy-steps.ts';
-import { outlineOf, volumesOf } from '../swarm/specs/mounts.ts';
-import type { PlannedSnapshots, PlanOptions, StackChange, StackPlan } from '../model/stack-plan.ts';
-import type { ServiceSpec } from '../docker/service-spec.ts';
+import type { PlannedSnapshots } from '../model/stack-plan.ts';
 import type { Deployment } from '../model/tools.ts';
-import { releaseStepOf } from '../plan/release-steps.ts';
-import { writtenServices } from './next-services.ts';
-
-/**
- * The snapshots that a plan needs: of all the stack's disks, if a migration, a release step or a new image may change
- * the data on one.
- * @param migrations the names of the services that others wait for
- */
-export function planSnapshots(
-  plan: StackPlan,
-  migrations: ReadonlySet<string>,
-  { cluster, records }: Pick<PlanOptions, 'cluster'> & { readonly records: DiskRecords },
-): PlannedSnapshots | undefined {
-  const days = cluster && releaseSnapshotDays(cluster);
-  const written = writtenServices(plan);
-  const disksOf = (specs: readonly (ServiceSpec | undefined)[]) =>
-    volumesOf(specs.flatMap((spec) => (spec === undefined ? [] : outlineOf(spec)))).filter(
-      (volume) => usedDisk(records, volume) !== undefined,
-    );
-  const reasonOf = (change: StackChange): readonly string[] => {
-    const { name, verb, spec, differences } = change;
-    if (isCopyStep(change)) return [];
-    if (migrations.has(name)) return [`${name} runs`];
-    if (releaseStepOf(change) !== undefined) return [`${name} runs its release step`];
-    const isNew = verb === 'add' || differences.some(({ what }) => what === 'image');
-    return isNew && disksOf([spec]).length > 0 ? [`${name} starts its new image`] : [];
-  };
-  const [before] = written.flatMap(reasonOf);
-  const volumes = disksOf([...plan.before.services.map(({ Spec }) => Spec), ...written.map(({ spec }) => spec)]);
-  if (days === undefined || before === undefined || volumes.length === 0) return undefined;
-  return { volumes: volumes.toSorted(), before, days };
-}
-
-export type DiskRecords = ReadonlyMap<string, DiskRecord> | undefined;
-
-/** A disk that was never used has no data. */
-function usedDisk(records: DiskRecords, volume: string): string | undefined {
-  const record = records?.get(volume);
-  return record?.state === 'used' ? record.diskId : undefined;
-}
+import { usedDisk } from '../plan/plan-snapshots.ts';
 
 /**
  * Takes the planned snapshots. It returns when their moment is fixed, and only warns if AWS refuses one.

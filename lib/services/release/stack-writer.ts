@@ -1,7 +1,7 @@
-import type { StackChange, StackPlan } from '../model/stack-plan.ts';
-import { labelOf } from '../model/stack-plan.ts';
+import type { PlannedStack } from '../model/planned.ts';
+import { labelOf, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import type { ManagerSession } from '../swarm/session.ts';
-import { type Applied, type ApplyOptions, applyPlan, type PlannedStack, planRest } from './write-plan.ts';
+import { type Applied, type ApplyOptions, applyPlan, planRest } from './write-plan.ts';
 
 /** Carries out an approved plan in parts. */
 export class StackWriter {

@@ -1,14 +1,21 @@
 import type { Need } from '../compose/order/needs.ts';
 import { NO_ORDER, needsInWords } from '../compose/order/start-order.ts';
-import type { Dialogue } from '../model/dialogue.ts';
-import { runsOnce } from '../swarm/specs/condition.ts';
-import type { StackChange } from '../model/stack-plan.ts';
 import { shortName } from '../docker/service-spec.ts';
-import type { Tools } from '../model/tools.ts';
 import type { Trouble } from '../follow/explain-tasks.ts';
-import { type FollowOptions, followStack, type Look, type StackOutcome, troubleOf } from '../follow/follow-stack.ts';
-import { type Followed, type Verdict, verdictOf } from './gates.ts';
-import { isInTheWay, nextTurn, type Turn, withHandovers, writtenServices } from './next-services.ts';
+import {
+  type Followed,
+  type FollowOptions,
+  followStack,
+  type Look,
+  type StackOutcome,
+  troubleOf,
+} from '../follow/follow-stack.ts';
+import type { Dialogue } from '../model/dialogue.ts';
+import { type StackChange, writtenServices } from '../model/stack-plan.ts';
+import type { Tools } from '../model/tools.ts';
+import { runsOnce } from '../swarm/specs/condition.ts';
+import { type Verdict, verdictOf } from './gates.ts';
+import { isInTheWay, nextTurn, type Turn, withHandovers } from './next-services.ts';
 import type { StackWriter } from './stack-writer.ts';
 
 export interface OrderOptions extends Omit<FollowOptions, 'only' | 'steer'> {

@@ -1,18 +1,11 @@
 import type { Clock } from '../../base/clock.ts';
 import { OperateError } from '../../operate/errors.ts';
-import { removeSurplus } from '../rules/shared/end-sharing.ts';
+import type { PlannedStack } from '../model/planned.ts';
+import { labelOf, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import { planStack } from '../plan/plan-stack.ts';
-import type { PlanOptions, StackChange, StackPlan } from '../model/stack-plan.ts';
-import { labelOf } from '../model/stack-plan.ts';
-import type { Bundle } from '../project/read-stack.ts';
 import { applyWrites } from '../swarm/manager.ts';
 import { type ManagerSession, mayPass, withAnyManager } from '../swarm/session.ts';
-
-/** What an operator has approved. */
-export interface PlannedStack extends PlanOptions {
-  readonly bundle: Bundle;
-  readonly plan: StackPlan;
-}
+import { removeSurplus } from './remove-surplus.ts';
 
 /** An approved plan, from Compose files or not. */
 export interface Approved extends Pick<PlannedStack, 'plan'> {

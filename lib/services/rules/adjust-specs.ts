@@ -1,11 +1,11 @@
 import type { Results } from '../compose/results.ts';
-import type { Tree, TreePath } from '../compose/values/tree.ts';
-import type { Evidence } from '../swarm/look.ts';
-import type { RoleAccess } from '../swarm/specs/role-variables.ts';
-import type { Facts, Known, NodeFacts } from '../swarm/answers.ts';
-import type { Bounds } from '../swarm/manager.ts';
+import type { Tree } from '../compose/values/tree.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
-import type { PlanOptions, Watch } from '../model/stack-plan.ts';
+import type { PlanOptions, ServiceProblem, Watch } from '../model/stack-plan.ts';
+import type { Facts, Known, NodeFacts } from '../swarm/answers.ts';
+import type { Evidence } from '../swarm/look.ts';
+import type { Bounds } from '../swarm/manager.ts';
+import type { RoleAccess } from '../swarm/specs/role-variables.ts';
 
 /** A service that a deployment writes. */
 export interface PlannedService {
@@ -38,15 +38,6 @@ export interface Surroundings {
   /** The cluster's roles that the services name. @default none */
   readonly roles?: ReadonlyMap<string, RoleAccess>;
   readonly options: PlanOptions;
-}
-
-/** A reason to refuse the deployment. */
-export interface ServiceProblem {
-  /** Below the service's entry, e.g. `['volumes', 0]`. */
-  readonly path: TreePath;
-  readonly value?: string;
-  readonly found: string;
-  readonly remedy: string;
 }
 
 export interface Adjusted extends Watch {

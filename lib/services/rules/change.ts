@@ -1,10 +1,10 @@
 import type { ImageSeen } from '../compose/mounts/evidence/image.ts';
-import type { PlannedService, Surroundings } from './adjust-specs.ts';
-import { forTasks, replicasOf } from '../swarm/specs/compare-specs.ts';
-import { getsRollback } from './updates/safe-updates.ts';
-import type { Situation } from './situation.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
+import { forTasks, replicasOf } from '../docker/spec-parts.ts';
 import type { TaskSeen } from '../swarm/look.ts';
+import type { PlannedService, Surroundings } from './adjust-specs.ts';
+import type { Situation } from './situation.ts';
+import { getsRollback } from './updates/safe-updates.ts';
 
 /** What a deployment does to the tasks of a service, when all other adjustments are made. */
 export interface Change {

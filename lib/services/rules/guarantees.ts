@@ -11,39 +11,39 @@
  * - `withSecrets` reads the store of a stack that has a record, or stops (Safety 36).
  */
 
-import { judgeEnd } from './data/before-end.ts';
+import type { Service, ServiceSpec } from '../docker/service-spec.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from './adjust-specs.ts';
 import { type Change, changeOf } from './change.ts';
-import { addDefaults, keepDefaults } from './start/disk-defaults.ts';
+import { judgeEnd } from './data/before-end.ts';
 import { keepDisks } from './data/keep-disks.ts';
 import { judgeNewDisks } from './data/new-disks.ts';
 import { oneWriter } from './data/one-writer.ts';
 import { sameProject } from './data/same-project.ts';
 import { keepSkipped, noteSkipped } from './data/skipped.ts';
 import { needsSecondLook } from './data/where-data-is.ts';
-import { adjustFolders } from './disks/mounted-folders.ts';
 import { adjustVolumes } from './disks/adjust-disks.ts';
-import { boundLastTask } from './shared/end-sharing.ts';
-import { judgeSharing } from './shared/judge-sharing.ts';
-import { keepUnnamed } from './unnamed/keep-unnamed.ts';
-import { checkJobs } from './settings/check-jobs.ts';
+import { adjustFolders } from './disks/mounted-folders.ts';
 import { adjustAdditions } from './settings/adjust-additions.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from './adjust-specs.ts';
 import { recordReading } from './settings/adjust-variables.ts';
+import { checkJobs } from './settings/check-jobs.ts';
+import { checkRoleMachines, giveRole } from './settings/give-role.ts';
+import { checkScaling, keepNumber } from './settings/keep-number.ts';
 import { keepPublishedPorts } from './settings/keep-ports.ts';
 import { keepValues } from './settings/keep-values.ts';
-import { checkVersions } from './updates/check-versions.ts';
-import { checkIdentity } from './updates/check-engine.ts';
-import { checkProcessor } from './updates/check-images.ts';
-import { safeUpdates } from './updates/safe-updates.ts';
+import { runOnce } from './settings/run-once.ts';
+import { boundLastTask } from './shared/end-sharing.ts';
+import { judgeSharing } from './shared/judge-sharing.ts';
 import type { Situation } from './situation.ts';
-import { tryAgain } from './updates/try-again.ts';
+import { addDefaults, keepDefaults } from './start/disk-defaults.ts';
 import { addEarlyChecks, keepEarlyChecks } from './start/early-checks.ts';
 import { answerOwnName, keepOwnName } from './start/own-name.ts';
-import { runOnce } from './settings/run-once.ts';
-import { checkScaling, keepNumber } from './settings/keep-number.ts';
+import { keepUnnamed } from './unnamed/keep-unnamed.ts';
+import { checkIdentity } from './updates/check-engine.ts';
+import { checkProcessor } from './updates/check-images.ts';
+import { checkVersions } from './updates/check-versions.ts';
 import { makeRoom } from './updates/make-room.ts';
-import { checkRoleMachines, giveRole } from './settings/give-role.ts';
-import type { Service, ServiceSpec } from '../docker/service-spec.ts';
+import { safeUpdates } from './updates/safe-updates.ts';
+import { tryAgain } from './updates/try-again.ts';
 
 /** What the files mean for this cluster. The later rules judge the result. */
 const MEANING: readonly Adjustment[] = [

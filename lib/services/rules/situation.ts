@@ -1,6 +1,6 @@
-import type { Facts } from '../swarm/answers.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
-import type { Difference } from '../swarm/specs/compare-specs.ts';
+import type { Difference } from '../docker/spec-parts.ts';
+import type { Facts } from '../swarm/answers.ts';
 import type { Conditions } from '../swarm/specs/condition.ts';
 
 /** What the rules that keep a bad deployment harmless know about the Swarm. */

@@ -1,4 +1,5 @@
-import type { Adjusted, ServiceProblem, Surroundings } from './adjust-specs.ts';
+import type { ServiceProblem } from '../model/stack-plan.ts';
+import type { Adjusted, Surroundings } from './adjust-specs.ts';
 
 /** The words of several verdicts on one service. */
 export function together(all: readonly Adjusted[]): Adjusted {

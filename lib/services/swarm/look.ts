@@ -4,12 +4,12 @@ import type { Operator } from '../../operate/operator.ts';
 import type { ImageSeen } from '../compose/mounts/evidence/image.ts';
 import { evidentData } from '../compose/mounts/evidence/signs.ts';
 import { below, normal } from '../compose/mounts/paths.ts';
-import type { VolumeMount } from './specs/mounts.ts';
 import type { ContainerSeen } from './answers.ts';
 import { INSTANCE_ID } from './leftovers.ts';
 import { MachineSessions } from './machine-sessions.ts';
 import { type ContainerQuestion, type ImageQuestion, lookAt } from './manager.ts';
 import { onMachine, unlessRefused } from './session.ts';
+import type { VolumeMount } from './specs/mounts.ts';
 
 export type Question = { readonly machine: string } & ({ image: ImageQuestion } | { container: ContainerQuestion });
 

@@ -8,8 +8,8 @@ import { ADDRESS_LABELS } from '../../base/names.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { SIGNS } from '../compose/mounts/evidence/signs.ts';
 import { VERSION_LABEL } from '../compose/objects.ts';
-import { type About, KEPT, type Kept, KNOWN, type Known, LOOK, PLAN, type PlanAnswer } from './answers.ts';
 import { SERVICE, SERVICE_SPEC, type ServiceSpec, TASK } from '../docker/service-spec.ts';
+import { type About, KEPT, type Kept, KNOWN, type Known, LOOK, PLAN, type PlanAnswer } from './answers.ts';
 import type { ManagerSession } from './session.ts';
 
 /** Reads what the Swarm has already. */

@@ -6,16 +6,6 @@ import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { type Deployed, deployedIn } from '../compose/mounts/labels.ts';
 import { type Marks, readMarks } from '../compose/read/origin.ts';
-import { followedVolume } from '../rules/disks/fit.ts';
-import { LOCK_NAME } from './specs/lock-port.ts';
-import { isRun, jobLabelsOf } from './specs/job-template.ts';
-import { replicasOf, withoutDigest } from './specs/compare-specs.ts';
-import { isJob, runsOnce } from './specs/condition.ts';
-import { hasCheck } from './specs/check-settings.ts';
-import { type CheckState, checkStateOf } from './specs/check-state.ts';
-import { readingOf } from './specs/scaling-of.ts';
-import { addressedServiceOf } from './addressed-service.ts';
-import { readState, type StoredService } from './manager.ts';
 import {
   constraintsOf,
   containerOf,
@@ -25,7 +15,17 @@ import {
   type ServiceSpec,
   type Task,
 } from '../docker/service-spec.ts';
+import { replicasOf, withoutDigest } from '../docker/spec-parts.ts';
+import { addressedServiceOf } from './addressed-service.ts';
+import { readState, type StoredService } from './manager.ts';
 import type { ManagerSession } from './session.ts';
+import { hasCheck } from './specs/check-settings.ts';
+import { type CheckState, checkStateOf } from './specs/check-state.ts';
+import { isJob, runsOnce } from './specs/condition.ts';
+import { isRun, jobLabelsOf } from './specs/job-template.ts';
+import { LOCK_NAME } from './specs/lock-port.ts';
+import { followedVolume } from './specs/mounts.ts';
+import { readingOf } from './specs/scaling-of.ts';
 
 /** A service as it runs now. */
 export interface ServiceState {

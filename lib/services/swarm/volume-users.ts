@@ -1,11 +1,11 @@
 import { RUN_LABEL } from '../../base/names.ts';
-import type { TaskPlace } from './look.ts';
-import { isRun } from './specs/job-template.ts';
-import { readState, type StoredService } from './manager.ts';
 import { nameOf, ONE_COMMAND_LABEL } from '../docker/service-spec.ts';
+import type { TaskPlace } from './look.ts';
+import { readState, type StoredService } from './manager.ts';
 import type { ManagerSession } from './session.ts';
-import { type Outline, outlineOf } from './specs/mounts.ts';
+import { isRun } from './specs/job-template.ts';
 import { chooseLockPorts, lockPortOf, ownUdpPorts } from './specs/lock-port.ts';
+import { type Outline, outlineOf } from './specs/mounts.ts';
 
 /** A service, which may mount named volumes. */
 export interface VolumeUser extends Outline {

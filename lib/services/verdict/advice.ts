@@ -1,13 +1,14 @@
 import { isAwsError } from '../../aws/errors.ts';
 import { OperateError } from '../../operate/errors.ts';
-import { lookAgain } from './second-look.ts';
+import type { DataOffer } from '../model/data-return.ts';
+import type { Outcome } from '../model/outcome.ts';
+import type { PlannedStack } from '../model/planned.ts';
+import type { Deployment } from '../model/tools.ts';
+import { readOffers } from '../plan/rollback/offers.ts';
 import { targetIn } from '../plan/rollback/target.ts';
-import { type DataOffer, readOffers } from '../plan/rollback/offers.ts';
-import type { PlannedStack } from '../release/write-plan.ts';
 import { readPrevious } from '../swarm/manager.ts';
 import { mayPass } from '../swarm/session.ts';
-import type { Deployment } from '../model/tools.ts';
-import type { Outcome } from './judge-stack.ts';
+import { lookAgain } from './second-look.ts';
 
 /** Adds what the person should do next: give data a disk after a success, or go back after a failure. */
 export async function withAdvice(

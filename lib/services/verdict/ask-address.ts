@@ -3,44 +3,8 @@ import type { ServiceAddress } from '../../cluster/addresses/service-address.ts'
 import { type AddressOverview, exampleOf, urlsOf } from '../../operate/addresses/address-overview.ts';
 import type { CertificateProblem } from '../../operate/addresses/certificate.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
-
-/** A page of a service behind a load balancer. */
-export interface Page {
-  /** The balancer's own name. */
-  readonly balancer: string;
-  /** The host that the request names. Over HTTPS, the balancer's certificate must be for it. */
-  readonly host: string;
-  readonly path: string;
-  /** Whether to use HTTPS. @default false */
-  readonly isSecure?: boolean;
-}
-
-export interface PageAnswer {
-  /** `undefined`: the balancer took the request, but no answer came in time. */
-  readonly status: number | undefined;
-  /** Who answered, as it calls itself. */
-  readonly server: string | undefined;
-  /** The service redirects this page to itself, so browsers never see it. Noticed only over HTTPS. */
-  readonly isLoop?: true;
-  /** Over HTTPS: when the balancer's certificate ends, in milliseconds since the epoch. */
-  readonly certificateEndsAt?: number;
-}
-
-/** @returns `undefined` if this computer can't reach the balancer in time */
-export type RequestPage = (page: Page) => Promise<PageAnswer | CertificateProblem | undefined>;
-
-export interface FollowedAddress extends AddressOverview {
-  /** Whether the service answers through the load balancer, as far as this computer can see. */
-  readonly answers: boolean;
-  /** False if no request of this computer reached the balancer. Then only AWS's health checks speak for it. */
-  readonly isChecked: boolean;
-  /** The status with which the service itself failed. */
-  readonly errorStatus?: number;
-  /** The balancer got no answer from the service. */
-  readonly isDeaf?: true;
-  /** `reason` is a mistake that only a person can correct, such as an expired certificate. */
-  readonly isStuck?: true;
-}
+import type { FollowedAddress } from '../model/outcome.ts';
+import type { Page, PageAnswer, RequestPage } from '../model/page.ts';
 
 /** The page that a person opens first. */
 export function pageOf(address: Pick<ServiceAddress, 'hosts' | 'path'>, ingress: IngressDeployment): Page {

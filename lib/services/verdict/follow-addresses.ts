@@ -9,11 +9,12 @@ import { OperateError } from '../../operate/errors.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
-import type { Dialogue } from '../model/dialogue.ts';
-import type { Tools } from '../model/tools.ts';
-import { askAddress, type FollowedAddress } from './ask-address.ts';
 import type { Deafness } from '../follow/diagnosis.ts';
 import type { FollowOptions } from '../follow/follow-stack.ts';
+import type { Dialogue } from '../model/dialogue.ts';
+import type { FollowedAddress } from '../model/outcome.ts';
+import type { Tools } from '../model/tools.ts';
+import { askAddress } from './ask-address.ts';
 
 export interface AddressOutcome {
   /**

@@ -1,58 +1,15 @@
 import { OperateError } from '../../operate/errors.ts';
-import type { StartOrder } from '../compose/results.ts';
-import type { Ingress } from '../plan/plan-deployment.ts';
-import type { StackPlan } from '../model/stack-plan.ts';
-import type { DataOffer } from '../plan/rollback/offers.ts';
 import { shortName } from '../docker/service-spec.ts';
-import { runInWords, type ServiceState, type TaskState } from '../swarm/stack-state.ts';
-import type { Deployment } from '../model/tools.ts';
-import type { FollowedAddress } from './ask-address.ts';
 import { whyDeaf } from '../follow/diagnosis.ts';
-import { type Explanation, examineTask, explainServices, type Trouble } from '../follow/explain-tasks.ts';
-import { type AddressOutcome, followAddresses, notAnswering } from './follow-addresses.ts';
-import { type FollowOptions, followStack, readStack, type StackOutcome } from '../follow/follow-stack.ts';
+import { examineTask, explainServices, type Trouble } from '../follow/explain-tasks.ts';
+import { followStack, readStack, type StackOutcome } from '../follow/follow-stack.ts';
 import { failuresOf, isRolledBack } from '../follow/progress.ts';
+import type { Outcome } from '../model/outcome.ts';
+import type { Deployment } from '../model/tools.ts';
+import type { Released } from '../release/release.ts';
+import { runInWords, type ServiceState, type TaskState } from '../swarm/stack-state.ts';
+import { type AddressOutcome, followAddresses, notAnswering } from './follow-addresses.ts';
 import { tellWhatRuns } from './what-runs.ts';
-
-/** A change that has been written. */
-export interface Released extends Omit<FollowOptions, 'only' | 'signal' | 'steer'> {
-  readonly plan: StackPlan;
-  /** `undefined` if no service wants an address. */
-  readonly ingress: Ingress | undefined;
-  /** Why the deployment has left services as they were, and their names. @default it has written all */
-  readonly stopped?: { readonly outcome: StackOutcome; readonly held: readonly string[] } | undefined;
-  /** The snapshots that it took first, by volume. */
-  readonly snapshotIds?: ReadonlyMap<string, string> | undefined;
-}
-
-/** How a deployment or a rollback has ended. */
-export interface Outcome extends Pick<Released, 'plan' | 'ingress' | 'snapshotIds'> {
-  /** `written`: it did not wait. `running`: all services run and answer. `stopped`: `error` says why not. */
-  readonly kind: 'written' | 'running' | 'stopped';
-  readonly error?: OperateError;
-  readonly services: readonly ServiceState[];
-  readonly addresses?: readonly FollowedAddress[] | undefined;
-  /** What can still go wrong with a stack that runs. */
-  readonly notes?: readonly string[];
-  /** `undefined` after Ctrl-C. */
-  readonly failures?: readonly Explanation[];
-  /** The services that a failure has kept from their change. */
-  readonly held?: readonly string[] | undefined;
-  /** The number of the release; `undefined` if nothing had to change. */
-  readonly release?: number;
-  /** For a failed deployment with `undoes`: how its rollback has ended. */
-  readonly undone?: Outcome | undefined;
-  /** For a deployment: what its services wait for. */
-  readonly order?: StartOrder | undefined;
-  /** For a failed deployment: whether a rollback has something to return to. */
-  readonly wayBack?: boolean;
-  /** For a rollback: until when its deployment ran, in milliseconds since the epoch. */
-  readonly until?: number;
-  /** For `rollback --restore`. */
-  readonly restored?: readonly { readonly volume: string; readonly backup: string }[] | undefined;
-  /** For a failed deployment: the data that a rollback could return. */
-  readonly offers?: readonly DataOffer[];
-}
 
 /** Waits until a stack runs and answers. Else it tells why, and what runs now. A `limit` of 0 doesn't wait. */
 export async function judge(deployment: Deployment, released: Released): Promise<Outcome> {

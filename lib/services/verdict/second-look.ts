@@ -1,13 +1,13 @@
 import { SpecError } from '../../spec/error.ts';
 import { unnamedIn } from '../compose/mounts/unnamed/unnamed-volumes.ts';
 import { addVolume, lossWarning } from '../compose/mounts/unnamed/words.ts';
-import { outlineOf } from '../swarm/specs/mounts.ts';
-import { planStack } from '../plan/plan-stack.ts';
-import type { StackPlan } from '../model/stack-plan.ts';
-import type { PlannedStack } from '../release/write-plan.ts';
 import { nameOf } from '../docker/service-spec.ts';
-import { type ManagerSession, mayPass } from '../swarm/session.ts';
+import type { PlannedStack } from '../model/planned.ts';
+import type { StackPlan } from '../model/stack-plan.ts';
+import { planStack } from '../plan/plan-stack.ts';
 import { risksOf } from '../rules/data/at-risk.ts';
+import { type ManagerSession, mayPass } from '../swarm/session.ts';
+import { outlineOf } from '../swarm/specs/mounts.ts';
 
 /**
  * Checks after the first start what no engine could tell before it. It plans the same files again.

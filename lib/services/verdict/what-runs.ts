@@ -1,16 +1,9 @@
 import { sleepUntilAborted } from '../../base/clock.ts';
 import { shortName } from '../docker/service-spec.ts';
-import type { ServiceState } from '../swarm/stack-state.ts';
-import type { Deployment } from '../model/tools.ts';
 import { type FollowOptions, POLL_MS, readStack, type StackOutcome } from '../follow/follow-stack.ts';
 import { isRolledBack, progressOf } from '../follow/progress.ts';
-
-export interface WhatRuns extends Pick<FollowOptions, 'stack'> {
-  readonly services: readonly ServiceState[];
-  /** The names of those that the deployment has left as they were. */
-  readonly held: readonly string[];
-  readonly rolledBack: FollowOptions['rolledBack'];
-}
+import type { Deployment } from '../model/tools.ts';
+import type { ServiceState } from '../swarm/stack-state.ts';
 
 /**
  * After a failure: waits until Swarm has finished its rollbacks, and tells which version of each service runs.

@@ -5,7 +5,7 @@ import { AccountRootPrincipal, Role } from 'aws-cdk-lib/aws-iam';
 import { locateCluster } from '../../../lib/operate/locate.ts';
 import { startPass } from '../../../lib/operate/reconcile-now.ts';
 import { readSituation } from '../../../lib/operate/situation.ts';
-import { readVolumeFacts } from '../../../lib/services/model/volume-facts.ts';
+import { readVolumeFacts } from '../../../lib/services/disks/read-facts.ts';
 import { stackOf } from '../../lib/infra/constructs/synth.ts';
 import { createDeployedWorld } from './deployed-world.ts';
 import { pushImage } from './images-check.ts';

@@ -5,8 +5,8 @@ import type { CliWorld } from '../../../lib/cli/command-context.ts';
 import { runCli } from '../../../lib/cli/run.ts';
 import type { CertificateProblem } from '../../../lib/operate/addresses/certificate.ts';
 import type { Operator } from '../../../lib/operate/operator.ts';
+import type { Page, PageAnswer } from '../../../lib/services/model/page.ts';
 import type { Containers } from '../../../lib/services/swarm/terminal/in-container.ts';
-import type { Page, PageAnswer } from '../../../lib/services/verdict/ask-address.ts';
 import type { TestCluster } from '../../support/cluster.ts';
 import { createOperateWorld } from '../operate/world.ts';
 

@@ -1,7 +1,8 @@
 import { resolve } from 'node:path';
 import type { Json } from '../../../lib/base/json-value.ts';
-import { type Bundle, bundleStack } from '../../../lib/services/project/read-stack.ts';
+import type { Bundle } from '../../../lib/services/compose/bundle.ts';
 import type { ServiceSpec } from '../../../lib/services/docker/service-spec.ts';
+import { bundleStack } from '../../../lib/services/project/read-stack.ts';
 import type { ContainerFacts } from '../../../lib/services/swarm/terminal/examine.ts';
 
 export interface StackFolder {

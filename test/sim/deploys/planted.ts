@@ -1,8 +1,8 @@
 import type { ImageSeen } from '../../../lib/services/compose/mounts/evidence/image.ts';
-import type { Look } from '../../../lib/services/swarm/look.ts';
-import type { ContainerSeen } from '../../../lib/services/swarm/answers.ts';
 import type { ServiceSpec } from '../../../lib/services/docker/service-spec.ts';
 import { withValue } from '../../../lib/services/docker/service-spec.ts';
+import type { ContainerSeen } from '../../../lib/services/swarm/answers.ts';
+import type { Look } from '../../../lib/services/swarm/look.ts';
 import { withAny } from '../../lib/services/json-paths.ts';
 import {
   type Command,

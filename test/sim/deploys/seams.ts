@@ -1,7 +1,7 @@
-import type { PlanOptions, StackPlan } from '../../../lib/services/model/stack-plan.ts';
-import type { Bundle } from '../../../lib/services/project/read-stack.ts';
-import { KNOWN } from '../../../lib/services/swarm/answers.ts';
+import type { Bundle } from '../../../lib/services/compose/bundle.ts';
 import { type ServiceSpec, withValue } from '../../../lib/services/docker/service-spec.ts';
+import type { PlanOptions, StackPlan } from '../../../lib/services/model/stack-plan.ts';
+import { KNOWN } from '../../../lib/services/swarm/answers.ts';
 import { textAt } from '../../lib/services/json-paths.ts';
 import type { Answer } from './model/manager.ts';
 import { NAMESPACE } from './model/stack-deploy.ts';

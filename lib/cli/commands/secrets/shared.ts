@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { errorMessage } from '../../../aws/errors.ts';
 import { OperateError } from '../../../operate/errors.ts';
+import type { StoredFile } from '../../../services/compose/secret-source.ts';
 import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import { readSecretsProject, type SecretsProject } from '../../../services/project/secrets/choose-files.ts';
 import { changesBetween, type FileChange, variablesInWords } from '../../../services/project/secrets/differences.ts';
@@ -13,7 +14,7 @@ import {
   type Stored,
   writeChange,
 } from '../../../services/project/secrets/store.ts';
-import { keyOf, pack, type StoredFile, type StoredFiles } from '../../../services/project/secrets/stored-files.ts';
+import { keyOf, pack, type StoredFiles } from '../../../services/project/secrets/stored-files.ts';
 import { recordUse } from '../../../services/project/secrets/swarm-record.ts';
 import { SessionError, withSession } from '../../../services/swarm/session.ts';
 import { CliError } from '../../cli-error.ts';

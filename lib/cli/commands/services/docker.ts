@@ -1,7 +1,7 @@
 import { mayScale, notesAfter } from '../../../services/commands/replicas/by-hand.ts';
+import { readStack } from '../../../services/follow/follow-stack.ts';
 import { MOST_SECONDS, runDocker } from '../../../services/swarm/manager.ts';
 import { withSession } from '../../../services/swarm/session.ts';
-import { readStack } from '../../../services/follow/follow-stack.ts';
 import { CliError } from '../../cli-error.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';

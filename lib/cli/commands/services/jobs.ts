@@ -1,8 +1,8 @@
 import { OperateError } from '../../../operate/errors.ts';
 import { loadMemory } from '../../../operate/situation.ts';
-import { PAUSED } from '../../../services/rules/settings/check-jobs.ts';
 import { type JobOverview, jobData, jobOverviews } from '../../../services/commands/jobs/job-overview.ts';
 import { isUnderWay, runsWithoutJob } from '../../../services/commands/jobs/runs.ts';
+import { PAUSED } from '../../../services/rules/settings/check-jobs.ts';
 import { withSession } from '../../../services/swarm/session.ts';
 import { readServices, type ServiceState } from '../../../services/swarm/stack-state.ts';
 import type { CommandDefinition } from '../../command.ts';

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { isUnderWay, runsOf } from '../../../services/commands/jobs/runs.ts';
+import { readStack } from '../../../services/follow/follow-stack.ts';
 import { readKeptLogs } from '../../../services/swarm/cloudwatch-logs.ts';
 import { byTime, type LogLine, readServiceLogs } from '../../../services/swarm/service-logs.ts';
 import { type ManagerSession, withSession } from '../../../services/swarm/session.ts';
 import { readServices, type ServiceState, type ServicesRead } from '../../../services/swarm/stack-state.ts';
-import { readStack } from '../../../services/follow/follow-stack.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';

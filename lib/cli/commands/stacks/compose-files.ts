@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
-import type { ComposeFiles } from '../../../services/project/read-stack.ts';
+import type { ComposeFiles } from '../../../services/model/options.ts';
 import { CliError } from '../../cli-error.ts';
 import { optionsOf, type TypedArguments } from '../../command.ts';
 import type { CliWorld } from '../../command-context.ts';

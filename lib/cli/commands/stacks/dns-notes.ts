@@ -1,7 +1,7 @@
 import { shortList } from '../../../base/text/few.ts';
 import { type AddressOverview, exampleOf } from '../../../operate/addresses/address-overview.ts';
 import { type Host, nameIn, recordOf, recordsFor, seeHosts } from '../../../operate/addresses/dns-records.ts';
-import type { Ingress } from '../../../services/plan/plan-deployment.ts';
+import type { Ingress } from '../../../services/model/planned.ts';
 import { domainFor } from '../../../spec/settings/ingress.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';

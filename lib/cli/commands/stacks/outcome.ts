@@ -1,7 +1,7 @@
 import { OperateError } from '../../../operate/errors.ts';
 import { plannedJobs, timetableData } from '../../../services/commands/jobs/planned-jobs.ts';
+import type { Outcome } from '../../../services/model/outcome.ts';
 import { releaseSteps } from '../../../services/plan/release-steps.ts';
-import type { Outcome } from '../../../services/verdict/judge-stack.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';

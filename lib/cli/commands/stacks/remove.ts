@@ -1,8 +1,8 @@
 import { counted } from '../../../base/text/words.ts';
 import { logDecision } from '../../../operate/operator.ts';
 import { endingData } from '../../../services/commands/check-data.ts';
-import { readStayingDisks } from '../../../services/rules/disks/staying.ts';
 import { isUnderWay, removeWithRuns, runsOfStack } from '../../../services/commands/jobs/runs.ts';
+import { readStayingDisks } from '../../../services/disks/read-facts.ts';
 import { findLeftovers, removeLocalNetworks } from '../../../services/swarm/leftovers.ts';
 import { withSession } from '../../../services/swarm/session.ts';
 import { readServices, unknownStack } from '../../../services/swarm/stack-state.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { changeRunning, type Wish } from '../../../services/change-running.ts';
-import { readServices, type ServiceState, type ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { onManager } from '../../../services/model/tools.ts';
+import { readServices, type ServiceState, type ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf, type TypedArguments } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';

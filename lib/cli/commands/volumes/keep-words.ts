@@ -1,13 +1,13 @@
 import { orderInWords } from '../../../operate/disks/disk-orders.ts';
 import { hasCodeAt } from '../../../services/compose/mounts/evidence/image.ts';
-import { riskInWords } from '../../../services/rules/data/at-risk.ts';
 import { otherData } from '../../../services/disks/keep/other-data.ts';
 import type { KeepPlan, NewCopy } from '../../../services/disks/keep/plan-keep.ts';
 import { keptSpec, needsWrite } from '../../../services/disks/keep/rewrite.ts';
-import { mountOf } from '../../../services/swarm/specs/mounts.ts';
 import type { VolumePlan } from '../../../services/disks/orders/proposal.ts';
 import type { VolumeFacts } from '../../../services/model/volume-facts.ts';
+import { riskInWords } from '../../../services/rules/data/at-risk.ts';
 import { backupWords, diskCost } from '../../../services/rules/disks/words.ts';
+import { mountOf } from '../../../services/swarm/specs/mounts.ts';
 
 /** What `everswarm volumes keep` will do. */
 export function keepPlanInWords(plan: KeepPlan, facts: VolumeFacts): VolumePlan {

@@ -1,8 +1,7 @@
 import { shortName } from '../../../services/docker/service-spec.ts';
-import { runInWords, type ServiceState, type TaskState } from '../../../services/swarm/stack-state.ts';
-import type { Explanation } from '../../../services/follow/explain-tasks.ts';
 import { isLeftOver, isRolledBack } from '../../../services/follow/progress.ts';
-import type { WhatRuns } from '../../../services/verdict/what-runs.ts';
+import type { Explanation, WhatRuns } from '../../../services/model/outcome.ts';
+import { runInWords, type ServiceState, type TaskState } from '../../../services/swarm/stack-state.ts';
 import { table, wrapAfterLead } from '../../terminal/layout.ts';
 import type { Paint } from '../../terminal/style.ts';
 

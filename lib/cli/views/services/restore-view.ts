@@ -1,7 +1,6 @@
 import { age } from '../../../base/text/words.ts';
-import { type DataReturn, isDue, type VolumeReturn } from '../../../services/plan/rollback/plan-restore.ts';
-import type { DataOffer } from '../../../services/plan/rollback/offers.ts';
 import { shortName } from '../../../services/docker/service-spec.ts';
+import { type DataOffer, type DataReturn, isDue, type VolumeReturn } from '../../../services/model/data-return.ts';
 import { wrapAfterLead, wrapList } from '../../terminal/layout.ts';
 import { clockTime } from '../../terminal/times.ts';
 import type { PreviewLook } from '../preview-view.ts';

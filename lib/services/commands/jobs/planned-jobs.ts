@@ -1,6 +1,6 @@
 import { nextTimes, readSchedule, type Schedule } from '../../../spec/jobs/schedule.ts';
-import type { StackPlan } from '../../model/stack-plan.ts';
 import { nameOf, shortName } from '../../docker/service-spec.ts';
+import type { StackPlan } from '../../model/stack-plan.ts';
 import { jobLabelsOf } from '../../swarm/specs/job-template.ts';
 import { dueAsText, lengthInWords } from './times.ts';
 

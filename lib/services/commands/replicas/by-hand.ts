@@ -1,5 +1,5 @@
-import type { ServiceState } from '../../swarm/stack-state.ts';
 import { nearest } from '../../swarm/specs/scaling-of.ts';
+import type { ServiceState } from '../../swarm/stack-state.ts';
 
 /** Whether a Docker command may set the replicas of services, or return them to their former spec. */
 export function mayScale(words: readonly string[]): boolean {

@@ -2,8 +2,8 @@ import { printableLine } from '../../../base/text/printable.ts';
 import { counted } from '../../../base/text/words.ts';
 import { REPLICA_LIMITS } from '../../../cluster/replicas/labels.ts';
 import type { ScaledService } from '../../../cluster/replicas/records.ts';
-import type { ServiceState } from '../../swarm/stack-state.ts';
 import { withoutSurplus } from '../../follow/placed.ts';
+import type { ServiceState } from '../../swarm/stack-state.ts';
 
 /** What the controller knows and does. */
 export interface ScalingSeen {

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
-import type { Problem, Project } from '../translation.ts';
+import type { Problem } from '../problems.ts';
+import type { Project } from '../translation.ts';
 import { type Fields, isNothing, itemsOf, type Tree, type TreePath, textOf } from '../values/tree.ts';
 import type { Pairs } from './recipe.ts';
 

@@ -1,4 +1,4 @@
-import type { Problem } from '../translation.ts';
+import type { Problem } from '../problems.ts';
 import type { Place } from '../values/tree.ts';
 
 export type Pairs = readonly (readonly [name: string, value: string])[];

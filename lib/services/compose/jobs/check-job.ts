@@ -2,7 +2,7 @@ import { ADDRESS_LABELS, JOB_LABELS, RUN_LABEL } from '../../../base/names.ts';
 import { suggest } from '../../../base/text/suggest.ts';
 import { readSchedule } from '../../../spec/jobs/schedule.ts';
 import { labelsIn } from '../labels.ts';
-import type { Problem } from '../translation.ts';
+import type { Problem } from '../problems.ts';
 import { type Fields, fieldAt, itemsOf, type TreePath, textOf } from '../values/tree.ts';
 
 const OWN: readonly string[] = Object.values(JOB_LABELS);

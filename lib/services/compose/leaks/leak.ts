@@ -3,7 +3,7 @@
 import { formatPath } from '../../../spec/read/problems.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
 import { ANSWER_PREFIX, answerLine } from '../mounts/evidence/answers.ts';
-import type { Problem } from '../translation.ts';
+import type { Problem } from '../problems.ts';
 import { type Fields, textTree, withFields } from '../values/tree.ts';
 
 /** Something of this computer that a service gets only if a line says so. Its `remedy` keeps it here. */

@@ -1,31 +1,14 @@
 import type { Json } from '../../../base/json-value.ts';
-import type { RunningService } from '../local-files.ts';
 import type { Bind } from './binds.ts';
-import { type Answers, askFor } from './evidence/answers.ts';
-import { type Built, mountsContext, mountsSources } from './evidence/built.ts';
+import { askFor } from './evidence/answers.ts';
+import { mountsContext, mountsSources } from './evidence/built.ts';
 import { NOTHING, type Survey, without } from './evidence/survey.ts';
+import type { MountFacts } from './facts.ts';
 import { hintFor, judge, type Refusal, type Verdict } from './judge.ts';
 import { type Deployed, deployedIn, isLasting } from './labels.ts';
 import { TIME_ZONE_FILE } from './machine-paths.ts';
-import { below, isHiddenInHome, locate, type Origin, type Source } from './paths.ts';
+import { below, isHiddenInHome, locate, type Source } from './paths.ts';
 import { sharedFolders } from './shared-folders.ts';
-
-/** What decides about the mounts. */
-export interface MountFacts {
-  readonly stack: string;
-  readonly origin: Origin;
-  readonly binds: readonly Bind[];
-  readonly answers: Answers;
-  readonly running: readonly RunningService[];
-  /** By `Source.path`. */
-  readonly surveys: ReadonlyMap<string, Survey>;
-  /** By service. */
-  readonly built: ReadonlyMap<string, Built>;
-  /** Whether a line says what happens to a service's data at a path. */
-  hasLine(service: string, target: string): boolean;
-  /** Whether the files rule out a disk for this mount. */
-  isDiskless(bind: Bind): boolean;
-}
 
 /** What a mount becomes. */
 export type Fate =

@@ -8,7 +8,8 @@ import { answersOf, pathInService } from './evidence/answers.ts';
 import { mountsContext, readBuilt } from './evidence/built.ts';
 import { databasesIn } from './evidence/local-data.ts';
 import { type Found, type Survey, survey } from './evidence/survey.ts';
-import { type Fated, fateOnMachine, fatesOf, isInImage, type MountFacts } from './fates.ts';
+import type { MountFacts } from './facts.ts';
+import { type Fated, fateOnMachine, fatesOf, isInImage } from './fates.ts';
 import { beyondLimits } from './limits.ts';
 import { below, normal, type Origin, originOf } from './paths.ts';
 

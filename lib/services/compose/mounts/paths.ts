@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import type { Variables } from '../variables/variables.ts';
+import type { Variables } from '../variables/use.ts';
 
 /** Where a deployment starts. All paths in this folder of the code have slashes, also those of Windows. */
 export interface Origin {

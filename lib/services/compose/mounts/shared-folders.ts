@@ -1,6 +1,6 @@
 import type { Bind } from './binds.ts';
 import { isForUploads, isScratch } from './evidence/signs.ts';
-import type { MountFacts } from './fates.ts';
+import type { MountFacts } from './facts.ts';
 import { hintOf, isPlaceholder } from './hints.ts';
 import { deployedIn, isLasting } from './labels.ts';
 import { below } from './paths.ts';

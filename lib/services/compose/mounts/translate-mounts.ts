@@ -1,6 +1,7 @@
 import { mountLeaks } from '../leaks/mount-leaks.ts';
+import type { Problem } from '../problems.ts';
 import type { LeftOut } from '../results.ts';
-import type { Problem, Translation } from '../translation.ts';
+import type { Translation } from '../translation.ts';
 import { mapServices, servicesOf, withFields } from '../values/tree.ts';
 import { mountOf } from './binds.ts';
 import { askFor, isAboutSource } from './evidence/answers.ts';

@@ -1,4 +1,4 @@
-import type { Problem } from '../translation.ts';
+import type { Problem } from '../problems.ts';
 import { type Fields, fieldAt, fieldsOf, isNothing, itemsOf, type Tree, textOf, textsOf } from '../values/tree.ts';
 
 /** What a service waits for before a deployment starts or updates it. */

@@ -1,5 +1,6 @@
+import type { Problem } from '../problems.ts';
 import type { StartOrder } from '../results.ts';
-import type { Problem, ServiceLine, Translation } from '../translation.ts';
+import type { ServiceLine, Translation } from '../translation.ts';
 import { type Fields, fieldAt, servicesOf, textOf } from '../values/tree.ts';
 import { type Need, readNeeds, withoutCycles } from './needs.ts';
 import { hasHealthcheck, type Once, onceOf, whyServer } from './once.ts';

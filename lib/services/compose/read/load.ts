@@ -18,7 +18,7 @@ import {
 } from '../values/tree.ts';
 import { withEnvironmentMapping, withLayer } from '../variables/environment.ts';
 import { interpolate } from '../variables/interpolate.ts';
-import type { Variables } from '../variables/variables.ts';
+import type { Variables } from '../variables/use.ts';
 import { extendService, mergeFiles, withoutResets } from './merge.ts';
 import { readVariablesFile, type VariablesFile, withVariables } from './parse-files.ts';
 import { readCompose } from './read-compose.ts';

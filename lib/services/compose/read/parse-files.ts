@@ -5,8 +5,7 @@ import { type LocalFiles, typedText } from '../local-files.ts';
 import { createComposeProblems, throwProblems } from '../problems.ts';
 import type { Fields } from '../values/tree.ts';
 import { DotEnvError, parseDotEnv, TooLongError } from '../variables/dotenv.ts';
-import { overlay } from '../variables/use.ts';
-import type { Variables } from '../variables/variables.ts';
+import { overlay, type Variables } from '../variables/use.ts';
 import { readCompose } from './read-compose.ts';
 
 /** The path that `read` gets for `-f -`. All other paths are absolute. */

@@ -3,7 +3,7 @@ import { wasAnyRefused } from '../fates/apply.ts';
 import { inspectByReading, type LocalFiles } from '../local-files.ts';
 import { createComposeProblems } from '../problems.ts';
 import { type Fields, withFields } from '../values/tree.ts';
-import type { Variables } from '../variables/variables.ts';
+import type { Variables } from '../variables/use.ts';
 import { loadFiles } from './load.ts';
 import type { Marks, Origin } from './origin.ts';
 import {

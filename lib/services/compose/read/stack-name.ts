@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { type Fields, textOf } from '../values/tree.ts';
-import { substitute, type Variables } from '../variables/variables.ts';
+import type { Variables } from '../variables/use.ts';
+import { substitute } from '../variables/variables.ts';
 
 /**
  * The name as `docker compose` finds it. But `name` counts more than COMPOSE_PROJECT_NAME, because stacks run under it.

@@ -1,7 +1,8 @@
 import { labelsIn } from '../labels.ts';
 import { createScale, sizeOf } from '../limits.ts';
 import { readNamedText } from '../local-files.ts';
-import type { Problem, Translation } from '../translation.ts';
+import type { Problem } from '../problems.ts';
+import type { Translation } from '../translation.ts';
 import {
   fieldsTree,
   mapServices,

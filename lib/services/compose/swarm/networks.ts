@@ -1,6 +1,7 @@
 import { overlaps, parseCidr } from '../../../spec/settings/cidr.ts';
 import { leftOutNote } from '../fates/apply.ts';
-import type { Problem, Translation } from '../translation.ts';
+import type { Problem } from '../problems.ts';
+import type { Translation } from '../translation.ts';
 import {
   type Fields,
   fieldAt,

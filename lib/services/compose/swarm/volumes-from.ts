@@ -1,4 +1,5 @@
-import type { Problem, Translation } from '../translation.ts';
+import type { Problem } from '../problems.ts';
+import type { Translation } from '../translation.ts';
 import { mountTarget, splitMount } from '../values/mount-entry.ts';
 import {
   type Fields,

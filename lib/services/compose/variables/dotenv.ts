@@ -1,7 +1,7 @@
 import { MOST_IN_FILE, MOST_IN_VALUE, TOO_LONG } from '../limits.ts';
-import type { Problem } from '../translation.ts';
-import { bareUses, type Use, usesOfLine, usesOfText, withUses } from './use.ts';
-import { substitute, type Variables } from './variables.ts';
+import type { Problem } from '../problems.ts';
+import { bareUses, type Use, usesOfLine, usesOfText, type Variables, withUses } from './use.ts';
+import { substitute } from './variables.ts';
 
 export interface DotEnv {
   readonly variables: Variables;

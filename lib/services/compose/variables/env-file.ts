@@ -1,7 +1,6 @@
 import { MOST_IN_VALUE, TOO_LONG } from '../limits.ts';
 import { MOST_TOLD, parseDotEnv } from './dotenv.ts';
-import { bareUses, type Use, usesOfText } from './use.ts';
-import type { Variables } from './variables.ts';
+import { bareUses, type Use, usesOfText, type Variables } from './use.ts';
 
 interface Mistake {
   readonly line: number;

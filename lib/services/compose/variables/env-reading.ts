@@ -3,10 +3,11 @@ import { READING_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { createScale } from '../limits.ts';
 import { type LocalFiles, readNamedText } from '../local-files.ts';
+import type { Problem } from '../problems.ts';
 import { LAYERS } from '../read/merge.ts';
-import type { Reading, ReadingWish } from '../results.ts';
+import type { Reading, ReadingWish, ServiceUse } from '../results.ts';
 import { hasForeignBraces, withBracesKept } from '../swarm/templates.ts';
-import type { Problem, Translation } from '../translation.ts';
+import type { Translation } from '../translation.ts';
 import {
   type Fields,
   fieldAt,
@@ -20,7 +21,7 @@ import {
   withFields,
 } from '../values/tree.ts';
 import { composeEnvironment, type Environment, literalEnvironment, type Sources, textsByName } from './environment.ts';
-import { type ServiceUse, usesAt } from './service-uses.ts';
+import { usesAt } from './service-uses.ts';
 
 const SETTING = ['x-everswarm', 'env_file'] as const;
 const settingFor = (reading: Reading): string => `\`${SETTING[0]}: { ${SETTING[1]}: ${reading} }\``;

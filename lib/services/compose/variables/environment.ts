@@ -1,6 +1,6 @@
 import { MOST_IN_FILE, type Weigh } from '../limits.ts';
+import type { Problem } from '../problems.ts';
 import { LAYERS, mergeServices, withoutResets } from '../read/merge.ts';
-import type { Problem } from '../translation.ts';
 import {
   type Fields,
   fieldAt,
@@ -18,8 +18,7 @@ import {
 } from '../values/tree.ts';
 import { DotEnvError, parseDotEnv, TooLongError } from './dotenv.ts';
 import { parseEnvFile } from './env-file.ts';
-import { bareUses, overlay, type Use, valueIn } from './use.ts';
-import type { Variables } from './variables.ts';
+import { bareUses, overlay, type Use, type Variables, valueIn } from './use.ts';
 
 /** Makes a mapping of `environment`. A name without a value takes it from the variables, and stays unset without one. */
 export function withEnvironmentMapping(service: Fields, variables: Variables): Fields {

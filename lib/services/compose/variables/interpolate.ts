@@ -1,7 +1,8 @@
 import { TOO_LONG, type Weigh } from '../limits.ts';
 import { type ComposeProblems, throwProblems } from '../problems.ts';
 import { type Fields, mapTexts, type Text, type TreePath } from '../values/tree.ts';
-import { substitute, type Variables } from './variables.ts';
+import type { Variables } from './use.ts';
+import { substitute } from './variables.ts';
 
 interface Known {
   readonly variables: Variables;

@@ -2,31 +2,20 @@ import { sourceOf } from '../build/read-recipe.ts';
 import { labelsIn } from '../labels.ts';
 import { mountOf } from '../mounts/binds.ts';
 import { LAYERS } from '../read/merge.ts';
+import type { ServiceUse } from '../results.ts';
 import {
   type Fields,
   fieldAt,
   fieldsOf,
   isNothing,
   itemsOf,
-  type Place,
   type Text,
   type Tree,
   type TreePath,
   textOf,
   textsIn,
 } from '../values/tree.ts';
-import { bareUses, type Use } from './use.ts';
-import type { Variables } from './variables.ts';
-
-/** A variable on its way into a service or its build. */
-export interface ServiceUse extends Use {
-  readonly service: string;
-  /** Below the service. The words of a command count as one text. */
-  readonly path: TreePath;
-  readonly place: Place;
-  /** The `bare` text on both sides, up to the next gap. It may be a secret. `undefined` if it gives a value. */
-  readonly around?: readonly [before: string, after: string];
-}
+import { bareUses, type Variables } from './use.ts';
 
 /** Stands for the beginning and the end of a text. */
 export const EDGE = '\0';

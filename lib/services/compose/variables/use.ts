@@ -1,5 +1,3 @@
-import type { Variables } from './variables.ts';
-
 /** What one variable has given to a text. */
 export interface Use {
   readonly name: string;
@@ -65,3 +63,6 @@ export function usesOfLine(name: string, uses: readonly Use[]): readonly Use[] {
 export function usesOfText(name: string, isEmpty: boolean): readonly Use[] {
   return isEmpty ? [{ name, gives: 'empty', rest: 0 }] : [];
 }
+
+/** Values by name. */
+export type Variables = Readonly<Record<string, string | undefined>>;

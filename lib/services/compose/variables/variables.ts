@@ -1,8 +1,5 @@
 import { MOST_IN_VALUE } from '../limits.ts';
-import { MOST_USES, type Use, usesOf, valueIn } from './use.ts';
-
-/** Values by name. */
-export type Variables = Readonly<Record<string, string | undefined>>;
+import { MOST_USES, type Use, usesOf, type Variables, valueIn } from './use.ts';
 
 export interface Substitution {
   readonly text: string;

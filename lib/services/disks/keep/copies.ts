@@ -1,7 +1,7 @@
 import { age } from '../../../base/text/words.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import { mountOf } from '../../swarm/specs/mounts.ts';
 import type { MachineNow, VolumeFacts } from '../../model/volume-facts.ts';
+import { mountOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
 
 /** A machine's local volume. */

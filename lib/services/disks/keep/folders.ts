@@ -4,13 +4,13 @@ import { suggest } from '../../../base/text/suggest.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { below, normal } from '../../compose/mounts/paths.ts';
-import { containersOf } from '../../swarm/look.ts';
-import { type CopyRequest, copyOut } from '../../swarm/manager.ts';
 import { type ServiceSpec, shortName } from '../../docker/service-spec.ts';
-import { onMachine } from '../../swarm/session.ts';
-import { mountOf, outlineOf } from '../../swarm/specs/mounts.ts';
 import { recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { volumeFor, withVolumes } from '../../rules/unnamed/mounts.ts';
+import { containersOf } from '../../swarm/look.ts';
+import { type CopyRequest, copyOut } from '../../swarm/manager.ts';
+import { onMachine } from '../../swarm/session.ts';
+import { mountOf, outlineOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
 
 /** Folders of a container that get disks. Each becomes a local volume first, and then goes the way of one. */

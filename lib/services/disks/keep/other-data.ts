@@ -1,12 +1,12 @@
 import { STACK_LABEL } from '../../../base/names.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { below } from '../../compose/mounts/paths.ts';
-import { isGivenUp, type Risk, rescueCommand, risksInWords, risksOf } from '../../rules/data/at-risk.ts';
 import { shortName } from '../../docker/service-spec.ts';
+import { isGivenUp, type Risk, rescueCommand, risksInWords, risksOf } from '../../rules/data/at-risk.ts';
 import { volumeFor } from '../../rules/unnamed/mounts.ts';
+import type { VolumeUser } from '../../swarm/volume-users.ts';
 import type { KeepPlan } from './plan-keep.ts';
 import { needsWrite } from './rewrite.ts';
-import type { VolumeUser } from '../../swarm/volume-users.ts';
 
 /** The data without a disk in the tasks that `volumes keep` ends, apart from the folders that it keeps. */
 export function otherData(plan: KeepPlan): readonly { readonly user: VolumeUser; readonly risk: Risk }[] {

@@ -4,17 +4,17 @@ import { DISK_LIMITS, type DiskWish, isVolumeName } from '../../../cluster/disks
 import type { DiskOrder } from '../../../cluster/disks/records.ts';
 import { orderInWords } from '../../../operate/disks/disk-orders.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import type { TaskSeen } from '../../swarm/look.ts';
-import { rivalInWords, rivalsOf } from '../../rules/data/one-writer.ts';
 import { shortName } from '../../docker/service-spec.ts';
-import { mayLose, mountOf, tiedVolumes, volumesOf, wishOf } from '../../swarm/specs/mounts.ts';
 import { type HomeNow, type MachineNow, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { rivalInWords, rivalsOf } from '../../rules/data/one-writer.ts';
 import { fittingHomes, type Need, whyNoHome } from '../../rules/disks/fit.ts';
 import { usersOf } from '../../rules/disks/services.ts';
+import type { TaskSeen } from '../../swarm/look.ts';
+import { mayLose, mountOf, tiedVolumes, volumesOf, wishOf } from '../../swarm/specs/mounts.ts';
 import { whyCrowded } from '../../swarm/specs/sharing.ts';
+import type { VolumeUser } from '../../swarm/volume-users.ts';
 import { type Copy, copiesOf, machineNamed, onlyCopy } from './copies.ts';
 import type { Folders } from './folders.ts';
-import type { VolumeUser } from '../../swarm/volume-users.ts';
 
 export interface KeepRequest {
   readonly volume: string;

@@ -1,18 +1,18 @@
 import type { Clock } from '../../../base/clock.ts';
 import { OperateError } from '../../../operate/errors.ts';
+import { CONSTRAINTS, containerOf, HOSTNAME, withValue } from '../../docker/service-spec.ts';
 import { hostNameInUse } from '../../rules/data/at-risk.ts';
+import { unmetConstraint } from '../../rules/disks/fit.ts';
+import { restartNotes, withDisks } from '../../rules/disks/with-disks.ts';
 import { withStartPeriod } from '../../rules/start/disk-defaults.ts';
 import { imageIn } from '../../swarm/look.ts';
 import { writeService } from '../../swarm/manager.ts';
-import { CONSTRAINTS, containerOf, HOSTNAME, withValue } from '../../docker/service-spec.ts';
 import { type ManagerSession, mayPass, SessionError } from '../../swarm/session.ts';
 import { mountOf, outlineOf, wishOf } from '../../swarm/specs/mounts.ts';
-import { unmetConstraint } from '../../rules/disks/fit.ts';
-import { restartNotes, withDisks } from '../../rules/disks/with-disks.ts';
 import { mayShare } from '../../swarm/specs/sharing.ts';
+import { readUsers, type VolumeUser } from '../../swarm/volume-users.ts';
 import { withFolders } from './folders.ts';
 import type { KeepPlan } from './plan-keep.ts';
-import { readUsers, type VolumeUser } from '../../swarm/volume-users.ts';
 
 type Target = Pick<KeepPlan, 'wishes' | 'home' | 'folders' | 'seen'>;
 

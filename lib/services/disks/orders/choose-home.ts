@@ -8,10 +8,10 @@ import { openOrder } from '../../../operate/disks/disk-orders.ts';
 import { servicesOf } from '../../../operate/disks/volume-overview.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
+import { fittingHomes, unmetConstraint, whyNoHome } from '../../rules/disks/fit.ts';
 import { readKnown } from '../../swarm/manager.ts';
 import { withSession } from '../../swarm/session.ts';
-import { tiedVolumes } from '../../swarm/specs/mounts.ts';
-import { fittingHomes, followedVolume, unmetConstraint, whyNoHome } from '../../rules/disks/fit.ts';
+import { followedVolume, tiedVolumes } from '../../swarm/specs/mounts.ts';
 
 /** Volumes that must have the same home, because services connect them. */
 export interface Household {

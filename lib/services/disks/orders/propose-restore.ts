@@ -14,7 +14,7 @@ import { OperateError } from '../../../operate/errors.ts';
 import { diskPrice } from '../../../spec/cost/disk-items.ts';
 import { dollars } from '../../../spec/cost/dollars.ts';
 import type { OwnPrices } from '../../../spec/cost/prices.ts';
-import { followedVolume } from '../../rules/disks/fit.ts';
+import { followedVolume } from '../../swarm/specs/mounts.ts';
 import { absenceOf, type Household, homesFor, namedHome, noHome } from './choose-home.ts';
 import { type PlannedOrders, SERVICES_START } from './proposal.ts';
 import { staysBehind } from './propose-move.ts';

@@ -2,8 +2,8 @@ import { shortList } from '../../../base/text/few.ts';
 import { labelsIn } from '../../compose/labels.ts';
 import { isUsed, networksOf } from '../../compose/swarm/networks.ts';
 import { type Fields, fieldAt, fieldsOf, itemsOf, servicesOf, type Tree, textOf } from '../../compose/values/tree.ts';
+import { externalsOf } from '../../project/externals.ts';
 import type { Known } from '../../swarm/answers.ts';
-import { externalsOf } from './check-swarm.ts';
 
 type Settings = NonNullable<Known['networks'][number]['settings']>;
 

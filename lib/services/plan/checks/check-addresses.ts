@@ -4,13 +4,13 @@ import { lostToRedirects } from '../../../cluster/addresses/redirected.ts';
 import { howToCover, NOT_COVERED } from '../../../cluster/addresses/secure-hosts.ts';
 import type { AddressedService } from '../../../cluster/seen/services-seen.ts';
 import { NO_BALANCER } from '../../../operate/addresses/ingress-overview.ts';
+import type { Bundle } from '../../compose/bundle.ts';
 import { addressLabelsOf } from '../../compose/checks/address-labels.ts';
 import { portsOf } from '../../compose/ports.ts';
 import { fieldAt, fieldsOf, itemsOf, type Tree, textOf } from '../../compose/values/tree.ts';
-import type { Bundle } from '../../project/read-stack.ts';
+import type { PlanOptions } from '../../model/stack-plan.ts';
 import { addressedServiceOf, addressLabels } from '../../swarm/addressed-service.ts';
 import type { Known } from '../../swarm/answers.ts';
-import type { PlanOptions } from '../../model/stack-plan.ts';
 
 /** Stands for a port that Swarm chooses when it creates the service. It chooses from 30000 on. */
 const CHOSEN_BY_SWARM = 30_000;

@@ -1,33 +1,12 @@
+import type { Bundle } from '../../compose/bundle.ts';
 import { clash, type DeclaredPort } from '../../compose/checks/check-ports.ts';
 import { portKey } from '../../compose/ports.ts';
-import { fieldsOf, type Tree, textOf } from '../../compose/values/tree.ts';
-import type { Bundle } from '../../project/read-stack.ts';
+import { fieldsOf } from '../../compose/values/tree.ts';
+import type { PlanOptions } from '../../model/stack-plan.ts';
+import { externalsOf } from '../../project/externals.ts';
 import { checkSource } from '../../project/secrets/check-source.ts';
 import type { Known } from '../../swarm/answers.ts';
-import type { PlanOptions } from '../../model/stack-plan.ts';
 import { checkAddresses } from './check-addresses.ts';
-
-/** Networks of each engine. They need no declaration in the Swarm. */
-const BUILT_IN: ReadonlySet<string> = new Set(['bridge', 'host', 'none', 'default']);
-
-interface External {
-  readonly section: 'secrets' | 'configs' | 'networks';
-  readonly key: string;
-  readonly name: string;
-  readonly entry: Tree;
-}
-
-/** Secrets, configs and networks that the files use, but don't create. */
-export function externalsOf({ tree }: Pick<Bundle, 'tree'>): readonly External[] {
-  return (['secrets', 'configs', 'networks'] as const).flatMap((section) =>
-    [...fieldsOf(tree.fields.get(section))].flatMap(([key, entry]) => {
-      const external = fieldsOf(entry).get('external');
-      if (external === undefined || textOf(external) === 'false') return [];
-      const name = textOf(fieldsOf(entry).get('name')) ?? textOf(fieldsOf(external).get('name')) ?? key;
-      return section === 'networks' && BUILT_IN.has(name) ? [] : [{ section, key, name, entry }];
-    }),
-  );
-}
 
 const CREATE = {
   secrets: (name: string) => `\`everswarm docker -- secret create ${name} -\` with the content as its input`,

@@ -1,11 +1,9 @@
 import { batchesOf } from '../../../aws/calls/in-batches.ts';
 import type { Operator } from '../../../operate/operator.ts';
+import type { FindImage } from '../../model/stack-plan.ts';
 import { INSTANCE_ID } from '../../swarm/leftovers.ts';
 import { runDocker } from '../../swarm/manager.ts';
 import { onMachine } from '../../swarm/session.ts';
-
-/** Whether one of these machines has an image; `undefined` if that is not certain. */
-export type FindImage = (image: string, instanceIds: readonly string[]) => Promise<boolean | undefined>;
 
 /** Each machine costs three commands of Systems Manager. */
 const MOST_MACHINES = 30;

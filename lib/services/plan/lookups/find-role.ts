@@ -4,11 +4,9 @@ import { OperateError } from '../../../operate/errors.ts';
 import { bucketVariable } from '../../../spec/settings/roles.ts';
 import type { CommittedSpec } from '../../../spec/spec.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
+import type { FindRole } from '../../model/stack-plan.ts';
 import type { ClusterAccess } from '../../model/tools.ts';
 import type { RoleAccess } from '../../swarm/specs/role-variables.ts';
-
-/** @returns `undefined` if the cluster has no such role @throws OperateError `NoToken`, AWS's errors */
-export type FindRole = (name: string) => Promise<RoleAccess | undefined>;
 
 /** Finds the cluster's roles. It reads a token only when it is asked for that role, and only once. */
 export function roleFinder(

@@ -1,8 +1,9 @@
 import { type DiskSnapshot, readDiskSnapshots } from '../../../aws/ec2/disk-snapshots.ts';
 import { compareText } from '../../../base/text/text-order.ts';
-import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { shortName } from '../../docker/service-spec.ts';
+import type { DataOffer } from '../../model/data-return.ts';
 import type { Deployment } from '../../model/tools.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
 import type { ReturnPlan } from './plan-return.ts';
 import type { Target, TargetChoice } from './target.ts';
 
@@ -31,13 +32,6 @@ export function snapshotsBefore(
 export function returnCommand({ stack, earlier, to }: TargetChoice, volumes: readonly string[]): string {
   const which = [...(earlier ? ['--earlier'] : []), ...(to === undefined ? [] : [`--to ${to}`])];
   return ['everswarm rollback', stack, ...which, ...volumes.map((volume) => `--restore ${volume}`)].join(' ');
-}
-
-/** A volume that can return with the code. */
-export interface DataOffer {
-  readonly command: string;
-  /** Milliseconds since the epoch. */
-  readonly takenAt: number;
 }
 
 /** What `--restore` could add to a rollback. It needs only the rights of `grantDeploy`. @throws AWS's errors */

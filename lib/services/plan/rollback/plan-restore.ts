@@ -1,49 +1,16 @@
 import type { DiskSnapshot } from '../../../aws/ec2/disk-snapshots.ts';
 import { suggest } from '../../../base/text/suggest.ts';
 import { diskById } from '../../../cluster/disks/disks.ts';
-import type { DiskOrder } from '../../../cluster/disks/records.ts';
-import { type DraftOrder, openOrder, refuseWithoutOrders } from '../../../operate/disks/disk-orders.ts';
+import { openOrder, refuseWithoutOrders } from '../../../operate/disks/disk-orders.ts';
 import { type DiskSituation, readDiskSituation, recordOf } from '../../../operate/disks/disk-situation.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { absenceOf, householdOf } from '../../disks/orders/choose-home.ts';
 import { refuseRestore, switchOf } from '../../disks/orders/propose-restore.ts';
-import { readKnown } from '../../swarm/manager.ts';
+import { isDue, type VolumeReturn } from '../../model/data-return.ts';
 import type { Deployment } from '../../model/tools.ts';
-import type { Target } from './target.ts';
+import { readKnown } from '../../swarm/manager.ts';
 import { snapshotsBefore } from './offers.ts';
-import type { Stops } from '../../release/restore/stop-services.ts';
-
-/** How one volume returns to the data that it had before the undone releases. */
-export type VolumeReturn = {
-  readonly volume: string;
-  readonly snapshot: DiskSnapshot;
-} & (
-  | {
-      readonly stage: 'new';
-      readonly order: DraftOrder;
-      /** The disk that it has now. */
-      readonly diskId: string;
-      /** Sentences for the plan. */
-      readonly steps: readonly string[];
-      readonly warnings: readonly string[];
-    }
-  /** An earlier run of the command gave the order. */
-  | { readonly stage: 'ordered'; readonly order: DiskOrder }
-  | { readonly stage: 'done' }
-);
-
-/** The data's part of a rollback. */
-export interface DataReturn extends Stops {
-  readonly stack: string;
-  readonly volumes: readonly VolumeReturn[];
-  /** The whole command line. */
-  readonly command: string;
-}
-
-/** Whether a volume has yet to return. */
-export function isDue(data: Pick<DataReturn, 'volumes'> | undefined): boolean {
-  return data?.volumes.some(({ stage }) => stage !== 'done') === true;
-}
+import type { Target } from './target.ts';
 
 /** `About.replacedDisks` */
 export function replacedDisks(volumes: readonly VolumeReturn[]): Record<string, string> | undefined {

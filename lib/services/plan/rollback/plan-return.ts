@@ -1,14 +1,4 @@
 import { OperateError } from '../../../operate/errors.ts';
-import { copiedBy } from '../../rules/disks/copy-steps.ts';
-import { FORCE_UPDATE, NEWER_BUILD } from '../../swarm/specs/compare-specs.ts';
-import { publishedPorts } from '../order-changes.ts';
-import { failureOf, OLD_VERSION } from '../plan-answer.ts';
-import { planOf } from '../plan-changes.ts';
-import { conditionsOf, isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
-import { unsafeMount } from '../../rules/updates/safe-updates.ts';
-import type { PlanOptions, StackChange, StackPlan } from '../../model/stack-plan.ts';
-import type { PlanAnswer, Write } from '../../swarm/answers.ts';
-import { askForPlan } from '../../swarm/manager.ts';
 import {
   CONTAINER,
   containerOf,
@@ -22,7 +12,18 @@ import {
   shortName,
   withValue,
 } from '../../docker/service-spec.ts';
+import { FORCE_UPDATE } from '../../docker/spec-parts.ts';
+import type { PlanOptions, StackChange, StackPlan } from '../../model/stack-plan.ts';
+import { copiedBy } from '../../rules/disks/copy-steps.ts';
+import { unsafeMount } from '../../rules/updates/safe-updates.ts';
+import type { PlanAnswer, Write } from '../../swarm/answers.ts';
+import { askForPlan } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
+import { NEWER_BUILD } from '../../swarm/specs/compare-specs.ts';
+import { conditionsOf, isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
+import { publishedPorts } from '../order-changes.ts';
+import { failureOf, OLD_VERSION } from '../plan-answer.ts';
+import { planOf } from '../plan-changes.ts';
 import type { Target } from './target.ts';
 
 export interface ReturnOptions extends PlanOptions {

@@ -1,9 +1,9 @@
 import { suggest } from '../../../base/text/suggest.ts';
 import { OperateError } from '../../../operate/errors.ts';
+import { historyOf, holderOf, type Release, successorOf, waysBack } from '../../swarm/history.ts';
 import { type Previous, readPrevious } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import { readServices } from '../../swarm/stack-state.ts';
-import { historyOf, holderOf, type Release, successorOf, waysBack } from '../../swarm/history.ts';
 import { type KeptService, servicesIn } from '../next-release.ts';
 
 /** The specs to which a stack can return. */

@@ -1,9 +1,9 @@
 import { OperateError } from '../../../operate/errors.ts';
 import type { Recipe } from '../../compose/build/recipe.ts';
 import type { Bundle } from '../../compose/bundle.ts';
-import type { PlannedDeployment } from '../../plan/plan-deployment.ts';
-import type { Known } from '../../swarm/answers.ts';
+import type { PlannedDeployment } from '../../model/planned.ts';
 import type { Deployment } from '../../model/tools.ts';
+import type { Known } from '../../swarm/answers.ts';
 import { RecordedUseError, recordedUse, recordUse, type Use } from './swarm-record.ts';
 import { valuesIn } from './variables.ts';
 

@@ -4,10 +4,12 @@ import { basename, isAbsolute, resolve } from 'node:path';
 import { OperateError } from '../../../operate/errors.ts';
 import { SpecError } from '../../../spec/error.ts';
 import { STANDARD_INPUT } from '../../compose/read/parse-files.ts';
-import { bundleStack, type ComposeFiles } from '../read-stack.ts';
-import { folderOf, type LocalSecrets, onlyHere, readLocal, SecretFiles } from './local-secrets.ts';
+import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
+import type { ComposeFiles } from '../../model/options.ts';
+import { bundleStack } from '../read-stack.ts';
+import { folderOf, onlyHere, readLocal, SecretFiles } from './local-secrets.ts';
 import type { Disk } from './overlay.ts';
-import { fileOfVariables, keyOf, type StoredFile, type StoredFiles } from './stored-files.ts';
+import { fileOfVariables, keyOf, type StoredFiles } from './stored-files.ts';
 import { mistakeIn } from './variables.ts';
 
 /** What the Compose files of this computer say about secrets. */

@@ -1,5 +1,6 @@
 import { compareText } from '../../../base/text/text-order.ts';
-import type { StoredFile, StoredFiles } from './stored-files.ts';
+import type { StoredFile } from '../../compose/secret-source.ts';
+import type { StoredFiles } from './stored-files.ts';
 import { entriesIn } from './variables.ts';
 
 export type Verb = 'added' | 'changed' | 'removed';

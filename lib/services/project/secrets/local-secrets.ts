@@ -3,21 +3,9 @@ import type { Bundle } from '../../compose/bundle.ts';
 import { inspectByReading, type SecretUse } from '../../compose/local-files.ts';
 import { STANDARD_INPUT } from '../../compose/read/parse-files.ts';
 import type { ProjectOptions } from '../../compose/read/project.ts';
+import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
 import type { Disk } from './overlay.ts';
-import { fileOfVariables, keyOf, type StoredFile } from './stored-files.ts';
-
-/** A file from which the Compose files take secrets. */
-export interface LocalSecrets {
-  readonly path: string;
-  readonly key: string;
-  readonly uses: ReadonlySet<SecretUse>;
-  /** By `--env-file`. */
-  readonly isNamed: boolean;
-  /** `undefined` if this computer lacks it. */
-  readonly file: StoredFile | undefined;
-  /** It asks Git, so most deployments don't call it. */
-  isTracked(): Promise<boolean>;
-}
+import { fileOfVariables, keyOf } from './stored-files.ts';
 
 /** Those that this computer has, and Git lacks. */
 export async function onlyHere(all: readonly LocalSecrets[]): Promise<readonly LocalSecrets[]> {

@@ -6,14 +6,14 @@ import type { Bundle } from '../../compose/bundle.ts';
 import { looksSecret } from '../../compose/mounts/hints.ts';
 import { versionedName } from '../../compose/objects.ts';
 import { compareMarks, readMarks } from '../../compose/read/origin.ts';
+import type { StoredFile } from '../../compose/secret-source.ts';
 import { servicesOf } from '../../compose/values/tree.ts';
+import { containerOf, nameOf, type Service, type ServiceSpec } from '../../docker/service-spec.ts';
 import type { StackPlan } from '../../model/stack-plan.ts';
 import type { Known } from '../../swarm/answers.ts';
 import { readState } from '../../swarm/manager.ts';
-import { containerOf, nameOf, type Service, type ServiceSpec } from '../../docker/service-spec.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import { onlyHere } from './local-secrets.ts';
-import type { StoredFile } from './stored-files.ts';
 import { valuesIn } from './variables.ts';
 
 /** Shorter values, such as `true` or a port, are equal by chance. */

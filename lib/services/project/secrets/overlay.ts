@@ -1,8 +1,8 @@
 import { basename, dirname, resolve } from 'node:path';
 import { compareText } from '../../../base/text/text-order.ts';
-import type { LocalEntry, LocalFiles } from '../../compose/local-files.ts';
-import type { GitFacts } from '../../compose/mounts/evidence/survey.ts';
-import type { StoredFile, StoredFiles } from './stored-files.ts';
+import type { GitFacts, LocalEntry, LocalFiles } from '../../compose/local-files.ts';
+import type { StoredFile } from '../../compose/secret-source.ts';
+import type { StoredFiles } from './stored-files.ts';
 
 export type Disk = Pick<LocalFiles, 'read' | 'inspect'>;
 

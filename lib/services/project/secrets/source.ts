@@ -9,20 +9,15 @@ import { createComposeProblems } from '../../compose/problems.ts';
 import { parseFiles } from '../../compose/read/parse-files.ts';
 import { readVariables } from '../../compose/read/project.ts';
 import { nameOfStack } from '../../compose/read/stack-name.ts';
-import { type ComposeFiles, type ReadFiles, read, STACK_NAME } from '../read-stack.ts';
+import type { ComposeFiles, SourceOptions } from '../../model/options.ts';
+import type { Tools } from '../../model/tools.ts';
 import { readKnown } from '../../swarm/manager.ts';
 import { withSession } from '../../swarm/session.ts';
-import type { Tools } from '../../model/tools.ts';
+import { type ReadFiles, read, STACK_NAME } from '../read-stack.ts';
 import { diskOf, folderOf, SecretFiles } from './local-secrets.ts';
 import { readRecord, readStored, type StackStore, type Stored, unread } from './store.ts';
 import { RecordedUseError, recordedUse, type Use } from './swarm-record.ts';
 import { withLocalSecrets, withStoredSecrets } from './with-source.ts';
-
-export interface SourceOptions {
-  readonly files: ComposeFiles;
-  /** The stack whose stored secrets this one gets. @default its own, if it has any */
-  readonly secretsOf?: string | undefined;
-}
 
 /**
  * Reads the Compose files with the secrets that count, and runs the steps. Without a record in the table or the Swarm, it

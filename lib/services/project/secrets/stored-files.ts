@@ -8,20 +8,7 @@ import { isUtf8 } from 'node:buffer';
 import path, { type PlatformPath } from 'node:path';
 import { z } from 'zod';
 import { OperateError } from '../../../operate/errors.ts';
-
-const ABOUT = z.object({
-  /** Whether its lines are variables. Only then may people see its words before a `=`. */
-  hasVariables: z.boolean(),
-  /** The local file that it was imported from, if that has another name. */
-  from: z.string().optional(),
-  /** As it was when it was imported. With them, a mount of it means the same on every computer. */
-  mode: z.number().default(0o600),
-  git: z.enum(['tracked', 'ignored', 'new']).default('ignored'),
-});
-
-export interface StoredFile extends z.output<typeof ABOUT> {
-  readonly content: Uint8Array;
-}
+import { FILE_FACTS, type StoredFile } from '../../compose/secret-source.ts';
 
 /** By `keyOf`. */
 export type StoredFiles = ReadonlyMap<string, StoredFile>;
@@ -36,7 +23,7 @@ export interface Version {
   readonly files: StoredFiles;
 }
 
-const NAMED = ABOUT.extend({ path: z.string() });
+const NAMED = FILE_FACTS.extend({ path: z.string() });
 const PACKED = z.object({
   version: z.number().int().positive(),
   by: z.string(),
@@ -54,7 +41,7 @@ export function keyOf(folder: string, file: string, { relative, resolve, sep }: 
 }
 
 export function fileOfVariables(text: string): StoredFile {
-  return { ...ABOUT.parse({ hasVariables: true }), content: Buffer.from(text) };
+  return { ...FILE_FACTS.parse({ hasVariables: true }), content: Buffer.from(text) };
 }
 
 /** The text of the secret. @throws OperateError `SecretsRefused` if it is too long */
@@ -86,7 +73,7 @@ export function unpack(text: string): Version | undefined {
   if (packed === undefined) return undefined;
   const files = packed.files.map((file) => {
     const content = 'text' in file ? Buffer.from(file.text) : Buffer.from(file.base64, 'base64');
-    return [file.path, { ...ABOUT.parse(file), content }] as const;
+    return [file.path, { ...FILE_FACTS.parse(file), content }] as const;
   });
   return { ...packed, files: new Map(files) };
 }

@@ -5,21 +5,14 @@ import { resolve } from 'node:path';
 import { shortList } from '../../../base/text/few.ts';
 import type { BuildSecret, ServiceBuild } from '../../compose/build/recipe.ts';
 import type { Bundle } from '../../compose/bundle.ts';
-import type { Variables } from '../../compose/variables/variables.ts';
-import type { ComposeFiles } from '../read-stack.ts';
+import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
+import type { Variables } from '../../compose/variables/use.ts';
+import type { ComposeFiles } from '../../model/options.ts';
 import { changesBetween, variablesInWords } from './differences.ts';
-import { diskOf, folderOf, type LocalSecrets, onlyHere, readLocal, SecretFiles } from './local-secrets.ts';
+import { diskOf, folderOf, onlyHere, readLocal, SecretFiles } from './local-secrets.ts';
 import { type Disk, overlay } from './overlay.ts';
-import type { StoredFile, Version } from './stored-files.ts';
+import type { Version } from './stored-files.ts';
 import { valuesIn } from './variables.ts';
-
-/** Where the secrets of a deployment come from. */
-export interface SecretSource {
-  /** `undefined` if the files of this computer count. */
-  readonly stored: { readonly of: string; readonly version: number } | undefined;
-  /** The files of this computer that count. */
-  readonly local: readonly LocalSecrets[];
-}
 
 export function withLocalSecrets(files: ComposeFiles, seen: SecretFiles): ComposeFiles {
   return {

@@ -11,10 +11,10 @@ import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
 import { awaitSnapshots, type Watcher } from '../../disks/orders/take-snapshots.ts';
+import type { DataReturn } from '../../model/data-return.ts';
+import type { Deployment } from '../../model/tools.ts';
 import { readPrevious } from '../../swarm/manager.ts';
 import { mayPass } from '../../swarm/session.ts';
-import type { Deployment } from '../../model/tools.ts';
-import type { DataReturn } from '../../plan/rollback/plan-restore.ts';
 import { stopServices } from './stop-services.ts';
 
 const POLL_MS = 1_000;

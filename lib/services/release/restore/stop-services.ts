@@ -4,12 +4,7 @@
  */
 
 import { JOB_LABELS, RUN_LABEL, STACK_LABEL } from '../../../base/names.ts';
-import { OperateError } from '../../../operate/errors.ts';
 import type { Watcher } from '../../disks/orders/take-snapshots.ts';
-import type { VolumeFacts } from '../../model/volume-facts.ts';
-import { isScheduled } from '../../swarm/specs/job-template.ts';
-import { compareSpecs, REPLICAS, replicasOf } from '../../swarm/specs/compare-specs.ts';
-import { readState, runDocker, type StoredService, writeService } from '../../swarm/manager.ts';
 import {
   CONSTRAINTS,
   constraintsOf,
@@ -20,41 +15,18 @@ import {
   type Task,
   withValue,
 } from '../../docker/service-spec.ts';
+import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
+import type { Stops } from '../../model/data-return.ts';
+import { STOPPED_LABEL } from '../../plan/stops.ts';
+import { readState, runDocker, type StoredService, writeService } from '../../swarm/manager.ts';
 import { type ManagerSession, mayPass, SessionError } from '../../swarm/session.ts';
-import type { StackNow } from '../../plan/next-release.ts';
-import type { ReturnPlan } from '../../plan/rollback/plan-return.ts';
-import type { Target } from '../../plan/rollback/target.ts';
+import { isScheduled } from '../../swarm/specs/job-template.ts';
 
-/** On a service that waits for volumes to return: their names. Its next spec lacks the label. */
-const STOPPED_LABEL = 'everswarm.stopped-for';
 /** Stops a service that has no number of replicas. */
 const NOWHERE = 'node.id==stopped';
 const ON_MACHINE: ReadonlySet<string> = new Set(['assigned', 'accepted', 'preparing', 'ready', 'starting', 'running']);
-/** Swarm can still start tasks of the other spec. */
-const UNSETTLED: ReadonlySet<string> = new Set(['updating', 'paused', 'rollback_started', 'rollback_paused']);
+
 const POLL_MS = 1_000;
-
-/** Whole names of services. */
-export interface Stops {
-  /** The rollback writes them afterwards. */
-  readonly stopped: readonly string[];
-  /** Newer services that run once. The data loses their work, so the next deployment must run them again. */
-  readonly removed: readonly string[];
-}
-
-/** The services that have newer code than the target, or that Swarm could still give such code. */
-export function stopsOf({ stack, before, changes, untouched }: ReturnPlan, target: Pick<Target, 'services'>): Stops {
-  const kept = new Map(target.services.map(({ spec }) => [spec.Name, spec]));
-  const changed = new Set(changes.flatMap(({ kind, name }) => (kind === 'service' ? [name] : [])));
-  const [stopped, removed]: [string[], string[]] = [[], []];
-  for (const { Spec, UpdateStatus } of before.services) {
-    const name = nameOf({ Spec });
-    if (untouched.includes(shortName(name, stack))) {
-      if (compareSpecs(Spec, kept.get(name) ?? {}, before.networks).length > 0) removed.push(name);
-    } else if (changed.has(shortName(name, stack)) || UNSETTLED.has(UpdateStatus?.State ?? '')) stopped.push(name);
-  }
-  return { stopped, removed };
-}
 
 /** A spec for which neither Swarm nor the controller starts a task. */
 export function stoppedSpec(spec: ServiceSpec, volumes: readonly string[]): ServiceSpec {
@@ -126,25 +98,4 @@ function isOffshoot({ Name, Labels }: ServiceSpec, stack: string, names: readonl
   const [command, job] = [Labels?.[ONE_COMMAND_LABEL], Labels?.[RUN_LABEL]];
   if (command === undefined) return job !== undefined && names.includes(job);
   return command === stack || names.some((name) => Name?.startsWith(`${name.slice(0, 50)}-once-`));
-}
-
-/**
- * Refuses to start a stack while the controller still carries out the order of an unfinished `rollback --restore`.
- * @param except the volumes whose orders the caller waits for
- * @throws OperateError `OrderOpen`
- */
-export function refuseDuringRestore(
-  { stack, services }: Pick<StackNow, 'stack' | 'services'>,
-  facts: Pick<VolumeFacts, 'orders'> | undefined,
-  except: readonly string[] = [],
-): void {
-  const volumes = services.flatMap(({ Spec }) => Spec.Labels?.[STOPPED_LABEL]?.split(',') ?? []);
-  const open = volumes.find((volume) => facts?.orders.has(volume) === true && !except.includes(volume));
-  if (open === undefined) return;
-  throw new OperateError(
-    'OrderOpen',
-    `${stack} is stopped, because a rollback is restoring ${open}`,
-    `To finish, repeat that rollback with \`--restore ${open}\`. ` +
-      `\`everswarm volumes restore ${open} --undo\` withdraws its order.`,
-  );
 }

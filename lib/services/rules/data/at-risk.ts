@@ -6,10 +6,10 @@ import { hintOf } from '../../compose/mounts/hints.ts';
 import { deployedIn, MOUNT_LABEL_PREFIX } from '../../compose/mounts/labels.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { recognise } from '../../compose/mounts/unnamed/known-images.ts';
-import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
-import type { ContainerSeen, WrittenFile } from '../../swarm/answers.ts';
 import { containerOf, imageOf, nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import type { ContainerSeen, WrittenFile } from '../../swarm/answers.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
+import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 
 /** Data that ends with a task. */
 export interface Risk {

@@ -4,18 +4,18 @@ import { deployedIn } from '../../compose/mounts/labels.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { unnamedLine } from '../../compose/mounts/unnamed/names.ts';
 import { mayBeLost } from '../../compose/mounts/unnamed/unnamed-volumes.ts';
-import type { Trouble } from '../disks/kinds.ts';
+import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { outlineOf, whySeveral } from '../../swarm/specs/mounts.ts';
-import { fittingHomes, whyNoHome } from '../disks/fit.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
+import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Change } from '../change.ts';
+import { fittingHomes, whyNoHome } from '../disks/fit.ts';
+import type { Trouble } from '../disks/kinds.ts';
+import { servesDisk } from '../start/disk-defaults.ts';
 import { volumeFor } from '../unnamed/mounts.ts';
 import { askedOtherwise } from '../unnamed/obstacles.ts';
-import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
-import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
-import { hostNameInUse, isGivenUp, type Risk, rescueCommand, risksInWords, risksOf } from './at-risk.ts';
-import type { Change } from '../change.ts';
-import { servesDisk } from '../start/disk-defaults.ts';
 import { type Advice, refusedUnlessSkipped, together, warnOf } from '../verdicts.ts';
+import { hostNameInUse, isGivenUp, type Risk, rescueCommand, risksInWords, risksOf } from './at-risk.ts';
 
 /** A service that runs. `spec` is `undefined` if the deployment removes it. */
 export interface Running {

@@ -1,16 +1,15 @@
-import { isNotBuilt } from '../../docker/stand-in.ts';
-import { hasCodeAt } from '../../compose/mounts/evidence/image.ts';
+import { hasCodeAt, type ImageSeen } from '../../compose/mounts/evidence/image.ts';
 import { deployedIn } from '../../compose/mounts/labels.ts';
 import { below, normal, volumeKeyOf } from '../../compose/mounts/paths.ts';
 import { recognise } from '../../compose/mounts/unnamed/known-images.ts';
 import { unnamedKey, unnamedLine } from '../../compose/mounts/unnamed/names.ts';
 import { fieldAt, fieldsOf, textOf } from '../../compose/values/tree.ts';
-import { knownOutline, mayLose, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
-import { keptPaths } from '../unnamed/mounts.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
-import { getsImage } from '../updates/check-images.ts';
 import { imageOf, mountsOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
-import { newInnerPaths, targetsOf } from '../../plan/evidence.ts';
+import { isNotBuilt } from '../../docker/stand-in.ts';
+import { knownOutline, mayLose, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import { keptPaths } from '../unnamed/mounts.ts';
+import { getsImage } from '../updates/check-images.ts';
 import { refusedUnlessSkipped, together } from '../verdicts.ts';
 
 /** Safety 28: a running service keeps its disk, until a person names it. */
@@ -166,4 +165,19 @@ function judgeSources(path: string, service: PlannedService, surroundings: Surro
     `the mount \`${key}:/data\`, with \`${key}:\` below the top-level \`volumes\`, and let the program find its data ` +
     `in /data instead of ${path}`;
   return { problems: [{ path: ['build'], found, remedy }] };
+}
+
+/** Where it has mounts of any type, also volumes without a name. */
+export function targetsOf(spec: ServiceSpec | undefined): readonly string[] {
+  return mountsOf(spec).map((mount) => mount.Target ?? '');
+}
+
+/** The paths inside the service's disks at which it will have another mount. */
+export function newInnerPaths({ spec, current }: PlannedService, image: ImageSeen | undefined): readonly string[] {
+  const before = outlineOf(current ?? {}).mounts;
+  const after = [...targetsOf(spec), ...(image?.volumes ?? [])];
+  return [...new Set(after)].filter(
+    (path) =>
+      !targetsOf(current).includes(path) && before.some(({ kind, target }) => kind === 'disk' && below(target, path)),
+  );
 }

@@ -1,13 +1,13 @@
 import { posix } from 'node:path';
 import { shortList } from '../../../base/text/few.ts';
-import { isBuiltFor } from '../../docker/stand-in.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { databaseWarnings } from '../../compose/mounts/unnamed/words.ts';
 import type { LocalData } from '../../compose/results.ts';
-import { knownOutline, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
-import { isOfStack } from '../disks/services.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
 import { imageOf } from '../../docker/service-spec.ts';
+import { isBuiltFor } from '../../docker/stand-in.ts';
+import { knownOutline, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import { isOfStack } from '../disks/services.ts';
 import { together } from '../verdicts.ts';
 
 /** Safety 32: a new disk starts as the plan says. */

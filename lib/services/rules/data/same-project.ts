@@ -1,7 +1,7 @@
 import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { compareMarks, marksInWords, mergeMarks, readMarks } from '../../compose/read/origin.ts';
-import type { Adjustment } from '../adjust-specs.ts';
 import { withValue } from '../../docker/service-spec.ts';
+import type { Adjustment } from '../adjust-specs.ts';
 
 /** Safety 29: notes the project on each service, and refuses another one that only its folder gives the same name. */
 export const sameProject: Adjustment = ({ name, spec }, { stack, results, known, planned }) => {

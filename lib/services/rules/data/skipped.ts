@@ -1,11 +1,11 @@
 import { MOUNT_LABEL_PREFIX } from '../../compose/mounts/labels.ts';
 import { below } from '../../compose/mounts/paths.ts';
+import { withValue } from '../../docker/service-spec.ts';
+import { runsOnce } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
-import { runsOnce } from '../../swarm/specs/condition.ts';
-import { withValue } from '../../docker/service-spec.ts';
-import { risksOf, SKIPPED, skippedIn } from './at-risk.ts';
 import type { Change } from '../change.ts';
+import { risksOf, SKIPPED, skippedIn } from './at-risk.ts';
 
 function withSkipped({ name, spec }: PlannedService, { results }: Surroundings, counts: (path: string) => boolean) {
   const paths = runsOnce(spec) || isScheduled(spec) ? [] : (results?.storage?.get(name)?.skipped ?? []).filter(counts);

@@ -1,14 +1,14 @@
 import { unnamedIn } from '../../compose/mounts/unnamed/unnamed-volumes.ts';
 import type { Results } from '../../compose/results.ts';
+import type { PlanSource } from '../../model/stack-plan.ts';
+import type { Evidence } from '../../swarm/look.ts';
+import { runsOnce } from '../../swarm/specs/condition.ts';
+import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
-import { isScheduled } from '../../swarm/specs/job-template.ts';
 import type { PlannedService, Surroundings } from '../adjust-specs.ts';
 import { getsImage } from '../updates/check-images.ts';
-import { runsOnce } from '../../swarm/specs/condition.ts';
-import type { PlanSource } from '../../model/stack-plan.ts';
 import { risksOf } from './at-risk.ts';
-import type { Evidence } from '../../swarm/look.ts';
 
 /**
  * Safety 30: finds the data in volumes without a name again, with what the engines say about the images. For a task that

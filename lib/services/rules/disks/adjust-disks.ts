@@ -3,19 +3,19 @@ import { shortList } from '../../../base/text/few.ts';
 import { DISK_LIMITS, type DiskWish } from '../../../cluster/disks/labels.ts';
 import { endingServices } from '../../compose/order/start-order.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
+import { unlocked } from '../../swarm/specs/lock-port.ts';
+import { isTemplate, mountOf, outlineOf, volumesOf, wishOf } from '../../swarm/specs/mounts.ts';
+import { uploadsHint } from '../../swarm/specs/sharing.ts';
 import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
 import { adjustCopies, copiedBy } from './copy-steps.ts';
-import { diskInWords } from './kinds.ts';
-import { isTemplate, mountOf, outlineOf, volumesOf, wishOf } from '../../swarm/specs/mounts.ts';
-import { isOfStack, servicesOf, usersOf, type Written } from './services.ts';
-import { uploadsHint } from '../../swarm/specs/sharing.ts';
-import { backupWords, diskCost, sumWords } from './words.ts';
 import { unmetConstraint } from './fit.ts';
-import { unlocked } from '../../swarm/specs/lock-port.ts';
+import { diskInWords } from './kinds.ts';
 import { placeVolumes } from './place.ts';
 import { type Decided, type DiskMount, diskMounts, refusalsOf } from './refusals.ts';
+import { isOfStack, servicesOf, usersOf, type Written } from './services.ts';
 import { disksLeft } from './staying.ts';
 import { restartNotes, withDisks, withRunningSizes } from './with-disks.ts';
+import { backupWords, diskCost, sumWords } from './words.ts';
 
 /** All services of a deployment get the same surroundings, and so share one decision. */
 const DECIDED = new WeakMap<Surroundings, Decided>();

@@ -1,11 +1,7 @@
 import { shortList } from '../../../base/text/few.ts';
-import { printableLine } from '../../../base/text/printable.ts';
 import { deployedIn, STEP_LABEL } from '../../compose/mounts/labels.ts';
 import { below } from '../../compose/mounts/paths.ts';
-import { KEPT_PREFIX, STEP_FOLDERS } from '../../compose/mounts/writable/script.ts';
-import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
-import type { StackChange, StackPlan } from '../../model/stack-plan.ts';
-import { readLastLines } from '../../swarm/service-logs.ts';
+import { STEP_FOLDERS } from '../../compose/mounts/writable/script.ts';
 import {
   CONTAINER,
   containerOf,
@@ -16,9 +12,9 @@ import {
   type ServiceSpec,
   withValue,
 } from '../../docker/service-spec.ts';
-import { type ManagerSession, mayPass } from '../../swarm/session.ts';
-import { readServices } from '../../swarm/stack-state.ts';
+import type { StackChange } from '../../model/stack-plan.ts';
 import { outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
+import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
 
 /** The folder of the project that a service copies into a volume, if it is such a step. */
 export function copiedBy(spec: ServiceSpec | undefined): string | undefined {
@@ -30,7 +26,7 @@ export function isCopyStep({ kind, verb, spec }: StackChange): boolean {
 }
 
 /** Where a container has its configs and secrets. */
-function filesOf(spec: ServiceSpec | undefined): readonly string[] {
+export function filesOf(spec: ServiceSpec | undefined): readonly string[] {
   return FILE_LISTS.flatMap((list) => containerOf(spec)[list]?.map(fileOf) ?? []);
 }
 
@@ -80,44 +76,4 @@ function mountWithoutDisk({ name, spec: given }: PlannedService, { planned, tree
   }
   const folders = shortList(lacking.map((one) => one.name));
   return { spec, notes: [`${name} can't change the files from ${folders} while their volume has no disk`] };
-}
-
-/** A step prints at most one line for each file that the project has, or had. */
-const MOST_LINES = 1000;
-
-/** Names the files whose change has not arrived, after the steps of a plan have run. */
-export async function keptFileWarnings(session: ManagerSession, { stack, changes }: StackPlan): Promise<string[]> {
-  const warnings: string[] = [];
-  for (const { name, spec } of changes.filter(isCopyStep)) {
-    const [step, folder] = [`${stack}_${name}`, copiedBy(spec)];
-    const lines = await outputOf(session, stack, step);
-    const kept = (lines ?? []).flatMap((line) =>
-      line.startsWith(KEPT_PREFIX) ? [printableLine(line.slice(KEPT_PREFIX.length))] : [],
-    );
-    if (lines === undefined)
-      warnings.push(`\`everswarm logs ${step}\` says whether all files of ${folder} have arrived`);
-    if (kept.length === 0) continue;
-    const { project, volume } = STEP_FOLDERS;
-    const [first = ''] = kept;
-    const file = kept.length === 1 && /^[\w./-]+$/.test(first) ? first : 'FILE';
-    const isRemoved = !filesOf(spec).some((one) => kept.includes(below(project, one) ?? ''));
-    const command = isRemoved ? `rm ${volume}/${file}` : `cp -p ${project}/${file} ${volume}/${file}`;
-    warnings.push(
-      `a service has changed ${shortList(kept)} in ${folder}, so your change has not arrived. ` +
-        `To give up the service's version, run \`everswarm run ${step} ${command}\`, and restart the service`,
-    );
-  }
-  return warnings;
-}
-
-/** @returns `undefined` if the Swarm doesn't tell */
-async function outputOf(session: ManagerSession, stack: string, step: string): Promise<readonly string[] | undefined> {
-  try {
-    const { services } = await readServices(session, stack);
-    const [task] = services.find(({ name }) => name === step)?.tasks ?? [];
-    return task?.state === 'complete' && !task.isOutdated ? await readLastLines(session, task.id, MOST_LINES) : [];
-  } catch (error) {
-    if (mayPass(error)) return undefined;
-    throw error;
-  }
 }

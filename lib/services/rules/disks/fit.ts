@@ -1,17 +1,10 @@
-import { DISK_LABEL_PREFIX, LOGICAL_ID_LABEL } from '../../../base/names.ts';
+import { LOGICAL_ID_LABEL } from '../../../base/names.ts';
 import type { Home } from '../../../cluster/disks/homes.ts';
 import { DISK_LIMITS } from '../../../cluster/disks/labels.ts';
 import { factsOfNext, isAllowed } from '../../../controller/plan/services/constraints.ts';
 import { architectureOf } from '../../../spec/groups/instance-type.ts';
 import type { HomeNow } from '../../model/volume-facts.ts';
-
-const ON_DISK = `node.labels.${DISK_LABEL_PREFIX}`;
-
-/** The volume whose disk a constraint follows, as `diskConstraint` does. */
-export function followedVolume(constraint: string): string | undefined {
-  const [, key = ''] = /^\s*(\S+?)\s*==\s*here\s*$/i.exec(constraint) ?? [];
-  return key.startsWith(ON_DISK) ? key.slice(ON_DISK.length) : undefined;
-}
+import { followedVolume } from '../../swarm/specs/mounts.ts';
 
 /**
  * The first constraint that a home doesn't meet for good. Its next machine has another hostname, and may have another

@@ -1,7 +1,7 @@
 import { age } from '../../../base/text/words.ts';
 import { type DiskWish, isVolumeName } from '../../../cluster/disks/labels.ts';
-import { isTemplate, mayLose, mountOf, wishOf } from '../../swarm/specs/mounts.ts';
 import { type DiskFound, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { isTemplate, mayLose, mountOf, wishOf } from '../../swarm/specs/mounts.ts';
 import { type Services, usersOf, type Written } from './services.ts';
 
 /** What stands in the way, and what a person can do. Both are parts of a sentence. */

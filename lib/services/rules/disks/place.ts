@@ -1,10 +1,10 @@
 import { DRAINED_LABEL } from '../../../base/names.ts';
 import { DISK_LIMITS } from '../../../cluster/disks/labels.ts';
-import { diskInWords, keepCommand, kindOf, type Trouble, type VolumeKind } from './kinds.ts';
-import { mayLose, mountOf, type Outline, tiedVolumes, volumesOf } from '../../swarm/specs/mounts.ts';
-import { type Services, usersOf, type Written } from './services.ts';
 import { type DiskFound, type HomeNow, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
-import { fittingHomes, followedVolume, type Need, runsImages, whyNoHome } from './fit.ts';
+import { followedVolume, mayLose, mountOf, type Outline, tiedVolumes, volumesOf } from '../../swarm/specs/mounts.ts';
+import { fittingHomes, type Need, runsImages, whyNoHome } from './fit.ts';
+import { diskInWords, keepCommand, kindOf, type Trouble, type VolumeKind } from './kinds.ts';
+import { type Services, usersOf, type Written } from './services.ts';
 
 /** What a deployment does with a volume. */
 export type Placed =

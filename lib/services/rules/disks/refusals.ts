@@ -1,15 +1,15 @@
 import { VOLUME_LABELS } from '../../../base/names.ts';
 import { diskLabel } from '../../../cluster/disks/labels.ts';
 import { STEP_LABEL } from '../../compose/mounts/labels.ts';
-import type { ServiceProblem } from '../adjust-specs.ts';
 import { shortName } from '../../docker/service-spec.ts';
-import { crowdedHome, keepCommand, type Trouble } from './kinds.ts';
-import { mountOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
-import { isOfStack, type Services, type Written } from './services.ts';
-import { uploadsHint } from '../../swarm/specs/sharing.ts';
+import type { ServiceProblem } from '../../model/stack-plan.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
-import { followedVolume, unmetConstraint } from './fit.ts';
+import { followedVolume, mountOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
+import { uploadsHint } from '../../swarm/specs/sharing.ts';
+import { unmetConstraint } from './fit.ts';
+import { crowdedHome, keepCommand, type Trouble } from './kinds.ts';
 import { leftBehind, type Placed } from './place.ts';
+import { isOfStack, type Services, type Written } from './services.ts';
 
 /** All that is decided about the volumes of a deployment. */
 export interface Decided {

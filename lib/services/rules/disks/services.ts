@@ -1,10 +1,10 @@
 import { STACK_LABEL } from '../../../base/names.ts';
-import type { Surroundings } from '../adjust-specs.ts';
-import type { NodeFacts } from '../../swarm/answers.ts';
 import { nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
-import { knownOutline, mountOf, type Outline, outlineOf } from '../../swarm/specs/mounts.ts';
+import type { NodeFacts } from '../../swarm/answers.ts';
 import { chooseLockPorts, lockPortOf, ownUdpPorts } from '../../swarm/specs/lock-port.ts';
+import { knownOutline, mountOf, type Outline, outlineOf } from '../../swarm/specs/mounts.ts';
 import { dissentOf, isSharing, mayShare, whyCrowded } from '../../swarm/specs/sharing.ts';
+import type { Surroundings } from '../adjust-specs.ts';
 
 /** In billionths of a processor, and in bytes. */
 export type Resources = Pick<NodeFacts, 'cpus' | 'memory'>;

@@ -9,9 +9,8 @@ import {
   type ServiceSpec,
   withValue,
 } from '../../docker/service-spec.ts';
-import { deviceOf } from '../../swarm/specs/mounts.ts';
-import { followedVolume } from './fit.ts';
 import { lockPortOf, withLock, withoutLock } from '../../swarm/specs/lock-port.ts';
+import { deviceOf, followedVolume } from '../../swarm/specs/mounts.ts';
 
 interface Overridden {
   readonly spec: ServiceSpec;

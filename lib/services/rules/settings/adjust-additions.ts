@@ -11,7 +11,8 @@ import {
   type ServiceSpec,
   withValue,
 } from '../../docker/service-spec.ts';
-import { compareSpecs, onlyTemplate } from '../../swarm/specs/compare-specs.ts';
+import { onlyTemplate } from '../../docker/spec-parts.ts';
+import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
 import type { Adjustment, Surroundings } from '../adjust-specs.ts';
 
 const NETWORKS = ['TaskTemplate', 'Networks'] as const;

@@ -1,10 +1,10 @@
 import { JOB_LABELS } from '../../../base/names.ts';
 import { JOB_LIMITS } from '../../../cluster/jobs/limits.ts';
-import { isOfStack } from '../disks/services.ts';
-import type { Adjustment, Surroundings } from '../adjust-specs.ts';
-import { eligibleGroups, eligibleNodes } from '../places.ts';
 import { nameOf } from '../../docker/service-spec.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
+import type { Adjustment, Surroundings } from '../adjust-specs.ts';
+import { isOfStack } from '../disks/services.ts';
+import { eligibleGroups, eligibleNodes } from '../places.ts';
 
 export const PAUSED = 'no job runs while the controller is paused; `everswarm cluster resume` ends the pause';
 

@@ -4,10 +4,10 @@ import { suggest } from '../../../base/text/suggest.ts';
 import { howToServeRoles } from '../../../operate/doctor/services/check-credentials.ts';
 import { asFields } from '../../compose/read/merge.ts';
 import { fieldAt, textOf } from '../../compose/values/tree.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
-import { eligibleNodes } from '../places.ts';
 import { networksOf, portsOf, variableOf } from '../../docker/service-spec.ts';
 import { CREDENTIALS_VARIABLE, type RoleAccess, rivalOfRole, withRole } from '../../swarm/specs/role-variables.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import { eligibleNodes } from '../places.ts';
 
 const path = ['deploy', 'labels', ROLE_LABEL];
 

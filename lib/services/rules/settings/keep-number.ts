@@ -1,9 +1,9 @@
 import { REPLICA_LABELS } from '../../../base/names.ts';
 import { counted } from '../../../base/text/words.ts';
-import type { Adjustment } from '../adjust-specs.ts';
-import { replicasOf } from '../../swarm/specs/compare-specs.ts';
+import { replicasOf } from '../../docker/spec-parts.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { nearest, readingOf, scalingOf, withNumber } from '../../swarm/specs/scaling-of.ts';
+import type { Adjustment } from '../adjust-specs.ts';
 
 /** Leaves the number of a service that follows CPU to the controller (docs/apps/replicas.md). */
 export const keepNumber: Adjustment = ({ spec, current }) => {

@@ -4,11 +4,11 @@ import { z } from 'zod';
 import { VARIABLES_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { formatPath } from '../../../spec/read/problems.ts';
-import type { Results } from '../../compose/results.ts';
-import type { Problem } from '../../compose/translation.ts';
-import { bare, EDGE, type ServiceUse } from '../../compose/variables/service-uses.ts';
+import type { Problem } from '../../compose/problems.ts';
+import type { Results, ServiceUse } from '../../compose/results.ts';
+import { bare, EDGE } from '../../compose/variables/service-uses.ts';
 import { containerOf, type ServiceSpec, variableOf, withValue } from '../../docker/service-spec.ts';
-import { textInSpec } from '../../docker/text-in-spec.ts';
+import { textInSpec } from '../../swarm/specs/text-in-spec.ts';
 import type { Adjustment } from '../adjust-specs.ts';
 
 /** Where a secret can stand. Elsewhere, an empty variable is a setting that the plan shows. */

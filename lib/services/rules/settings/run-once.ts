@@ -1,9 +1,9 @@
 import { ONCE_LABEL } from '../../compose/order/once.ts';
 import { fieldAt, isNothing } from '../../compose/values/tree.ts';
+import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import type { Adjustment } from '../adjust-specs.ts';
-import { isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
-import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 
 const POLICY = ['TaskTemplate', 'RestartPolicy'] as const;
 

@@ -3,11 +3,11 @@ import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
 import { evidentData } from '../../compose/mounts/evidence/signs.ts';
 import { below, normal } from '../../compose/mounts/paths.ts';
 import { recognise } from '../../compose/mounts/unnamed/known-images.ts';
-import type { TaskSeen } from '../../swarm/look.ts';
-import type { Advice } from '../verdicts.ts';
 import { containerOf, imageOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import type { TaskSeen } from '../../swarm/look.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { SHARED_WORDS } from '../../swarm/specs/sharing.ts';
+import type { Advice } from '../verdicts.ts';
 
 /** A service, and what the engines say about it. */
 export interface Witness {

@@ -1,14 +1,10 @@
-import type { Adjustment } from '../adjust-specs.ts';
-import { REPLICAS, replicasOf } from '../../swarm/specs/compare-specs.ts';
-import type { StackPlan } from '../../model/stack-plan.ts';
-import { writeService } from '../../swarm/manager.ts';
-import { type Service, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
-import type { ManagerSession } from '../../swarm/session.ts';
-import { readUsers } from '../../swarm/volume-users.ts';
+import type { ServiceSpec } from '../../docker/service-spec.ts';
+import { replicasOf } from '../../docker/spec-parts.ts';
 import { lockPortOf } from '../../swarm/specs/lock-port.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
+import type { Adjustment } from '../adjust-specs.ts';
 
-function endsSharing(current: ServiceSpec | undefined, spec: ServiceSpec | undefined): boolean {
+export function endsSharing(current: ServiceSpec | undefined, spec: ServiceSpec | undefined): boolean {
   return isSharing(current) && lockPortOf(spec) !== undefined;
 }
 
@@ -17,18 +13,3 @@ export const boundLastTask: Adjustment = ({ spec, current }) => {
   const number = replicasOf(spec);
   return number !== undefined && endsSharing(current, spec) ? { bounds: { min: number, max: number } } : {};
 };
-
-/**
- * Safety 22 when a volume loses its label. The replicas have no lock, and Swarm waits only for the one that it replaces.
- * So the others go first. The manager then refuses the next write until they have ended (`busy_disks`).
- * @throws SessionError, OperateError
- */
-export async function removeSurplus(session: ManagerSession, { changes, before }: StackPlan): Promise<void> {
-  const hasSurplus = ({ Spec }: Service): boolean =>
-    (replicasOf(Spec) ?? 0) > 1 && changes.some(({ spec }) => spec?.Name === Spec.Name && endsSharing(Spec, spec));
-  if (!before.services.some(hasSurplus)) return;
-  // The plan has no versions of services.
-  for (const { service } of await readUsers(session)) {
-    if (hasSurplus(service)) await writeService(session, service, withValue(service.Spec, REPLICAS, 1));
-  }
-}

@@ -1,18 +1,18 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { isForUploads } from '../../compose/mounts/evidence/signs.ts';
-import type { Change } from '../change.ts';
-import { servesDisk } from '../start/disk-defaults.ts';
-import { together, warnOf } from '../verdicts.ts';
-import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
-import { unsafeMount } from '../updates/safe-updates.ts';
-import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
-import { knownOutline, mountOf, outlineOf, type VolumeMount, whySeveral } from '../../swarm/specs/mounts.ts';
+import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { lockPortOf } from '../../swarm/specs/lock-port.ts';
-import { isOfStack } from '../disks/services.ts';
-import { databaseIn, databaseInWords, type Witness } from './databases.ts';
+import { knownOutline, mountOf, outlineOf, type VolumeMount, whySeveral } from '../../swarm/specs/mounts.ts';
 import { dissentOf, isSharing, SHARED_WORDS, sharingLine, unsharedMounts } from '../../swarm/specs/sharing.ts';
+import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Change } from '../change.ts';
+import { isOfStack } from '../disks/services.ts';
+import { servesDisk } from '../start/disk-defaults.ts';
+import { unsafeMount } from '../updates/safe-updates.ts';
+import { together, warnOf } from '../verdicts.ts';
+import { databaseIn, databaseInWords, type Witness } from './databases.ts';
 
 /** The volumes in which a look at a running service should search for a database. */
 export function doubtfulVolumes({ spec, current }: Pick<PlannedService, 'spec' | 'current'>): readonly VolumeMount[] {

@@ -1,8 +1,6 @@
 import { age } from '../../../base/text/words.ts';
 import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
-import { outlineOf } from '../../swarm/specs/mounts.ts';
-import type { Adjusted, Adjustment, PlannedService } from '../adjust-specs.ts';
-import { usesHostNetwork } from '../../swarm/specs/condition.ts';
+import { containerOf, HOSTNAME, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import {
   checkOf,
   hasCheck,
@@ -12,7 +10,9 @@ import {
   withAskedStart,
   withStart,
 } from '../../swarm/specs/check-settings.ts';
-import { containerOf, HOSTNAME, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { usesHostNetwork } from '../../swarm/specs/condition.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
+import type { Adjusted, Adjustment, PlannedService } from '../adjust-specs.ts';
 import type { Change } from '../change.ts';
 import { type Advice, warnOf } from '../verdicts.ts';
 

@@ -1,8 +1,5 @@
 import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
-import type { Change } from '../change.ts';
-import { servesDisk } from './disk-defaults.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
 import {
   checkOf,
   EARLY,
@@ -14,6 +11,9 @@ import {
   withAskedStart,
   withStart,
 } from '../../swarm/specs/check-settings.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Change } from '../change.ts';
+import { servesDisk } from './disk-defaults.ts';
 
 /** With such an interval, a task is found soon enough. */
 const SHORT_INTERVAL = 5e9;

@@ -1,7 +1,5 @@
 import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
 import { hostsIn, withHost } from '../../compose/order/hosts.ts';
-import type { Change } from '../change.ts';
-import { servesDisk } from './disk-defaults.ts';
 import {
   containerOf,
   HOSTNAME,
@@ -11,9 +9,11 @@ import {
   variableOf,
   withValue,
 } from '../../docker/service-spec.ts';
-import type { Adjusted, Adjustment, PlannedService } from '../adjust-specs.ts';
-import { usesHostNetwork } from '../../swarm/specs/condition.ts';
 import { checkOf, staysUp, TEST, testOf } from '../../swarm/specs/check-settings.ts';
+import { usesHostNetwork } from '../../swarm/specs/condition.ts';
+import type { Adjusted, Adjustment, PlannedService } from '../adjust-specs.ts';
+import type { Change } from '../change.ts';
+import { servesDisk } from './disk-defaults.ts';
 
 const LOOPBACK = '127.0.0.1';
 /** Linux takes no longer host name. */

@@ -1,10 +1,10 @@
 import { unnamedLine } from '../../compose/mounts/unnamed/names.ts';
 import { addVolume, lossWarning, withoutDisk } from '../../compose/mounts/unnamed/words.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
-import { modeOf } from '../../swarm/specs/compare-specs.ts';
-import type { Trouble } from '../disks/kinds.ts';
-import { outlineOf, volumesOf, whySeveral, wishOf } from '../../swarm/specs/mounts.ts';
+import { modeOf } from '../../docker/spec-parts.ts';
 import { recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { outlineOf, volumesOf, whySeveral, wishOf } from '../../swarm/specs/mounts.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Trouble } from '../disks/kinds.ts';
 import { inRunningOrder, keptPaths, mountAt, volumeFor, withVolumes } from './mounts.ts';
 import { askedOtherwise, noPlace, tryOut } from './obstacles.ts';
 import { stayWithDisk } from './stay-with-disk.ts';

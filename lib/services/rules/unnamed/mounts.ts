@@ -4,9 +4,9 @@ import { deployedIn } from '../../compose/mounts/labels.ts';
 import { normal } from '../../compose/mounts/paths.ts';
 import { unnamedKey } from '../../compose/mounts/unnamed/names.ts';
 import { fieldAt, textOf } from '../../compose/values/tree.ts';
-import type { PlannedService, Surroundings } from '../adjust-specs.ts';
 import { MOUNTS, type Mount, mountsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
+import type { PlannedService, Surroundings } from '../adjust-specs.ts';
 
 /** Its name in Docker. */
 export function volumeFor(stack: string, service: string, target: string): string {

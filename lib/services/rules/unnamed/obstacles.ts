@@ -1,14 +1,14 @@
 import { JOB_LABELS, REPLICA_LABELS } from '../../../base/names.ts';
-import type { PlannedService, Surroundings } from '../adjust-specs.ts';
-import { isJob } from '../../swarm/specs/condition.ts';
 import { hostPortsOf, nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
-import type { Trouble } from '../disks/kinds.ts';
-import { outlineOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
+import { isJob } from '../../swarm/specs/condition.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
+import { mayShare, whyCrowded } from '../../swarm/specs/sharing.ts';
+import type { PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Trouble } from '../disks/kinds.ts';
 import { placeVolumes } from '../disks/place.ts';
 import { type Decided, refusalsOf } from '../disks/refusals.ts';
 import { servicesOf } from '../disks/services.ts';
-import { mayShare, whyCrowded } from '../../swarm/specs/sharing.ts';
 
 /** What the files ask of a service, and a disk would forbid. Without a remedy, the user's line is enough. */
 export function askedOtherwise({ name, spec }: PlannedService, surroundings: Surroundings): Trouble | undefined {

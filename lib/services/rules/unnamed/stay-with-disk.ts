@@ -1,10 +1,10 @@
 import { REPLICA_LABELS } from '../../../base/names.ts';
-import { replicasOf } from '../../swarm/specs/compare-specs.ts';
 import { CONSTRAINTS, constraintsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
-import { outlineOf } from '../../swarm/specs/mounts.ts';
+import { replicasOf } from '../../docker/spec-parts.ts';
 import type { HomeNow } from '../../model/volume-facts.ts';
-import { unmetConstraint } from '../disks/fit.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { mayShare } from '../../swarm/specs/sharing.ts';
+import { unmetConstraint } from '../disks/fit.ts';
 
 /**
  * Sets aside what would take a service away from its disks. Files that name a volume are refused for that. These never

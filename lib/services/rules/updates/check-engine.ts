@@ -1,9 +1,10 @@
 import { isIP } from 'node:net';
 import { STACK_LABEL } from '../../../base/names.ts';
-import type { Facts } from '../../swarm/answers.ts';
 import type { ObjectSpec } from '../../docker/service-spec.ts';
-import type { Adjustment, ServiceProblem } from '../adjust-specs.ts';
-import { modeOf } from '../../swarm/specs/compare-specs.ts';
+import { modeOf } from '../../docker/spec-parts.ts';
+import type { ServiceProblem } from '../../model/stack-plan.ts';
+import type { Facts } from '../../swarm/answers.ts';
+import type { Adjustment } from '../adjust-specs.ts';
 
 /** Refuses what the engine notices only after it has accepted a spec: a name that is taken, or another mode. */
 export const checkIdentity: Adjustment = ({ name, spec, current }, { stack, known }) => {

@@ -2,13 +2,11 @@ import { printableLine } from '../../../base/text/printable.ts';
 import { machineCount } from '../../../spec/groups/groups.ts';
 import { architectureOf } from '../../../spec/groups/instance-type.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
-import { isNotBuilt } from '../../docker/stand-in.ts';
-import { isScheduled } from '../../swarm/specs/job-template.ts';
-import type { Facts, NodeFacts } from '../../swarm/answers.ts';
 import { imageOf, type ServiceSpec } from '../../docker/service-spec.ts';
-import type { Adjustment, PlannedService, ServiceProblem } from '../adjust-specs.ts';
-import { replicasOf, withoutDigest } from '../../swarm/specs/compare-specs.ts';
-import type { FindImage } from '../../plan/lookups/find-image.ts';
+import { replicasOf, withoutDigest } from '../../docker/spec-parts.ts';
+import type { NodeFacts } from '../../swarm/answers.ts';
+import { isScheduled } from '../../swarm/specs/job-template.ts';
+import type { Adjustment, PlannedService } from '../adjust-specs.ts';
 import { eligibleGroups, eligibleNodes } from '../places.ts';
 import type { Situation } from '../situation.ts';
 
@@ -19,7 +17,7 @@ const WORDS: Readonly<Record<string, string>> = { amd64: 'x86', arm64: 'ARM' };
 const platformOf = (processor: string, system = 'linux'): string => `${system}/${PROCESSORS[processor] ?? processor}`;
 
 /** Whether tasks will start with an image that the service doesn't have yet. */
-function hasNewImage(service: PlannedService): boolean {
+export function hasNewImage(service: PlannedService): boolean {
   return (replicasOf(service.spec) !== 0 || isScheduled(service.spec)) && getsImage(service);
 }
 
@@ -70,53 +68,4 @@ export function inWords(platforms: readonly string[]): string {
     return Object.hasOwn(WORDS, processor) ? `${WORDS[processor]} (${platform})` : platform;
   });
   return printableLine(named.join(' and '));
-}
-
-const NOT_FOUND = 404;
-
-/**
- * Before Docker 25, the engine reports a mirror's 404, although a pull would then try Docker Hub.
- * Source: github.com/moby/moby/pull/47023
- */
-function asksOnlyMirror(engine: Facts['engine'], image: string): boolean {
-  const namesRegistry = /^[^/]*[.:][^/]*\//.test(image);
-  return engine?.hasMirrors === true && Number.parseInt(engine.version, 10) < 25 && !namesRegistry;
-}
-
-/** Refuses a new image that its registry reports missing and that no machine has. */
-export async function missingImage(
-  service: PlannedService,
-  { unresolved, nodes, engine }: Facts,
-  findImage: FindImage,
-): Promise<readonly ServiceProblem[]> {
-  const image = imageOf(service.spec);
-  if (!hasNewImage(service) || unresolved[image]?.status !== NOT_FOUND || asksOnlyMirror(engine, image)) return [];
-  if (isNotBuilt(image)) return [];
-  const machines = nodes.flatMap(({ hostname, isReady }) => (isReady ? [hostname] : []));
-  if ((await findImage(image, machines)) !== false) return [];
-  const found = 'is not in its registry, and no machine has it';
-  return [{ path: ['image'], value: image, found, remedy: 'a name and tag that exist, or push the image first' }];
-}
-
-/** Says why the manager got no digest for the images of these services. Images with one reason share a note. */
-export function unresolvedNotes(services: readonly PlannedService[], { unresolved }: Facts): readonly string[] {
-  const images = new Set(services.map(({ spec }) => imageOf(spec)));
-  const failed = Object.entries(unresolved).filter(([image]) => images.has(image) && !isNotBuilt(image));
-  const reasons = Map.groupBy(failed, ([, answer]) => reasonOf(answer));
-  return [...reasons].map(
-    ([reason, some]) =>
-      `${some
-        .map(([image]) => withoutDigest(image))
-        .sort()
-        .join(', ')}: ${reason}`,
-  );
-}
-
-function reasonOf({ status, message }: Facts['unresolved'][string]): string {
-  if (status === NOT_FOUND) return 'not in the registry, so only machines that have the image can run it';
-  if (status === 401 || status === 403) {
-    return 'not checked, because the registry denies access; check the name, and `registries` in swarm.yaml';
-  }
-  const cause = printableLine(message.split(': ').at(-1) ?? '').slice(0, 120);
-  return `not checked, because the manager can't ask the registry (${cause})`;
 }

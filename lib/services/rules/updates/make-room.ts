@@ -1,12 +1,12 @@
 import { mostMachines } from '../../../spec/groups/groups.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
+import { nameOf, type Service, type ServiceSpec } from '../../docker/service-spec.ts';
+import { forTasks, replicasOf } from '../../docker/spec-parts.ts';
+import type { NodeFacts } from '../../swarm/answers.ts';
+import { scalingOf, withNumber } from '../../swarm/specs/scaling-of.ts';
 import type { Adjustment } from '../adjust-specs.ts';
-import { forTasks, replicasOf } from '../../swarm/specs/compare-specs.ts';
 import { eligibleGroups, eligibleNodes, hasHome, hasRoomForAnother } from '../places.ts';
 import type { Situation } from '../situation.ts';
-import type { NodeFacts } from '../../swarm/answers.ts';
-import { nameOf, type Service, type ServiceSpec } from '../../docker/service-spec.ts';
-import { scalingOf, withNumber } from '../../swarm/specs/scaling-of.ts';
 
 /**
  * Gives up replicas for an update if scaling has filled the machines. Swarm waits forever for a new task without a

@@ -1,12 +1,12 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { endingServices } from '../../compose/order/start-order.ts';
-import { outlineOf } from '../../swarm/specs/mounts.ts';
-import { isSharing } from '../../swarm/specs/sharing.ts';
 import { hostPortsOf, type Mount, mountsOf, portsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
-import { replicasOf } from '../../swarm/specs/compare-specs.ts';
+import { replicasOf } from '../../docker/spec-parts.ts';
 import { hasCheck, staysUp } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
+import { outlineOf } from '../../swarm/specs/mounts.ts';
+import { isSharing } from '../../swarm/specs/sharing.ts';
+import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
 import { hasRoomForAnother } from '../places.ts';
 import type { Situation } from '../situation.ts';
 

@@ -1,10 +1,10 @@
 import { reachedFrom } from '../../compose/order/needs.ts';
-import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { type ServiceSpec, withValue } from '../../docker/service-spec.ts';
-import type { Adjustment, PlannedService } from '../adjust-specs.ts';
-import { FORCE_UPDATE, onlyTemplate } from '../../swarm/specs/compare-specs.ts';
+import { FORCE_UPDATE, onlyTemplate } from '../../docker/spec-parts.ts';
 import type { StackChange } from '../../model/stack-plan.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
+import { isScheduled } from '../../swarm/specs/job-template.ts';
+import type { Adjustment, PlannedService } from '../adjust-specs.ts';
 import type { Situation } from '../situation.ts';
 
 const REASONS = { paused: 'because Swarm paused its last update', failed: 'because its tasks fail' } as const;

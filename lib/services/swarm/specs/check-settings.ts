@@ -1,7 +1,7 @@
 import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
-import { isScheduled } from './job-template.ts';
 import { CONTAINER, containerOf, type Healthcheck, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { isJob, runsOnce } from './condition.ts';
+import { isScheduled } from './job-template.ts';
 
 export const CHECK = [...CONTAINER, 'Healthcheck'] as const;
 export const TEST = [...CHECK, 'Test'] as const;

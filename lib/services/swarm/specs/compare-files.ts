@@ -12,7 +12,7 @@ import {
   type ServiceSpec,
   withValue,
 } from '../../docker/service-spec.ts';
-import type { Difference } from './compare-specs.ts';
+import type { Difference } from '../../docker/spec-parts.ts';
 
 /** So many files get a line each. */
 const MOST_NAMED = 8;

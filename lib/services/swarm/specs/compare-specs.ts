@@ -2,19 +2,19 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Json } from '../../../base/json-value.ts';
 import { JOB_LABELS, PROJECT_LABEL, TRANSLATED_LABEL, VARIABLES_LABEL } from '../../../base/names.ts';
 import { COPIED_LABEL_PREFIX, MOUNT_LABEL_PREFIX } from '../../compose/mounts/labels.ts';
-import { lockPortOf, withoutLock } from './lock-port.ts';
-import { scheduleChanges } from './job-template.ts';
-import { containerOf, imageOf, networksOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { containerOf, imageOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import {
+  type Difference,
+  FORCE_UPDATE,
+  modeOf,
+  REPLICAS,
+  replicasOf,
+  withNamedNetworks,
+  withoutDigest,
+} from '../../docker/spec-parts.ts';
 import { fileChanges, splitFiles } from './compare-files.ts';
-
-/** One difference between two specs of a service. */
-export interface Difference {
-  /** E.g. `image`, `replicas`, `variable LOG_LEVEL`. */
-  readonly what: string;
-  /** For people; `undefined` if it is too long, or may be a secret. */
-  readonly from?: string;
-  readonly to?: string;
-}
+import { scheduleChanges } from './job-template.ts';
+import { lockPortOf, withoutLock } from './lock-port.ts';
 
 /** Fields of a service spec, in the words of Compose files. The first path that fits decides. */
 const FIELDS: readonly (readonly [path: string, what: string])[] = [
@@ -40,9 +40,6 @@ const FIELDS: readonly (readonly [path: string, what: string])[] = [
   ['Mode', 'mode'],
 ];
 
-export const REPLICAS = ['Mode', 'Replicated', 'Replicas'] as const;
-/** Swarm replaces all tasks when this number changes. */
-export const FORCE_UPDATE = ['TaskTemplate', 'ForceUpdate'] as const;
 /** Paths that have differences of their own, and those that only follow from the image. */
 const SHOWN: ReadonlySet<string> = new Set([
   ...[REPLICAS, FORCE_UPDATE].map((path) => path.join('.')),
@@ -96,25 +93,6 @@ export function compareSpecs(
   return isOnlyLock ? [{ what: 'the port that guards its disk' }] : differences;
 }
 
-/** In the words of Compose files, e.g. `replicated` or `global-job`. */
-export function modeOf(spec: ServiceSpec): string {
-  const [mode = 'Replicated'] = Object.keys(spec.Mode ?? {});
-  return mode.replace(/(?<=[a-z])(?=[A-Z])/, '-').toLowerCase();
-}
-
-/** The number of tasks that a service should have; `undefined` if it is global or a job. */
-export function replicasOf(spec: ServiceSpec): number | undefined {
-  const replicated = spec.Mode?.Replicated;
-  return replicated === undefined ? undefined : (replicated?.Replicas ?? 1);
-}
-
-/** The parts of a spec for which Swarm replaces tasks. */
-export function forTasks({ TaskTemplate, EndpointSpec }: ServiceSpec): ServiceSpec {
-  return { TaskTemplate: TaskTemplate ?? {}, EndpointSpec: EndpointSpec ?? {} };
-}
-
-export const onlyTemplate = ({ TaskTemplate }: ServiceSpec): ServiceSpec => ({ TaskTemplate: TaskTemplate ?? {} });
-
 function wordFor(path: string): string {
   if (path.startsWith(`Labels.${MOUNT_LABEL_PREFIX}`)) return 'volumes';
   const [, folder] = path.split(`TaskTemplate.ContainerSpec.Labels.${COPIED_LABEL_PREFIX}`);
@@ -129,10 +107,6 @@ function imageChange(from: string, to: string): Pick<Difference, 'from' | 'to'> 
   const [oldName, newName] = [withoutDigest(from), withoutDigest(to)];
   if (oldName !== newName) return { from: oldName, to: newName };
   return { from: oldName, to: from === oldName ? 'the build that the registry has now' : NEWER_BUILD };
-}
-
-export function withoutDigest(image: string): string {
-  return image.replace(/@sha256:[0-9a-f]+$/, '');
 }
 
 /** Names only, because a value can be a secret. */
@@ -168,14 +142,6 @@ const DEFAULTS: Readonly<Record<string, Json>> = {
   'RollbackConfig.FailureAction': 'pause',
   'RollbackConfig.Order': 'stop-first',
 };
-
-export function withNamedNetworks(spec: ServiceSpec, networks: ReadonlyMap<string, string>): ServiceSpec {
-  const Networks = networksOf(spec).map((one) => {
-    const target = one.Target ?? '';
-    return { ...one, Target: networks.get(target) ?? target };
-  });
-  return withValue(spec, ['TaskTemplate', 'Networks'], Networks);
-}
 
 /** Values by path. Leaves out what means the same as nothing. Lists are values. */
 function flatten(spec: ServiceSpec): ReadonlyMap<string, Json> {

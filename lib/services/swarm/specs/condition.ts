@@ -1,7 +1,7 @@
 import { ONCE_LABEL } from '../../compose/order/once.ts';
-import type { TaskFacts } from '../answers.ts';
 import { nameOf, networksOf, type Service, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
-import { replicasOf } from './compare-specs.ts';
+import { replicasOf } from '../../docker/spec-parts.ts';
+import type { TaskFacts } from '../answers.ts';
 
 /**
  * How a service is before a deployment.
@@ -48,7 +48,7 @@ export function isJob(spec: ServiceSpec): boolean {
   return spec.Mode?.ReplicatedJob !== undefined || spec.Mode?.GlobalJob !== undefined;
 }
 
-/** Whether `deploy` has made it run once (`order/run-once.ts`). */
+/** Whether `deploy` has made the service run once (`rules/settings/run-once.ts`). */
 export function runsOnce(spec: ServiceSpec): boolean {
   return spec.Labels?.[ONCE_LABEL.key] === ONCE_LABEL.value;
 }

@@ -1,7 +1,7 @@
 import { JOB_LABELS, RUN_LABEL } from '../../../base/names.ts';
 import { dueOfRun } from '../../../spec/jobs/run-name.ts';
-import type { Difference } from './compare-specs.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
+import type { Difference } from '../../docker/spec-parts.ts';
 
 /** Whether a service is the template of a job. */
 export function isScheduled(spec: ServiceSpec): boolean {

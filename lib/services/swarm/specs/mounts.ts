@@ -1,7 +1,7 @@
-import { DISK_LINKS, STACK_LABEL, VOLUME_LABELS } from '../../../base/names.ts';
+import { DISK_LABEL_PREFIX, DISK_LINKS, STACK_LABEL, VOLUME_LABELS } from '../../../base/names.ts';
 import { type DiskWish, diskLabel, readWish } from '../../../cluster/disks/labels.ts';
-import type { Known } from '../answers.ts';
 import { constraintsOf, type Labels, type Mount, mountsOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import type { Known } from '../answers.ts';
 import { readSize } from './disk-size.ts';
 
 /** How a service mounts a named volume. */
@@ -123,4 +123,12 @@ export function tiedVolumes(volume: string, services: readonly (readonly string[
     for (const volumes of services.filter((own) => own.includes(one))) for (const other of volumes) tied.add(other);
   }
   return tied;
+}
+
+const ON_DISK = `node.labels.${DISK_LABEL_PREFIX}`;
+
+/** The volume whose disk a constraint follows, as `diskConstraint` does. */
+export function followedVolume(constraint: string): string | undefined {
+  const [, key = ''] = /^\s*(\S+?)\s*==\s*here\s*$/i.exec(constraint) ?? [];
+  return key.startsWith(ON_DISK) ? key.slice(ON_DISK.length) : undefined;
 }

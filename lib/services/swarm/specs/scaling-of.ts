@@ -1,8 +1,8 @@
 import { type ReplicaReading, type ReplicaWish, readReplicaLabels } from '../../../cluster/replicas/labels.ts';
-import { REPLICAS, replicasOf } from './compare-specs.ts';
-import { isJob } from './condition.ts';
-import type { Bounds } from '../manager.ts';
 import { type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
+import type { Bounds } from '../manager.ts';
+import { isJob } from './condition.ts';
 
 /** Reads the labels of a spec as the controller does. @returns `undefined` if it has none for replicas */
 export function readingOf(spec: ServiceSpec): ReplicaReading | undefined {

@@ -1,8 +1,8 @@
 import { ADDRESS_LABELS, RUN_LABEL, STACK_LABEL, VOLUME_LABELS } from '../../../base/names.ts';
 import { fieldAt, fieldsOf, type Tree, textOf } from '../../compose/values/tree.ts';
 import { hostPortsOf, type ServiceSpec } from '../../docker/service-spec.ts';
-import { type Outline, outlineOf, type VolumeMount, whySeveral } from './mounts.ts';
 import { lockPortOf } from './lock-port.ts';
+import { type Outline, outlineOf, type VolumeMount, whySeveral } from './mounts.ts';
 
 export const SHARED_WORDS = `\`${VOLUME_LABELS.shared.key}: ${VOLUME_LABELS.shared.value}\``;
 

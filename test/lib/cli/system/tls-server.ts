@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { CertificateProblem } from '../../../../lib/operate/addresses/certificate.ts';
-import type { Page, PageAnswer } from '../../../../lib/services/verdict/ask-address.ts';
+import type { Page, PageAnswer } from '../../../../lib/services/model/page.ts';
 
 const run = promisify(execFile);
 const KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ContainerFacts } from '../../../../lib/services/swarm/terminal/examine.ts';
 import { diagnose, type Evidence, whyDeaf } from '../../../../lib/services/follow/diagnosis.ts';
+import type { ContainerFacts } from '../../../../lib/services/swarm/terminal/examine.ts';
 import { containerFacts } from '../samples.ts';
 
 const UNHEALTHY = { state: 'failed', error: 'task: non-zero exit (143): dockerexec: unhealthy container' };

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ServiceState, TaskState } from '../../../../lib/services/swarm/stack-state.ts';
 import { progressOf } from '../../../../lib/services/follow/progress.ts';
 import type { Room } from '../../../../lib/services/follow/room.ts';
+import type { ServiceState, TaskState } from '../../../../lib/services/swarm/stack-state.ts';
 
 /** The deployment began at 0. */
 const NOW = 20_000;

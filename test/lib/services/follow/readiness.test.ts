@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Need } from '../../../../lib/services/compose/order/needs.ts';
-import type { StackChange } from '../../../../lib/services/model/stack-plan.ts';
-import { checkStateOf } from '../../../../lib/services/swarm/specs/check-state.ts';
+import { progressOf } from '../../../../lib/services/follow/progress.ts';
 import { Readiness } from '../../../../lib/services/follow/readiness.ts';
+import type { StackChange } from '../../../../lib/services/model/stack-plan.ts';
 import { verdictOf } from '../../../../lib/services/release/gates.ts';
+import { checkStateOf } from '../../../../lib/services/swarm/specs/check-state.ts';
 import type { ServiceState, TaskState } from '../../../../lib/services/swarm/stack-state.ts';
 import type { ContainerFacts } from '../../../../lib/services/swarm/terminal/examine.ts';
-import { progressOf } from '../../../../lib/services/follow/progress.ts';
 
 const S = 1_000;
 const task = (more = {}) =>

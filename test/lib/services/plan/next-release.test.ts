@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import type { StackChange } from '../../../../lib/services/model/stack-plan.ts';
-import { historyOf, holderOf, waysBack } from '../../../../lib/services/swarm/history.ts';
-import { nextRelease, type StackNow, servicesIn } from '../../../../lib/services/plan/next-release.ts';
+import type { StackChange, StackNow } from '../../../../lib/services/model/stack-plan.ts';
+import { nextRelease, servicesIn } from '../../../../lib/services/plan/next-release.ts';
 import type { Kept } from '../../../../lib/services/swarm/answers.ts';
+import { historyOf, holderOf, waysBack } from '../../../../lib/services/swarm/history.ts';
 import { web } from '../rules/updates/planning.ts';
 import { service } from '../samples.ts';
 

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { leakWarnings } from '../../../../lib/services/compose/leaks/leak.ts';
 import { fieldAt, fieldsOf, textOf } from '../../../../lib/services/compose/values/tree.ts';
-import { credentialsInUse } from '../../../../lib/services/project/check-credentials.ts';
 import type { ContainerSpec } from '../../../../lib/services/docker/service-spec.ts';
+import { credentialsInUse } from '../../../../lib/services/project/check-credentials.ts';
 import { bundleOf, type StackFolder } from '../samples.ts';
 
 const [ID, KEY] = ['AKIA0000DEPLOYER0000', 'the/deployers+secret'];

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Need } from '../../../../lib/services/compose/order/needs.ts';
+import type { ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 import type { StackChange } from '../../../../lib/services/model/stack-plan.ts';
 import { isInTheWay, nextTurn, withHandovers } from '../../../../lib/services/release/next-services.ts';
-import type { ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 import { service, serviceSpec } from '../samples.ts';
 
 const PORT = { EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 80 }] } };

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 import { planStack } from '../../../../lib/services/plan/plan-stack.ts';
 import { StackWriter } from '../../../../lib/services/release/stack-writer.ts';
-import type { ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 import { withSession } from '../../../../lib/services/swarm/session.ts';
 import { createOperateWorld } from '../../operate/world.ts';
 import { bundleOf, planned, serviceSpec, write } from '../samples.ts';

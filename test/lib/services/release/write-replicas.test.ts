@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { z } from 'zod';
-import { REPLICAS, replicasOf } from '../../../../lib/services/swarm/specs/compare-specs.ts';
+import { type ServiceSpec, withValue } from '../../../../lib/services/docker/service-spec.ts';
+import { REPLICAS, replicasOf } from '../../../../lib/services/docker/spec-parts.ts';
 import { planStack } from '../../../../lib/services/plan/plan-stack.ts';
 import { planRest } from '../../../../lib/services/release/write-plan.ts';
-import { type ServiceSpec, withValue } from '../../../../lib/services/docker/service-spec.ts';
 import { type ManagerSession, withSession } from '../../../../lib/services/swarm/session.ts';
 import { readSpecs } from '../../../../lib/services/swarm/stack-state.ts';
 import { at } from '../json-paths.ts';
+import { NEW_IMAGE, scaled } from '../rules/settings/replica-samples.ts';
 import { web } from '../rules/updates/planning.ts';
 import { bundleOf, planned, service, write } from '../samples.ts';
 import { SessionMachine } from '../swarm/session-machine.ts';
-import { NEW_IMAGE, scaled } from '../rules/settings/replica-samples.ts';
 
 const ROLLED_BACK = ['Labels', 'everswarm.rolled-back'] as const;
 const BEGAN = '2026-01-02T03:04:05Z';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ServiceAddress } from '../../../../lib/cluster/addresses/service-address.ts';
-import type { Page } from '../../../../lib/services/verdict/ask-address.ts';
+import type { Page } from '../../../../lib/services/model/page.ts';
 import { askAddress } from '../../../../lib/services/verdict/ask-address.ts';
 import { route } from '../../../support/balancer.ts';
 import { INGRESS } from '../../../support/ingress.ts';

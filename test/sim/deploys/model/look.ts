@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import type { ImageSeen } from '../../../../lib/services/compose/mounts/evidence/image.ts';
 import { SIGNS } from '../../../../lib/services/compose/mounts/evidence/signs.ts';
-import type { Look } from '../../../../lib/services/swarm/look.ts';
 import type { ContainerSeen, WrittenFile } from '../../../../lib/services/swarm/answers.ts';
+import type { Look } from '../../../../lib/services/swarm/look.ts';
 import { type Container, foldersOf, isInside, type Mounted, pathsIn } from './container.ts';
 import type { Image } from './images.ts';
 import type { Swarm } from './swarm.ts';

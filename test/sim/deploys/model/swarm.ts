@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { readWish } from '../../../../lib/cluster/disks/labels.ts';
 import type { DiskRecord } from '../../../../lib/cluster/disks/records.ts';
-import type { VolumeFacts } from '../../../../lib/services/model/volume-facts.ts';
 import type { ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
-import { diskOf, factsWith } from '../../../lib/services/rules/disks/samples.ts';
+import type { VolumeFacts } from '../../../../lib/services/model/volume-facts.ts';
 import { at, listAt, numberAt, textAt } from '../../../lib/services/json-paths.ts';
+import { diskOf, factsWith } from '../../../lib/services/rules/disks/samples.ts';
 import { type Container, type Mounted, newStore, type Store } from './container.ts';
 import { type Image, PULLED } from './images.ts';
 import { NAMESPACE } from './stack-deploy.ts';

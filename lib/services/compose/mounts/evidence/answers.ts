@@ -1,4 +1,4 @@
-import type { Problem } from '../../translation.ts';
+import type { Problem } from '../../problems.ts';
 import { type Fields, fieldAt, type Place, textOf } from '../../values/tree.ts';
 import { locate, normal, type Origin } from '../paths.ts';
 

@@ -1,12 +1,5 @@
-import type { LocalEntry, LocalFiles } from '../../local-files.ts';
+import type { GitFacts, LocalEntry, LocalFiles } from '../../local-files.ts';
 import { below, normal } from '../paths.ts';
-
-/** What Git knows about a file or folder. Paths start there, so that of a single file is empty. */
-export interface GitFacts {
-  readonly tracked: ReadonlyMap<string, 'plain' | 'executable'>;
-  /** Those of these paths that Git ignores. */
-  ignored(paths: readonly string[]): Promise<ReadonlySet<string>>;
-}
 
 /** A file that a mount would show. */
 export interface Found {

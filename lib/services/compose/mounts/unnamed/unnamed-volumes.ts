@@ -1,7 +1,8 @@
 import { labelsIn } from '../../labels.ts';
 import type { LocalFiles } from '../../local-files.ts';
+import type { Problem } from '../../problems.ts';
 import type { Results, Storage, Unnamed } from '../../results.ts';
-import type { Problem, Translation } from '../../translation.ts';
+import type { Translation } from '../../translation.ts';
 import {
   type Fields,
   fieldAt,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { PageAnswer } from '../../../../../lib/services/verdict/ask-address.ts';
+import type { PageAnswer } from '../../../../../lib/services/model/page.ts';
 import type { IngressSpec } from '../../../../../lib/spec/spec.ts';
 import { route } from '../../../../support/balancer.ts';
 import { INGRESS } from '../../../../support/ingress.ts';

@@ -5,8 +5,8 @@ import { TAG } from '../../../../../lib/base/names.ts';
 import { SERVICE_SPEC, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import { awsError } from '../../../../support/fake-aws.ts';
 import { DATA, serving } from '../../../controller/plan/disks/with-disk.ts';
-import { DB, deploy } from '../../../services/rules/disks/samples.ts';
 import { MachineLost } from '../../../services/release/managers.ts';
+import { DB, deploy } from '../../../services/rules/disks/samples.ts';
 import { planned, service, serviceSpec, write } from '../../../services/samples.ts';
 import { createServicesWorld, task } from '../../services-world.ts';
 

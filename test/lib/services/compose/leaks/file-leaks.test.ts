@@ -8,7 +8,8 @@ import { isRefused, problemOf } from '../../../../../lib/services/compose/leaks/
 import { ignoreLine, matcherOf } from '../../../../../lib/services/compose/mounts/evidence/ignore-file.ts';
 import { printCompose } from '../../../../../lib/services/compose/print-compose.ts';
 import { assertNoProblems } from '../../../../../lib/services/compose/problems.ts';
-import { bundleStack, type ComposeFiles } from '../../../../../lib/services/project/read-stack.ts';
+import type { ComposeFiles } from '../../../../../lib/services/model/options.ts';
+import { bundleStack } from '../../../../../lib/services/project/read-stack.ts';
 import { withStoredSecrets } from '../../../../../lib/services/project/secrets/with-source.ts';
 import { BUILDS, filesOf } from './builds.ts';
 import { folderWith } from './folder.ts';

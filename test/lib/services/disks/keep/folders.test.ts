@@ -4,12 +4,12 @@ import { copyOutOf, foldersNamed, withFolders } from '../../../../../lib/service
 import { refuseOtherData } from '../../../../../lib/services/disks/keep/other-data.ts';
 import { planKeep } from '../../../../../lib/services/disks/keep/plan-keep.ts';
 import { keptSpec } from '../../../../../lib/services/disks/keep/rewrite.ts';
-import { readUsers } from '../../../../../lib/services/swarm/volume-users.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { ManagerSession } from '../../../../../lib/services/swarm/session.ts';
+import { readUsers } from '../../../../../lib/services/swarm/volume-users.ts';
 import { containerSeen, plan, written } from '../../rules/data/samples.ts';
-import { CREATED_AT, service } from '../../samples.ts';
 import { FIRST, factsWith, mount, recordsOf, specOf } from '../../rules/disks/samples.ts';
+import { CREATED_AT, service } from '../../samples.ts';
 
 const WEB = specOf('web', []);
 const VOLUME = 'shop_unnamed.web.app.media';

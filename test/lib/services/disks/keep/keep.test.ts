@@ -5,11 +5,10 @@ import type { DiskOrder } from '../../../../../lib/cluster/disks/records.ts';
 import { OperateError } from '../../../../../lib/operate/errors.ts';
 import { type KeepRequest, planKeep } from '../../../../../lib/services/disks/keep/plan-keep.ts';
 import { keptSpec, rewriteServices } from '../../../../../lib/services/disks/keep/rewrite.ts';
-import { readUsers } from '../../../../../lib/services/swarm/volume-users.ts';
-import { isScheduled } from '../../../../../lib/services/swarm/specs/job-template.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { ManagerSession } from '../../../../../lib/services/swarm/session.ts';
-import { CREATED_AT } from '../../samples.ts';
+import { isScheduled } from '../../../../../lib/services/swarm/specs/job-template.ts';
+import { readUsers } from '../../../../../lib/services/swarm/volume-users.ts';
 import {
   DB,
   deploy,
@@ -23,6 +22,7 @@ import {
   specOf,
   THIRD,
 } from '../../rules/disks/samples.ts';
+import { CREATED_AT } from '../../samples.ts';
 
 /** A Swarm whose services have run on these machines, and now run on the last one. */
 function swarmWith(specs: readonly ServiceSpec[], machines: readonly string[] = ['i-worker']) {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Release } from '../../../../../lib/services/swarm/history.ts';
-import { hasReturned } from '../../../../../lib/services/plan/rollback/plan-restore.ts';
 import { returnCommand, snapshotsBefore } from '../../../../../lib/services/plan/rollback/offers.ts';
+import { hasReturned } from '../../../../../lib/services/plan/rollback/plan-restore.ts';
 import type { About } from '../../../../../lib/services/swarm/answers.ts';
+import type { Release } from '../../../../../lib/services/swarm/history.ts';
 import { DATA, serving } from '../../../controller/plan/disks/with-disk.ts';
 import { backup, situationOf } from '../../disks/orders/situation.ts';
 

@@ -1,14 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OperateError } from '../../../../../lib/operate/errors.ts';
-import type { ReturnPlan } from '../../../../../lib/services/plan/rollback/plan-return.ts';
-import {
-  refuseDuringRestore,
-  stoppedSpec,
-  stopServices,
-  stopsOf,
-} from '../../../../../lib/services/release/restore/stop-services.ts';
 import { SERVICE_SPEC, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import type { ReturnPlan } from '../../../../../lib/services/plan/rollback/plan-return.ts';
+import { refuseDuringRestore, stopsOf } from '../../../../../lib/services/plan/stops.ts';
+import { stoppedSpec, stopServices } from '../../../../../lib/services/release/restore/stop-services.ts';
 import { type ManagerSession, SessionError } from '../../../../../lib/services/swarm/session.ts';
 import { task } from '../../../cli/services-world.ts';
 import { service, serviceSpec } from '../../samples.ts';

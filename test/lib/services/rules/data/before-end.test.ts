@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { judgeData } from '../../../../../lib/services/commands/check-data.ts';
-import { outlineOf } from '../../../../../lib/services/swarm/specs/mounts.ts';
-import type { ContainerSeen } from '../../../../../lib/services/swarm/answers.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
-import { mount, REPLICAS, specOf } from '../disks/samples.ts';
+import type { ContainerSeen } from '../../../../../lib/services/swarm/answers.ts';
+import { outlineOf } from '../../../../../lib/services/swarm/specs/mounts.ts';
 import type { Values } from '../../json-paths.ts';
+import { mount, REPLICAS, specOf } from '../disks/samples.ts';
 import { CONTAINER, containerSeen, deployed, imageSeen, plan, written } from './samples.ts';
 
 const IMAGE = { [`${CONTAINER}.Image`]: 'acme/store:1' };

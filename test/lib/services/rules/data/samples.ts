@@ -1,16 +1,16 @@
 import type { ImageSeen } from '../../../../../lib/services/compose/mounts/evidence/image.ts';
 import type { Results } from '../../../../../lib/services/compose/results.ts';
-import type { Look, Question } from '../../../../../lib/services/swarm/look.ts';
-import { outlineOf } from '../../../../../lib/services/swarm/specs/mounts.ts';
-import { planOf } from '../../../../../lib/services/plan/plan-changes.ts';
-import type { PlanOptions } from '../../../../../lib/services/model/stack-plan.ts';
-import type { ContainerSeen, WrittenFile } from '../../../../../lib/services/swarm/answers.ts';
-import { askForPlan } from '../../../../../lib/services/swarm/manager.ts';
 import { CONSTRAINTS, MOUNTS, nameOf, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import type { PlanOptions } from '../../../../../lib/services/model/stack-plan.ts';
+import { planOf } from '../../../../../lib/services/plan/plan-changes.ts';
+import type { ContainerSeen, WrittenFile } from '../../../../../lib/services/swarm/answers.ts';
+import type { Look, Question } from '../../../../../lib/services/swarm/look.ts';
+import { askForPlan } from '../../../../../lib/services/swarm/manager.ts';
 import type { ManagerSession } from '../../../../../lib/services/swarm/session.ts';
-import { FIRST, factsWith, recordsOf } from '../disks/samples.ts';
+import { outlineOf } from '../../../../../lib/services/swarm/specs/mounts.ts';
 import { at, listAt } from '../../json-paths.ts';
 import { bundleOf, NOTHING_KNOWN, planned, service, write } from '../../samples.ts';
+import { FIRST, factsWith, recordsOf } from '../disks/samples.ts';
 
 export const CONTAINER = 'TaskTemplate.ContainerSpec';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { compareSpecs } from '../../../../../lib/services/swarm/specs/compare-specs.ts';
 import { withValue } from '../../../../../lib/services/docker/service-spec.ts';
+import { compareSpecs } from '../../../../../lib/services/swarm/specs/compare-specs.ts';
 import { listAt, textAt } from '../../json-paths.ts';
 import { deploy, diskOf, FIRST, factsWith, mount, recordsOf, specOf } from './samples.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { adjustFolders } from '../../../../../lib/services/rules/disks/mounted-folders.ts';
 import type { Mount } from '../../../../../lib/services/docker/service-spec.ts';
+import { adjustFolders } from '../../../../../lib/services/rules/disks/mounted-folders.ts';
 
 const Labels = { 'everswarm.mount./a': 'files ./a', 'everswarm.mount./b': 'files ./b' };
 const specOf = (Mounts: readonly Mount[]) => ({ Labels, TaskTemplate: { ContainerSpec: { Mounts } } });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { READING_LABEL, TRANSLATED_LABEL } from '../../../../../lib/base/names.ts';
-import { adjustAdditions } from '../../../../../lib/services/rules/settings/adjust-additions.ts';
-import type { Adjustment } from '../../../../../lib/services/rules/adjust-specs.ts';
-import { recordReading } from '../../../../../lib/services/rules/settings/adjust-variables.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import type { Adjustment } from '../../../../../lib/services/rules/adjust-specs.ts';
+import { adjustAdditions } from '../../../../../lib/services/rules/settings/adjust-additions.ts';
+import { recordReading } from '../../../../../lib/services/rules/settings/adjust-variables.ts';
 import { at, type Values } from '../../json-paths.ts';
 import { bundleOf, NOTHING_KNOWN } from '../../samples.ts';
 

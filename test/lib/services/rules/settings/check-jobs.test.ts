@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { lockPortOf } from '../../../../../lib/services/swarm/specs/lock-port.ts';
 import { withValue } from '../../../../../lib/services/docker/service-spec.ts';
-import { deploy, mount, REPLICAS, specOf } from '../disks/samples.ts';
+import { lockPortOf } from '../../../../../lib/services/swarm/specs/lock-port.ts';
 import { textAt } from '../../json-paths.ts';
+import { deploy, mount, REPLICAS, specOf } from '../disks/samples.ts';
 import { planWeb, problemsOf, web } from '../updates/planning.ts';
 
 const LABELS = { 'everswarm.schedule': '@daily' };

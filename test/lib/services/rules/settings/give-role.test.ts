@@ -6,8 +6,8 @@ import { wholeCluster } from '../../../../support/cluster.ts';
 import { BUCKET_NAME, IAM_NAME, withShopRole } from '../../../../support/cluster-roles.ts';
 import { committed } from '../../../../support/cluster-spec.ts';
 import { createServicesWorld } from '../../../cli/services-world.ts';
-import { node, web } from '../updates/planning.ts';
 import { CREATED_AT, planned, service, serviceSpec, write } from '../../samples.ts';
+import { node, web } from '../updates/planning.ts';
 
 const TOKEN = 'T0kenT0kenT0ken';
 const URI = `AWS_CONTAINER_CREDENTIALS_RELATIVE_URI=/${IAM_NAME}/${TOKEN}`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { replicasOf } from '../../../../../lib/services/swarm/specs/compare-specs.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import { replicasOf } from '../../../../../lib/services/docker/spec-parts.ts';
 import { node, planWeb, problemsOf, type Swarm, task, web } from '../updates/planning.ts';
 import { NEW_IMAGE, scaled } from './replica-samples.ts';
 

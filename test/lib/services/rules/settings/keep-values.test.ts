@@ -6,9 +6,9 @@ import { VARIABLES_LABEL } from '../../../../../lib/base/names.ts';
 import { labelsIn } from '../../../../../lib/services/compose/labels.ts';
 import { commandWords } from '../../../../../lib/services/compose/values/command-words.ts';
 import { fieldAt, fieldsOf, type Tree, textOf, textsOf } from '../../../../../lib/services/compose/values/tree.ts';
+import { imageOf, type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
 import { keepValues } from '../../../../../lib/services/rules/settings/keep-values.ts';
 import { compareSpecs } from '../../../../../lib/services/swarm/specs/compare-specs.ts';
-import { imageOf, type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
 import { bundleOf, NOTHING_KNOWN, type StackFolder } from '../../samples.ts';
 
 interface Files extends StackFolder {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { judgeData } from '../../../../../lib/services/commands/check-data.ts';
-import { lockPortOf } from '../../../../../lib/services/swarm/specs/lock-port.ts';
-import { LONG_START } from '../../../../../lib/services/swarm/specs/check-settings.ts';
-import { scalingOf } from '../../../../../lib/services/swarm/specs/scaling-of.ts';
 import { containerOf, type Mount, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
-import { CONTAINER, containerSeen, deployed, imageSeen, plan, written } from '../data/samples.ts';
+import { LONG_START } from '../../../../../lib/services/swarm/specs/check-settings.ts';
+import { lockPortOf } from '../../../../../lib/services/swarm/specs/lock-port.ts';
+import { scalingOf } from '../../../../../lib/services/swarm/specs/scaling-of.ts';
 import type { Values } from '../../json-paths.ts';
+import { CONTAINER, containerSeen, deployed, imageSeen, plan, written } from '../data/samples.ts';
 import { mount, REPLICAS, specOf } from '../disks/samples.ts';
 
 const SHARED = { 'everswarm.data': 'shared' };

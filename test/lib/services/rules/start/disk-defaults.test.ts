@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
-import { mount, specOf } from '../disks/samples.ts';
 import { at, type Values } from '../../json-paths.ts';
 import { CONTAINER, deployed, imageSeen, plan } from '../data/samples.ts';
+import { mount, specOf } from '../disks/samples.ts';
 
 const [SECOND, LONG] = [1e9, 1800e9];
 const Test = ['CMD', 'ready'];

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { CHECK } from '../../../../../lib/services/swarm/specs/check-settings.ts';
 import type { Mount, ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import { CHECK } from '../../../../../lib/services/swarm/specs/check-settings.ts';
+import { at, numberAt, type Values } from '../../json-paths.ts';
 import { CONTAINER, containerSeen, deployed, imageSeen, plan, type Scene } from '../data/samples.ts';
 import { mount, specOf } from '../disks/samples.ts';
-import { at, numberAt, type Values } from '../../json-paths.ts';
 
 const S = 1e9;
 const Test = ['CMD', 'ready'];

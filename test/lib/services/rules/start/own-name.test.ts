@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { TEST } from '../../../../../lib/services/swarm/specs/check-settings.ts';
 import { HOSTNAME, type Mount, type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
+import { TEST } from '../../../../../lib/services/swarm/specs/check-settings.ts';
+import { listAt, textAt } from '../../json-paths.ts';
 import { CONTAINER, deployed, imageSeen, plan, type Scene } from '../data/samples.ts';
 import { mount, specOf } from '../disks/samples.ts';
-import { listAt, textAt } from '../../json-paths.ts';
 
 const db = (command?: string, more = {}, mounts: Mount[] = []) =>
   specOf('db', mounts, {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { outlineOf } from '../../../../../lib/services/swarm/specs/mounts.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import { outlineOf } from '../../../../../lib/services/swarm/specs/mounts.ts';
 import type { Values } from '../../json-paths.ts';
 import { bundleOf } from '../../samples.ts';
 import {

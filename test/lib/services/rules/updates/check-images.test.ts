@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { FindImage } from '../../../../../lib/services/plan/lookups/find-image.ts';
+import type { FindImage } from '../../../../../lib/services/model/stack-plan.ts';
 import type { ClusterSpec, GroupSpec } from '../../../../../lib/spec/spec.ts';
 import { committed } from '../../../../support/cluster.ts';
 import { node, planWeb, problemsOf, web } from './planning.ts';

@@ -1,8 +1,8 @@
 import type { Json } from '../../../../../lib/base/json-value.ts';
-import { planStack } from '../../../../../lib/services/plan/plan-stack.ts';
-import type { PlanOptions, StackPlan } from '../../../../../lib/services/model/stack-plan.ts';
-import type { NodeFacts } from '../../../../../lib/services/swarm/answers.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import type { PlanOptions, StackPlan } from '../../../../../lib/services/model/stack-plan.ts';
+import { planStack } from '../../../../../lib/services/plan/plan-stack.ts';
+import type { NodeFacts } from '../../../../../lib/services/swarm/answers.ts';
 import type { ManagerSession } from '../../../../../lib/services/swarm/session.ts';
 import { SpecError } from '../../../../../lib/spec/error.ts';
 import { withAny } from '../../json-paths.ts';

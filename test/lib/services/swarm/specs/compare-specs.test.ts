@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { compareSpecs } from '../../../../../lib/services/swarm/specs/compare-specs.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import { compareSpecs } from '../../../../../lib/services/swarm/specs/compare-specs.ts';
 
 const BUILD = `nginx:1.27@sha256:${'a'.repeat(64)}`;
 const PORT = { TargetPort: 80, PublishedPort: 8080 };

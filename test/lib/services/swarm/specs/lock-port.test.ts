@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import { compareSpecs } from '../../../../../lib/services/swarm/specs/compare-specs.ts';
 import {
   chooseLockPorts,
   LOCK_PORTS,
@@ -7,8 +9,6 @@ import {
   withLock,
   withoutLock,
 } from '../../../../../lib/services/swarm/specs/lock-port.ts';
-import { compareSpecs } from '../../../../../lib/services/swarm/specs/compare-specs.ts';
-import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import { listAt } from '../../json-paths.ts';
 import { DB, deploy, FIRST, factsWith, mount, recordsOf, specOf } from '../../rules/disks/samples.ts';
 

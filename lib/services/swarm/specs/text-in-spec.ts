@@ -1,5 +1,5 @@
-import type { TreePath } from '../compose/values/tree.ts';
-import { containerOf, imageOf, type ServiceSpec, variableOf } from './service-spec.ts';
+import type { TreePath } from '../../compose/values/tree.ts';
+import { containerOf, imageOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
 
 /**
  * What a spec has of a field of its service. Of a build, a secret or a config, it has only a name that changes with them.

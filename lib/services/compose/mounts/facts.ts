@@ -1,0 +1,23 @@
+import type { RunningService } from '../local-files.ts';
+import type { Bind } from './binds.ts';
+import type { Answers } from './evidence/answers.ts';
+import type { Built } from './evidence/built.ts';
+import type { Survey } from './evidence/survey.ts';
+import type { Origin } from './paths.ts';
+
+/** What decides about the mounts. */
+export interface MountFacts {
+  readonly stack: string;
+  readonly origin: Origin;
+  readonly binds: readonly Bind[];
+  readonly answers: Answers;
+  readonly running: readonly RunningService[];
+  /** By `Source.path`. */
+  readonly surveys: ReadonlyMap<string, Survey>;
+  /** By service. */
+  readonly built: ReadonlyMap<string, Built>;
+  /** Whether a line says what happens to a service's data at a path. */
+  hasLine(service: string, target: string): boolean;
+  /** Whether the files rule out a disk for this mount. */
+  isDiskless(bind: Bind): boolean;
+}

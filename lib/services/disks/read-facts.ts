@@ -1,0 +1,65 @@
+import { isCurrentBackup, readDiskSnapshots } from '../../aws/ec2/disk-snapshots.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { liveMachineAt } from '../../cluster/disks/disks.ts';
+import { homesOf } from '../../cluster/disks/homes.ts';
+import { isLive } from '../../cluster/groups/groups.ts';
+import { isThere } from '../../cluster/seen/is-there.ts';
+import type { Operator } from '../../operate/operator.ts';
+import { readSituation } from '../../operate/situation.ts';
+import type { OwnPrices } from '../../spec/cost/prices.ts';
+import { diskBackupOf } from '../../spec/settings/disks.ts';
+import type { DiskFound, VolumeFacts } from '../model/volume-facts.ts';
+import { isOfStack } from '../rules/disks/services.ts';
+import { disksLeft, type StayingDisk } from '../rules/disks/staying.ts';
+import type { ManagerSession } from '../swarm/session.ts';
+import { outlineOf, volumesOf } from '../swarm/specs/mounts.ts';
+import { readSpecs } from '../swarm/stack-state.ts';
+
+/** The disks that no service will use once this stack is removed. @throws SessionError, OperateError, AWS's errors */
+export async function readStayingDisks(
+  operator: Operator,
+  session: ManagerSession,
+  { stack, prices }: { readonly stack: string; readonly prices: OwnPrices },
+): Promise<readonly StayingDisk[]> {
+  const all = (await readSpecs(session)).map(({ Spec }) => outlineOf(Spec));
+  const own = all.filter((service) => isOfStack(service, stack));
+  if (volumesOf(own).length === 0) return [];
+  const others = all.filter((service) => !own.includes(service));
+  return disksLeft(own, others, await readVolumeFacts(operator, prices));
+}
+
+/** Needs only the rights of `grantDeploy`, and asks no machine. @throws OperateError, AWS's errors */
+export async function readVolumeFacts(operator: Operator, prices: OwnPrices): Promise<VolumeFacts> {
+  const [{ cluster }, snapshots] = await Promise.all([
+    readSituation(operator, { ask: false }),
+    readDiskSnapshots(operator.aws.ec2, operator.cluster),
+  ]);
+  const { disks: records = [], diskOrders: orders = [] } = cluster.records;
+  return {
+    homes: homesOf(cluster.committed).map((home) => ({
+      ...home,
+      instanceId: liveMachineAt(cluster, home.logicalId)?.id,
+    })),
+    machines: cluster.machines
+      .filter(({ group, instance }) => group.spec.flavor !== 'vanilla' && isLive(instance))
+      .map(({ instance: { id, logicalId, privateIp, zone } }) => {
+        return { instanceId: id, name: logicalId ?? privateIp ?? id, lasting: logicalId ?? id, zone };
+      }),
+    records: new Map([...records].filter(([, { state }]) => state !== 'ended')),
+    orders: new Map([...orders].filter(([volume, { at }]) => at !== cluster.records.disks?.get(volume)?.doneOrder)),
+    disks: disksFound(cluster),
+    snapshots: snapshots.filter((one) => isCurrentBackup(one) && one.state !== 'error'),
+    backup: diskBackupOf(cluster.committed.spec),
+    prices,
+    now: operator.clock.now(),
+  };
+}
+
+function disksFound({ diskVolumes, instancesById }: Cluster): readonly DiskFound[] {
+  return diskVolumes.filter(isThere).flatMap(({ id, disk, zone, createdAt, mark, attachedTo, snapshotId }) => {
+    if (disk === undefined || mark === 'retired') return [];
+    const attachedAt = instancesById.get(attachedTo ?? '')?.logicalId;
+    const origin = snapshotId === undefined ? {} : ({ isRestored: true } as const);
+    return [{ id, ...disk, zone, createdAt, isCurrent: mark === undefined, attachedAt, ...origin }];
+  });
+}

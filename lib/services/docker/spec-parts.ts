@@ -1,0 +1,44 @@
+import { networksOf, type ServiceSpec, withValue } from './service-spec.ts';
+
+export const REPLICAS = ['Mode', 'Replicated', 'Replicas'] as const;
+/** Swarm replaces all tasks when this number changes. */
+export const FORCE_UPDATE = ['TaskTemplate', 'ForceUpdate'] as const;
+/** In the words of Compose files, e.g. `replicated` or `global-job`. */
+export function modeOf(spec: ServiceSpec): string {
+  const [mode = 'Replicated'] = Object.keys(spec.Mode ?? {});
+  return mode.replace(/(?<=[a-z])(?=[A-Z])/, '-').toLowerCase();
+}
+
+/** The number of tasks that a service should have; `undefined` if it is global or a job. */
+export function replicasOf(spec: ServiceSpec): number | undefined {
+  const replicated = spec.Mode?.Replicated;
+  return replicated === undefined ? undefined : (replicated?.Replicas ?? 1);
+}
+
+/** The parts of a spec for which Swarm replaces tasks. */
+export function forTasks({ TaskTemplate, EndpointSpec }: ServiceSpec): ServiceSpec {
+  return { TaskTemplate: TaskTemplate ?? {}, EndpointSpec: EndpointSpec ?? {} };
+}
+
+export const onlyTemplate = ({ TaskTemplate }: ServiceSpec): ServiceSpec => ({ TaskTemplate: TaskTemplate ?? {} });
+
+export function withoutDigest(image: string): string {
+  return image.replace(/@sha256:[0-9a-f]+$/, '');
+}
+
+export function withNamedNetworks(spec: ServiceSpec, networks: ReadonlyMap<string, string>): ServiceSpec {
+  const Networks = networksOf(spec).map((one) => {
+    const target = one.Target ?? '';
+    return { ...one, Target: networks.get(target) ?? target };
+  });
+  return withValue(spec, ['TaskTemplate', 'Networks'], Networks);
+}
+
+/** One difference between two specs of a service. */
+export interface Difference {
+  /** E.g. `image`, `replicas`, `variable LOG_LEVEL`. */
+  readonly what: string;
+  /** For people; `undefined` if it is too long, or may be a secret. */
+  readonly from?: string;
+  readonly to?: string;
+}

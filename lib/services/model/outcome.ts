@@ -1,0 +1,74 @@
+import type { AddressOverview } from '../../operate/addresses/address-overview.ts';
+import type { OperateError } from '../../operate/errors.ts';
+import type { StartOrder } from '../compose/results.ts';
+import type { ServiceState } from '../swarm/stack-state.ts';
+import type { DataOffer } from './data-return.ts';
+import type { PlannedDeployment } from './planned.ts';
+import type { StackPlan } from './stack-plan.ts';
+
+/** How a deployment or a rollback has ended. */
+export interface Outcome extends Pick<PlannedDeployment, 'plan' | 'ingress'> {
+  /** `written`: it did not wait. `running`: all services run and answer. `stopped`: `error` says why not. */
+  readonly kind: 'written' | 'running' | 'stopped';
+  readonly error?: OperateError;
+  /** The snapshots that the release took first, by volume. */
+  readonly snapshotIds?: ReadonlyMap<string, string> | undefined;
+  readonly services: readonly ServiceState[];
+  readonly addresses?: readonly FollowedAddress[] | undefined;
+  /** What can still go wrong with a stack that runs. */
+  readonly notes?: readonly string[];
+  /** `undefined` after Ctrl-C. */
+  readonly failures?: readonly Explanation[];
+  /** The services that a failure has kept from their change. */
+  readonly held?: readonly string[] | undefined;
+  /** The number of the release; `undefined` if nothing had to change. */
+  readonly release?: number;
+  /** For a failed deployment with `undoes`: how its rollback has ended. */
+  readonly undone?: Outcome | undefined;
+  /** For a deployment: what its services wait for. */
+  readonly order?: StartOrder | undefined;
+  /** For a failed deployment: whether a rollback has something to return to. */
+  readonly wayBack?: boolean;
+  /** For a rollback: until when its deployment ran, in milliseconds since the epoch. */
+  readonly until?: number;
+  /** For `rollback --restore`. */
+  readonly restored?: readonly { readonly volume: string; readonly backup: string }[] | undefined;
+  /** For a failed deployment: the data that a rollback could return. */
+  readonly offers?: readonly DataOffer[];
+}
+
+export interface Explanation extends Partial<Diagnosis> {
+  readonly service: string;
+  readonly reason: string;
+  /** Why the task's machine told nothing. */
+  readonly unexamined?: string | undefined;
+}
+
+/** Why a task does not work. All text is printable. */
+export interface Diagnosis {
+  /** Each with its remedy. */
+  readonly causes: readonly string[];
+  /** The last health check, if it failed and matters. */
+  readonly healthCheck: { readonly exitCode: number; readonly lines: readonly string[] } | undefined;
+  readonly lines: readonly string[] | undefined;
+}
+
+export interface FollowedAddress extends AddressOverview {
+  /** Whether the service answers through the load balancer, as far as this computer can see. */
+  readonly answers: boolean;
+  /** False if no request of this computer reached the balancer. Then only AWS's health checks speak for it. */
+  readonly isChecked: boolean;
+  /** The status with which the service itself failed. */
+  readonly errorStatus?: number;
+  /** The balancer got no answer from the service. */
+  readonly isDeaf?: true;
+  /** `reason` is a mistake that only a person can correct, such as an expired certificate. */
+  readonly isStuck?: true;
+}
+
+export interface WhatRuns extends Pick<StackPlan, 'stack'> {
+  readonly services: readonly ServiceState[];
+  /** The names of the services that the deployment has left as they were. */
+  readonly held: readonly string[];
+  readonly rolledBack: StackPlan['rolledBack'] | undefined;
+}

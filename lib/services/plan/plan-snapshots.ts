@@ -1,0 +1,51 @@
+import type { DiskRecord } from '../../cluster/disks/records.ts';
+import { releaseSnapshotDays } from '../../spec/settings/disks.ts';
+import type { ServiceSpec } from '../docker/service-spec.ts';
+import {
+  type PlannedSnapshots,
+  type PlanOptions,
+  type StackChange,
+  type StackPlan,
+  writtenServices,
+} from '../model/stack-plan.ts';
+import { isCopyStep } from '../rules/disks/copy-steps.ts';
+import { outlineOf, volumesOf } from '../swarm/specs/mounts.ts';
+import { releaseStepOf } from './release-steps.ts';
+
+/**
+ * The snapshots that a plan needs: of all the stack's disks, if a migration, a release step or a new image may change
+ * the data on one.
+ * @param migrations the names of the services that others wait for
+ */
+export function planSnapshots(
+  plan: StackPlan,
+  migrations: ReadonlySet<string>,
+  { cluster, records }: Pick<PlanOptions, 'cluster'> & { readonly records: DiskRecords },
+): PlannedSnapshots | undefined {
+  const days = cluster && releaseSnapshotDays(cluster);
+  const written = writtenServices(plan);
+  const disksOf = (specs: readonly (ServiceSpec | undefined)[]) =>
+    volumesOf(specs.flatMap((spec) => (spec === undefined ? [] : outlineOf(spec)))).filter(
+      (volume) => usedDisk(records, volume) !== undefined,
+    );
+  const reasonOf = (change: StackChange): readonly string[] => {
+    const { name, verb, spec, differences } = change;
+    if (isCopyStep(change)) return [];
+    if (migrations.has(name)) return [`${name} runs`];
+    if (releaseStepOf(change) !== undefined) return [`${name} runs its release step`];
+    const isNew = verb === 'add' || differences.some(({ what }) => what === 'image');
+    return isNew && disksOf([spec]).length > 0 ? [`${name} starts its new image`] : [];
+  };
+  const [before] = written.flatMap(reasonOf);
+  const volumes = disksOf([...plan.before.services.map(({ Spec }) => Spec), ...written.map(({ spec }) => spec)]);
+  if (days === undefined || before === undefined || volumes.length === 0) return undefined;
+  return { volumes: volumes.toSorted(), before, days };
+}
+
+export type DiskRecords = ReadonlyMap<string, DiskRecord> | undefined;
+
+/** A disk that was never used has no data. */
+export function usedDisk(records: DiskRecords, volume: string): string | undefined {
+  const record = records?.get(volume);
+  return record?.state === 'used' ? record.diskId : undefined;
+}

@@ -1,0 +1,47 @@
+import { OperateError } from '../../operate/errors.ts';
+import { nameOf, shortName } from '../docker/service-spec.ts';
+import type { Stops } from '../model/data-return.ts';
+import type { StackNow } from '../model/stack-plan.ts';
+import type { VolumeFacts } from '../model/volume-facts.ts';
+import { compareSpecs } from '../swarm/specs/compare-specs.ts';
+import type { ReturnPlan } from './rollback/plan-return.ts';
+import type { Target } from './rollback/target.ts';
+
+/** On a service that waits for volumes to return: their names. Its next spec lacks the label. */
+export const STOPPED_LABEL = 'everswarm.stopped-for';
+/** Swarm can still start tasks of the other spec. */
+const UNSETTLED: ReadonlySet<string> = new Set(['updating', 'paused', 'rollback_started', 'rollback_paused']);
+/** The services that have newer code than the target, or that Swarm could still give such code. */
+export function stopsOf({ stack, before, changes, untouched }: ReturnPlan, target: Pick<Target, 'services'>): Stops {
+  const kept = new Map(target.services.map(({ spec }) => [spec.Name, spec]));
+  const changed = new Set(changes.flatMap(({ kind, name }) => (kind === 'service' ? [name] : [])));
+  const [stopped, removed]: [string[], string[]] = [[], []];
+  for (const { Spec, UpdateStatus } of before.services) {
+    const name = nameOf({ Spec });
+    if (untouched.includes(shortName(name, stack))) {
+      if (compareSpecs(Spec, kept.get(name) ?? {}, before.networks).length > 0) removed.push(name);
+    } else if (changed.has(shortName(name, stack)) || UNSETTLED.has(UpdateStatus?.State ?? '')) stopped.push(name);
+  }
+  return { stopped, removed };
+}
+
+/**
+ * Refuses to start a stack while the controller still carries out the order of an unfinished `rollback --restore`.
+ * @param except the volumes whose orders the caller waits for
+ * @throws OperateError `OrderOpen`
+ */
+export function refuseDuringRestore(
+  { stack, services }: Pick<StackNow, 'stack' | 'services'>,
+  facts: Pick<VolumeFacts, 'orders'> | undefined,
+  except: readonly string[] = [],
+): void {
+  const volumes = services.flatMap(({ Spec }) => Spec.Labels?.[STOPPED_LABEL]?.split(',') ?? []);
+  const open = volumes.find((volume) => facts?.orders.has(volume) === true && !except.includes(volume));
+  if (open === undefined) return;
+  throw new OperateError(
+    'OrderOpen',
+    `${stack} is stopped, because a rollback is restoring ${open}`,
+    `To finish, repeat that rollback with \`--restore ${open}\`. ` +
+      `\`everswarm volumes restore ${open} --undo\` withdraws its order.`,
+  );
+}

@@ -1,0 +1,49 @@
+import { shortList } from '../../base/text/few.ts';
+import { printableLine } from '../../base/text/printable.ts';
+import { below } from '../compose/mounts/paths.ts';
+import { KEPT_PREFIX, STEP_FOLDERS } from '../compose/mounts/writable/script.ts';
+import type { StackPlan } from '../model/stack-plan.ts';
+import { copiedBy, filesOf, isCopyStep } from '../rules/disks/copy-steps.ts';
+import { readLastLines } from '../swarm/service-logs.ts';
+import { type ManagerSession, mayPass } from '../swarm/session.ts';
+import { readServices } from '../swarm/stack-state.ts';
+
+/** A step prints at most one line for each file that the project has, or had. */
+const MOST_LINES = 1000;
+
+/** Names the files whose change has not arrived, after the steps of a plan have run. */
+export async function keptFileWarnings(session: ManagerSession, { stack, changes }: StackPlan): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const { name, spec } of changes.filter(isCopyStep)) {
+    const [step, folder] = [`${stack}_${name}`, copiedBy(spec)];
+    const lines = await outputOf(session, stack, step);
+    const kept = (lines ?? []).flatMap((line) =>
+      line.startsWith(KEPT_PREFIX) ? [printableLine(line.slice(KEPT_PREFIX.length))] : [],
+    );
+    if (lines === undefined)
+      warnings.push(`\`everswarm logs ${step}\` says whether all files of ${folder} have arrived`);
+    if (kept.length === 0) continue;
+    const { project, volume } = STEP_FOLDERS;
+    const [first = ''] = kept;
+    const file = kept.length === 1 && /^[\w./-]+$/.test(first) ? first : 'FILE';
+    const isRemoved = !filesOf(spec).some((one) => kept.includes(below(project, one) ?? ''));
+    const command = isRemoved ? `rm ${volume}/${file}` : `cp -p ${project}/${file} ${volume}/${file}`;
+    warnings.push(
+      `a service has changed ${shortList(kept)} in ${folder}, so your change has not arrived. ` +
+        `To give up the service's version, run \`everswarm run ${step} ${command}\`, and restart the service`,
+    );
+  }
+  return warnings;
+}
+
+/** @returns `undefined` if the Swarm doesn't tell */
+async function outputOf(session: ManagerSession, stack: string, step: string): Promise<readonly string[] | undefined> {
+  try {
+    const { services } = await readServices(session, stack);
+    const [task] = services.find(({ name }) => name === step)?.tasks ?? [];
+    return task?.state === 'complete' && !task.isOutdated ? await readLastLines(session, task.id, MOST_LINES) : [];
+  } catch (error) {
+    if (mayPass(error)) return undefined;
+    throw error;
+  }
+}
