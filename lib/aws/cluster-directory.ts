@@ -14,6 +14,8 @@ export interface ClusterEntry {
   readonly table: string;
   /** Name of the function that reconciles. */
   readonly reconcileFunction: string;
+  /** The newest format of specs that this function reads. Older stacks don't say it. */
+  readonly specFormat?: number | undefined;
 }
 
 /** A cluster's entry can't be read: someone edited it, or an unknown version of the stack wrote it. */
@@ -27,7 +29,11 @@ export class GarbledEntryError extends Error {
   }
 }
 
-const VALUE = z.object({ table: z.string().min(1), reconcileFunction: z.string().min(1) });
+const VALUE = z.object({
+  table: z.string().min(1),
+  reconcileFunction: z.string().min(1),
+  specFormat: z.int().min(1).optional(),
+});
 
 /** @returns `undefined` if this account and Region have no such cluster @throws GarbledEntryError, AWS's errors */
 export async function readCluster(ssm: SSMClient, cluster: string): Promise<ClusterEntry | undefined> {

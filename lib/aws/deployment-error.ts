@@ -33,6 +33,8 @@ export type DeploymentErrorCode =
   | 'MachinesUprooted'
   /** The spec takes its home from a service's volume. */
   | 'HomeInUse'
+  /** EC2 would refuse the boot script of a group. */
+  | 'InvalidBootScript'
   /** The addresses of overlay networks can't change after the first deployment. */
   | 'OverlayFixed'
   /** The adopted or existing volumes don't fit their logical IDs. */
@@ -61,6 +63,7 @@ const REFUSALS: ReadonlySet<string> = new Set<DeploymentErrorCode | 'InvalidSpec
   'UnusableSubnets',
   'MachinesUprooted',
   'HomeInUse',
+  'InvalidBootScript',
   'OverlayFixed',
   'UnusableVolumes',
 ]);

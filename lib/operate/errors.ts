@@ -18,6 +18,8 @@ export type OperateErrorCode =
   | 'Fixed'
   /** The spec takes away the home of a volume. */
   | 'HomeInUse'
+  /** EC2 would refuse the boot script of a group. */
+  | 'InvalidBootScript'
   /** The cluster is being deleted. */
   | 'Removing'
   /** Another person committed a spec meanwhile. */

@@ -33,6 +33,7 @@ export interface Operator {
   readonly clock: Clock;
   readonly aws: Pick<AwsClients, 'ec2' | 'ssm' | 'lambda'>;
   readonly reconcileFunction: string;
+  readonly specFormat?: ClusterEntry['specFormat'];
   /** Runs one of the cluster's documents on machines. */
   readonly run: CommandRunner['run'];
   /** Reads EC2 and Systems Manager, without asking the machines. */
@@ -62,6 +63,7 @@ export function createOperator(options: {
     clock,
     aws,
     reconcileFunction,
+    specFormat: entry.specFormat,
     run: (order) => runner.run(order),
     observe: () => observeInfrastructure({ ec2, ssm, clock, cluster }),
     observeBalancer: balancerObserver({ client: aws.balancer, clock, cluster }),

@@ -1,9 +1,12 @@
 import { SpecError } from './error.ts';
+import { withSoftware } from './flavors/check-flavors.ts';
+import { rangeOf } from './groups/groups.ts';
 import { isObject } from './read/is-object.ts';
 import { createProblems, type Path, type Problems } from './read/problems.ts';
 import { validate } from './read/validate.ts';
 import { serializeSpec } from './serialize.ts';
 import type { ClusterSpec } from './spec.ts';
+import { isStoredSpec } from './stored/is-stored-spec.ts';
 
 export { serializeSpec };
 
@@ -12,6 +15,41 @@ export function deserializeSpec(text: string, source = 'stored spec'): ClusterSp
   const problems = createProblems(() => undefined);
   const stored = parseJson(text, problems, source);
   return servingAsStored(validate(declaredForm(stored, problems), problems, source), stored);
+}
+
+/** Reads a spec that was accepted once, also if `swarm.yaml` has stricter rules now. @throws SpecError */
+export function readStoredSpec(text: string, source = 'stored spec'): ClusterSpec {
+  const ignored = createProblems(() => undefined);
+  const stored = parseJson(text, ignored, source);
+  // The full reader adds the fields that the oldest specs lack, or says what is wrong.
+  return isStoredSpec(stored) ? withSoftware(withLeastSizes(stored), ignored) : deserializeSpec(text, source);
+}
+
+/** A command may have stored the size that the controller had chosen within a range. */
+function withLeastSizes(spec: ClusterSpec): ClusterSpec {
+  const groups = Object.entries(spec.groups).map(([name, group]) => {
+    const range = rangeOf(group);
+    return [name, range === undefined ? group : { ...group, allocation: { kind: 'size', size: range.min, range } }];
+  });
+  return { ...spec, groups: Object.fromEntries(groups) };
+}
+
+/** Checks a spec that was made from a stored one. The problems of that one may stay. @throws SpecError */
+export function checkChange(before: ClusterSpec, after: ClusterSpec, source: string): void {
+  const problems = problemsOf(after);
+  const old = new Set(problems.length === 0 ? [] : problemsOf(before).map((one) => JSON.stringify(one)));
+  const added = problems.filter((one) => !old.has(JSON.stringify(one)));
+  if (added.length > 0) throw new SpecError(added, source);
+}
+
+function problemsOf(spec: ClusterSpec): SpecError['problems'] {
+  try {
+    deserializeSpec(serializeSpec(spec));
+    return [];
+  } catch (error) {
+    if (error instanceof SpecError) return error.problems;
+    throw error;
+  }
 }
 
 /** A spec as two texts. A version that knows no roles can read the first one. */
@@ -33,15 +71,18 @@ export function splitSpec({ roles, buckets, ...rest }: ClusterSpec): SplitSpec {
 
 /** Reads what `splitSpec` wrote. @throws SpecError */
 export function joinSpec({ spec, access }: SplitSpec, source: string): ClusterSpec {
-  if (access === undefined) return deserializeSpec(spec, source);
+  if (access === undefined) return readStoredSpec(spec, source);
   const problems = createProblems(() => undefined);
   const [own, { serving, ...declared } = {}] = [spec, access].map((text) =>
     fieldsOf(parseJson(text, problems, source)),
   );
   const groups = Object.entries(fieldsOf(own?.['groups'])).map(([name, group]) => {
-    return [name, { ...fieldsOf(group), servesRoles: Array.isArray(serving) && serving.includes(name) }];
+    return [
+      name,
+      { ...fieldsOf(group), ...(Array.isArray(serving) && serving.includes(name) && { servesRoles: true }) },
+    ];
   });
-  return deserializeSpec(JSON.stringify({ ...own, ...declared, groups: Object.fromEntries(groups) }), source);
+  return readStoredSpec(JSON.stringify({ ...own, ...declared, groups: Object.fromEntries(groups) }), source);
 }
 
 const fieldsOf = (value: unknown): Record<string, unknown> => (isObject(value) ? value : {});

@@ -1,7 +1,7 @@
 import { logicalIdsOf } from '../../spec/flavors/render-flavors.ts';
 import { mostMachines } from '../../spec/groups/groups.ts';
 import type { ClusterSpec, Deployment } from '../../spec/spec.ts';
-import { type BootOptions, renderBoot } from './boot.ts';
+import { type BootOptions, BootScriptError, renderBoot } from './boot.ts';
 
 /** A spec, and what is known of its deployment. */
 export interface Bootable {
@@ -13,7 +13,7 @@ export interface Bootable {
 export type BootVolume = Pick<BootOptions, 'volumeId' | 'volumeHistory' | 'reserved'>;
 
 /** For a volume that doesn't exist yet. It compresses better than any real id, so a script that fits is never refused. */
-const UNKNOWN_VOLUME = 'vol-0';
+const NEW_VOLUME = { volumeId: 'vol-0' };
 
 /**
  * Renders the scripts of the machines that would replace those of a group.
@@ -30,13 +30,14 @@ export function bootProblem(
     for (const logicalId of logicalIdsOf(spec, group)) {
       if (logicalId === undefined) renderBoot({ committed, group });
       else {
-        const volumeId = deployment.volumes?.[logicalId] ?? UNKNOWN_VOLUME;
-        renderBoot({ committed, group, logicalId, volumeId, volumeHistory: 'used', ...volumeOf?.(logicalId) });
+        const volumeId = deployment.volumes?.[logicalId];
+        const volume: BootVolume = volumeId === undefined ? NEW_VOLUME : { volumeId, volumeHistory: 'used' };
+        renderBoot({ committed, group, logicalId, ...volume, ...volumeOf?.(logicalId) });
       }
     }
     return undefined;
   } catch (error) {
-    // Whatever it is, the launch would fail with it too.
+    // Any error would make the launch fail too.
     return error instanceof Error ? error.message : String(error);
   }
 }
@@ -54,4 +55,10 @@ export function newBootProblems(after: Bootable, before?: Bootable): readonly st
     const isOld = before && launchingGroups(before.spec).includes(group) && bootProblem(before, group) === problem;
     return isOld ? [] : [problem];
   });
+}
+
+/** Checks a spec that has no deployment yet, with the shortest names that it could get. @throws BootScriptError */
+export function checkBootScripts(spec: ClusterSpec): void {
+  const problems = newBootProblems({ spec, deployment: { logGroup: '-' } });
+  if (problems.length > 0) throw new BootScriptError(problems.join('\n'));
 }

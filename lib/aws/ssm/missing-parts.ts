@@ -1,8 +1,9 @@
 import { DescribeLaunchTemplatesCommand, type EC2Client } from '@aws-sdk/client-ec2';
-import { paginateListDocuments, type SSMClient } from '@aws-sdk/client-ssm';
+import type { SSMClient } from '@aws-sdk/client-ssm';
 import { CONTROLLER_DOCUMENTS } from '../../base/names.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 import { isNotFound } from '../errors.ts';
+import { deployedDocuments } from './documents/deployed-documents.ts';
 import { AGES, clusterDocument, formerDocument } from './documents/documents.ts';
 
 /**
@@ -18,11 +19,7 @@ export async function missingParts(
   const templates = Object.entries(deployment.launchTemplates).map(async ([group, { id }]) =>
     (await hasTemplate(id, ec2)) ? [] : [`the launch template ${id} of ${group}`],
   );
-  const own = new Set<string | undefined>();
-  const Filters = [{ Key: 'Owner', Values: ['Self'] }];
-  for await (const { DocumentIdentifiers = [] } of paginateListDocuments({ client: ssm }, { Filters })) {
-    for (const { Name } of DocumentIdentifiers) own.add(Name);
-  }
+  const own = await deployedDocuments(ssm);
   const documents = CONTROLLER_DOCUMENTS.flatMap((key) => {
     const { name } = clusterDocument(cluster, key);
     const hasFormer = () => AGES.some((age) => own.has(formerDocument(cluster, key, age).name));

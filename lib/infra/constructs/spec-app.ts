@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { App, type IPolicyValidationPlugin, Validations } from 'aws-cdk-lib';
 import { z } from 'zod';
+import { BootScriptError } from '../../aws/boot/boot.ts';
+import { checkBootScripts } from '../../aws/boot/boot-problems.ts';
 import { packageRoot } from '../../base/package-root.ts';
 import { formatSpecError, SpecError } from '../../spec/error.ts';
 import { readSpec } from '../../spec/flavors/read-spec.ts';
@@ -66,10 +68,15 @@ function featureFlags(): Record<string, unknown> {
 /** Reads the spec. If that fails, prints why to standard error and returns `undefined`. */
 async function readDeclared(path: string): Promise<ClusterSpec | undefined> {
   try {
-    return await readSpec(path);
+    const spec = await readSpec(path);
+    // The construct would throw the same with a stack trace.
+    checkBootScripts(spec);
+    return spec;
   } catch (error) {
     if (error instanceof SpecError) {
       console.error(formatSpecError(error, { color: process.stderr.isTTY }));
+    } else if (error instanceof BootScriptError) {
+      console.error(`Can't use ${path}: ${error.message}`);
     } else if (error instanceof Error && 'code' in error) {
       console.error(`Can't read the spec: ${error.message}`);
       console.error('Create this file, or name another one: npx cdk synth -c spec=<path>');

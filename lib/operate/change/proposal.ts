@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { newBootProblems } from '../../aws/boot/boot-problems.ts';
 import { DeploymentError } from '../../aws/deployment-error.ts';
 import { refuseMissingTypes } from '../../aws/ec2/instance-types.ts';
 import { confirmImages, keptPins } from '../../aws/ec2/pin-images.ts';
@@ -6,12 +7,14 @@ import { isUnauthorized } from '../../aws/errors.ts';
 import { storable } from '../../aws/store/items.ts';
 import { SpecConflictError } from '../../aws/store/store.ts';
 import { wakeReconciler } from '../../aws/wake.ts';
+import { unbuildableGroups } from '../../controller/act/machines/unbuildable.ts';
 import type { ClusterSpec, CommittedSpec } from '../../spec/spec.ts';
 import { OperateError } from '../errors.ts';
 import { logDecision, type Operator } from '../operator.ts';
-import type { ChangePreview } from '../preview/change-preview.ts';
+import type { ChangePreview, Refusal } from '../preview/change-preview.ts';
 import { previewChange } from '../preview/preview.ts';
 import { readSituation, type Situation } from '../situation.ts';
+import { formatRefusals } from './controller-format.ts';
 
 /** A change of the spec with its preview, not committed yet. */
 export interface Proposal {
@@ -54,11 +57,12 @@ export async function proposeSpec(
  * @throws ImageError; DeploymentError `UnusableInstanceType`, `UnknownInstanceType`
  */
 export async function proposeLaunchable(
-  { aws, clock }: Operator,
+  operator: Operator,
   situation: Situation,
   wanted: Pick<CommittedSpec, 'spec' | 'images'>,
 ): Promise<Proposal> {
   const { committed } = situation.cluster;
+  const { aws, clock } = operator;
   const { spec } = wanted;
   const images = await confirmImages(wanted, committed, aws, clock.now());
   let unchecked: string | undefined;
@@ -69,26 +73,41 @@ export async function proposeLaunchable(
     if (!(error instanceof DeploymentError) || !isUnauthorized(error.cause)) throw error;
     unchecked = error.message;
   }
-  return { ...propose(situation, { spec, images }), unchecked };
+  return { ...(await propose(operator, situation, { spec, images })), unchecked };
 }
 
-export function propose(situation: Situation, wanted: Pick<CommittedSpec, 'spec' | 'images'>): Proposal {
+/** Every command that commits a spec gets its proposal here. */
+export async function propose(
+  operator: Operator,
+  situation: Situation,
+  wanted: Pick<CommittedSpec, 'spec' | 'images'>,
+): Promise<Proposal> {
   const { committed: before, observation, records, lastGoodGroups: former, now } = situation.cluster;
   const after = { ...wanted, deployment: before.deployment };
   const { spec, images, deployment } = before;
   const changed = !isDeepStrictEqual(storable(after), storable({ spec, images, deployment }));
   const next: CommittedSpec = { ...before, ...after, version: changed ? before.version + 1 : before.version };
-  const preview = previewChange({ before, after: next, observation, records, former, now });
+  const refused = [...(await formatRefusals(operator, situation, after.spec)), ...bootRefusals(before, next)];
+  // A change may fix a group. One that it adds lacks its launch template only until the deployment.
+  const unbuildable = new Map([...unbuildableGroups(next, records)].filter(([name]) => name in spec.groups));
+  const preview = previewChange({ before, after: next, observation, records, former, unbuildable, refused, now });
   const summary = preview.changes
     .map(({ path, from, to }) => `${path.replace(/^groups\./, '')} ${from} → ${to}`)
     .join(', ');
   return { situation, before, after, changed, preview, summary };
 }
 
+function bootRefusals(before: CommittedSpec, after: CommittedSpec): readonly Refusal[] {
+  const remedy = 'See `everswarm docs flavors` for how much fits.';
+  return newBootProblems(after, before).map((problem) => {
+    return { code: 'boot-script', what: 'the launch of new machines', why: problem.replace(/\.$/, ''), remedy };
+  });
+}
+
 /**
  * Throws if a commit can't bring about the change. A preview's other refusals stop only a part of the work, so they don't
  * stop the commit.
- * @throws OperateError `Fixed`, `HomeInUse`, `NeedsDeploy`, `Removing`
+ * @throws OperateError `Fixed`, `HomeInUse`, `InvalidBootScript`, `NeedsDeploy`, `Removing`
  */
 export function assertCommittable({ preview }: Pick<Proposal, 'preview'>): void {
   const fixed = preview.refused.find(({ code }) => code === 'fixed');
@@ -97,6 +116,10 @@ export function assertCommittable({ preview }: Pick<Proposal, 'preview'>): void 
   }
   const home = preview.refused.find(({ code }) => code === 'home');
   if (home !== undefined) throw new OperateError('HomeInUse', `${home.what}, but ${home.why}`, home.remedy);
+  const boot = preview.refused.find(({ code }) => code === 'boot-script');
+  if (boot !== undefined) throw new OperateError('InvalidBootScript', boot.why, boot.remedy);
+  const old = preview.refused.find(({ code }) => code === 'old-controller');
+  if (old !== undefined) throw new OperateError('NeedsDeploy', `the spec has ${old.what}, but ${old.why}`, old.remedy);
   const deploy = preview.refused.filter(({ code }) => code === 'needs-deploy');
   const [first] = deploy;
   if (first !== undefined) {
@@ -114,7 +137,7 @@ export function assertCommittable({ preview }: Pick<Proposal, 'preview'>): void 
 
 /**
  * Commits a proposal and wakes the controller. It commits only if no other version was committed meanwhile.
- * @throws OperateError `Fixed`, `HomeInUse`, `NeedsDeploy`, `Removing`, `SpecChanged`
+ * @throws OperateError `Fixed`, `HomeInUse`, `InvalidBootScript`, `NeedsDeploy`, `Removing`, `SpecChanged`
  */
 export async function commitProposal(operator: Operator, proposal: Proposal): Promise<CommittedSpec> {
   const { store, clock, by, cluster } = operator;

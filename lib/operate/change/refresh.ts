@@ -47,7 +47,7 @@ export async function proposeRefresh(
   });
   const images = { ...committed.images, ...Object.fromEntries(await Promise.all(pins)) };
   return {
-    ...propose(situation, { spec: committed.spec, images }),
+    ...(await propose(operator, situation, { spec: committed.spec, images })),
     images: await changesOf(operator, chosen, committed.images, images),
     leftOut: name === undefined ? fromParameter.filter((group) => !chosen.includes(group)).map((one) => one.name) : [],
   };

@@ -4,6 +4,7 @@ import type { RolloutPause, RolloutRecord } from '../../cluster/records.ts';
 import { rolloutPausedNotice } from '../../cluster/swarm-events.ts';
 import { withConfiguration } from '../../controller/act/earlier-configuration.ts';
 import { machineCount } from '../../spec/groups/groups.ts';
+import { checkChange } from '../../spec/json.ts';
 import { OperateError } from '../errors.ts';
 import { logDecision, type Operator } from '../operator.ts';
 import { loadMemory, readSituation } from '../situation.ts';
@@ -125,6 +126,7 @@ export async function proposeUndo(
   }
   const { spec, image } = groupNamed(lastGood, group);
   const wanted = withConfiguration(situation.cluster.committed, group, newest.spec, { spec, image });
+  checkChange(committed.spec, wanted.spec, `the spec with group "${group}" of version ${lastGood.version}`);
   const images = pinAgain(wanted.images, committed.images, operator.clock.now());
   return proposeLaunchable(operator, situation, { spec: wanted.spec, images });
 }

@@ -1,5 +1,5 @@
 import { rangeOf } from '../../spec/groups/groups.ts';
-import { deserializeSpec, serializeSpec } from '../../spec/json.ts';
+import { checkChange } from '../../spec/json.ts';
 import { OperateError } from '../errors.ts';
 import type { Operator } from '../operator.ts';
 import { readSituation } from '../situation.ts';
@@ -34,7 +34,7 @@ export async function proposeScale(
     }
     groups[name] = { ...spec, allocation: { kind: 'size', size } };
   }
-  const scaled = { ...committed.spec, groups };
-  const spec = deserializeSpec(serializeSpec(scaled), 'the scaled cluster');
+  const spec = { ...committed.spec, groups };
+  checkChange(committed.spec, spec, 'the scaled cluster');
   return proposeLaunchable(operator, situation, { spec, images: committed.images });
 }

@@ -103,7 +103,10 @@ export interface NextAction {
 }
 
 export interface Refusal {
-  /** A stable name: `needs-deploy`, `fixed`, `home`, `paused`, `no-majority`, `recovering`, `removing`, `endless`. */
+  /**
+   * A stable name: `needs-deploy`, `fixed`, `home`, `boot-script`, `old-controller`, `paused`, `no-majority`,
+   * `recovering`, `removing`, `endless`.
+   */
   readonly code: string;
   readonly what: string;
   readonly why: string;

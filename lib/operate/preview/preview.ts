@@ -1,5 +1,5 @@
 import { Cluster } from '../../cluster/cluster.ts';
-import type { LastGoodGroup } from '../../cluster/input.ts';
+import type { LastGoodGroup, PlanInput } from '../../cluster/input.ts';
 import type { Records } from '../../cluster/records.ts';
 import type { Observation } from '../../cluster/seen/observation.ts';
 import { plan } from '../../controller/plan/plan.ts';
@@ -21,6 +21,9 @@ export interface PreviewInput {
   readonly observation: Observation;
   readonly records: Records;
   readonly former?: ReadonlyMap<string, LastGoodGroup>;
+  readonly unbuildable?: PlanInput['unbuildable'];
+  /** What the caller has found against `after`. @default nothing */
+  readonly refused?: ChangePreview['refused'];
   /** Milliseconds since the epoch. */
   readonly now: number;
 }
@@ -29,11 +32,17 @@ export interface PreviewInput {
  * Previews a change of the spec. The planner runs on a model of the cluster until nothing is left to do under `after`.
  * If the change needs `cdk deploy`, the steps are those after the deployment, and `next` is empty.
  */
-export function previewChange({ before, after, former = new Map(), ...world }: PreviewInput): ChangePreview {
+export function previewChange({
+  before,
+  after,
+  former = new Map(),
+  refused = [],
+  ...world
+}: PreviewInput): ChangePreview {
   const cluster = new Cluster({ committed: after, lastGoodGroups: former, ...world });
   const changes = changesOf(before, after);
   const blocked = blockingRefusals(cluster);
-  const impossible = [...changeRefusals(changes), ...homeRefusals(before, cluster)];
+  const impossible = [...refused, ...changeRefusals(changes), ...homeRefusals(before, cluster)];
   const { actions, held, waiting } = impossible.length > 0 ? NOTHING : plan(cluster);
   const future = blocked.length > 0 ? undefined : forecast(modelOf(cluster, before));
   const steps = future === undefined ? [] : stepsOf(cluster, future, changes);

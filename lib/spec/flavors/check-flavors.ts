@@ -36,7 +36,7 @@ export function withSoftware(
 
 function hashOf(spec: ClusterSpec, name: string, loaded: readonly LoadedFlavor[], problems: Problems): string {
   const path = ['groups', name, 'flavor'];
-  const { allocation } = spec.groups[name] as GroupSpec;
+  const { allocation, softwareHash } = spec.groups[name] as GroupSpec;
   try {
     const all = renderAllFlavors(spec, name);
     for (const software of all) check(software, path, { loaded, problems });
@@ -45,7 +45,7 @@ function hashOf(spec: ClusterSpec, name: string, loaded: readonly LoadedFlavor[]
   } catch (error) {
     if (!(error instanceof FlavorTemplateError)) throw error;
     problems.add(path, undefined, `can't be filled in: ${error.message}`, 'the names that `everswarm metadata` prints');
-    return '';
+    return softwareHash;
   }
 }
 

@@ -2,11 +2,12 @@ import type { _InstanceType, Image, Snapshot } from '@aws-sdk/client-ec2';
 import { createVirtualClock } from '../../../lab/sim/clock.ts';
 import { clusterDocument } from '../../../lib/aws/ssm/documents/documents.ts';
 import type { Lease, Store } from '../../../lib/aws/store/store.ts';
-import { CONTROLLER_DOCUMENTS } from '../../../lib/base/names.ts';
+import { DOCUMENTS } from '../../../lib/base/names.ts';
 import type { BalancerSeen } from '../../../lib/cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../../lib/cluster/seen/observation.ts';
 import type { Operator } from '../../../lib/operate/operator.ts';
 import type { CommittedSpec, GroupSpec } from '../../../lib/spec/spec.ts';
+import { SPEC_FORMAT } from '../../../lib/spec/stored/formats.ts';
 import { planInput, type TestCluster, wholeCluster } from '../../support/cluster.ts';
 import { awsError, fakeEc2, fakeLambda, fakeSsm } from '../../support/fake-aws.ts';
 import { createMemoryStore } from '../../support/memory-store.ts';
@@ -81,7 +82,7 @@ export async function createOperateWorld(cluster: TestCluster = wholeCluster()) 
       ssm: fakeSsm((command, input) => {
         recordCall(command);
         if (command === 'ListDocumentsCommand') {
-          const names = CONTROLLER_DOCUMENTS.map((key) => clusterDocument('demo', key).name);
+          const names = DOCUMENTS.map((key) => clusterDocument('demo', key).name);
           const left = names.filter((name) => !deleted.has(name));
           return { $metadata: {}, DocumentIdentifiers: left.map((Name) => ({ Name })) };
         }
@@ -95,6 +96,7 @@ export async function createOperateWorld(cluster: TestCluster = wholeCluster()) 
       }),
     },
     reconcileFunction: 'reconcile',
+    specFormat: SPEC_FORMAT,
     async run({ document, instanceIds }) {
       if (document !== 'services') return new Map();
       const stdout = (id: string) => packedReport('services', id, services);

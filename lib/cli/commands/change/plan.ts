@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type Proposal, propose, proposeSpec } from '../../../operate/change/proposal.ts';
+import type { Operator } from '../../../operate/operator.ts';
 import { readSituation } from '../../../operate/situation.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -13,11 +14,13 @@ import { ASK_OPTION } from '../inspect/status.ts';
 import { FILE_OPTION, readDeclared } from './read-spec-file.ts';
 
 const OPTIONS = z.object({ ask: z.boolean(), file: z.string().optional() });
+const FAILING = ['home', 'boot-script', 'old-controller'];
 
 export const plan: CommandDefinition = {
   detail: [
     'Without a file, it shows what is left to do. With a file, it shows every step that the new spec would cause.',
     'It changes nothing. It exits with 1 if the change needs `npx cdk deploy`, or takes away the home of a volume.',
+    'It also does if a boot script is too long.',
   ],
   options: [{ ...FILE_OPTION, what: 'the spec file to plan with, e.g. swarm.yaml' }, ASK_OPTION],
   examples: [
@@ -29,9 +32,7 @@ export const plan: CommandDefinition = {
     const declared = file === undefined ? undefined : await readDeclared(context, file);
     const { operator, region } = await context.connect();
     const proposal =
-      declared === undefined
-        ? await whatIsLeft(() => readSituation(operator, { ask }))
-        : await proposeSpec(operator, declared, { ask });
+      declared === undefined ? await whatIsLeft(operator, ask) : await proposeSpec(operator, declared, { ask });
     const { before, preview, changed } = proposal;
     const { paint, terminal } = context;
     print(context, {
@@ -55,12 +56,14 @@ export const plan: CommandDefinition = {
         ];
       },
     });
-    return needsDeployment(preview) || preview.refused.some(({ code }) => code === 'home') ? EXIT.failed : EXIT.done;
+    return needsDeployment(preview) || preview.refused.some(({ code }) => FAILING.includes(code))
+      ? EXIT.failed
+      : EXIT.done;
   },
 };
 
-async function whatIsLeft(read: () => ReturnType<typeof readSituation>): Promise<Proposal> {
-  const situation = await read();
+async function whatIsLeft(operator: Operator, ask: boolean): Promise<Proposal> {
+  const situation = await readSituation(operator, { ask });
   const { spec, images } = situation.cluster.committed;
-  return propose(situation, { spec, images });
+  return propose(operator, situation, { spec, images });
 }

@@ -1,6 +1,6 @@
 import { ownEntry } from '../../../cluster/groups/groups.ts';
 import { SpecError } from '../../../spec/error.ts';
-import { deserializeSpec, serializeSpec } from '../../../spec/json.ts';
+import { checkChange } from '../../../spec/json.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, failed } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
@@ -25,8 +25,7 @@ export async function rollBack(action: ActionOf<'rollBack'>, context: ActContext
   }
   const merged = withConfiguration(committed, group, newest, { spec, image });
   try {
-    // An invalid spec would make the table unreadable.
-    deserializeSpec(serializeSpec(merged.spec), `version ${committed.version} with group "${group}" of ${toVersion}`);
+    checkChange(committed.spec, merged.spec, `version ${committed.version} with group "${group}" of ${toVersion}`);
   } catch (error) {
     if (!(error instanceof SpecError)) throw error;
     return failed(error.code, error.message, 'backoff');

@@ -2,6 +2,7 @@ import { Stack } from 'aws-cdk-lib';
 import { StringParameter } from 'aws-cdk-lib/aws-ssm';
 import { Construct } from 'constructs';
 import { clusterParameterName, repositoryName, repositoryParameterName } from '../../../base/names.ts';
+import { SPEC_FORMAT } from '../../../spec/stored/formats.ts';
 import { ownRegistry } from '../machines/image-repository.ts';
 
 export interface ClusterParameterProps {
@@ -22,7 +23,7 @@ export class ClusterParameter extends Construct {
     new StringParameter(this, 'Parameter', {
       parameterName: clusterParameterName(cluster),
       description: `The everswarm command line finds the Swarm "${cluster}" through this parameter`,
-      stringValue: Stack.of(this).toJsonString({ table, reconcileFunction }),
+      stringValue: Stack.of(this).toJsonString({ table, reconcileFunction, specFormat: SPEC_FORMAT }),
     });
     new StringParameter(this, 'Repository', {
       parameterName: repositoryParameterName(cluster),

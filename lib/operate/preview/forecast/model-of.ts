@@ -38,6 +38,7 @@ export function modelOf(cluster: Cluster, before: CommittedSpec = cluster.commit
         retry: undefined,
       }),
       former: new Map(former),
+      unbuildable: cluster.unbuildable,
       now,
     },
     nodes: [],

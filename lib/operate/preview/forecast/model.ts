@@ -29,6 +29,7 @@ export interface OpenCluster {
   probes: Map<string, ProbeOutcome> | undefined;
   records: OpenRecords;
   former: Map<string, LastGoodGroup>;
+  unbuildable?: PlanInput['unbuildable'];
   lastWaits?: PlanInput['lastWaits'];
   lastLoads?: PlanInput['lastLoads'];
   now: number;
@@ -52,6 +53,7 @@ export function planInput(cluster: OpenCluster): PlanInput {
     },
     records,
     lastGoodGroups: former,
+    unbuildable: cluster.unbuildable,
     lastWaits,
     lastLoads,
     now,

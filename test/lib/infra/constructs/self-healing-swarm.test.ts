@@ -10,6 +10,8 @@ import { clusterDocument } from '../../../../lib/aws/ssm/documents/documents.ts'
 import { terminalDocument } from '../../../../lib/aws/ssm/documents/terminal-document.ts';
 import { SelfHealingSwarm } from '../../../../lib/infra/constructs/self-healing-swarm.ts';
 import type { SelfHealingSwarmProps } from '../../../../lib/infra/constructs/self-healing-swarm-props.ts';
+import { withGroup } from '../../../sim/changes.ts';
+import { TOO_LONG } from '../../../support/long-boot.ts';
 import { covers, render, statementsOf } from './policy.ts';
 import { declared, testApp } from './synth.ts';
 
@@ -111,12 +113,17 @@ test('parameters contain the table, the reconciler and the repository for the co
   const value = render(parameter?.['Properties'].Value);
   assert.match(
     value,
-    /^\{"table":"\$\{SwarmStoreTable\w+\}","reconcileFunction":"\$\{SwarmControllerReconcileFunction\w+\}"\}$/,
+    /^\{"table":"\$\{SwarmStoreTable\w+\}","reconcileFunction":"\$\{SwarmControllerReconcileFunction\w+\}","specFormat":4\}$/,
   );
   const [repository] = Object.values(
     template.findResources('AWS::SSM::Parameter', { Properties: { Name: '/everswarm-repositories/demo' } }),
   );
   assert.match(render(repository?.['Properties'].Value), /^\S+\.dkr\.ecr\.\S+\/everswarm\/demo$/);
+});
+
+test('the synthesis refuses a boot script that EC2 would refuse', () => {
+  const spec = withGroup(declared(), 'managers', TOO_LONG);
+  assert.throws(() => new SelfHealingSwarm(newStack(), 'Swarm', { spec }), /"managers" has \d+ bytes/);
 });
 
 test('connections open a port on every machine', () => {

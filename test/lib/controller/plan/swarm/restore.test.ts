@@ -67,6 +67,12 @@ describe('a restore', () => {
     assert.deepEqual(kinds(planned(restoring(REQUEST, 'available')).actions), ['beginRecovery']);
   });
 
+  it("does not begin if the managers' launch requests can't be built", () => {
+    const unbuildable = new Map([['managers', 'it is too long']]);
+    const { actions, held } = planned({ ...restoring(REQUEST, 'available'), unbuildable });
+    assert.deepEqual([actions, held.map(({ rule }) => rule)], [[], ['refused']]);
+  });
+
   it('terminates all managers, also those that work, and waits until they are gone', () => {
     const cluster = restoring(BEGUN, 'available');
     assert.deepEqual(ofKind(planned(cluster).actions, 'terminate')[0]?.instanceIds, [M1, M2, M3]);

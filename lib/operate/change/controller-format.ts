@@ -1,0 +1,62 @@
+import { isUnauthorized } from '../../aws/errors.ts';
+import { deployedDocuments } from '../../aws/ssm/documents/deployed-documents.ts';
+import { clusterDocument } from '../../aws/ssm/documents/documents.ts';
+import type { DocumentKey } from '../../base/names.ts';
+import { shortList } from '../../base/text/few.ts';
+import type { ClusterSpec } from '../../spec/spec.ts';
+import { fieldsBeyond, SPEC_FORMAT } from '../../spec/stored/formats.ts';
+import type { Operator } from '../operator.ts';
+import type { Refusal } from '../preview/change-preview.ts';
+import type { Situation } from '../situation.ts';
+
+/** Refuses a spec that would stop the deployed controller. @throws AWS's errors */
+export async function formatRefusals(
+  operator: Operator,
+  situation: Situation,
+  spec: ClusterSpec,
+): Promise<readonly Refusal[]> {
+  if (formatOf(spec) === 1) return [];
+  const known = operator.specFormat ?? (await unpublishedFormat(operator));
+  const fields = fieldsBeyond(known ?? provenFormat(situation), spec);
+  if (fields.length === 0) return [];
+  const why =
+    known === undefined
+      ? "the cluster's controller is older than this command, and nothing shows that it can read that"
+      : "the cluster's controller is too old to read that, and would stop all repairs";
+  const remedy = 'First update the cluster with `npx cdk deploy` and its present spec. Then make this change.';
+  return [{ code: 'old-controller', what: shortList(fields), why, remedy }];
+}
+
+/** The oldest format that has all fields of the spec. */
+function formatOf(spec: ClusterSpec): number {
+  let format = 1;
+  while (format < SPEC_FORMAT && fieldsBeyond(format, spec).length > 0) format += 1;
+  return format;
+}
+
+/** A controller that has made a pass with the spec in force can read that spec's format. */
+function provenFormat({ status, cluster: { input } }: Situation): number {
+  return status?.specVersion === input.committed.version ? formatOf(input.committed.spec) : 1;
+}
+
+async function unpublishedFormat({ aws, cluster }: Operator): Promise<number | undefined> {
+  try {
+    return formatByDocuments(cluster, await deployedDocuments(aws.ssm));
+  } catch (error) {
+    // The first version's `grantOperate` lacks this permission.
+    if (isUnauthorized(error)) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Four versions don't publish their format. Their documents tell them apart, and come and go with the controller.
+ * @returns `undefined` if the documents are not those of one version, as during an update
+ */
+export function formatByDocuments(cluster: string, names: ReadonlySet<string>): number | undefined {
+  const count = (key: DocumentKey) =>
+    [...names].filter((name) => name.replace(/-[0-9a-f]+$/, '') === `everswarm-${cluster}-${key}`).length;
+  if (count('probe') !== 1 || count('engine-settings') !== 1) return undefined;
+  if (count('disks') === 0) return count('loads') === 0 ? 1 : 2;
+  return names.has(clusterDocument(cluster, 'engine-settings').name) ? 4 : 3;
+}
