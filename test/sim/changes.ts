@@ -24,7 +24,7 @@ export const CHANGES = {
   },
   'update-policy-changed': async (world: World, dice: Dice) => {
     const surge = Math.floor(dice.random() * 3);
-    const unavailable = Math.floor(dice.random() * 2);
+    const unavailable = Math.max(Math.floor(dice.random() * 2), surge === 0 ? 1 : 0);
     const onFailure = dice.chance(0.5) ? 'rollback' : 'pause';
     await world.commit((spec) => {
       const { workers } = spec.groups;

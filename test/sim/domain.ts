@@ -6,7 +6,7 @@ import type { IngressDeployment, IngressSpec } from '../../lib/spec/spec.ts';
 import { clientsOver, directCarrier } from './clients.ts';
 import type { World } from './world.ts';
 
-const DOMAIN: IngressSpec = { domain: 'example.com', certificate: 'arn:aws:acm:eu-west-1:1:certificate/1' };
+const DOMAIN: IngressSpec = { domain: 'example.com', certificate: 'arn:aws:acm:eu-west-1:111122223333:certificate/1' };
 const SECURE_HOSTS = ['example.com', '*.example.com'];
 /** The construct gives this to its redirect, so that the controller's rules come before it. */
 const LAST_PRIORITY = 50_000;

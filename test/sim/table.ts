@@ -4,11 +4,13 @@ import { withChosenSizes } from '../../lib/cluster/groups/chosen-sizes.ts';
 import type { GroupSize } from '../../lib/cluster/records.ts';
 import type { ClusterSpec } from '../../lib/spec/spec.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
+import { MemoryTable } from '../support/memory-table/table.ts';
 import { withPut } from '../support/store-calls.ts';
 import type { Invocation } from './invocation.ts';
 import type { Declared } from './truth.ts';
 
 export interface Table {
+  readonly items: MemoryTable;
   readonly store: Store;
   /** The spec in force, with the sizes that the controller has chosen. */
   declared(): Declared;
@@ -23,7 +25,9 @@ export interface Table {
  */
 export function createTable(clock: VirtualClock, spec: ClusterSpec, changed: () => void): Table {
   const current = { skew: 0 };
+  const items = new MemoryTable();
   const memory = createMemoryStore({
+    table: items,
     clock: { ...clock, now: () => clock.now() + current.skew },
     cluster: spec.cluster,
   });
@@ -38,6 +42,7 @@ export function createTable(clock: VirtualClock, spec: ClusterSpec, changed: () 
     changed();
   });
   return {
+    items,
     declared() {
       declared ??= withChosenSizes({ committed, records: { sizes } }).committed;
       return declared;
@@ -46,7 +51,8 @@ export function createTable(clock: VirtualClock, spec: ClusterSpec, changed: () 
       ...watched,
       async commit(based, next) {
         const made = await memory.commit(based, next);
-        committed = made;
+        // The reader derives the hashes of flavors.
+        committed = (await memory.version(made.version)) ?? made;
         declared = undefined;
         changed();
         return made;

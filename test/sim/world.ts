@@ -3,6 +3,7 @@ import type { Region } from '../../lab/region/region.ts';
 import { afterMicrotasks, createVirtualClock, type VirtualClock } from '../../lab/sim/clock.ts';
 import type { Store } from '../../lib/aws/store/store.ts';
 import type { ClusterSpec, IngressDeployment } from '../../lib/spec/spec.ts';
+import type { MemoryTable } from '../support/memory-table/table.ts';
 import { AddressRules } from './address-rules.ts';
 import type { Adversary } from './adversary/adversary.ts';
 import { AwsLayer } from './aws-layer.ts';
@@ -62,6 +63,8 @@ export interface World {
   readonly adversary: Adversary;
   /** The table without faults. */
   readonly store: Store;
+  /** Its raw items. */
+  readonly table: MemoryTable;
   readonly lambda: LambdaModel;
   readonly weather: Weather;
   readonly truth: Truth;
@@ -270,6 +273,7 @@ export async function createWorld(options: WorldOptions): Promise<World> {
     fleet,
     adversary,
     store: table.store,
+    table: table.items,
     lambda,
     weather,
     truth,

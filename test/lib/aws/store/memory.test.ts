@@ -1,8 +1,10 @@
 import { createMemoryStore } from '../../../support/memory-store.ts';
+import { MemoryTable } from '../../../support/memory-table/table.ts';
 import { checker, type MakeStore, storeContract } from './contract.ts';
 import { decisionContract } from './decisions.ts';
 import { leaseContract } from './lease-contract.ts';
 import { storeRaces } from './races.ts';
+import { tableContract } from './table-contract.ts';
 import { thousandMachines } from './thousand.ts';
 
 const makeStore: MakeStore = async (clock) => createMemoryStore({ clock });
@@ -13,3 +15,6 @@ decisionContract(check);
 leaseContract(check);
 thousandMachines('memory', makeStore);
 storeRaces('memory', makeStore, 400);
+
+const table = new MemoryTable();
+tableContract('memory', 'memory', () => table.client);

@@ -90,7 +90,7 @@ describe("everswarm doctor, about the load balancer's certificate", () => {
 });
 
 describe('everswarm doctor, about several domains', () => {
-  const certificate = 'arn:aws:acm:eu-west-1:1:certificate/1';
+  const certificate = 'arn:aws:acm:eu-west-1:111122223333:certificate/1';
   const others = [
     { domain: 'client.io', certificate, www: 'redirect' },
     { domain: 'unused.io', certificate },

@@ -15,6 +15,7 @@ import { leaseContract } from '../lease-contract.ts';
 import { storeRaces } from '../races.ts';
 import { RECORD_SAMPLES, writeSamples } from '../record-samples.ts';
 import { launchRecord, nextSpec } from '../records.ts';
+import { tableContract } from '../table-contract.ts';
 import { thousandMachines } from '../thousand.ts';
 
 const TABLE = 'everswarm';
@@ -44,6 +45,7 @@ decisionContract(check);
 leaseContract(check);
 thousandMachines('DynamoDB', makeStore);
 storeRaces('DynamoDB', makeStore, 25);
+tableContract('DynamoDB', TABLE, () => local.client);
 
 async function itemsIn(pk: string, prefix: string) {
   const KeyConditionExpression = 'pk = :pk AND begins_with(sk, :prefix)';

@@ -9,7 +9,10 @@ import { task } from '../../services-world.ts';
 
 const { dnsName } = INGRESS;
 const ZONE: IngressSpec = { domain: 'example.com', zone: 'Z0123456789ABC' };
-const CERTIFICATE: IngressSpec = { domain: 'example.com', certificate: 'arn:aws:acm:eu-west-1:1:certificate/1' };
+const CERTIFICATE: IngressSpec = {
+  domain: 'example.com',
+  certificate: 'arn:aws:acm:eu-west-1:111122223333:certificate/1',
+};
 /** Addresses of the load balancer. */
 const OWN = ['192.0.2.1', '192.0.2.2'];
 
