@@ -126,7 +126,10 @@ export function runInstancesInput(request: LaunchRequest): RunInstancesCommandIn
     TagSpecifications: [
       {
         ResourceType: 'instance',
-        Tags: Object.entries(request.tags).map(([Key, Value]) => ({ Key, Value })),
+        // The table keeps no order, and a repeated request must equal the first.
+        Tags: Object.entries(request.tags)
+          .sort()
+          .map(([Key, Value]) => ({ Key, Value })),
       },
     ],
   };
