@@ -17,7 +17,7 @@ export function instanceId(number: number): string {
 
 const BASE: Omit<GroupSpec, 'flavor' | 'allocation' | 'update'> = {
   instanceType: 't4g.small',
-  ami: { source: { kind: 'id', imageId: 'ami-1' }, docker: 'preinstalled' },
+  ami: { source: { kind: 'id', imageId: 'ami-00000001' }, docker: 'preinstalled' },
   volume: { sizeGiB: 20, type: 'gp3' },
   labels: {},
   engine: {},

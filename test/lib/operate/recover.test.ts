@@ -45,7 +45,7 @@ test('a recovery is refused while there is a quorum', async () => {
 
 test('a recovery is refused if the cluster has no Swarm', async () => {
   const cluster = wholeCluster();
-  changeGroup(cluster, 'managers', { flavor: 'vanilla' });
+  for (const group of ['managers', 'workers']) changeGroup(cluster, group, { flavor: 'vanilla' });
   const world = await createOperateWorld(cluster);
   await assert.rejects(proposeRecovery(world.operator), code('NoSwarm', /only for clusters with a Swarm/));
 });
@@ -92,7 +92,9 @@ test('the operator can choose a manager with an older log, but not a silent one'
 
 test('the recovery warns that undeclared managers lose their state too', async () => {
   const cluster = leaderless();
-  changeGroup(cluster, 'managers', { allocation: { kind: 'logicalIds', logicalIds: ['10.42.0.10', '10.42.1.10'] } });
+  changeGroup(cluster, 'managers', {
+    allocation: { kind: 'logicalIds', logicalIds: ['10.42.0.10', '10.42.1.10', '10.42.2.11'] },
+  });
   const named = /no longer declared lose their state too: 10\.42\.2\.10\./;
   const world = await createOperateWorld(cluster);
   assert.match((await proposeRecovery(world.operator)).warnings.join('\n'), named);

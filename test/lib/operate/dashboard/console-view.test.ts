@@ -234,7 +234,10 @@ describe('the buttons', () => {
 
 describe('the widget of a thousand workers', () => {
   function large() {
-    return wholeCluster({ managers: [...MANAGER_IPS, '10.42.0.11', '10.42.1.11'], workers: 1_000 });
+    const cluster = wholeCluster({ managers: [...MANAGER_IPS, '10.42.0.11', '10.42.1.11'], workers: 1_000 });
+    const { spec } = cluster.committed;
+    cluster.committed = { ...cluster.committed, spec: { ...spec, network: { ...spec.network, subnetMask: 23 } } };
+    return cluster;
   }
 
   test('shows healthy workers as small squares, and details only for unhealthy ones', async () => {

@@ -204,7 +204,7 @@ test('a new image replaces machines, but a new name for the same image does not'
   assert.deepEqual(counts(other), [2, 0, 0, 0]);
   assert.deepEqual(other.changes[0], {
     path: 'groups.workers.ami',
-    from: 'ami-1 (ami-1)',
+    from: 'ami-00000001 (ami-1)',
     to: '/image (ami-2)',
     effect: 'replace',
   });

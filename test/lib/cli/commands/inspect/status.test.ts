@@ -240,6 +240,9 @@ describe('everswarm status', () => {
   it('fits every terminal, for any state of the cluster', async () => {
     await fc.assert(
       fc.asyncProperty(changedCluster, fc.constantFrom(100, 80, 60, 48), async (cluster, columns) => {
+        // No table holds a spec with an even number of managers.
+        const managers = cluster.committed.spec.groups['managers']?.allocation;
+        fc.pre(managers?.kind !== 'logicalIds' || managers.logicalIds.length % 2 === 1);
         const it = await createCliWorld(cluster, { columns });
         const { out, notes, exit } = await it.run('status', '--all');
         assert.deepEqual(notes, []);

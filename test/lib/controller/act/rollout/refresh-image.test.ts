@@ -70,7 +70,7 @@ describe('refreshing an image', () => {
     const group = base.spec.groups['workers'];
     assert.ok(group !== undefined);
     const refreshedTo = configHash(group, image, 'workers');
-    assert.deepEqual(await check(), { group: 'workers', at: NOW, problem: undefined, refreshedTo });
+    assert.deepEqual(await check(), { group: 'workers', at: NOW, refreshedTo });
     const [event] = await store.events(1);
     assert.deepEqual([event?.kind, event?.name, event?.subject], ['spec', 'refreshImage', 'workers']);
   });
@@ -98,7 +98,7 @@ describe('refreshing an image', () => {
     const { act, store, check } = await stage(OLD);
     assert.ok((await act()).ok);
     assert.equal((await store.load()).committed?.version, 1);
-    assert.deepEqual(await check(), { group: 'workers', at: NOW, problem: undefined, refreshedTo: undefined });
+    assert.deepEqual(await check(), { group: 'workers', at: NOW });
   });
 
   it('waits for another image after the newest one was rolled back', async () => {

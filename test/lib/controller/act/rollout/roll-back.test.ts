@@ -7,22 +7,17 @@ import type { Action } from '../../../../../lib/controller/plan/action.ts';
 import { configHash } from '../../../../../lib/spec/groups/config-hash.ts';
 import type { CommittedSpec, GroupSpec } from '../../../../../lib/spec/spec.ts';
 import { committed } from '../../../../support/cluster.ts';
+import { CHECKED_FLAVOR } from '../../../../support/cluster-spec.ts';
 import { actor } from '../actor.ts';
 
 const RECORD: RolloutRecord = {
   group: 'workers',
   good: { version: 1, hash: 'abc' },
   pause: { hash: 'def', by: 'controller', reason: 'three launches failed', at: 5 },
-  resumedAt: undefined,
+  resumedAt: 3,
 };
 
-const { version: _, ...FIRST } = whole(committed());
-
-/** `committed` with AMI ids that a declaration can have. */
-function whole(spec: CommittedSpec): CommittedSpec {
-  const ami = { source: { kind: 'id', imageId: 'ami-0123456789abcdef0' }, docker: 'preinstalled' } as const;
-  return withGroups(spec, { managers: { ami }, workers: { ami } });
-}
+const { version: _, ...FIRST } = committed();
 
 function withGroups<T extends Pick<CommittedSpec, 'spec'>>(
   committed: T,
@@ -38,7 +33,7 @@ async function twoVersions() {
   const first = await it.store.commit(0, FIRST);
   const second = await it.store.commit(1, {
     ...withGroups(FIRST, {
-      workers: { instanceType: 'm7g.large', labels: { a: '1' }, allocation: { kind: 'size', size: 8 } },
+      workers: { instanceType: 'm7g.large', labels: { tier: '1' }, allocation: { kind: 'size', size: 8 } },
       managers: { instanceType: 'm7g.medium' },
     }),
     images: { ...FIRST.images, workers: { imageId: 'ami-2', rootDeviceName: '/dev/xvda', pinnedAt: 0 } },
@@ -112,8 +107,11 @@ describe('rolling back', () => {
 
   it('never commits an invalid spec, which would make the table unreadable', async () => {
     const it = await actor();
-    const { version: _first, ...garbled } = committed();
-    await it.store.commit(0, garbled);
+    // The flavor needs a value that the second version lacks.
+    const former = withGroups(FIRST, {
+      workers: { flavors: [{ ...CHECKED_FLAVOR, setup: ['echo {{values.word}}'] }] },
+    });
+    await it.store.commit(0, { ...former, spec: { ...former.spec, values: { word: 'hello' } } });
     const second = await it.store.commit(1, FIRST);
     const outcome = await perform(back, { ...(await it.context()), committed: second });
     assert.deepEqual(outcome.ok ? '' : [outcome.code, outcome.retry], ['InvalidSpec', 'backoff']);
