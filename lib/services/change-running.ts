@@ -11,9 +11,9 @@ import type { Deployment } from './model/tools.ts';
 import { nextRelease } from './plan/next-release.ts';
 import { failureOf, OLD_VERSION } from './plan/plan-answer.ts';
 import { planOf } from './plan/plan-changes.ts';
-import { ask, readSurroundings } from './plan/plan-deployment.ts';
+import { readSurroundings } from './plan/plan-deployment.ts';
 import { refuseDuringRestore } from './plan/stops.ts';
-import { holdTurn, takeTurn } from './release/lock.ts';
+import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { releaseFormer } from './release/release.ts';
 import type { Write } from './swarm/answers.ts';
 import { askForPlan } from './swarm/manager.ts';
@@ -38,22 +38,25 @@ export interface RunningChange extends Pick<DeployOptions, 'skip' | 'waits' | 't
 /** Restarts or scales services of one stack. Only these count for the verdict. @throws as `deploy` */
 export async function changeRunning(connected: Deployment, change: RunningChange): Promise<Outcome> {
   const verb = [...change.wishes.values()].includes('restart') ? 'Restart' : 'Scale';
-  const planned = await takeTurn(connected, change.timeout, {
-    plan: () => withAnyManager(connected, () => plan(connected, change)),
-    ask: ({ plan, release }) => ask(connected, `${verb} this on ${connected.operator.cluster}?`, { plan, release }),
-  });
-  const { plan: approved, given, specs, release } = planned;
-  return await holdTurn(connected, planned, {
-    async run(deployment) {
-      const planRest = () => planWishes(deployment.session, { ...change, specs }, { ...given, approved });
-      const reason = release?.about.changes.join('; ') ?? '';
-      const steps = { plan: approved, planRest, first: new Set<string>(), ingress: given.ingress, reason };
-      const released = await releaseFormer(deployment, steps, change.waits ? change.timeout : 0);
-      const own = new Set([...approved.changes.map(({ name }) => name), ...approved.unchanged]);
-      const except = [...approved.before.conditions.keys()].filter((name) => !own.has(name));
-      return await judge(deployment, { ...released, except });
-    },
-  });
+  const question = `${verb} this on ${connected.operator.cluster}?`;
+  const makePlan = () => withAnyManager(connected, () => plan(connected, change));
+  const planned = await planAskAndLock(connected, makePlan, { question, timeout: change.timeout });
+  const running = carryOut(locked(connected, planned), planned, change);
+  return await unlockAfter(connected, planned, { running });
+}
+
+async function carryOut(
+  deployment: Deployment,
+  { plan: approved, given, specs, release }: Awaited<ReturnType<typeof plan>>,
+  change: RunningChange,
+): Promise<Outcome> {
+  const planRest = () => planWishes(deployment.session, { ...change, specs }, { ...given, approved });
+  const reason = release?.about.changes.join('; ') ?? '';
+  const steps = { plan: approved, planRest, first: new Set<string>(), ingress: given.ingress, reason };
+  const released = await releaseFormer(deployment, steps, change.waits ? change.timeout : 0);
+  const own = new Set([...approved.changes.map(({ name }) => name), ...approved.unchanged]);
+  const except = [...approved.before.conditions.keys()].filter((name) => !own.has(name));
+  return await judge(deployment, { ...released, except });
 }
 
 async function plan(deployment: Deployment, change: RunningChange) {

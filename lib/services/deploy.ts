@@ -8,48 +8,48 @@ import { beginBuild } from './build/begin-build.ts';
 import { builderOf } from './build/build-images.ts';
 import type { DeployOptions } from './model/options.ts';
 import type { Outcome } from './model/outcome.ts';
-import { credentialsOf, onManager, type Tools } from './model/tools.ts';
-import { ask, plan, showOnly } from './plan/plan-deployment.ts';
+import type { PlannedDeployment } from './model/planned.ts';
+import { type Deployment, openDeployment, type Tools } from './model/tools.ts';
+import { plan, showOnly } from './plan/plan-deployment.ts';
 import type { ReadFiles } from './project/read-stack.ts';
 import { recordSource } from './project/secrets/check-source.ts';
-import { withSecrets } from './project/secrets/source.ts';
-import { holdTurn, takeTurn } from './release/lock.ts';
+import { withProject } from './project/with-project.ts';
+import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { release } from './release/release.ts';
 import { undo } from './rollback.ts';
 import { withAdvice } from './verdict/advice.ts';
 import { judge } from './verdict/judge-stack.ts';
 
 /**
- * Deploys Compose files as a stack. No service changes before `release`. If another release comes first, `takeTurn`
- * plans and asks again.
+ * Deploys Compose files as a stack. No service changes before `carryOut`.
  * @returns also if the stack doesn't run afterwards
  * @throws SpecError with all mistakes of the files; OperateError if it stops before there is a stack to judge; SessionError,
  * AWS's errors
  */
 export async function deploy(tools: Tools, options: DeployOptions): Promise<Outcome> {
-  const files = { ...options.files, credentials: () => credentialsOf(tools) };
-  return await withSecrets(tools, { ...options, files }, (read) => deployFiles(tools, read, options));
+  return await withProject(tools, options, (files) => deployFiles(tools, files, options));
 }
 
 async function deployFiles(tools: Tools, files: ReadFiles, options: DeployOptions): Promise<Outcome> {
-  return await files.withMistakesFirst(async () => {
-    await using images = beginBuild(tools, files, options);
-    return await onManager(tools, async (connected) => {
-      const build = builderOf(connected, files, images);
-      if (options.isDryRun) return showOnly(connected, await plan(connected, await build(), options));
-      const question = `Deploy this to ${connected.operator.cluster}?`;
-      const planned = await takeTurn(connected, options.timeout, {
-        plan: async () => plan(connected, await build(), options),
-        ask: ({ plan, release }) => ask(connected, question, { plan, release }),
-      });
-      const outcome = holdTurn(connected, planned, {
-        async run(deployment) {
-          await recordSource(deployment, planned);
-          return await judge(deployment, await release(deployment, planned, options));
-        },
-        onFailure: async () => (options.undoes ? undo(connected, planned.release, options) : undefined),
-      });
-      return await withAdvice(connected, { ...planned, undoes: options.undoes }, outcome);
-    });
-  });
+  const { isDryRun, timeout, undoes } = options;
+  await using images = beginBuild(tools, files, options);
+  await using deployment = await openDeployment(tools);
+
+  const build = builderOf(deployment, files, images);
+  const buildAndPlan = async () => plan(deployment, await build(), options);
+  if (isDryRun) return showOnly(deployment, await buildAndPlan());
+
+  const question = `Deploy this to ${deployment.operator.cluster}?`;
+  const planned = await planAskAndLock(deployment, buildAndPlan, { question, timeout });
+
+  const running = carryOut(locked(deployment, planned), planned, options);
+  const onFailure = async () => (undoes ? undo(deployment, planned.release, options) : undefined);
+  const ending = unlockAfter(deployment, planned, { running, onFailure });
+  return await withAdvice(deployment, { ...planned, undoes }, ending);
+}
+
+async function carryOut(deployment: Deployment, planned: PlannedDeployment, options: DeployOptions): Promise<Outcome> {
+  await recordSource(deployment, planned);
+  const released = await release(deployment, planned, options);
+  return await judge(deployment, released);
 }

@@ -4,18 +4,18 @@ import { isDue } from './model/data-return.ts';
 import type { DeployOptions } from './model/options.ts';
 import type { Outcome } from './model/outcome.ts';
 import type { NextRelease } from './model/planned.ts';
-import { type Deployment, onManager, type Tools } from './model/tools.ts';
+import { type Deployment, openDeployment, type Tools } from './model/tools.ts';
 import { nextRelease } from './plan/next-release.ts';
-import { ask, readSurroundings } from './plan/plan-deployment.ts';
+import { readSurroundings } from './plan/plan-deployment.ts';
 import { readOffers, returnCommand, servicesWithDisks } from './plan/rollback/offers.ts';
 import { planRestore, replacedDisks } from './plan/rollback/plan-restore.ts';
 import { planReturn } from './plan/rollback/plan-return.ts';
 import { readTarget, type TargetChoice } from './plan/rollback/target.ts';
 import { refuseDuringRestore, stopsOf } from './plan/stops.ts';
-import { holderInWords, holdTurn, takeTurn } from './release/lock.ts';
+import { holderInWords, locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { releaseFormer } from './release/release.ts';
 import { restoreData } from './release/restore/restore-data.ts';
-import { inTurnOf } from './swarm/manager.ts';
+import { underLock } from './swarm/manager.ts';
 import { withAnyManager } from './swarm/session.ts';
 import { judge } from './verdict/judge-stack.ts';
 
@@ -29,15 +29,11 @@ export interface RollbackOptions extends TargetChoice, Pick<DeployOptions, 'skip
  * @throws as `deploy`
  */
 export async function rollback(tools: Tools, options: RollbackOptions): Promise<Outcome> {
-  return await onManager(tools, async (connected) => {
-    const data = options.restore?.length ? ', with its data' : '';
-    const question = `Return ${options.stack} to this deployment${data}?`;
-    const planned = await takeTurn(connected, options.timeout, {
-      plan: () => plan(connected, options),
-      ask: ({ shown }) => ask(connected, question, shown),
-    });
-    return await carryOut(connected, planned, options);
-  });
+  await using connected = await openDeployment(tools);
+  const data = options.restore?.length ? ', with its data' : '';
+  const question = `Return ${options.stack} to this deployment${data}?`;
+  const planned = await planAskAndLock(connected, () => plan(connected, options), { ...options, question });
+  return await returnAndUnlock(connected, planned, options);
 }
 
 /**
@@ -54,13 +50,10 @@ export async function undo(
   const options = { stack: failed.stack, skip, timeout, waits: true };
   person.tell(`Rolling ${failed.stack} back.`);
   // If another release has begun, this session refuses to plan.
-  const own = { ...connected, session: inTurnOf(session, failed), person: { ...person, confirm: async () => {} } };
+  const own = { ...connected, session: underLock(session, failed), person: { ...person, confirm: async () => {} } };
   try {
-    const planned = await takeTurn(own, timeout, {
-      plan: () => plan(own, options, failed),
-      ask: ({ shown }) => ask(own, '', shown),
-    });
-    return await carryOut(connected, planned, options);
+    const planned = await planAskAndLock(own, () => plan(own, options, failed), { question: '', timeout });
+    return await returnAndUnlock(connected, planned, options);
   } catch (error) {
     if (!(error instanceof OperateError) || error.code === 'Interrupted') throw error;
     person.tell({ kind: 'warnings', warnings: [`can't roll ${failed.stack} back: ${error.message}`] });
@@ -97,30 +90,36 @@ async function plan(deployment: Deployment, options: RollbackOptions, own?: Next
   return { target, given, plan, release, shown, takesOver };
 }
 
+type Planned = Awaited<ReturnType<typeof plan>>;
+
+async function returnAndUnlock(connected: Deployment, planned: Planned, options: RollbackOptions): Promise<Outcome> {
+  const running = carryOut(locked(connected, planned), planned, options);
+  const outcome = await unlockAfter(connected, planned, { running });
+  const { data, until } = planned.shown;
+  const restored = data?.volumes.map(({ volume, snapshot }) => ({ volume, backup: snapshot.id }));
+  return { ...outcome, until, restored };
+}
+
 async function carryOut(
-  connected: Deployment,
-  planned: Awaited<ReturnType<typeof plan>>,
+  deployment: Deployment,
+  planned: Planned,
   { waits, timeout }: RollbackOptions,
 ): Promise<Outcome> {
   const { target, given, shown } = planned;
-  const run = async (deployment: Deployment): Promise<Outcome> => {
-    const { session, person, operator, region } = deployment;
-    // The release that this one has stopped may have written more since the plan.
-    const isCurrent = shown.stops === undefined && !session.hasLostPlan?.();
-    let plan = isCurrent ? planned.plan : await withAnyManager(deployment, () => planReturn(session, target, given));
-    if (plan.changes.length !== planned.plan.changes.length) {
-      person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, plan, stops: undefined });
-    }
-    const planRest = () => planReturn(session, target, { ...given, approved: plan });
-    if (shown.data !== undefined && isDue(shown.data)) {
-      await restoreData(deployment, { ...shown.data, ...stopsOf(plan, target) }, timeout);
-      plan = await withAnyManager(deployment, planRest);
-    }
-    const first = new Set(shown.data === undefined ? [] : servicesWithDisks(target, plan));
-    const approved = { plan, planRest, first, ingress: given.ingress };
-    const released = await releaseFormer(deployment, approved, waits ? timeout : 0);
-    return await judge(deployment, { ...released, except: plan.untouched });
-  };
-  const restored = shown.data?.volumes.map(({ volume, snapshot }) => ({ volume, backup: snapshot.id }));
-  return { ...(await holdTurn(connected, planned, { run })), until: shown.until, restored };
+  const { session, person, operator, region } = deployment;
+  // The release that this one has stopped may have written more since the plan.
+  const isCurrent = shown.stops === undefined && !session.hasLostPlan?.();
+  let plan = isCurrent ? planned.plan : await withAnyManager(deployment, () => planReturn(session, target, given));
+  if (plan.changes.length !== planned.plan.changes.length) {
+    person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, plan, stops: undefined });
+  }
+  const planRest = () => planReturn(session, target, { ...given, approved: plan });
+  if (shown.data !== undefined && isDue(shown.data)) {
+    await restoreData(deployment, { ...shown.data, ...stopsOf(plan, target) }, timeout);
+    plan = await withAnyManager(deployment, planRest);
+  }
+  const first = new Set(shown.data === undefined ? [] : servicesWithDisks(target, plan));
+  const approved = { plan, planRest, first, ingress: given.ingress };
+  const released = await releaseFormer(deployment, approved, waits ? timeout : 0);
+  return await judge(deployment, { ...released, except: plan.untouched });
 }

@@ -5,7 +5,7 @@ import type { Operator } from '../../operate/operator.ts';
 import type { OwnPrices } from '../../spec/cost/prices.ts';
 import type { ProjectOptions } from '../compose/read/project.ts';
 import { Looks } from '../swarm/look.ts';
-import { type ManagerSession, withSession } from '../swarm/session.ts';
+import { type ManagerSession, openSession } from '../swarm/session.ts';
 import type { Containers } from '../swarm/terminal/in-container.ts';
 import type { Dialogue } from './dialogue.ts';
 import type { LocalDocker } from './local-docker.ts';
@@ -48,18 +48,13 @@ export interface Deployment extends Tools, ClusterAccess {
   readonly releaseId?: string | undefined;
 }
 
-/** `undefined` without a connection. The step that needs the cluster reports why. */
-export async function credentialsOf({ connect }: Tools): Promise<Credentials | undefined> {
-  const [access] = await Promise.allSettled([connect()]);
-  return access.status === 'fulfilled' ? access.value.credentials : undefined;
-}
-
-/** Runs steps with a session on a manager. @throws as `withSession` */
-export async function onManager<T>(tools: Tools, steps: (deployment: Deployment) => Promise<T>): Promise<T> {
+/** Connects to the cluster, and opens a session on a manager. @throws as `withSession` */
+export async function openDeployment(tools: Tools): Promise<Deployment & AsyncDisposable> {
   const access = await tools.connect();
   const looks = new Looks(access.operator);
-  const use = (session: ManagerSession) => steps({ ...tools, ...access, session, looks }).finally(() => looks.close());
-  return await withSession(access.operator, use, waitingFor(tools));
+  const session = await openSession(access.operator, waitingFor(tools));
+  const close = () => looks.close().finally(() => session[Symbol.asyncDispose]());
+  return { ...tools, ...access, session, looks, [Symbol.asyncDispose]: close };
 }
 
 export function waitingFor({ person }: Pick<Tools, 'person'>): (reason: string) => void {

@@ -71,16 +71,16 @@ function wantedTasks({ stack }: PlanSource, { planned, answer }: Noted, images: 
 
 function newImageQuestions(source: PlanSource, noted: Noted): readonly Question[] {
   const running = wantedTasks(source, noted, new Map());
-  return noted.planned.filter(isChanging).flatMap((service, turn) => {
+  return noted.planned.filter(isChanging).flatMap((service, index) => {
     const [own] = containersOf(running.get(service.name)?.tasks ?? []);
-    return imageQuestions(service, { source, answer: noted.answer, machine: own?.machine, turn });
+    return imageQuestions(service, { source, answer: noted.answer, machine: own?.machine, index });
   });
 }
 
 /** One machine that may run the service pulls its image. Without a registry, any machine may have it. */
 function imageQuestions(
   service: PlannedService,
-  around: { source: PlanSource; answer: PlanAnswer; machine: string | undefined; turn: number },
+  around: { source: PlanSource; answer: PlanAnswer; machine: string | undefined; index: number },
 ): readonly Question[] {
   const { stack, results } = around.source;
   const { nodes, unresolved } = around.answer.facts;
@@ -95,6 +95,6 @@ function imageQuestions(
       .map(({ hostname }) => ({ machine: hostname, image: { name, paths, mounted, pull: false } }));
   }
   const eligible = eligibleNodes(service.spec, ready);
-  const machine = around.machine ?? eligible[around.turn % eligible.length]?.hostname;
+  const machine = around.machine ?? eligible[around.index % eligible.length]?.hostname;
   return machine === undefined ? [] : [{ machine, image: { name, paths, mounted, pull: true } }];
 }

@@ -11,15 +11,18 @@ import type { Outcome } from '../model/outcome.ts';
 import type { NextRelease } from '../model/planned.ts';
 import type { StackPlan } from '../model/stack-plan.ts';
 import type { Deployment } from '../model/tools.ts';
+import { ask } from '../plan/plan-deployment.ts';
 import type { Kept } from '../swarm/answers.ts';
-import { beginRelease, endRelease, inTurnOf, readPrevious, removeUnused } from '../swarm/manager.ts';
+import { beginRelease, endRelease, readPrevious, removeUnused, underLock } from '../swarm/manager.ts';
 import { mayPass, withAnyManager } from '../swarm/session.ts';
 
-export interface Turn {
-  readonly plan: Pick<StackPlan, 'stack' | 'before'>;
+interface Lockable {
+  readonly plan: StackPlan;
+  /** What the person sees before the question. @default the plan and its release */
+  readonly shown?: Parameters<typeof ask>[2];
   /** `undefined` if the plan needs none. */
   readonly release: NextRelease | undefined;
-  /** It takes the lock from the release that has it. @default it waits */
+  /** Takes the lock from its holder. @default waits for the holder */
   readonly takesOver?: boolean;
 }
 
@@ -30,10 +33,10 @@ const POLL_MS = 2_000;
  * @param timeout the most milliseconds to wait
  * @throws OperateError `StackUnfinished` after that time
  */
-export async function takeTurn<Planned extends Turn>(
+export async function planAskAndLock<Planned extends Lockable>(
   deployment: Deployment,
-  timeout: number,
-  steps: { plan(): Promise<Planned>; ask(planned: Planned): Promise<void> },
+  makePlan: () => Promise<Planned>,
+  { question, timeout }: { readonly question: string; readonly timeout: number },
 ): Promise<Planned> {
   let left = timeout;
   const wait = async (stack: string): Promise<boolean> => {
@@ -42,10 +45,10 @@ export async function takeTurn<Planned extends Turn>(
     return waited !== undefined;
   };
   for (;;) {
-    const planned = await steps.plan();
+    const planned = await makePlan();
     const { plan, release, takesOver = false } = planned;
     if (!takesOver && plan.before.kept[0]?.isOpen && (await wait(plan.stack))) continue;
-    await steps.ask(planned);
+    await ask(deployment, question, planned.shown ?? { plan, release });
     if (release === undefined) return planned;
     if (await withAnyManager(deployment, () => beginRelease(deployment.session, release, takesOver))) return planned;
     if (!(await wait(plan.stack))) deployment.person.tell(`Another release has changed ${plan.stack}. Planning again.`);
@@ -83,18 +86,27 @@ export function holderInWords(stack: string, newest: Kept | undefined): string {
 }
 
 /**
- * Runs the steps of a release while it has the lock, and records its end. Without a release, the steps only read. Either
- * way they stop if a newer release begins, so no command succeeds with another one's version.
- * @param onFailure runs before the lock is free
+ * The deployment for the steps of a release. Without a release, the steps only read. Either way they stop if a newer
+ * release begins, so no command succeeds with another one's version.
  */
-export async function holdTurn(
+export function locked(deployment: Deployment, { plan: { stack, before }, release }: Lockable): Deployment {
+  const session = underLock(deployment.session, { stack, name: (release ?? before.kept[0])?.name ?? '' });
+  return { ...deployment, session, releaseId: release?.about.id };
+}
+
+/**
+ * Waits for the steps of a release, and records its end, which frees the lock. `await using` can't do that, because a
+ * disposer learns neither the outcome nor the error.
+ * @param steps `onFailure` runs before the lock is free
+ */
+export async function unlockAfter(
   deployment: Deployment,
-  { plan: { stack, before }, release }: Turn,
-  steps: { run(deployment: Deployment): Promise<Outcome>; onFailure?(): Promise<Outcome | undefined> },
+  planned: Lockable,
+  steps: { readonly running: Promise<Outcome>; onFailure?(): Promise<Outcome | undefined> },
 ): Promise<Outcome> {
-  const session = inTurnOf(deployment.session, { stack, name: (release ?? before.kept[0])?.name ?? '' });
-  const own = { ...deployment, session, releaseId: release?.about.id };
-  if (release === undefined) return await steps.run(own);
+  const { release } = planned;
+  if (release === undefined) return await steps.running;
+  const [own, { stack }] = [locked(deployment, planned), release];
   const finish = async (end: Kept['end'], troubled: readonly string[] = []): Promise<Outcome | undefined> => {
     try {
       await logEnd(deployment, release, { end, troubled });
@@ -106,9 +118,9 @@ export async function holdTurn(
   };
   let outcome: Outcome;
   try {
-    outcome = await steps.run(own);
+    outcome = await steps.running;
     const note = `note: the former secrets and configs of ${stack} stay until its next release`;
-    if (outcome.kind === 'running') await orNote(own, note, () => removeUnused(session, stack));
+    if (outcome.kind === 'running') await orNote(own, note, () => removeUnused(own.session, stack));
   } catch (error) {
     // The first error says more than one that follows from it.
     await finish(endOf(error)).catch(() => undefined);

@@ -5,7 +5,7 @@ import { publishedPorts } from '../plan/order-changes.ts';
 import type { Verdict } from './gates.ts';
 
 /** What happens to the services that a deployment has not written yet. */
-export interface Turn {
+export interface Wave {
   /** They can be written now. */
   readonly ready: readonly string[];
   /** They never can, because something that they need has failed. */
@@ -25,7 +25,7 @@ export interface Judge {
  * Decides which services come next. One that doesn't change passes its own needs on.
  * @param needs without a cycle
  */
-export function nextTurn(needs: Needs, pending: ReadonlySet<string>, judge: Judge): Turn {
+export function nextWave(needs: Needs, pending: ReadonlySet<string>, judge: Judge): Wave {
   const known = new Map<string, Verdict>();
   const awaited = new Set<string>();
   const ofNeed = (need: Need): Verdict => {

@@ -15,7 +15,7 @@ import { type StackChange, writtenServices } from '../model/stack-plan.ts';
 import type { Tools } from '../model/tools.ts';
 import { runsOnce } from '../swarm/specs/condition.ts';
 import { type Verdict, verdictOf } from './gates.ts';
-import { isInTheWay, nextTurn, type Turn, withHandovers } from './next-services.ts';
+import { isInTheWay, nextWave, type Wave, withHandovers } from './next-services.ts';
 import type { StackWriter } from './stack-writer.ts';
 
 export interface OrderOptions extends Omit<FollowOptions, 'only' | 'steer'> {
@@ -81,14 +81,14 @@ class OrderedStart {
       const trouble = look && one.progress.kind === 'failed' ? troubleOf(one, look.since) : undefined;
       if (trouble !== undefined && !this.failures.has(name)) this.failures.set(name, trouble);
     }
-    const turn = nextTurn(this.#order.needs, this.pending, {
+    const wave = nextWave(this.#order.needs, this.pending, {
       need: (need) => this.#judge(need, seen.get(need.service), look),
       isBusy: (name) => this.#mayStillRun(name, look),
     });
-    for (const name of turn.awaited) this.watched.add(name);
-    if (look === undefined || turn.ready.length > 0) await this.#write(turn);
-    if (look !== undefined) this.#tellWaiting(turn);
-    return this.#options.signal.aborted || this.pending.size === turn.blocked.length;
+    for (const name of wave.awaited) this.watched.add(name);
+    if (look === undefined || wave.ready.length > 0) await this.#write(wave);
+    if (look !== undefined) this.#tellWaiting(wave);
+    return this.#options.signal.aborted || this.pending.size === wave.blocked.length;
   }
 
   #judge(need: Need, followed: Followed | undefined, look: Look | undefined): Verdict | undefined {
@@ -119,7 +119,7 @@ class OrderedStart {
     return isRunning;
   }
 
-  async #write({ ready }: Turn): Promise<void> {
+  async #write({ ready }: Wave): Promise<void> {
     const { plan } = this.#writer.approved;
     const { part, signal, onWritten } = this.#options;
     const changes = writtenServices(plan).filter(({ name }) => ready.includes(name));
@@ -140,7 +140,7 @@ class OrderedStart {
   }
 
   /** Names only what a service waits for itself. */
-  #tellWaiting({ awaited, blocked }: Turn): void {
+  #tellWaiting({ awaited, blocked }: Wave): void {
     for (const name of this.pending) {
       const open = (this.#order.needs.get(name) ?? []).filter(
         (need) => awaited.includes(need.service) && need.until !== 'started' && !this.#met.has(need),

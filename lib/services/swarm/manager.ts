@@ -118,14 +118,14 @@ const OVERTAKEN = z.object({ overtaken: z.array(KEPT) });
  * A session whose requests count only while this release is the newest of its stack. Each one renews the lock.
  * Afterwards, they throw OperateError `StackChanged`.
  */
-export function inTurnOf(
+export function underLock(
   session: ManagerSession,
-  turn: { readonly stack: string; readonly name: string },
+  { stack, name }: { readonly stack: string; readonly name: string },
 ): ManagerSession {
-  const { stack, name } = turn;
   return {
     ...session,
     async ask(request, answer, waitSeconds) {
+      // The managers of released versions know the lock by this field.
       const value = await session.ask({ ...request, turn: { stack, name } }, z.unknown(), waitSeconds);
       const { overtaken } = OVERTAKEN.safeParse(value).data ?? {};
       if (overtaken === undefined) return answer.parse(value);

@@ -90,23 +90,33 @@ export async function withSession<T>(
   use: (session: ManagerSession) => Promise<T>,
   waiting?: (reason: string) => void,
 ): Promise<T> {
+  const session = await openSession(operator, waiting);
+  try {
+    return await use(session);
+  } finally {
+    await session[Symbol.asyncDispose]();
+  }
+}
+
+/** `withSession` for `await using`. */
+export async function openSession(
+  operator: Operator,
+  waiting?: (reason: string) => void,
+): Promise<ManagerSession & AsyncDisposable> {
   let connection = await connect(operator, waiting);
   let plannedOn: Connection | undefined;
-  try {
-    return await use({
-      ask(request, answer, waitSeconds) {
-        if (request.action === 'plan') plannedOn = connection;
-        return connection.ask(request, answer, waitSeconds);
-      },
-      hasLostPlan: () => plannedOn !== undefined && plannedOn !== connection,
-      async reconnect() {
-        await connection.close();
-        connection = await connect(operator);
-      },
-    });
-  } finally {
-    await connection.close();
-  }
+  return {
+    ask(request, answer, waitSeconds) {
+      if (request.action === 'plan') plannedOn = connection;
+      return connection.ask(request, answer, waitSeconds);
+    },
+    hasLostPlan: () => plannedOn !== undefined && plannedOn !== connection,
+    async reconnect() {
+      await connection.close();
+      connection = await connect(operator);
+    },
+    [Symbol.asyncDispose]: () => connection.close(),
+  };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { changeRunning, type Wish } from '../../../services/change-running.ts';
-import { onManager } from '../../../services/model/tools.ts';
+import { openDeployment } from '../../../services/model/tools.ts';
 import { readServices, type ServiceState, type ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf, type TypedArguments } from '../../command.ts';
@@ -47,27 +47,28 @@ export async function changeServices(
   given: TypedArguments,
   asked: ReadonlyMap<string, Wish>,
 ): Promise<ExitCode> {
+  return await printOutcome(context, await change(context, given, asked));
+}
+
+async function change(context: CommandContext, given: TypedArguments, asked: ReadonlyMap<string, Wish>) {
   const { wait, timeout, skip } = optionsOf(given, OPTIONS);
   const times = { waits: wait, timeout: timeoutOf(timeout) };
-  const outcome = await onManager(toolsOf(context), async (deployment) => {
-    const read = await readServices(deployment.session);
-    const own = await ownStacks(context.world, read);
-    const whole = asked.size === 0 ? await ownStack(context.world, read) : undefined;
-    const chosen = [
-      ...read.services.flatMap((service) => (whole && service.stack === whole ? [[service, 'restart'] as const] : [])),
-      ...[...asked].flatMap(([name, wish]) => servicesFor(read, own, [name, wish]).map((one) => [one, wish] as const)),
-    ];
-    const wishes = new Map<string, Wish>();
-    for (const [{ name }, wish] of chosen) {
-      if ((wishes.get(name) ?? wish) !== wish)
-        throw new CliError(EXIT.usage, `${name} has two numbers`, 'Name it once.');
-      wishes.set(name, wish);
-    }
-    const stack = stackOf(chosen.map(([service]) => service));
-    const isWholeStack = whole !== undefined || (asked.get(stack) === 'restart' && wishes.size > asked.size);
-    return await changeRunning(deployment, { stack, wishes, isWholeStack, skip, ...times });
-  });
-  return await printOutcome(context, outcome);
+  await using deployment = await openDeployment(toolsOf(context));
+  const read = await readServices(deployment.session);
+  const own = await ownStacks(context.world, read);
+  const whole = asked.size === 0 ? await ownStack(context.world, read) : undefined;
+  const chosen = [
+    ...read.services.flatMap((service) => (whole && service.stack === whole ? [[service, 'restart'] as const] : [])),
+    ...[...asked].flatMap(([name, wish]) => servicesFor(read, own, [name, wish]).map((one) => [one, wish] as const)),
+  ];
+  const wishes = new Map<string, Wish>();
+  for (const [{ name }, wish] of chosen) {
+    if ((wishes.get(name) ?? wish) !== wish) throw new CliError(EXIT.usage, `${name} has two numbers`, 'Name it once.');
+    wishes.set(name, wish);
+  }
+  const stack = stackOf(chosen.map(([service]) => service));
+  const isWholeStack = whole !== undefined || (asked.get(stack) === 'restart' && wishes.size > asked.size);
+  return await changeRunning(deployment, { stack, wishes, isWholeStack, skip, ...times });
 }
 
 /** In a project's folder, a short name never means the service of another project. */

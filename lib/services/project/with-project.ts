@@ -1,0 +1,23 @@
+import type { SourceOptions } from '../model/options.ts';
+import type { Credentials, Tools } from '../model/tools.ts';
+import type { ReadFiles } from './read-stack.ts';
+import { withSecrets } from './secrets/source.ts';
+
+/**
+ * Reads a project with its secrets, and runs the steps. Mistakes in the files take the place of a step's error.
+ * @param steps may run twice, as for `withSecrets`
+ */
+export async function withProject<T>(
+  tools: Tools,
+  options: SourceOptions,
+  steps: (files: ReadFiles) => Promise<T>,
+): Promise<T> {
+  const files = { ...options.files, credentials: () => credentialsOf(tools) };
+  return await withSecrets(tools, { ...options, files }, (read) => read.withMistakesFirst(() => steps(read)));
+}
+
+/** `undefined` without a connection. The step that needs the cluster reports why. */
+async function credentialsOf({ connect }: Tools): Promise<Credentials | undefined> {
+  const [access] = await Promise.allSettled([connect()]);
+  return access.status === 'fulfilled' ? access.value.credentials : undefined;
+}
