@@ -14,7 +14,7 @@ import { withLab } from '../with-lab.ts';
 import { declare, Shop } from './shop.ts';
 
 /**
- * Measures how many requests of a domain fail while other domains come and go: `npm run bench:domains`. Needs real
+ * Measures how many requests of a domain fail while other domains come and go: `npm run bench -- domains`. Needs real
  * engines, so root on Linux.
  */
 const NAME = 'bench-domains';

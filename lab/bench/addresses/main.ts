@@ -16,7 +16,7 @@ import { SteadyClient } from './steady-client.ts';
 
 /**
  * Measures how many requests fail at a service's address while the service and its machines change:
- * `npm run bench:addresses -- [--docker oldest|recent|newest]`. Needs real engines, so root on Linux.
+ * `npm run bench -- addresses [--docker oldest|recent|newest]`. Needs real engines, so root on Linux.
  */
 const NAME = 'bench-addresses';
 /** Together they send 1,000 requests a second, which is more than the lab's machines can answer. */

@@ -7,7 +7,7 @@ const ROW_LINES = table(
   '  ',
 );
 
-export const HELP = `Usage: npm run bench:data -- [ROW…] [options]
+export const HELP = `Usage: npm run bench -- data [ROW…] [options]
 
 Tries to lose data with "everswarm deploy", with real databases in a lab. Needs root on Linux.
 It also counts the correct deployments that are refused or get a warning. Without a ROW, it plays all.

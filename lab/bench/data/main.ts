@@ -12,7 +12,7 @@ import type { Row } from './rows/row.ts';
 import { ROWS } from './rows/rows.ts';
 import { reportText } from './score.ts';
 
-/** Tries to lose data with `everswarm deploy`: `npm run bench:data -- --help`. Needs real engines, so root on Linux. */
+/** Tries to lose data with `everswarm deploy`: `npm run bench -- data --help`. Needs real engines, so root on Linux. */
 const NAME = `bench-data-${process.pid}`;
 /** Both machines are homes, because all rows together need about as many disks as one home takes. */
 const SPEC = `

@@ -8,7 +8,7 @@ import { withLab } from '../with-lab.ts';
 import { Site } from './site.ts';
 
 /**
- * Measures the time until a changed page answers: `npm run bench:deploy -- [--rounds 5] [--pace ec2] [--verbose]`.
+ * Measures the time until a changed page answers: `npm run bench -- deploy [--rounds 5] [--pace ec2] [--verbose]`.
  * `everswarm deploy` and Docker take turns with one service. Needs real engines, so root on Linux.
  */
 const NAME = `bench-deploy-${process.pid}`;

@@ -16,7 +16,7 @@ import { LIST_MOUNTS, writeProject } from './project.ts';
 
 /**
  * Compares what containers see after `docker compose up` and after `everswarm deploy`, and deploys files up to the limits:
- * `node lab/bench/mounts/main.ts --compose <path of docker-compose> [--docker oldest]`. Needs root on Linux.
+ * `npm run bench -- mounts --compose <path of docker-compose> [--docker oldest]`. Needs root on Linux.
  */
 const NAME = `bench-mounts-${process.pid}`;
 const SPEC = `

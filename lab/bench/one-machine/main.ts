@@ -19,7 +19,7 @@ const EXAMPLE = join(import.meta.dirname, '../../../examples/one-machine');
 const CADDYFILE = 'caddy/Caddyfile';
 /** The only change to the example. With it, Caddy knows no other authority. */
 const LAB_AUTHORITY = `{\n\tacme_ca ${ACME_URL}\n\tacme_ca_root /etc/caddy/acme.crt\n}\n`;
-const HELP = `Usage: npm run bench:one-machine -- [--pace ec2|instant]
+const HELP = `Usage: npm run bench -- one-machine [--pace ec2|instant]
 
 Deploys examples/one-machine into a lab, with Caddy and the ACME server Pebble. Updates the app and the Caddyfile, and
 kills the machine. Needs root on Linux, and micromamba for Caddy.

@@ -18,7 +18,7 @@ const NAME = `outage-${process.pid}`;
 const MANAGER = '10.42.0.10';
 /** The lab's machines have this computer's processor, so the built image has it too. */
 const [FAMILY, OTHER] = process.arch === 'arm64' ? ['t4g', 't3'] : ['t3', 't4g'];
-const HELP = `Usage: npm run bench:outage -- [--pace ec2|instant]
+const HELP = `Usage: npm run bench -- outage [--pace ec2|instant]
 
 Deploys one machine with a built image and a disk into a lab. Replaces it with another instance type, and then with a
 configuration that fails to boot. Needs root on Linux.

@@ -13,7 +13,7 @@ import { BAD_VERSIONS } from './versions.ts';
 
 /**
  * Measures what bad deployments cost, with `everswarm deploy` and with `docker stack deploy`, and how long a good one
- * takes: `npm run bench:releases -- [--only <pattern of kinds>|good|uploads] [--verbose]`.
+ * takes: `npm run bench -- releases [--only <pattern of kinds>|good|uploads] [--verbose]`.
  * Needs real engines, so root on Linux.
  */
 const NAME = `bench-releases-${process.pid}`;

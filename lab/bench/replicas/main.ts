@@ -8,9 +8,9 @@ import { DEFAULT_DOCKER } from '../../machines/image/recipe.ts';
 import { withLab } from '../with-lab.ts';
 
 /**
- * Measures the seconds from a jump in load to enough running tasks: `npm run bench:replicas`. Only its schedule wakes the
- * controller, so the load of three services jumps at different seconds of the minute. Needs real engines, so root on
- * Linux, and an idle computer: tasks that wait for a processor show less load.
+ * Measures the seconds from a jump in load to enough running tasks: `npm run bench -- replicas`. Only its schedule
+ * wakes the controller, so the load of three services jumps at different seconds of the minute. Needs real engines, so
+ * root on Linux, and an idle computer: tasks that wait for a processor show less load.
  */
 const NAME = `bench-replicas-${process.pid}`;
 const SPEC = `

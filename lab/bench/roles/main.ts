@@ -11,7 +11,7 @@ import type { Show } from './show.ts';
 import { showClients } from './show-clients.ts';
 import { showMachines } from './show-machines.ts';
 
-/** Shows the roles of services on real engines: `npm run bench:roles -- clients|machines [--docker oldest]`. */
+/** Shows the roles of services on real engines: `npm run bench -- roles clients|machines [--docker oldest]`. */
 const NAME = `bench-roles-${process.pid}`;
 const SPEC = `
 cluster: roles
@@ -33,7 +33,7 @@ const { values, positionals } = parseArgs({
 });
 const play = SHOWS.get(positionals.join(' '));
 if (play === undefined) {
-  console.error(`usage: npm run bench:roles -- ${[...SHOWS.keys()].join('|')} [--docker oldest|newest]`);
+  console.error(`usage: npm run bench -- roles ${[...SHOWS.keys()].join('|')} [--docker oldest|newest]`);
   process.exit(2);
 }
 const docker = dockerRelease(values.docker);

@@ -14,7 +14,7 @@ import { ServiceCalls } from './service-calls.ts';
 
 /**
  * Replaces three managers and four workers, then changes the number of managers to five and back, all under load.
- * Prints the measurements: `npm run bench:roll -- [--report FILE] [--docker oldest|recent|newest] [--roll-only]`. Needs
+ * Prints the measurements: `npm run bench -- roll [--report FILE] [--docker oldest|recent|newest] [--roll-only]`. Needs
  * real engines, so root on Linux.
  */
 const NAME = 'bench-roll';

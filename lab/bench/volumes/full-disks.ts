@@ -1,6 +1,6 @@
 /**
  * Fills the disk of a service and the volume of a manager, and follows the runbook as a person does:
- * `npm run bench:full-disks`. Needs real engines, so root on Linux.
+ * `npm run bench -- full-disks`. Needs real engines, so root on Linux.
  */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -13,7 +13,7 @@ import { backUp, move, SCENARIOS, type Scenario, SPEC } from './scenarios.ts';
 
 /**
  * Measures what PostgreSQL loses, and how long it takes no writes, while its machines come and go:
- * `npm run bench:volumes -- [SCENARIO…] [--pace ec2|instant] [--docker oldest|recent|newest]`. Needs real engines, so root
+ * `npm run bench -- volumes [SCENARIO…] [--pace ec2|instant] [--docker oldest|recent|newest]`. Needs real engines, so root
  * on Linux.
  */
 const NAME = `bench-volumes-${process.pid}`;

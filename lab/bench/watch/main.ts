@@ -10,7 +10,7 @@ import { DEFAULT_DOCKER } from '../../machines/image/recipe.ts';
 import { withLab } from '../with-lab.ts';
 
 /**
- * Measures the seconds from the first crash of a service to `Service Down` on the event bus: `npm run bench:watch`. Only
+ * Measures the seconds from the first crash of a service to `Service Down` on the event bus: `npm run bench -- watch`. Only
  * its schedule wakes the controller. Needs real engines, so root on Linux.
  */
 const NAME = `bench-watch-${process.pid}`;
