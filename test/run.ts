@@ -1,41 +1,65 @@
 // Runs the tests.
-// - `npm test`: the most important tests.
-// - `npm test -- --all`: all tests, each once. `--no-variants` leaves out those of `support/variants.ts`.
+// - `npm test`, `npm test -- --ci`, `npm test -- --all`: a tier of `tiers.ts`.
 // - `npm test -- <part of a path> [<part of a name>]`: the tests in matching files, including the long ones.
+//   With `--ci`, only what CI runs of them. `--no-variants` leaves out the cases of `support/variants.ts`.
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { cachedCommandLine } from '../lib/infra/bundles/command-line.ts';
 import { cachedBundles } from '../lib/infra/bundles/functions.ts';
-import { batches, isLong } from './runner/batches.ts';
+import { batches } from './runner/batches.ts';
+import { BUDGET, compare, LAST_RUNS, readTable, updateTable } from './runner/budget.ts';
+import { PassedFiles } from './runner/passed-files.ts';
 import { runInQueues } from './runner/queues.ts';
 import { describeFailure, Results, rerunCommand } from './runner/results.ts';
 import { runBatch } from './runner/run-batch.ts';
 import { SAMPLE_VARIABLE } from './support/sample.ts';
+import { treeState } from './support/tree-state.ts';
 import { NO_VARIANTS_VARIABLE } from './support/variants.ts';
+import { isLong, runsIn, type Tier } from './tiers.ts';
 
 /** After so many seconds, a test hangs. */
 const PATIENCE = { short: 180, long: 720 };
+const PASSED = 'node_modules/.cache/everswarm-tests/passed';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 process.chdir(ROOT);
 const { values, positionals } = parseArgs({
-  options: { all: { type: 'boolean', default: false }, variants: { type: 'boolean', default: true } },
+  options: {
+    ci: { type: 'boolean', default: false },
+    all: { type: 'boolean', default: false },
+    variants: { type: 'boolean', default: true },
+  },
   allowNegative: true,
   allowPositionals: true,
 });
 const [path, name] = positionals;
-const everything = globSync('test/**/*.test.ts').toSorted();
-const files = everything.filter((file) => (path === undefined ? values.all || !isLong(file) : file.includes(path)));
-if (files.length === 0) {
+const byDefault = values.all || path !== undefined ? 'all' : 'quick';
+const tier: Tier = values.ci ? 'ci' : byDefault;
+const chosen = globSync('test/**/*.test.ts').filter((file) => file.includes(path ?? '') && runsIn(tier, file));
+if (chosen.length === 0) {
+  const which = values.ci ? 'test file of CI' : 'test file';
   console.error(
-    `No test file has "${path}" in its path. Use a part of a path, for example: npm test -- lib/controller/plan`,
+    `No ${which} has "${path}" in its path. Use a part of a path, for example: npm test -- lib/controller/plan`,
   );
   process.exit(1);
 }
 
-if (path === undefined && !values.all) process.env[SAMPLE_VARIABLE] = 'true';
-if (!values.variants) process.env[NO_VARIANTS_VARIABLE] = 'true';
+if (tier !== 'all') process.env[SAMPLE_VARIABLE] = 'true';
+if (tier !== 'all' || !values.variants) process.env[NO_VARIANTS_VARIABLE] = 'true';
+
+// The state has all that decides what a file tests. Only root runs real machines.
+const passed =
+  values.all && name === undefined
+    ? new PassedFiles(PASSED, JSON.stringify([await treeState(ROOT), values, path, process.getuid?.()]))
+    : undefined;
+const open = chosen.filter((file) => !passed?.has(file));
+const files = (open.length > 0 ? open : chosen).toSorted();
+if (files.length < chosen.length) {
+  console.log(
+    `Continuing with ${files.length} of ${chosen.length} files. The others have passed at this state of the tree.`,
+  );
+}
 
 // Otherwise the first batches would all build the same bundles at once.
 if (path === undefined) for (const build of [cachedBundles, cachedCommandLine]) build(ROOT);
@@ -50,6 +74,7 @@ await runInQueues(all, async (batch, niced) => {
   if (signal.aborted) return;
   // The reports of several batches would mix, so each one is printed at its end. Failures are printed at once.
   const output: string[] = [];
+  const notePassed = passed?.follow(batch.files);
   await runBatch(batch, {
     name,
     niced,
@@ -59,6 +84,7 @@ await runInQueues(all, async (batch, niced) => {
     onOutput: (text) => (all.length === 1 ? process.stdout.write(text) : output.push(text)),
     onMessage(message) {
       results.add(message);
+      if (!signal.aborted) notePassed?.(message);
       if (message.kind === 'failed' && all.length > 1) console.log(describeFailure(message));
     },
   });
@@ -66,7 +92,16 @@ await runInQueues(all, async (batch, niced) => {
 });
 
 const { failures } = results;
-console.log(['', ...results.slowest(), '', ...results.totals(performance.now() / 1000), ''].join('\n'));
+const hasPassed = failures.length === 0 && !signal.aborted && (results.tests > 0 || files.length < chosen.length);
+const spending = results.spending(all, performance.now() / 1000);
+const tables = all.length > 1 ? [results.slowest(), results.costs(all)] : [results.slowest()];
+for (const lines of [...tables, results.totals(spending.seconds)]) console.log(['', ...lines].join('\n'));
+if (tier !== 'all' && path === undefined) {
+  const budget = readTable(BUDGET)[tier];
+  if (budget !== undefined) console.log(compare(spending, budget).join('\n'));
+  if (hasPassed) updateTable(LAST_RUNS, { [tier]: spending });
+}
+console.log();
 // The report of a single batch has just listed its failed tests.
 for (const failure of failures) if (all.length > 1 || failure.name === undefined) console.log(describeFailure(failure));
 if (failures.length > 0) {
@@ -76,4 +111,8 @@ if (signal.aborted) console.error('Interrupted. Not all tests have run.');
 else if (name !== undefined && results.tests === 0) {
   console.error(`No test in these ${files.length} files has "${name}" in its name. Copy the name from the report.`);
 }
-if (failures.length > 0 || signal.aborted || results.tests === 0) process.exitCode = 1;
+if (hasPassed) passed?.forget();
+else {
+  if (passed !== undefined) console.error("The same command continues with the files that haven't passed.");
+  process.exitCode = 1;
+}

@@ -1,10 +1,10 @@
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import { ensureTree, removeAbandoned, removeUnused } from '../../lab/machines/image/tree-cache.ts';
 import { run } from '../../lab/machines/real/run.ts';
+import { treeState } from '../support/tree-state.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const CACHE = join(ROOT, 'node_modules', '.cache', 'everswarm-package');
@@ -12,7 +12,7 @@ const Listing = z.tuple([z.object({ filename: z.string(), files: z.array(z.objec
 
 /** The result of `npm pack`. Tests share it across processes, because two builds at once would share `dist`. */
 export async function packedPackage(): Promise<{ readonly tarball: string; readonly files: readonly string[] }> {
-  const folder = join(CACHE, `package-${await sourcesKey()}`);
+  const folder = join(CACHE, `package-${await treeState(ROOT, [':!test', ':!lab'])}`);
   mkdirSync(CACHE, { recursive: true });
   await ensureTree(folder, async (target) => {
     mkdirSync(target);
@@ -23,14 +23,4 @@ export async function packedPackage(): Promise<{ readonly tarball: string; reado
   await removeUnused(CACHE, new Set([basename(folder)]));
   const [{ filename, files }] = Listing.parse(JSON.parse(readFileSync(join(folder, 'listing.json'), 'utf8')));
   return { tarball: join(folder, filename), files: files.map(({ path }) => path) };
-}
-
-async function sourcesKey(): Promise<string> {
-  const words = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', ':!test', ':!lab'];
-  const files = (await run('git', ['-C', ROOT, ...words])).split('\0').sort();
-  const key = createHash('sha256');
-  for (const file of files.filter((name) => name !== '' && existsSync(join(ROOT, name)))) {
-    key.update(`${file}\0`).update(readFileSync(join(ROOT, file)));
-  }
-  return key.digest('hex').slice(0, 16);
 }

@@ -17,7 +17,8 @@ let last = { seconds: 0, cpuSeconds: 0 };
 /** Charges a file with the time since the last call. */
 function charge(file: string): void {
   const now = { seconds: performance.now() / 1000, cpuSeconds: cpuSeconds() };
-  tell({ kind: 'cost', file, seconds: now.seconds - last.seconds, cpuSeconds: now.cpuSeconds - last.cpuSeconds });
+  const spent = { seconds: now.seconds - last.seconds, cpuSeconds: now.cpuSeconds - last.cpuSeconds };
+  tell({ kind: 'cost', file, ...spent, machineSeconds: 0 });
   last = now;
 }
 

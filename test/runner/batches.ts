@@ -1,7 +1,10 @@
 import { dirname } from 'node:path';
+import { isLong } from '../tiers.ts';
 
 /** Test files that share a process. It loads their imports only once, which takes seconds. */
 export interface Batch {
+  /** Its folder, its only file, or the call that gives its files their machines. */
+  readonly name: string;
   readonly files: readonly string[];
   /**
    * - `computes`: waits for nothing on the real clock, so it can run on what the others leave of the processors
@@ -42,7 +45,7 @@ const FIRST = [
 ];
 
 /** End-to-end files with the same call share their machines. */
-const SHARED = /\bsharedCluster\('\w+'\)|\bsharedSwarm\(/;
+const SHARED = /\bsharedCluster\('\w+'\)|\bsharedSwarm(?=\()/;
 
 /** Groups test files into batches, the longest first. `read` returns the source of a file. */
 export function batches(files: readonly string[], read: (file: string) => string): readonly Batch[] {
@@ -56,12 +59,10 @@ export function batches(files: readonly string[], read: (file: string) => string
   });
   const rank = (group: readonly string[]): number =>
     [...FIRST, /^/].findIndex((pattern) => group.some((file) => pattern.test(file)));
-  return [...groups.values()]
-    .toSorted((one, other) => rank(one) - rank(other))
-    .map((group) => ({ files: group, kind: kindOf(group, read) }));
+  return [...groups]
+    .map(([name, group]) => ({ name, files: group, kind: kindOf(group, read) }))
+    .toSorted((one, other) => rank(one.files) - rank(other.files));
 }
-
-export const isLong = (file: string): boolean => file.endsWith('.long.test.ts');
 
 function kindOf(files: readonly string[], read: (file: string) => string): Batch['kind'] {
   if (files.every((file) => ONLY_COMPUTES.some((pattern) => pattern.test(file)))) return 'computes';

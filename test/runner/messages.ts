@@ -5,6 +5,7 @@ import { inspect } from 'node:util';
 export type Message =
   | { readonly kind: 'began'; readonly name: string }
   | { readonly kind: 'ended'; readonly outcome: 'pass' | 'skipped' }
+  | { readonly kind: 'file ended' }
   | Failure
   | Cost;
 
@@ -23,6 +24,8 @@ export interface Cost {
   readonly file: string;
   readonly seconds: number;
   readonly cpuSeconds: number;
+  /** The part of `cpuSeconds` that real machines have used. */
+  readonly machineSeconds: number;
 }
 
 /** The file descriptor for messages. Each one is a line of JSON. */

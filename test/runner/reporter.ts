@@ -12,10 +12,15 @@ export default async function* report(source: AsyncIterable<TestEvent>): AsyncGe
 }
 
 async function* shown(source: AsyncIterable<TestEvent>): AsyncGenerator<TestEvent> {
+  let steps = 0;
   for await (const event of source) {
     if (event.data !== undefined && 'name' in event.data && event.data.name === OWN_TEST) {
       // A hook outside of a suite also runs for these tests, and can fail them.
       if (event.type === 'test:fail') tellAbout(event);
+      if (event.type !== 'test:fail' && event.type !== 'test:pass') continue;
+      // The first step waits for the imports. Each later one follows the tests of a file.
+      if (steps > 0) tell({ kind: 'file ended' });
+      steps += 1;
     } else if (event.type !== 'test:diagnostic' || !TOTAL.test(event.data.message)) {
       tellAbout(event);
       yield event;

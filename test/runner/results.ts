@@ -1,8 +1,13 @@
 import { dirname } from 'node:path';
 import { table } from '../../lab/cli/output.ts';
+import type { Batch } from './batches.ts';
+import type { Spending } from './budget.ts';
 import type { Cost, Failure, Message } from './messages.ts';
 
-const SLOWEST = 20;
+const SLOWEST = 15;
+
+type Times = Omit<Cost, 'kind' | 'file'>;
+type Row = Times & { readonly name: string };
 
 /** What all batches of a run have reported. */
 export class Results {
@@ -22,13 +27,32 @@ export class Results {
 
   /** The files that took the most seconds, and those that took the most CPU seconds. */
   slowest(): readonly string[] {
-    const files = [...Map.groupBy(this.#costs, ({ file }) => file)].map(([file, costs]) => ({ file, ...sum(costs) }));
+    const files = [...Map.groupBy(this.#costs, ({ file }) => file)].map(([name, costs]) => ({ name, ...sum(costs) }));
     const most = (key: 'seconds' | 'cpuSeconds') => files.toSorted((a, b) => b[key] - a[key]).slice(0, SLOWEST);
-    const shown = [...new Set([...most('cpuSeconds'), ...most('seconds')])];
-    return table(
-      ['seconds', 'CPU seconds', 'slowest files'],
-      shown.map(({ file, seconds, cpuSeconds }) => [seconds.toFixed(1), cpuSeconds.toFixed(1), file]),
+    return costTable('slowest files', [...new Set([...most('cpuSeconds'), ...most('seconds')])]);
+  }
+
+  /** The cost of each batch, the highest first. */
+  costs(batches: readonly Batch[]): readonly string[] {
+    return costTable(
+      'batch',
+      this.#rows(batches).toSorted((a, b) => b.cpuSeconds - a.cpuSeconds),
     );
+  }
+
+  spending(batches: readonly Batch[], seconds: number): Spending {
+    const rows = this.#rows(batches).toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
+    return {
+      seconds: Math.round(seconds),
+      cpuSeconds: Math.round(sum(rows).cpuSeconds),
+      batches: Object.fromEntries(rows.map(({ name, cpuSeconds }) => [name, Math.round(cpuSeconds)])),
+    };
+  }
+
+  #rows(batches: readonly Batch[]): readonly Row[] {
+    return batches
+      .map(({ name, files }) => ({ name, ...sum(this.#costs.filter(({ file }) => files.includes(file))) }))
+      .filter(({ seconds }) => seconds > 0);
   }
 
   totals(seconds: number): readonly string[] {
@@ -39,11 +63,21 @@ export class Results {
   }
 }
 
-function sum(costs: readonly Cost[]): Pick<Cost, 'seconds' | 'cpuSeconds'> {
-  return {
-    seconds: costs.reduce((total, { seconds }) => total + seconds, 0),
-    cpuSeconds: costs.reduce((total, { cpuSeconds }) => total + cpuSeconds, 0),
-  };
+function sum(costs: readonly Times[]): Times {
+  const total = (key: keyof Times) => costs.reduce((soFar, cost) => soFar + cost[key], 0);
+  return { seconds: total('seconds'), cpuSeconds: total('cpuSeconds'), machineSeconds: total('machineSeconds') };
+}
+
+function costTable(title: string, rows: readonly Row[]): readonly string[] {
+  return table(
+    ['seconds', 'CPU seconds', 'on machines', title],
+    rows.map(({ name, seconds, cpuSeconds, machineSeconds }) => [
+      seconds.toFixed(1),
+      cpuSeconds.toFixed(1),
+      machineSeconds > 0 ? machineSeconds.toFixed(1) : '',
+      name,
+    ]),
+  );
 }
 
 export function describeFailure({ file, name, error }: Failure): string {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type { Batch } from './batches.ts';
+import { CpuMeter } from './cpu-meter.ts';
 import { endWithDescendants, removeLabsOf } from './leftovers.ts';
 import { CHANNEL, type Message, OWN_TEST } from './messages.ts';
 
@@ -23,7 +24,7 @@ export interface BatchOptions {
 const NODE_COMPILE_CACHE = join(import.meta.dirname, '../../node_modules/.cache/compiled-tests');
 
 /** Runs test files in a process of their own. If that hangs or dies, this reports a failure and removes its labs. */
-export async function runBatch({ files }: Batch, options: BatchOptions): Promise<void> {
+export async function runBatch({ files, kind }: Batch, options: BatchOptions): Promise<void> {
   const { name, patience, niced, signal, onMessage, onOutput } = options;
   const names = name === undefined ? [] : [name.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`), OWN_TEST];
   const words = [
@@ -39,6 +40,8 @@ export async function runBatch({ files }: Batch, options: BatchOptions): Promise
     env: { NODE_COMPILE_CACHE, ...inherited },
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
   });
+  const hasMachines = kind === 'lab' || kind === 'large lab';
+  using meter = hasMachines && child.pid !== undefined ? CpuMeter.start(child.pid) : undefined;
   const [, stdout, stderr] = child.stdio;
   const channel = child.stdio[CHANNEL];
   if (!(channel instanceof Readable)) throw new Error('The process of a batch has no channel for its messages.');
@@ -51,13 +54,14 @@ export async function runBatch({ files }: Batch, options: BatchOptions): Promise
     if (message.kind === 'began') watched.test = message.name;
     if (message.kind === 'failed') watched.failed = true;
     if (message.kind === 'cost') watched.charges += 1;
-    onMessage(message);
+    onMessage(message.kind === 'cost' ? { ...message, ...meter?.take() } : message);
   });
   let ending: Promise<void> | undefined;
   const end = (): void => {
     if (child.pid !== undefined) ending ??= endWithDescendants(child.pid);
   };
   const watch = setInterval(() => {
+    meter?.read();
     watched.silence += 1 / Math.max(1, (loadavg()[0] ?? 0) / availableParallelism());
     watched.hung ||= watched.silence > patience;
     if (watched.hung) end();

@@ -5,38 +5,58 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import { readLayout, removeCgroups } from '../../lab/machines/real/cgroups.ts';
 import { defaultStateDirectory } from '../../lab/state.ts';
+import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { type Batch, batches } from './batches.ts';
+import { PassedFiles } from './passed-files.ts';
 import { runInQueues } from './queues.ts';
 import { Results } from './results.ts';
 import { runBatch } from './run-batch.ts';
 
+const UNFIT = await unfitHost();
+
+interface Options {
+  readonly name?: string;
+  readonly patience?: number;
+  readonly kind?: Batch['kind'];
+}
+
 /** Runs the sources as one batch of the files 0.mjs, 1.mjs and so on. */
-async function run(sources: readonly string[], options: { readonly name?: string; readonly patience?: number } = {}) {
+async function run(sources: readonly string[], options: Options = {}) {
   const directory = await mkdtemp(join(tmpdir(), 'everswarm-runner-'));
   const files = sources.map((_, index) => join(directory, `${index}.mjs`));
   const results = new Results();
+  const record = join(directory, 'passed');
+  const notePassed = new PassedFiles(record, 'this tree').follow(files);
+  const passedAt = (state: string) => files.map((file) => new PassedFiles(record, state).has(file));
+  let passed: readonly boolean[];
   let output = '';
   try {
     for (const [index, file] of files.entries()) {
       await writeFile(file, `import { after, before, describe, it } from 'node:test';\n${sources[index]}`);
     }
     await runBatch(
-      { files, kind: 'waits' },
+      { name: 'any', files, kind: options.kind ?? 'waits' },
       {
         name: options.name,
         patience: options.patience ?? 60,
         niced: false,
         signal: new AbortController().signal,
-        onMessage: (message) => results.add(message),
+        onMessage: (message) => {
+          results.add(message);
+          notePassed(message);
+        },
         onOutput: (text) => (output += text),
       },
     );
+    passed = passedAt('this tree');
+    assert.ok(!passedAt('another tree').includes(true));
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
   const failed = results.failures.map(({ file, name, error }) => `${basename(file)} ${name}: ${error.split('\n')[0]}`);
-  return { results, failed, output };
+  return { results, failed, passed, output };
 }
 
 describe('the test runner', { concurrency: true }, () => {
@@ -69,9 +89,34 @@ describe('the test runner', { concurrency: true }, () => {
     ['throws after a test', `it('good', () => { setTimeout(() => { throw new Error('late'); }, 50); });`],
   ] as const) {
     it(`fails a file that ${what}`, async () => {
-      assert.equal((await run([source])).failed.length, 1);
+      const { failed, passed } = await run([source]);
+      assert.deepEqual([failed.length, passed], [1, [false]]);
     });
   }
+
+  it('notes for the next run only the files that have ended without a failure', async () => {
+    const good = `describe('suite', () => it('good', () => {}));`;
+    const bad = `describe('suite', () => it('bad', () => { throw new Error('no'); }));`;
+    const dies = `it('dies', () => new Promise(() => setTimeout(() => process.exit(1), 500)));`;
+    const { passed } = await run([good, bad, `throw new Error('broken');`, good, dies, good]);
+    assert.deepEqual(passed, [true, false, false, true, false, false]);
+  });
+
+  it("charges a file once with the CPU time in its machines' cgroups", { skip: UNFIT }, async () => {
+    const burn = 'while (process.cpuUsage().user + process.cpuUsage().system < 1e6);';
+    const enter = 'for one; do echo 0 > $one/cgroup.procs; done; exec "$0" -e "$BURN"';
+    const source = `import { execFileSync } from 'node:child_process';
+      import * as cgroups from '${import.meta.resolve('../../lab/machines/real/cgroups.ts')}';
+      const [layout, lab] = [await cgroups.readLayout(), 'metered-' + process.pid];
+      const paths = await cgroups.createCgroups(layout, lab, 'i-0');
+      execFileSync('sh', ['-c', '${enter}', process.execPath, ...paths], { env: { BURN: '${burn}' } });
+      process.on('exit', () => console.log(lab, (process.cpuUsage().user + process.cpuUsage().system) / 1e6));`;
+    const { results, failed, output } = await run([source], { kind: 'lab' });
+    const [, lab = '', own] = /(metered-\d+) ([\d.]+)/.exec(output) ?? assert.fail(failed.join());
+    await removeCgroups(await readLayout(), lab);
+    const [, all = 0, machines = 0] = results.slowest()[1]?.split(/ +/).map(Number) ?? [];
+    assert.ok(machines > 0.5 && Math.abs(all - machines - Number(own)) < machines / 2, results.slowest().join('\n'));
+  });
 
   it('ends a test that never yields, says its name, and removes its lab', async () => {
     const { failed, output } = await run(
@@ -104,7 +149,7 @@ describe('the test runner', { concurrency: true }, () => {
 
   it('runs each batch once, and at most two labs and one other batch that waits at a time', async () => {
     const kinds = ['computes', 'waits', 'waits long', 'lab'] as const;
-    const all = Array.from({ length: 10 }, () => kinds.map((kind): Batch => ({ files: [], kind }))).flat();
+    const all = Array.from({ length: 10 }, () => kinds.map((kind): Batch => ({ name: kind, files: [], kind }))).flat();
     const [ran, running] = [[] as Batch[], new Set<Batch>()];
     const most = { labs: 0, waiting: 0 };
     await runInQueues(all, async (batch, niced) => {

@@ -1,0 +1,40 @@
+// Which test file runs when. CONTRIBUTING.md explains the three tiers, and `budget.json` has their costs.
+import { matchesGlob } from 'node:path';
+
+/** Each tier also runs the tiers before it: `npm test`, `.ci/run`, `npm run test:all`. */
+export type Tier = 'quick' | 'ci' | 'all';
+
+/** What `.ci/run` adds to `npm test`. Name each long file, so that no new one gets here by a pattern. */
+export const CI: readonly string[] = [
+  // Repairs, and a disk through a kill.
+  'test/e2e/heal.long.test.ts',
+  'test/e2e/volumes.long.test.ts',
+
+  // Releases, rollbacks, and the guards of data.
+  'test/e2e/keep-data.long.test.ts',
+  'test/e2e/order.long.test.ts',
+  'test/e2e/store.long.test.ts',
+
+  // The package.
+  'test/package/getting-started.long.test.ts',
+  'test/package/install.long.test.ts',
+
+  // The simulations.
+  'test/sim/campaign.long.test.ts',
+  'test/sim/deploys/deploys.long.test.ts',
+  'test/sim/spending.long.test.ts',
+
+  // The runner, which must notice a failure.
+  'test/runner/runner.long.test.ts',
+];
+
+export const isLong = (file: string): boolean => file.endsWith('.long.test.ts');
+
+/** Whether an entry of `CI` means a file. */
+export const means = (entry: string, file: string): boolean =>
+  entry === file || (entry.includes('*') && !isLong(file) && matchesGlob(file, entry));
+
+export function runsIn(tier: Tier, file: string): boolean {
+  if (tier === 'all') return true;
+  return CI.some((entry) => means(entry, file)) ? tier === 'ci' : !isLong(file);
+}
