@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { sectionsOf } from '../../lib/cli/manual/manual.ts';
+import { GUARANTEES } from '../guarantees.ts';
 import { PLANTED_BUGS } from '../sim/planted/bugs.ts';
+import { runsIn } from '../tiers.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const PAGE = readFileSync(join(ROOT, 'docs', 'reliability.md'), 'utf8');
@@ -38,6 +40,25 @@ describe('docs/reliability.md', () => {
       cited.filter(({ rule }) => !rules.includes(rule)),
       [],
     );
+  });
+
+  it('keeps a test or a rule of the simulation in CI for each guarantee', () => {
+    const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
+    const inCi = globSync('test/**/*.test.ts', { cwd: ROOT }).filter((file) => runsIn('ci', file));
+    const names = inCi.flatMap((file) => read(file).match(/^ *(it|test|describe)\(.*/gm) ?? []).join('\n');
+    // Some kinds of cluster come only in every 20th seed, which the short campaign doesn't reach.
+    assert.ok(inCi.includes('test/sim/campaign.long.test.ts'));
+    const exclude = ['test/sim/planted/**', '**/*.test.ts'];
+    const simulation = globSync('test/sim/**/*.ts', { cwd: ROOT, exclude }).map(read).join('\n');
+    const problems = rules.flatMap((number) => {
+      const { rules: checked = [], tests = [] } = GUARANTEES[number] ?? {};
+      return [
+        ...(checked.length + tests.length === 0 ? ['names no test and no rule'] : []),
+        ...checked.filter((one) => !simulation.includes(`'${one}'`)).map((one) => `the simulation has no rule ${one}`),
+        ...tests.filter((one) => !names.includes(one)).map((one) => `CI has no test "${one}"`),
+      ].map((problem) => `test/guarantees.ts, guarantee ${number}: ${problem}`);
+    });
+    assert.deepEqual(problems, []);
   });
 
   it('has the same guarantees of deploy as lib/services/rules/guarantees.ts', () => {

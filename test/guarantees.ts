@@ -1,0 +1,50 @@
+/** What checks a guarantee in CI. `docs/reliability.test.ts` fails if one of these is gone, or has left CI. */
+export interface Checks {
+  /** Rules that the simulation checks in the seeds of a campaign. */
+  readonly rules?: readonly string[];
+  /** Parts of the names of tests, as their source has them. */
+  readonly tests?: readonly string[];
+}
+
+/** By the numbers in docs/reliability.md. */
+export const GUARANTEES: Readonly<Record<number, Checks>> = {
+  1: { rules: ['one-per-logical-id', 'own-attachment', 'no-more-than-declared'] },
+  2: { rules: ['quorum-is-kept', 'others-work-first', 'outage-needs-consent'] },
+  3: { tests: ['is launched even if all managers are missing', 'survives the loss of all managers at once'] },
+  4: { rules: ['one-swarm'] },
+  5: { rules: ['demoted-before-joined'] },
+  6: { rules: ['strangers-are-untouched', 'only-its-own-calls'] },
+  7: { rules: ['no-working-machine-is-ended'], tests: ['never terminates a machine because it did not answer'] },
+  8: { rules: ['looked-at-twice'] },
+  9: { tests: ['waits longer after each failed launch', 'are limited to eight a slot in six hours'] },
+  10: { tests: ['one error reports all problems with their positions'] },
+  11: { rules: ['drained-before-removed'] },
+  12: { tests: ['replaces a lost worker and removes its node'] },
+  13: { rules: ['one-acts-at-a-time', 'no-wake-up-is-lost'] },
+  14: { rules: ['acknowledged-is-kept'] },
+  15: { rules: ['whole-again'] },
+  16: { rules: ['idle-changes-nothing'] },
+  17: { rules: ['the-healthy-are-spared'], tests: ['touches no other machine, although a second worker lies'] },
+  18: { rules: ['services-start-first'] },
+  19: { rules: ['majority-is-kept'] },
+  20: { rules: ['addresses-lead-to-services', 'requests-end-first', 'requests-keep-their-service'] },
+  21: { rules: ['no-empty-volume', 'no-write-is-lost'], tests: ['keep every commit of PostgreSQL'] },
+  22: { rules: ['one-disk-for-a-volume', 'no-disk-beside-local-data', 'one-task-on-a-disk'] },
+  23: { rules: ['no-forced-detach'], tests: ['deletes the expired snapshots of releases, and no others'] },
+  24: {
+    rules: ['local-data-is-spared', 'refresh-keeps-to-the-window'],
+    tests: ['refreshes all but the group with local data'],
+  },
+  25: { rules: ['no-missed-message', 'no-false-message', 'no-doubled-message'] },
+  26: { rules: ['due-time-runs-once', 'runs-do-not-overlap'], tests: ['is neither started nor ended by a deployment'] },
+  27: { rules: ['replicas-stay-in-range', 'updates-are-left-alone', 'shrinks-after-five-minutes'] },
+  28: { tests: ['only if the command names the disk, also in a rollback', 'stays on its disk, which no second stack'] },
+  29: { tests: ['gets no second writer', 'refuses another project, unless the command names the stack'] },
+  30: { tests: ['is pulled by one machine, or else checked after the start'] },
+  31: { tests: ['is not replaced or pruned', "is found in its image's volume before the task ends"] },
+  32: { tests: ['does not become the first contents of a disk'] },
+  33: { tests: ['may take 30 minutes', 'outlasts a first start that is slower than its health check allows'] },
+  34: { tests: ['the host name of a service with a disk'] },
+  35: { tests: ['leaves the newer code stopped after a timeout'] },
+  36: { tests: ['uses the store after the loss of either record', 'stops if it cannot read the store'] },
+};
