@@ -20,7 +20,7 @@ export interface Deployment {
 }
 
 /** The SSM parameter that holds the version of the CDK's bootstrap stack. Source: the CDK's bootstrap-template.yaml. */
-const BOOTSTRAP_VERSION = '/cdk-bootstrap/hnb659fds/version';
+export const BOOTSTRAP_VERSION = '/cdk-bootstrap/hnb659fds/version';
 
 const Outputs = z.record(z.string(), z.record(z.string(), z.string()));
 

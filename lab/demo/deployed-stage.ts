@@ -14,10 +14,7 @@ const SPEC = fileURLToPath(new URL('../../swarm.yaml', import.meta.url));
 
 /** Synthesises this project's app and deploys it into a running lab with the CDK's command line. @throws CdkError */
 export async function deployedStage(name: string, progress: Progress, synthesis: Synthesis = {}): Promise<Stage> {
-  const lab = await connect(name);
-  const file = synthesis.spec ?? SPEC;
-  const spec = await readSpec(file);
-  const { endpoint } = lab.state;
+  const { endpoint } = (await connect(name)).state;
   const [assembly] = await progress.during(
     'cdk synth and cdk bootstrap',
     Promise.all([synthesise(synthesis), bootstrap(endpoint, () => {})]),
@@ -35,10 +32,15 @@ export async function deployedStage(name: string, progress: Progress, synthesis:
     () => `${done} resources created; ${last.startsWith('Custom::') ? 'the controller is launching machines' : last}`,
   );
   progress.say(`created ${done - 1} resources; the controller reported to CloudFormation that the cluster is whole`);
+  return await stageOf(name, synthesis.spec ?? SPEC, outputs);
+}
 
+/** The cluster in a running lab, from the file of its spec and the outputs of its stack. */
+export async function stageOf(name: string, file: string, outputs: Readonly<Record<string, string>>): Promise<Stage> {
+  const [lab, spec] = await Promise.all([connect(name), readSpec(file)]);
   const clients = createClients({
     region: LAB_REGION.region,
-    endpoint,
+    endpoint: lab.state.endpoint,
     credentials: LAB_CREDENTIALS,
   });
   const logicalIds = declaredLogicalIds(spec);

@@ -9,7 +9,7 @@ import type { Column } from '../../lab/bench/apps/trial.ts';
 import { DEFAULT_DOCKER } from '../../lab/machines/image/recipe.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { sharedCluster } from './deployed-cluster.ts';
-import { wakeOften } from './wake-often.ts';
+import { waitForController } from './wait-for-controller.ts';
 
 /** The projects with their volumes. Their images need only a few of Debian's packages. */
 const VOLUMES: Readonly<Record<string, string>> = {
@@ -49,7 +49,7 @@ describe('projects with real programs', { skip: await unfitHost() }, () => {
       const { code, transcript } = await project.everswarm('volumes', 'delete', VOLUMES[project.stack] ?? '', '--yes');
       assert.equal(code, 0, transcript);
     });
-    await wakeOften(stage, Promise.all(removed));
+    await waitForController(stage, Promise.all(removed));
     // Another suite has another image with one of these names.
     const running = (await stage.machines.all()).filter(({ state }) => state === 'running');
     const words = ['docker', 'rmi', '--force', ...judge.images.map(({ name }) => name)];

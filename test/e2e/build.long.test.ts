@@ -44,7 +44,7 @@ CMD ["sleep", "1000000"]
 `;
 
 describe('`build` with a real buildx', { skip: await unfitHost() }, () => {
-  const { get, lastTests } = sharedCluster('services');
+  const { get, lastTests } = sharedCluster('containers');
   let folder: ServiceFolder;
   let home = '';
   const deploy = (words: readonly string[], env: Readonly<Record<string, string>> = {}) =>

@@ -52,7 +52,7 @@ describe('files for docker compose on real engines', {
   skip: !canRunRealMachines() && 'simulated machines have no Docker',
   concurrency: true,
 }, () => {
-  const { get } = sharedCluster('services');
+  const { get } = sharedCluster('containers');
   let folder: ServiceFolder;
   const docker = async (...words: string[]) => (await get().stage.engines.onAnyManager(['docker', ...words])).trim();
 

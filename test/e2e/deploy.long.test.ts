@@ -29,7 +29,7 @@ services:
 describe('everswarm deploy on real engines', {
   skip: !canRunRealMachines() && 'simulated machines have no Docker',
 }, () => {
-  const { get, lastTests } = sharedCluster('services');
+  const { get, lastTests } = sharedCluster('releases');
   let folder: ServiceFolder;
   const ask = async (...words: string[]) => (await get().stage.engines.onAnyManager(['docker', ...words])).trim();
   const environment = () =>

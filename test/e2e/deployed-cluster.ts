@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
-import { deployedStage } from '../../lab/demo/deployed-stage.ts';
+import { stageOf } from '../../lab/demo/deployed-stage.ts';
 import { Payload } from '../../lab/demo/payload.ts';
 import { Progress } from '../../lab/demo/progress.ts';
 import { waitUntilControllerReportsWhole } from '../../lab/demo/run-demo.ts';
@@ -11,6 +11,7 @@ import { type Lab, startLab } from '../../lab/lab.ts';
 import { DEFAULT_DOCKER, type DockerRelease } from '../../lab/machines/image/recipe.ts';
 import { canRunRealMachines, defaultStateDirectory } from '../../lab/state.ts';
 import { readTables, type TokenWatch, watchTokensIn } from '../support/token-watch.ts';
+import { createStack } from './create-stack.ts';
 import { removeServices } from './remove-services.ts';
 import { Shared } from './shared.ts';
 
@@ -35,7 +36,9 @@ interface SuiteWithCluster {
 }
 
 const SPEC = join(import.meta.dirname, '../../swarm.yaml');
-/** Only the cluster `services` has these, so the others run the machines of a cluster without roles. */
+/** These clusters are alike. Their files run side by side, and a broken cluster fails only its own. */
+const FOR_SERVICES = ['releases', 'containers', 'services'] as const;
+/** Only the clusters for services have these, so the others run the machines of a cluster without roles. */
 const ROLES = '\nbuckets: { uploads: {} }\nroles: { shop: { buckets: [uploads] } }\n';
 
 /** Deploys three managers and two workers from the synthesised template. */
@@ -57,8 +60,8 @@ async function deploy(prefix: string, docker: DockerRelease): Promise<RunningClu
   lab.region.onFault(({ what, error }) => progress.say(`the lab failed to ${what}: ${error}`));
   const watch = watchTokensIn(lab);
   const spec = join(stateDirectory, 'swarm.yaml');
-  await writeFile(spec, `${await readFile(SPEC, 'utf8')}${prefix === 'services' ? ROLES : ''}`);
-  const stage = await deployedStage(name, progress, { spec, output: join(stateDirectory, 'cdk.out') });
+  await writeFile(spec, `${await readFile(SPEC, 'utf8')}${FOR_SERVICES.some((one) => one === prefix) ? ROLES : ''}`);
+  const stage = await stageOf(name, spec, await createStack(lab, spec, progress));
   undo.defer(() => stage.close());
   const payload = new Payload(stage);
   await payload.create(progress);
@@ -82,7 +85,7 @@ const clusters = new Shared<RunningCluster>();
  * Gives a suite the cluster that all suites with this name use, one after the other. It is whole, and runs only the
  * payload.
  */
-export function sharedCluster(name: 'services' | 'faults'): SuiteWithCluster {
+export function sharedCluster(name: (typeof FOR_SERVICES)[number] | 'faults'): SuiteWithCluster {
   let cluster: RunningCluster | undefined;
   before(async () => {
     cluster = await clusters.get(name, () => deploy(name, DEFAULT_DOCKER));

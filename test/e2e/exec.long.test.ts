@@ -32,7 +32,7 @@ secrets:
 describe('commands in containers', {
   skip: !canRunRealMachines() && 'simulated machines have no Docker',
 }, () => {
-  const { get, lastTests } = sharedCluster('services');
+  const { get, lastTests } = sharedCluster('containers');
   let folder: ServiceFolder;
   const ask = async (...words: string[]) => (await get().stage.engines.onAnyManager(['docker', ...words])).trim();
   const version = () =>

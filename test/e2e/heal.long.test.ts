@@ -7,7 +7,7 @@ import { slotOfLogicalId } from '../../lib/cluster/groups/groups.ts';
 import { lieAbout } from '../support/forged-report.ts';
 import { variants } from '../support/variants.ts';
 import { FLEET, sharedCluster } from './deployed-cluster.ts';
-import { wakeOften } from './wake-often.ts';
+import { waitForController } from './wait-for-controller.ts';
 
 describe(`a deployed cluster on ${FLEET} machines`, () => {
   const { get, lastTests } = sharedCluster('faults');
@@ -36,7 +36,7 @@ describe(`a deployed cluster on ${FLEET} machines`, () => {
     await lieAbout(stage, liar.id, victim.id);
     const isThere = async () => (await stage.machines.running('workers')).some(({ id }) => id === liar.id);
     // The controller observes a suspicious machine for a minute.
-    await wakeOften(
+    await waitForController(
       stage,
       progress.until('the lying worker is terminated', 480, async () => ((await isThere()) ? undefined : true)),
     );

@@ -5,7 +5,7 @@ import { canRunRealMachines } from '../../lab/state.ts';
 import type { jobData } from '../../lib/services/commands/jobs/job-overview.ts';
 import { sharedCluster } from './deployed-cluster.ts';
 import { ServiceFolder } from './service-folder.ts';
-import { wakeOften } from './wake-often.ts';
+import { waitForController } from './wait-for-controller.ts';
 
 /** Half a year from now. */
 const FAR_MONTH = ((new Date().getUTCMonth() + 6) % 12) + 1;
@@ -63,7 +63,7 @@ describe('jobs on a schedule', { skip: !canRunRealMachines() && 'simulated machi
         await sleep(2_000);
       }
     };
-    return wakeOften(get().stage, wait());
+    return waitForController(get().stage, wait());
   };
 
   before(async () => {

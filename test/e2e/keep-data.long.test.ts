@@ -31,9 +31,9 @@ volumes:
   ${volume}: { name: ${volume} }
 ${more}`;
 
-// The short form of `npm run bench:data`.
+// The short form of `npm run bench -- data`.
 describe('the data of a service on real engines', { skip: await unfitHost() }, () => {
-  const { get, lastTests } = sharedCluster('services');
+  const { get, lastTests } = sharedCluster('releases');
   let folder: ServiceFolder;
 
   async function everswarm(code: number, line: string, env = {}, onNotes = (_: string) => {}): Promise<string> {

@@ -22,7 +22,7 @@ services:
 `;
 
 describe('mounted files on real engines', { skip: !canRunRealMachines() }, () => {
-  const { get, lastTests } = sharedCluster('services');
+  const { get, lastTests } = sharedCluster('containers');
 
   it('arrive with their contents and modes, and update only the service that mounts them', async (context) => {
     const cwd = await mkdtemp(join(tmpdir(), 'everswarm-mounts-'));

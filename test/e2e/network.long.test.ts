@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { canRunRealMachines } from '../../lab/state.ts';
 import { sharedCluster } from './deployed-cluster.ts';
-import { wakeOften } from './wake-often.ts';
+import { waitForController } from './wait-for-controller.ts';
 
 const skip = canRunRealMachines() ? false : 'simulated machines have no networks';
 
@@ -46,7 +46,7 @@ describe('the network between tasks', { skip }, () => {
     assert.equal((await run(LEARNED)).split('\n').length, lost);
     const seconds = progress.seconds;
     const areBack = async () => (await run(LEARNED)) === '' || undefined;
-    await wakeOften(stage, progress.until('the entries are back', LEARNED_LASTS, areBack));
+    await waitForController(stage, progress.until('the entries are back', LEARNED_LASTS, areBack));
     progress.say(`${lost} forwarding entries were back after ${Math.round(progress.seconds - seconds)} s`);
     assert.deepEqual((await tasks()).sort(), before.sort());
   });

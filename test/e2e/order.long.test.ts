@@ -32,7 +32,7 @@ secrets:
 
 /** Each test continues from the last one. */
 describe('the order of services', { skip: !canRunRealMachines() && 'simulated machines have no Docker' }, () => {
-  const { get, lastTests } = sharedCluster('services');
+  const { get, lastTests } = sharedCluster('releases');
   let folder: ServiceFolder;
   const deploy = (RESULT: string) => folder.everswarm(['deploy', 'shop', '--yes'], { env: { RESULT } });
   const statesOf = async (service: string): Promise<readonly string[]> => {

@@ -25,7 +25,7 @@ services:
 `;
 
 describe('the role of a service', { skip: !canRunRealMachines() && 'simulated machines have no Docker' }, () => {
-  const { get, lastTests } = sharedCluster('services');
+  const { get, lastTests } = sharedCluster('containers');
   let folder: ServiceFolder;
   const read = (file: string) =>
     get().progress.until(

@@ -76,7 +76,7 @@ configs: { motd: { environment: RELEASE } }
 describe('bad deployments on real engines', {
   skip: !canRunRealMachines() && 'simulated machines have no Docker',
 }, () => {
-  const { get, lastTests } = sharedCluster('services');
+  const { get, lastTests } = sharedCluster('releases');
   let folder: ServiceFolder;
   let managers: readonly string[] = [];
   const on = (id: string, script: string, ...words: string[]) =>

@@ -14,7 +14,7 @@ import { ServiceFolder } from './service-folder.ts';
 const skip = !canRunRealMachines() && 'simulated machines have no Docker';
 const ON_A_WORKER = { placement: { constraints: ['node.role==worker'] } };
 
-/** The short form of `npm run bench:releases`. This cluster has no load balancer, so clients call a published port. */
+/** The short form of `npm run bench -- releases`. This cluster has no load balancer, so clients call a published port. */
 describe('bad deployments on real engines', { skip }, () => {
   const { get, lastTests } = sharedCluster('services');
   let folder: ServiceFolder;

@@ -6,7 +6,7 @@ import { waitUntilWhole } from '../../lab/demo/heal.ts';
 import { canRunRealMachines } from '../../lab/state.ts';
 import { giveOrder, proposeDrain, proposeReplacement, withdrawOrder } from '../../lib/operate/machine-orders.ts';
 import { sharedCluster } from './deployed-cluster.ts';
-import { wakeOften } from './wake-often.ts';
+import { waitForController } from './wait-for-controller.ts';
 
 const skip = canRunRealMachines() ? false : 'real engines need Linux and root';
 /** The time between two calls of a client. */
@@ -96,7 +96,7 @@ describe('a service with one replica', { skip }, () => {
     await stage.kill(lost.id);
     await waitUntilWhole(stage, 'the worker is replaced', progress);
     const found = await outages('rebalance', async () => {
-      await wakeOften(
+      await waitForController(
         stage,
         untilRuns('kept', (node) => node !== crowded),
       );

@@ -5,7 +5,7 @@ import { STARTING } from '../../lib/controller/replicas/plan/readings.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { sharedCluster } from './deployed-cluster.ts';
 import { ServiceFolder } from './service-folder.ts';
-import { wakeOften } from './wake-often.ts';
+import { waitForController } from './wait-for-controller.ts';
 
 /** A task wants 50 times its target. The limit is so low that it gets more than enough on a busy computer, too. */
 const COMPOSE = `
@@ -97,7 +97,7 @@ describe('the start of services on real engines', { skip: await unfitHost() }, (
 
       assert.match(await everswarm('deploy busy --yes --no-wait'), /follows CPU with 1-2 replicas.*starts with 1/);
       const began = performance.now();
-      await wakeOften(stage, until(NOW, '2 [RELEASE=1]'));
+      await waitForController(stage, until(NOW, '2 [RELEASE=1]'));
       assert.ok(performance.now() - began > STARTING - 10_000, 'it grew while it started');
       context.diagnostic(`it grew after ${Math.round((performance.now() - began) / 1000)} s`);
       // It exits with 3 until the second task runs.

@@ -22,7 +22,7 @@ secrets:
 const MARK = /planted-\d/;
 
 describe('stored secrets on real engines', { skip: await unfitHost() }, () => {
-  const { get, lastTests } = sharedCluster('services');
+  const { get, lastTests } = sharedCluster('releases');
 
   it('let a fresh clone deploy the same stack, and appear only in the calls to Secrets Manager', async (t) => {
     const { stage, lab } = get();

@@ -16,7 +16,7 @@ const withLocal = (name: string, volume: string, role: SwarmRole) => [
   '[ -e /data/first ] || hostname > /data/first; exec sleep 1000000',
 ];
 
-// The short form of `npm run bench:volumes`.
+// The short form of `npm run bench -- volumes`.
 describe('named volumes on real engines', { skip: await unfitHost() }, () => {
   const { get, lastTests } = sharedCluster('faults');
   let directory = '';

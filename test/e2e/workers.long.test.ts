@@ -9,7 +9,7 @@ import type { Stage } from '../../lab/demo/stage.ts';
 import { type Lab, startLab } from '../../lab/lab.ts';
 import { defaultStateDirectory } from '../../lab/state.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
-import { wakeOften } from './wake-often.ts';
+import { waitForController } from './wait-for-controller.ts';
 
 const SPEC = `
 cluster: load
@@ -55,7 +55,7 @@ describe('tasks that reserve memory, on real engines with the newest Docker rele
 
   const docker = async (...words: readonly string[]) => stage.engines.onLeader(['docker', ...words]);
   const until = <T>(what: string, look: () => Promise<T | undefined>) =>
-    wakeOften(stage, progress.until(what, 120, look));
+    waitForController(stage, progress.until(what, 120, look));
   const create = (name: string, replicas: number, reserved: number) => {
     const options = ['--detach', '--no-resolve-image', '--network', 'host', '--stop-grace-period', '1s'];
     const sizes = ['--replicas', `${replicas}`, '--reserve-memory', `${reserved}m`];
