@@ -5,6 +5,7 @@ import type { Cluster } from './cluster.ts';
 import { logicalIdsOf } from './groups/groups.ts';
 import { LIMITS } from './limits.ts';
 import type { Records } from './records.ts';
+import { unreadableOf } from './unreadable.ts';
 
 const HOUR = 3_600_000;
 
@@ -27,7 +28,8 @@ export function expiryOf(takenAt: number, spec: Pick<ClusterSpec, 'volumes'>): n
 }
 
 /** True if a person's order names the snapshot. */
-export function isOrdered({ diskOrders }: Records, id: string): boolean {
+export function isOrdered({ diskOrders, unreadable }: Records, id: string): boolean {
+  if (unreadableOf({ unreadable }, 'diskOrders').length > 0) return true;
   return [...(diskOrders?.values() ?? [])].some((order) => order.what === 'restore' && order.snapshotId === id);
 }
 

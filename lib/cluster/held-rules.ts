@@ -34,6 +34,9 @@ export const HELD_RULES = [
   'paused',
   'removing',
   'recovery',
+  // A part of the controller doesn't work.
+  'unreadable-record',
+  'side-work',
   // Another action would harm now.
   'no-quorum',
   'one-at-a-time',

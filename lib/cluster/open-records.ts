@@ -3,7 +3,7 @@ import { ID_FIELDS, type RecordId, type RecordKind, type RecordOf, type Records 
 /** `Records` that can be changed. */
 export type OpenRecords = {
   [K in RecordKind]: RecordId<K> extends string ? Map<string, RecordOf<K>> : Records[K];
-};
+} & Pick<Records, 'unreadable'>;
 
 /** Every kind. TypeScript can't see that `ID_FIELDS` has no other keys. */
 export const RECORD_KINDS = Object.keys(ID_FIELDS) as readonly RecordKind[];
@@ -15,7 +15,8 @@ export function openRecords(records: Partial<Records> = {}): OpenRecords {
     if (ID_FIELDS[kind] === undefined) return [kind, present];
     return [kind, new Map(present instanceof Map ? present : [])];
   });
-  return { ...Object.fromEntries(copies), mode: records.mode ?? 'active' };
+  const { mode = 'active', unreadable } = records;
+  return { ...Object.fromEntries(copies), mode, ...(unreadable && { unreadable }) };
 }
 
 /** Adds a record, or replaces the one with the same id. */

@@ -4,6 +4,7 @@ import type { JobsRecord } from './jobs/records.ts';
 import type { LaunchRecord } from './launches/launch-record.ts';
 import type { ScalingRecord } from './replicas/records.ts';
 import type { WatchRecord } from './services/records.ts';
+import type { UnreadableRecord } from './unreadable.ts';
 
 export type { LaunchRecord, LaunchRequest, RootVolume } from './launches/launch-record.ts';
 
@@ -49,10 +50,12 @@ export interface Records {
   readonly jobs?: JobsRecord | undefined;
   /** `undefined`: no service has had labels for its replicas yet. */
   readonly scaling?: ScalingRecord | undefined;
+  /** The records that are missing above, although the table has them. @default none */
+  readonly unreadable?: readonly UnreadableRecord[] | undefined;
 }
 
 /** A kind of record, named by its field in `Records`. */
-export type RecordKind = keyof Records;
+export type RecordKind = Exclude<keyof Records, 'unreadable'>;
 
 type RecordTypes = {
   readonly [K in RecordKind]: NonNullable<Records[K]> extends ReadonlyMap<string, infer R>

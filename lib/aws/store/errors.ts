@@ -4,6 +4,7 @@ import { errorCode } from '../errors.ts';
 export class GarbledItemError extends Error {
   readonly code = 'GarbledItem';
   readonly key: { readonly pk: string; readonly sk: string };
+  readonly found: string;
 
   constructor(key: { readonly pk: string; readonly sk: string }, found: string) {
     super(
@@ -12,6 +13,17 @@ export class GarbledItemError extends Error {
     );
     this.name = 'GarbledItemError';
     this.key = key;
+    this.found = found;
+  }
+}
+
+/** The reader of an item would refuse it, so it was not written. */
+export class UnwritableItemError extends Error {
+  readonly code = 'UnwritableItem';
+
+  constructor({ key, found }: GarbledItemError) {
+    super(`not writing ${key.sk}, because it could not be read again: ${found}. Report this as a bug of Everswarm.`);
+    this.name = 'UnwritableItemError';
   }
 }
 

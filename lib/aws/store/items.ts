@@ -5,7 +5,7 @@ import { SpecError } from '../../spec/error.ts';
 import { joinSpec, splitSpec } from '../../spec/json.ts';
 import { INGRESS_DEPLOYMENT } from '../../spec/settings/ingress-deployment.ts';
 import type { CommittedSpec, Deployment } from '../../spec/spec.ts';
-import { GarbledItemError } from './errors.ts';
+import { GarbledItemError, UnwritableItemError } from './errors.ts';
 import { type ClusterStatus, EVENT_KINDS, type EventRecord, type LoggedNotice } from './store.ts';
 
 /** An item as the document client returns it. */
@@ -67,33 +67,6 @@ const COMMITTED = z.object({
 
 const DECISIONS = z.object({ decisions: count.default(0) });
 
-const STATUS = z.object({
-  whole: z.boolean(),
-  at: time,
-  notWholeSince: maybe(time),
-  fence: count,
-  specVersion: count,
-  held: z.array(z.object({ rule: z.string(), subject: z.string(), reason: z.string(), since: time.optional() })),
-  waiting: z.array(z.object({ what: z.string(), subject: z.string(), since: time.optional() })),
-  strangers: z.object({ nodes: z.array(z.object({ id: z.string(), what: z.string(), since: time })) }).optional(),
-  machines: z
-    .object({
-      inService: z.array(z.string()),
-      lost: z.array(
-        z.object({ instanceId: z.string(), group: z.string(), logicalId: z.string().optional(), reason: z.string() }),
-      ),
-    })
-    .optional(),
-  loads: z
-    .object({
-      unplaced: z.array(z.object({ service: z.string(), count, why: z.string(), isHopeless: z.boolean() })),
-      spare: z.array(z.object({ group: z.string(), since: z.array(time) })),
-      unreserved: z.array(z.string()),
-      kept: z.array(z.object({ group: z.string(), reason: z.string() })).optional(),
-    })
-    .optional(),
-});
-
 /** Cleans the text of events. They are kept for 30 days, and older versions stored them uncleaned. */
 const cleanText = z.string().transform(printableLine);
 
@@ -128,6 +101,34 @@ const EVENT = z.object({
   fence: maybe(count),
   correlationId: maybe(z.string()),
   notice: NOTICE.optional(),
+});
+
+const STATUS = z.object({
+  whole: z.boolean(),
+  at: time,
+  notWholeSince: maybe(time),
+  fence: count,
+  specVersion: count,
+  held: z.array(z.object({ rule: z.string(), subject: z.string(), reason: z.string(), since: time.optional() })),
+  waiting: z.array(z.object({ what: z.string(), subject: z.string(), since: time.optional() })),
+  strangers: z.object({ nodes: z.array(z.object({ id: z.string(), what: z.string(), since: time })) }).optional(),
+  machines: z
+    .object({
+      inService: z.array(z.string()),
+      lost: z.array(
+        z.object({ instanceId: z.string(), group: z.string(), logicalId: z.string().optional(), reason: z.string() }),
+      ),
+    })
+    .optional(),
+  loads: z
+    .object({
+      unplaced: z.array(z.object({ service: z.string(), count, why: z.string(), isHopeless: z.boolean() })),
+      spare: z.array(z.object({ group: z.string(), since: z.array(time) })),
+      unreserved: z.array(z.string()),
+      kept: z.array(z.object({ group: z.string(), reason: z.string() })).optional(),
+    })
+    .optional(),
+  unlogged: z.array(EVENT).optional(),
 });
 
 /** All readers throw GarbledItemError, which names the item's key. */
@@ -194,6 +195,26 @@ function storablePart(part: unknown): unknown {
 export function read<T extends z.ZodType>(schema: T, key: ItemKey, item: Item): z.output<T> {
   const result = z.safeParse(schema, storable(item));
   if (result.success) return result.data;
-  const found = result.error.issues.map((issue) => `${issue.path.join('.')}: ${issue.message}`).join('; ');
-  throw new GarbledItemError(key, found);
+  const found = result.error.issues.slice(0, 3).map((issue) => `${issue.path.join('.')}: ${issue.message}`);
+  throw new GarbledItemError(key, printableLine(found.join('; ')));
+}
+
+export type Reader<T> = (key: ItemKey, item: Item) => T;
+
+/** Reads an item that must not make the caller fail. */
+export function tryRead<T>(reader: Reader<T>, key: ItemKey, item: Item): T | GarbledItemError {
+  try {
+    return reader(key, item);
+  } catch (error) {
+    if (error instanceof GarbledItemError) return error;
+    throw error;
+  }
+}
+
+/** The item for a value. Every write passes here, so the table holds only what can be read. @throws UnwritableItemError */
+export function readableItem(reader: Reader<unknown>, key: ItemKey, value: object): Item {
+  const item = { ...storable(value), ...key };
+  const outcome = tryRead(reader, key, item);
+  if (outcome instanceof GarbledItemError) throw new UnwritableItemError(outcome);
+  return item;
 }

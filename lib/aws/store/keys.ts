@@ -84,6 +84,11 @@ export function eventsFrom(at: number): string {
   return `${PREFIX.event}${padded(Math.max(0, Math.floor(at)), 15)}`;
 }
 
+/** Milliseconds since the epoch; 0 if the key has no time. */
+export function timeOfEventKey(sk: string): number {
+  return Number(/^EVENT#(\d{15})#/.exec(sk)?.[1] ?? 0);
+}
+
 /** Higher than every event's key, because `~` sorts after all digits. */
 export const AFTER_ALL_EVENTS = `${PREFIX.event}~`;
 

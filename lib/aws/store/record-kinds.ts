@@ -267,3 +267,9 @@ export function readRecord<K extends RecordKind>(kind: K, key: ItemKey, item: It
   const { schema }: StoredKind<RecordOf<K>> = KINDS[kind];
   return read(schema, key, item);
 }
+
+/** The id in the sort key of a record's item. */
+export function idOfKey(kind: RecordKind, sk: string): string | undefined {
+  const { key } = KINDS[kind];
+  return key.endsWith('#') ? sk.slice(key.length) : undefined;
+}

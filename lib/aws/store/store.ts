@@ -15,6 +15,7 @@ import type {
 } from '../../cluster/records.ts';
 import type { WatchRecord } from '../../cluster/services/records.ts';
 import type { Notice } from '../../cluster/swarm-events.ts';
+import type { UnreadableRecord } from '../../cluster/unreadable.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 
 /** A lease that the controller holds. `fence` grows with each acquisition, and every later write checks it. */
@@ -112,6 +113,8 @@ export interface ClusterStatus {
   readonly machines?: MachinesNoted | undefined;
   /** `undefined` if the spec declares all sizes. */
   readonly loads?: LoadsNoted | undefined;
+  /** Events with a notice that the log has refused so far. @default none */
+  readonly unlogged?: readonly EventRecord[] | undefined;
 }
 
 /** A held action. `since` is missing only in statuses of older versions. */
@@ -165,7 +168,11 @@ export interface Store {
   renew(lease: Lease): Promise<{ readonly wanted: number }>;
   release(lease: Lease, seen: number): Promise<Release>;
 
-  /** Reads the newest spec (`undefined` before the first commit) and the records in one strongly consistent read. */
+  /**
+   * Reads the newest spec (`undefined` before the first commit) and the records in one strongly consistent read. Look at
+   * `records.unreadable` before you take a record for absent.
+   * @throws GarbledItemError only for the spec
+   */
   load(): Promise<StoredState>;
   version(version: number): Promise<CommittedSpec | undefined>;
   /** Stores version `based + 1` if `based` is still the newest version (0 for none). @throws SpecConflictError */
@@ -175,6 +182,8 @@ export interface Store {
   put<K extends PutKind>(lease: Lease, kind: K, record: RecordOf<K>): Promise<void>;
   /** Succeeds if there is none. @throws LeaseLostError */
   remove<K extends RemovedKind>(lease: Lease, kind: K, id: RecordId<K>): Promise<void>;
+  /** Deletes the item of an unreadable record. @throws LeaseLostError */
+  discard(lease: Lease, record: UnreadableRecord): Promise<void>;
   /**
    * Stores only `good` of the record if an operator made a decision since the last `load()`, so that it stays in force.
    * @throws LeaseLostError
@@ -208,7 +217,8 @@ export interface Store {
   /** Records that a recovery begins. @returns false if it is no longer in force @throws LeaseLostError */
   beginRecovery(lease: Lease, recovery: Recovery): Promise<boolean>;
 
-  status(): Promise<ClusterStatus | undefined>;
+  /** An unreadable status counts as none, because the next pass writes a new one. */
+  status(onUnreadable?: (item: Pick<UnreadableRecord, 'key' | 'found'>) => void): Promise<ClusterStatus | undefined>;
   /** Cuts lists that are too long for one item. @throws LeaseLostError */
   putStatus(lease: Lease, status: ClusterStatus): Promise<void>;
   /** Keeps events with a notice also for `unsent`, so that none is lost if the controller ends before it sends them. */

@@ -2,10 +2,11 @@ import { shortList } from '../../base/text/few.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 import type { Records } from '../records.ts';
+import { unreadableVolumes } from '../unreadable.ts';
 import { homesOf } from './homes.ts';
 
 type Placed = Pick<CommittedSpec, 'spec' | 'deployment'>;
-type DiskRecords = Pick<Records, 'disks' | 'diskOrders'>;
+type DiskRecords = Pick<Records, 'disks' | 'diskOrders' | 'unreadable'>;
 
 /** A logical ID with the volumes whose disks it has. */
 export interface HomeInUse {
@@ -26,7 +27,9 @@ export function lostHomes(before: Placed, after: Placed, records: DiskRecords): 
   return homesOf(before)
     .map(({ logicalId }) => {
       const coming = orders.flatMap((order) => ('home' in order && order.home === logicalId ? [order.volume] : []));
-      return { logicalId, volumes: [...new Set([...volumesAt(records, logicalId), ...coming])].sort(compareText) };
+      // A volume with an unreadable record may be at any home.
+      const volumes = new Set([...volumesAt(records, logicalId), ...coming, ...unreadableVolumes(records)]);
+      return { logicalId, volumes: [...volumes].sort(compareText) };
     })
     .filter(({ logicalId, volumes }) => volumes.length > 0 && !staying.has(logicalId));
 }

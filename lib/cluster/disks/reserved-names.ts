@@ -1,11 +1,14 @@
 import type { Records } from '../records.ts';
+import { unreadableOf } from '../unreadable.ts';
+import { isVolumeName } from './labels.ts';
 import type { DiskRecord } from './records.ts';
 
-type DiskRecords = Pick<Records, 'disks'>;
+type DiskRecords = Pick<Records, 'disks' | 'unreadable'>;
 
 /** The names that a machine reserves before it joins the Swarm. It leaves a local volume with such a name alone. */
 export function namesToReserve(records: DiskRecords): readonly string[] {
-  return namesOf(records, () => true);
+  const unknown = unreadableOf(records, 'disks').flatMap(({ id = '' }) => (isVolumeName(id) ? id : []));
+  return [...namesOf(records, () => true), ...unknown];
 }
 
 /**

@@ -20,6 +20,8 @@ export interface Observation {
   readonly outages?: readonly ZoneOutage[] | undefined;
   readonly interfaces: readonly InterfaceSeen[];
   readonly volumes: readonly EbsVolumeSeen[];
+  /** True if EC2 has listed only the instances. The two lists above are then empty, which says nothing. */
+  readonly isPartial?: true | undefined;
   /** Ids of the instances whose SSM agent is `Online`. */
   readonly agentsOnline: Sighting<ReadonlySet<string>>;
   /**
@@ -46,7 +48,7 @@ export interface NetworkSeen {
   readonly wrongNames: { /** Milliseconds. */ readonly lastFor: number; readonly what: string } | undefined;
 }
 
-/** `unknown`: EC2 can't describe the instance now, because its zone has an outage. */
+/** `unknown`: EC2 can't describe the instance now, because its zone has an outage, or names a state that is new to us. */
 export type InstanceState = 'pending' | 'running' | 'shutting-down' | 'terminated' | 'stopping' | 'stopped' | 'unknown';
 
 /** Source: EC2 API Reference, DescribeInstanceStatus. Times are milliseconds since the epoch. */
@@ -119,7 +121,8 @@ export interface EbsVolumeSeen {
   readonly createdAt: number | undefined;
   readonly logicalId: string | undefined;
   readonly zone: string;
-  readonly state: 'creating' | 'available' | 'in-use' | 'deleting' | 'deleted' | 'error';
+  /** `unknown`: EC2 names a state that is new to us. The volume exists, but is not available. */
+  readonly state: 'creating' | 'available' | 'in-use' | 'deleting' | 'deleted' | 'error' | 'unknown';
   readonly attachedTo: string | undefined;
   /** `attaching`, `attached`, `detaching`, `busy`; `undefined` when attached to nothing. */
   readonly attachment: string | undefined;

@@ -3,6 +3,7 @@ import { hasSwarm } from '../../spec/groups/groups.ts';
 import type { Cluster } from '../cluster.ts';
 import type { MachineProbe, SwarmNode } from '../seen/observation.ts';
 import type { ServicesSeen } from '../seen/services-seen.ts';
+import { unreadableOf } from '../unreadable.ts';
 import { isMemberOf, machineOf } from './node-owner.ts';
 import { agreeingWith, isProven, leaderOf, type Witness, witnessOf } from './quorum.ts';
 
@@ -103,7 +104,7 @@ function withoutLeader({ records, trustedAnswers }: Cluster): SwarmView {
 
 /** True if no Swarm is on record and no answering manager has Raft state. Managers that don't answer may have some. */
 export function isBeforeTheSwarm({ records, trustedAnswers: testimony }: Cluster): boolean {
-  if (records.genesis?.clusterId !== undefined) return false;
+  if (records.genesis?.clusterId !== undefined || unreadableOf(records, 'genesis').length > 0) return false;
   return testimony.every(({ raftState }) => raftState === 'none');
 }
 

@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Cluster, ClusterWithQuorum } from '../../cluster/cluster.ts';
 import type { Records } from '../../cluster/records.ts';
 import type { ListedService, ServiceList } from '../../cluster/seen/service-list.ts';
+import { mustStop } from '../../cluster/unreadable.ts';
 
 /**
  * Work for services with certain labels, such as starting their jobs. It runs beside the passes, after each list of the
@@ -72,7 +73,8 @@ export class Chores {
   start({ holdsLease, ...occasion }: Occasion): void {
     const { chores, clock, onError } = this.#options;
     const startedAt = clock.monotonic();
-    const isFree = () => this.#records?.pause === undefined && this.#records?.mode !== 'removing';
+    const isFree = () =>
+      this.#records?.pause === undefined && this.#records?.mode !== 'removing' && !mustStop(this.#records ?? {});
     const isFresh = () => !occasion.signal.aborted && clock.monotonic() - startedAt <= CHORE_LASTS;
     // The lease comes first, because Lambda may freeze the function while it renews.
     const mayAct = async () => (await holdsLease()) && isFree() && isFresh();

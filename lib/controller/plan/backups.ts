@@ -6,6 +6,7 @@ import { logicalIdsOf } from '../../cluster/groups/groups.ts';
 import { LIMITS } from '../../cluster/limits.ts';
 import { isThere } from '../../cluster/seen/is-there.ts';
 import { attachmentOf } from '../../cluster/state-volumes/attachment.ts';
+import { unreadableVolumes } from '../../cluster/unreadable.ts';
 import { backupOf } from '../../spec/settings/backup.ts';
 import { diskBackupOf, releaseSnapshotDays } from '../../spec/settings/disks.ts';
 import type { Draft } from './draft.ts';
@@ -57,7 +58,10 @@ export function planExpiry(cluster: Cluster, draft: Draft): void {
   const { records, disks } = cluster;
   if (!draft.isIdle) return;
   const isInDanger = (volume: string) =>
-    disks.some(({ record, seen }) => record.volume === volume && (seen === undefined || seen.state === 'error'));
+    unreadableVolumes(records).includes(volume) ||
+    disks.some(
+      ({ record, seen }) => record.volume === volume && ['error', 'unknown'].includes(seen?.state ?? 'unknown'),
+    );
   const snapshotIds = (records.backupCheck?.expired ?? [])
     .filter(({ id, volume }) => !isOrdered(records, id) && !isInDanger(volume))
     .slice(0, LIMITS.deletedSnapshots)

@@ -100,6 +100,7 @@ export function workerRefusal(
 
 /** A manager that joins as a new member loses its vote and its state. */
 export function rejoinRefusal(cluster: Cluster, draft: Draft, manager: Manager): Refusal | undefined {
+  if (draft.scope.skipped.has('votes')) return { rule: 'former-node', reason: 'no manager can join now' };
   const refusal = terminationRefusal(cluster, draft, manager);
   if (refusal !== undefined || !hasQuorum(cluster)) return refusal;
   const working = cluster.swarm.nodes.find((node) => isMemberOf(node, manager.logicalId) && isHealthyVoter(node));

@@ -4,7 +4,9 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { HeldRule } from '../../cluster/held-rules.ts';
 import type { LoadsNoted, Wait } from '../../cluster/input.ts';
 import { LIMITS } from '../../cluster/limits.ts';
+import type { Work } from '../../cluster/unreadable.ts';
 import type { Action, Held, Plan } from './action.ts';
+import { type Scope, scopeOf } from './scope.ts';
 import { waitFor } from './waits.ts';
 
 /** Up to this many machines that wait for the same thing get a line each; more share one line. */
@@ -17,6 +19,17 @@ interface NodeOrder {
   /** The manager that runs the command. */
   readonly via: string;
   readonly reason: string;
+}
+
+/** A step that repairs don't need has thrown `cause`. */
+export class SideStepError extends Error {
+  override readonly name = 'SideStepError';
+  readonly work: Work;
+
+  constructor(work: Work, cause: unknown) {
+    super(`planning ${work} failed`, { cause });
+    this.work = work;
+  }
 }
 
 /** A plan that the parts of the planner add to, in the order of execution. */
@@ -34,8 +47,21 @@ export class Draft {
   #askAboutLoads: readonly string[] = [];
   #loads: LoadsNoted | undefined;
 
-  constructor(cluster: Cluster) {
+  readonly scope: Scope;
+
+  constructor(cluster: Cluster, scope = scopeOf(cluster)) {
     this.#cluster = cluster;
+    this.scope = scope;
+  }
+
+  /** Runs steps that repairs don't need, unless the scope skips their work. @throws SideStepError */
+  side<T>(work: Work, steps: () => T): T | undefined {
+    if (this.scope.skipped.has(work)) return undefined;
+    try {
+      return steps();
+    } catch (error) {
+      throw error instanceof SideStepError ? error : new SideStepError(work, error);
+    }
   }
 
   act(action: Action): void {

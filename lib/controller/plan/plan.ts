@@ -7,7 +7,7 @@ import { requestsFirst } from './addresses/leaving-managers.ts';
 import { successorsServeFirst } from './addresses/new-managers.ts';
 import { planBackups, planExpiry } from './backups.ts';
 import { planDisks } from './disks/disks.ts';
-import { Draft } from './draft.ts';
+import { Draft, SideStepError } from './draft.ts';
 import { endHangingShutdowns, withoutNeedlessShutdowns } from './hanging-shutdowns.ts';
 import { planConfirmations } from './launch/confirmations.ts';
 import { fillLogicalIds } from './launch/logical-ids.ts';
@@ -37,18 +37,19 @@ import { planRolloutOutcomes } from './rollout/outcome.ts';
 import { refreshOldImages, replaceGoneImages } from './rollout/refresh-images.ts';
 import { rollSizedGroups } from './rollout/sized-groups.ts';
 import { planWayBack } from './rollout/way-back.ts';
+import { type Scope, scopeOf, sideWorkHeld, withinScope } from './scope.ts';
 import { rebalance } from './services/rebalance.ts';
 import { successorsFirst } from './services/successors.ts';
 import { planSizes } from './sizes/sizes.ts';
-import { planInitialisation } from './swarm/initialise.ts';
+import { mayBeOurSwarm, planInitialisation } from './swarm/initialise.ts';
 import { planDeadNodes, planFormerMembers, planManagerJoins, planPromotions } from './swarm/membership.ts';
 import { demotePromotedWorkers, removeDeadVote } from './swarm/promoted-workers.ts';
 import { planRecovery } from './swarm/recover.ts';
 import { discardUnusedStateVolumes } from './swarm/restore.ts';
 import { planRotation } from './swarm/rotate-tokens.ts';
 
-/** They remove what must not happen now. Each sees only what the gates before it have left. */
-const GATES: readonly ((cluster: Cluster, plan: Plan) => Plan)[] = [
+/** They delay the drains and the ends of machines that work. Each sees only what the gates before it have left. */
+const ROLLOUT_GATES: readonly ((cluster: Cluster, plan: Plan) => Plan)[] = [
   // First, because a wait begins when its gate sees the drain. Otherwise the waits below could run out while the load
   // balancer still delays the drain.
   successorsServeFirst,
@@ -59,10 +60,6 @@ const GATES: readonly ((cluster: Cluster, plan: Plan) => Plan)[] = [
   namesFirst,
   // The last gate for drains, because it turns a drain into a restart of services. No gate above would stop that.
   successorsFirst,
-  // After all gates that add actions, waits or questions, so that none of these concerns a zone with an outage.
-  withoutOutages,
-  // It only marks terminations, so its place doesn't matter.
-  withoutNeedlessShutdowns,
 ];
 
 /**
@@ -76,6 +73,9 @@ const GATES: readonly ((cluster: Cluster, plan: Plan) => Plan)[] = [
  * The order of the steps is their priority. All steps read the same cluster, and add to one `Draft`. The first step that
  * claims a termination or a restart gets it, and `disruption-budget.ts` holds later ones for another pass. The order
  * says little about time: actions on different things run in parallel (`../loop/lanes.ts`).
+ *
+ * `draft.side` marks the steps that the repair of a machine doesn't need. The plan leaves such work out if it lacks a
+ * record (`scope.ts`), or if one of its steps throws.
  */
 export function plan(input: PlanInput): Plan {
   const cluster = input instanceof Cluster ? input : new Cluster(input);
@@ -85,19 +85,40 @@ export function plan(input: PlanInput): Plan {
     draft.hold('removing', cluster.name, 'the cluster is being deleted; to keep it, deploy the stack again');
     return draft.plan();
   }
-  const all = GATES.reduce((decided, gate) => gate(cluster, decided), planAll(cluster));
+  const all = planWithin(cluster, scopeOf(cluster));
   return pause === undefined ? all : paused(all, pause, cluster.name);
 }
 
-function planAll(cluster: Cluster): Plan {
-  const draft = new Draft(cluster);
+function planWithin(seen: Cluster, scope: Scope): Plan {
+  const cluster = scope.skipped.has('rollouts') ? withoutOperations(seen) : seen;
+  try {
+    return planAll(cluster, new Draft(cluster, scope));
+  } catch (error) {
+    if (!(error instanceof SideStepError)) throw error;
+    // A fresh draft, because half of a step's actions may be unsafe.
+    const held = [...scope.held, sideWorkHeld(`planning ${error.work}`, error.cause)];
+    return planWithin(seen, { ...scope, skipped: new Set([...scope.skipped, error.work]), held });
+  }
+}
+
+/** Repairs leave a machine with an operation to the rollout. Without rollouts, they must take it back. */
+function withoutOperations({ input }: Cluster): Cluster {
+  return new Cluster({ ...input, records: { ...input.records, operations: new Map() } });
+}
+
+function planAll(cluster: Cluster, draft: Draft): Plan {
+  const isRecovering = cluster.records.recovery !== undefined;
   planCluster(cluster, draft);
   // Last, in any order. Otherwise a disk or an address that waits would block the steps that need an idle draft.
-  if (cluster.records.recovery === undefined) planDisks(cluster, draft);
-  planAddresses(cluster, draft);
+  if (!isRecovering) draft.side('disks', () => planDisks(cluster, draft));
+  draft.side('addresses', () => planAddresses(cluster, draft));
   // After all others, so that no repair waits for it.
-  if (cluster.records.recovery === undefined) planExpiry(cluster, draft);
-  return draft.plan();
+  if (!isRecovering) draft.side('backups', () => planExpiry(cluster, draft));
+  const drafted = draft.plan();
+  const gated = draft.side('rollouts', () => ROLLOUT_GATES.reduce((decided, gate) => gate(cluster, decided), drafted));
+  // After all gates that add actions, waits or questions, so that none of these concerns what must stay untouched.
+  const allowed = withinScope(draft.scope, withoutOutages(cluster, gated ?? drafted));
+  return withoutNeedlessShutdowns(cluster, allowed);
 }
 
 function planCluster(cluster: Cluster, draft: Draft): void {
@@ -108,30 +129,33 @@ function planCluster(cluster: Cluster, draft: Draft): void {
   if (recovery !== undefined) {
     planRecovery(cluster, draft, recovery);
     // Without an image, the managers that the recovery needs could never be launched.
-    replaceGoneImages(cluster, draft);
+    draft.side('new AMIs', () => replaceGoneImages(cluster, draft));
     return;
   }
   // Not during a recovery: it would discard the new volumes of a restore.
   discardUnusedStateVolumes(cluster, draft);
 
   // Before the launches, which must not repeat a configuration that has just failed on the only manager.
-  planWayBack(cluster, draft);
+  draft.side('rollbacks of the only manager', () => planWayBack(cluster, draft));
   // Launches come before repairs. Otherwise the budget would take a manager that is about to return for one without a
   // vote, and would not see that a stopped machine is being terminated.
   fillLogicalIds(cluster, draft);
   fillSizedGroups(cluster, draft);
 
   // These need no quorum and claim nothing. In any order, they plan the same actions.
-  replaceGoneImages(cluster, draft);
+  draft.side('new AMIs', () => replaceGoneImages(cluster, draft));
   nameUndeclared(cluster, draft);
+  nameUnknownStates(cluster, draft);
   deleteStaleRecords(cluster, draft);
-  closeOrders(cluster, draft);
-  orderReplacements(cluster, draft);
+  draft.side('rollouts', () => {
+    closeOrders(cluster, draft);
+    orderReplacements(cluster, draft);
+  });
   askManagers(cluster, draft);
-  const membershipIsOurs = planInitialisation(cluster, draft);
+  const membershipIsOurs = draft.side('votes', () => planInitialisation(cluster, draft)) ?? mayBeOurSwarm(cluster);
 
   // Before the repairs, which would only restart its engine.
-  replaceBrokenOnlyManager(cluster, draft);
+  draft.side('rollouts', () => replaceBrokenOnlyManager(cluster, draft));
   // Managers are repaired first. Otherwise the termination or restart of any other machine could hold their repair.
   planManagerRepairs(cluster, draft);
   planVanillaRepairs(cluster, draft);
@@ -141,53 +165,60 @@ function planCluster(cluster: Cluster, draft: Draft): void {
   }
   if (hasQuorum(cluster) && membershipIsOurs) planWithQuorum(cluster, draft);
   // After the steps that need an idle draft, so that a tag or a check of the backups doesn't put them off.
-  planBackups(cluster, draft);
+  draft.side('backups', () => planBackups(cluster, draft));
 }
 
 function planWithQuorum(cluster: ClusterWithQuorum, draft: Draft): void {
   // Only one of these four changes the voters in a pass. Dead voters go first: they can keep the budget from allowing a
   // new voter, so a promotion or a join that stood before them could wait forever.
-  const isBusy = removeDeadVote(cluster, draft) || planFormerMembers(cluster, draft) || planPromotions(cluster, draft);
-  if (!isBusy) planManagerJoins(cluster, draft);
+  draft.side('votes', () => {
+    const isBusy =
+      removeDeadVote(cluster, draft) || planFormerMembers(cluster, draft) || planPromotions(cluster, draft);
+    if (!isBusy) planManagerJoins(cluster, draft);
+  });
 
   // The last repairs. After a removal or a rollout, they could be held by its voluntary termination.
   planWorkers(cluster, draft);
-  endOperations(cluster, draft);
+  draft.side('rollouts', () => endOperations(cluster, draft));
   // After the steps that remove old members, so that it doesn't remove their nodes a second time.
   planDeadNodes(cluster, draft);
   // Before `removeFormerManagers` and `rollLogicalIds`, which skip a pass in which it terminates a machine.
-  removeSurplus(cluster, draft);
+  draft.side('rollouts', () => removeSurplus(cluster, draft));
 
   // In any order, these plan the same actions. Drains precede labels, so that a failed label doesn't stop the drain
   // of its node. All stand before the rollouts, so that a leader doesn't hand over while their commands run.
-  drainAsOrdered(cluster, draft);
-  endDrains(cluster, draft);
-  planWorkloads(cluster, draft);
-  planEngineLabels(cluster, draft);
-  planNodeLabels(cluster, draft);
+  draft.side('rollouts', () => {
+    drainAsOrdered(cluster, draft);
+    endDrains(cluster, draft);
+    planWorkloads(cluster, draft);
+    planEngineLabels(cluster, draft);
+  });
+  draft.side('node labels', () => planNodeLabels(cluster, draft));
   // After `fillLogicalIds` and `fillSizedGroups`, whose launches replace the records that it would confirm.
   planConfirmations(cluster, draft);
   planReturnedStateVolumes(cluster, draft);
-  planRolloutOutcomes(cluster, draft);
+  draft.side('rollouts', () => {
+    planRolloutOutcomes(cluster, draft);
 
-  // These two terminate a machine only if no step before them does. The removal is first, because no replacement of a
-  // manager begins while a former one votes.
-  removeFormerManagers(cluster, draft);
-  rollLogicalIds(cluster, draft);
-  // After `fillSizedGroups`: a plan can't launch twice for one slot, and missing machines come first.
-  rollSizedGroups(cluster, draft);
-  // It takes a vote, perhaps the leader's. So it must see each drastic action and each command to the Swarm above.
-  demotePromotedWorkers(cluster, draft);
+    // These two terminate a machine only if no step before them does. The removal is first, because no replacement of a
+    // manager begins while a former one votes.
+    removeFormerManagers(cluster, draft);
+    rollLogicalIds(cluster, draft);
+    // After `fillSizedGroups`: a plan can't launch twice for one slot, and missing machines come first.
+    rollSizedGroups(cluster, draft);
+    // It takes a vote, perhaps the leader's. So it must see each drastic action and each command to the Swarm above.
+    demotePromotedWorkers(cluster, draft);
+  });
 
   // What follows can wait, and begins only if the draft is idle. Further up, it would begin in the middle of other work:
   // a machine that joins, for example, would bring a token that was just rotated.
-  planRotation(cluster, draft);
+  draft.side('join tokens', () => planRotation(cluster, draft));
   // Only shrinking waits. Before `rebalance`, which must not spread tasks to machines that are about to leave.
-  planSizes(cluster, draft);
-  rebalance(cluster, draft);
+  draft.side('sizes of groups', () => planSizes(cluster, draft));
+  draft.side('placement', () => rebalance(cluster, draft));
   // Only its question waits. Before the refresh, so that no rollout begins while connections need a repair.
-  planNetworkRepairs(cluster, draft);
-  refreshOldImages(cluster, draft);
+  draft.side('overlay networks', () => planNetworkRepairs(cluster, draft));
+  draft.side('rollouts', () => draft.side('new AMIs', () => refreshOldImages(cluster, draft)));
 }
 
 /** Anyone with `ec2:DeleteTags` can remove the tag, and the controller can't send commands to machines without it. */
@@ -213,5 +244,11 @@ function nameUndeclared({ instances, formerIds, surplus, committed }: Cluster, d
     const tags = `group "${instance.group ?? ''}"${logicalId}`;
     const reason = `no declared group includes ${instance.id} (${tags}); terminate it, or declare its group`;
     draft.hold('undeclared', instance.id, reason);
+  }
+}
+
+function nameUnknownStates({ volumes, diskVolumes }: Cluster, draft: Draft): void {
+  for (const { id } of [...volumes, ...diskVolumes].filter(({ state }) => state === 'unknown')) {
+    draft.hold('attachment', id, `EC2 reports a state of ${id} that this version doesn't know; update Everswarm`);
   }
 }

@@ -1,7 +1,6 @@
 import { UpdateCommand } from '@aws-sdk/lib-dynamodb';
 import { isConditionalCheckFailed } from '../../errors.ts';
 import { cancellations, itemOf } from '../errors.ts';
-import { storable } from '../items.ts';
 import { EXPIRES_AT } from '../keys.ts';
 import { readRecord, recordKey, recordName } from '../record-kinds.ts';
 import { retryRefused } from '../retry.ts';
@@ -34,7 +33,7 @@ export function dynamoDecisions(
   writes: DynamoWrites,
   decisionsSeen: (sk: string) => number,
 ): Pick<Store, DecisionMethods> {
-  const { at, underLease } = writes;
+  const { at, item, underLease } = writes;
   const rollout = (group: string) => ({ TableName: table.table, Key: at(recordKey('rollouts', group)) });
 
   async function setOrder(kind: 'orders' | 'diskOrders', id: string, order: object | undefined): Promise<void> {
@@ -46,7 +45,7 @@ export function dynamoDecisions(
         order === undefined ? 'SET #order = :order, #expires = :now' : 'SET #order = :order REMOVE #expires',
       ExpressionAttributeNames: { '#order': 'order', '#expires': EXPIRES_AT },
       ExpressionAttributeValues: {
-        ':order': order === undefined ? null : storable(order),
+        ':order': item(kind, id, { order })['order'] ?? null,
         ...(order === undefined && { ':now': Math.floor(table.clock.now() / 1000) }),
       },
     });
@@ -56,7 +55,7 @@ export function dynamoDecisions(
   return {
     async putRollout(lease, record) {
       const what = recordName('rollouts', record.group);
-      const { group, good = null, pause = null, resumedAt = null } = storable(record);
+      const { group, good = null, pause = null, resumedAt = null } = item('rollouts', record.group, record);
       const whole: Transaction[number] = {
         Update: {
           ...rollout(record.group),
@@ -98,7 +97,7 @@ export function dynamoDecisions(
         ExpressionAttributeNames: { ...NAMES, ...COUNT },
         ExpressionAttributeValues: {
           ':group': group,
-          ':pause': pause ?? null,
+          ':pause': item('rollouts', group, { group, pause })['pause'] ?? null,
           ':none': null,
           ':one': 1,
           ...(pause === undefined && { ':now': table.clock.now() }),
@@ -114,12 +113,13 @@ export function dynamoDecisions(
         // Resuming stores null instead of deleting the item, because operators have no permission to delete items.
         UpdateExpression: 'SET #pause = :pause',
         ExpressionAttributeNames: { '#pause': 'pause' },
-        ExpressionAttributeValues: { ':pause': pause ?? null },
+        ExpressionAttributeValues: { ':pause': item('pause', undefined, { pause })['pause'] ?? null },
       });
       await retryRefused(table.clock, recordName('pause', undefined), () => table.client.send(command));
     },
 
-    async setRetry({ by, generations }) {
+    async setRetry(retry) {
+      const { by, generations } = item('retry', undefined, retry);
       const command = new UpdateCommand({
         TableName: table.table,
         Key: at(recordKey('retry', undefined)),
@@ -141,7 +141,7 @@ export function dynamoDecisions(
         UpdateExpression: 'SET #recovery = :recovery',
         ConditionExpression: 'attribute_not_exists(#begunAt)',
         ExpressionAttributeNames: RECOVERY,
-        ExpressionAttributeValues: { ':recovery': recovery === undefined ? null : storable(recovery) },
+        ExpressionAttributeValues: { ':recovery': item('recovery', undefined, { recovery })['recovery'] ?? null },
         ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
       });
       try {

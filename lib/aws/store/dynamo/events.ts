@@ -1,6 +1,7 @@
 import { BatchWriteCommand, type BatchWriteCommandInput, QueryCommand } from '@aws-sdk/lib-dynamodb';
-import { cancellations, StoreBusyError } from '../errors.ts';
-import { type Item, type ItemKey, readEvent, readNotice, storable, writeEvent } from '../items.ts';
+import { unreadableInWords } from '../../../cluster/unreadable.ts';
+import { cancellations, GarbledItemError, StoreBusyError } from '../errors.ts';
+import { type Item, type Reader, readableItem, readEvent, readNotice, tryRead, writeEvent } from '../items.ts';
 import {
   AFTER_ALL_EVENTS,
   EVENT_LIFETIME,
@@ -9,10 +10,11 @@ import {
   eventsFrom,
   PREFIX,
   STACK_EVENTS,
+  timeOfEventKey,
   UNSENT_LIFETIME,
   unsentKey,
 } from '../keys.ts';
-import { recordKey, recordName } from '../record-kinds.ts';
+import { recordName } from '../record-kinds.ts';
 import { pause } from '../retry.ts';
 import type { EventRecord, RevisedKind, Store } from '../store.ts';
 import type { DynamoTable } from './table.ts';
@@ -53,7 +55,7 @@ export function dynamoEvents(
 
   const item = (event: EventRecord, sk: string, lifetime: number): Item => {
     const expiresAt = Math.floor(event.at / 1000) + lifetime;
-    return { ...writeEvent(event), pk: table.pk, sk, [EXPIRES_AT]: expiresAt };
+    return readableItem(readEvent, { pk: table.pk, sk }, { ...writeEvent(event), [EXPIRES_AT]: expiresAt });
   };
 
   function itemsOf(events: readonly EventRecord[]): readonly Item[] {
@@ -75,7 +77,7 @@ export function dynamoEvents(
     record: { readonly revision: number },
     events: readonly EventRecord[],
   ): Promise<boolean> {
-    const { at, transact } = state;
+    const { transact } = state;
     const TableName = table.table;
     const isNext =
       record.revision === 1
@@ -83,7 +85,7 @@ export function dynamoEvents(
         : { ConditionExpression: 'revision = :last', ExpressionAttributeValues: { ':last': record.revision - 1 } };
     try {
       await transact(recordName(kind, undefined), [
-        { Put: { TableName, Item: { ...storable(record), ...at(recordKey(kind, undefined)) }, ...isNext } },
+        { Put: { TableName, Item: state.item(kind, undefined, record), ...isNext } },
         ...itemsOf(events).map((Item) => ({ Put: { TableName, Item } })),
       ]);
       return true;
@@ -93,7 +95,8 @@ export function dynamoEvents(
     }
   }
 
-  async function readAll<T>(prefix: string, read: (key: ItemKey, item: Item) => T): Promise<T[]> {
+  /** Skips unreadable items. They are copies, so `events` shows them. */
+  async function readAll<T>(prefix: string, read: Reader<T>): Promise<T[]> {
     const found: T[] = [];
     let from: Record<string, unknown> | undefined;
     do {
@@ -106,14 +109,17 @@ export function dynamoEvents(
           ...(from === undefined ? {} : { ExclusiveStartKey: from }),
         }),
       );
-      for (const item of page.Items ?? []) found.push(read({ pk: table.pk, sk: String(item['sk']) }, item));
+      for (const item of page.Items ?? []) {
+        const event = tryRead(read, { pk: table.pk, sk: String(item['sk']) }, item);
+        if (!(event instanceof GarbledItemError)) found.push(event);
+      }
       from = page.LastEvaluatedKey;
     } while (from !== undefined);
     return found;
   }
 
   return {
-    log: (events) => write(itemsOf(events).map((Item) => ({ PutRequest: { Item } }))),
+    log: async (events) => await write(itemsOf(events).map((Item) => ({ PutRequest: { Item } }))),
 
     putRevised,
     putWatch: (record, events) => putRevised('watch', record, events),
@@ -143,11 +149,25 @@ export function dynamoEvents(
           }),
         );
         for (const item of page.Items ?? []) {
-          found.push(readEvent({ pk: table.pk, sk: String(item['sk']) }, item));
+          const event = tryRead(readEvent, { pk: table.pk, sk: String(item['sk']) }, item);
+          found.push(event instanceof GarbledItemError ? inPlaceOf(event) : event);
         }
         from = page.LastEvaluatedKey;
       } while (from !== undefined && found.length < limit);
       return found;
     },
+  };
+}
+
+/** The warning that the log shows for an unreadable event. */
+function inPlaceOf({ key: { sk }, found }: GarbledItemError): EventRecord {
+  const reason = unreadableInWords({ key: sk, found });
+  return {
+    at: timeOfEventKey(sk),
+    kind: 'warning',
+    name: 'unreadable-record',
+    subject: 'event',
+    reason,
+    fence: undefined,
   };
 }

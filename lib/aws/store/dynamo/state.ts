@@ -1,10 +1,19 @@
 import { GetCommand, paginateQuery } from '@aws-sdk/lib-dynamodb';
 import { openRecords, putRecord, recordId } from '../../../cluster/open-records.ts';
+import type { UnreadableRecord } from '../../../cluster/unreadable.ts';
 import type { CommittedSpec } from '../../../spec/spec.ts';
-import { cancellations } from '../errors.ts';
-import { type Item, readCommitted, readDecisions, readStatus, writeCommitted } from '../items.ts';
+import { cancellations, GarbledItemError } from '../errors.ts';
+import {
+  type Item,
+  readableItem,
+  readCommitted,
+  readDecisions,
+  readStatus,
+  tryRead,
+  writeCommitted,
+} from '../items.ts';
 import { PREFIX, SK, versionKey } from '../keys.ts';
-import { kindOfKey, readRecord, recordAttributes, recordKey, recordName } from '../record-kinds.ts';
+import { idOfKey, kindOfKey, readRecord, recordAttributes, recordKey, recordName } from '../record-kinds.ts';
 import { storableStatus } from '../status-size.ts';
 import { SpecConflictError, type Store, type StoredState } from '../store.ts';
 import { dynamoDecisions } from './decisions.ts';
@@ -54,7 +63,7 @@ export function dynamoState(table: DynamoTable, cluster: string): Pick<Store, St
 
     async commit(based, next) {
       const committed: CommittedSpec = { ...next, version: based + 1 };
-      const item = writeCommitted(committed);
+      const item = readableItem(readCommitted, at(SK.head), writeCommitted(committed));
       const headIsStillBase =
         based === 0
           ? { ConditionExpression: 'attribute_not_exists(pk)' }
@@ -71,18 +80,24 @@ export function dynamoState(table: DynamoTable, cluster: string): Pick<Store, St
       return committed;
     },
 
-    put(lease, kind, record) {
+    async put(lease, kind, record) {
       const id = recordId(kind, record);
-      return underLease(lease, recordName(kind, id), put(recordKey(kind, id), recordAttributes(kind, record)));
+      await underLease(lease, recordName(kind, id), put(writes.item(kind, id, recordAttributes(kind, record))));
     },
     remove: (lease, kind, id) =>
       underLease(lease, `the removal of ${recordName(kind, id)}`, writes.remove(recordKey(kind, id))),
+    discard: (lease, { key }) => underLease(lease, `the removal of ${key}`, writes.remove(key)),
 
-    async status() {
+    async status(onUnreadable) {
       const item = await get(SK.status);
-      return item && readStatus(at(SK.status), item);
+      const status = item && tryRead(readStatus, at(SK.status), item);
+      if (!(status instanceof GarbledItemError)) return status;
+      onUnreadable?.({ key: SK.status, found: status.found });
+      return undefined;
     },
-    putStatus: (lease, status) => underLease(lease, 'the status', put(SK.status, storableStatus(status))),
+    async putStatus(lease, status) {
+      await underLease(lease, 'the status', put(readableItem(readStatus, at(SK.status), storableStatus(status))));
+    },
   };
 }
 
@@ -91,7 +106,7 @@ interface StateRead extends StoredState {
   readonly decisions: ReadonlyMap<string, number>;
 }
 
-/** Reads the whole state, from as many pages as it has (1 MB each). @throws GarbledItemError */
+/** Reads the whole state, from as many pages as it has (1 MB each). @throws GarbledItemError for the spec */
 async function readStoredState(table: DynamoTable): Promise<StateRead> {
   const items: Item[] = [];
   const pages = paginateQuery(
@@ -111,15 +126,21 @@ async function readStoredState(table: DynamoTable): Promise<StateRead> {
 function stateOf(items: readonly Item[], pk: string): StateRead {
   const records = openRecords();
   const decisions = new Map<string, number>();
+  const unreadable: UnreadableRecord[] = [];
   let committed: CommittedSpec | undefined;
   for (const item of items) {
     const key = { pk, sk: String(item['sk']) };
     if (key.sk === SK.head) committed = readCommitted(key, item);
     const kind = kindOfKey(key.sk);
     if (kind === undefined) continue;
-    const record = readRecord(kind, key, item);
-    if (record !== undefined) putRecord(records, kind, record);
-    if (kind === 'rollouts') decisions.set(key.sk, readDecisions(key, item));
+    const reader = () => {
+      if (kind === 'rollouts') decisions.set(key.sk, readDecisions(key, item));
+      return readRecord(kind, key, item);
+    };
+    const record = tryRead(reader, key, item);
+    if (record instanceof GarbledItemError) {
+      unreadable.push({ kind, id: idOfKey(kind, key.sk), key: key.sk, found: record.found });
+    } else if (record !== undefined) putRecord(records, kind, record);
   }
-  return { committed, records, decisions };
+  return { committed, records: unreadable.length === 0 ? records : { ...records, unreadable }, decisions };
 }

@@ -1,7 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { TransactWriteCommand, type TransactWriteCommandInput } from '@aws-sdk/lib-dynamodb';
+import type { RecordId, RecordKind } from '../../../cluster/records.ts';
 import { cancellations, isInProgress } from '../errors.ts';
-import { type ItemKey, storable } from '../items.ts';
+import { type Item, type ItemKey, readableItem } from '../items.ts';
+import { readRecord, recordKey } from '../record-kinds.ts';
 import { retryRefused } from '../retry.ts';
 import { type Lease, LeaseLostError } from '../store.ts';
 import { holdsLease } from './lease.ts';
@@ -12,7 +14,9 @@ export type Transaction = NonNullable<TransactWriteCommandInput['TransactItems']
 /** Writes the items of one cluster in transactions, most of them under the lease. */
 export interface DynamoWrites {
   at(sk: string): ItemKey;
-  put(sk: string, value: object): Transaction[number];
+  /** The item of a record. @throws UnwritableItemError */
+  item<K extends RecordKind>(kind: K, id: RecordId<K>, attributes: object): Item;
+  put(item: Item): Transaction[number];
   remove(sk: string): Transaction[number];
   /** @throws StoreBusyError, or DynamoDB's error */
   transact(what: string, items: Transaction): Promise<void>;
@@ -39,7 +43,9 @@ export function dynamoWrites(table: DynamoTable): DynamoWrites {
   return {
     at,
     transact,
-    put: (sk, value) => ({ Put: { TableName: table.table, Item: { ...storable(value), ...at(sk) } } }),
+    item: (kind, id, attributes) =>
+      readableItem((...read) => readRecord(kind, ...read), at(recordKey(kind, id)), attributes),
+    put: (Item) => ({ Put: { TableName: table.table, Item } }),
     remove: (sk) => ({ Delete: { TableName: table.table, Key: at(sk) } }),
     async underLease(lease, what, item) {
       try {

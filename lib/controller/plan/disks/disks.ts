@@ -6,6 +6,7 @@ import type { DiskOrder } from '../../../cluster/disks/records.ts';
 import { volumeUseOf } from '../../../cluster/disks/volume-use.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
+import { unreadableVolumes } from '../../../cluster/unreadable.ts';
 import type { Draft } from '../draft.ts';
 import { holderOf, SEE_STATUS } from './attachments.ts';
 import { holdForOtherDisk, newRecord, toCreateFirst, toRecordWish, toTakeAttached } from './find.ts';
@@ -37,6 +38,7 @@ export function planDisks(cluster: Cluster, draft: Draft): void {
     ...(cluster.records.diskOrders?.keys() ?? []),
     ...cluster.diskVolumes.flatMap(({ disk }) => disk?.volume ?? []),
   ]);
+  for (const volume of unreadableVolumes(cluster.records)) names.delete(volume);
   const isAsked = cluster.observation.probes !== undefined;
   const steps = new Steps(cluster, draft);
   for (const volume of [...names].sort(compareText)) {

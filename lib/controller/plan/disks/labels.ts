@@ -3,6 +3,7 @@ import type { ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import { type Disk, disksNamed } from '../../../cluster/disks/disks.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
+import { unreadableVolumes } from '../../../cluster/unreadable.ts';
 import type { Draft } from '../draft.ts';
 import { isAt } from '../nodes/node-labels.ts';
 import type { DiskLabel } from './actions.ts';
@@ -43,7 +44,10 @@ export function planDiskLabels(
       .filter(({ id }) => !use.labelled.some(({ nodeId, volumes }) => nodeId === id && volumes.includes(volume)))
       .map(({ id }) => ({ nodeId: id, volume, isOn: true }));
   });
-  const labels = [...off.toSorted(compareLabels), ...on.toSorted(compareLabels)].slice(0, LIMITS.nodesInCommand);
+  const unknown = unreadableVolumes(cluster.records);
+  const labels = [...off.toSorted(compareLabels), ...on.toSorted(compareLabels)]
+    .filter(({ volume }) => !unknown.includes(volume))
+    .slice(0, LIMITS.nodesInCommand);
   if (labels.length === 0) return;
   draft.act({ kind: 'labelDisks', labels, via: cluster.swarm.via, reason: 'its services run only beside its disk' });
 }

@@ -123,7 +123,9 @@ export function spreadLaunches(cluster: Cluster, draft: Draft, { group, missing,
   const refused: (NotReady & { readonly zone: string })[] = [];
   const outages = new Set(cluster.observation.outages?.map(({ zone }) => zone));
   for (const subnet of cluster.committed.deployment.subnets) {
-    const fate = launchOutcome(cluster, slotOfZone(group.name, subnet.zone));
+    const slot = slotOfZone(group.name, subnet.zone);
+    if (draft.scope.untouched.has(slot)) continue;
+    const fate = launchOutcome(cluster, slot);
     if (fate.kind === 'unfinished' || fate.kind === 'unseen' || outages.has(subnet.zone)) continue;
     const have = beside.filter((one) => one.zone === subnet.zone).length;
     const base = { zone: subnet.zone, subnetId: subnet.id, have, launch: 0 };

@@ -20,7 +20,10 @@ export function askManagers(cluster: Cluster, draft: Draft): void {
   const suspects = cluster.instances.filter(
     ({ id }) => cluster.records.suspicions.has(id) && !hasBegun(cluster, id, 'leaving'),
   );
-  for (const instance of [...cluster.allManagers.flatMap(({ machine }) => machine?.instance ?? []), ...suspects]) {
+  const managers = cluster.allManagers.flatMap(({ machine }) => machine?.instance ?? []);
+  // The model may lack the machine of a manager that is held. Its answer still proves the quorum for the others.
+  const held = cluster.instances.filter(({ id }) => draft.scope.untouched.has(id) && cluster.trustedManagers.has(id));
+  for (const instance of [...managers, ...held, ...suspects]) {
     if (instance.state === 'running' && answerOf(cluster, instance) === undefined) draft.ask(instance.id);
   }
 }

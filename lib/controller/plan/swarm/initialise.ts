@@ -46,6 +46,11 @@ export function planInitialisation(cluster: Cluster, draft: Draft): boolean {
   return false;
 }
 
+/** True if the managers have a quorum, and no record names another Swarm. That is enough to repair workers. */
+export function mayBeOurSwarm({ swarm, records: { genesis } }: Cluster): boolean {
+  return swarm.kind === 'quorum' && (genesis?.clusterId ?? swarm.clusterId) === swarm.clusterId;
+}
+
 function planFirst(cluster: Cluster, draft: Draft): void {
   const { managers } = cluster;
   const { genesis } = cluster.records;

@@ -1,0 +1,95 @@
+import type { RecordKind, Records } from './records.ts';
+
+/** An item in the table that this version can't read. `Records` lacks its record, but it must not count as absent. */
+export interface UnreadableRecord {
+  readonly kind: RecordKind;
+  /** `undefined`: there is only one record of this kind. */
+  readonly id: string | undefined;
+  /** The item's sort key. */
+  readonly key: string;
+  /** What is wrong with the item. */
+  readonly found: string;
+}
+
+/** The parts of the planner that it can leave out while repairs continue. The names are for people. */
+export type Work =
+  /** Everything that drains, removes or replaces a machine that works. */
+  | 'rollouts'
+  | 'rollbacks of the only manager'
+  | 'new AMIs'
+  | 'sizes of groups'
+  /** The initialisation of the Swarm, and all changes of its voters. */
+  | 'votes'
+  | 'disks'
+  | 'backups'
+  | 'addresses'
+  | 'node labels'
+  | 'join tokens'
+  | 'placement'
+  | 'overlay networks';
+
+/** What the controller leaves alone while it lacks a fact. */
+export interface Holding {
+  /** `its …`: the one that the record's id names. @default none */
+  readonly subject?: 'its slot' | 'its volume' | 'its paused group' | 'all logical IDs';
+  readonly work: readonly Work[];
+}
+
+/** Leaves only the repair of machines without a logical ID. */
+export const ALL_BUT_WORKERS: Holding = {
+  subject: 'all logical IDs',
+  work: ['rollouts', 'rollbacks of the only manager', 'votes', 'disks', 'backups', 'addresses', 'join tokens'],
+};
+
+/**
+ * What the controller does while a record is unreadable. `discard` deletes it, so it must guard no vote and no data.
+ * `stop` holds everything. Why: docs/decisions/0036-side-work-fails-alone.md
+ */
+export const IF_UNREADABLE: { readonly [K in RecordKind]: 'discard' | Holding | 'stop' } = {
+  watch: 'discard',
+  scaling: 'discard',
+  // As after a lost table, no earlier due time runs (Safety 26).
+  jobs: 'discard',
+  backupCheck: 'discard',
+  rotation: 'discard',
+  retry: 'discard',
+  suspicions: 'discard',
+  // It remembers an AMI that has failed.
+  imageChecks: { work: ['new AMIs'] },
+  sizes: { work: ['sizes of groups'] },
+  orders: { work: ['rollouts'] },
+  operations: { work: ['rollouts'] },
+  outage: { work: ['rollouts', 'rollbacks of the only manager'] },
+  rollouts: { subject: 'its paused group', work: ['rollouts', 'rollbacks of the only manager'] },
+  // A rollout must know the homes of disks.
+  disks: { subject: 'its volume', work: ['rollouts'] },
+  diskOrders: { subject: 'its volume', work: ['rollouts'] },
+  // Both prove which volume belongs to a logical ID, and a launch record keeps a used one from being formatted.
+  launches: { subject: 'its slot', work: ['rollouts', 'backups'] },
+  missingVolumes: { subject: 'its slot', work: ['rollouts', 'backups'] },
+  genesis: { work: ['votes', 'rollouts'] },
+  recovery: ALL_BUT_WORKERS,
+  mode: 'stop',
+  pause: 'stop',
+};
+
+type Known = Pick<Records, 'unreadable'>;
+
+/** The unreadable records of these kinds. */
+export function unreadableOf({ unreadable = [] }: Known, ...kinds: readonly RecordKind[]): readonly UnreadableRecord[] {
+  return unreadable.filter(({ kind }) => kinds.includes(kind));
+}
+
+/** The volumes whose disk or order is unknown. */
+export function unreadableVolumes(records: Known): readonly string[] {
+  return [...new Set(unreadableOf(records, 'disks', 'diskOrders').flatMap(({ id }) => id ?? []))];
+}
+
+/** True if the controller may be paused, or the cluster may be being deleted. */
+export function mustStop({ unreadable = [] }: Known): boolean {
+  return unreadable.some(({ kind }) => IF_UNREADABLE[kind] === 'stop');
+}
+
+export function unreadableInWords({ key, found }: Pick<UnreadableRecord, 'key' | 'found'>): string {
+  return `the item ${key} in the cluster's table is unreadable (${found})`;
+}

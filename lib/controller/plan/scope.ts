@@ -1,0 +1,96 @@
+import { printableLine } from '../../base/text/printable.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { volumeSubject } from '../../cluster/disks/disks.ts';
+import { logicalIdsOf, slotOfZone } from '../../cluster/groups/groups.ts';
+import {
+  ALL_BUT_WORKERS,
+  type Holding,
+  IF_UNREADABLE,
+  mustStop,
+  type UnreadableRecord,
+  unreadableInWords,
+  type Work,
+} from '../../cluster/unreadable.ts';
+import type { Held, Plan } from './action.ts';
+import { withoutNames } from './without-names.ts';
+
+const LONGEST_CAUSE = 400;
+
+/** What a plan leaves out, because a fact is missing or a step has failed (Safety 37). */
+export interface Scope {
+  readonly isStopped: boolean;
+  readonly skipped: ReadonlySet<Work>;
+  /** The subjects, instance ids and node ids that no action may concern. */
+  readonly untouched: ReadonlySet<string>;
+  /** The reasons, for people. */
+  readonly held: readonly Held[];
+}
+
+export function scopeOf(cluster: Cluster): Scope {
+  const { unreadable = [], recovery } = cluster.records;
+  const holdings: (Holding & { readonly id?: string | undefined })[] = unreadable.flatMap(({ kind, id }) => {
+    const fate = IF_UNREADABLE[kind];
+    return typeof fate === 'string' ? [] : { ...fate, id };
+  });
+  if (cluster.observation.isPartial) holdings.push(ALL_BUT_WORKERS);
+  const skipped = new Set(holdings.flatMap(({ work }) => work));
+  const untouched = withMachines(
+    cluster,
+    holdings.flatMap((holding) => subjectsOf(cluster, holding, holding.id)),
+  );
+  // The steps of a recovery depend on each other, so none may be left out.
+  const isStopped =
+    mustStop(cluster.records) || (recovery !== undefined && (untouched.size > 0 || skipped.has('votes')));
+  return { isStopped, skipped, untouched, held: unreadable.flatMap((record) => heldFor(cluster, record, isStopped)) };
+}
+
+/** The last gate: it removes what the scope forbids, and says why. */
+export function withinScope({ isStopped, untouched, held }: Scope, plan: Plan): Plan {
+  if (isStopped) return { actions: [], held, waiting: [], ask: plan.ask, askCanWait: false };
+  const rest = untouched.size === 0 ? plan : withoutNames(plan, untouched);
+  return held.length === 0 ? rest : { ...rest, held: [...held, ...rest.held] };
+}
+
+function subjectsOf({ groups, formerIds, committed }: Cluster, { subject }: Holding, id = ''): readonly string[] {
+  switch (subject) {
+    case undefined:
+      return [];
+    case 'its slot':
+      return [id];
+    case 'its volume':
+      return [volumeSubject(id)];
+    case 'all logical IDs':
+      return [...groups.flatMap(({ spec }) => logicalIdsOf(spec)), ...formerIds];
+    case 'its paused group': {
+      // Its launches need the last good configuration, which is the unreadable item.
+      const spec = groups.find(({ name, pause }) => name === id && pause !== undefined)?.spec;
+      if (spec?.allocation.kind !== 'size') return spec === undefined ? [] : logicalIdsOf(spec);
+      return committed.deployment.subnets.map(({ zone }) => slotOfZone(id, zone));
+    }
+  }
+}
+
+/** Adds the instances and the nodes of logical IDs. */
+function withMachines(cluster: Cluster, subjects: readonly string[]): ReadonlySet<string> {
+  const own = subjects.flatMap((subject) => {
+    const instances = cluster.instances.filter(({ logicalId }) => logicalId === subject);
+    return [...instances, ...instances.flatMap(({ id }) => cluster.nodesOn(id)), ...cluster.nodesAt(subject)];
+  });
+  return new Set([...subjects, ...own.map(({ id }) => id)]);
+}
+
+function heldFor(cluster: Cluster, record: UnreadableRecord, isStopped: boolean): readonly Held[] {
+  const fate = IF_UNREADABLE[record.kind];
+  if (fate === 'discard') return [];
+  const held = fate === 'stop' || isStopped ? ['everything'] : [...subjectsOf(cluster, fate, record.id), ...fate.work];
+  const remedy = 'see "everswarm docs held-unreadable-record"';
+  const reason = `${unreadableInWords(record)}; the controller holds ${held.join(', ')}; ${remedy}`;
+  return [{ rule: 'unreadable-record', subject: record.key, reason, until: undefined }];
+}
+
+/** Reports that work has failed which repairs don't need. */
+export function sideWorkHeld(work: string, error: unknown): Held {
+  const cause = printableLine(error instanceof Error ? `${error.name}: ${error.message}` : String(error));
+  const reason = `${cause.slice(0, LONGEST_CAUSE).toWellFormed()}; see "everswarm docs held-side-work"`;
+  return { rule: 'side-work', subject: work, reason, until: undefined };
+}
