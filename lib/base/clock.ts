@@ -15,3 +15,17 @@ export async function sleepUntilAborted(clock: Clock, milliseconds: number, sign
     if (!signal.aborted) throw error;
   }
 }
+
+/** Waits for work, but no longer than this many milliseconds, or until the signal aborts. The work itself continues. */
+export async function awaitAtMost<T>(
+  work: Promise<T>,
+  { clock, patience, signal }: { readonly clock: Clock; readonly patience: number; readonly signal?: AbortSignal },
+): Promise<T | undefined> {
+  const over = new AbortController();
+  const ended = signal === undefined ? over.signal : AbortSignal.any([signal, over.signal]);
+  try {
+    return await Promise.race([work, sleepUntilAborted(clock, Math.max(0, patience), ended).then(() => undefined)]);
+  } finally {
+    over.abort('the wait is over');
+  }
+}

@@ -9,17 +9,9 @@ export function required<T>(value: T | undefined, call: string, field: string, s
   throw new ObservationError(call, 'IncompleteAnswer', `${subject} has no ${field}`);
 }
 
-/** One of the documented values. @throws ObservationError for any other: it must not be mistaken for a known state */
-export function oneOf<T extends string>(
-  value: string | undefined,
-  allowed: readonly T[],
-  call: string,
-  subject: string,
-): T {
-  const found = allowed.find((candidate) => candidate === value);
-  if (found !== undefined) return found;
-  const what = `${subject} has the unknown state "${value ?? 'none'}" (known: ${allowed.join(', ')})`;
-  throw new ObservationError(call, 'IncompleteAnswer', what);
+/** One of the documented states. Any other is `unknown`, so that it is mistaken for none of them. */
+export function stateAmong<T extends string>(value: string | undefined, known: readonly T[]): T | 'unknown' {
+  return known.find((candidate) => candidate === value) ?? 'unknown';
 }
 
 type Tags = readonly { readonly Key?: string | undefined; readonly Value?: string | undefined }[] | undefined;

@@ -7,6 +7,7 @@ export class ObservationError extends Error {
   readonly code: string;
   /** Name of the API call, e.g. `DescribeInstances`. */
   readonly call: string;
+  readonly found: string;
 
   /** What failed and why, without what it means. */
   readonly reason: string;
@@ -18,5 +19,6 @@ export class ObservationError extends Error {
     this.name = 'ObservationError';
     this.code = code;
     this.call = call;
+    this.found = found;
   }
 }

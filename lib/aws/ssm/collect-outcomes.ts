@@ -17,6 +17,8 @@ export interface CollectOptions {
   /** Monotonic milliseconds. */
   readonly started: number;
   readonly outcomes: Map<string, CommandOutcome>;
+  /** The machines whose script has finished within `waitSeconds`. */
+  readonly punctual: Set<string>;
 }
 
 /** Systems Manager lists a command after half a second. Most scripts end soon after that, so later polls are rarer. */
@@ -36,7 +38,7 @@ export async function collectOutcomes(
   onUndelivered: (instanceIds: readonly string[]) => void,
 ): Promise<void> {
   const { ssm, clock, order, started, outcomes } = options;
-  const deadline = started + order.waitSeconds * 1000;
+  const regular = started + order.waitSeconds * 1000;
   const open = new Set(instanceIds);
   const look = (): Promise<ReadonlyMap<string, InvocationPoll>> =>
     instanceIds.length > ONE_BY_ONE
@@ -45,15 +47,18 @@ export async function collectOutcomes(
   const intervals = order.isUrgent ? URGENT_POLL_MILLISECONDS : POLL_MILLISECONDS;
   for (let poll = 0; open.size > 0; poll++) {
     const interval = intervals[Math.min(poll, intervals.length - 1)] ?? 1000;
+    const isRegular = clock.monotonic() < regular;
+    const deadline = isRegular ? regular : started + limitOf(options, instanceIds[0]) * 1000;
     // An abort ends the sleep early.
     await clock
       .sleep(Math.max(0, Math.min(interval, deadline - clock.monotonic())), order.signal)
       .catch(() => undefined);
     const undelivered: string[] = [];
     for (const [id, seen] of await look()) {
-      const outcome = seen.kind === 'ended' ? seen.outcome : giveUp(options, seen);
+      const outcome = seen.kind === 'ended' ? seen.outcome : giveUp(options, id, seen);
       if (outcome === undefined) continue;
       outcomes.set(id, outcome);
+      if (outcome.kind === 'finished' && clock.monotonic() < regular) options.punctual.add(id);
       open.delete(id);
       if (seen.kind === 'waiting' && outcome.kind === 'offline') undelivered.push(id);
     }
@@ -61,12 +66,21 @@ export async function collectOutcomes(
   }
 }
 
+/** The seconds that a machine has for a script that runs. */
+function limitOf({ order, punctual }: CollectOptions, id = ''): number {
+  const { instanceIds, alone, waitSeconds, majoritySeconds = waitSeconds } = order;
+  if (alone?.has(id) !== true) return waitSeconds;
+  const asked = instanceIds.filter((one) => alone.has(one));
+  return asked.filter((one) => punctual.has(one)).length * 2 > asked.length ? waitSeconds : majoritySeconds;
+}
+
 /** The outcome of an invocation that has not ended; `undefined` while it still has time. */
-function giveUp({ clock, order, started }: CollectOptions, seen: Unfinished): CommandOutcome | undefined {
+function giveUp(options: CollectOptions, id: string, seen: Unfinished): CommandOutcome | undefined {
+  const { clock, order, started } = options;
   const { signal, deliverySeconds, waitSeconds } = order;
   if (signal?.aborted)
     return { kind: 'timeout', reason: 'the controller has something more urgent to do than to wait' };
-  const limit = seen.kind === 'waiting' ? Math.min(deliverySeconds, waitSeconds) : waitSeconds;
+  const limit = seen.kind === 'waiting' ? Math.min(deliverySeconds, waitSeconds) : limitOf(options, id);
   if (clock.monotonic() < started + limit * 1000) return undefined;
   switch (seen.kind) {
     case 'waiting':

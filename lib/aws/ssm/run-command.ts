@@ -27,6 +27,8 @@ export interface CommandRequest {
    * @default the document's
    */
   readonly waitSeconds?: number | undefined;
+  /** The longer limit for the scripts of `alone`, if no majority of them has finished in time. @default `waitSeconds` */
+  readonly majoritySeconds?: number | undefined;
   /** A person waits for the result, so it is polled more often at first. @default false */
   readonly isUrgent?: boolean | undefined;
   /** When it aborts, commands that have not ended get the outcome `timeout`. */
@@ -67,7 +69,15 @@ export function createCommandRunner(options: {
         deliverySeconds: request.deliverySeconds ?? deliverySeconds,
         waitSeconds: request.waitSeconds ?? waitSeconds,
       };
-      const sending: Sending = { ssm, clock, pins, order, started: clock.monotonic(), outcomes: new Map() };
+      const sending: Sending = {
+        ssm,
+        clock,
+        pins,
+        order,
+        started: clock.monotonic(),
+        outcomes: new Map(),
+        punctual: new Set(),
+      };
       await Promise.all(receiversOf(order).map((ids) => runOn(sending, ids)));
       return sending.outcomes;
     },

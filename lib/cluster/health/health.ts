@@ -33,7 +33,11 @@ export type Remedy = 'restart' | 'reboot' | 'replace' | 'rejoin';
 
 /** The health of a machine in a zone that EC2 can't describe now. */
 export function unknownHealth({ id, zone }: InstanceSeen): Health {
-  return { kind: 'held', rule: 'zone-outage', reason: `EC2 can't describe ${id}, because ${zone} has an outage` };
+  return {
+    kind: 'held',
+    rule: 'zone-outage',
+    reason: `EC2 reports no known state of ${id}; ${zone} may have an outage`,
+  };
 }
 
 export const HEALTHY: Health = { kind: 'healthy' };

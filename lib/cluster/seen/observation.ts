@@ -28,6 +28,8 @@ export interface Observation {
    * What EC2's status checks have found, by instance id. Instances without a finding are not listed. @default unknown
    */
   readonly statusChecks?: ReadonlyMap<string, StatusChecks> | undefined;
+  /** Why the agents or the status checks are unknown. @default both are known */
+  readonly unseen?: readonly string[] | undefined;
   /** The machines' own reports, by instance id; `undefined` until this pass has asked them. */
   readonly probes: ReadonlyMap<string, ProbeOutcome> | undefined;
   /** How tasks reach each other, by instance id; `undefined` until this pass has asked. Not every machine answers. */

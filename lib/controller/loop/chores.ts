@@ -32,7 +32,7 @@ export interface ChoresOptions {
   readonly chores: readonly Chore[];
   readonly clock: Clock;
   /** The chore has ended with an error. It runs again after the next list. */
-  onError(error: unknown): void;
+  onError(error: unknown, work: string): void;
 }
 
 /** What a check of the services hands on. */
@@ -43,6 +43,8 @@ export interface Occasion extends Omit<ChoreContext, 'mayAct'> {
 
 /** Milliseconds after which a chore starts no command, for example in a frozen function. */
 export const CHORE_LASTS = 60_000;
+
+const WORK: Readonly<Record<Chore['follows'], string>> = { clock: 'running jobs', load: 'scaling services' };
 
 /** Runs each chore that has work, side by side, and each at most once at a time. */
 export class Chores {
@@ -85,7 +87,7 @@ export class Chores {
       if (!hasWork || this.#running.has(chore)) continue;
       const running = chore
         .run({ ...occasion, mayAct })
-        .catch(onError)
+        .catch((error: unknown) => onError(error, WORK[chore.follows]))
         .finally(() => this.#running.delete(chore));
       this.#running.set(chore, running);
     }

@@ -8,12 +8,14 @@ import { lastGoodGroupsOf } from './last-good-groups.ts';
 export async function readConfigurations(
   store: Pick<Store, 'version'>,
   { committed, records }: Pick<PlanInput, 'committed' | 'records'>,
-): Promise<Pick<PlanInput, 'lastGoodGroups' | 'unbuildable'>> {
+): Promise<Pick<PlanInput, 'lastGoodGroups' | 'unbuildable' | 'records'>> {
   const unbuildable = unbuildableGroups(committed, records);
-  const lastGoodGroups = await lastGoodGroupsOf(store, records, unbuildable);
+  const { lastGoodGroups, unreadable } = await lastGoodGroupsOf(store, records, unbuildable);
   const buildable = [...lastGoodGroups].filter(([group, { version }]) => {
     const configured = committedAtVersion(version, group, { committed, lastGoodGroups });
     return !('ok' in configured) && requestProblem(configured, group, records) === undefined;
   });
-  return { lastGoodGroups: new Map(buildable), unbuildable };
+  const all =
+    unreadable.length === 0 ? records : { ...records, unreadable: [...(records.unreadable ?? []), ...unreadable] };
+  return { lastGoodGroups: new Map(buildable), unbuildable, records: all };
 }

@@ -1,23 +1,38 @@
+import { errorMessage } from '../../aws/errors.ts';
+import { GarbledItemError } from '../../aws/store/errors.ts';
+import { versionKey } from '../../aws/store/keys.ts';
 import type { Store } from '../../aws/store/store.ts';
+import { printableLine } from '../../base/text/printable.ts';
 import { ownEntry } from '../../cluster/groups/groups.ts';
 import type { LastGoodGroup, PlanInput } from '../../cluster/input.ts';
 import type { Records } from '../../cluster/records.ts';
+import type { UnreadableRecord } from '../../cluster/unreadable.ts';
 
 /** The last good configuration of each paused or unbuildable group. Lost machines come back with it. */
 export async function lastGoodGroupsOf(
   store: Pick<Store, 'version'>,
   { rollouts }: Pick<Records, 'rollouts'>,
   unbuildable?: PlanInput['unbuildable'],
-): Promise<ReadonlyMap<string, LastGoodGroup>> {
+): Promise<{
+  readonly lastGoodGroups: ReadonlyMap<string, LastGoodGroup>;
+  readonly unreadable: readonly UnreadableRecord[];
+}> {
+  const unreadable: UnreadableRecord[] = [];
   const paused = [...rollouts.values()].filter(({ group, pause }) => pause !== undefined || unbuildable?.has(group));
   const groups = await Promise.all(
     paused.map(async ({ group, good }): Promise<[string, LastGoodGroup][]> => {
-      const committed = good === undefined ? undefined : await store.version(good.version);
+      if (good === undefined) return [];
+      const committed = await store.version(good.version).catch((error: unknown) => {
+        // Only this group needs it.
+        const found = error instanceof GarbledItemError ? printableLine(error.found) : errorMessage(error);
+        unreadable.push({ kind: 'rollouts', id: group, key: versionKey(good.version), found });
+        return undefined;
+      });
       const spec = ownEntry(committed?.spec.groups ?? {}, group);
       const image = ownEntry(committed?.images ?? {}, group);
       if (committed === undefined || spec === undefined || image === undefined) return [];
       return [[group, { version: committed.version, spec, image, values: committed.spec.values }]];
     }),
   );
-  return new Map(groups.flat());
+  return { lastGoodGroups: new Map(groups.flat()), unreadable };
 }

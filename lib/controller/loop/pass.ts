@@ -1,5 +1,4 @@
-import { errorCode, errorMessage } from '../../aws/errors.ts';
-import { type Lease, LeaseLostError, type Store } from '../../aws/store/store.ts';
+import type { EventRecord, Lease, Store } from '../../aws/store/store.ts';
 import type { Clock } from '../../base/clock.ts';
 import { Cluster } from '../../cluster/cluster.ts';
 import type { PlanInput, Wait } from '../../cluster/input.ts';
@@ -7,18 +6,20 @@ import type { Records } from '../../cluster/records.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { LoadsSeen } from '../../cluster/seen/loads-seen.ts';
 import type { NetworkSeen, Observation, Sighting } from '../../cluster/seen/observation.ts';
+import { IF_UNREADABLE, type UnreadableRecord } from '../../cluster/unreadable.ts';
 import type { CommittedSpec, IngressDeployment } from '../../spec/spec.ts';
-import { askMachines, type Questions } from '../observe/addresses.ts';
+import type { Questions } from '../observe/addresses.ts';
 import type { Action, Plan } from '../plan/action.ts';
 import type { ActionOutcome } from '../plan/action-outcome.ts';
-import { concernsBalancer, isBookkeeping, isDrastic, subjectOf } from '../plan/action-table.ts';
+import { concernsBalancer, isDrastic, sideWorkOf } from '../plan/action-table.ts';
 import { plan } from '../plan/plan.ts';
-import { askMore } from './ask-more.ts';
 import type { BalancerLook } from './balancer-access.ts';
-import { readConfigurations } from './configurations.ts';
-import { lanesOf } from './lanes.ts';
+import { discardEvent } from './events/event-log.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
-import { hasPostponed, seeBalancer } from './see-balancer.ts';
+import { type Dropped, performAll } from './perform-all.ts';
+import { probeOf, sideQuestionOf } from './questions.ts';
+import { type Facts, readFacts, unlessUrgent } from './read-facts.ts';
+import type { SideWork } from './side-work.ts';
 
 /** The adapters that a pass needs. */
 export interface PassDependencies extends Questions {
@@ -62,6 +63,8 @@ export interface PassResult {
   readonly cluster: Cluster;
   readonly plan: Plan;
   readonly performed: readonly Performed[];
+  /** @default none */
+  readonly dropped?: readonly Dropped[];
   readonly asked: boolean;
   /** True if the pass stopped waiting for machines, because the next one has something urgent to do. */
   readonly interrupted: boolean;
@@ -69,7 +72,12 @@ export interface PassResult {
 
 export type PassOutcome = { readonly kind: 'undeclared' } | ({ readonly kind: 'passed' } & PassResult);
 
-export interface PassOptions {
+/** What one pass works with. */
+export interface Pass {
+  readonly deps: PassDependencies;
+  readonly keeper: LeaseKeeper;
+  readonly side: SideWork;
+  log(events: readonly EventRecord[]): Promise<void>;
   /** What the last pass waited for. */
   readonly lastWaits: readonly Wait[];
   readonly lastLoads: PlanInput['lastLoads'];
@@ -85,19 +93,15 @@ const OBSERVATION_LASTS = 40_000;
 const ANSWERS_LAST = 20_000;
 
 /** Runs one pass: observe, plan, act. */
-export async function runPass(deps: PassDependencies, keeper: LeaseKeeper, options: PassOptions): Promise<PassOutcome> {
+export async function runPass(pass: Pass): Promise<PassOutcome> {
+  const { deps, keeper, lastWaits, lastLoads } = pass;
   const observedAt = deps.clock.monotonic();
-  const facts = await observe(deps, keeper.lease);
+  const facts = await readFacts(pass);
   if (facts === undefined) return { kind: 'undeclared' };
-  const decision = await decide(
-    deps,
-    keeper,
-    { ...facts, lastWaits: options.lastWaits, lastLoads: options.lastLoads },
-    options.askNow,
-  );
-  if (decision === 'interrupted') return await runPass(deps, keeper, { ...options, askNow: false });
   const { committed, records, lastGoodGroups } = facts;
-  const { actions } = decision.plan;
+  await discardUnreadable(pass, records);
+  const decision = await decide(pass, { ...facts, lastWaits, lastLoads });
+  if (decision === 'interrupted') return await runPass({ ...pass, askNow: false });
   const askedAt = decision.askedAt ?? observedAt;
   const contextOf = (action: Action, signal: AbortSignal): PerformContext => ({
     signal,
@@ -110,57 +114,28 @@ export async function runPass(deps: PassDependencies, keeper: LeaseKeeper, optio
       return now - observedAt <= OBSERVATION_LASTS && (!isDrastic(action) || now - askedAt <= ANSWERS_LAST);
     },
   });
-  const { result: performed, interrupted } = options.mayAct()
-    ? await unlessUrgent(deps, keeper, actions, (signal) =>
-        performAll(deps, keeper, actions, (action) => contextOf(action, signal), options),
-      )
-    : { result: [], interrupted: false };
-  const asked = decision.askedAt !== undefined;
-  return { kind: 'passed', cluster: decision.cluster, plan: decision.plan, performed, asked, interrupted };
-}
-
-/** What a pass knows before it asks the machines. */
-type Facts = Omit<PlanInput, 'now'>;
-
-/** @returns `undefined` if the cluster has no spec yet */
-async function observe(deps: PassDependencies, { fence }: Lease): Promise<Facts | undefined> {
-  const stored = deps.store.load();
-  const [{ committed, records }, observation, balancer] = await Promise.all([
-    stored,
-    deps.observe(),
-    stored.then(({ committed: found }) => seeBalancer(deps, found?.deployment.ingress, { fence })),
-  ]);
-  if (committed === undefined) return undefined;
-  const configurations = await readConfigurations(deps.store, { committed, records });
-  return { committed, records, observation: { ...observation, balancer }, ...configurations };
-}
-
-/**
- * Runs `work`, which waits for machines. If a wake-up arrives meanwhile, and EC2 alone shows something else to do, aborts
- * the signal. So the replacement of a dead machine does not wait for the answers of others, nor for its own.
- * @param planned the actions that the pass already performs, or will
- */
-async function unlessUrgent<T>(
-  deps: PassDependencies,
-  keeper: LeaseKeeper,
-  planned: readonly Action[],
-  work: (signal: AbortSignal) => Promise<T>,
-): Promise<{ readonly result: T; readonly interrupted: boolean }> {
-  const urgent = new AbortController();
-  const keyOf = (action: Action) => `${action.kind} ${subjectOf(action)}`;
-  const known = new Set(planned.map(keyOf));
-  const check = async () => {
-    const facts = await observe(deps, keeper.lease);
-    if (facts === undefined) return;
-    const { actions } = (deps.plan ?? plan)(new Cluster({ ...facts, now: deps.clock.now() }));
-    if (actions.some((action) => !isBookkeeping(action) && !known.has(keyOf(action)))) urgent.abort('urgent work');
-  };
-  // If the check fails, the pass only waits longer.
-  const result = await keeper.during(
-    () => work(urgent.signal),
-    () => void check().catch(() => undefined),
+  const { result, interrupted } = await unlessUrgent(pass, decision.plan.actions, (signal) =>
+    performAll({ ...pass, ...decision, contextOf: (action) => contextOf(action, signal) }),
   );
-  return { result, interrupted: urgent.signal.aborted };
+  return {
+    kind: 'passed',
+    cluster: decision.cluster,
+    plan: decision.plan,
+    performed: result.filter((one) => 'outcome' in one),
+    dropped: result.filter((one) => 'why' in one),
+    asked: decision.askedAt !== undefined,
+    interrupted,
+  };
+}
+
+/** Deletes the items that the pass takes for absent, before an action or a chore writes new ones. */
+async function discardUnreadable({ deps, keeper, side, log }: Pass, { unreadable = [] }: Records): Promise<void> {
+  const discard = async (record: UnreadableRecord) => {
+    await deps.store.discard(keeper.lease, record);
+    await log([discardEvent(record, keeper.lease.fence, deps.clock.now())]);
+  };
+  const worthless = unreadable.filter(({ kind }) => IF_UNREADABLE[kind] === 'discard');
+  await Promise.all(worthless.map((record) => side.attempt(`deleting ${record.key}`, () => discard(record))));
 }
 
 interface Decision {
@@ -174,106 +149,28 @@ interface Decision {
  * Plans first from EC2 alone, because the replacement of a missing machine must not wait for the answers of others. If
  * that gives no actions, it asks machines, and asks more as long as the plan needs them.
  */
-async function decide(
-  deps: PassDependencies,
-  keeper: LeaseKeeper,
-  facts: Facts,
-  askNow: boolean,
-): Promise<Decision | 'interrupted'> {
+async function decide(pass: Pass, facts: Facts): Promise<Decision | 'interrupted'> {
+  const { deps } = pass;
   let observation: Observation = facts.observation;
   let askedAt: number | undefined;
-  const { ingress } = facts.committed.deployment;
-  const hasIngress = ingress !== undefined;
-  let mayReadTargets = hasPostponed(observation.balancer);
+  const sideQuestions = new Set<string>();
   for (;;) {
     const cluster = new Cluster({ ...facts, observation, now: deps.clock.now() });
     const decided = (deps.plan ?? plan)(cluster);
+    const decision = { cluster, plan: decided, askedAt };
+    // Act on these answers now. Any further question would only make them older.
+    if (askedAt !== undefined && decided.actions.some(isDrastic)) return decision;
     const unanswered = decided.ask.filter((id) => observation.probes?.has(id) !== true);
-    if (unanswered.length === 0 && mayReadTargets && decided.actions.length === 0) {
-      // Nothing else is to do, so there is time to wait for AWS's rate limit.
-      mayReadTargets = false;
-      const { result: balancer, interrupted } = await unlessUrgent(deps, keeper, [], (urgent) =>
-        seeBalancer(deps, ingress, { fence: keeper.lease.fence, urgent }),
-      );
-      if (interrupted) return 'interrupted';
-      observation = { ...observation, balancer };
-      continue;
+    if (unanswered.length > 0 && askedAt === undefined) {
+      const isFirst = decided.actions.some((action) => sideWorkOf(action) === undefined);
+      if (!pass.askNow && (isFirst || decided.askCanWait)) return decision;
+      askedAt = deps.clock.monotonic();
     }
-    if (unanswered.length === 0) {
-      const more = await askMore(deps, cluster, decided, (known, work) => unlessUrgent(deps, keeper, known, work));
-      if (more === 'interrupted') return more;
-      if (more === undefined) return { cluster, plan: decided, askedAt };
-      observation = { ...observation, ...more };
-      continue;
-    }
-    if (askedAt === undefined) {
-      const isFirst = decided.actions.some((action) => !concernsBalancer(action));
-      if (!askNow && (isFirst || decided.askCanWait)) return { cluster, plan: decided, askedAt };
-    } else if (decided.actions.some(isDrastic)) {
-      // Act on these answers now. Asking more machines would only make them older.
-      return { cluster, plan: decided, askedAt };
-    }
-    askedAt ??= deps.clock.monotonic();
-    // SSM refuses a whole command if one of its machines lacks the cluster's tag.
-    const untagged = new Set(observation.instances.flatMap((one) => (one.untagged === true ? [one.id] : [])));
-    const tagged = unanswered.filter((id) => !untagged.has(id));
-    const known = decided.actions.filter(concernsBalancer);
-    const { result: answers, interrupted } = await unlessUrgent(deps, keeper, known, (signal) =>
-      askMachines(deps, { instanceIds: tagged, witnesses: cluster.trustedManagers, hasIngress, signal }),
-    );
+    const question =
+      unanswered.length > 0 ? probeOf(pass, decision, unanswered) : sideQuestionOf(pass, decision, sideQuestions);
+    if (question === undefined) return decision;
+    const { result, interrupted } = await unlessUrgent(pass, decided.actions.filter(concernsBalancer), question);
     if (interrupted) return 'interrupted';
-    const silent = unanswered.filter((id) => !answers.has(id));
-    const probes = new Map([...(observation.probes ?? []), ...answers]);
-    for (const id of silent) probes.set(id, { kind: 'silent', why: 'failed', reason: 'no answer was collected' });
-    observation = { ...observation, probes };
-  }
-}
-
-async function performAll(
-  deps: PassDependencies,
-  keeper: LeaseKeeper,
-  actions: readonly Action[],
-  contextOf: (action: Action) => PerformContext,
-  options: PassOptions,
-): Promise<readonly Performed[]> {
-  // The controller records what it begins before it acts, so that the next pass continues it after a crash.
-  const records = actions.filter(({ kind }) => kind === 'beginOperation');
-  const recorded = await performLanes(deps, keeper, records, contextOf, options);
-  if (recorded.length < records.length || recorded.some(({ outcome }) => !outcome.ok)) return recorded;
-  const others = actions.filter(({ kind }) => kind !== 'beginOperation');
-  return [...recorded, ...(await performLanes(deps, keeper, others, contextOf, options))];
-}
-
-async function performLanes(
-  deps: PassDependencies,
-  keeper: LeaseKeeper,
-  actions: readonly Action[],
-  contextOf: (action: Action) => PerformContext,
-  options: PassOptions,
-): Promise<readonly Performed[]> {
-  const lanes = await Promise.all(
-    lanesOf(actions).map(async (lane) => {
-      const performed: Performed[] = [];
-      for (const action of lane) {
-        if (!options.mayAct()) break;
-        await keeper.ensureFresh();
-        const context = contextOf(action);
-        if (!context.isCurrent() || context.signal.aborted) break;
-        const outcome = await attempt(deps, action, context);
-        performed.push({ action, outcome });
-        if (!outcome.ok) break;
-      }
-      return performed;
-    }),
-  );
-  return lanes.flat();
-}
-
-async function attempt(deps: PassDependencies, action: Action, context: PerformContext): Promise<ActionOutcome> {
-  try {
-    return await deps.perform(action, context);
-  } catch (error) {
-    if (error instanceof LeaseLostError) throw error;
-    return { ok: false, code: errorCode(error), message: errorMessage(error), retry: 'backoff' };
+    observation = { ...observation, ...result };
   }
 }

@@ -6,18 +6,19 @@
  * replicas are chores, which run beside the passes (`chores.ts`).
  */
 
-import { type ClusterStatus, type EventRecord, type Lease, LeaseLostError } from '../../aws/store/store.ts';
-import { isNetworkKnown } from '../../cluster/health/tasks-network.ts';
-import { strangersOf } from '../../cluster/swarm/strangers.ts';
-import { rangeOf } from '../../spec/groups/groups.ts';
-import { changesOf, errorEvent, eventsOf } from './events/event-log.ts';
+import { type ClusterStatus, LeaseLostError } from '../../aws/store/store.ts';
+import { awaitAtMost } from '../../base/clock.ts';
+import { sideWorkOf } from '../plan/action-table.ts';
+import { errorEvent } from './events/event-log.ts';
 import type { EventSender } from './events/event-sender.ts';
-import { noteMachines } from './events/losses.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { Pace } from './pace.ts';
 import { type PassDependencies, type PassResult, runPass } from './pass.ts';
+import { Recorder } from './recorder.ts';
+import { METRICS, report } from './report.ts';
 import type { ServiceWatch } from './service-watch.ts';
-import { isWorthWriting, statusOf, waitsOf } from './status.ts';
+import { isRepairing, SideWork } from './side-work.ts';
+import { waitsOf } from './status.ts';
 
 /** No action starts this close to the end of the invocation. */
 const NO_ACTIONS_BEFORE_END = 10_000;
@@ -27,6 +28,8 @@ const HAND_OVER_BEFORE_END = 20_000;
 const ASK_AT_LEAST_EVERY = 20_000;
 /** After this many failed passes in a row the invocation ends with the error. */
 const FAILURES_TO_GIVE_UP = 5;
+/** Longer than the attempts of one request take. */
+const LONGEST_SENDING = 5_000;
 
 export interface ReconcileDependencies extends PassDependencies {
   /** Identifies this convergence as the owner of the lease. Each convergence has its own. */
@@ -84,52 +87,65 @@ export type Convergence =
  * @throws the last error after several failed passes in a row, so that Lambda retries the invocation
  */
 export async function reconcile(deps: ReconcileDependencies, remaining: () => number): Promise<Convergence> {
-  const { store, clock } = deps;
-  await store.wake();
-  const acquiredAt = clock.monotonic();
-  const acquisition = await store.acquire(deps.owner);
-  if (!acquisition.acquired) return { outcome: 'busy', owner: acquisition.owner };
-  const keeper = new LeaseKeeper(store, clock, acquisition.lease, acquisition.wanted, acquiredAt);
-  const progress = { passes: 0, actions: 0 };
-  // An earlier run may have left some.
-  deps.sender?.start();
-  try {
-    return await converge(deps, { keeper, remaining, progress });
-  } catch (error) {
-    if (error instanceof LeaseLostError) return { outcome: 'lost', fence: keeper.lease.fence, ...progress };
-    // If the release fails too, the lease expires by itself. Report the first error.
-    await releaseLease(keeper).catch(() => undefined);
-    throw error;
-  } finally {
-    await deps.watch?.finish(remaining() - NO_ACTIONS_BEFORE_END);
-    await finishSending(deps);
-  }
+  const side = new SideWork(deps.clock);
+  const { convergence, status } = await underLease(deps, { side, remaining });
+  if (convergence.outcome !== 'whole' && convergence.outcome !== 'held') return convergence;
+  // The check of the services ends after the lease. If it has begun to fail or to work, the status needs another pass.
+  side.forgetInherited();
+  const stored = status?.held.filter(({ rule }) => rule === 'side-work') ?? [];
+  const isReported = stored.length === side.held.length && stored.every(({ subject }) => side.isFailing(subject));
+  if (isReported || remaining() <= 2 * HAND_OVER_BEFORE_END) return convergence;
+  return (await underLease({ ...deps, watch: undefined }, { side, remaining })).convergence;
 }
 
-/** Longer than the attempts of one request take. */
-const LONGEST_SENDING = 5_000;
-
-/** Waits for the last events. The lease is free by now, so no repair waits for them. */
-async function finishSending({ sender, clock }: ReconcileDependencies): Promise<void> {
-  if (sender === undefined) return;
-  const over = new AbortController();
-  const limit = clock.sleep(LONGEST_SENDING, over.signal).catch(() => undefined);
-  await Promise.race([sender.settled(), limit]);
-  over.abort('nothing is being sent');
-}
-
-interface Run {
+export interface Run {
   readonly keeper: LeaseKeeper;
+  readonly side: SideWork;
+  readonly recorder: Recorder;
   readonly remaining: () => number;
   /** Started passes and performed actions, counted at once so that an error loses none. */
   readonly progress: { passes: number; actions: number };
 }
 
-async function converge(deps: ReconcileDependencies, { keeper, remaining, progress }: Run): Promise<Convergence> {
-  const { store, clock } = deps;
+async function underLease(
+  deps: ReconcileDependencies,
+  { side, remaining }: Pick<Run, 'side' | 'remaining'>,
+): Promise<{ readonly convergence: Convergence; readonly status?: ClusterStatus | undefined }> {
+  const { store, clock, sender } = deps;
+  await store.wake();
+  const acquiredAt = clock.monotonic();
+  const acquisition = await store.acquire(deps.owner);
+  if (!acquisition.acquired) return { convergence: { outcome: 'busy', owner: acquisition.owner } };
+  const keeper = new LeaseKeeper(store, clock, acquisition.lease, acquisition.wanted, acquiredAt);
+  const recorder = new Recorder(deps, side, keeper.lease);
+  const progress = { passes: 0, actions: 0 };
+  // An earlier run may have left some.
+  sender?.start(side.fail);
+  try {
+    const convergence = await converge(deps, { keeper, side, recorder, remaining, progress });
+    return { convergence, status: recorder.status };
+  } catch (error) {
+    if (error instanceof LeaseLostError)
+      return { convergence: { outcome: 'lost', fence: keeper.lease.fence, ...progress } };
+    // If the release fails too, the lease expires by itself. Report the first error.
+    await releaseLease(keeper).catch(() => undefined);
+    throw error;
+  } finally {
+    await deps.watch?.finish(remaining() - NO_ACTIONS_BEFORE_END);
+    // The lease is free by now, so no repair waits for the last events.
+    const sent = sender?.settled().then(() => true);
+    if (sent !== undefined && !(await awaitAtMost(sent, { clock, patience: LONGEST_SENDING }))) {
+      side.fail('sending events', `no answer within ${LONGEST_SENDING / 1000} s`);
+    }
+  }
+}
+
+async function converge(deps: ReconcileDependencies, run: Run): Promise<Convergence> {
+  const { keeper, side, recorder, remaining, progress } = run;
+  const { clock } = deps;
   const { fence } = keeper.lease;
   const pace = new Pace();
-  let status = await store.status();
+  await recorder.record([]);
   let askedAt = clock.monotonic();
   let failures = 0;
   for (let pass = 1; ; pass += 1) {
@@ -140,7 +156,12 @@ async function converge(deps: ReconcileDependencies, { keeper, remaining, progre
     try {
       if (pass > 1) await keeper.renew();
       seen = keeper.wanted;
-      const result = await runPass(deps, keeper, {
+      const { status, isRead } = recorder;
+      const result = await runPass({
+        deps,
+        keeper,
+        side,
+        log: (events) => recorder.record(events),
         lastWaits: waitsOf(status),
         lastLoads: status?.loads,
         askNow: clock.monotonic() - askedAt >= ASK_AT_LEAST_EVERY,
@@ -151,29 +172,33 @@ async function converge(deps: ReconcileDependencies, { keeper, remaining, progre
         return { outcome: 'undeclared', fence };
       }
       if (result.asked) askedAt = clock.monotonic();
-      if (remaining() > HAND_OVER_BEFORE_END) deps.watch?.start(result.cluster, () => keeper.isHeld());
-      failures = 0;
+      if (remaining() > HAND_OVER_BEFORE_END) deps.watch?.start(result.cluster, () => keeper.isHeld(), side.fail);
       progress.actions += result.performed.length;
-      const milliseconds = clock.monotonic() - startedAt;
-      status = await report(deps, keeper.lease, { ...result, pass, milliseconds }, status);
-      delay = pace.next(result.plan, result.performed, clock.now(), remaining() - HAND_OVER_BEFORE_END);
-      if (result.interrupted) delay = 0;
+      await report(deps, run, { ...result, pass, milliseconds: clock.monotonic() - startedAt, knewStatus: isRead });
+      delay = result.interrupted
+        ? 0
+        : pace.next(result.plan, pacing(result), clock.now(), remaining() - HAND_OVER_BEFORE_END);
+      if (delay === undefined && keeper.wanted === seen) await finishSideWork(deps, run);
+      // No repair is left to suffer, so now a status or a log that fails counts towards the alarm of the function.
+      if (delay === undefined && keeper.wanted === seen && recorder.error !== undefined) throw recorder.error;
+      if (!isRead) delay ??= 0;
+      failures = 0;
     } catch (error) {
       if (error instanceof LeaseLostError) throw error;
       failures += 1;
-      deps.onFailedPass?.({ fence, pass, error });
-      await log(deps, [errorEvent(error, fence, deps.cluster, clock.now())]);
+      await side.attempt(METRICS, () => deps.onFailedPass?.({ fence, pass, error }));
+      await recorder.record([errorEvent(error, fence, deps.cluster, clock.now())]);
       if (failures >= FAILURES_TO_GIVE_UP) throw error;
       delay = 500 * 2 ** failures;
     }
     if (delay === undefined) {
-      if (keeper.wanted === seen) await waitForChores(deps, keeper, remaining() - HAND_OVER_BEFORE_END);
       const release = await keeper.release(seen);
       if (release === 'wanted-again') continue;
       if (release === 'lost') throw new LeaseLostError(keeper.lease, 'the release');
-      return { outcome: status?.whole === true ? 'whole' : 'held', fence, ...progress };
+      return { outcome: recorder.status?.whole === true ? 'whole' : 'held', fence, ...progress };
     }
     if (remaining() - delay <= HAND_OVER_BEFORE_END) {
+      await recorder.settled(remaining() - NO_ACTIONS_BEFORE_END);
       await releaseLease(keeper);
       return { outcome: 'out-of-time', fence, ...progress };
     }
@@ -181,49 +206,20 @@ async function converge(deps: ReconcileDependencies, { keeper, remaining, progre
   }
 }
 
-/** Keeps the lease while a chore needs it. A wake-up ends the wait, and the chore continues beside the next pass. */
-async function waitForChores({ watch }: ReconcileDependencies, keeper: LeaseKeeper, patience: number): Promise<void> {
-  if (watch?.needsLease !== true) return;
+/** The actions that set the pace. Side work that fails must not slow a repair down. */
+function pacing({ cluster, plan, performed }: PassResult): PassResult['performed'] {
+  if (!isRepairing(cluster, plan)) return performed;
+  return performed.filter(({ action, outcome }) => outcome.ok || sideWorkOf(action) === undefined);
+}
+
+/** Keeps the lease for the status and the chores. A wake-up ends the wait, and they continue beside the next pass. */
+async function finishSideWork({ watch }: ReconcileDependencies, { keeper, recorder, remaining }: Run): Promise<void> {
   const woken = new AbortController();
-  await keeper.during(
-    () => watch.settled(patience, woken.signal),
-    () => woken.abort('a wake-up'),
-  );
-}
-
-/** Writes the events of a pass, and its status if that has changed. */
-async function report(
-  deps: ReconcileDependencies,
-  lease: Lease,
-  result: PassResult & Pick<PassReport, 'pass' | 'milliseconds'>,
-  before: ClusterStatus | undefined,
-): Promise<ClusterStatus> {
-  const { store, clock } = deps;
-  const { fence } = lease;
-  const at = clock.now();
-  const { version } = result.cluster.committed;
-  const strangers = strangersOf(result.cluster);
-  const machines = noteMachines(result.cluster, before?.machines);
-  const now = statusOf(result.plan, result.asked, before, {
-    specVersion: version,
-    fence,
-    at,
-    strangers,
-    machines,
-    knowsNetwork: isNetworkKnown(result.cluster),
-    choosesSizes: result.cluster.groups.some(({ spec }) => rangeOf(spec) !== undefined),
-  });
-  const events = [...eventsOf(result, fence, at), ...changesOf(before, now, deps.cluster)];
-  if (events.length > 0) await log(deps, events);
-  if (events.some(({ notice }) => notice !== undefined)) deps.sender?.start();
-  deps.onPass?.({ ...result, fence, before, status: now });
-  if (!isWorthWriting(before, now)) return before ?? now;
-  await store.putStatus(lease, now);
-  return now;
-}
-
-async function log({ store, correlationId }: ReconcileDependencies, events: readonly EventRecord[]): Promise<void> {
-  await store.log(correlationId === undefined ? events : events.map((event) => ({ ...event, correlationId })));
+  const finish = async () => {
+    await recorder.settled(remaining() - NO_ACTIONS_BEFORE_END, woken.signal);
+    if (watch?.needsLease === true) await watch.settled(remaining() - HAND_OVER_BEFORE_END, woken.signal);
+  };
+  await keeper.during(finish, () => woken.abort('a wake-up'));
 }
 
 /** Releases the lease despite newer wake-ups, which the scheduled invocation handles. */

@@ -1,5 +1,5 @@
 import type { Store } from '../../aws/store/store.ts';
-import type { Clock } from '../../base/clock.ts';
+import { awaitAtMost, type Clock } from '../../base/clock.ts';
 import { type Cluster, type ClusterWithQuorum, hasQuorum } from '../../cluster/cluster.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
@@ -8,6 +8,7 @@ import { judgeServices } from '../../cluster/services/judge.ts';
 import { deadAddressesOf } from '../../cluster/services/symptoms.ts';
 import { CHORE_LASTS, type Chore, Chores, type Occasion } from './chores.ts';
 import { serviceEventsOf } from './events/service-events.ts';
+import type { OnFailure } from './side-work.ts';
 
 export interface ServiceWatchOptions {
   readonly store: Pick<Store, 'putWatch'>;
@@ -41,21 +42,32 @@ export class ServiceWatch {
   readonly #over = new AbortController();
   #running: Promise<void> | undefined;
   #startedAt = -Infinity;
+  #onFailure: OnFailure | undefined;
 
   constructor(options: ServiceWatchOptions) {
     this.#options = options;
-    this.#chores = new Chores({ ...options, chores: options.chores ?? [] });
+    this.#chores = new Chores({
+      ...options,
+      chores: options.chores ?? [],
+      onError: (error, work) => this.#fail(work, error),
+    });
+  }
+
+  #fail(work: string, error: unknown): void {
+    this.#options.onError(error);
+    if (!this.#over.signal.aborted) this.#onFailure?.(work, error);
   }
 
   /** Begins a check if one is due. Returns at once, and never throws. */
-  start(cluster: Cluster, holdsLease: Occasion['holdsLease']): void {
+  start(cluster: Cluster, holdsLease: Occasion['holdsLease'], onFailure?: OnFailure): void {
+    this.#onFailure = onFailure;
     this.#chores.see(cluster);
     const now = this.#options.clock.monotonic();
     if (this.#running !== undefined || now - this.#startedAt < EVERY) return;
     if (!hasQuorum(cluster) || cluster.swarm.leader === undefined || cluster.records.mode === 'removing') return;
     this.#startedAt = now;
     this.#running = this.#check(cluster, holdsLease)
-      .catch(this.#options.onError)
+      .catch((error: unknown) => this.#fail('checking the services', error))
       .finally(() => {
         this.#running = undefined;
       });
@@ -83,10 +95,7 @@ export class ServiceWatch {
   /** @param deadline by the monotonic clock */
   async #until(work: Promise<void>, deadline: number, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
-    const done = new AbortController();
-    const limit = clock.sleep(Math.max(0, deadline - clock.monotonic()), AbortSignal.any([signal, done.signal]));
-    await Promise.race([work, limit.catch(() => undefined)]);
-    done.abort('the wait is over');
+    await awaitAtMost(work, { clock, patience: deadline - clock.monotonic(), signal });
   }
 
   #isLate(): boolean {

@@ -19,6 +19,8 @@ interface PassFacts extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at'> 
   readonly knowsNetwork: boolean;
   /** True if a group's size depends on the load. */
   readonly choosesSizes: boolean;
+  /** All side work that fails. The machines may be whole all the same. @default none */
+  readonly failing?: readonly Held[];
 }
 
 /**
@@ -30,7 +32,7 @@ export function statusOf(
   plan: Plan,
   asked: boolean,
   before: ClusterStatus | undefined,
-  { specVersion, fence, at, strangers, machines, knowsNetwork, choosesSizes }: PassFacts,
+  { specVersion, fence, at, strangers, machines, knowsNetwork, choosesSizes, failing = [] }: PassFacts,
 ): ClusterStatus {
   const loads = choosesSizes ? (plan.loads ?? before?.loads) : undefined;
   const noted = noteStrangers(before?.strangers, strangers, at);
@@ -45,7 +47,11 @@ export function statusOf(
     notWholeSince: whole ? undefined : since,
     fence,
     specVersion,
-    held: noteHeld(before?.held ?? [], plan.held, { asked, knowsNetwork, at }),
+    held: noteHeld(before?.held ?? [], [...plan.held.filter(({ rule }) => rule !== 'side-work'), ...failing], {
+      asked,
+      knowsNetwork,
+      at,
+    }),
     waiting: plan.waiting,
     ...(noted === undefined ? {} : { strangers: noted }),
     machines,
@@ -69,7 +75,7 @@ function noteHeld(
     return { rule, subject, reason, since };
   });
   const known = new Set(now.map(heldKey));
-  const isUnknown = ({ rule }: HeldNoted) => !asked || (isNetworkRule(rule) && !knowsNetwork);
+  const isUnknown = ({ rule }: HeldNoted) => rule !== 'side-work' && (!asked || (isNetworkRule(rule) && !knowsNetwork));
   return [...now, ...before.filter((one) => isUnknown(one) && !known.has(heldKey(one)))];
 }
 

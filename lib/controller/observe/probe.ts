@@ -1,3 +1,4 @@
+import { errorMessage } from '../../aws/errors.ts';
 import type { CommandOutcome, CommandRunner } from '../../aws/ssm/run-command.ts';
 import type { MachineProbe, ProbeOutcome } from '../../cluster/seen/observation.ts';
 import { chooseProver } from '../../cluster/swarm/quorum.ts';
@@ -12,6 +13,12 @@ interface ProbeOptions {
   /** When it aborts, machines that have not answered are silent. @default never */
   readonly signal?: AbortSignal | undefined;
 }
+
+/**
+ * A manager's script allows its lists 13 s, which is more than the controller waits for other machines. A repair must
+ * follow the question within 20 s.
+ */
+const SLOWEST_MANAGER = 16;
 
 /**
  * Asks machines for their state and their view of the Swarm. Each id gets an outcome: a machine that can't be asked is
@@ -41,7 +48,14 @@ async function ask(
   instanceIds: readonly string[],
   document: 'probe' | 'prove' = 'probe',
 ): Promise<Map<string, ProbeOutcome>> {
-  const outcomes = await runner.run({ document, instanceIds, alone: witnesses, parameters: {}, signal });
+  const outcomes = await runner.run({
+    document,
+    instanceIds,
+    alone: witnesses,
+    majoritySeconds: SLOWEST_MANAGER,
+    parameters: {},
+    signal,
+  });
   const read = [...outcomes].map(([id, outcome]) => [id, readOutcome(id, outcome)] as const);
   return new Map(
     await Promise.all(
@@ -76,7 +90,12 @@ function readOutcome(instanceId: string, outcome: CommandOutcome): ReadOutcome {
     case 'failed':
       return silent('failed', `${outcome.code}: ${outcome.reason}`);
     case 'finished':
-      return answered(instanceId, outcome);
+      try {
+        return answered(instanceId, outcome);
+      } catch (error) {
+        // An answer that the parser doesn't expect must not cost the answers of the other machines (Safety 17).
+        return silent('garbled', `reading the report failed: ${errorMessage(error)}`);
+      }
   }
 }
 

@@ -246,6 +246,12 @@ export function concernsBalancer({ kind }: Action): boolean {
   return BALANCER_KINDS.has(kind);
 }
 
+/** Names the work of an action that no repair needs, for people. */
+export function sideWorkOf(action: Action): string | undefined {
+  if (concernsBalancer(action)) return 'changing the load balancer';
+  return laneOf(action) === BACKUPS ? 'looking after backups' : undefined;
+}
+
 export function concernsDisks(action: Action): action is Extract<Action, DiskAction> {
   return Object.hasOwn(DISK_ACTIONS, action.kind);
 }

@@ -37,7 +37,7 @@ import { planRolloutOutcomes } from './rollout/outcome.ts';
 import { refreshOldImages, replaceGoneImages } from './rollout/refresh-images.ts';
 import { rollSizedGroups } from './rollout/sized-groups.ts';
 import { planWayBack } from './rollout/way-back.ts';
-import { type Scope, scopeOf, sideWorkHeld, withinScope } from './scope.ts';
+import { HOLDINGS_LISTED, type Scope, scopeOf, sideWorkHeld, withinScope } from './scope.ts';
 import { rebalance } from './services/rebalance.ts';
 import { successorsFirst } from './services/successors.ts';
 import { planSizes } from './sizes/sizes.ts';
@@ -108,6 +108,7 @@ function withoutOperations({ input }: Cluster): Cluster {
 
 function planAll(cluster: Cluster, draft: Draft): Plan {
   const isRecovering = cluster.records.recovery !== undefined;
+  if (cluster.observation.isPartial) draft.wait(HOLDINGS_LISTED, cluster.name);
   planCluster(cluster, draft);
   // Last, in any order. Otherwise a disk or an address that waits would block the steps that need an idle draft.
   if (!isRecovering) draft.side('disks', () => planDisks(cluster, draft));

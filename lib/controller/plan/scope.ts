@@ -14,6 +14,9 @@ import {
 import type { Held, Plan } from './action.ts';
 import { withoutNames } from './without-names.ts';
 
+/** What a pass with a partial observation waits for. */
+export const HOLDINGS_LISTED = 'EC2 to list the volumes and interfaces';
+
 const LONGEST_CAUSE = 400;
 
 /** What a plan leaves out, because a fact is missing or a step has failed (Safety 37). */
@@ -46,7 +49,14 @@ export function scopeOf(cluster: Cluster): Scope {
 
 /** The last gate: it removes what the scope forbids, and says why. */
 export function withinScope({ isStopped, untouched, held }: Scope, plan: Plan): Plan {
-  if (isStopped) return { actions: [], held, waiting: [], ask: plan.ask, askCanWait: false };
+  if (isStopped)
+    return {
+      actions: [],
+      held,
+      waiting: plan.waiting.filter(({ what }) => what === HOLDINGS_LISTED),
+      ask: plan.ask,
+      askCanWait: false,
+    };
   const rest = untouched.size === 0 ? plan : withoutNames(plan, untouched);
   return held.length === 0 ? rest : { ...rest, held: [...held, ...rest.held] };
 }

@@ -10,7 +10,7 @@ import { unansweredManagers } from '../../cluster/swarm/unanswered.ts';
 /** Metrics about the managers. A pass that asked no manager sends only what EC2 shows. */
 export function measureManagers(cluster: Cluster, isWhole: boolean): readonly Measurement[] {
   const declaredManagers = { metric: METRIC.declaredManagers, value: cluster.managerIds.declared.size };
-  if (isOutageExpected(cluster) && !hasQuorum(cluster)) return [declaredManagers];
+  if (cluster.observation.isPartial || (isOutageExpected(cluster) && !hasQuorum(cluster))) return [declaredManagers];
   // A new machine that has never answered is not just slow.
   const silent = openOutage(cluster) === undefined ? unansweredManagers(cluster) : 0;
   if (silent > 0) return [declaredManagers, { metric: METRIC.silentManagers, value: silent }];

@@ -1,8 +1,12 @@
 import { errorCode, errorMessage } from '../../../aws/errors.ts';
 import type { ClusterStatus, EventRecord } from '../../../aws/store/store.ts';
 import { LOCAL_DATA_RULE } from '../../../cluster/disks/local-data.ts';
+import type { HeldRule } from '../../../cluster/held-rules.ts';
+import { SWARM_EVENT } from '../../../cluster/swarm-events.ts';
+import { type UnreadableRecord, unreadableInWords } from '../../../cluster/unreadable.ts';
 import { subjectOf } from '../../plan/action-table.ts';
 import type { PassResult } from '../pass.ts';
+import type { Dropped } from '../perform-all.ts';
 import { confirmedStrangers } from '../status.ts';
 import { noticesOf, rolloutNotice, wholeNotice } from './notices.ts';
 
@@ -77,4 +81,20 @@ export function changesOf(
 /** The event for a failed pass. */
 export function errorEvent(error: unknown, fence: number, cluster: string, at: number): EventRecord {
   return { at, kind: 'error', name: errorCode(error), subject: cluster, reason: errorMessage(error), fence };
+}
+
+/** The event for a planned action that the pass did not begin. */
+export function droppedEvent({ action, why }: Dropped, fence: number, at: number): EventRecord {
+  const reason = `dropped, because ${why}; the next pass plans again`;
+  return { at, kind: 'warning', name: action.kind, subject: subjectOf(action), reason, fence };
+}
+
+const HOUR = 3_600_000;
+
+/** The event for an unreadable item that the controller has given up. People hear of an item at most once an hour. */
+export function discardEvent(item: Pick<UnreadableRecord, 'key' | 'found'>, fence: number, at: number): EventRecord {
+  const rule = 'unreadable-record' satisfies HeldRule;
+  const reason = `${unreadableInWords(item)}; it protects no data, so the controller starts a new one`;
+  const notice = { type: SWARM_EVENT.actionHeld, id: `action-held/${rule}/${item.key}/${Math.floor(at / HOUR)}`, rule };
+  return { at, kind: 'warning', name: rule, subject: item.key, reason, fence, notice };
 }

@@ -1,5 +1,6 @@
 import type { LoggedNotice, Store } from '../../../aws/store/store.ts';
 import type { SwarmEvent } from '../../../cluster/swarm-events.ts';
+import type { OnFailure } from '../side-work.ts';
 
 export interface EventSenderOptions {
   readonly store: Pick<Store, 'unsent' | 'removeUnsent'>;
@@ -22,14 +23,21 @@ const LONGEST_TEXT = 1_000;
 export class EventSender {
   readonly #options: EventSenderOptions;
   #last: Promise<void> = Promise.resolve();
+  #onFailure: OnFailure | undefined;
 
   constructor(options: EventSenderOptions) {
     this.#options = options;
   }
 
-  /** Returns at once, and never throws. */
-  start(): void {
-    this.#last = this.#last.then(() => this.#send()).catch(this.#options.onError);
+  /** Returns at once, and never throws. @param onFailure hears of errors from now on */
+  start(onFailure = this.#onFailure): void {
+    this.#onFailure = onFailure;
+    this.#last = this.#last.then(() => this.#send()).catch((error: unknown) => this.#fail(error));
+  }
+
+  #fail(error: unknown): void {
+    this.#options.onError(error);
+    this.#onFailure?.('sending events', error);
   }
 
   /** Resolves when nothing is being sent. */
@@ -38,13 +46,13 @@ export class EventSender {
   }
 
   async #send(): Promise<void> {
-    const { store, cluster, put, onError } = this.#options;
+    const { store, cluster, put } = this.#options;
     const waiting = await store.unsent();
     for (let from = 0; from < waiting.length; from += BATCH) {
       const batch = waiting.slice(from, from + BATCH);
       const refused = await put(batch.map((record) => toSwarmEvent(record, cluster)));
       await store.removeUnsent(batch.filter((_, index) => !refused.has(index)).map(({ notice }) => notice.id));
-      for (const error of refused.values()) onError(error);
+      for (const error of refused.values()) this.#fail(error);
     }
   }
 }

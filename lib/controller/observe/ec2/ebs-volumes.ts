@@ -1,5 +1,5 @@
 import { type EC2Client, paginateDescribeVolumes, type Volume } from '@aws-sdk/client-ec2';
-import { clusterFilter, oneOf, required, tagOf, withObservationError } from '../../../aws/calls/aws-fields.ts';
+import { clusterFilter, required, stateAmong, tagOf, withObservationError } from '../../../aws/calls/aws-fields.ts';
 import { TAG } from '../../../base/names.ts';
 import { isVolumeName } from '../../../cluster/disks/labels.ts';
 import { type EbsVolumeSeen, VOLUME_MARKS, type VolumeMark } from '../../../cluster/seen/observation.ts';
@@ -34,7 +34,7 @@ function volumeSeen(volume: Volume): EbsVolumeSeen {
     logicalId: tagOf(volume.Tags, TAG.logicalId),
     group: tagOf(volume.Tags, TAG.group),
     zone: required(volume.AvailabilityZone, CALL, 'AvailabilityZone', id),
-    state: oneOf(volume.State, STATES, CALL, id),
+    state: stateAmong(volume.State, STATES),
     attachedTo: attachment?.InstanceId,
     attachment: attachment?.State,
     ...(volume.Encrypted !== undefined && { encrypted: volume.Encrypted }),

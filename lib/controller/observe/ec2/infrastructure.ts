@@ -1,14 +1,38 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import type { SSMClient } from '@aws-sdk/client-ssm';
-import { errorCode, errorMessage, isAwsError } from '../../../aws/errors.ts';
+import { CALL_LIMITS } from '../../../aws/calls/call-limits.ts';
+import { ObservationError } from '../../../aws/calls/observation-error.ts';
+import { errorCode, errorMessage } from '../../../aws/errors.ts';
 import { onlineAgents } from '../../../aws/ssm/online-agents.ts';
-import type { Clock } from '../../../base/clock.ts';
+import { awaitAtMost, type Clock } from '../../../base/clock.ts';
 import type { Observation, Sighting } from '../../../cluster/seen/observation.ts';
 import { readEbsVolumes } from './ebs-volumes.ts';
 import { readInstances } from './instances.ts';
 import { readInterfaces } from './interfaces.ts';
 import { readStatusChecks } from './status-checks.ts';
 import { readAroundOutages } from './zone-outages.ts';
+
+/** The time-out of one attempt of a call, in milliseconds. */
+const PATIENCE = CALL_LIMITS.requestHandler.requestTimeout;
+
+/** EC2 has listed the instances, but not the volumes or the interfaces. */
+export class PartialObservationError extends ObservationError {
+  readonly observation: Observation;
+
+  constructor(error: unknown, observation: Observation) {
+    const { call, code, found, cause } =
+      error instanceof ObservationError
+        ? error
+        : {
+            call: 'DescribeVolumes or DescribeNetworkInterfaces',
+            code: errorCode(error),
+            found: errorMessage(error),
+            cause: error,
+          };
+    super(call, code, found, cause);
+    this.observation = observation;
+  }
+}
 
 /**
  * Observes the cluster through EC2 and Systems Manager, without asking the machines (`probes` is `undefined`).
@@ -24,26 +48,40 @@ export async function observeInfrastructure(options: {
 }): Promise<Observation> {
   const { ec2, ssm, clock, cluster } = options;
   const at = clock.now();
+  const hint = <T>(call: string, read: () => Promise<T>) => sight(clock, call, read());
   const holdings = Promise.all([readInterfaces(ec2, cluster), readEbsVolumes(ec2, cluster)]);
   const reads = readInstances(ec2, cluster)
     .catch(async (failure: unknown) => readAroundOutages(ec2, cluster, { failure, held: (await holdings).flat() }))
     .then(async (read) => {
       const running = read.instances.filter(({ state }) => state === 'running').map(({ id }) => id);
-      const [agentsOnline, statusChecks] = await Promise.all([
-        sightAgents(ssm, running),
-        readStatusChecks(ec2, running),
+      const [agentsOnline, checks] = await Promise.all([
+        hint('DescribeInstanceInformation', () => onlineAgents(ssm, running)),
+        hint('DescribeInstanceStatus', () => readStatusChecks(ec2, running)),
       ]);
-      return { outages: [], ...read, agentsOnline, statusChecks };
+      const unseen = [agentsOnline, checks].flatMap((one) => (one.seen ? [] : one.reason));
+      return {
+        outages: [],
+        ...read,
+        agentsOnline,
+        statusChecks: checks.seen ? checks.value : undefined,
+        ...(unseen.length > 0 && { unseen }),
+      };
     });
-  const [read, [interfaces, volumes]] = await Promise.all([reads, holdings]);
-  return { at, ...read, interfaces, volumes, probes: undefined };
+  const [read, [held]] = await Promise.all([reads, Promise.allSettled([holdings])]);
+  const [interfaces, volumes] = held.status === 'fulfilled' ? held.value : [[], []];
+  const observation = { at, ...read, interfaces, volumes, probes: undefined };
+  if (held.status === 'rejected') throw new PartialObservationError(held.reason, { ...observation, isPartial: true });
+  return observation;
 }
 
-async function sightAgents(ssm: SSMClient, running: readonly string[]): Promise<Sighting<ReadonlySet<string>>> {
+/** Reads what only makes some repairs quicker. So neither an error nor a call that hangs may hold up the others. */
+async function sight<T>(clock: Clock, call: string, read: Promise<T>): Promise<Sighting<T>> {
   try {
-    return { seen: true, value: await onlineAgents(ssm, running) };
+    const value = await awaitAtMost(read, { clock, patience: PATIENCE });
+    return value === undefined
+      ? { seen: false, reason: `${call} did not answer within ${PATIENCE / 1000} s` }
+      : { seen: true, value };
   } catch (error) {
-    if (!isAwsError(error)) throw error;
-    return { seen: false, reason: `DescribeInstanceInformation failed (${errorCode(error)}): ${errorMessage(error)}` };
+    return { seen: false, reason: `${call} failed (${errorCode(error)}): ${errorMessage(error)}` };
   }
 }

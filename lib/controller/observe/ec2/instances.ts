@@ -1,5 +1,5 @@
 import { type EC2Client, type Filter, type Instance, paginateDescribeInstances } from '@aws-sdk/client-ec2';
-import { clusterFilter, oneOf, required, tagOf, withObservationError } from '../../../aws/calls/aws-fields.ts';
+import { clusterFilter, required, stateAmong, tagOf, withObservationError } from '../../../aws/calls/aws-fields.ts';
 import { readLaunchToken } from '../../../base/launch-token.ts';
 import { groupOfProfile, profilePath, TAG } from '../../../base/names.ts';
 import { printableLine } from '../../../base/text/printable.ts';
@@ -57,7 +57,7 @@ async function list(ec2: EC2Client, Filters: Filter[]): Promise<Instance[]> {
  */
 function instanceSeen(instance: Instance, cluster: string): InstanceSeen | undefined {
   const id = required(instance.InstanceId, CALL, 'InstanceId', 'an instance');
-  const state = oneOf(instance.State?.Name, STATES, CALL, id);
+  const state = stateAmong(instance.State?.Name, STATES);
   const group = groupOfProfile(instance.IamInstanceProfile?.Arn, cluster);
   if (group === undefined && state !== 'terminated') return undefined;
   const launchedAs = readLaunchToken(instance.ClientToken);

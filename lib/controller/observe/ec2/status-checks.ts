@@ -4,7 +4,6 @@ import {
   type InstanceStatusSummary,
   paginateDescribeInstanceStatus,
 } from '@aws-sdk/client-ec2';
-import { isAwsError } from '../../../aws/errors.ts';
 import type { StatusChecks } from '../../../cluster/seen/observation.ts';
 
 /** DescribeInstanceStatus takes at most 100 ids. */
@@ -20,12 +19,12 @@ const INTERRUPTIONS: ReadonlySet<string> = new Set([
 
 /**
  * Reads what EC2's status checks have found on these running instances, with one call for up to 1,000 instances in the
- * account. An error gives `undefined`, because repairs don't depend on it.
+ * account.
  */
 export async function readStatusChecks(
   ec2: EC2Client,
   instanceIds: readonly string[],
-): Promise<ReadonlyMap<string, StatusChecks> | undefined> {
+): Promise<ReadonlyMap<string, StatusChecks>> {
   if (instanceIds.length === 0) return new Map();
   const own = new Set(instanceIds);
   // EC2 refuses a page size next to ids.
@@ -34,19 +33,14 @@ export async function readStatusChecks(
       ? paginateDescribeInstanceStatus({ client: ec2 }, { InstanceIds: [...instanceIds] })
       : paginateDescribeInstanceStatus({ client: ec2, pageSize: 1000 }, {});
   const found = new Map<string, StatusChecks>();
-  try {
-    for await (const page of pages) {
-      for (const status of page.InstanceStatuses ?? []) {
-        const checks = checksOf(status);
-        const { InstanceId: id = '' } = status;
-        if (own.has(id) && Object.values(checks).some((finding) => finding !== undefined)) found.set(id, checks);
-      }
+  for await (const page of pages) {
+    for (const status of page.InstanceStatuses ?? []) {
+      const checks = checksOf(status);
+      const { InstanceId: id = '' } = status;
+      if (own.has(id) && Object.values(checks).some((finding) => finding !== undefined)) found.set(id, checks);
     }
-    return found;
-  } catch (error) {
-    if (!isAwsError(error)) throw error;
-    return undefined;
   }
+  return found;
 }
 
 function checksOf({ SystemStatus, InstanceStatus, Events = [] }: InstanceStatus): StatusChecks {

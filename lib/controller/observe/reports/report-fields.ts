@@ -62,6 +62,7 @@ export function json<T>(name: string, value: string, schema: z.ZodType<T>): T {
       ? JSON.parse(value)
       : JSON.parse(value, (_, part: unknown) => (typeof part === 'string' ? printableLine(part) : part));
   } catch (error) {
+    if (error instanceof RangeError) throw new ReportError(`"${name}" is nested too deeply`);
     if (error instanceof SyntaxError) throw new ReportError(`"${name}" is not valid JSON: ${shown(value)}`);
     throw error;
   }

@@ -1,0 +1,114 @@
+import { errorCode, errorMessage } from '../../aws/errors.ts';
+import { LeaseLostError } from '../../aws/store/store.ts';
+import { awaitAtMost } from '../../base/clock.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Action, Plan } from '../plan/action.ts';
+import { type ActionOutcome, failed } from '../plan/action-outcome.ts';
+import { concernsBalancer, sideWorkOf } from '../plan/action-table.ts';
+import { withoutNames } from '../plan/without-names.ts';
+import { lanesOf } from './lanes.ts';
+import type { Pass, PerformContext, Performed } from './pass.ts';
+import { isRepairing, SLOW } from './side-work.ts';
+
+/** A planned action that the pass did not begin. */
+export interface Dropped {
+  readonly action: Action;
+  /** A clause that fits after "because". */
+  readonly why: string;
+}
+
+interface Acting extends Pass {
+  readonly cluster: Cluster;
+  readonly plan: Plan;
+  contextOf(action: Action): PerformContext;
+}
+
+/** Milliseconds that a pass waits for an action on backups. */
+const PATIENCE = { inRepair: SLOW, otherwise: 20_000 } as const;
+
+/** Carries out the actions of a plan. */
+export async function performAll(acting: Acting): Promise<readonly (Performed | Dropped)[]> {
+  const { cluster, plan, side } = acting;
+  // The controller records what it begins before it acts, so that the next pass continues it after a crash.
+  const records = plan.actions.filter((action) => action.kind === 'beginOperation');
+  const recorded = await performLanes(acting, records);
+  const unrecorded = new Set(
+    records
+      .filter((action) => !recorded.some((one) => one.action === action && 'outcome' in one && one.outcome.ok))
+      .flatMap(({ operation }) => namesOfMachine(cluster, operation.instanceId)),
+  );
+  const others: Action[] = [];
+  const dropped: Dropped[] = [];
+  for (const action of plan.actions) {
+    const work = sideWorkOf(action);
+    if (action.kind === 'beginOperation' || (work !== undefined && side.mustWait(work, cluster, plan))) continue;
+    const [rest] = unrecorded.size === 0 ? [action] : withoutNames({ ...plan, actions: [action] }, unrecorded).actions;
+    if (rest === undefined) dropped.push({ action, why: 'the work on its machine is not on record' });
+    else others.push(rest);
+  }
+  return [...recorded, ...dropped, ...(await performLanes(acting, others))];
+}
+
+function namesOfMachine(cluster: Cluster, instanceId: string): readonly string[] {
+  const { logicalId = instanceId } = cluster.instancesById.get(instanceId) ?? {};
+  return [
+    instanceId,
+    logicalId,
+    ...[...cluster.nodesOn(instanceId), ...cluster.nodesAt(logicalId)].map(({ id }) => id),
+  ];
+}
+
+async function performLanes(acting: Acting, actions: readonly Action[]): Promise<readonly (Performed | Dropped)[]> {
+  const lanes = await Promise.all(
+    lanesOf(actions).map(async (lane) => {
+      const performed: Performed[] = [];
+      for (const [index, action] of lane.entries()) {
+        if (acting.mayAct()) await acting.keeper.ensureFresh();
+        const context = acting.contextOf(action);
+        const why = whyTooLate(acting, context);
+        if (why !== undefined) return [...performed, ...lane.slice(index).map((one) => ({ action: one, why }))];
+        const outcome = await performOne(acting, action, context);
+        performed.push({ action, outcome });
+        if (!outcome.ok) break;
+      }
+      return performed;
+    }),
+  );
+  return lanes.flat();
+}
+
+function whyTooLate({ mayAct }: Acting, context: PerformContext): string | undefined {
+  if (!mayAct()) return "the function's time is over";
+  if (context.signal.aborted) return 'something more urgent came up';
+  return context.isCurrent() ? undefined : 'the answers of AWS or of the machines took too long';
+}
+
+async function performOne(acting: Acting, action: Action, context: PerformContext): Promise<ActionOutcome> {
+  const { deps, side, cluster, plan } = acting;
+  const { clock } = deps;
+  const work = sideWorkOf(action);
+  const startedAt = clock.monotonic();
+  const attempted = attempt(acting, action, context);
+  if (work === undefined) return await attempted;
+  const patience = isRepairing(cluster, plan) ? PATIENCE.inRepair : PATIENCE.otherwise;
+  // A change of the load balancer must end within its pass, or it could undo a later one.
+  const isBalancer = concernsBalancer(action);
+  const ended = isBalancer
+    ? await attempted
+    : await awaitAtMost(attempted, { clock, patience, signal: context.signal });
+  const outcome = ended ?? failed('NoAnswer', 'AWS has not answered yet, and the pass waits no longer', 'soon');
+  const milliseconds = clock.monotonic() - startedAt;
+  if (outcome.ok) return outcome;
+  if (milliseconds >= SLOW) side.took(work, milliseconds);
+  if (milliseconds >= SLOW || outcome.retry === 'backoff') side.fail(work, `${outcome.code}: ${outcome.message}`);
+  return outcome;
+}
+
+async function attempt({ deps }: Acting, action: Action, context: PerformContext): Promise<ActionOutcome> {
+  try {
+    return await deps.perform(action, context);
+  } catch (error) {
+    if (error instanceof LeaseLostError) throw error;
+    return failed(errorCode(error), errorMessage(error), 'backoff');
+  }
+}

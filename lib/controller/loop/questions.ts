@@ -1,0 +1,75 @@
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Observation } from '../../cluster/seen/observation.ts';
+import { askMachines, type Questions } from '../observe/addresses.ts';
+import type { Plan } from '../plan/action.ts';
+import type { Pass } from './pass.ts';
+import { ALL_TARGETS, BALANCER, hasPostponed, NOT_READ, seeBalancer } from './see-balancer.ts';
+
+/** Finds out more for the observation. The signal aborts if something else becomes urgent. */
+type Question = (signal: AbortSignal) => Promise<Partial<Observation>>;
+
+interface Planned {
+  readonly cluster: Cluster;
+  readonly plan: Plan;
+}
+
+const ADDRESSES = 'listing the addresses';
+const NETWORK = 'checking the overlay networks';
+const LOADS = 'listing the reservations';
+
+/** Asks machines for their own reports. */
+export function probeOf({ deps, side }: Pass, { cluster, plan }: Planned, unanswered: readonly string[]): Question {
+  const listAddresses: Questions['listAddresses'] = async (...asked) => {
+    if (side.mustWait(ADDRESSES, cluster, plan)) return new Map();
+    return (await side.attempt(ADDRESSES, () => deps.listAddresses?.(...asked))) ?? new Map();
+  };
+  return async (signal) => {
+    const answers = await askMachines(
+      { probe: deps.probe.bind(deps), listAddresses: deps.listAddresses && listAddresses },
+      {
+        // SSM refuses a whole command if one of its machines lacks the cluster's tag.
+        instanceIds: unanswered.filter((id) => cluster.instancesById.get(id)?.untagged !== true),
+        witnesses: cluster.trustedManagers,
+        hasIngress: cluster.committed.deployment.ingress !== undefined,
+        signal,
+      },
+    );
+    const probes = new Map([...(cluster.observation.probes ?? []), ...answers]);
+    for (const id of unanswered.filter((one) => !answers.has(one))) {
+      probes.set(id, { kind: 'silent', why: 'failed', reason: 'no answer was collected' });
+    }
+    return { probes };
+  };
+}
+
+/**
+ * The next question that no repair needs: about the load balancer, how tasks reach each other, or what services reserve.
+ * @param asked the questions of this pass so far, which it adds to
+ */
+export function sideQuestionOf(pass: Pass, { cluster, plan }: Planned, asked: Set<string>): Question | undefined {
+  const { deps, side } = pass;
+  const { swarm, observation, committed } = cluster;
+  const { askAboutNetwork: instanceIds = [], askAboutLoads: types = [] } = plan;
+  const takes = (work: string) => !asked.has(work) && !side.mustWait(work, cluster, plan) && asked.add(work);
+  const { ingress } = committed.deployment;
+  if (observation.balancer === NOT_READ && takes(BALANCER)) {
+    return async () => ({ balancer: await seeBalancer(pass, ingress) });
+  }
+  // Nothing else is to do, so there is time to wait for AWS's rate limit.
+  if (hasPostponed(observation.balancer) && plan.actions.length === 0 && takes(ALL_TARGETS)) {
+    return async (urgent) => ({ balancer: await seeBalancer(pass, ingress, urgent) });
+  }
+  if (swarm.kind !== 'quorum') return undefined;
+  if (deps.askAboutNetwork !== undefined && instanceIds.length > 0 && takes(NETWORK)) {
+    return async (signal) => {
+      const network = await side.attempt(NETWORK, () => deps.askAboutNetwork?.(swarm.via, instanceIds, signal));
+      return { network: network ?? new Map() };
+    };
+  }
+  if (deps.askAboutLoads === undefined || types.length === 0 || !takes(LOADS)) return undefined;
+  return async (signal) => {
+    const loads = await side.attempt(LOADS, () => deps.askAboutLoads?.(swarm.via, types, signal));
+    if (loads?.seen === false && !signal.aborted) side.fail(LOADS, loads.reason);
+    return { loads: loads ?? { seen: false, reason: `${LOADS} failed` } };
+  };
+}

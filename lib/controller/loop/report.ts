@@ -1,0 +1,54 @@
+import type { ClusterStatus, EventRecord } from '../../aws/store/store.ts';
+import { isNetworkKnown } from '../../cluster/health/tasks-network.ts';
+import { strangersOf } from '../../cluster/swarm/strangers.ts';
+import { rangeOf } from '../../spec/groups/groups.ts';
+import { changesOf, droppedEvent, eventsOf } from './events/event-log.ts';
+import { noteMachines } from './events/losses.ts';
+import type { PassResult } from './pass.ts';
+import type { PassReport, ReconcileDependencies, Run } from './reconcile.ts';
+import { isWorthWriting, statusOf } from './status.ts';
+
+export const METRICS = 'writing metrics';
+
+interface Finished extends PassResult, Pick<PassReport, 'pass' | 'milliseconds'> {
+  /** False if the pass began before the stored status was read. It then knows neither changes nor the age of waits. */
+  readonly knewStatus: boolean;
+}
+
+/**
+ * Records the events of a pass, and its status if that has changed. If that throws, the pass has no metrics either, and
+ * the alarm `reconciler-silent` tells people.
+ * @throws LeaseLostError
+ */
+export async function report(deps: ReconcileDependencies, run: Run, finished: Finished): Promise<void> {
+  const { keeper, side, recorder } = run;
+  const { knewStatus, ...result } = finished;
+  const { fence } = keeper.lease;
+  const at = deps.clock.now();
+  const before = recorder.status;
+  side.note(result.plan.held);
+  await side.attempt('reporting the pass', async () => {
+    const status = statusAfter(result, run, at);
+    const events: readonly EventRecord[] = [
+      ...eventsOf(result, fence, at),
+      ...(result.dropped ?? []).map((one) => droppedEvent(one, fence, at)),
+      ...(knewStatus ? changesOf(before, status, deps.cluster) : []),
+    ];
+    const isNews = knewStatus === recorder.isRead && isWorthWriting(before, status);
+    await recorder.record(events, isNews ? status : before);
+    await side.attempt(METRICS, () => deps.onPass?.({ ...result, fence, before, status }));
+  });
+}
+
+function statusAfter({ cluster, plan, asked }: PassResult, { keeper, side, recorder }: Run, at: number): ClusterStatus {
+  return statusOf(plan, asked && cluster.observation.isPartial !== true, recorder.status, {
+    specVersion: cluster.committed.version,
+    fence: keeper.lease.fence,
+    at,
+    strangers: strangersOf(cluster),
+    machines: noteMachines(cluster, recorder.status?.machines),
+    knowsNetwork: isNetworkKnown(cluster),
+    choosesSizes: cluster.groups.some(({ spec }) => rangeOf(spec) !== undefined),
+    failing: side.held,
+  });
+}
