@@ -80,9 +80,14 @@ export function unreadableOf({ unreadable = [] }: Known, ...kinds: readonly Reco
   return unreadable.filter(({ kind }) => kinds.includes(kind));
 }
 
+export const OF_VOLUMES = ['disks', 'diskOrders'] as const satisfies readonly RecordKind[];
+
+/** What a recovery or a restore of the Swarm needs. */
+export const OF_RECOVERY = ['recovery', 'genesis', 'launches', 'missingVolumes', ...OF_VOLUMES] as const;
+
 /** The volumes whose disk or order is unknown. */
 export function unreadableVolumes(records: Known): readonly string[] {
-  return [...new Set(unreadableOf(records, 'disks', 'diskOrders').flatMap(({ id }) => id ?? []))];
+  return [...new Set(unreadableOf(records, ...OF_VOLUMES).flatMap(({ id }) => id ?? []))];
 }
 
 /** True if the controller may be paused, or the cluster may be being deleted. */

@@ -1,4 +1,6 @@
 import type { Cluster } from '../cluster/cluster.ts';
+import type { RecordKind, Records } from '../cluster/records.ts';
+import { unreadableInWords, unreadableOf } from '../cluster/unreadable.ts';
 import { hasSwarm } from '../spec/groups/groups.ts';
 
 export type OperateErrorCode =
@@ -12,6 +14,8 @@ export type OperateErrorCode =
   | 'NothingDeclared'
   /** Somebody deleted the controller's table. */
   | 'NoTable'
+  /** The command needs a record that is unreadable. */
+  | 'GarbledItem'
   /** Only `cdk deploy` can make the change. */
   | 'NeedsDeploy'
   /** The field can't change after the first deployment. */
@@ -142,4 +146,20 @@ export function refuseWithoutSwarm({ name, committed }: Pick<Cluster, 'name' | '
   if (hasSwarm(committed.spec)) return;
   const found = `${name} has no Swarm: none of its groups has the flavor \`swarm-manager\``;
   throw new OperateError('NoSwarm', found, 'This command is only for clusters with a Swarm.');
+}
+
+/**
+ * Keeps a command from taking an unreadable record for an absent one.
+ * @param id @default all records of these kinds
+ * @throws OperateError `GarbledItem`
+ */
+export function refuseUnreadable(
+  records: Pick<Records, 'unreadable'>,
+  kinds: readonly RecordKind[],
+  id?: string,
+): void {
+  const record = unreadableOf(records, ...kinds).find((one) => id === undefined || one.id === id);
+  if (record === undefined) return;
+  const found = `${unreadableInWords(record)}, and this command needs it`;
+  throw new OperateError('GarbledItem', found, 'See `everswarm docs held-unreadable-record`.');
 }

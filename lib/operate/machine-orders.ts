@@ -2,7 +2,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { changesProcessor, isOnlyManager, nextHash } from '../cluster/groups/only-manager.ts';
 import type { MachineOrder } from '../cluster/records.ts';
 import { wake } from './change/proposal.ts';
-import { OperateError } from './errors.ts';
+import { OperateError, refuseUnreadable } from './errors.ts';
 import { findMachine } from './find-machine.ts';
 import { logDecision, type Operator } from './operator.ts';
 import { orderWarnings } from './overview/data-notes.ts';
@@ -114,6 +114,7 @@ export async function withdrawOrder(
 ): Promise<MachineOrder> {
   const { instanceId } = await propose(operator, name, what);
   const { records } = await loadMemory(operator);
+  refuseUnreadable(records, ['orders'], instanceId);
   const order = records.orders?.get(instanceId);
   if (order?.what !== what) {
     const byHand = 'If you drained the node with Docker, use `docker node update --availability active`.';

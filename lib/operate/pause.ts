@@ -1,4 +1,5 @@
 import type { Pause } from '../cluster/records.ts';
+import { unreadableInWords, unreadableOf } from '../cluster/unreadable.ts';
 import { wake } from './change/proposal.ts';
 import { OperateError } from './errors.ts';
 import { logDecision, type Operator } from './operator.ts';
@@ -26,7 +27,10 @@ export function pauseWarning({ by, reason }: Pause): string {
 /** Resumes the controller. @returns the pause that ended @throws OperateError `NotPaused` */
 export async function resumeController(operator: Operator): Promise<Pause> {
   const { records } = await loadMemory(operator);
-  const { pause } = records;
+  // The new decision replaces an unreadable one.
+  const [item] = unreadableOf(records, 'pause');
+  const pause =
+    records.pause ?? (item && { by: 'somebody', reason: unreadableInWords(item), at: operator.clock.now() });
   if (pause === undefined) {
     const found = `the controller of ${operator.cluster} is not paused`;
     throw new OperateError('NotPaused', found, '`everswarm status` shows what it is doing.');

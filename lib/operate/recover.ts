@@ -4,8 +4,9 @@ import { isLive } from '../cluster/groups/groups.ts';
 import type { Recovery } from '../cluster/records.ts';
 import type { RaftAge } from '../cluster/seen/observation.ts';
 import { majorityOf } from '../cluster/swarm/swarm-view.ts';
+import { OF_RECOVERY } from '../cluster/unreadable.ts';
 import { wake } from './change/proposal.ts';
-import { OperateError, refuseWithoutSwarm } from './errors.ts';
+import { OperateError, refuseUnreadable, refuseWithoutSwarm } from './errors.ts';
 import { logDecision, type Operator } from './operator.ts';
 import { loadMemory, readSituation } from './situation.ts';
 
@@ -39,6 +40,7 @@ export async function proposeRecovery(operator: Operator, survivor?: string): Pr
   const situation = await readSituation(operator, { ask: true });
   const { cluster } = situation;
   refuseWithoutSwarm(cluster);
+  refuseUnreadable(cluster.records, OF_RECOVERY);
   const { swarm: view } = cluster;
   const declared = [...cluster.managerIds.declared];
   if (view.kind === 'quorum') {
@@ -119,6 +121,7 @@ export async function recoveryInForce({ store }: Pick<Operator, 'store'>, wanted
  */
 export async function withdrawRecovery(operator: Operator): Promise<Recovery> {
   const { records } = await loadMemory(operator);
+  refuseUnreadable(records, ['recovery']);
   const { recovery } = records;
   if (recovery === undefined) {
     throw new OperateError('NoRecovery', 'no recovery was requested', '`everswarm status` shows what is in progress.');

@@ -68,7 +68,7 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
     cluster = new Cluster({ ...memory, observation, now: clock.now() });
     decided = plan(cluster);
   }
-  const held = [...decided.held, ...heldByNetwork(cluster, status)];
+  const held = [...decided.held, ...heldByController(cluster, decided, status)];
   return { cluster, plan: { ...decided, held }, asked: cluster.observation.probes !== undefined, status };
 }
 
@@ -78,11 +78,19 @@ export async function readMachines(operator: Operator): Promise<Cluster> {
   return new Cluster({ ...memory, lastGoodGroups: new Map(), observation, now: operator.clock.now() });
 }
 
-/** What the controller's last pass found between the tasks of machines that are still there. */
-function heldByNetwork({ instancesById }: Cluster, status: ClusterStatus | undefined): Plan['held'] {
-  return (status?.held ?? []).flatMap(({ rule, subject, reason }) =>
-    isNetworkRule(rule) && instancesById.has(subject) ? [{ rule, subject, reason, until: undefined }] : [],
-  );
+/** Most failures of side work pass within this many milliseconds, for example while the managers elect a leader. */
+const PASSING = 90_000;
+
+/** What only the controller finds: faults between the tasks of machines that are still there, and failures of its own. */
+function heldByController({ instancesById, now }: Cluster, own: Plan, status: ClusterStatus | undefined): Plan['held'] {
+  return (status?.held ?? []).flatMap(({ rule, subject, reason, since = 0 }): Plan['held'] => {
+    if (rule !== 'side-work' && !isNetworkRule(rule)) return [];
+    const counts =
+      rule === 'side-work'
+        ? now - since >= PASSING && !own.held.some((one) => one.subject === subject)
+        : instancesById.has(subject);
+    return counts ? [{ rule, subject, reason, until: undefined }] : [];
+  });
 }
 
 /** Reads the committed spec and the controller's records. @throws OperateError `NothingDeclared`, `NoTable` */
@@ -101,7 +109,10 @@ export async function loadMemory({
  * provided that it was about the same spec and that EC2 agrees.
  */
 export function isWhole({ cluster, plan: planned, asked, status }: Situation): boolean {
-  const idle = planned.actions.every(isBookkeeping) && planned.held.length === 0 && planned.waiting.length === 0;
+  const idle =
+    planned.actions.every(isBookkeeping) &&
+    planned.held.every(({ rule }) => rule === 'side-work') &&
+    planned.waiting.length === 0;
   // Until a recovery is over, the planner looks at nothing else.
   if (!idle || cluster.records.recovery !== undefined) return false;
   return asked ? planned.ask.length === 0 : status?.whole === true && status.specVersion === cluster.committed.version;

@@ -9,6 +9,11 @@ const PATIENCE_FOR_ALL = 25_000;
 /** A read gets this long to return what it has, after it was told to end. */
 const LAST_MOMENT = 1_000;
 
+interface Reading extends Pick<Pass, 'side'> {
+  readonly deps: Pick<Pass['deps'], 'observeBalancer' | 'clock'>;
+  readonly keeper: Pick<Pass['keeper'], 'lease'>;
+}
+
 export const BALANCER = 'reading the load balancer';
 export const ALL_TARGETS = 'reading all targets of the load balancer';
 
@@ -29,7 +34,7 @@ export async function seeBalancerUnlessSlow(
  * @returns `undefined` if the cluster has none
  */
 export async function seeBalancer(
-  { deps: { observeBalancer, clock }, keeper, side }: Pass,
+  { deps: { observeBalancer, clock }, keeper, side }: Reading,
   ingress: IngressDeployment | undefined,
   urgent?: AbortSignal,
 ): Promise<Observation['balancer']> {

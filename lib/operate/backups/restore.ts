@@ -5,10 +5,11 @@ import { logicalIdsOf } from '../../cluster/groups/groups.ts';
 import { ANY_SWARM, type Recovery } from '../../cluster/records.ts';
 import type { EbsVolumeSeen } from '../../cluster/seen/observation.ts';
 import { majorityOf } from '../../cluster/swarm/swarm-view.ts';
+import { OF_RECOVERY } from '../../cluster/unreadable.ts';
 import { declaredLogicalIds, managerGroup } from '../../spec/groups/groups.ts';
 import { wake } from '../change/proposal.ts';
 import { volumesWithDisks } from '../disks/disk-situation.ts';
-import { OperateError, refuseWithoutSwarm } from '../errors.ts';
+import { OperateError, refuseUnreadable, refuseWithoutSwarm } from '../errors.ts';
 import { fromTable } from '../lost-table.ts';
 import { logDecision, type Operator } from '../operator.ts';
 import { recoveryInForce } from '../recover.ts';
@@ -44,6 +45,7 @@ export async function proposeRestore(operator: Operator, snapshotId?: string): P
     fromTable(operator.cluster, () => operator.store.version(1)),
   ]);
   refuseWithoutSwarm(cluster);
+  refuseUnreadable(cluster.records, OF_RECOVERY);
   const { spec } = cluster.committed;
   const { name: groupName, group } = managerGroup(spec);
   const managers = logicalIdsOf(group);

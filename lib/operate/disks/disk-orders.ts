@@ -2,8 +2,9 @@ import { errorCode } from '../../aws/errors.ts';
 import { volumeSubject } from '../../cluster/disks/disks.ts';
 import type { DiskOrder, DiskRecord } from '../../cluster/disks/records.ts';
 import type { Records } from '../../cluster/records.ts';
+import { OF_VOLUMES } from '../../cluster/unreadable.ts';
 import { wake } from '../change/proposal.ts';
-import { OperateError } from '../errors.ts';
+import { OperateError, refuseUnreadable } from '../errors.ts';
 import { logDecision, type Operator } from '../operator.ts';
 import { loadMemory } from '../situation.ts';
 
@@ -45,6 +46,7 @@ export function orderInWords(order: DraftOrder): string {
 /** @throws OperateError `OrderOpen` */
 export function refuseOpenOrders(records: Records, volumes: readonly string[]): void {
   for (const volume of volumes) {
+    refuseUnreadable(records, OF_VOLUMES, volume);
     const order = openOrder(records, volume);
     if (order === undefined) continue;
     const undo = `everswarm volumes ${COMMAND_OF[order.what]} ${volume} --undo`;
@@ -99,6 +101,7 @@ export async function giveDiskOrders(operator: Operator, drafts: readonly DraftO
  * @throws OperateError `NotOrdered`
  */
 export function ordersToWithdraw(records: Records, volume: string, command: string): readonly DiskOrder[] {
+  refuseUnreadable(records, OF_VOLUMES, volume);
   const order = openOrder(records, volume);
   if (order === undefined) {
     throw new OperateError('NotOrdered', `${volume} has no open order`, `See \`everswarm volumes ${volume}\`.`);
@@ -142,6 +145,7 @@ export async function withdrawDiskOrders(
 
 /** Whether the controller has carried out an order. */
 export function fateOf(records: Records, { volume, at, what }: DiskOrder): 'open' | 'done' | 'withdrawn' {
+  refuseUnreadable(records, OF_VOLUMES, volume);
   const record = records.disks?.get(volume);
   if (openOrder(records, volume)?.at === at) return 'open';
   if (record?.doneOrder === at) return 'done';

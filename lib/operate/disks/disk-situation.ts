@@ -4,7 +4,8 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { isVolumeName } from '../../cluster/disks/labels.ts';
 import { type LocalVolume, localDataOf } from '../../cluster/disks/local-data.ts';
 import type { DiskRecord } from '../../cluster/disks/records.ts';
-import { OperateError, refuseWithoutSwarm } from '../errors.ts';
+import { OF_VOLUMES } from '../../cluster/unreadable.ts';
+import { OperateError, refuseUnreadable, refuseWithoutSwarm } from '../errors.ts';
 import type { Operator } from '../operator.ts';
 import { readSituation, type Situation } from '../situation.ts';
 
@@ -57,6 +58,7 @@ export function localVolume(cluster: Cluster, volume: string): LocalVolume | und
 
 /** @throws OperateError `UnknownVolume` if it has no record, no disk and no backup */
 export function refuseUnknown(situation: DiskSituation, volume: string): void {
+  refuseUnreadable(situation.cluster.records, OF_VOLUMES, volume);
   const known = [...knownVolumes(situation)];
   if (known.includes(volume)) return;
   if (localVolume(situation.cluster, volume) !== undefined) {

@@ -7,6 +7,7 @@ import type { DiskOrder } from '../../cluster/disks/records.ts';
 import { volumeUseOf } from '../../cluster/disks/volume-use.ts';
 import { isThere } from '../../cluster/seen/is-there.ts';
 import type { EbsVolumeSeen } from '../../cluster/seen/observation.ts';
+import { unreadableVolumes } from '../../cluster/unreadable.ts';
 import type { Note, Notes } from '../overview/notes.ts';
 
 /** A service's volume that has a disk or gets one. */
@@ -112,7 +113,7 @@ export function spareDisks({ diskVolumes, records }: Cluster): readonly SpareDis
   return diskVolumes
     .filter(isThere)
     .flatMap(({ id, disk, zone, createdAt, mark }: EbsVolumeSeen): SpareDisk[] => {
-      if (disk === undefined) return [];
+      if (disk === undefined || unreadableVolumes(records).includes(disk.volume)) return [];
       const record = records.disks?.get(disk.volume);
       if (id === record?.diskId || id === record?.change?.diskId) return [];
       const unmarked = record?.former?.includes(id) === true ? 'replaced' : 'unrecorded';

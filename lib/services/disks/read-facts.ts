@@ -47,6 +47,7 @@ export async function readVolumeFacts(operator: Operator, prices: OwnPrices): Pr
       }),
     records: new Map([...records].filter(([, { state }]) => state !== 'ended')),
     orders: new Map([...orders].filter(([volume, { at }]) => at !== cluster.records.disks?.get(volume)?.doneOrder)),
+    ...(cluster.records.unreadable && { unreadable: cluster.records.unreadable }),
     disks: disksFound(cluster),
     snapshots: snapshots.filter((one) => isCurrentBackup(one) && one.state !== 'error'),
     backup: diskBackupOf(cluster.committed.spec),

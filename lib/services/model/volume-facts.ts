@@ -1,6 +1,8 @@
 import type { DiskSnapshot } from '../../aws/ec2/disk-snapshots.ts';
 import type { Home } from '../../cluster/disks/homes.ts';
 import type { DiskOrder, DiskRecord } from '../../cluster/disks/records.ts';
+import { OF_VOLUMES, type UnreadableRecord } from '../../cluster/unreadable.ts';
+import { refuseUnreadable } from '../../operate/errors.ts';
 import type { OwnPrices } from '../../spec/cost/prices.ts';
 import type { BackupSpec } from '../../spec/spec.ts';
 
@@ -13,6 +15,8 @@ export interface VolumeFacts {
   readonly records: ReadonlyMap<string, DiskRecord>;
   /** By volume, without those that are carried out. */
   readonly orders: ReadonlyMap<string, DiskOrder>;
+  /** The records that are missing above. @default none */
+  readonly unreadable?: readonly UnreadableRecord[] | undefined;
   /** What EC2 has, without what a person has deleted. */
   readonly disks: readonly DiskFound[];
   readonly snapshots: readonly Pick<DiskSnapshot, 'id' | 'volume' | 'takenAt'>[];
@@ -52,9 +56,10 @@ export interface DiskFound {
 
 /** The home and size that a volume has, or gets by an open order. `undefined`: the controller knows no such disk. */
 export function recordedDisk(
-  { records, orders }: Pick<VolumeFacts, 'records' | 'orders'>,
+  { records, orders, unreadable }: Pick<VolumeFacts, 'records' | 'orders' | 'unreadable'>,
   volume: string,
 ): { readonly home: string; readonly sizeGiB: number | undefined } | undefined {
+  refuseUnreadable({ unreadable }, OF_VOLUMES, volume);
   const [record, order] = [records.get(volume), orders.get(volume)];
   if (order === undefined || order.what === 'release') return record;
   return { home: order.home, sizeGiB: order.what === 'copy' ? order.sizeGiB : record?.sizeGiB };

@@ -34,7 +34,7 @@ export async function acceptOutage(world: World): Promise<void> {
   const { committed, records } = await store.load();
   const machine = onlyManagerOf(world);
   if (committed === undefined || machine === undefined) return;
-  const groups = declaredGroups({ committed, records, lastGoodGroups: await lastGoodGroupsOf(store, records) });
+  const groups = declaredGroups({ committed, records, ...(await lastGoodGroupsOf(store, records)) });
   const group = groups.find(({ name }) => name === 'managers');
   const outageFor = group && nextHash({ committed }, group);
   const instanceId = machine.id;

@@ -1,5 +1,5 @@
 import { age, counted } from '../../../base/text/words.ts';
-import { AWAITS_CONSENT } from '../../../cluster/held-rules.ts';
+import { AWAITS_CONSENT, type HeldRule } from '../../../cluster/held-rules.ts';
 import { withRemedy } from '../../../cluster/launches/launch-remedies.ts';
 import { whyFailed } from '../../../cluster/launches/launches.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
@@ -9,6 +9,8 @@ import type { CheckResult, Finding } from '../finding.ts';
 
 /** Milliseconds. No repair takes longer than this, but a large rollout may. */
 const LONG = 15 * 60_000;
+
+const OWN_TROUBLE: readonly string[] = ['stuck', 'unreadable-record', 'side-work'] satisfies HeldRule[];
 
 export function checkAccess({ overview, wake, silent }: DoctorFacts): CheckResult {
   const findings: Finding[] = [];
@@ -49,8 +51,8 @@ export function checkController({ overview }: DoctorFacts): CheckResult {
     const undo = recovery.begunAt === undefined ? ' `everswarm rescue recover --undo` still withdraws it.' : '';
     add('warning', what, `Follow it with \`everswarm status --watch\`.${undo}`);
   }
-  for (const { subject, reason } of overview.held.filter(({ rule }) => rule === 'stuck')) {
-    add('error', `${subject}: ${reason}`, 'See `everswarm docs held-stuck`.');
+  for (const { rule, subject, reason } of overview.held.filter((one) => OWN_TROUBLE.includes(one.rule))) {
+    add('error', `${subject}: ${reason}`, `See \`everswarm docs held-${rule}\`.`);
   }
   const broken = lastPass?.notWholeSince;
   if (broken !== undefined && at - broken > LONG && !overview.whole) {

@@ -2,10 +2,11 @@ import { deleteDisk, retireSnapshots } from '../../../aws/ec2/disk-deletion.ts';
 import { isCurrentBackup, readDiskSnapshots, takeDiskSnapshot } from '../../../aws/ec2/disk-snapshots.ts';
 import { errorCode, isNotFound, isUnauthorized } from '../../../aws/errors.ts';
 import { volumeSubject } from '../../../cluster/disks/disks.ts';
+import { OF_VOLUMES } from '../../../cluster/unreadable.ts';
 import { wake } from '../../../operate/change/proposal.ts';
 import { openOrder } from '../../../operate/disks/disk-orders.ts';
 import { recordOf } from '../../../operate/disks/disk-situation.ts';
-import { OperateError } from '../../../operate/errors.ts';
+import { OperateError, refuseUnreadable } from '../../../operate/errors.ts';
 import { logDecision, type Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
 import type { Deletion } from './propose-deletion.ts';
@@ -94,6 +95,7 @@ export async function deleteDisks(
 /** A snapshot can take hours. Meanwhile somebody may restore the volume, or deploy a service with it. */
 async function refuseTakenAgain(operator: Operator, { volume, disks, isWhole, isAwaited }: Deletion): Promise<void> {
   const memory = await loadMemory(operator);
+  refuseUnreadable(memory.records, OF_VOLUMES, volume);
   const record = recordOf(memory, volume);
   const order = openOrder(memory.records, volume);
   const named = [record?.diskId, record?.change?.diskId, order?.what === 'adopt' ? order.diskId : undefined];

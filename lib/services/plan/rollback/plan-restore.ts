@@ -1,9 +1,10 @@
 import type { DiskSnapshot } from '../../../aws/ec2/disk-snapshots.ts';
 import { suggest } from '../../../base/text/suggest.ts';
 import { diskById } from '../../../cluster/disks/disks.ts';
+import { OF_VOLUMES } from '../../../cluster/unreadable.ts';
 import { openOrder, refuseWithoutOrders } from '../../../operate/disks/disk-orders.ts';
 import { type DiskSituation, readDiskSituation, recordOf } from '../../../operate/disks/disk-situation.ts';
-import { OperateError } from '../../../operate/errors.ts';
+import { OperateError, refuseUnreadable } from '../../../operate/errors.ts';
 import { absenceOf, householdOf } from '../../disks/orders/choose-home.ts';
 import { refuseRestore, switchOf } from '../../disks/orders/propose-restore.ts';
 import { isDue, type VolumeReturn } from '../../model/data-return.ts';
@@ -35,6 +36,7 @@ export async function planRestore(
   const returns = volumes.map((volume): VolumeReturn => {
     const snapshot = snapshots.get(volume);
     if (snapshot === undefined) throw noSnapshot(target.stack, volume, [...snapshots.keys()]);
+    refuseUnreadable(cluster.records, OF_VOLUMES, volume);
     const order = openOrder(cluster.records, volume);
     if (order?.what === 'restore' && order.snapshotId === snapshot.id)
       return { volume, snapshot, stage: 'ordered', order };

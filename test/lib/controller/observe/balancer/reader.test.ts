@@ -4,6 +4,7 @@ import { createVirtualClock } from '../../../../../lab/sim/clock.ts';
 import { TAG } from '../../../../../lib/base/names.ts';
 import { BalancerAccess } from '../../../../../lib/controller/loop/balancer-access.ts';
 import { seeBalancer } from '../../../../../lib/controller/loop/see-balancer.ts';
+import { SideWork } from '../../../../../lib/controller/loop/side-work.ts';
 import { BalancerMemory } from '../../../../../lib/controller/observe/balancer/memory.ts';
 import { done } from '../../../../../lib/controller/plan/action-outcome.ts';
 import { balancerObserver } from '../../../../../lib/operate/operator.ts';
@@ -41,7 +42,8 @@ function stage(services: number) {
   /** @returns the groups whose targets a pass doesn't know */
   async function unknown(fence: number, urgent?: AbortSignal) {
     const deps = { clock, observeBalancer: access.observe.bind(access) };
-    const seen = await finished(seeBalancer(deps, INGRESS, { fence, ...(urgent && { urgent }) }));
+    const pass = { deps, keeper: { lease: { owner: 'test', fence } }, side: new SideWork(clock) };
+    const seen = await finished(seeBalancer(pass, INGRESS, urgent));
     return seen?.seen === true ? seen.value.routes.flatMap((one) => (one.unread ? [one.serviceId] : [])) : 'unseen';
   }
   return { clock, client, access, calls, delays, finished, unknown };
