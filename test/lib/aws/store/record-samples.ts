@@ -243,3 +243,9 @@ export const LEASED_WRITES: ReadonlyMap<string, Write> = new Map<string, Write>(
     (store, lease) => store.putStatus(lease, { whole: true, at: 1, fence: 1, specVersion: 1, held: [], waiting: [] }),
   ],
 ]);
+
+/** The item of a kind as a version would write it in which every field is a list of something new. */
+export function unreadableItem(kind: RecordKind): Sample<RecordKind>['item'] {
+  const { sk, ...fields } = RECORD_SAMPLES[kind].item;
+  return { ...Object.fromEntries(Object.keys(fields).map((name) => [name, [{ later: true }]])), sk };
+}

@@ -92,26 +92,18 @@ test('DynamoDB: a version that knows no roles finds the same text as without the
   assert.deepEqual([committed?.spec, committed?.deployment.roles], [spec, deployment.roles]);
 });
 
-test('DynamoDB: an invalid item causes an error that names its key', async () => {
+test('DynamoDB: an invalid spec or lease causes an error that names its key', async () => {
   const invalid: [
     sk: string,
     item: Record<string, unknown>,
     read: (store: ReturnType<typeof newStore>['store']) => Promise<unknown>,
   ][] = [
     ['STATE#SPEC', { version: 'one' }, (store) => store.load()],
-    ['STATE#LAUNCH#10.42.0.10', { slot: 1 }, (store) => store.load()],
-    ['STATE#MODE', { mode: 'asleep' }, (store) => store.load()],
-    ['STATE#GENESIS', {}, (store) => store.load()],
-    ['STATE#ROLLOUT#workers', { group: 'workers', pause: 'yes' }, (store) => store.load()],
-    ['STATE#RECOVERY', { recovery: { survivor: 1 } }, (store) => store.load()],
     ['SPEC#000000003', { ...nextSpec(), version: 3, spec: '{"cluster":"demo"}' }, (store) => store.version(3)],
-    ['STATUS', { whole: 'yes' }, (store) => store.status()],
     ['LEASE', { fence: 'three' }, (store) => store.acquire('a')],
-    ['EVENT#000001790000000000#000000000001#000000001#x', { at: 'now' }, (store) => store.events(1)],
   ];
   for (const [sk, item, read] of invalid) {
-    const { store, ...partitions } = newStore();
-    const pk = sk.startsWith('EVENT#') ? partitions.eventsPk : partitions.pk;
+    const { store, pk } = newStore();
     await local.client.send(new PutCommand({ TableName: TABLE, Item: { ...item, pk, sk } }));
     await assert.rejects(
       () => read(store),

@@ -235,12 +235,18 @@ describe('observation', () => {
     });
   }
 
-  it('throws if an instance has no id or an unknown state', async () => {
+  it('throws if an instance has no id', async () => {
     const { InstanceId: _, ...nameless } = running;
-    for (const instance of [nameless, { ...running, State: {} }]) {
-      const { result } = observe({ instances: [{ Reservations: [{ Instances: [instance] }] }] });
-      await assert.rejects(result, { code: 'IncompleteAnswer' });
-    }
+    const { result } = observe({ instances: [{ Reservations: [{ Instances: [nameless] }] }] });
+    await assert.rejects(result, { code: 'IncompleteAnswer' });
+  });
+
+  it('takes an instance in a state that it does not know for neither running nor gone', async () => {
+    const { result } = observe({ instances: [{ Reservations: [{ Instances: [{ ...running, State: {} }] }] }] });
+    assert.deepEqual(
+      (await result).instances.map(({ state }) => state),
+      ['unknown'],
+    );
   });
 });
 

@@ -63,11 +63,11 @@ describe("EC2's status checks", () => {
     assert.ok(inputs.every((input) => !('InstanceIds' in input) && 'MaxResults' in input && input.MaxResults === 1000));
   });
 
-  it('are unknown if the call fails, and need no call without instances', async () => {
+  it('fail with their call, and need no call without instances', async () => {
     const ec2 = fakeEc2(() => {
       throw awsError('UnauthorizedOperation', 403);
     });
-    assert.equal(await readStatusChecks(ec2, ['i-1']), undefined);
+    await assert.rejects(readStatusChecks(ec2, ['i-1']), { name: 'UnauthorizedOperation' });
     assert.deepEqual(await readStatusChecks(ec2, []), new Map());
   });
 });
