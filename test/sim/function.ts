@@ -1,10 +1,7 @@
 import type { VirtualClock } from '../../lab/sim/clock.ts';
-import { createLaunchRateLimiter } from '../../lib/aws/calls/launch-rate-limiter.ts';
-import { createCommandRunner } from '../../lib/aws/ssm/run-command.ts';
+import { assemble } from '../../lambdas/reconcile/assemble.ts';
 import type { Store } from '../../lib/aws/store/store.ts';
-import { CommandSlots } from '../../lib/controller/act/command-slots.ts';
-import { perform } from '../../lib/controller/act/perform.ts';
-import { BalancerAccess } from '../../lib/controller/loop/balancer-access.ts';
+import { JobChore } from '../../lib/controller/jobs/chore.ts';
 import {
   type Convergence,
   type PassReport,
@@ -12,17 +9,11 @@ import {
   reconcile,
 } from '../../lib/controller/loop/reconcile.ts';
 import { ServiceWatch } from '../../lib/controller/loop/service-watch.ts';
-import { observeAddresses } from '../../lib/controller/observe/addresses.ts';
-import { BalancerMemory } from '../../lib/controller/observe/balancer/memory.ts';
-import { observeInfrastructure } from '../../lib/controller/observe/ec2/infrastructure.ts';
-import { LoadsReader } from '../../lib/controller/observe/loads.ts';
-import { observeNetwork } from '../../lib/controller/observe/network.ts';
-import { probeMachines } from '../../lib/controller/observe/probe.ts';
-import { listServices } from '../../lib/controller/observe/services.ts';
 import { plan } from '../../lib/controller/plan/plan.ts';
+import { ReplicaChore } from '../../lib/controller/replicas/chore.ts';
+import { forwarding } from '../support/store-calls.ts';
 import type { AwsLayer } from './aws-layer.ts';
-import { choresOf } from './chores.ts';
-import { clientsOver } from './clients.ts';
+import { type Carry, clientsOver } from './clients.ts';
 import type { Contact } from './contact.ts';
 import type { Coverage } from './coverage.ts';
 import type { Dice } from './dice.ts';
@@ -30,6 +21,7 @@ import type { IntentRules } from './intent-rules.ts';
 import type { Invariants } from './invariants.ts';
 import type { CallWatch, Invocation } from './invocation.ts';
 import type { LoopRules } from './loop-rules.ts';
+import type { Outlets } from './outlets.ts';
 import type { Overrides } from './overrides.ts';
 import { storeFor } from './store-layer.ts';
 import type { Table } from './table.ts';
@@ -53,14 +45,27 @@ interface FunctionParts {
   readonly intentRules: IntentRules;
   readonly loopRules: LoopRules;
   readonly contact: Contact;
+  readonly outlets: Outlets;
 }
 
-/** The deployed reconcile function with the real loop, planner and adapters. Each invocation gets new ones. */
+const UNWATCHED: CallWatch = { before: () => 0, after: () => {} };
+
+/** An invocation with its ways to the outside. */
+interface Tenant {
+  readonly invocation: Invocation;
+  readonly carry: Carry;
+  readonly store: Store;
+}
+
+/** A process of the function. @returns the dependencies of its next invocation */
+type Process = (tenant: Tenant) => ReconcileDependencies;
+
+/** The deployed reconcile function as `lambdas/reconcile` assembles it. */
 export class ReconcileFunction {
   readonly #parts: FunctionParts;
   readonly #observedAt = new WeakMap<Invocation, number>();
-  /** What the processes without an invocation remember. Lambda uses them again. */
-  readonly #warm: BalancerMemory[] = [];
+  /** The processes without an invocation. Lambda uses them again. */
+  readonly #warm: Process[] = [];
   /** When the last pass started of the newest convergence that found a whole cluster. -1 if there was none. */
   lastFoundWhole = -1;
 
@@ -69,13 +74,17 @@ export class ReconcileFunction {
   }
 
   async run(invocation: Invocation): Promise<Convergence> {
-    const { overrides } = this.#parts;
-    const memory = this.#warm.pop() ?? new BalancerMemory();
-    const deps = this.#dependencies(invocation, memory);
+    const { overrides, aws } = this.#parts;
+    const carry = aws.carrierFor(invocation);
+    const tenant = { invocation, carry: overrides.carry?.(carry) ?? carry, store: this.#store(invocation) };
+    const process = this.#warm.pop() ?? this.#start(tenant);
+    const deps = this.#watched(invocation, process(tenant));
     const loop = overrides.reconcile?.(reconcile) ?? reconcile;
-    const convergence = await loop(overrides.dependencies?.(deps) ?? deps, () => invocation.remaining());
-    this.#warm.push(memory);
-    return convergence;
+    try {
+      return await loop(overrides.dependencies?.(deps) ?? deps, () => invocation.remaining());
+    } finally {
+      this.#warm.push(process);
+    }
   }
 
   ended(invocation: Invocation, { outcome }: { readonly outcome: string }): void {
@@ -83,60 +92,56 @@ export class ReconcileFunction {
     if (outcome === 'whole') this.lastFoundWhole = this.#observedAt.get(invocation) ?? -1;
   }
 
-  #dependencies(invocation: Invocation, memory: BalancerMemory): ReconcileDependencies {
-    const { aws, overrides, cluster, loopRules, coverage, timeline, contact } = this.#parts;
-    const { clock } = invocation;
-    const carry = aws.carrierFor(invocation);
-    const { ec2, ssm, balancer } = clientsOver(overrides.carry?.(carry) ?? carry);
-    const store = this.#store(invocation);
-    const runner = createCommandRunner({ ssm, clock, cluster });
-    const loads = new LoadsReader({ runner, ec2 });
-    const pace = createLaunchRateLimiter(clock);
-    const slots = new CommandSlots();
-    const access = new BalancerAccess({ client: balancer, clock, cluster, memory });
-    const observe: ReconcileDependencies['observe'] = () => {
-      loopRules.observes(invocation);
-      this.#observedAt.set(invocation, this.#parts.clock.monotonic());
-      return observeInfrastructure({ ec2, ssm, clock, cluster });
+  /** Work that an invocation leaves behind continues as a part of the next one, as in Lambda. */
+  #start(first: Tenant): Process {
+    const { overrides, cluster, contact, outlets } = this.#parts;
+    let tenant = first;
+    const surroundings = {
+      cluster,
+      clock: forwarding(() => tenant.invocation.clock),
+      store: forwarding(() => tenant.store),
+      ...clientsOver((...call) => tenant.carry(...call)),
+      ...outlets.of(() => tenant.invocation),
     };
-    const probe = contact.probe((instanceIds, witnesses, signal) =>
-      probeMachines({ runner, instanceIds, witnesses, signal }),
-    );
+    const assembled = assemble(surroundings, {
+      watch: (real) => new ServiceWatch(overrides.watch?.(contact.watch(real)) ?? contact.watch(real)),
+      jobs: (real) => new JobChore(overrides.jobs?.(real) ?? real),
+      replicas: (real) => new ReplicaChore(overrides.replicas?.(real) ?? real),
+    });
+    return (next) => {
+      tenant = next;
+      return assembled({ owner: `reconcile/${next.invocation.id}`, correlationId: next.invocation.name });
+    };
+  }
+
+  /** Lets the rules see what the function does, and plants bugs. */
+  #watched(invocation: Invocation, real: ReconcileDependencies): ReconcileDependencies {
+    const { overrides, loopRules, coverage, timeline, contact, clock } = this.#parts;
+    const observe: ReconcileDependencies['observe'] = (...given) => {
+      loopRules.observes(invocation);
+      this.#observedAt.set(invocation, clock.monotonic());
+      return real.observe(...given);
+    };
+    const probe = contact.probe(real.probe);
     const act: ReconcileDependencies['perform'] = async (action, context) => {
       loopRules.acts(invocation, context.lease.fence);
-      const outcome = await access.around(action, () =>
-        perform(action, { ...context, store, ec2, ssm, balancer, runner, clock, pace, slots }),
-      );
+      const outcome = await real.perform(action, context);
       coverage.acted(action.kind, outcome.ok);
       const result = outcome.ok ? outcome.detail : `${outcome.code}: ${outcome.message}`;
       timeline.add('action', `${invocation.name} ${action.kind}: ${action.reason} → ${result}`);
       return outcome;
     };
-    const note = (text: string) => timeline.add('pass', `${invocation.name} ${text}`);
-    const watch = contact.watch({
-      store,
-      clock,
-      chores: choresOf({ store, clock, runner, overrides, note }),
-      list: (via, signal) => listServices(runner, via, signal),
-      refreshTargets: (seen, signal) => access.refreshTargets(seen, signal),
-      onEvents: () => note('tells people of services'),
-      onError: (error) => note(`can't check the services: ${String(error)}`),
-    });
     return {
-      watch: overrides.checksServices ? new ServiceWatch(overrides.watch?.(watch) ?? watch) : undefined,
-      cluster,
-      clock,
-      owner: `reconcile/${invocation.id}`,
-      store,
+      ...real,
+      watch: overrides.checksServices ? real.watch : undefined,
       plan: overrides.plan?.(plan) ?? plan,
       observe: overrides.observe?.(observe) ?? observe,
       probe: overrides.probe?.(probe) ?? probe,
-      listAddresses: (instanceIds, signal) => observeAddresses(runner, instanceIds, signal),
-      askAboutNetwork: (via, instanceIds, signal) => observeNetwork({ runner, via, instanceIds, signal }),
-      askAboutLoads: (via, types, signal) => loads.read(via, types, signal),
-      observeBalancer: (ingress, look) => access.observe(ingress, look),
       perform: overrides.perform?.(act) ?? act,
-      onPass: (pass) => this.#passed(invocation, pass),
+      onPass: (pass) => {
+        this.#passed(invocation, pass);
+        real.onPass?.(pass);
+      },
     };
   }
 
@@ -144,7 +149,16 @@ export class ReconcileFunction {
     const { store, intentRules, invariants, loopRules, clock, dice, weather, watch, as, overrides } = this.#parts;
     const watchedStore = invariants.watch(intentRules.watch(loopRules.watch(invocation, store)));
     const layered = storeFor(invocation, watchedStore, { clock, dice, weather, watch: watch(), as });
-    return overrides.store?.(layered) ?? layered;
+    // The sender draws from other dice, so that a message doesn't change the course of a seed.
+    const { unsent, removeUnsent } = storeFor(invocation, store, {
+      clock,
+      dice: this.#parts.outlets.dice,
+      weather,
+      watch: UNWATCHED,
+      as,
+    });
+    const whole = { ...layered, unsent, removeUnsent };
+    return overrides.store?.(whole) ?? whole;
   }
 
   #passed(invocation: Invocation, { fence, pass, performed, status }: PassReport): void {

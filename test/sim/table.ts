@@ -1,11 +1,12 @@
 import type { VirtualClock } from '../../lab/sim/clock.ts';
 import type { Store } from '../../lib/aws/store/store.ts';
+import type { Clock } from '../../lib/base/clock.ts';
 import { withChosenSizes } from '../../lib/cluster/groups/chosen-sizes.ts';
 import type { GroupSize } from '../../lib/cluster/records.ts';
 import type { ClusterSpec } from '../../lib/spec/spec.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
 import { MemoryTable } from '../support/memory-table/table.ts';
-import { withPut } from '../support/store-calls.ts';
+import { forwarding, withPut } from '../support/store-calls.ts';
 import type { Invocation } from './invocation.ts';
 import type { Declared } from './truth.ts';
 
@@ -14,7 +15,7 @@ export interface Table {
   readonly store: Store;
   /** The spec in force, with the sizes that the controller has chosen. */
   declared(): Declared;
-  /** Runs an operation with the invocation's clock, because leases are written with it. */
+  /** Runs an operation in the invocation's own store, which has its clock and remembers what it has read. */
   as<T>(invocation: Invocation, run: () => T): T;
 }
 
@@ -24,13 +25,12 @@ export interface Table {
  * @param changed runs when a spec comes into force, and when the controller has chosen the size of a group
  */
 export function createTable(clock: VirtualClock, spec: ClusterSpec, changed: () => void): Table {
-  const current = { skew: 0 };
   const items = new MemoryTable();
-  const memory = createMemoryStore({
-    table: items,
-    clock: { ...clock, now: () => clock.now() + current.skew },
-    cluster: spec.cluster,
-  });
+  const open = (own: Clock) => createMemoryStore({ table: items, clock: own, cluster: spec.cluster });
+  const ofPeople = open(clock);
+  const ofInvocations = new WeakMap<Invocation, Store>();
+  let current = ofPeople;
+  const memory = forwarding(() => current);
   let committed: Declared = { spec, images: {} };
   const sizes = new Map<string, GroupSize>();
   /** The rules ask for it after every step. */
@@ -59,11 +59,12 @@ export function createTable(clock: VirtualClock, spec: ClusterSpec, changed: () 
       },
     },
     as(invocation, run) {
-      current.skew = invocation.skew;
+      current = ofInvocations.get(invocation) ?? open(invocation.clock);
+      ofInvocations.set(invocation, current);
       try {
         return run();
       } finally {
-        current.skew = 0;
+        current = ofPeople;
       }
     },
   };

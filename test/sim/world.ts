@@ -26,6 +26,7 @@ import { LoopRules } from './loop-rules.ts';
 import { createMachines } from './machines.ts';
 import { MessageRules } from './message-rules.ts';
 import { OutageRules } from './outages/rules.ts';
+import { Outlets } from './outlets.ts';
 import type { Overrides } from './overrides.ts';
 import { Removal } from './removal.ts';
 import { ReplicaRules } from './replicas/rules.ts';
@@ -66,6 +67,7 @@ export interface World {
   /** Its raw items. */
   readonly table: MemoryTable;
   readonly lambda: LambdaModel;
+  readonly outlets: Outlets;
   readonly weather: Weather;
   readonly truth: Truth;
   readonly timeline: Timeline;
@@ -208,6 +210,7 @@ export async function createWorld(options: WorldOptions): Promise<World> {
     report,
     store: (invocation) => intentRules.watch(loopRules.watch(invocation, table.store)),
   });
+  const outlets = new Outlets({ dice: dice(90), weather, timeline, report });
   const code = new ReconcileFunction({
     clock,
     cluster: options.spec.cluster,
@@ -224,6 +227,7 @@ export async function createWorld(options: WorldOptions): Promise<World> {
     intentRules,
     loopRules,
     contact: messageRules.contact,
+    outlets,
   });
   const lambda: LambdaModel = new LambdaModel({
     clock,
@@ -275,6 +279,7 @@ export async function createWorld(options: WorldOptions): Promise<World> {
     store: table.store,
     table: table.items,
     lambda,
+    outlets,
     weather,
     truth,
     timeline,

@@ -46,3 +46,12 @@ export function withPut<K extends PutKind>(
     },
   };
 }
+
+/** Returns an object that hands each call to the object that is current at that moment. All its fields are methods. */
+export function forwarding<T extends object>(current: () => T): T {
+  const forward =
+    (name: string) =>
+    (...given: unknown[]) =>
+      Object(current())[name](...given);
+  return Object(Object.fromEntries(Object.keys(current()).map((name) => [name, forward(name)])));
+}

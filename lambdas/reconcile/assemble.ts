@@ -1,0 +1,118 @@
+import type { EventBridgeClient } from '@aws-sdk/client-eventbridge';
+import { createLaunchRateLimiter } from '../../lib/aws/calls/launch-rate-limiter.ts';
+import type { ThrottleCount } from '../../lib/aws/calls/throttle-count.ts';
+import type { AwsClients } from '../../lib/aws/clients.ts';
+import { errorCode, errorMessage } from '../../lib/aws/errors.ts';
+import { putEvents } from '../../lib/aws/event-bus.ts';
+import { createCommandRunner } from '../../lib/aws/ssm/run-command.ts';
+import type { Store } from '../../lib/aws/store/store.ts';
+import type { Clock } from '../../lib/base/clock.ts';
+import type { Measurement } from '../../lib/base/metrics.ts';
+import { CommandSlots } from '../../lib/controller/act/command-slots.ts';
+import { perform } from '../../lib/controller/act/perform.ts';
+import { JobChore, type JobChoreOptions, jobChoreOptions } from '../../lib/controller/jobs/chore.ts';
+import { BalancerAccess } from '../../lib/controller/loop/balancer-access.ts';
+import { EventSender } from '../../lib/controller/loop/events/event-sender.ts';
+import type { ReconcileDependencies } from '../../lib/controller/loop/reconcile.ts';
+import { ServiceWatch, type ServiceWatchOptions } from '../../lib/controller/loop/service-watch.ts';
+import { observeAddresses } from '../../lib/controller/observe/addresses.ts';
+import { BalancerMemory } from '../../lib/controller/observe/balancer/memory.ts';
+import { observeInfrastructure } from '../../lib/controller/observe/ec2/infrastructure.ts';
+import { LoadsReader } from '../../lib/controller/observe/loads.ts';
+import { observeNetwork } from '../../lib/controller/observe/network.ts';
+import { probeMachines } from '../../lib/controller/observe/probe.ts';
+import { listServices } from '../../lib/controller/observe/services.ts';
+import { ReplicaChore, type ReplicaChoreOptions, replicaChoreOptions } from '../../lib/controller/replicas/chore.ts';
+import { measureFailedPass, measurePass } from '../../lib/controller/telemetry/measure-pass.ts';
+import { passLine } from '../../lib/controller/telemetry/pass-line.ts';
+import { ProblemLog } from '../../lib/controller/telemetry/problem-log.ts';
+
+/** What a process of the function gets from outside. */
+export interface Surroundings extends Pick<AwsClients, 'ec2' | 'ssm' | 'balancer'> {
+  readonly cluster: string;
+  readonly clock: Clock;
+  readonly store: Store;
+  readonly eventBridge: EventBridgeClient;
+  readonly throttles: ThrottleCount;
+  readonly logger: Record<'info' | 'warn' | 'error', (message: string, fields: Record<string, unknown>) => void>;
+  measure(measurements: readonly Measurement[]): void;
+}
+
+/** What differs between invocations. */
+interface Wake {
+  /** Owner of the lease. */
+  readonly owner: string;
+  readonly correlationId: string;
+}
+
+/** Creates the workers that run beside the passes. */
+const WORKERS = {
+  watch: (options: ServiceWatchOptions) => new ServiceWatch(options),
+  jobs: (options: JobChoreOptions) => new JobChore(options),
+  replicas: (options: ReplicaChoreOptions) => new ReplicaChore(options),
+};
+
+/**
+ * Creates the dependencies that all invocations of a process share, and returns a function that adds those of one
+ * invocation.
+ * @param create lets the simulation watch the workers, and plant bugs in them
+ */
+export function assemble(surroundings: Surroundings, create = WORKERS): (wake: Wake) => ReconcileDependencies {
+  const { cluster, clock, store, ec2, ssm, balancer, eventBridge, throttles, logger, measure } = surroundings;
+  const runner = createCommandRunner({ ssm, clock, cluster });
+  const loads = new LoadsReader({ runner, ec2 });
+  const memory = new BalancerMemory();
+  const sender = new EventSender({
+    store,
+    cluster,
+    put: (events) => putEvents(eventBridge, events),
+    onError: (error) => logger.warn('event not sent', { code: errorCode(error), reason: errorMessage(error) }),
+  });
+  return (wake) => {
+    const pace = createLaunchRateLimiter(clock);
+    const slots = new CommandSlots();
+    const problems = new ProblemLog();
+    const access = new BalancerAccess({ client: balancer, clock, cluster, memory });
+    const parts = { store, clock, runner, correlationId: wake.correlationId };
+    return {
+      ...wake,
+      cluster,
+      clock,
+      store,
+      sender,
+      watch: create.watch({
+        store,
+        clock,
+        correlationId: wake.correlationId,
+        list: (via, signal) => listServices(runner, via, signal),
+        refreshTargets: (seen, signal) => access.refreshTargets(seen, signal),
+        chores: [
+          create.jobs(jobChoreOptions({ ...parts, onEvents: () => sender.start() })),
+          create.replicas(replicaChoreOptions(parts)),
+        ],
+        onEvents: () => sender.start(),
+        onError: (error) =>
+          logger.warn('services not checked', { code: errorCode(error), reason: errorMessage(error) }),
+      }),
+      observe: () => observeInfrastructure({ ec2, ssm, clock, cluster }),
+      probe: (instanceIds, witnesses, signal) => probeMachines({ runner, instanceIds, witnesses, signal }),
+      listAddresses: (instanceIds, signal) => observeAddresses(runner, instanceIds, signal),
+      askAboutNetwork: (via, instanceIds, signal) => observeNetwork({ runner, via, instanceIds, signal }),
+      askAboutLoads: (via, types, signal) => loads.read(via, types, signal),
+      observeBalancer: (ingress, look) => access.observe(ingress, look),
+      perform: (action, context) =>
+        access.around(action, () =>
+          perform(action, { ...context, store, ec2, ssm, balancer, runner, clock, pace, slots }),
+        ),
+      onPass(report) {
+        logger.info('pass', { ...passLine(report) });
+        for (const line of problems.linesOf(report)) logger.warn(line, {});
+        measure(measurePass(report, throttles.take()));
+      },
+      onFailedPass({ fence, pass, error }) {
+        logger.error('pass failed', { fence, pass, code: errorCode(error), reason: errorMessage(error) });
+        measure(measureFailedPass(throttles.take()));
+      },
+    };
+  };
+}

@@ -1,0 +1,57 @@
+import type { PutEventsCommand } from '@aws-sdk/client-eventbridge';
+import type { Surroundings } from '../../lambdas/reconcile/assemble.ts';
+import type { Measurement } from '../../lib/base/metrics.ts';
+import { awsError } from './aws-error.ts';
+import type { Dice } from './dice.ts';
+import type { Invocation } from './invocation.ts';
+import type { Timeline } from './timeline.ts';
+import type { Weather } from './weather.ts';
+
+interface OutletParts {
+  readonly dice: Dice;
+  readonly weather: Weather;
+  readonly timeline: Timeline;
+  report(rule: string, what: string): void;
+}
+
+/** Where the function reports to: its log, its metrics and EventBridge. */
+export class Outlets {
+  readonly #parts: OutletParts;
+  readonly dice: Dice;
+  /** The texts of the events that EventBridge has accepted. */
+  readonly sent: string[] = [];
+  /** The newest value of each metric. */
+  readonly metrics = new Map<Measurement['metric'], number>();
+
+  constructor(parts: OutletParts) {
+    this.#parts = parts;
+    this.dice = parts.dice;
+  }
+
+  /** @param current the invocation that a process runs */
+  of(current: () => Invocation): Pick<Surroundings, 'eventBridge' | 'logger' | 'measure' | 'throttles'> {
+    const { timeline, report } = this.#parts;
+    const note = (message: string, fields: object) =>
+      timeline.add('pass', `${current().name} logs: ${message} ${JSON.stringify(fields)}`);
+    return {
+      eventBridge: Object({ send: (command: PutEventsCommand) => this.#put(current(), command) }),
+      logger: { info: () => {}, warn: note, error: note },
+      throttles: { take: () => 0 },
+      measure: (measurements) => {
+        for (const { metric, value } of measurements) {
+          if (!Number.isFinite(value)) report('metrics-are-numbers', `${metric} is ${value}`);
+          this.metrics.set(metric, value);
+        }
+      },
+    };
+  }
+
+  async #put({ clock }: Invocation, { input: { Entries = [] } }: PutEventsCommand): Promise<object> {
+    const { dice, weather } = this.#parts;
+    await clock.sleep(dice.within(weather.latency));
+    if (dice.chance(weather.failed)) throw awsError('InternalException', 500);
+    return {
+      Entries: Entries.map(({ Detail = '' }) => ({ EventId: String(this.sent.push(JSON.parse(Detail).text)) })),
+    };
+  }
+}
