@@ -83,8 +83,11 @@ export function tableContract(name: string, TableName: string, client: () => Dyn
     await batch(itemsIn('pages', 4, kilobytes(390)));
     const pages = async (more: object) => {
       const query = { TableName, KeyConditionExpression: 'pk = :pk', ExpressionAttributeValues: { ':pk': 'pages' } };
-      const found = await Array.fromAsync(paginateQuery({ client: client() }, { ...query, ...more }));
-      return found.map(({ Items = [] }) => Items.map(({ sk }) => sk).join(''));
+      const found: string[] = [];
+      for await (const { Items = [] } of paginateQuery({ client: client() }, { ...query, ...more })) {
+        found.push(Items.map(({ sk }) => sk).join(''));
+      }
+      return found;
     };
     assert.deepEqual(await pages({}), ['012', '3']);
     assert.deepEqual(await pages({ Limit: 2, ScanIndexForward: false }), ['32', '10', '']);
