@@ -39,7 +39,7 @@ class Refused(Exception):
     pass
 
 
-# --- encryption: AES-256 with a random key, which the operator has encrypted with this session's public key
+# --- encryption: AES-256 with the secret on which both sides have agreed
 
 
 def openssl(*words, data):
@@ -233,7 +233,8 @@ def plan(request):
     if os.path.exists(place):
         os.unlink(place)
     with RecorderServer(place, Recorder) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        # `shutdown` waits for the server's next poll, by default for half a second.
+        threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
         words = [DOCKER, *configuration(), "--host", f"unix://{place}", "stack", "deploy", "--with-registry-auth"]
         words += ["--prune"] if request["prune"] else []
         # Docker gives a service the variables of its own environment, if the file has only their names. The path is needed

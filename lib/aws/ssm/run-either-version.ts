@@ -1,3 +1,4 @@
+import type { DocumentKey } from '../../base/names.ts';
 import type { CommandOutcome } from './command-outcome.ts';
 import { AGES, clusterDocument, formerDocument } from './documents/documents.ts';
 import { type CommandRunner, createCommandRunner } from './run-command.ts';
@@ -16,8 +17,13 @@ export function runnerForEitherVersion(options: Parameters<typeof createCommandR
     const documentOf: typeof clusterDocument = (name, key) => formerDocument(name, key, age);
     return { documentOf, runner: createCommandRunner({ ...options, documentOf }) };
   });
+  /** Who has last sent each former document. A session has many commands, and each refusal costs two calls. */
+  const found = new Map<DocumentKey, CommandRunner>();
   return {
     async run(request) {
+      const known = await found.get(request.document)?.run(request);
+      if (known !== undefined && !isNotDeployed(known)) return known;
+      found.delete(request.document);
       const outcomes = await own.run(request);
       if (!isNotDeployed(outcomes)) return outcomes;
       let tried = clusterDocument(cluster, request.document).name;
@@ -26,7 +32,9 @@ export function runnerForEitherVersion(options: Parameters<typeof createCommandR
         if (name === tried) continue;
         tried = name;
         const others = await runner.run(request);
-        if (!isNotDeployed(others)) return others;
+        if (isNotDeployed(others)) continue;
+        found.set(request.document, runner);
+        return others;
       }
       return outcomes;
     },

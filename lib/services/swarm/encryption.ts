@@ -1,4 +1,17 @@
-import { constants, createCipheriv, createDecipheriv, pbkdf2Sync, publicEncrypt, randomBytes } from 'node:crypto';
+import {
+  constants,
+  createCipheriv,
+  createDecipheriv,
+  createPublicKey,
+  diffieHellman,
+  generateKeyPairSync,
+  type KeyObject,
+  pbkdf2Sync,
+  publicEncrypt,
+  randomBytes,
+} from 'node:crypto';
+import { PUBLIC_KEY } from '../../aws/ssm/documents/document-parameters.ts';
+import { CURVE_KEY } from '../../aws/ssm/documents/session-document.ts';
 
 /**
  * Encrypts the requests and answers of a session as `openssl enc -aes-256-cbc -pbkdf2 -iter 1 -md sha256` does, because
@@ -7,11 +20,6 @@ import { constants, createCipheriv, createDecipheriv, pbkdf2Sync, publicEncrypt,
  */
 const MAGIC = Buffer.from('Salted__');
 const SALT_BYTES = 8;
-
-/** A new random secret of 256 bits, in hexadecimal. */
-export function newSecret(): string {
-  return randomBytes(32).toString('hex');
-}
 
 export function encrypt(plain: Uint8Array, secret: string): Buffer {
   const salt = randomBytes(SALT_BYTES);
@@ -28,11 +36,41 @@ export function decrypt(sealed: Buffer, secret: string): Buffer {
   return Buffer.concat([decipher.update(sealed.subarray(start)), decipher.final()]);
 }
 
-/** Encrypts the secret for the machine that has the private key. @param publicKey SubjectPublicKeyInfo in base64 */
-export function sealSecret(secret: string, publicKey: string): string {
-  const key = `-----BEGIN PUBLIC KEY-----\n${publicKey}\n-----END PUBLIC KEY-----`;
+export interface Agreement {
+  readonly secret: string;
+  /** Anybody may read it. Only the machine with the private key gets the secret from it. */
+  readonly offer: string;
+}
+
+const IS_KEY = new RegExp(`^(${CURVE_KEY}|${PUBLIC_KEY})$`);
+const SPKI = { type: 'spki', format: 'der' } as const;
+
+/**
+ * Makes a new secret for a session with one machine: docs/decisions/0038-a-session-agrees-on-its-key.md
+ * @param machineKey SubjectPublicKeyInfo in base64
+ * @returns `undefined` if that is no valid key
+ */
+export function agreeWith(machineKey: string): Agreement | undefined {
+  if (!IS_KEY.test(machineKey)) return undefined;
+  try {
+    const publicKey = createPublicKey({ key: Buffer.from(machineKey, 'base64'), ...SPKI });
+    if (publicKey.asymmetricKeyType === 'rsa') return sealedFor(publicKey);
+    const own = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
+    return {
+      secret: diffieHellman({ privateKey: own.privateKey, publicKey }).toString('base64'),
+      offer: `${machineKey}:${own.publicKey.export(SPKI).toString('base64')}`,
+    };
+  } catch {
+    // A worker chooses its key, e.g. a point that is not on the curve.
+    return undefined;
+  }
+}
+
+/** For a cluster of the version before. */
+function sealedFor(key: KeyObject): Agreement {
+  const secret = randomBytes(32).toString('hex');
   const options = { key, padding: constants.RSA_PKCS1_OAEP_PADDING, oaepHash: 'sha256' };
-  return publicEncrypt(options, Buffer.from(secret)).toString('base64');
+  return { secret, offer: publicEncrypt(options, Buffer.from(secret)).toString('base64') };
 }
 
 function derive(secret: string, salt: Uint8Array): { readonly key: Buffer; readonly iv: Buffer } {

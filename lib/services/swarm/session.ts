@@ -1,13 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
-import { PUBLIC_KEY } from '../../aws/ssm/documents/document-parameters.ts';
 import type { CommandOutcome } from '../../aws/ssm/run-command.ts';
 import { OperateError, refuseWithoutSwarm } from '../../operate/errors.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { runningManagers } from '../../operate/running-managers.ts';
 import { readMachines } from '../../operate/situation.ts';
-import { decrypt, encrypt, inParts, newSecret, sealSecret } from './encryption.ts';
+import { type Agreement, agreeWith, decrypt, encrypt, inParts } from './encryption.ts';
 
 /**
  * An encrypted connection to the Docker Engine of a manager. It needs only Systems Manager: no port, no SSH, no VPN.
@@ -213,17 +212,17 @@ async function open(
   const withKeys: string[] = [];
   const opening = managers.map(async (id) => {
     const outcomes = await send([id], { step: first }, STEP_SECONDS, signal ?? slow.signal);
-    const publicKey = outputOf(id, outcomes.get(id)).trim();
+    const agreement = agreeWith(outputOf(id, outcomes.get(id)).trim());
     withKeys.push(id);
-    if (!IS_KEY.test(publicKey)) throw new SessionError(id, 'its answer is not a public key');
-    return { id, publicKey };
+    if (agreement === undefined) throw new SessionError(id, 'its answer is not a public key');
+    return { id, agreement };
   });
   try {
-    const { id, publicKey } = await Promise.any(opening);
+    const { id, agreement } = await Promise.any(opening);
     const runStep: RunStep = async (step, waitSeconds = STEP_SECONDS) =>
       outputOf(id, (await send([id], step, waitSeconds, signal)).get(id));
     return {
-      ask: askThrough(runStep, { instanceId: id, publicKey, mostPages: first === 'open' ? Infinity : 1 }),
+      ask: askThrough(runStep, { ...agreement, instanceId: id, mostPages: first === 'open' ? Infinity : 1 }),
       async close() {
         slow.abort();
         await Promise.allSettled(opening);
@@ -239,8 +238,6 @@ async function open(
   }
 }
 
-const IS_KEY = new RegExp(`^${PUBLIC_KEY}$`);
-
 /** Runs one step of the protocol and returns its output. @throws SessionError, OperateError */
 type RunStep = (step: Step, waitSeconds?: number) => Promise<string>;
 /** The parameters of a step. `templates/README.md` lists them. */
@@ -248,10 +245,9 @@ type Step = Readonly<Record<string, string>>;
 
 function askThrough(
   run: RunStep,
-  machine: { readonly instanceId: string; readonly publicKey: string; readonly mostPages: number },
+  machine: Agreement & { readonly instanceId: string; readonly mostPages: number },
 ): ManagerSession['ask'] {
-  const { instanceId, publicKey, mostPages } = machine;
-  const secret = newSecret();
+  const { instanceId, secret, offer, mostPages } = machine;
   let requests = 0;
   const send = async (number: string, text: string, waitSeconds: number | undefined): Promise<string> => {
     const parts = inParts(text);
@@ -260,9 +256,9 @@ function askThrough(
       const some = parts.slice(at, at + AT_ONCE);
       await Promise.all(some.map((data, index) => run({ step: 'send', number, part: `${at + index + 1}`, data })));
     }
-    // The manager needs the secret only once.
-    const sealed = number === '1' ? sealSecret(secret, publicKey) : '';
-    return await run({ step: 'run', number, part: `${parts.length + 1}`, data: last, secret: sealed }, waitSeconds);
+    // The manager needs the offer only once.
+    const offered = number === '1' ? offer : '';
+    return await run({ step: 'run', number, part: `${parts.length + 1}`, data: last, secret: offered }, waitSeconds);
   };
   const receive = async (number: string, first: string): Promise<string> => {
     const [, count = '', page = ''] = /^(\d+) (\S+)\s*$/.exec(first) ?? [];

@@ -17,6 +17,7 @@ import {
 } from './document-parameters.ts';
 import { JOB_RUNS_FACTS } from './job-documents.ts';
 import { SCALE_FACTS } from './replica-documents.ts';
+import { SESSION_FACTS } from './session-document.ts';
 
 export interface DocumentFacts {
   readonly description: string;
@@ -307,28 +308,7 @@ const FACTS: Readonly<Record<DocumentKey, DocumentFacts>> = {
     deliverySeconds: 5,
     waitSeconds: 20,
   },
-  session: {
-    description: 'Runs Docker commands for an operator. Requests and answers are encrypted',
-    parameters: {
-      session: { description: 'The id of the session', allowedPattern: '^[0-9a-f]{32}$' },
-      step: { description: 'What to do with the session', allowedPattern: '^(open|open-any|send|run|read|close)$' },
-      number: { description: 'The number of the request', allowedPattern: '^[0-9]{1,9}$', default: '0' },
-      part: {
-        description: 'The part of the request, or the page of its answer',
-        allowedPattern: '^[0-9]{1,5}$',
-        default: '0',
-      },
-      data: { description: 'The encrypted part of the request', allowedPattern: '^[A-Za-z0-9+/=]*$', default: '' },
-      secret: {
-        description: "The session's secret, encrypted with its public key",
-        allowedPattern: `^(${SEALED})?$`,
-        default: '',
-      },
-    },
-    executionSeconds: 150,
-    deliverySeconds: 10,
-    waitSeconds: 150,
-  },
+  session: SESSION_FACTS,
 };
 
 export function documentFacts(key: DocumentKey): DocumentFacts {

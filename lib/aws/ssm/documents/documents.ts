@@ -18,7 +18,8 @@ import {
 import { renderTemplate } from '../../../base/templates.ts';
 import { DISK_IS_HERE, VOLUME_NAME } from '../../../cluster/disks/labels.ts';
 import { MACHINE_PATHS, type MachinePaths } from '../../boot/machine-paths.ts';
-import { documentFacts } from './document-facts.ts';
+import { type DocumentFacts, documentFacts } from './document-facts.ts';
+import { formerSession } from './session-document.ts';
 
 /** The script of a document. Its parameters are still placeholders: `{{ name }}`. */
 export function documentScript(cluster: string, key: DocumentKey, paths: MachinePaths = MACHINE_PATHS): string {
@@ -80,7 +81,7 @@ export function clusterDocument(cluster: string, key: DocumentKey): ClusterDocum
   const id = `${cluster} ${key}`;
   const known = rendered.get(id);
   if (known !== undefined) return known;
-  const document = namedByContent(cluster, key, contentOf(cluster, key, documentScript(cluster, key)));
+  const document = namedByContent(cluster, key, contentOf(cluster, documentFacts(key), documentScript(cluster, key)));
   rendered.set(id, document);
   return document;
 }
@@ -92,7 +93,8 @@ type Age = (typeof AGES)[number];
 /** The document as an earlier version deployed it. Most are the same in all. */
 export function formerDocument(cluster: string, key: DocumentKey, age: Age = 2): ClusterDocument {
   const script = renderScript(cluster, key, { paths: MACHINE_PATHS, age });
-  return namedByContent(cluster, key, contentOf(cluster, key, script));
+  const former = key === 'session' ? formerSession(script) : { script, facts: documentFacts(key) };
+  return namedByContent(cluster, key, contentOf(cluster, former.facts, former.script));
 }
 
 export function namedByContent(cluster: string, key: string, value: object): ClusterDocument {
@@ -105,8 +107,7 @@ export function namedByContent(cluster: string, key: string, value: object): Clu
  * The content for CreateDocument (schema 2.2). The script begins with `#!`, so the agent runs it with bash:
  * https://docs.aws.amazon.com/systems-manager/latest/userguide/documents-command-ssm-plugin-reference.html#aws-runShellScript
  */
-function contentOf(cluster: string, key: DocumentKey, script: string): Record<string, unknown> {
-  const facts = documentFacts(key);
+function contentOf(cluster: string, facts: DocumentFacts, script: string): Record<string, unknown> {
   return {
     schemaVersion: '2.2',
     description: `everswarm ${cluster}: ${facts.description}`,

@@ -26,6 +26,7 @@ describe('a command line that is newer than the cluster', () => {
     assert.equal(formerDocument('demo', 'services').name, 'everswarm-demo-services-6e3f3b600119');
     assert.equal(formerDocument('demo', 'probe', 1).name, 'everswarm-demo-probe-7ab2e1936e30');
     assert.equal(formerDocument('demo', 'prove', 1).name, 'everswarm-demo-prove-0bbb7eaa3930');
+    assert.equal(formerDocument('demo', 'session', 1).name, 'everswarm-demo-session-c56c03c028fc');
   });
 
   for (const refusal of ['InvalidDocument', 'AccessDeniedException']) {
@@ -35,6 +36,26 @@ describe('a command line that is newer than the cluster', () => {
       }
     });
   }
+
+  it('is refused once, and again when the cluster is updated', async () => {
+    const [own, former] = [clusterDocument('demo', 'session').name, formerDocument('demo', 'session', 1).name];
+    const sent: unknown[] = [];
+    let deployed = '';
+    const ssm = fakeSsm((command, input) => {
+      if (command === 'GetCommandInvocationCommand') return { Status: 'Success', ResponseCode: 0, $metadata: {} };
+      sent.push(Reflect.get(input, 'DocumentName'));
+      if (sent.at(-1) !== deployed) throw awsError('AccessDeniedException');
+      return { Command: { CommandId: 'c1' }, $metadata: {} };
+    });
+    const clock = createVirtualClock(0);
+    const runner = runnerForEitherVersion({ ssm, clock, cluster: 'demo' });
+    for (deployed of [former, former, own, own]) {
+      const run = runner.run({ document: 'session', parameters: {}, instanceIds: ['i-a'] });
+      await clock.run(() => false, 60_000);
+      assert.equal((await run).get('i-a')?.kind, 'finished');
+    }
+    assert.deepEqual(sent, [own, former, former, former, own, own]);
+  });
 
   it('names its own document if the cluster has neither', async () => {
     const outcome = await probe('another', 'InvalidDocument');

@@ -1,4 +1,4 @@
-import { constants, generateKeyPairSync, privateDecrypt } from 'node:crypto';
+import { createPublicKey, diffieHellman, generateKeyPairSync } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { documentFacts } from '../../../../lib/aws/ssm/documents/document-facts.ts';
 import type { CommandOutcome, CommandRequest } from '../../../../lib/aws/ssm/run-command.ts';
@@ -14,7 +14,7 @@ export interface Request {
 /** Thrown by an answer: the machine dies while it carries out the request. */
 export class MachineLost extends Error {}
 
-const KEYS = generateKeyPairSync('rsa', { modulusLength: 2048 });
+const KEYS = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
 const PUBLIC_KEY = KEYS.publicKey.export({ type: 'spki', format: 'der' }).toString('base64');
 
 /**
@@ -41,7 +41,7 @@ export function managersThat(clock: Pick<Clock, 'sleep'>, answer: (request: Requ
     if (name === 'close') open.delete(`${instanceId} ${session}`);
     if (opens || name === 'close') return finished(`${PUBLIC_KEY}\n`);
     if (name !== 'run') throw new Error(`a request and its answer must fit one command, but the step was "${name}"`);
-    if (secret !== '') secrets.set(session, unseal(secret));
+    if (secret !== '') secrets.set(session, secretOf(secret));
     const own = secrets.get(session) ?? '';
     const request: Request = JSON.parse(gunzipSync(decrypt(Buffer.from(data, 'base64'), own)).toString('utf8'));
     requests.push(request);
@@ -75,7 +75,8 @@ export function managersThat(clock: Pick<Clock, 'sleep'>, answer: (request: Requ
   };
 }
 
-function unseal(secret: string): string {
-  const options = { key: KEYS.privateKey, padding: constants.RSA_PKCS1_OAEP_PADDING, oaepHash: 'sha256' };
-  return privateDecrypt(options, Buffer.from(secret, 'base64')).toString('utf8');
+function secretOf(offer: string): string {
+  const key = Buffer.from(offer.replace(`${PUBLIC_KEY}:`, ''), 'base64');
+  const publicKey = createPublicKey({ key, type: 'spki', format: 'der' });
+  return diffieHellman({ privateKey: KEYS.privateKey, publicKey }).toString('base64');
 }

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { createServer, type Server } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { documentFacts } from '../../../../lib/aws/ssm/documents/document-facts.ts';
-import { documentScript } from '../../../../lib/aws/ssm/documents/documents.ts';
+import { MACHINE_PATHS } from '../../../../lib/aws/boot/machine-paths.ts';
+import type { ParameterFacts } from '../../../../lib/aws/ssm/documents/document-parameters.ts';
+import { clusterDocument } from '../../../../lib/aws/ssm/documents/documents.ts';
 import type { CommandOutcome, CommandRequest } from '../../../../lib/aws/ssm/run-command.ts';
 import type { Operator } from '../../../../lib/operate/operator.ts';
 import { instanceId } from '../../../support/cluster.ts';
@@ -65,6 +66,7 @@ export class SessionMachine implements AsyncDisposable {
   readonly lists = new Map<string, object>();
   /** Systems Manager delivers each command twice. */
   isTwice = false;
+  document = clusterDocument('demo', 'session');
   readonly #engine: Server;
 
   private constructor(machine: StubMachine, operator: Operator) {
@@ -103,12 +105,16 @@ export class SessionMachine implements AsyncDisposable {
 
   /** Runs one step of the protocol as Systems Manager does. */
   async step(given: Parameters): Promise<CommandOutcome> {
-    const declared = Object.entries(documentFacts('session').parameters);
+    const content = JSON.parse(this.document.content);
+    const declared = Object.entries<ParameterFacts>(content.parameters);
     const parameters = Object.fromEntries(declared.map(([name, facts]) => [name, given[name] ?? facts.default ?? '']));
     for (const [name, { allowedPattern }] of declared) {
       assert.match(parameters[name] ?? '', new RegExp(allowedPattern), `Systems Manager refuses ${name}`);
     }
-    const script = documentScript('demo', 'session', this.machine.paths);
+    const script = (['run', 'docker', 'dockerSocket'] as const).reduce<string>(
+      (text, path) => text.replace(`'${MACHINE_PATHS[path]}'`, `'${this.machine.paths[path]}'`),
+      content.mainSteps[0].inputs.runCommand.join('\n'),
+    );
     const times = this.isTwice ? 2 : 1;
     const all = await Promise.all(Array.from({ length: times }, () => this.machine.run(script, parameters)));
     const { code: exitCode, stdout, stderr } = all.at(-1) ?? assert.fail();

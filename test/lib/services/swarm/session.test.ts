@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdir, readdir, utimes } from 'node:fs/promises';
+import { mkdir, readdir, readFile, stat, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { z } from 'zod';
 import { documentFacts } from '../../../../lib/aws/ssm/documents/document-facts.ts';
+import { formerDocument } from '../../../../lib/aws/ssm/documents/documents.ts';
 import { planStack } from '../../../../lib/services/plan/plan-stack.ts';
 import { StackWriter } from '../../../../lib/services/release/stack-writer.ts';
+import { agreeWith } from '../../../../lib/services/swarm/encryption.ts';
 import { removeUnused, runDocker } from '../../../../lib/services/swarm/manager.ts';
 import { withSession } from '../../../../lib/services/swarm/session.ts';
 import { DB, deploy } from '../rules/disks/samples.ts';
@@ -146,6 +148,56 @@ describe('a session with a manager', () => {
     assert.ok(refused.kind === 'finished' && refused.exitCode === 14, JSON.stringify(refused));
     assert.match(refused.stderr, /the key of this session is gone/);
     assert.equal((await callsOf(manager, 'echo')).length, 2);
+  });
+
+  it('gives each session its own keys and secret, and never sends the secret', async () => {
+    await using manager = await SessionMachine.create();
+    const secretOfOne = () =>
+      withSession(manager.operator, async (session) => {
+        await runDocker(session, ['echo']);
+        const path = join(manager.machine.paths.run, 'sessions', ...(await sessionsOn(manager)), 'secret');
+        assert.equal((await stat(path)).mode & 0o077, 0);
+        return await readFile(path, 'ascii');
+      });
+    const secrets = [await secretOfOne(), await secretOfOne()];
+    const keys = manager.recorded.flatMap(({ parameters }) => parameters['secret']?.match(/[^:]+/g) ?? []);
+    assert.equal(new Set([...secrets, ...keys]).size, 6);
+    for (const secret of secrets) {
+      assert.equal(Buffer.from(secret, 'base64').length, 32);
+      assert.ok(!JSON.stringify(manager.recorded).includes(secret));
+    }
+  });
+
+  it('refuses on both sides a key that is not on the curve', async () => {
+    await using manager = await SessionMachine.create();
+    const session = 'a'.repeat(32);
+    const opened = await manager.step({ session, step: 'open' });
+    assert.ok(opened.kind === 'finished' && agreeWith(opened.stdout));
+    const invalid = Buffer.from(opened.stdout, 'base64').fill(1, 60).toString('base64');
+    for (const key of [invalid, '', opened.stdout.slice(4)]) assert.equal(agreeWith(key), undefined);
+    const secret = `${opened.stdout}:${invalid}`;
+    const refused = await manager.step({ session, step: 'run', number: '1', part: '1', secret });
+    assert.ok(refused.kind === 'finished' && refused.exitCode === 14, JSON.stringify(refused));
+  });
+
+  it('begins on a cluster of the version before, and continues after its update', async () => {
+    await using manager = await SessionMachine.create();
+    const updated = manager.document;
+    manager.document = formerDocument('demo', 'session', 1);
+    await withSession(manager.operator, async (session) => {
+      assert.equal((await runDocker(session, ['echo'], { input: Buffer.from('a') })).stdout, 'a');
+      manager.document = updated;
+      assert.equal((await runDocker(session, ['echo'], { input: Buffer.from('b') })).stdout, 'b');
+    });
+  });
+
+  it('compiles its program once for all sessions', async () => {
+    await using manager = await SessionMachine.create();
+    const written = async () => {
+      await withSession(manager.operator, (session) => runDocker(session, ['echo']));
+      return (await stat(join(manager.machine.paths.run, 'session-program'))).ino;
+    };
+    assert.equal(await written(), await written());
   });
 
   it('reports a manager that lacks Python or has no leader', async () => {
