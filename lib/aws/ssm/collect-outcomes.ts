@@ -19,12 +19,14 @@ export interface CollectOptions {
   readonly outcomes: Map<string, CommandOutcome>;
   /** The machines whose script has finished within `waitSeconds`. */
   readonly punctual: Set<string>;
+  /** The quickest result that this runner has had so far. */
+  readonly quickest: { milliseconds?: number };
 }
 
 /** Systems Manager lists a command after half a second. Most scripts end soon after that, so later polls are rarer. */
 const POLL_MILLISECONDS = [500, 250, 500, 750, 1000] as const;
-/** Four calls a second, for the time that a plan needs. */
-const URGENT_POLL_MILLISECONDS = [500, 250, 250, 250, 250, 250, 250, 500, 500, 1000] as const;
+/** After the first poll: often while a short request ends, and then four times a second while a plan does. */
+const URGENT_POLL_MILLISECONDS = [125, 125, 125, 125, 250, 250, 250, 500, 500, 1000] as const;
 /** Up to this many instances are polled one by one, which returns their whole output. More are listed together. */
 export const ONE_BY_ONE = 10;
 
@@ -37,14 +39,15 @@ export async function collectOutcomes(
   { commandId, instanceIds }: SentCommand,
   onUndelivered: (instanceIds: readonly string[]) => void,
 ): Promise<void> {
-  const { ssm, clock, order, started, outcomes } = options;
+  const { ssm, clock, order, started, outcomes, quickest } = options;
   const regular = started + order.waitSeconds * 1000;
+  const sent = clock.monotonic();
   const open = new Set(instanceIds);
   const look = (): Promise<ReadonlyMap<string, InvocationPoll>> =>
     instanceIds.length > ONE_BY_ONE
       ? pollList(ssm, commandId, [...open], order.document)
       : pollEach(ssm, commandId, [...open]);
-  const intervals = order.isUrgent ? URGENT_POLL_MILLISECONDS : POLL_MILLISECONDS;
+  const intervals = order.isUrgent ? [firstUrgentPoll(quickest), ...URGENT_POLL_MILLISECONDS] : POLL_MILLISECONDS;
   for (let poll = 0; open.size > 0; poll++) {
     const interval = intervals[Math.min(poll, intervals.length - 1)] ?? 1000;
     const isRegular = clock.monotonic() < regular;
@@ -60,6 +63,8 @@ export async function collectOutcomes(
       outcomes.set(id, outcome);
       if (outcome.kind === 'finished' && clock.monotonic() < regular) options.punctual.add(id);
       open.delete(id);
+      if (outcome.kind === 'finished')
+        quickest.milliseconds = Math.min(quickest.milliseconds ?? Infinity, clock.monotonic() - sent);
       if (seen.kind === 'waiting' && outcome.kind === 'offline') undelivered.push(id);
     }
     if (undelivered.length > 0) onUndelivered(undelivered);
@@ -72,6 +77,12 @@ function limitOf({ order, punctual }: CollectOptions, id = ''): number {
   if (alone?.has(id) !== true) return waitSeconds;
   const asked = instanceIds.filter((one) => alone.has(one));
   return asked.filter((one) => punctual.has(one)).length * 2 > asked.length ? waitSeconds : majoritySeconds;
+}
+
+/** AWS publishes no time for a command. So the polls begin shortly before the quickest one had its result. */
+function firstUrgentPoll({ milliseconds }: CollectOptions['quickest']): number {
+  if (milliseconds === undefined) return POLL_MILLISECONDS[0];
+  return Math.max(125, Math.min(750, milliseconds - 250));
 }
 
 /** The outcome of an invocation that has not ended; `undefined` while it still has time. */

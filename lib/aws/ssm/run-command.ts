@@ -61,6 +61,7 @@ export function createCommandRunner(options: {
 }): CommandRunner {
   const { ssm, clock, cluster, documentOf = clusterDocument } = options;
   const pins = createDocumentPins(ssm, (key) => documentOf(cluster, key));
+  const quickest = {};
   return {
     async run(request) {
       const { deliverySeconds, waitSeconds } = documentFacts(request.document);
@@ -73,6 +74,7 @@ export function createCommandRunner(options: {
         ssm,
         clock,
         pins,
+        quickest,
         order,
         started: clock.monotonic(),
         outcomes: new Map(),

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { GetCommandInvocationResult } from '@aws-sdk/client-ssm';
-import type { CommandOutcome } from '../../../../lib/aws/ssm/run-command.ts';
+import { createVirtualClock } from '../../../../lab/sim/clock.ts';
+import { type CommandOutcome, createCommandRunner } from '../../../../lib/aws/ssm/run-command.ts';
 import { awsError, fakeSsm } from '../../../support/fake-aws.ts';
 import { manager, run, success } from './fake-commands.ts';
 
@@ -22,15 +23,37 @@ describe('run command', () => {
     assert.equal(seconds, 1.25);
   });
 
-  it('polls four times a second at first if a person waits, and later once', async () => {
+  it('polls often at first if a person waits, and later once a second', async () => {
     for (const [looks, expected] of [
-      [7, 2],
-      [11, 5],
+      [5, 1],
+      [12, 4.75],
     ] as const) {
       const { ssm } = manager({ 'i-a': (look) => (look < looks ? { Status: 'InProgress' } : success('')) });
       assert.equal((await run(ssm, { instanceIds: ['i-a'], isUrgent: true })).seconds, expected);
     }
   });
+
+  for (const needed of [200, 600, 1_050]) {
+    it(`learns that a command needs ${needed} ms, and then finds its end with few polls`, async () => {
+      const clock = createVirtualClock(0);
+      let [sent, polls, late] = [0, 0, 0];
+      const { ssm } = manager({
+        'i-a': () => {
+          polls += 1;
+          late = clock.monotonic() - sent - needed;
+          return late < 0 ? { Status: 'InProgress' } : success('');
+        },
+      });
+      const runner = createCommandRunner({ ssm, clock, cluster: 'demo' });
+      for (const isUrgent of [false, true]) {
+        [sent, polls] = [clock.monotonic(), 0];
+        const running = runner.run({ document: 'session', instanceIds: ['i-a'], parameters: {}, isUrgent });
+        await clock.run(() => false, 60_000);
+        await running;
+      }
+      assert.ok(late >= 0 && late < 125 && polls <= 4, `${late} ms late after ${polls} polls`);
+    });
+  }
 
   it('polls again if the invocation is not listed yet or AWS throttles', async () => {
     const errors = ['InvocationDoesNotExist', 'InvalidPluginName', 'ThrottlingException'].map((code) => awsError(code));
