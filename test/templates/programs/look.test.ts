@@ -63,6 +63,7 @@ const DATA = [
   '/app/static/uploads/a.png',
   '/app/storage/app/public/a.pdf',
   '/var/lib/postgresql/data/PG_VERSION',
+  '/var/lib/redis/appendonly.aof',
 ];
 const NO_DATA = [
   '/app/__pycache__/a.cpython-311.pyc',

@@ -81,17 +81,27 @@ describe('the next release of a stack', () => {
 });
 
 describe('the history of a stack', () => {
+  const imageIn = (holder: Kept | undefined) =>
+    holder && servicesIn(holder)[0]?.spec.TaskTemplate?.ContainerSpec?.Image;
   const STEP = fc.record({
     kind: fc.constantFrom('deploy', 'deploy', 'unchanged', 'rollback', 'to'),
     end: fc.constantFrom<Kept['end']>('good', 'good', 'failed', 'timeout', 'interrupted', 'unfinished'),
     back: fc.integer({ min: 0, max: 10 }),
   });
 
+  it('keeps the ways back for `rollback` and for `--earlier`, however many releases fail', () => {
+    let records: readonly Kept[] = [];
+    for (let runs = 0; runs < 20; runs++) {
+      const { name, about, data, drop } = next(stackWith(records, { Spec: web({ 'Container.Image': `v${runs}` }) }));
+      const newest = { ...kept(name, runs < 3 ? 'good' : 'failed'), about, data };
+      records = [newest, ...records.filter((one) => !drop.includes(one.name))];
+    }
+    assert.deepEqual(waysBack(historyOf(records)).map(imageIn), ['v3', 'v2']);
+  });
+
   it('leads back to the last good version, and to each good one of the last ten, after any events', () => {
     const property = fc.property(fc.array(STEP, { maxLength: 50, size: 'max' }), (steps) => {
       let records: readonly Kept[] = [];
-      const imageIn = (holder: Kept | undefined) =>
-        holder && servicesIn(holder)[0]?.spec.TaskTemplate?.ContainerSpec?.Image;
       const good = new Map([[1, 'v0']]);
       let [runs, isGood] = ['v0', true];
       let previous: string | undefined;

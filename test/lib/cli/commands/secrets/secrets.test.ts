@@ -29,6 +29,21 @@ describe('everswarm secrets', () => {
     assert.match(await world.lastEvent(), /change-secrets shop.*version 1: .env added, keys\/key.bin added/);
   });
 
+  it('stores nothing if a colleague has left the store meanwhile', async () => {
+    const world = await imported();
+    world.state.beforeWrite = async () => {
+      const left = { version: 2, by: 'bob', at: 1, files: new Map(), hasLeft: true };
+      assert.ok(await world.secrets.write('shop', 2, pack(left)));
+      world.records.set('shop', { isUsed: false, version: 2 });
+    };
+    assert.match(
+      await world.says(1, 'secrets import shop - --as other.key --yes', 'marked'),
+      /bob has changed the secrets of shop meanwhile/,
+    );
+    assert.equal(await world.secrets.read('shop', 3), undefined);
+    assert.deepEqual(world.records.get('shop'), { isUsed: false, version: 2 });
+  });
+
   it("asks before a colleague's older file replaces values", async () => {
     const world = await imported();
     world.use({ '.env': 'PASSWORD=marked-old\n' });

@@ -97,6 +97,17 @@ describe('a task with data in a volume without a name', () => {
       assert.deepEqual([problems, warning.test(warnings)], ['', true]);
   });
 
+  it('stops a change of a Redis that writes an append-only file, and so is no cache', async () => {
+    const file = '/data/appendonlydir/appendonly.aof.1.incr.aof';
+    const image = imageSeen({ volumes: ['/data'], command: ['redis-server'] });
+    const seen = containerSeen({
+      image,
+      unnamed: { '/data': [written('/data/nodes', '/data'), { file, folder: '/data', isDatabase: true }] },
+    });
+    const { problems } = await plan([changed()], { running, container: seen });
+    for (const said of [problems, doctor(running, seen)]) assert.match(said, /a database in \/data \(appendonlydir/);
+  });
+
   it('causes no word while the volume is empty, or is that of a cache', async () => {
     const image = imageSeen({ volumes: ['/data'], command: ['redis-server'] });
     const quiet = [

@@ -99,6 +99,17 @@ describe('deploy with the label everswarm.role', () => {
   });
 
   const compose = (lines: string, rest = '') => `services: { web: { image: "nginx:1", ${lines} } }\n${rest}`;
+
+  it('accepts an internal network beside another network or a published port', async () => {
+    const networks = 'networks: { back: { internal: true }, front: {} }';
+    const spec = withLabel('shop', [], { 'EndpointSpec.Ports': [{ TargetPort: 80, PublishedPort: 8080 }] });
+    assert.deepEqual((await run({ compose: compose('networks: [back, front]', networks) })).env, OWN);
+    assert.deepEqual(
+      (await run({ spec, compose: compose('networks: [back], ports: ["8080:80"]', networks) })).env,
+      OWN,
+    );
+  });
+
   const refusals: readonly (readonly [string, Case, RegExp])[] = [
     ['a wrong name', { spec: withLabel('shopp') }, /no role of this cluster \(did you mean `shop`\?\).*one of shop/],
     [
@@ -125,6 +136,11 @@ describe('deploy with the label everswarm.role', () => {
     [
       'internal networks',
       { compose: compose('networks: [back]', 'networks: { back: { internal: true } }') },
+      /don't reach AWS/,
+    ],
+    [
+      'an internal default network',
+      { compose: compose('init: true', 'networks: { default: { internal: true } }') },
       /don't reach AWS/,
     ],
     ['a missing right', { failure: 'AccessDeniedException' }, /may not read the token of the role shop.*grantDeploy/],
