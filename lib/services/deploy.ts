@@ -34,6 +34,7 @@ async function deployFiles(tools: Tools, files: ReadFiles, options: DeployOption
   const { isDryRun, timeout, undoes } = options;
   await using images = beginBuild(tools, files, options);
   await using deployment = await openDeployment(tools);
+  deployment.looks.expectAny(deployment.session.machines);
 
   const build = builderOf(deployment, files, images);
   const buildAndPlan = async () => plan(deployment, await build(), options);

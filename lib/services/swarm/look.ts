@@ -59,6 +59,8 @@ function lookThrough(on: MachineSessions['on']): Look {
 
 /** A task writes all the time. So an answer counts only if its question is younger than this. */
 const FRESH_MS = 5_000;
+/** A machine that gets no question costs two needless commands. With more machines, that would be most of them. */
+const SMALL_SWARM = 5;
 
 /** The looks of one deployment. They share their sessions, and can begin before the plan needs them. */
 export class Looks {
@@ -78,6 +80,11 @@ export class Looks {
   expect(machines: readonly string[]): void {
     const known = [...new Set(machines)].filter((id) => INSTANCE_ID.test(id));
     for (const id of known.slice(0, MACHINES_AT_ONCE)) this.#sessions.open(id);
+  }
+
+  /** Connects to all machines of a small Swarm, before a plan tells which of them have the tasks. */
+  expectAny(machines: readonly string[] = []): void {
+    if (machines.length <= SMALL_SWARM) this.expect(machines);
   }
 
   /** Begins to ask. The next `look` with one of these questions takes its answer, and no later one does. */

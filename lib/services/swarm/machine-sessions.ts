@@ -27,6 +27,7 @@ export class MachineSessions {
 
   /** Connects before the first question. */
   open(instanceId: string): void {
+    if (this.#last.has(instanceId)) return;
     // The question meets the same error.
     this.on(instanceId, async () => undefined).catch(() => undefined);
   }

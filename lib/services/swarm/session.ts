@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto';
-import { gunzipSync, gzipSync } from 'node:zlib';
-import { z } from 'zod';
-import type { CommandOutcome } from '../../aws/ssm/run-command.ts';
+import type { z } from 'zod';
 import { OperateError, refuseWithoutSwarm } from '../../operate/errors.ts';
 import type { Operator } from '../../operate/operator.ts';
-import { runningManagers } from '../../operate/running-managers.ts';
+import { runningManagers, runningSwarmMachines } from '../../operate/running-managers.ts';
 import { readMachines } from '../../operate/situation.ts';
-import { type Agreement, agreeWith, decrypt, encrypt, inParts } from './encryption.ts';
+import { agreeWith } from './encryption.ts';
+import { askThrough, outputOf, type RunStep, SessionError, type Step } from './session-steps.ts';
+
+export { SessionError };
 
 /**
  * An encrypted connection to the Docker Engine of a manager. It needs only Systems Manager: no port, no SSH, no VPN.
@@ -25,6 +26,8 @@ export interface ManagerSession {
   reconnect(): Promise<void>;
   /** True if it has connected again since its last plan, and so lacks the manager's notes of it. @default false */
   hasLostPlan?(): boolean;
+  /** The Swarm's running machines when it first connected. @default unknown */
+  readonly machines?: readonly string[];
 }
 
 export interface SessionRequest {
@@ -33,15 +36,6 @@ export interface SessionRequest {
     | ('begin' | 'end' | 'previous')
     | ('look' | 'copy');
   readonly [field: string]: unknown;
-}
-
-/** The connection to the manager is lost. Another manager may answer. */
-export class SessionError extends Error {
-  readonly code = 'SessionLost';
-  constructor(instanceId: string, reason: string) {
-    super(`the manager on ${instanceId} no longer answers: ${reason}`);
-    this.name = 'SessionError';
-  }
 }
 
 /** Whether another manager may answer, or this one later, e.g. after an election. */
@@ -68,15 +62,11 @@ export async function withAnyManager<T>(
   }
 }
 
-/** Parts that are sent at the same time: an SSM agent runs five commands at once. */
-const AT_ONCE = 3;
 /** An election takes up to 19 s, and the engines need some seconds more to notice it. */
 export const ELECTION_MS = 45_000;
 const RETRY_MS = 2_000;
 
 const STEP_SECONDS = 30;
-
-const REFUSED = z.object({ refused: z.string() });
 
 /**
  * Connects to the manager that answers first, while `use` runs. Waits for an election. Afterwards, the managers delete the
@@ -109,6 +99,7 @@ export async function openSession(
       if (request.action === 'plan') plannedOn = connection;
       return connection.ask(request, answer, waitSeconds);
     },
+    machines: connection.machines,
     hasLostPlan: () => plannedOn !== undefined && plannedOn !== connection,
     async reconnect() {
       await connection.close();
@@ -177,14 +168,14 @@ export interface Connection extends Pick<ManagerSession, 'ask'> {
   close(): Promise<void>;
 }
 
-async function connect(operator: Operator, waiting?: (reason: string) => void): Promise<Connection> {
+async function connect(operator: Operator, waiting?: (reason: string) => void) {
   const { clock } = operator;
   const deadline = clock.monotonic() + ELECTION_MS;
   for (let attempt = 0; ; attempt++) {
     const cluster = await readMachines(operator);
     refuseWithoutSwarm(cluster);
     const opened = await open(operator, runningManagers(cluster));
-    if ('ask' in opened) return opened;
+    if ('ask' in opened) return { ...opened, machines: runningSwarmMachines(cluster) };
     const reason = opened.reasons.join('; ') || 'no machine of a manager is running';
     if (clock.monotonic() > deadline) {
       throw new OperateError('NoWorkingManager', `no manager can answer: ${reason}`, 'See `everswarm status`.');
@@ -236,69 +227,4 @@ async function open(
     if (bug !== undefined) throw bug;
     return { reasons: error.errors.map(({ message }) => String(message)) };
   }
-}
-
-/** Runs one step of the protocol and returns its output. @throws SessionError, OperateError */
-type RunStep = (step: Step, waitSeconds?: number) => Promise<string>;
-/** The parameters of a step. `templates/README.md` lists them. */
-type Step = Readonly<Record<string, string>>;
-
-function askThrough(
-  run: RunStep,
-  machine: Agreement & { readonly instanceId: string; readonly mostPages: number },
-): ManagerSession['ask'] {
-  const { instanceId, secret, offer, mostPages } = machine;
-  let requests = 0;
-  const send = async (number: string, text: string, waitSeconds: number | undefined): Promise<string> => {
-    const parts = inParts(text);
-    const last = parts.pop() ?? '';
-    for (let at = 0; at < parts.length; at += AT_ONCE) {
-      const some = parts.slice(at, at + AT_ONCE);
-      await Promise.all(some.map((data, index) => run({ step: 'send', number, part: `${at + index + 1}`, data })));
-    }
-    // The manager needs the offer only once.
-    const offered = number === '1' ? offer : '';
-    return await run({ step: 'run', number, part: `${parts.length + 1}`, data: last, secret: offered }, waitSeconds);
-  };
-  const receive = async (number: string, first: string): Promise<string> => {
-    const [, count = '', page = ''] = /^(\d+) (\S+)\s*$/.exec(first) ?? [];
-    if (page === '' || Number(count) > mostPages) throw new SessionError(instanceId, 'its answer is garbled');
-    const pages = [page];
-    while (pages.length < Number(count)) {
-      const next = await run({ step: 'read', number, part: `${pages.length + 1}` });
-      pages.push(next.trim().replace(/^\d+ /, ''));
-    }
-    return pages.join('');
-  };
-  return async (request, answer, waitSeconds) => {
-    requests += 1;
-    const number = `${requests}`;
-    const sealed = encrypt(gzipSync(JSON.stringify(request)), secret).toString('base64');
-    const received = await receive(number, await send(number, sealed, waitSeconds));
-    const value: unknown = JSON.parse(gunzipSync(decrypt(Buffer.from(received, 'base64'), secret)).toString('utf8'));
-    const refused = REFUSED.safeParse(value);
-    if (!refused.success) return answer.parse(value);
-    throw new OperateError('EngineRefused', `the Swarm refused: ${refused.data.refused}`, 'See `everswarm status`.');
-  };
-}
-
-/** Systems Manager refuses these commands for every manager, and would refuse them again. */
-const REFUSALS: ReadonlySet<string> = new Set(['AccessDeniedException', 'DocumentMissing', 'DocumentChanged']);
-
-/** @throws SessionError, OperateError `CommandRefused` */
-function outputOf(instanceId: string, outcome: CommandOutcome | undefined): string {
-  if (outcome === undefined) throw new SessionError(instanceId, 'the command was not sent');
-  if (outcome.kind === 'failed' && REFUSALS.has(outcome.code)) {
-    const remedy =
-      outcome.code === 'DocumentMissing'
-        ? 'If the cluster is older than this program, update it with `npx cdk deploy`.'
-        : 'Ask for the rights in `everswarm docs ci`.';
-    throw new OperateError('CommandRefused', outcome.reason, remedy);
-  }
-  if (outcome.kind !== 'finished') throw new SessionError(instanceId, outcome.reason);
-  if (outcome.exitCode === 0) return outcome.stdout;
-  throw new SessionError(
-    instanceId,
-    outcome.stderr.trim().replace(/^everswarm: \d+ /, '') || 'the script gave no reason',
-  );
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { Looks } from '../../../../lib/services/swarm/look.ts';
 import { createOperateWorld } from '../../operate/world.ts';
 import { managersThat } from '../release/managers.ts';
@@ -16,6 +17,22 @@ async function machineAndLooks() {
   };
   return { machine, pass, looks: new Looks({ ...operator, clock: own, run: machine.run }) };
 }
+
+describe('the sessions that open before a plan', () => {
+  for (const [machines, opened] of [
+    [5, 5],
+    [6, 0],
+  ] as const) {
+    it(`are ${opened} in a Swarm of ${machines} machines, and all get closed`, async () => {
+      const { machine, looks } = await machineAndLooks();
+      looks.expectAny(Array.from({ length: machines }, (_, at) => `i-0000000${at}`));
+      await setImmediate();
+      assert.equal(machine.withKeys().length, opened);
+      await looks.close();
+      assert.deepEqual(machine.withKeys(), []);
+    });
+  }
+});
 
 describe('a look ahead', () => {
   it('answers one look, and the next one asks again in the same session', async () => {

@@ -4,6 +4,7 @@ import { parse } from 'yaml';
 import type { ImageRepository } from '../../../../../lib/aws/ecr.ts';
 import type { Operator } from '../../../../../lib/operate/operator.ts';
 import type { LocalDocker } from '../../../../../lib/services/model/local-docker.ts';
+import { instanceId } from '../../../../support/cluster.ts';
 import { textAt } from '../../../services/json-paths.ts';
 import type { Request } from '../../../services/release/managers.ts';
 import { planned, service, serviceSpec, write } from '../../../services/samples.ts';
@@ -12,7 +13,6 @@ import { createServicesWorld } from '../../services-world.ts';
 const URI = '123456789012.dkr.ecr.eu-west-1.amazonaws.com/everswarm/demo';
 const [OLD, NEW] = [`sha256:${'0'.repeat(64)}`, `sha256:${'1'.repeat(64)}`];
 const RUNNING = `${URI}:shop_web@${OLD}`;
-const WORKER = 'i-0000000f';
 const IMAGE = { volumes: [], command: [], paths: {}, files: [], check: null };
 const CONTAINER = { hostname: 'a', folder: '/', unnamed: {}, own: [], byHostName: [], filled: [], image: IMAGE };
 const DATA = { unnamed: { '/data': [{ file: '/data/shop.db', folder: '/data', isDatabase: true }] } };
@@ -23,6 +23,8 @@ class Shop {
   /** The platform of the last image that this computer has built. */
   builtBefore: string | undefined;
   container = 'c1';
+  /** The task's machine. By default, only the plan knows it. */
+  worker = 'i-0000000f';
   written = {};
   /** Why the engine would refuse the service. */
   refusal: string | undefined;
@@ -40,8 +42,15 @@ class Shop {
   #plan({ files }: Request) {
     const { image } = parse(Buffer.from(textAt(Object(files), 'compose.yaml') ?? '', 'base64').toString()).services.web;
     const own = write('web', serviceSpec('web', { image }), serviceSpec('web', { image: RUNNING }));
-    const node = { id: 'n', hostname: WORKER, role: 'worker', architecture: 'aarch64', labels: {}, engineLabels: {} };
-    const place = { service: 'id-web', machine: WORKER, container: this.container };
+    const node = {
+      id: 'n',
+      hostname: this.worker,
+      role: 'worker',
+      architecture: 'aarch64',
+      labels: {},
+      engineLabels: {},
+    };
+    const place = { service: 'id-web', machine: this.worker, container: this.container };
     const facts = {
       nodes: [{ ...node, isActive: true, isReady: true, cpus: 0, memory: 0 }],
       tasks: [{ ...place, state: 'running', desired: 'running', isOutdated: false }],
@@ -65,7 +74,7 @@ class Shop {
       if (step === 'close') return await cli.managers.run(command);
       const place = longest + 1;
       this.sessions.add(session);
-      if (step === 'run' && id !== WORKER) manager = id;
+      if (step === 'run' && id !== this.worker) manager = id;
       await cli.clock.sleep(1_000);
       longest = Math.max(longest, place);
       if (this.ended.has(session)) return new Map([[id, { kind: 'finished', exitCode: 14, stdout: '', stderr: '' }]]);
@@ -118,6 +127,12 @@ describe('the commands that stand in a row, up to the first write', () => {
     const { exit, actions, keys } = await shop.deploy('image: "web:2@sha256:2"');
     assert.deepEqual([exit, shop.inRow, keys], [0, 6, []]);
     assert.deepEqual(actions.slice(0, 4), ['plan', 'look', 'begin', 'apply']);
+  });
+
+  it('are five in a small Swarm, whose machines open beside the plan', async () => {
+    const shop = shopWith({ worker: instanceId(3) });
+    const { exit, keys } = await shop.deploy('image: "web:2@sha256:2"');
+    assert.deepEqual([exit, shop.inRow, keys], [0, 5, []]);
   });
 
   it('are three after a build that has begun before any answer: plan and look at once, lock, write', async () => {

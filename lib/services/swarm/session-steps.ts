@@ -1,0 +1,84 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { z } from 'zod';
+import type { CommandOutcome } from '../../aws/ssm/run-command.ts';
+import { OperateError } from '../../operate/errors.ts';
+import { type Agreement, decrypt, encrypt, inParts } from './encryption.ts';
+
+/** The connection to the manager is lost. Another manager may answer. */
+export class SessionError extends Error {
+  readonly code = 'SessionLost';
+  constructor(instanceId: string, reason: string) {
+    super(`the manager on ${instanceId} no longer answers: ${reason}`);
+    this.name = 'SessionError';
+  }
+}
+
+/** Parts that are sent at the same time: an SSM agent runs five commands at once. */
+const AT_ONCE = 3;
+const REFUSED = z.object({ refused: z.string() });
+
+/** Runs one step of the protocol and returns its output. @throws SessionError, OperateError */
+export type RunStep = (step: Step, waitSeconds?: number) => Promise<string>;
+/** The parameters of a step. `templates/README.md` lists them. */
+export type Step = Readonly<Record<string, string>>;
+
+/** Returns `ManagerSession.ask`, which carries a request and its answer in as many steps as they need. */
+export function askThrough(
+  run: RunStep,
+  machine: Agreement & { readonly instanceId: string; readonly mostPages: number },
+) {
+  const { instanceId, secret, offer, mostPages } = machine;
+  let requests = 0;
+  const send = async (number: string, text: string, waitSeconds: number | undefined): Promise<string> => {
+    const parts = inParts(text);
+    const last = parts.pop() ?? '';
+    for (let at = 0; at < parts.length; at += AT_ONCE) {
+      const some = parts.slice(at, at + AT_ONCE);
+      await Promise.all(some.map((data, index) => run({ step: 'send', number, part: `${at + index + 1}`, data })));
+    }
+    // The manager needs the offer only once.
+    const offered = number === '1' ? offer : '';
+    return await run({ step: 'run', number, part: `${parts.length + 1}`, data: last, secret: offered }, waitSeconds);
+  };
+  const receive = async (number: string, first: string): Promise<string> => {
+    const [, count = '', page = ''] = /^(\d+) (\S+)\s*$/.exec(first) ?? [];
+    if (page === '' || Number(count) > mostPages) throw new SessionError(instanceId, 'its answer is garbled');
+    const pages = [page];
+    while (pages.length < Number(count)) {
+      const next = await run({ step: 'read', number, part: `${pages.length + 1}` });
+      pages.push(next.trim().replace(/^\d+ /, ''));
+    }
+    return pages.join('');
+  };
+  return async <T extends z.ZodType>(request: object, answer: T, waitSeconds?: number): Promise<z.output<T>> => {
+    requests += 1;
+    const number = `${requests}`;
+    const sealed = encrypt(gzipSync(JSON.stringify(request)), secret).toString('base64');
+    const received = await receive(number, await send(number, sealed, waitSeconds));
+    const value: unknown = JSON.parse(gunzipSync(decrypt(Buffer.from(received, 'base64'), secret)).toString('utf8'));
+    const refused = REFUSED.safeParse(value);
+    if (!refused.success) return answer.parse(value);
+    throw new OperateError('EngineRefused', `the Swarm refused: ${refused.data.refused}`, 'See `everswarm status`.');
+  };
+}
+
+/** Systems Manager refuses these commands for every manager, and would refuse them again. */
+const REFUSALS: ReadonlySet<string> = new Set(['AccessDeniedException', 'DocumentMissing', 'DocumentChanged']);
+
+/** @throws SessionError, OperateError `CommandRefused` */
+export function outputOf(instanceId: string, outcome: CommandOutcome | undefined): string {
+  if (outcome === undefined) throw new SessionError(instanceId, 'the command was not sent');
+  if (outcome.kind === 'failed' && REFUSALS.has(outcome.code)) {
+    const remedy =
+      outcome.code === 'DocumentMissing'
+        ? 'If the cluster is older than this program, update it with `npx cdk deploy`.'
+        : 'Ask for the rights in `everswarm docs ci`.';
+    throw new OperateError('CommandRefused', outcome.reason, remedy);
+  }
+  if (outcome.kind !== 'finished') throw new SessionError(instanceId, outcome.reason);
+  if (outcome.exitCode === 0) return outcome.stdout;
+  throw new SessionError(
+    instanceId,
+    outcome.stderr.trim().replace(/^everswarm: \d+ /, '') || 'the script gave no reason',
+  );
+}
