@@ -41,6 +41,8 @@ export type DeploymentErrorCode =
   | 'UnusableVolumes'
   /** The controller's table does not exist. */
   | 'TableMissing'
+  /** The stored spec is unreadable, and nothing else shows that the step is safe. */
+  | 'UnreadableSpec'
   /** DynamoDB has no backup of the deleted table. */
   | 'NoBackup'
   /** Other commits came first again and again. */

@@ -6,7 +6,7 @@ import { joinSpec, splitSpec } from '../../spec/json.ts';
 import { INGRESS_DEPLOYMENT } from '../../spec/settings/ingress-deployment.ts';
 import type { CommittedSpec, Deployment } from '../../spec/spec.ts';
 import { GarbledItemError, UnwritableItemError } from './errors.ts';
-import { type ClusterStatus, EVENT_KINDS, type EventRecord, type LoggedNotice } from './store.ts';
+import { type ClusterStatus, EVENT_KINDS, type EventRecord, type LoggedNotice, type UnreadableSpec } from './store.ts';
 
 /** An item as the document client returns it. */
 export type Item = Readonly<Record<string, unknown>>;
@@ -152,6 +152,13 @@ export function readCommitted(key: ItemKey, item: Item): CommittedSpec {
     if (error instanceof SpecError) throw new GarbledItemError(key, error.message);
     throw error;
   }
+}
+
+/** What a deployment can still use of an item that `readCommitted` refuses. */
+export function readSpecRemains(key: ItemKey, item: Item): Omit<UnreadableSpec, 'found'> {
+  const { version, deployment } = COMMITTED.shape;
+  const remains = { version: version.optional().catch(undefined), deployment: deployment.optional().catch(undefined) };
+  return read(z.object(remains), key, item);
 }
 
 /**

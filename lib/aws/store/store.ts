@@ -131,6 +131,13 @@ export interface StrangersNoted {
   readonly nodes: readonly { readonly id: string; readonly what: string; readonly since: number }[];
 }
 
+/** What is wrong with the newest spec, and the parts of its item that are readable. */
+export interface UnreadableSpec {
+  readonly found: string;
+  readonly version?: number | undefined;
+  readonly deployment?: CommittedSpec['deployment'] | undefined;
+}
+
 export interface StoredState {
   readonly committed: CommittedSpec | undefined;
   readonly records: Records;
@@ -171,9 +178,9 @@ export interface Store {
   /**
    * Reads the newest spec (`undefined` before the first commit) and the records in one strongly consistent read. Look at
    * `records.unreadable` before you take a record for absent.
-   * @throws GarbledItemError only for the spec
+   * @throws GarbledItemError only for the spec. With `onUnreadableSpec`, `committed` is `undefined` instead
    */
-  load(): Promise<StoredState>;
+  load(onUnreadableSpec?: (spec: UnreadableSpec) => void): Promise<StoredState>;
   version(version: number): Promise<CommittedSpec | undefined>;
   /** Stores version `based + 1` if `based` is still the newest version (0 for none). @throws SpecConflictError */
   commit(based: number, next: Omit<CommittedSpec, 'version'>): Promise<CommittedSpec>;

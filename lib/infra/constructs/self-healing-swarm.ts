@@ -15,7 +15,6 @@ import * as iam from 'aws-cdk-lib/aws-iam';
 import { type ILogGroup, LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import type { IBucket } from 'aws-cdk-lib/aws-s3';
 import { Construct } from 'constructs';
-import { checkBootScripts } from '../../aws/boot/boot-problems.ts';
 import { METRIC } from '../../base/metrics.ts';
 import { TAG } from '../../base/names.ts';
 import { secretsOf } from '../../spec/flavors/secrets-of.ts';
@@ -90,7 +89,6 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
     const logRetention = props.logRetention ?? RetentionDays.ONE_MONTH;
     if (props.permissionsBoundary !== undefined) iam.PermissionsBoundary.of(this).apply(props.permissionsBoundary);
 
-    checkBootScripts(spec);
     checkAdoptedStateVolumes(spec, props.adoptVolumes ?? {});
     const network = new SwarmNetwork(this, 'Network', {
       ...props,

@@ -5,9 +5,11 @@ import type { CommittedSpec } from '../../../spec/spec.ts';
 import { cancellations, GarbledItemError } from '../errors.ts';
 import {
   type Item,
+  type ItemKey,
   readableItem,
   readCommitted,
   readDecisions,
+  readSpecRemains,
   readStatus,
   tryRead,
   writeCommitted,
@@ -49,8 +51,8 @@ export function dynamoState(table: DynamoTable, cluster: string): Pick<Store, St
   return {
     ...dynamoDecisions(table, writes, (sk) => decisions.get(sk) ?? 0),
 
-    async load() {
-      const { committed, records, ...read } = await readStoredState(table);
+    async load(onUnreadableSpec) {
+      const { committed, records, ...read } = await readStoredState(table, onUnreadableSpec);
       decisions = read.decisions;
       return { committed, records };
     },
@@ -106,8 +108,18 @@ interface StateRead extends StoredState {
   readonly decisions: ReadonlyMap<string, number>;
 }
 
+type OnUnreadableSpec = Parameters<Store['load']>[0];
+
+function readHead(key: ItemKey, item: Item, onUnreadable: OnUnreadableSpec): CommittedSpec | undefined {
+  const head = tryRead(readCommitted, key, item);
+  if (!(head instanceof GarbledItemError)) return head;
+  if (onUnreadable === undefined) throw head;
+  onUnreadable({ ...readSpecRemains(key, item), found: head.found });
+  return undefined;
+}
+
 /** Reads the whole state, from as many pages as it has (1 MB each). @throws GarbledItemError for the spec */
-async function readStoredState(table: DynamoTable): Promise<StateRead> {
+async function readStoredState(table: DynamoTable, onUnreadableSpec: OnUnreadableSpec): Promise<StateRead> {
   const items: Item[] = [];
   const pages = paginateQuery(
     { client: table.client },
@@ -119,18 +131,18 @@ async function readStoredState(table: DynamoTable): Promise<StateRead> {
     },
   );
   for await (const page of pages) items.push(...(page.Items ?? []));
-  return stateOf(items, table.pk);
+  return stateOf(items, table.pk, onUnreadableSpec);
 }
 
 /** Ignores unknown items, which a later version of this program wrote. */
-function stateOf(items: readonly Item[], pk: string): StateRead {
+function stateOf(items: readonly Item[], pk: string, onUnreadableSpec: OnUnreadableSpec): StateRead {
   const records = openRecords();
   const decisions = new Map<string, number>();
   const unreadable: UnreadableRecord[] = [];
   let committed: CommittedSpec | undefined;
   for (const item of items) {
     const key = { pk, sk: String(item['sk']) };
-    if (key.sk === SK.head) committed = readCommitted(key, item);
+    if (key.sk === SK.head) committed = readHead(key, item, onUnreadableSpec);
     const kind = kindOfKey(key.sk);
     if (kind === undefined) continue;
     const reader = () => {

@@ -2,6 +2,7 @@ import { type CustomResource, Duration, type RemovalPolicy } from 'aws-cdk-lib';
 import type { IRole } from 'aws-cdk-lib/aws-iam';
 import type { RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct, type IDependable } from 'constructs';
+import { checkBootScripts } from '../../../aws/boot/boot-problems.ts';
 import { textHash } from '../../../base/text/text-hash.ts';
 import { hasOnlyManager } from '../../../cluster/groups/only-manager.ts';
 import { serializeSpec } from '../../../spec/json.ts';
@@ -40,6 +41,7 @@ export class SwarmDeployment extends Construct {
   constructor(scope: Construct, id: string, props: SwarmDeploymentProps) {
     super(scope, id);
     const { spec, deployment, table, reconcile } = props;
+    checkBootScripts(spec);
     const text = serializeSpec(spec);
     this.handler = new LambdaFunction(this, 'Handler', {
       name: 'deployment',

@@ -2,10 +2,11 @@ import * as z from 'zod';
 import { DeploymentError } from '../../../aws/deployment-error.ts';
 import { textHash } from '../../../base/text/text-hash.ts';
 import { SpecError } from '../../../spec/error.ts';
-import { deserializeSpec } from '../../../spec/json.ts';
+import { deserializeSpec, readStoredSpec } from '../../../spec/json.ts';
 import { INGRESS_DEPLOYMENT } from '../../../spec/settings/ingress-deployment.ts';
 import { subnetBlocks } from '../../../spec/settings/network.ts';
 import type { ClusterSpec, Deployment } from '../../../spec/spec.ts';
+import { knownPart } from '../../../spec/stored/known-part.ts';
 
 /** Source: https://docs.aws.amazon.com/AWSCloudFormation/latest/UserGuide/crpg-ref-requests.html */
 const REQUEST = z.object({
@@ -82,11 +83,12 @@ export interface DeclaredRequest {
  * Reads the spec and its deployment from a request. They must match each other and the cluster of this function.
  * @throws DeploymentError, SpecError
  */
-export function parseDeclared(request: DeploymentRequest, cluster: string): DeclaredRequest {
+export function parseDeclared(request: DeploymentRequest, cluster: string, isRollback: boolean): DeclaredRequest {
   const result = PROPERTIES.safeParse(request.ResourceProperties);
   if (!result.success) throw invalidProperties(result.error);
   const { Cluster, Spec, Deployment: created, InstanceProfiles: profiles, RetainsVolumes } = result.data;
-  const spec = deserializeSpec(Spec, 'Spec');
+  // A rollback returns to a spec that was accepted, perhaps under other rules.
+  const spec = (isRollback ? readStoredSpec : deserializeSpec)(Spec, 'Spec');
   refuseOtherCluster([Cluster, spec.cluster], cluster);
   const deployment = { ...created, resource: physicalIdOf(request, cluster) };
   const missing = Object.keys(spec.groups).filter((group) => deployment.launchTemplates[group] === undefined);
@@ -102,20 +104,19 @@ export function parseDeclared(request: DeploymentRequest, cluster: string): Decl
 }
 
 /** Whether the stack has a load balancer. The other properties may be invalid. */
-export function hasIngress({ ResourceProperties }: DeploymentRequest): boolean {
-  return WITH_INGRESS.safeParse(ResourceProperties).success;
+export function hasIngress(properties: unknown): boolean {
+  return WITH_INGRESS.safeParse(properties).success;
 }
 
 const WITH_INGRESS = z.object({ Deployment: z.object({ ingress: z.object({}) }) });
 
-/** The spec before an Update; `undefined` if the request has none, or one that this version can't read. */
-export function previousSpec({ OldResourceProperties }: DeploymentRequest): ClusterSpec | undefined {
-  const spec = OldResourceProperties?.['Spec'];
-  if (typeof spec !== 'string') return undefined;
+/** What the stack declared before an Update, as far as this version knows it; `undefined` if it can't be read. */
+export function previouslyDeclared({ OldResourceProperties }: DeploymentRequest): Declared | undefined {
+  const { data } = PROPERTIES.safeParse(OldResourceProperties);
   try {
-    return deserializeSpec(spec, 'Spec before');
+    return data && { spec: readStoredSpec(knownPart(data.Spec), 'Spec before'), deployment: data.Deployment };
   } catch (error) {
-    if (error instanceof SpecError) return undefined;
+    if (error instanceof SpecError || error instanceof SyntaxError) return undefined;
     throw error;
   }
 }

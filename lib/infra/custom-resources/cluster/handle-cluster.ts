@@ -2,7 +2,13 @@ import { DeploymentError } from '../../../aws/deployment-error.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { answer, failure, type Outcome } from '../cloudformation/answer.ts';
 import { type Incoming, receive } from '../cloudformation/incoming.ts';
-import { type DeploymentRequest, parseDeclared, physicalIdOf, previousSpec } from '../cloudformation/request.ts';
+import {
+  type DeploymentRequest,
+  hasIngress,
+  parseDeclared,
+  physicalIdOf,
+  previouslyDeclared,
+} from '../cloudformation/request.ts';
 import { awaitRemoval } from './delete/await-removal.ts';
 import { handleDelete } from './delete/delete.ts';
 import { removeAddresses } from './delete/remove-addresses.ts';
@@ -89,10 +95,11 @@ async function serve(
       ...(disks !== undefined && { KeptDisks: disks }),
     };
   }
-  const { declared, text, profiles, retainsVolumes } = parseDeclared(request, tools.cluster);
+  const { declared, text, profiles, retainsVolumes } = parseDeclared(request, tools.cluster, verified.isRollback);
   await refuseOtherSpec({ spec: declared.spec, text }, verified, tools);
   const context = {
-    former: previousSpec(request),
+    former: previouslyDeclared(request),
+    hadIngress: hasIngress(request.OldResourceProperties),
     isRollback: verified.isRollback,
     retainsVolumes,
     refuseCancelled: () => refuseCancelled(request, tools, limit),

@@ -6,6 +6,7 @@ import type { ClusterSpec } from '../../../spec/spec.ts';
 import { type DeploymentRequest, physicalIdPrefix } from '../cloudformation/request.ts';
 import { createCloudFormationClient, readResources } from '../cloudformation/stack-resources.ts';
 import { ifAvailable } from '../if-available.ts';
+import { loadStored, newestVersion, readableVersion } from './stored.ts';
 import type { DeploymentTools, TimeLimit } from './tools.ts';
 
 /** The stack that the function belongs to. */
@@ -129,9 +130,9 @@ export async function refuseOtherSpec(
   { stack, store }: Pick<RequestTools, 'stack' | 'store'>,
 ): Promise<void> {
   if (textHash(text) === stack.specHash) return;
-  const newest = isRollback ? ((await store.load()).committed?.version ?? 0) : 0;
+  const newest = isRollback ? newestVersion(await loadStored(store)) : 0;
   for (let version = newest; version > 0; version -= 1) {
-    if (isDeepStrictEqual((await store.version(version))?.spec, spec)) return;
+    if (isDeepStrictEqual((await readableVersion(store, version))?.spec, spec)) return;
   }
   throw forgedRequest('its spec is not the one that the stack declares');
 }

@@ -6,6 +6,7 @@ import { readInstances } from '../../../../controller/observe/ec2/instances.ts';
 import { readInterfaces } from '../../../../controller/observe/ec2/interfaces.ts';
 import type { CommittedSpec } from '../../../../spec/spec.ts';
 import { ifAvailable } from '../../if-available.ts';
+import { launchedSlots } from '../stored.ts';
 import type { DeploymentTools, TimeLimit } from '../tools.ts';
 import type { RemovedParts } from '../update/removed-parts.ts';
 import { isAfterCommit, whyNotWhole } from '../update/why-not-whole.ts';
@@ -71,18 +72,18 @@ function inUse(
     const held = [...interfaces, ...volumes].filter(
       ({ logicalId, attachedTo }) => logicalId !== undefined && dropped.logicalIds.has(logicalId) && attachedTo,
     );
-    const launched = [...records.launches.values()].filter(
-      ({ slot, group }) =>
-        dropped.groups.has(group) || [...dropped.logicalIds].some((id) => slot === slotOfLogicalId(id)),
+    const launched = launchedSlots(records);
+    const late = pendingLaunches(records, { listed, sentUntil: committed.committedAt, now: clock.now() }).filter(
+      (slot) =>
+        dropped.groups.has(launched.get(slot)?.group ?? '') ||
+        [...dropped.logicalIds].some((id) => slot === slotOfLogicalId(id)),
     );
     return [
       ...instances
         .filter((one) => one.state !== 'terminated' && isDropped(one))
         .map(({ id, state, logicalId, group }) => `${id} of ${logicalId ?? group} (${state})`),
       ...held.map(({ id, attachedTo }) => `${id} (attached to ${attachedTo})`),
-      ...pendingLaunches(launched, { listed, sentUntil: committed.committedAt, now: clock.now() }).map(
-        ({ slot }) => `the last launch of ${slot}`,
-      ),
+      ...late.map((slot) => `the last launch of ${slot}`),
     ];
   });
 }

@@ -8,6 +8,7 @@ import {
   physicalIdPrefix,
   refuseOtherCluster,
 } from '../../cloudformation/request.ts';
+import { loadStored, readableVersion, type Stored, unreadableSpec } from '../stored.ts';
 import type { DeploymentTools, TimeLimit } from '../tools.ts';
 import type { VerifiedRequest } from '../verify-request.ts';
 import { notTerminated } from './instances.ts';
@@ -27,17 +28,17 @@ export async function handleDelete(
   limit: TimeLimit,
 ): Promise<Kept> {
   const named = request.ResourceProperties['Cluster'];
-  const { committed } = await tools.store.load();
+  const stored = await loadStored(tools.store);
   const id = await resourceOf(request, verified, tools);
-  const reason = whyKept(id, verified, committed);
+  const reason = whyKept(id, verified, stored);
   if (reason !== undefined) {
-    await keep(reason, id, committed, tools);
+    await keep(reason, id, stored.committed, tools);
     return NOTHING_KEPT;
   }
   if (named === tools.cluster) {
     const kept = await tearDown(tools, limit);
     // Last, because machines cost money, and no problem with the load balancer may keep them running.
-    if (hasIngress(request)) await removeAddresses(tools, limit);
+    if (hasIngress(request.ResourceProperties)) await removeAddresses(tools, limit);
     return kept;
   }
   await refuseLiveCluster(named, tools);
@@ -55,7 +56,7 @@ async function resourceOf(
   { store, cluster }: DeploymentTools,
 ): Promise<string | undefined> {
   if (!isRollback || updatedAt === undefined || id?.startsWith(physicalIdPrefix(cluster))) return id;
-  const first = await store.version(1);
+  const first = await readableVersion(store, 1);
   return first !== undefined && first.committedAt >= updatedAt ? first.deployment.resource : id;
 }
 
@@ -67,11 +68,18 @@ async function resourceOf(
 function whyKept(
   id: string | undefined,
   { isUpdate, other }: VerifiedRequest,
-  committed: CommittedSpec | undefined,
+  { committed, unreadable }: Stored,
 ): string | undefined {
   if (!isUpdate) return undefined;
   if (other !== undefined) return `resource ${other} of the stack now has the cluster, so its machines stay`;
-  const owner = committed?.deployment.resource;
+  const deployment = (committed ?? unreadable)?.deployment;
+  if (unreadable !== undefined && deployment === undefined) {
+    throw unreadableSpec(
+      unreadable,
+      'The machines stay, because another resource may have them. Deploy the cluster again',
+    );
+  }
+  const owner = deployment?.resource;
   if (owner === undefined || owner === id) return undefined;
   return `${owner} has replaced ${id}, so the machines stay`;
 }

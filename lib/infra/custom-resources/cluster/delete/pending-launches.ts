@@ -1,6 +1,7 @@
 import { unlistedEarlier } from '../../../../cluster/launches/launches.ts';
 import { LIMITS } from '../../../../cluster/limits.ts';
-import type { LaunchRecord } from '../../../../cluster/records.ts';
+import type { LaunchRecord, Records } from '../../../../cluster/records.ts';
+import { unreadableOf } from '../../../../cluster/unreadable.ts';
 
 /** What EC2 has listed so far, and when launches stopped. */
 export interface LaunchContext {
@@ -13,11 +14,14 @@ export interface LaunchContext {
 }
 
 /**
- * Launches whose machines may still appear. EC2 lists a machine only some time after its launch, so an empty list
+ * Slots whose machines may still appear. EC2 lists a machine only some time after its launch, so an empty list
  * doesn't prove that there is none. A machine that is not listed after `LIMITS.unlisted` is gone.
  */
-export function pendingLaunches(records: Iterable<LaunchRecord>, lookout: LaunchContext): readonly LaunchRecord[] {
-  return [...records].filter((record) => mayShowLate(record, lookout));
+export function pendingLaunches(records: Records, lookout: LaunchContext): readonly string[] {
+  // An unreadable record may be that of the latest possible launch.
+  const unknown = lookout.now - lookout.sentUntil < LIMITS.unlisted ? unreadableOf(records, 'launches') : [];
+  const known = [...records.launches.values()].filter((record) => mayShowLate(record, lookout));
+  return [...known.map(({ slot }) => slot), ...unknown.flatMap(({ id }) => id ?? [])];
 }
 
 function mayShowLate(record: LaunchRecord, { listed, sentUntil, now }: LaunchContext): boolean {

@@ -1,15 +1,15 @@
 import { type EC2Client, paginateDescribeNetworkInterfaces } from '@aws-sdk/client-ec2';
 import { DeploymentError } from '../../../../aws/deployment-error.ts';
 import { type Lease, LeaseLostError } from '../../../../aws/store/store.ts';
-import type { LaunchRecord } from '../../../../cluster/records.ts';
 import type { InstanceSeen } from '../../../../cluster/seen/observation.ts';
+import { unreadableOf } from '../../../../cluster/unreadable.ts';
 import { readEbsVolumes } from '../../../../controller/observe/ec2/ebs-volumes.ts';
 import { readInstances } from '../../../../controller/observe/ec2/instances.ts';
 import { readInterfaces } from '../../../../controller/observe/ec2/interfaces.ts';
 import { ifAvailable } from '../../if-available.ts';
 import { awaitLease, releaseLease } from '../lease.ts';
+import { loadStored } from '../stored.ts';
 import type { DeploymentTools, TimeLimit } from '../tools.ts';
-import { adoptedBy } from '../update/adopt.ts';
 import { notTerminated, terminate } from './instances.ts';
 import { type Kept, keptEbsVolumes } from './kept-ebs-volumes.ts';
 import { pendingLaunches } from './pending-launches.ts';
@@ -52,8 +52,9 @@ const BY = 'cloudformation';
  */
 async function stopController(tools: DeploymentTools, limit: TimeLimit): Promise<Lease> {
   const { store, clock } = tools;
-  const { pause } = (await store.load()).records;
-  const isOurs = pause === undefined || pause.by === BY;
+  const { records } = await loadStored(store);
+  // An unreadable pause may be a person's, and stops the controller too.
+  const isOurs = unreadableOf(records, 'pause').length === 0 && (records.pause?.by ?? BY) === BY;
   if (isOurs) await store.setPause({ by: BY, reason: 'the stack is being deleted', at: clock.now() });
   try {
     const lease = await awaitLease(tools, limit);
@@ -70,7 +71,7 @@ async function terminateMachines(lease: Lease, tools: DeploymentTools, limit: Ti
   const reason = 'CloudFormation removes the cluster';
   await store.log([{ at, kind: 'action', name: 'tear-down', subject: cluster, reason, fence: lease.fence }]);
 
-  const { records } = await store.load();
+  const { records } = await loadStored(store);
   const seen = new Set<string>();
   let emptyChecks = 0;
   for (;;) {
@@ -78,7 +79,7 @@ async function terminateMachines(lease: Lease, tools: DeploymentTools, limit: Ti
     await store.renew(lease);
     const instances = (await ifAvailable(() => readInstances(tools.ec2, cluster)))?.instances;
     for (const { id } of instances ?? []) seen.add(id);
-    const late = pendingLaunches(records.launches.values(), { listed: seen, sentUntil: at, now: clock.now() });
+    const late = pendingLaunches(records, { listed: seen, sentUntil: at, now: clock.now() });
     const gone = instances !== undefined && notTerminated(instances).length === 0 && late.length === 0;
     const attached = gone ? await ifAvailable(() => attachmentsIn(tools.ec2, cluster, [...seen])) : undefined;
     emptyChecks = attached?.length === 0 ? emptyChecks + 1 : 0;
@@ -91,8 +92,8 @@ async function terminateMachines(lease: Lease, tools: DeploymentTools, limit: Ti
 }
 
 async function logKeptVolumes(lease: Lease, { store, ec2, clock, cluster }: DeploymentTools): Promise<Kept> {
-  const { committed } = await store.load();
-  const kept = await keptEbsVolumes(ec2, cluster, committed === undefined ? {} : adoptedBy(committed));
+  const { committed, unreadable } = await loadStored(store);
+  const kept = await keptEbsVolumes(ec2, cluster, (committed ?? unreadable)?.deployment?.adoptedVolumes ?? {});
   const event = { at: clock.now(), kind: 'action', subject: cluster, fence: lease.fence } as const;
   if (kept.volumes.length > 0) {
     const reason = `kept volumes that the stack did not create: ${kept.volumes.join(', ')}`;
@@ -105,12 +106,12 @@ async function logKeptVolumes(lease: Lease, { store, ec2, clock, cluster }: Depl
 function stillThere(
   cluster: string,
   instances: readonly InstanceSeen[] | undefined,
-  late: readonly LaunchRecord[],
+  late: readonly string[],
   attached: readonly string[] = [],
 ): DeploymentError {
   const left = [
     ...notTerminated(instances ?? []).map(({ id, state }) => `${id} (${state})`),
-    ...late.map(({ slot }) => `the last launch of ${slot}, which EC2 does not list yet`),
+    ...late.map((slot) => `the last launch of ${slot}, which EC2 does not list yet`),
     ...attached,
   ];
   const remaining = left.length === 0 ? 'only the last check is missing' : `still there: ${left.join(', ')}`;

@@ -2,6 +2,7 @@ import type { Store } from '../../../../aws/store/store.ts';
 import { TAG } from '../../../../base/names.ts';
 import { logicalIdsOf, ownEntry, slotOfLogicalId } from '../../../../cluster/groups/groups.ts';
 import { allowsOutage, isOnlyManager } from '../../../../cluster/groups/only-manager.ts';
+import { unreadableOf } from '../../../../cluster/unreadable.ts';
 import { configHash } from '../../../../spec/groups/config-hash.ts';
 import { architectureOf } from '../../../../spec/groups/instance-type.ts';
 import { windowText } from '../../../../spec/settings/disks.ts';
@@ -20,7 +21,11 @@ export async function onlyManagerNote(
   if (group === undefined) return undefined;
   const [logicalId = ''] = logicalIdsOf(group);
   const image = ownEntry(images, name);
-  const { launches, rollouts } = (await store.load()).records;
+  const { records } = await store.load();
+  if (unreadableOf(records, 'launches', 'rollouts').length > 0) {
+    return 'A record is unreadable. `everswarm status` shows whether this deployment needs a new machine.';
+  }
+  const { launches, rollouts } = records;
   const present = launches.get(slotOfLogicalId(logicalId))?.request;
   const hash = image && configHash(group, image, name);
   if (present === undefined || present.tags[TAG.configHash] === hash) return 'This deployment needs no new machine.';

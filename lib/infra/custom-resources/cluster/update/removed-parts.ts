@@ -1,7 +1,7 @@
 import { slotOfLogicalId } from '../../../../cluster/groups/groups.ts';
-import type { Records } from '../../../../cluster/records.ts';
 import { declaredLogicalIds, declaredSizes } from '../../../../spec/groups/groups.ts';
 import type { ClusterSpec } from '../../../../spec/spec.ts';
+import type { Launched } from '../stored.ts';
 
 /** What the spec no longer declares: the load balancer, and that for which machines were ever launched. */
 export interface RemovedParts {
@@ -17,11 +17,7 @@ export interface RemovedParts {
  * @param before all specs that this one may replace: the one that CloudFormation had, and the one in force. They differ
  * if somebody else committed in between, or if a request arrives twice.
  */
-export function removedFrom(
-  before: readonly ClusterSpec[],
-  after: ClusterSpec,
-  launches: Records['launches'],
-): RemovedParts {
+export function removedFrom(before: readonly ClusterSpec[], after: ClusterSpec, launches: Launched): RemovedParts {
   const declared = new Set(declaredLogicalIds(after).map(({ logicalId }) => logicalId));
   const launched = new Set([...launches.values()].map(({ group }) => group));
   const logicalIds = before
@@ -34,6 +30,17 @@ export function removedFrom(
     .filter((group) => !Object.hasOwn(after.groups, group) && launched.has(group));
   const ingress = after.ingress === undefined && before.some((spec) => spec.ingress !== undefined);
   return { logicalIds: new Set(logicalIds), groups: new Set(groups), ingress };
+}
+
+/** The same without an earlier spec: all that ever had a launch, and is not declared. */
+export function undeclaredParts(after: ClusterSpec, launches: Launched, hadIngress: boolean): RemovedParts {
+  const declared = new Set(declaredLogicalIds(after).map(({ logicalId }) => logicalId));
+  const groups = [...launches.values()].flatMap(({ group }) => group ?? []);
+  return {
+    logicalIds: new Set([...launches.keys()].filter((slot) => !slot.includes('/') && !declared.has(slot))),
+    groups: new Set(groups.filter((group) => !Object.hasOwn(after.groups, group))),
+    ingress: hadIngress && after.ingress === undefined,
+  };
 }
 
 export function nothingRemoved({ logicalIds, groups, ingress }: RemovedParts): boolean {

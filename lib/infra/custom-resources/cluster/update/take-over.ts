@@ -47,6 +47,12 @@ export async function takeOver(
   return { images: imagesOf(machines, declared) };
 }
 
+/** Only the images, for a cluster that still has its records. @throws ObservationError, AWS's errors */
+export async function runningImages(declared: Declared, { ec2, cluster }: DeploymentTools): Promise<TakenOver> {
+  const live = (await readInstances(ec2, cluster)).instances.filter(isLive);
+  return { images: imagesOf(await describe(ec2, live), declared) };
+}
+
 async function describe(ec2: EC2Client, live: readonly InstanceSeen[]): Promise<readonly Machine[]> {
   const described = new Map<string | undefined, Instance>();
   for (let from = 0; from < live.length; from += IDS_PER_CALL) {

@@ -26,13 +26,15 @@ import {
   fakeSsm,
 } from '../../../../support/fake-aws.ts';
 import { createMemoryStore } from '../../../../support/memory-store.ts';
+import { MemoryTable } from '../../../../support/memory-table/table.ts';
 import { ANSWERS, request, resource, STACK } from './requests.ts';
 
 export const ARM_PARAMETER = '/aws/service/ecs/optimized-ami/amazon-linux-2023/arm64/recommended/image_id';
 /** Fakes of AWS, a store and a clock for a deployment, and of CloudFormation, which sends the requests. */
 export function createWorld() {
   const clock = createVirtualClock(1_790_000_000_000);
-  const store: Store = createMemoryStore({ clock, cluster: 'demo' });
+  const table = new MemoryTable();
+  const store: Store = createMemoryStore({ clock, table, cluster: 'demo' });
   const calls: { command: string; input: object }[] = [];
   const answers: { url: string; body: Record<string, unknown> }[] = [];
   const instances = new Map<string, Instance>();
@@ -226,6 +228,7 @@ export function createWorld() {
   return {
     clock,
     store,
+    table,
     stack,
     tools,
     calls,

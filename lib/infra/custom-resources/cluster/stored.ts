@@ -1,0 +1,61 @@
+import { DeploymentError } from '../../../aws/deployment-error.ts';
+import { GarbledItemError } from '../../../aws/store/errors.ts';
+import type { Store, StoredState, UnreadableSpec } from '../../../aws/store/store.ts';
+import type { Records } from '../../../cluster/records.ts';
+import { unreadableOf } from '../../../cluster/unreadable.ts';
+import type { CommittedSpec } from '../../../spec/spec.ts';
+
+export interface Stored extends StoredState {
+  /** Set if the controller can't read its spec. `committed` is then the copy in the history, if that is readable. */
+  readonly unreadable: UnreadableSpec | undefined;
+}
+
+/** Reads the table for a deployment, which must also work when the controller doesn't. */
+export async function loadStored(store: Pick<Store, 'load' | 'version'>): Promise<Stored> {
+  const found: UnreadableSpec[] = [];
+  const { committed, records } = await store.load((spec) => found.push(spec));
+  const [unreadable] = found;
+  const copy = unreadable?.version === undefined ? undefined : await readableVersion(store, unreadable.version);
+  return { committed: committed ?? copy, records, unreadable };
+}
+
+/** The number of the newest spec; 0 if there is none. @throws DeploymentError */
+export function newestVersion({ committed, unreadable }: Stored): number {
+  if (unreadable === undefined) return committed?.version ?? 0;
+  if (unreadable.version !== undefined) return unreadable.version;
+  throw unreadableSpec(
+    unreadable,
+    'Set `version` of the item STATE#SPEC to that of the last item SPEC#, and try again',
+  );
+}
+
+/** `undefined` also if this version of Everswarm can't read it. */
+export async function readableVersion(
+  store: Pick<Store, 'version'>,
+  version: number,
+): Promise<CommittedSpec | undefined> {
+  try {
+    return await store.version(version);
+  } catch (error) {
+    if (error instanceof GarbledItemError) return undefined;
+    throw error;
+  }
+}
+
+export function unreadableSpec({ found }: UnreadableSpec, remedy: string): DeploymentError {
+  // The cause comes last, because CloudFormation cuts long reasons.
+  return new DeploymentError(
+    'UnreadableSpec',
+    `The stored spec is unreadable, so nothing was changed. ${remedy}. Cause: ${found}`,
+  );
+}
+
+/** The slots that had a launch, each with its group if that is known. */
+export type Launched = ReadonlyMap<string, { readonly group: string | undefined }>;
+
+/** A record proves a launch, even if it is unreadable. */
+export function launchedSlots(records: Records): Launched {
+  const slots = new Map<string, { readonly group: string | undefined }>(records.launches);
+  for (const { id = '' } of unreadableOf(records, 'launches')) slots.set(id, { group: /^(.+)\//.exec(id)?.[1] });
+  return slots;
+}

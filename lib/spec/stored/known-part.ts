@@ -1,0 +1,16 @@
+import { SPEC_FORMAT, shapeOf } from './formats.ts';
+
+/**
+ * The text of a later version's spec, without the fields that this version doesn't know. It shows which machines and
+ * resources exist. No controller may act on it.
+ * @throws SyntaxError
+ */
+export function knownPart(text: string): string {
+  const spec: unknown = JSON.parse(text);
+  for (const issue of shapeOf(SPEC_FORMAT).safeParse(spec).error?.issues ?? []) {
+    if (issue.code !== 'unrecognized_keys') continue;
+    const holder = issue.path.reduce((part: unknown, key) => Reflect.get(Object(part), key), spec);
+    for (const key of issue.keys) Reflect.deleteProperty(Object(holder), key);
+  }
+  return JSON.stringify(spec);
+}
