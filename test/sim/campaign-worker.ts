@@ -9,13 +9,13 @@ port.on('message', (batch: Batch) => {
   void run(batch).then((result) => port.postMessage(result));
 });
 
-async function run({ from, seeds, volumes, jobs, replicas, outages }: Batch): Promise<BatchResult> {
+async function run({ from, seeds, volumes, jobs, replicas, outages, side }: Batch): Promise<BatchResult> {
   const failures: Failure[] = [];
   const coverage = new Coverage();
   let [calls, virtualMilliseconds] = [0, 0];
   let longest = { seed: from, milliseconds: 0 };
   for (let seed = from; seed < from + seeds; seed += 1) {
-    const result = await simulate({ seed, volumes, jobs, replicas, outages });
+    const result = await simulate({ seed, volumes, jobs, replicas, outages, side });
     if (result.violations.length > 0) failures.push({ seed, violations: result.violations });
     coverage.add(result.coverage);
     calls += result.calls;

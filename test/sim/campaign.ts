@@ -12,6 +12,8 @@ export interface CampaignOptions {
   readonly replicas?: boolean | undefined;
   /** True: every seed has one manager. @default some have */
   readonly outages?: boolean | undefined;
+  /** True: every seed has side faults that never end. @default some have */
+  readonly side?: boolean | undefined;
   /** True: every seed has jobs on a schedule. @default some have */
   readonly jobs?: boolean | undefined;
   /** @default the number of processors */
@@ -39,7 +41,7 @@ export interface CampaignResult {
 }
 
 /** The seeds that a worker runs, and their results. */
-export type Batch = Pick<CampaignOptions, 'from' | 'seeds' | 'volumes' | 'jobs' | 'replicas' | 'outages'>;
+export type Batch = Pick<CampaignOptions, 'from' | 'seeds' | 'volumes' | 'jobs' | 'replicas' | 'outages' | 'side'>;
 export interface BatchResult {
   readonly seeds: number;
   readonly failures: readonly Failure[];
@@ -59,7 +61,7 @@ const WORKER_MEMORY = { maxYoungGenerationSizeMb: 192 };
  * Runs seeds on all processors. Results don't depend on which worker runs a seed, because each seed has its own world.
  */
 export async function runCampaign(options: CampaignOptions): Promise<CampaignResult> {
-  const { from, seeds, volumes, jobs, replicas, outages, mostFailures = 20, onProgress } = options;
+  const { from, seeds, volumes, jobs, replicas, outages, side, mostFailures = 20, onProgress } = options;
   const started = performance.now();
   const failures: Failure[] = [];
   const coverage = new Coverage();
@@ -69,7 +71,7 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
 
   const take = (): Batch | undefined => {
     if (next >= from + seeds || failures.length >= mostFailures) return undefined;
-    const batch = { from: next, seeds: Math.min(BATCH, from + seeds - next), volumes, jobs, replicas, outages };
+    const batch = { from: next, seeds: Math.min(BATCH, from + seeds - next), volumes, jobs, replicas, outages, side };
     next += batch.seeds;
     return batch;
   };

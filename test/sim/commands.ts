@@ -2,6 +2,7 @@ import type { Fleet } from '../../lab/machines/fleet.ts';
 import type { AgentResult, AgentTask, Host } from '../../lab/machines/host.ts';
 import type { VirtualClock } from '../../lab/sim/clock.ts';
 import type { Dice } from './dice.ts';
+import type { SideTroubles } from './side/troubles.ts';
 import type { Timeline } from './timeline.ts';
 import type { Weather } from './weather.ts';
 
@@ -9,6 +10,7 @@ interface CommandParts {
   readonly clock: VirtualClock;
   readonly dice: Dice;
   readonly weather: Weather;
+  readonly troubles: SideTroubles;
   readonly timeline: Timeline;
   /** Runs when a machine starts a task. */
   began(instanceId: string, task: AgentTask): void;
@@ -26,7 +28,7 @@ export function withFaultyCommands(fleet: Fleet, parts: CommandParts): Fleet {
  */
 const LONGEST_ECHO = 180_000;
 
-function faultyHost(host: Host, { clock, dice, weather, timeline, began, ended }: CommandParts): Host {
+function faultyHost(host: Host, { clock, dice, weather, troubles, timeline, began, ended }: CommandParts): Host {
   const later = (milliseconds: number, run: () => void) => {
     void clock.sleep(milliseconds).then(run);
   };
@@ -47,10 +49,12 @@ function faultyHost(host: Host, { clock, dice, weather, timeline, began, ended }
             return;
           }
           const late = dice.chance(weather.commandLate) ? dice.within([2_000, 40_000]) : 0;
+          const slower = troubles.delayOf(task.documentName);
           if (late > 0) {
             timeline.add('fault', `${task.documentName} reaches ${instanceId} ${late} ms late`);
-            later(late, () => begin(task));
-          } else begin(task);
+            later(late + slower, () => begin(task));
+          } else if (slower > 0) later(slower, () => begin(task));
+          else begin(task);
           if (dice.chance(weather.commandDoubled)) {
             timeline.add('fault', `${task.documentName} reaches ${instanceId} twice`);
             later(dice.within([100, LONGEST_ECHO]), () => begin(task));

@@ -5,7 +5,9 @@ import type { World } from './world.ts';
 
 const MINUTE = 60_000;
 
-/** The other seeds run without the check of the services, which makes them faster. */
+/** The name of a service that nobody repairs. */
+export const NEVER_FIXED = 'forgotten';
+
 export function hasCrashes(seed: number): boolean {
   return seed % 11 === 0;
 }
@@ -56,7 +58,9 @@ export async function crashServices(world: World, until: AbortSignal): Promise<v
   void crashes();
   while (!until.aborted) {
     const broken =
-      world.calmSince === undefined ? [] : fleet.swarm.services().filter((one) => one.crashesAfter !== undefined);
+      world.calmSince === undefined
+        ? []
+        : fleet.swarm.services().filter((one) => one.crashesAfter !== undefined && one.name !== NEVER_FIXED);
     for (const { name } of broken) await viaLeader(world, (via) => fleet.swarm.crashService(via, name, undefined));
     await clock.sleep(15_000);
   }

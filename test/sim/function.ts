@@ -23,6 +23,8 @@ import type { CallWatch, Invocation } from './invocation.ts';
 import type { LoopRules } from './loop-rules.ts';
 import type { Outlets } from './outlets.ts';
 import type { Overrides } from './overrides.ts';
+import type { SideRules } from './side/rules.ts';
+import type { SideTroubles } from './side/troubles.ts';
 import { storeFor } from './store-layer.ts';
 import type { Table } from './table.ts';
 import type { Timeline } from './timeline.ts';
@@ -33,6 +35,8 @@ interface FunctionParts {
   readonly cluster: string;
   readonly dice: Dice;
   readonly weather: Weather;
+  readonly troubles: SideTroubles;
+  readonly sideRules: SideRules;
   readonly timeline: Timeline;
   readonly coverage: Coverage;
   readonly overrides: Overrides;
@@ -74,8 +78,8 @@ export class ReconcileFunction {
   }
 
   async run(invocation: Invocation): Promise<Convergence> {
-    const { overrides, aws } = this.#parts;
-    const carry = aws.carrierFor(invocation);
+    const { overrides, aws, troubles } = this.#parts;
+    const carry = troubles.carry(invocation.clock, aws.carrierFor(invocation));
     const tenant = { invocation, carry: overrides.carry?.(carry) ?? carry, store: this.#store(invocation) };
     const process = this.#warm.pop() ?? this.#start(tenant);
     const deps = this.#watched(invocation, process(tenant));
@@ -138,6 +142,10 @@ export class ReconcileFunction {
       observe: overrides.observe?.(observe) ?? observe,
       probe: overrides.probe?.(probe) ?? probe,
       perform: overrides.perform?.(act) ?? act,
+      onFailedPass: (failed) => {
+        this.#parts.sideRules.failed('a pass', String(failed.error));
+        real.onFailedPass?.(failed);
+      },
       onPass: (pass) => {
         this.#passed(invocation, pass);
         real.onPass?.(pass);
@@ -157,12 +165,16 @@ export class ReconcileFunction {
       watch: UNWATCHED,
       as,
     });
-    const whole = { ...layered, unsent, removeUnsent };
+    const { sideRules, troubles } = this.#parts;
+    const whole = sideRules.watch(troubles.store(invocation.clock, { ...layered, unsent, removeUnsent }));
     return overrides.store?.(whole) ?? whole;
   }
 
-  #passed(invocation: Invocation, { fence, pass, performed, status }: PassReport): void {
-    const { coverage, timeline } = this.#parts;
+  #passed(invocation: Invocation, { fence, pass, performed, status, cluster }: PassReport): void {
+    const { coverage, timeline, sideRules } = this.#parts;
+    sideRules.passed(status.held);
+    for (const [id, probe] of cluster.observation.probes ?? [])
+      if (probe.kind === 'silent') sideRules.failed(id, probe.reason);
     const holds = status.held.map(({ rule, subject }) => `${rule}: ${subject}`);
     const waits = status.waiting.map(({ what, subject }) => `${subject}: ${what}`);
     for (const hold of holds) coverage.held(hold);

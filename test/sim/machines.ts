@@ -9,6 +9,7 @@ import type { Dice } from './dice.ts';
 import { withFailingBoots } from './failing-boots.ts';
 import type { Overrides } from './overrides.ts';
 import { ScriptRules } from './script-rules.ts';
+import type { SideTroubles } from './side/troubles.ts';
 import type { Timeline } from './timeline.ts';
 import type { Weather } from './weather.ts';
 
@@ -17,6 +18,7 @@ const ZONES = ['us-east-1a', 'us-east-1b', 'us-east-1c'];
 interface MachineParts {
   readonly clock: VirtualClock;
   readonly weather: Weather;
+  readonly troubles: SideTroubles;
   readonly timeline: Timeline;
   readonly overrides: Overrides;
   dice(stream: number): Dice;
@@ -36,10 +38,11 @@ export function createMachines(parts: MachineParts): {
   overrides.machines?.(fleet);
   const scriptRules = new ScriptRules(report);
   const lifeOf = (instanceId: string) => `${instanceId} in life ${fleet.machines.get(instanceId)?.life ?? 0}`;
-  const adversary = new Adversary({ fleet, clock, dice: dice(12), timeline });
+  const adversary = new Adversary({ fleet, clock, dice: dice(12), fancy: dice(91), timeline });
   const faulty = withFaultyCommands(adversary.corrupt(withFailingBoots(fleet, dice(7), weather)), {
     clock,
     dice: dice(2),
+    troubles: parts.troubles,
     weather,
     timeline,
     began: (instanceId, task) => {

@@ -15,6 +15,7 @@ npm run sim -- --volumes …                                             give ev
 npm run sim -- --replicas …                                            give every seed replicas that follow CPU
 npm run sim -- --jobs …                                                give every seed jobs on a schedule
 npm run sim -- --outages …                                             give every seed one manager
+npm run sim -- --side …                                                give every seed side faults that never end
 npm run sim -- --planted [name] [--seeds 1000]                         check that it finds the planted bugs, or one
 npm run sim -- --deploys [--seeds 1000 | --seed 17 | --planted]        attack \`deploy\` instead of the controller`;
 
@@ -30,14 +31,15 @@ const { values, positionals } = parseArgs({
     volumes: { type: 'boolean' },
     replicas: { type: 'boolean' },
     outages: { type: 'boolean' },
+    side: { type: 'boolean' },
     jobs: { type: 'boolean' },
     deploys: { type: 'boolean', default: false },
     planted: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 });
-const { volumes, jobs, replicas, outages } = values;
-const flag = Object.entries({ volumes, jobs, replicas, outages })
+const { volumes, jobs, replicas, outages, side } = values;
+const flag = Object.entries({ volumes, jobs, replicas, outages, side })
   .map(([name, isSet]) => (isSet ? ` --${name}` : ''))
   .join('');
 const without = values.without === '' ? [] : values.without.split(',');
@@ -57,6 +59,7 @@ else if (values.seed !== undefined) {
     jobs,
     replicas,
     outages,
+    side,
     ...workers,
   };
   const result = await runCampaign({
@@ -79,7 +82,7 @@ function print(text: string): Promise<void> {
 }
 
 async function replay(seed: number): Promise<number> {
-  const result = await simulate({ seed, without, volumes, jobs, replicas, outages, keepTimeline: true });
+  const result = await simulate({ seed, without, volumes, jobs, replicas, outages, side, keepTimeline: true });
   await print(result.timeline.join('\n'));
   const wholeAfter =
     result.wholeAfter === undefined ? '' : `, whole ${(result.wholeAfter / 1000).toFixed(0)} s after calm`;
@@ -89,7 +92,7 @@ async function replay(seed: number): Promise<number> {
 
 async function shrinkSeed(seed: number): Promise<number> {
   const shrunk = await shrink((dropped) =>
-    simulate({ seed, volumes, jobs, replicas, outages, without: [...without, ...dropped] }),
+    simulate({ seed, volumes, jobs, replicas, outages, side, without: [...without, ...dropped] }),
   );
   if (shrunk === undefined) {
     await print(`seed ${seed} breaks no rule`);

@@ -4,12 +4,14 @@ import type { Measurement } from '../../lib/base/metrics.ts';
 import { awsError } from './aws-error.ts';
 import type { Dice } from './dice.ts';
 import type { Invocation } from './invocation.ts';
+import type { SideTroubles } from './side/troubles.ts';
 import type { Timeline } from './timeline.ts';
 import type { Weather } from './weather.ts';
 
 interface OutletParts {
   readonly dice: Dice;
   readonly weather: Weather;
+  readonly troubles: SideTroubles;
   readonly timeline: Timeline;
   report(rule: string, what: string): void;
 }
@@ -30,11 +32,14 @@ export class Outlets {
 
   /** @param current the invocation that a process runs */
   of(current: () => Invocation): Pick<Surroundings, 'eventBridge' | 'logger' | 'measure' | 'throttles'> {
-    const { timeline, report } = this.#parts;
+    const { timeline, troubles, report } = this.#parts;
     const note = (message: string, fields: object) =>
       timeline.add('pass', `${current().name} logs: ${message} ${JSON.stringify(fields)}`);
     return {
-      eventBridge: Object({ send: (command: PutEventsCommand) => this.#put(current(), command) }),
+      eventBridge: Object({
+        send: (command: PutEventsCommand) =>
+          troubles.call('event-bus', current().clock, () => this.#put(current(), command)),
+      }),
       logger: { info: () => {}, warn: note, error: note },
       throttles: { take: () => 0 },
       measure: (measurements) => {

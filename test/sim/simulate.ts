@@ -15,6 +15,7 @@ import { answerHolds, changeOnlyManager } from './outages/people.ts';
 import { resumeHaltedRollouts, unlockLockedEngines } from './person.ts';
 import { drawFollowingWorkers, hasReplicas, LONGER_FAULTS, ShopKeeper } from './replicas/people.ts';
 import { restoreSometimes } from './restore.ts';
+import { beginSideFaults, drawSidePlan, expectRepairs, hasSideFaults } from './side/ordeal.ts';
 import { specOf, withEnsemble } from './spec.ts';
 import { watchTakenTokens } from './token-rules.ts';
 import { use } from './users.ts';
@@ -34,6 +35,13 @@ export type SimulateOptions = Pick<WorldOptions, 'seed' | 'overrides' | 'carrier
   readonly replicas?: boolean | undefined;
   /** True: the cluster has one manager. @default in some seeds */
   readonly outages?: boolean | undefined;
+  /** True: some faults of side work never end. @default in some seeds */
+  readonly side?: boolean | undefined;
+  /**
+   * For planted bugs, which are faults that no rule knows. True: no side faults, no invented answers, and the services
+   * are checked only where the seed needs it. @default false
+   */
+  readonly isPlain?: boolean;
 };
 
 export interface SimulationResult {
@@ -79,18 +87,24 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   const spec = replicas && !volumes ? drawFollowingWorkers(drawn, seed) : drawn;
   const { jobs = options.faults === undefined && hasJobs(seed) } = options;
   const crashes = options.overrides?.checksServices ?? (options.faults === undefined && hasCrashes(seed));
-  const overrides = { ...options.overrides, checksServices: crashes || jobs || replicas };
+  const { isPlain = false, side = !isPlain && hasSideFaults(seed) } = options;
+  const overrides = { ...options.overrides, checksServices: !isPlain || crashes || jobs || replicas };
   const world = await createWorld({ ...options, overrides, spec: volumes ? drawHomes(spec, seed) : spec });
   const faults = withoutKinds(options.faults ?? drawFaultPlan(dice), without);
   const plan = replicas ? { ...faults, duration: faults.duration + LONGER_FAULTS } : faults;
   const owner = jobs ? new JobOwner(world) : undefined;
   const shop = replicas ? new ShopKeeper(world) : undefined;
-  const deeds: string[] = [];
+  const lasting = side ? drawSidePlan(world, without) : undefined;
+  const deeds: string[] = [...(lasting?.kinds ?? [])];
+  world.sideRules.knowsAllFaults = !isPlain;
+  if (!isPlain) world.adversary.invention = world.dice(95).pick([0, 0.2, 1]) ?? 0;
   const atRest = new AbortController();
   const wholeAfter = await live(world, plan, {
     // A task that reserves nothing keeps its machine, so the machines could not follow the replicas.
     reserved: replicas ? { memoryMiB: 8 } : {},
+    hasLastingFaults: lasting?.isEarly === true,
     begins() {
+      if (lasting?.isEarly) beginSideFaults(world, lasting.kinds);
       if (volumes) deeds.push(...useVolumes(world, plan.duration, without));
       if (owner !== undefined) deeds.push(...owner.begin(plan.duration, without));
       if (world.truth.managerIds().length === 1) {
@@ -108,6 +122,10 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   });
   atRest.abort();
   if (crashes && wholeAfter !== undefined && !world.removal.begun) await hearOfCrashes(world);
+  if (lasting?.isEarly === false && world.violations.length === 0 && !world.removal.begun) {
+    beginSideFaults(world, lasting.kinds);
+    await expectRepairs(world);
+  }
   return {
     seed: options.seed,
     violations: world.violations,
@@ -130,13 +148,16 @@ function drawSpec(dice: Dice, hasOneManager = false) {
 interface Course {
   /** What the tasks of the usual services reserve. */
   readonly reserved: Pick<ServiceOptions, 'memoryMiB'>;
+  /** True: some faults never end. So the machines must work again, but the cluster may never be whole. */
+  readonly hasLastingFaults: boolean;
   /** The faults begin. */
   begins(): void;
   /** The cluster is whole again, and has yet to come to rest. */
   isWhole(): Promise<void>;
 }
 
-async function live(world: World, plan: FaultPlan, { begins, isWhole, reserved }: Course): Promise<number | undefined> {
+async function live(world: World, plan: FaultPlan, course: Course): Promise<number | undefined> {
+  const { begins, isWhole, reserved } = course;
   const { clock, violations } = world;
   const broken = () => violations.length > 0;
   const isElastic = hasRange(world.truth);
@@ -163,6 +184,10 @@ async function live(world: World, plan: FaultPlan, { begins, isWhole, reserved }
   const calmAt = world.now();
   if (world.removal.begun) return await becomesRemoved(world);
   if (isElastic) await declareRangeAgain(world);
+  if (course.hasLastingFaults) {
+    if (!(await isParked(world))) await expectRepairs(world);
+    return undefined;
+  }
   const limit = (await isParked(world)) ? RECOVERY_AFTER_PARKING : RECOVERY;
   const wholeAt = await becomesWhole(world, limit, 'whole-again', calmAt + LATE_EFFECTS);
   if (wholeAt === undefined) return undefined;

@@ -32,6 +32,8 @@ import { Removal } from './removal.ts';
 import { ReplicaRules } from './replicas/rules.ts';
 import { Restores } from './restore.ts';
 import { ServiceRules } from './service-rules.ts';
+import { SideRules } from './side/rules.ts';
+import { SideTroubles } from './side/troubles.ts';
 import { groupsInWords } from './spec.ts';
 import { addStranger } from './stranger.ts';
 import { createTable } from './table.ts';
@@ -69,6 +71,8 @@ export interface World {
   readonly lambda: LambdaModel;
   readonly outlets: Outlets;
   readonly weather: Weather;
+  readonly troubles: SideTroubles;
+  readonly sideRules: SideRules;
   readonly truth: Truth;
   readonly timeline: Timeline;
   readonly invariants: Invariants;
@@ -120,15 +124,17 @@ export async function createWorld(options: WorldOptions): Promise<World> {
   const timeline = new Timeline(now, options.keepTimeline ?? false);
   const weather = calmWeather();
   const dice = (stream: number) => createDice(seed, stream);
+  const troubles = new SideTroubles(dice(92));
   const violations: Violation[] = [];
   const coverage = new Coverage();
   const report = (rule: string, what: string) => {
-    if (restores.excuses(rule)) return;
+    if (restores.excuses(rule) || sideRules.excuses(rule)) return;
     violations.push({ at: now(), rule, what });
     timeline.add('violation', `${rule}: ${what}`);
   };
 
   const { fleet, region, adversary } = createMachines({
+    troubles,
     clock,
     weather,
     timeline,
@@ -147,6 +153,7 @@ export async function createWorld(options: WorldOptions): Promise<World> {
 
   const truth = new Truth({ inside: region.internals, fleet, declared: table.declared, liars: adversary.machines });
   const restores: Restores = new Restores({ region, fleet, truth, report });
+  const sideRules: SideRules = new SideRules({ truth, weather, timeline, report });
   const health = createHealthBook({ truth, now });
   const isSurplus: Invariants['isSurplus'] = (instance) => invariants.isSurplus(instance);
   const endingRules = new EndingRules({ truth, now: () => clock.now(), report, isSurplus });
@@ -210,7 +217,7 @@ export async function createWorld(options: WorldOptions): Promise<World> {
     report,
     store: (invocation) => intentRules.watch(loopRules.watch(invocation, table.store)),
   });
-  const outlets = new Outlets({ dice: dice(90), weather, timeline, report });
+  const outlets = new Outlets({ dice: dice(90), weather, troubles, timeline, report });
   const code = new ReconcileFunction({
     clock,
     cluster: options.spec.cluster,
@@ -227,6 +234,8 @@ export async function createWorld(options: WorldOptions): Promise<World> {
     intentRules,
     loopRules,
     contact: messageRules.contact,
+    troubles,
+    sideRules,
     outlets,
   });
   const lambda: LambdaModel = new LambdaModel({
@@ -279,6 +288,8 @@ export async function createWorld(options: WorldOptions): Promise<World> {
     store: table.store,
     table: table.items,
     lambda,
+    troubles,
+    sideRules,
     outlets,
     weather,
     truth,

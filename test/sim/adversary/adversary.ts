@@ -8,11 +8,14 @@ import type { Dice } from '../dice.ts';
 import { CPU_LIES, type CpuLie, forgedUsage } from '../replicas/lies.ts';
 import type { Timeline } from '../timeline.ts';
 import { FORGERIES, type Forgery } from './forgeries.ts';
+import { invented } from './inventions.ts';
 
 interface Parts {
   readonly fleet: SimulatedFleet;
   readonly clock: VirtualClock;
   readonly dice: Dice;
+  /** For invented answers. */
+  readonly fancy: Dice;
   readonly timeline: Timeline;
 }
 
@@ -30,6 +33,8 @@ export class Adversary {
   readonly #parts: Parts;
   /** All machines that have ever lied. */
   readonly machines = new Set<string>();
+  /** The share of the liar's answers, true or forged, that get random changes. */
+  invention = 0;
   #liar: { readonly id: string; story: Forgery; cpuLie?: CpuLie; claimsVolumes?: true } | undefined;
   readonly #lastAnswers = new Map<string, string>();
 
@@ -76,7 +81,14 @@ export class Adversary {
     return this.#parts.fleet.machines.get(id)?.power === 'on';
   }
 
-  #interceptingHost(host: Host): Host {
+  #interceptingHost(real: Host): Host {
+    const { fancy } = this.#parts;
+    const report: Host['agent']['report'] = (id, result) => {
+      if (id !== this.liar || !fancy.chance(this.invention)) return real.agent.report(id, result);
+      const [stdout, stderr] = [invented(result.stdout, fancy), invented(result.stderr, fancy)];
+      return real.agent.report(id, { ...result, stdout, stderr });
+    };
+    const host = { ...real, agent: { ...real.agent, report } };
     const connect: Host['agent']['connect'] = (id, deliver) =>
       host.agent.connect(id, (task) => {
         if (id !== this.liar || !this.#forgesAnswer(host, id, task)) deliver(task);
@@ -87,6 +99,7 @@ export class Adversary {
   /** Answers a command in the machine's place. @returns false if the machine must answer itself */
   #forgesAnswer(host: Host, id: string, { commandId, documentName, parameters }: AgentTask): boolean {
     const { clock, dice } = this.#parts;
+    if (this.#parts.fancy.chance(this.invention / 2)) return false;
     const isRead = /-(probe|node-list|usage)\b/.test(documentName);
     const claims = /-disks\b/.test(documentName) ? localClaims(parameters) : '';
     if (this.#liar?.claimsVolumes ? claims === '' : !isRead && dice.chance(0.5)) return false;

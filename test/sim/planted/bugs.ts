@@ -1,6 +1,7 @@
 import { jobBugs } from '../jobs/planted.ts';
 import { outageBugs } from '../outages/planted.ts';
 import { replicaBugs } from '../replicas/planted.ts';
+import { sideBugs } from '../side/planted.ts';
 import { addressBugs } from './addresses.ts';
 import { endingBugs } from './ending.ts';
 import { ensembleBugs } from './ensemble.ts';
@@ -50,4 +51,5 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...replicaBugs,
   ...jobBugs,
   ...outageBugs,
+  ...sideBugs,
 ];

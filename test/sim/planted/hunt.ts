@@ -44,5 +44,5 @@ async function run(
   faults: FaultPlan | undefined,
 ): Promise<readonly Violation[]> {
   if (scenario !== undefined) return await scenario(seed, overrides);
-  return (await simulate({ seed, overrides, ...(faults !== undefined && { faults }) })).violations;
+  return (await simulate({ seed, overrides, isPlain: true, ...(faults !== undefined && { faults }) })).violations;
 }
