@@ -120,9 +120,11 @@ async function perform(world: World, host: Host, machine: Machine, task: AgentTa
   return READS.has(name.key) ? SCRIPTS[name.key](script) : guarded(script);
 }
 
+const NAMES = DOCUMENTS.map((key) => ({ key, pattern: new RegExp(`^everswarm-(.+)-${key}-[0-9a-f]{12}$`) }));
+
 function readName(documentName: string): { cluster: string; key: DocumentKey } | undefined {
-  for (const key of DOCUMENTS) {
-    const cluster = new RegExp(`^everswarm-(.+)-${key}-[0-9a-f]{12}$`).exec(documentName)?.[1];
+  for (const { key, pattern } of NAMES) {
+    const cluster = pattern.exec(documentName)?.[1];
     if (cluster !== undefined) return { cluster, key };
   }
   return undefined;

@@ -43,8 +43,13 @@ export function checkHash(version: DocumentVersion, expected: string | undefined
   throw new ServiceError('InvalidDocument', `document hash ${expected} does not match Sha256.`);
 }
 
-function hashOf({ text }: DocumentVersion): string {
-  return createHash('sha256').update(text).digest('hex');
+/** Each command asks for one, and a simulation sends millions. */
+const hashes = new WeakMap<DocumentVersion, string>();
+
+function hashOf(version: DocumentVersion): string {
+  const hash = hashes.get(version) ?? createHash('sha256').update(version.text).digest('hex');
+  hashes.set(version, hash);
+  return hash;
 }
 
 const Name = z.string().regex(/^[a-zA-Z0-9_\-.:/]{3,512}$/);
