@@ -5,7 +5,7 @@ import type { World } from './world.ts';
 
 const MINUTE = 60_000;
 
-/** The name of a service that nobody repairs. */
+/** The name of a service that stays broken after the faults. */
 export const NEVER_FIXED = 'forgotten';
 
 export function hasCrashes(seed: number): boolean {

@@ -13,8 +13,13 @@ interface Parts {
 }
 
 /** Errors of our own code. Neither a broken machine nor a failed call explains them. */
-const OWN_ERROR =
-  /\b(Type|Range|Reference|Syntax)Error|^Error:|(Unwritable|Garbled)Item|ValidationException|Cannot read|is not (a function|iterable)|call stack|reading the report failed/;
+const OWN_ERRORS = [
+  /\b(Type|Range|Reference|Syntax)Error|^Error:|Cannot read|is not (a function|iterable)|call stack/,
+  /(Unwritable|Garbled)Item|ValidationException|reading the report failed/,
+];
+const isOwnError = (reason: string) => OWN_ERRORS.some((error) => error.test(reason));
+/** The errors of `../store-layer.ts`. An old spec also counts as unreadable while DynamoDB doesn't return it. */
+const FAILED_READ = /unreadable \((simulated|DynamoDB refused) /;
 /** For how many milliseconds a fault, or a machine that comes or goes, explains a missing answer. */
 const AFTERMATH = 4 * 60_000;
 
@@ -35,23 +40,25 @@ export class SideRules {
     return this.faults.some(({ excuses }) => excuses?.includes(rule));
   }
 
-  /** Only the log tells of a record that the controller has discarded. */
+  /** Only the log reports a record that the controller has discarded. */
   watch(store: Store): Store {
     return {
       ...store,
       log: (events) => {
-        for (const event of events) if (event.name === 'unreadable-record') this.#judge(event, false);
+        for (const event of events)
+          if (event.name === 'unreadable-record') this.#judge(event, FAILED_READ.test(event.reason));
         return store.log(events);
       },
     };
   }
 
   passed(held: readonly HeldNoted[]): void {
+    if (!this.knowsAllFaults) return;
     for (const hold of held) {
       const { rule, subject, reason } = hold;
-      if (rule === 'unreadable-record') this.#judge(hold, false);
+      if (rule === 'unreadable-record') this.#judge(hold, FAILED_READ.test(reason));
       if (rule !== 'side-work' || this.#judged.has(subject + reason)) continue;
-      this.#judge(hold, !OWN_ERROR.test(reason) && !subject.startsWith('planning') && this.#isDisturbed());
+      this.#judge(hold, !isOwnError(reason) && !subject.startsWith('planning') && this.#isDisturbed());
     }
     // The status keeps a failure for some time after its cause.
     this.#judged.clear();
@@ -60,7 +67,7 @@ export class SideRules {
 
   /** A whole pass has failed, or the controller has given up an answer. */
   failed(subject: string, reason: string): void {
-    this.#judge({ subject, reason }, !OWN_ERROR.test(reason));
+    this.#judge({ subject, reason }, !isOwnError(reason));
   }
 
   #judge({ subject, reason }: Pick<HeldNoted, 'subject' | 'reason'>, isExplained: boolean): void {
