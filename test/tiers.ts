@@ -4,7 +4,7 @@ import { matchesGlob } from 'node:path';
 /** Each tier also runs the tiers before it: `npm test`, `.ci/run`, `npm run test:all`. */
 export type Tier = 'quick' | 'ci' | 'all';
 
-/** What `.ci/run` adds to `npm test`. Name each long file, so that no new one gets here by a pattern. */
+/** What `.ci/run` adds to `npm test`. A pattern means only short files, so no long one gets here unnoticed. */
 export const CI: readonly string[] = [
   // Repairs, and a disk through a kill.
   'test/e2e/heal.long.test.ts',
@@ -13,19 +13,24 @@ export const CI: readonly string[] = [
   // Releases, rollbacks, and the guards of data.
   'test/e2e/keep-data.long.test.ts',
   'test/e2e/order.long.test.ts',
-  'test/e2e/store.long.test.ts',
+  'test/e2e/rollback.long.test.ts',
 
   // The package.
   'test/package/getting-started.long.test.ts',
   'test/package/install.long.test.ts',
 
-  // The simulations.
+  // The simulation.
   'test/sim/campaign.long.test.ts',
-  'test/sim/deploys/deploys.long.test.ts',
   'test/sim/spending.long.test.ts',
 
   // The runner, which must notice a failure.
   'test/runner/runner.long.test.ts',
+
+  // Short files that cost too much for `npm test`: the lab and the tools, and what starts many programs or syntheses.
+  'test/{bin,examples,judges,lab,scripts}/**',
+  'test/templates/documents/**',
+  'test/lib/aws/{boot,ssm/documents}/**',
+  'test/sim/{adversary,jobs,outages,planted,replicas,stories}/**',
 ];
 
 export const isLong = (file: string): boolean => file.endsWith('.long.test.ts');

@@ -4,6 +4,7 @@ import { after, before, describe, it } from 'node:test';
 import { canRunRealMachines } from '../../lab/state.ts';
 import { sharedCluster } from './deployed-cluster.ts';
 import { ServiceFolder } from './service-folder.ts';
+import { IDLE, stackCommands } from './stack-commands.ts';
 
 const OTHER_PROCESSOR = process.arch === 'arm64' ? 'amd64' : 'arm64';
 const HOST = '127.0.0.1:5047';
@@ -33,8 +34,6 @@ class Registry(http.server.BaseHTTPRequestHandler):
 http.server.ThreadingHTTPServer(("127.0.0.1", 5047), Registry).serve_forever()
 `;
 
-const IDLE = 'image: busybox, init: true, command: sleep 9999';
-
 const REFUSED = `
 services:
   good: { ${IDLE} }
@@ -63,16 +62,6 @@ services:
       deploy: { update_config: { order: start-first } } }
 `;
 
-const shopWith = (name: string) => `
-services:
-  web: { ${IDLE}, environment: [RELEASE], secrets: [key], configs: [motd] }
-  ${name}: { ${IDLE} }
-  migrate: { image: busybox, command: "echo \${RELEASE}", deploy: { restart_policy: { condition: on-failure } } }
-  check: { image: busybox, init: true, command: "sh -c 'test \${RELEASE} != bad && sleep 9999'" }
-secrets: { key: { environment: RELEASE } }
-configs: { motd: { environment: RELEASE } }
-`;
-
 describe('bad deployments on real engines', {
   skip: !canRunRealMachines() && 'simulated machines have no Docker',
 }, () => {
@@ -81,27 +70,9 @@ describe('bad deployments on real engines', {
   let managers: readonly string[] = [];
   const on = (id: string, script: string, ...words: string[]) =>
     get().stage.engines.run(id, ['bash', '-c', script, 'bash', ...words]);
-  const docker = async (...words: string[]) => (await get().stage.engines.onAnyManager(['docker', ...words])).trim();
   const plainDeploy = (stack: string, compose: string, { id = managers[0] ?? '', release = '1' } = {}) =>
     on(id, 'RELEASE=$3 docker stack deploy --detach --compose-file - "$1" <<< "$2"', stack, compose, release);
-  const list = (kind: string, stack: string) =>
-    docker(kind, 'ls', '--format', '{{.Name}}', '--filter', `label=com.docker.stack.namespace=${stack}`);
-  const tasksOf = (service: string) => docker('service', 'ps', '--format', '{{.ID}} {{.CurrentState}}', service);
-  const untilRuns = (service: string) =>
-    get().progress.until(`${service} runs`, 120, async () => /^(\S+) Running/m.exec(await tasksOf(service))?.[1]);
-
-  const untilUpdate = (service: string, state: string) =>
-    get().progress.until(`the update of ${service} is in the state ${state}`, 120, async () => {
-      const status = await docker('service', 'inspect', '--format', '{{json .UpdateStatus}}', service);
-      return status.includes(`"State":"${state}`) || undefined;
-    });
-
-  /** Runs a command, checks its exit code, and returns all that it printed. */
-  async function ends(code: number, line: string, release = '1'): Promise<string> {
-    const ended = await folder.everswarm(line.split(' '), { env: { RELEASE: release } });
-    assert.equal(ended.code, code, `${line}\n${ended.stdout}${ended.stderr}`);
-    return ended.stdout + ended.stderr;
-  }
+  const { list, tasksOf, untilRuns, untilUpdate, ends } = stackCommands(get, () => folder);
 
   before(async () => {
     folder = await ServiceFolder.create(get().stage);
@@ -178,41 +149,6 @@ describe('bad deployments on real engines', {
       assert.match(await ends(1, 'deploy checked -f checked.yaml --yes', 'bad'), /tasks start again/);
       assert.equal(await untilRuns('checked_web'), old);
       await ends(0, 'rollback checked --yes');
-    });
-
-    it('are undone by one command, which needs no files and runs no migration', async () => {
-      await folder.write('back.yaml', shopWith('pruned'));
-      await ends(0, 'deploy back -f back.yaml --yes', 'one');
-      await folder.write('back.yaml', shopWith('added'));
-      await ends(1, 'deploy back -f back.yaml --yes --prune', 'bad');
-      // Swarm itself remembers only one former spec of a service.
-      await folder.write('back.yaml', shopWith('added').replace('[RELEASE]', '[RELEASE, MORE=1]'));
-      await ends(0, 'deploy back -f back.yaml --yes --no-wait', 'bad');
-      await untilUpdate('back_check', 'rollback');
-      await folder.write('back.yaml', '');
-      const migrations = (await tasksOf('back_migrate')).split('\n').length;
-
-      await ends(0, 'rollback back --yes');
-      assert.deepEqual((await list('service', 'back')).split('\n'), [
-        'back_check',
-        'back_migrate',
-        'back_pruned',
-        'back_web',
-      ]);
-      for (const file of ['/run/secrets/key', '/motd']) {
-        assert.deepEqual(await folder.readInContainers('back_web', file), ['one']);
-      }
-      const variables = await docker(
-        'service',
-        'inspect',
-        '--format',
-        '{{.Spec.TaskTemplate.ContainerSpec.Env}}',
-        'back_web',
-      );
-      assert.equal(variables, '[RELEASE=one]');
-      assert.equal((await tasksOf('back_migrate')).split('\n').length, migrations);
-      await ends(0, 'remove back --yes');
-      assert.equal(await list('config', 'back'), '');
     });
   });
 
