@@ -89,7 +89,7 @@ describe('the folders of the product', () => {
   const PLANNERS = ['lib/controller/plan', 'lib/controller/jobs/plan', 'lib/controller/replicas/plan'];
   const LIBRARIES = ['yaml', 'zod', '@balena/dockerignore', 'node:path', 'node:crypto', 'node:util', 'node:zlib'];
   for (const [folder, ...others] of [
-    ['lib/cluster'],
+    ['lib/cluster', 'zod'],
     ...PLANNERS.map((planner) => [planner, ...PLANNERS, 'lib/cluster']),
     ['lib/operate/preview', ...PLANNERS, 'lib/cluster'],
     ['lib/services/docker', ...LIBRARIES],

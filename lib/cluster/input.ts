@@ -1,6 +1,8 @@
+import * as z from 'zod';
 import type { CommittedSpec, GroupSpec, PinnedImage } from '../spec/spec.ts';
 import type { Records } from './records.ts';
 import type { Observation } from './seen/observation.ts';
+import { count, type Stored, time } from './stored.ts';
 
 /** Everything that the planner knows. It has no clock, no SDK and no randomness. */
 export interface PlanInput {
@@ -28,25 +30,27 @@ export interface Wait {
   readonly since: number;
 }
 
-/** The load of groups whose size the controller chooses. */
-export interface LoadsNoted {
-  /** Tasks that Swarm can't place. */
-  readonly unplaced: readonly Unplaced[];
-  /** Since when at least one machine of the group is not needed, at least two, and so on. Other groups are missing. */
-  readonly spare: readonly { readonly group: string; readonly since: readonly number[] }[];
-  /** Services that reserve nothing, so that their needs are unknown. */
-  readonly unreserved: readonly string[];
-  /** Groups that would shrink if their machines had no local data. A reason includes its remedy. @default none */
-  readonly kept?: readonly { readonly group: string; readonly reason: string }[] | undefined;
-}
-
-export interface Unplaced {
-  readonly service: string;
-  readonly count: number;
-  readonly why: string;
+export type Unplaced = Stored<typeof UNPLACED>;
+const UNPLACED = z.object({
+  service: z.string(),
+  count,
+  why: z.string(),
   /** True if no number of machines can help. */
-  readonly isHopeless: boolean;
-}
+  isHopeless: z.boolean(),
+});
+
+/** The load of groups whose size the controller chooses. */
+export type LoadsNoted = Stored<typeof LOADS_NOTED>;
+export const LOADS_NOTED = z.object({
+  /** Tasks that Swarm can't place. */
+  unplaced: z.array(UNPLACED),
+  /** Since when at least one machine of the group is not needed, at least two, and so on. Other groups are missing. */
+  spare: z.array(z.object({ group: z.string(), since: z.array(time) })),
+  /** Services that reserve nothing, so that their needs are unknown. */
+  unreserved: z.array(z.string()),
+  /** Groups that would shrink if their machines had no local data. A reason includes its remedy. @default none */
+  kept: z.array(z.object({ group: z.string(), reason: z.string() })).optional(),
+});
 
 /** A group as an earlier spec version declared it. */
 export interface LastGoodGroup {

@@ -1,5 +1,7 @@
+import * as z from 'zod';
 import { type Group, slotOfLogicalId, slotOfZone } from './groups/groups.ts';
 import type { InstanceSeen } from './seen/observation.ts';
+import type { Stored } from './stored.ts';
 
 /** A machine with its group. */
 export interface Machine {
@@ -23,19 +25,21 @@ export function slotOf({ group, instance, logicalId }: Machine): string {
   return logicalId === undefined ? slotOfZone(group.name, instance.zone) : slotOfLogicalId(logicalId);
 }
 
-/** What the status remembers of machines, so that each loss is reported once. */
-export interface MachinesNoted {
-  /** Ids of the machines that have been in service and still run. */
-  readonly inService: readonly string[];
-  /** Machines that were in service, ended without the controller's intention, and are still missing. Oldest first. */
-  readonly lost: readonly LostMachine[];
-}
-
-export interface LostMachine {
-  readonly instanceId: string;
-  readonly group: string;
+export type LostMachine = Stored<typeof LOST_MACHINE>;
+const LOST_MACHINE = z.object({
+  instanceId: z.string(),
+  group: z.string(),
   /** Only if the group has logical IDs. */
-  readonly logicalId?: string | undefined;
+  logicalId: z.string().optional(),
   /** What EC2 says of its end. */
-  readonly reason: string;
-}
+  reason: z.string(),
+});
+
+/** What the status remembers of machines, so that each loss is reported once. */
+export type MachinesNoted = Stored<typeof MACHINES_NOTED>;
+export const MACHINES_NOTED = z.object({
+  /** Ids of the machines that have been in service and still run. */
+  inService: z.array(z.string()),
+  /** Machines that were in service, ended without the controller's intention, and are still missing. Oldest first. */
+  lost: z.array(LOST_MACHINE),
+});

@@ -1,11 +1,15 @@
+import * as z from 'zod';
+import type { LaunchRetry, MachineOrder, Pause, Recovery } from './decisions.ts';
 import type { DiskOrder, DiskRecord } from './disks/records.ts';
 import type { Outage } from './groups/only-manager.ts';
 import type { JobsRecord } from './jobs/records.ts';
 import type { LaunchRecord } from './launches/launch-record.ts';
 import type { ScalingRecord } from './replicas/records.ts';
 import type { WatchRecord } from './services/records.ts';
+import { count, type Stored, time } from './stored.ts';
 import type { UnreadableRecord } from './unreadable.ts';
 
+export type { LaunchRetry, MachineOrder, Pause, Recovery } from './decisions.ts';
 export type { LaunchRecord, LaunchRequest, RootVolume } from './launches/launch-record.ts';
 
 /** What the controller stores between passes, because no observation shows it. */
@@ -101,200 +105,162 @@ type RecordIds = { readonly [K in RecordKind]: (typeof ID_FIELDS)[K] extends und
 export type RecordId<K extends RecordKind> = RecordIds[K];
 
 /** `active`: the controller repairs. `removing`: the cluster is being deleted, and the controller launches nothing. */
-export type ControllerMode = 'active' | 'removing';
+export type ControllerMode = Stored<typeof MODE>;
+export const MODE = z.enum(['active', 'removing']);
 
 /** The initialisation of the Swarm, which happens once in a cluster's life (Safety 4). */
-export interface Genesis {
+export type Genesis = Stored<typeof GENESIS>;
+export const GENESIS = z.object({
   /** Logical ID of the manager that may initialise the Swarm. It never changes. */
-  readonly seed: string;
-  readonly claimedAt: number;
+  seed: z.string(),
+  claimedAt: time,
   /** The Swarm's cluster id, once known. From then on the controller never initialises a Swarm. */
-  readonly clusterId: string | undefined;
+  clusterId: z.string().optional(),
   /**
    * The last machine that was asked to initialise the Swarm, recorded before the command. If set, the seed's volume may
    * already hold the Swarm.
    */
-  readonly begunOn?: string | undefined;
-}
+  begunOn: z.string().optional(),
+});
+
+export type RolloutPause = Stored<typeof ROLLOUT_PAUSE>;
+const ROLLOUT_PAUSE = z.object({
+  hash: z.string(),
+  /** `controller`, or the operator. */
+  by: z.string(),
+  reason: z.string(),
+  /** Milliseconds since the epoch. */
+  at: time,
+});
 
 /** Decisions about a group's rollouts. The instances' tags show the progress. */
-export interface RolloutRecord {
-  readonly group: string;
+export type RolloutRecord = Stored<typeof ROLLOUT>;
+export const ROLLOUT = z.object({
+  group: z.string(),
   /** The newest spec version that every machine of the group had while healthy; `undefined`: none yet. */
-  readonly good: { readonly version: number; readonly hash: string } | undefined;
+  good: z.object({ version: z.number().int().positive(), hash: z.string() }).optional(),
   /** Pauses the rollout of the configuration with this hash, and no other. */
-  readonly pause: RolloutPause | undefined;
+  pause: ROLLOUT_PAUSE.optional(),
   /** When a person last resumed the rollout, in milliseconds since the epoch. Earlier failures don't count. */
-  readonly resumedAt: number | undefined;
-}
-
-export interface RolloutPause {
-  readonly hash: string;
-  /** `controller`, or the operator. */
-  readonly by: string;
-  readonly reason: string;
-  /** Milliseconds since the epoch. */
-  readonly at: number;
-}
+  resumedAt: time.optional(),
+});
 
 /** The size of a group that declares limits instead of a number. */
-export interface GroupSize {
-  readonly group: string;
-  readonly size: number;
+export type GroupSize = Stored<typeof GROUP_SIZE>;
+export const GROUP_SIZE = z.object({
+  group: z.string(),
+  size: count,
   /** When it was chosen, in milliseconds since the epoch. */
-  readonly at: number;
-  readonly reason: string;
+  at: time,
+  reason: z.string(),
   /** When the controller last chose a smaller one. @default never */
-  readonly shrunkAt?: number | undefined;
+  shrunkAt: time.optional(),
   /** Milliseconds after which a machine that is not needed leaves. @default `LIMITS.spare` */
-  readonly patience?: number | undefined;
+  patience: count.optional(),
   /** Instance ids of the machines that leave first, because their tasks fit on the others. */
-  readonly leaving?: readonly string[] | undefined;
-}
+  leaving: z.array(z.string()).optional(),
+});
+
+export type ExpiredSnapshot = Stored<typeof EXPIRED_SNAPSHOT>;
+const EXPIRED_SNAPSHOT = z.object({
+  id: z.string(),
+  /** The name of a Docker volume. */
+  volume: z.string(),
+});
 
 /** What the controller last knew about the backups of volumes. */
-export interface BackupCheck {
+export type BackupCheck = Stored<typeof BACKUP_CHECK>;
+export const BACKUP_CHECK = z.object({
   /** Milliseconds since the epoch. */
-  readonly at: number;
+  at: time,
   /** By logical ID, and for disks by the name of their volume after `volume:`. */
-  readonly volumes: Readonly<
-    Record<
-      string,
-      {
-        /** When the controller first looked. */
-        readonly since: number;
-        /** When the newest backup began; `undefined`: there is none. */
-        readonly newest?: number | undefined;
-      }
-    >
-  >;
+  volumes: z.record(
+    z.string(),
+    z.object({
+      /** When the controller first looked. */
+      since: time,
+      /** When the newest backup began; `undefined`: there is none. */
+      newest: time.optional(),
+    }),
+  ),
   /**
    * The snapshots of releases whose time is over. The controller deletes no others. `undefined`: the cluster has no
    * snapshot of a release, not even a young one.
    */
-  readonly expired?: readonly ExpiredSnapshot[] | undefined;
-}
-
-export interface ExpiredSnapshot {
-  readonly id: string;
-  /** The name of a Docker volume. */
-  readonly volume: string;
-}
+  expired: z.array(EXPIRED_SNAPSHOT).optional(),
+});
 
 /** `Recovery.clusterId` of a restore: only the snapshot knows the id of its Swarm. */
 export const ANY_SWARM = 'any';
 
-/**
- * An operator's decision to start a new Swarm from one manager's state, after the quorum is lost for good or to return to
- * a backup. The state of all other managers is lost.
- */
-export interface Recovery {
-  /** Logical ID of the manager whose state survives. */
-  readonly survivor: string;
-  /** The Swarm's cluster id that the operator confirmed, or `ANY_SWARM`. */
-  readonly clusterId: string;
-  /**
-   * Snapshots, by the logical ID of the manager that first gets a volume from it. @default the survivor's own volume has
-   * the state
-   */
-  readonly snapshots?: Readonly<Record<string, string>> | undefined;
-  readonly by: string;
-  /** Milliseconds since the epoch. */
-  readonly requestedAt: number;
-  /** When the controller began to give up the other managers. From then on the request can't be changed. */
-  readonly begunAt?: number | undefined;
-}
-
-/** An operator's decision that the controller only observes until it is resumed. */
-export interface Pause {
-  readonly by: string;
-  readonly reason: string;
-  /** Milliseconds since the epoch. */
-  readonly at: number;
-}
-
-/** An operator's request to repeat failed launches at once, for example after a quota was raised. */
-export interface LaunchRetry {
-  readonly by: string;
-  /** By slot: the generation of its failed launch. Later launches wait as usual. */
-  readonly generations: Readonly<Record<string, number>>;
-}
-
 /** When the Swarm's join tokens were last rotated. The record never holds the tokens themselves. */
-export interface Rotation {
+export type Rotation = Stored<typeof ROTATION>;
+export const ROTATION = z.object({
   /** Milliseconds since the epoch. */
-  readonly at: number;
+  at: time,
   /** The managers' launch generations at that time. A later generation means that an old machine knows the tokens. */
-  readonly generations: Readonly<Record<string, number>>;
-}
+  generations: z.record(z.string(), count),
+});
 
 /** When the controller last looked for a newer image of a group, and what came of it. */
-export interface ImageCheck {
-  readonly group: string;
+export type ImageCheck = Stored<typeof IMAGE_CHECK>;
+export const IMAGE_CHECK = z.object({
+  group: z.string(),
   /** Milliseconds since the epoch. */
-  readonly at: number;
+  at: time,
   /** Why the group does not get the newest image; `undefined`: it has it, or gets it now. */
-  readonly problem: string | undefined;
+  problem: z.string().optional(),
   /** Hash of the last configuration that got a newer image. If that fails, the controller waits for another image. */
-  readonly refreshedTo: string | undefined;
+  refreshedTo: z.string().optional(),
   /** True if there is a newer image, but the refresh would have cost local data. */
-  readonly isHeld?: boolean | undefined;
-}
-
-/**
- * An operator's order about one machine. `replace`: the controller replaces it as in a rollout. `drain`: its node runs no
- * tasks while the order lasts.
- */
-export interface MachineOrder {
-  readonly instanceId: string;
-  readonly what: 'replace' | 'drain';
-  /** The person accepts an outage of the only manager, for a machine with this configuration. @default no outage */
-  readonly outageFor?: string | undefined;
-  readonly by: string;
-  readonly reason: string;
-  /** Milliseconds since the epoch. */
-  readonly at: number;
-}
+  isHeld: z.boolean().optional(),
+});
 
 /** A running machine that looks broken. */
-export interface Suspicion {
-  readonly instanceId: string;
+export type Suspicion = Stored<typeof SUSPICION>;
+export const SUSPICION = z.object({
+  instanceId: z.string(),
   /** Stable name, e.g. `engine-down`, `silent`, `node-down`. A new symptom restarts the wait before a repair. */
-  readonly symptom: string;
+  symptom: z.string(),
   /** Milliseconds since the epoch. */
-  readonly since: number;
+  since: time,
   /** When the controller last restarted the engine because of it; `undefined`: not yet. */
-  readonly restartedAt: number | undefined;
-}
+  restartedAt: time.optional(),
+});
+
+const BEGUN = {
+  instanceId: z.string(),
+  /** Milliseconds since the epoch. */
+  since: time,
+};
 
 /**
  * An operation that the controller has started on a machine. It is stored before the first step, so that the next pass can
  * continue it. A machine has one operation at a time; a new one replaces the last. A suspicion is a separate record, so
  * that neither overwrites the other.
  */
-export type Operation = {
-  readonly instanceId: string;
-  /** Milliseconds since the epoch. */
-  readonly since: number;
-} & (
-  | {
-      /**
-       * `leaving`: the controller removes the machine. `rolling`: it replaces the machine, at the same address.
-       * `handed-over`: the machine was the leader, and its replacement waits until the new leader has settled.
-       */
-      readonly kind: 'leaving' | 'rolling' | 'handed-over';
-    }
+export type Operation = Stored<typeof OPERATION>;
+export const OPERATION = z.discriminatedUnion('kind', [
+  z.object({
+    ...BEGUN,
+    /**
+     * `leaving`: the controller removes the machine. `rolling`: it replaces the machine, at the same address.
+     * `handed-over`: the machine was the leader, and its replacement waits until the new leader has settled.
+     */
+    kind: z.enum(['leaving', 'rolling', 'handed-over']),
+  }),
   /** The machine got the settings with this hash, last at `appliedAt`. Its node doesn't show them yet. */
-  | { readonly kind: 'settings'; readonly hash: string; readonly appliedAt: number }
-);
+  z.object({ ...BEGUN, kind: z.literal('settings'), hash: z.string(), appliedAt: time }),
+]);
 
 /** The volume of a logical ID that EC2 doesn't list. */
-export interface MissingStateVolume {
-  readonly logicalId: string;
+export type MissingStateVolume = Stored<typeof MISSING_VOLUME>;
+export const MISSING_VOLUME = z.object({
+  logicalId: z.string(),
   /** Milliseconds since the epoch. */
-  readonly since: number;
+  since: time,
   /** True: a recovery has given up its state. If the volume appears again, it must never be used. */
-  readonly givenUp?: boolean | undefined;
+  givenUp: z.boolean().optional(),
   /** The volume that the controller made for a logical ID that never had a machine. A launch record names later ones. */
-  readonly madeVolumeId?: string | undefined;
-}
+  madeVolumeId: z.string().optional(),
+});

@@ -1,5 +1,3 @@
-import type { RolloutRecord } from './records.ts';
-
 /**
  * The events that a cluster sends to EventBridge, for other programs. `docs/reference/events.md` describes them.
  * Within a version, types and fields are only added.
@@ -98,7 +96,10 @@ export interface Notice extends Omit<SwarmEventDetail, 'version' | 'cluster' | '
   readonly type: SwarmEventType;
 }
 
+/** Not `RolloutRecord`, which would bring zod into the package's public types. */
+type PausedRollout = { readonly group: string; readonly pause?: { readonly at: number } | undefined };
+
 /** Both the controller and operators pause rollouts. */
-export function rolloutPausedNotice({ group, pause }: Pick<RolloutRecord, 'group' | 'pause'>): Notice {
+export function rolloutPausedNotice({ group, pause }: PausedRollout): Notice {
   return { type: SWARM_EVENT.rolloutPaused, id: `rollout-paused/${group}/${pause?.at ?? 0}`, group };
 }

@@ -1,12 +1,19 @@
 import * as z from 'zod';
 import { printableLine } from '../../base/text/printable.ts';
-import { JOB_TROUBLES, SWARM_EVENT, TROUBLE_KINDS } from '../../cluster/swarm-events.ts';
+import { count, time } from '../../cluster/stored.ts';
 import { SpecError } from '../../spec/error.ts';
 import { joinSpec, splitSpec } from '../../spec/json.ts';
 import { INGRESS_DEPLOYMENT } from '../../spec/settings/ingress-deployment.ts';
 import type { CommittedSpec, Deployment } from '../../spec/spec.ts';
 import { GarbledItemError, UnwritableItemError } from './errors.ts';
-import { type ClusterStatus, EVENT_KINDS, type EventRecord, type LoggedNotice, type UnreadableSpec } from './store.ts';
+import {
+  type ClusterStatus,
+  EVENT,
+  type EventRecord,
+  type LoggedNotice,
+  STATUS,
+  type UnreadableSpec,
+} from './store.ts';
 
 /** An item as the document client returns it. */
 export type Item = Readonly<Record<string, unknown>>;
@@ -15,15 +22,10 @@ export interface ItemKey {
   readonly sk: string;
 }
 
-export const count = z.number().int().nonnegative();
-export const time = z.number().nonnegative();
-/** A field that writers must name, although it may be absent. */
-export const maybe = <T extends z.ZodType>(schema: T) => schema.nullish().transform((value) => value ?? undefined);
-
 const LEASE = z.object({
-  owner: maybe(z.string()),
+  owner: z.string().optional(),
   fence: count.default(0),
-  leaseUntil: maybe(time),
+  leaseUntil: time.optional(),
   wanted: count.default(0),
   done: count.default(0),
 });
@@ -32,16 +34,16 @@ export type LeaseItem = z.output<typeof LEASE>;
 const DEPLOYMENT = {
   launchTemplates: z.record(z.string(), z.object({ id: z.string(), version: z.string() })),
   subnets: z.array(z.object({ id: z.string(), zone: z.string(), cidr: z.string() })),
-  volumeKeyArn: maybe(z.string()),
-  logGroup: maybe(z.string()),
-  tokenRotationHours: maybe(count),
-  volumes: maybe(z.record(z.string(), z.string())),
-  adoptedVolumes: maybe(z.record(z.string(), z.string())),
-  roles: maybe(z.record(z.string(), z.string())),
-  buckets: maybe(z.record(z.string(), z.string())),
-  resource: maybe(z.string()),
-  publicAddresses: maybe(z.array(z.string())),
-  ingress: maybe(INGRESS_DEPLOYMENT),
+  volumeKeyArn: z.string().optional(),
+  logGroup: z.string().optional(),
+  tokenRotationHours: count.optional(),
+  volumes: z.record(z.string(), z.string()).optional(),
+  adoptedVolumes: z.record(z.string(), z.string()).optional(),
+  roles: z.record(z.string(), z.string()).optional(),
+  buckets: z.record(z.string(), z.string()).optional(),
+  resource: z.string().optional(),
+  publicAddresses: z.array(z.string()).optional(),
+  ingress: INGRESS_DEPLOYMENT.optional(),
   // A field that is missing here would be lost without an error.
 } satisfies Record<keyof Deployment, z.ZodType>;
 
@@ -58,7 +60,7 @@ const COMMITTED = z.object({
       imageId: z.string(),
       rootDeviceName: z.string(),
       rootSizeGiB: z.number().optional(),
-      pinnedAt: maybe(time),
+      pinnedAt: time.optional(),
     }),
   ),
   committedAt: time,
@@ -66,70 +68,6 @@ const COMMITTED = z.object({
 });
 
 const DECISIONS = z.object({ decisions: count.default(0) });
-
-/** Cleans the text of events. They are kept for 30 days, and older versions stored them uncleaned. */
-const cleanText = z.string().transform(printableLine);
-
-const NOTICE = z.object({
-  type: z.enum(SWARM_EVENT),
-  id: z.string(),
-  group: z.string().optional(),
-  instanceId: z.string().optional(),
-  rule: z.string().optional(),
-  services: z
-    .array(z.object({ name: cleanText, kind: z.enum(TROUBLE_KINDS), why: cleanText, since: z.string() }))
-    .optional(),
-  job: z
-    .object({
-      name: cleanText,
-      outcome: z.enum(JOB_TROUBLES),
-      why: cleanText,
-      due: z.string().optional(),
-      exitCode: count.optional(),
-    })
-    .optional(),
-  count: count.optional(),
-  next: cleanText.optional(),
-});
-
-const EVENT = z.object({
-  at: time,
-  kind: z.enum(EVENT_KINDS),
-  name: cleanText,
-  subject: cleanText,
-  reason: cleanText,
-  fence: maybe(count),
-  correlationId: maybe(z.string()),
-  notice: NOTICE.optional(),
-});
-
-const STATUS = z.object({
-  whole: z.boolean(),
-  at: time,
-  notWholeSince: maybe(time),
-  fence: count,
-  specVersion: count,
-  held: z.array(z.object({ rule: z.string(), subject: z.string(), reason: z.string(), since: time.optional() })),
-  waiting: z.array(z.object({ what: z.string(), subject: z.string(), since: time.optional() })),
-  strangers: z.object({ nodes: z.array(z.object({ id: z.string(), what: z.string(), since: time })) }).optional(),
-  machines: z
-    .object({
-      inService: z.array(z.string()),
-      lost: z.array(
-        z.object({ instanceId: z.string(), group: z.string(), logicalId: z.string().optional(), reason: z.string() }),
-      ),
-    })
-    .optional(),
-  loads: z
-    .object({
-      unplaced: z.array(z.object({ service: z.string(), count, why: z.string(), isHopeless: z.boolean() })),
-      spare: z.array(z.object({ group: z.string(), since: z.array(time) })),
-      unreserved: z.array(z.string()),
-      kept: z.array(z.object({ group: z.string(), reason: z.string() })).optional(),
-    })
-    .optional(),
-  unlogged: z.array(EVENT).optional(),
-});
 
 /** All readers throw GarbledItemError, which names the item's key. */
 export const readLease = (key: ItemKey, item: Item): LeaseItem => read(LEASE, key, item);
@@ -218,7 +156,10 @@ export function tryRead<T>(reader: Reader<T>, key: ItemKey, item: Item): T | Gar
   }
 }
 
-/** The item for a value. Every write passes here, so the table holds only what can be read. @throws UnwritableItemError */
+/**
+ * The item for a value. Every write passes here, so the table holds only what can be read.
+ * @throws UnwritableItemError
+ */
 export function readableItem(reader: Reader<unknown>, key: ItemKey, value: object): Item {
   const item = { ...storable(value), ...key };
   const outcome = tryRead(reader, key, item);

@@ -1,11 +1,28 @@
 import * as z from 'zod';
+import { LAUNCH_RETRY, MACHINE_ORDER, PAUSE, RECOVERY } from '../../cluster/decisions.ts';
+import { DISK, DISK_ORDER } from '../../cluster/disks/records.ts';
+import { OUTAGE } from '../../cluster/groups/only-manager.ts';
+import { JOBS } from '../../cluster/jobs/records.ts';
+import { LAUNCH } from '../../cluster/launches/launch-record.ts';
 import { RECORD_KINDS } from '../../cluster/open-records.ts';
-import type { RecordId, RecordKind, RecordOf } from '../../cluster/records.ts';
-import { TROUBLE_KINDS } from '../../cluster/swarm-events.ts';
-import { DISK, DISK_ORDER } from './disk-items.ts';
-import { count, type Item, type ItemKey, maybe, read, time } from './items.ts';
-import { JOBS } from './job-items.ts';
-import { SCALING } from './replica-items.ts';
+import {
+  BACKUP_CHECK,
+  GENESIS,
+  GROUP_SIZE,
+  IMAGE_CHECK,
+  MISSING_VOLUME,
+  MODE,
+  OPERATION,
+  type RecordId,
+  type RecordKind,
+  type RecordOf,
+  ROLLOUT,
+  ROTATION,
+  SUSPICION,
+} from '../../cluster/records.ts';
+import { SCALING } from '../../cluster/replicas/records.ts';
+import { WATCH } from '../../cluster/services/records.ts';
+import { type Item, type ItemKey, read } from './items.ts';
 
 /** How the records of one kind are stored. */
 interface StoredKind<R> {
@@ -19,222 +36,52 @@ interface StoredKind<R> {
   attributes?(record: R): object;
 }
 
-const LAUNCH = z.object({
-  slot: z.string(),
-  group: z.string(),
-  generation: z.number().int().positive(),
-  count,
-  request: z.object({
-    clientToken: z.string(),
-    launchTemplate: z.object({ id: z.string(), version: z.string() }),
-    imageId: z.string(),
-    instanceType: z.string(),
-    userData: z.string(),
-    count,
-    placement: z.discriminatedUnion('kind', [
-      z.object({
-        kind: z.literal('interface'),
-        interfaceId: z.string(),
-        volumeId: maybe(z.string()),
-        volumeHistory: z.enum(['used', 'snapshot']).optional(),
-      }),
-      z.object({ kind: z.literal('subnet'), subnetId: z.string() }),
-    ]),
-    rootVolume: maybe(
-      z.object({ deviceName: z.string(), sizeGiB: maybe(z.number()), type: z.string(), keyArn: z.string().optional() }),
-    ),
-    tags: z.record(z.string(), z.string()),
-  }),
-  state: z.enum(['intended', 'launched', 'failed']),
-  instanceIds: z.array(z.string()),
-  intendedAt: time,
-  launchedAt: maybe(time),
-  confirmedAt: maybe(time),
-  failures: count,
-  lastError: maybe(z.string()),
-  refusedImage: maybe(z.boolean()),
-  madeVolumeId: maybe(z.string()),
-  earlier: z.array(z.object({ instanceIds: z.array(z.string()), launchedAt: time })).default([]),
-});
-
-const BEGUN = { instanceId: z.string(), since: time };
-
-/** Every kind of record. `../cluster/records.ts` explains them. */
+/** Every kind of record. `lib/cluster/records.ts` explains them. */
 const KINDS: { readonly [K in RecordKind]: StoredKind<RecordOf<K>> } = {
   launches: { key: 'STATE#LAUNCH#', words: 'the launch record of', schema: LAUNCH },
-  genesis: {
-    key: 'STATE#GENESIS',
-    words: 'the genesis',
-    schema: z.object({
-      seed: z.string(),
-      claimedAt: time,
-      clusterId: maybe(z.string()),
-      begunOn: maybe(z.string()),
-    }),
-  },
-  suspicions: {
-    key: 'STATE#SUSPICION#',
-    words: 'the suspicion of',
-    schema: z.object({ instanceId: z.string(), symptom: z.string(), since: time, restartedAt: maybe(time) }),
-  },
-  operations: {
-    key: 'STATE#OPERATION#',
-    words: 'the operation of',
-    schema: z.discriminatedUnion('kind', [
-      z.object({ ...BEGUN, kind: z.enum(['leaving', 'rolling', 'handed-over']) }),
-      z.object({ ...BEGUN, kind: z.literal('settings'), hash: z.string(), appliedAt: time }),
-    ]),
-  },
-  missingVolumes: {
-    key: 'STATE#MISSING-VOLUME#',
-    words: 'the missing volume of',
-    schema: z.object({
-      logicalId: z.string(),
-      since: time,
-      givenUp: z.boolean().optional(),
-      madeVolumeId: maybe(z.string()),
-    }),
-  },
+  genesis: { key: 'STATE#GENESIS', words: 'the genesis', schema: GENESIS },
+  suspicions: { key: 'STATE#SUSPICION#', words: 'the suspicion of', schema: SUSPICION },
+  operations: { key: 'STATE#OPERATION#', words: 'the operation of', schema: OPERATION },
+  missingVolumes: { key: 'STATE#MISSING-VOLUME#', words: 'the missing volume of', schema: MISSING_VOLUME },
   mode: {
     key: 'STATE#MODE',
     words: 'the mode',
-    schema: z.object({ mode: z.enum(['active', 'removing']) }).transform(({ mode }) => mode),
+    schema: z.object({ mode: MODE }).transform(({ mode }) => mode),
     attributes: (mode) => ({ mode }),
   },
-  rollouts: {
-    key: 'STATE#ROLLOUT#',
-    words: 'the rollout of',
-    schema: z.object({
-      group: z.string(),
-      good: maybe(z.object({ version: z.number().int().positive(), hash: z.string() })),
-      pause: maybe(z.object({ hash: z.string(), by: z.string(), reason: z.string(), at: time })),
-      resumedAt: maybe(time),
-    }),
-  },
-  outage: {
-    key: 'STATE#OUTAGE',
-    words: 'the replacement of the only manager',
-    schema: z.object({
-      logicalId: z.string(),
-      instanceId: z.string(),
-      hash: z.string(),
-      consent: z.enum(['order', 'window']),
-      at: time,
-      problem: maybe(z.string()),
-      failing: maybe(z.object(BEGUN)),
-    }),
-  },
+  rollouts: { key: 'STATE#ROLLOUT#', words: 'the rollout of', schema: ROLLOUT },
+  outage: { key: 'STATE#OUTAGE', words: 'the replacement of the only manager', schema: OUTAGE },
   recovery: {
     key: 'STATE#RECOVERY',
     words: 'the recovery',
     schema: z
-      .object({
-        recovery: maybe(
-          z.object({
-            survivor: z.string(),
-            clusterId: z.string(),
-            snapshots: z.record(z.string(), z.string()).optional(),
-            by: z.string(),
-            requestedAt: time,
-          }),
-        ),
-        begunAt: time.optional(),
-      })
+      .object({ recovery: RECOVERY.omit({ begunAt: true }).optional(), begunAt: RECOVERY.shape.begunAt })
       .transform(({ recovery, begunAt }) => recovery && { ...recovery, ...(begunAt !== undefined && { begunAt }) }),
   },
-  rotation: {
-    key: 'STATE#ROTATION',
-    words: 'the rotation of the join tokens',
-    schema: z.object({ at: time, generations: z.record(z.string(), count) }),
-  },
+  rotation: { key: 'STATE#ROTATION', words: 'the rotation of the join tokens', schema: ROTATION },
   pause: {
     key: 'STATE#PAUSE',
     words: 'the pause of the controller',
-    schema: z
-      .object({ pause: maybe(z.object({ by: z.string(), reason: z.string(), at: time })) })
-      .transform(({ pause }) => pause),
+    schema: z.object({ pause: PAUSE.optional() }).transform(({ pause }) => pause),
   },
-  retry: {
-    key: 'STATE#RETRY',
-    words: 'the request to repeat launches',
-    schema: z.object({ by: z.string(), generations: z.record(z.string(), count) }),
-  },
+  retry: { key: 'STATE#RETRY', words: 'the request to repeat launches', schema: LAUNCH_RETRY },
   orders: {
     key: 'STATE#ORDER#',
     words: 'the order for',
-    schema: z
-      .object({
-        order: maybe(
-          z.object({
-            instanceId: z.string(),
-            what: z.enum(['replace', 'drain']),
-            outageFor: z.string().optional(),
-            by: z.string(),
-            reason: z.string(),
-            at: time,
-          }),
-        ),
-      })
-      .transform(({ order }) => order),
+    schema: z.object({ order: MACHINE_ORDER.optional() }).transform(({ order }) => order),
   },
-  imageChecks: {
-    key: 'STATE#IMAGE-CHECK#',
-    words: 'the image check of',
-    schema: z.object({
-      group: z.string(),
-      at: time,
-      problem: maybe(z.string()),
-      refreshedTo: maybe(z.string()),
-      isHeld: z.boolean().optional(),
-    }),
-  },
-  sizes: {
-    key: 'STATE#SIZE#',
-    words: 'the size of',
-    schema: z.object({
-      group: z.string(),
-      size: count,
-      at: time,
-      reason: z.string(),
-      shrunkAt: maybe(time),
-      patience: maybe(count),
-      leaving: maybe(z.array(z.string())),
-    }),
-  },
-  backupCheck: {
-    key: 'STATE#BACKUP-CHECK',
-    words: 'the check of the backups',
-    schema: z.object({
-      at: time,
-      volumes: z.record(z.string(), z.object({ since: time, newest: time.optional() })),
-      expired: z.array(z.object({ id: z.string(), volume: z.string() })).optional(),
-    }),
-  },
+  imageChecks: { key: 'STATE#IMAGE-CHECK#', words: 'the image check of', schema: IMAGE_CHECK },
+  sizes: { key: 'STATE#SIZE#', words: 'the size of', schema: GROUP_SIZE },
+  backupCheck: { key: 'STATE#BACKUP-CHECK', words: 'the check of the backups', schema: BACKUP_CHECK },
   disks: { key: 'STATE#DISK#', words: 'the disk of', schema: DISK },
-  diskOrders: { key: 'STATE#DISK-ORDER#', words: 'the order for the volume', schema: DISK_ORDER },
+  diskOrders: {
+    key: 'STATE#DISK-ORDER#',
+    words: 'the order for the volume',
+    schema: z.object({ order: DISK_ORDER.optional() }).transform(({ order }) => order),
+  },
   scaling: { key: 'STATE#SCALING', words: 'the replicas of services', schema: SCALING },
   jobs: { key: 'STATE#JOBS', words: 'the jobs', schema: JOBS },
-  watch: {
-    key: 'STATE#WATCH',
-    words: 'the services in trouble',
-    schema: z.object({
-      revision: count.optional(),
-      services: z.array(
-        z.object({
-          name: z.string(),
-          kind: z.enum(TROUBLE_KINDS),
-          why: z.string(),
-          since: time,
-          checks: count.optional(),
-          seenAt: time.optional(),
-          isMoved: z.boolean().optional(),
-          wanted: count.optional(),
-          toldAt: maybe(time),
-          worksSince: maybe(time),
-        }),
-      ),
-    }),
-  },
+  watch: { key: 'STATE#WATCH', words: 'the services in trouble', schema: WATCH },
 };
 
 /** The sort key of a record's item. */

@@ -1,6 +1,8 @@
+import * as z from 'zod';
+import { printableLine } from '../../base/text/printable.ts';
 import type { DiskOrder } from '../../cluster/disks/records.ts';
-import type { LoadsNoted } from '../../cluster/input.ts';
-import type { MachinesNoted } from '../../cluster/machine.ts';
+import { LOADS_NOTED } from '../../cluster/input.ts';
+import { MACHINES_NOTED } from '../../cluster/machine.ts';
 import type {
   LaunchRetry,
   MachineOrder,
@@ -14,7 +16,8 @@ import type {
   RolloutRecord,
 } from '../../cluster/records.ts';
 import type { WatchRecord } from '../../cluster/services/records.ts';
-import type { Notice } from '../../cluster/swarm-events.ts';
+import { count, type Stored, time } from '../../cluster/stored.ts';
+import { JOB_TROUBLES, type Notice, SWARM_EVENT, TROUBLE_KINDS } from '../../cluster/swarm-events.ts';
 import type { UnreadableRecord } from '../../cluster/unreadable.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 
@@ -75,61 +78,89 @@ export const EVENT_KINDS = [
   'error',
 ] as const;
 
+/** Cleans the text of events. They are kept for 30 days, and older versions stored them uncleaned. */
+const cleanText = z.string().transform(printableLine);
+
+/** `Notice` has its own declaration, because its fields are among the package's public types. */
+const NOTICE: z.ZodType<Notice> = z.object({
+  type: z.enum(SWARM_EVENT),
+  id: z.string(),
+  group: z.string().optional(),
+  instanceId: z.string().optional(),
+  rule: z.string().optional(),
+  services: z
+    .array(z.object({ name: cleanText, kind: z.enum(TROUBLE_KINDS), why: cleanText, since: z.string() }))
+    .optional(),
+  job: z
+    .object({
+      name: cleanText,
+      outcome: z.enum(JOB_TROUBLES),
+      why: cleanText,
+      due: z.string().optional(),
+      exitCode: count.optional(),
+    })
+    .optional(),
+  count: count.optional(),
+  next: cleanText.optional(),
+});
+
 /** An event for people. Kept for 30 days. */
-export interface EventRecord {
+export type EventRecord = Stored<typeof EVENT>;
+export const EVENT = z.object({
   /** Milliseconds since the epoch. */
-  readonly at: number;
-  readonly kind: (typeof EVENT_KINDS)[number];
+  at: time,
+  kind: z.enum(EVENT_KINDS),
   /** An action's kind, a rule's name, … */
-  readonly name: string;
-  readonly subject: string;
-  readonly reason: string;
-  readonly fence: number | undefined;
+  name: cleanText,
+  subject: cleanText,
+  reason: cleanText,
+  fence: count.optional(),
   /** The id of the invocation's event or request. Finds the function's log lines. For `deploy`: the release's id. */
-  readonly correlationId?: string | undefined;
+  correlationId: z.string().optional(),
   /** Set if EventBridge gets the event, too. */
-  readonly notice?: Notice | undefined;
-}
+  notice: NOTICE.optional(),
+});
 
 /** An event that EventBridge gets, too. */
 export interface LoggedNotice extends EventRecord {
   readonly notice: Notice;
 }
 
-/** The result of the last pass. */
-export interface ClusterStatus {
-  readonly whole: boolean;
-  readonly at: number;
-  /** Milliseconds since the epoch; `undefined` while the cluster is whole, and in statuses of older versions. */
-  readonly notWholeSince?: number | undefined;
-  readonly fence: number;
-  readonly specVersion: number;
-  readonly held: readonly HeldNoted[];
-  /** `since` is missing only in statuses of older versions. */
-  readonly waiting: readonly { readonly what: string; readonly subject: string; readonly since?: number | undefined }[];
-  /** `undefined` if the Swarm has none. */
-  readonly strangers?: StrangersNoted | undefined;
-  /** `undefined` only in statuses of older versions. */
-  readonly machines?: MachinesNoted | undefined;
-  /** `undefined` if the spec declares all sizes. */
-  readonly loads?: LoadsNoted | undefined;
-  /** Events with a notice that the log has refused so far. @default none */
-  readonly unlogged?: readonly EventRecord[] | undefined;
-}
-
 /** A held action. `since` is missing only in statuses of older versions. */
-export interface HeldNoted {
-  readonly rule: string;
-  readonly subject: string;
-  readonly reason: string;
+export type HeldNoted = Stored<typeof HELD_NOTED>;
+const HELD_NOTED = z.object({
+  rule: z.string(),
+  subject: z.string(),
+  reason: z.string(),
   /** Milliseconds since the epoch. */
-  readonly since?: number | undefined;
-}
+  since: time.optional(),
+});
 
 /** Swarm nodes on no machine of the cluster, as last seen with a quorum. Times are milliseconds since the epoch. */
-export interface StrangersNoted {
-  readonly nodes: readonly { readonly id: string; readonly what: string; readonly since: number }[];
-}
+export type StrangersNoted = Stored<typeof STRANGERS_NOTED>;
+const STRANGERS_NOTED = z.object({ nodes: z.array(z.object({ id: z.string(), what: z.string(), since: time })) });
+
+/** The result of the last pass. */
+export type ClusterStatus = Stored<typeof STATUS>;
+export const STATUS = z.object({
+  whole: z.boolean(),
+  at: time,
+  /** Milliseconds since the epoch; `undefined` while the cluster is whole, and in statuses of older versions. */
+  notWholeSince: time.optional(),
+  fence: count,
+  specVersion: count,
+  held: z.array(HELD_NOTED),
+  /** `since` is missing only in statuses of older versions. */
+  waiting: z.array(z.object({ what: z.string(), subject: z.string(), since: time.optional() })),
+  /** `undefined` if the Swarm has none. */
+  strangers: STRANGERS_NOTED.optional(),
+  /** `undefined` only in statuses of older versions. */
+  machines: MACHINES_NOTED.optional(),
+  /** `undefined` if the spec declares all sizes. */
+  loads: LOADS_NOTED.optional(),
+  /** Events with a notice that the log has refused so far. @default none */
+  unlogged: z.array(EVENT).optional(),
+});
 
 /** What is wrong with the newest spec, and the parts of its item that are readable. */
 export interface UnreadableSpec {

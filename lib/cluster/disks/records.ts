@@ -1,91 +1,101 @@
+import * as z from 'zod';
+import { count, type Stored, time } from '../stored.ts';
+
+/** What made the last step fail. The controller tries the step again some time later. */
+export type DiskObstacle = Stored<typeof DISK_OBSTACLE>;
+const DISK_OBSTACLE = z.object({
+  /** What the volume waited for. Other steps don't wait for this one. */
+  step: z.string(),
+  /** For people, with the remedy. */
+  reason: z.string(),
+  /** Milliseconds since the epoch. */
+  at: time,
+  /** True if nothing failed: a snapshot or a copy only needs time. */
+  isPassing: z.boolean().optional(),
+  /** Instance ids of the machines that have a local volume with this name. */
+  localOn: z.array(z.string()).optional(),
+});
+
+/** How far the controller has got with an order. */
+export type DiskChange = Stored<typeof DISK_CHANGE>;
+const DISK_CHANGE = z.object({
+  /** `DiskOrder.at` */
+  order: time,
+  /** True from when the volume's services must stop. */
+  isStopping: z.boolean().optional(),
+  /** The snapshot that carries the data to another zone. */
+  snapshotId: z.string().optional(),
+  /** The disk that takes the place of the present one. */
+  diskId: z.string().optional(),
+  /** True once that disk has the whole copy of a local volume. */
+  isCopied: z.boolean().optional(),
+});
+
 /** What the controller stores about the disk of a Docker volume. The record, not a tag, says which disk has the data. */
-export interface DiskRecord {
+export type DiskRecord = Stored<typeof DISK>;
+export const DISK = z.object({
   /** The volume's name in Docker, e.g. `shop_data`. */
-  readonly volume: string;
+  volume: z.string(),
   /** The logical ID whose machine gets the disk. */
-  readonly home: string;
+  home: z.string(),
   /** The size that services ask for. It only grows. */
-  readonly sizeGiB: number;
+  sizeGiB: count,
   /** When the record was made, in milliseconds since the epoch. The disk's client token depends on it. */
-  readonly since: number;
+  since: time,
   /**
    * `wanted`: it has no disk yet. `blank`: it gets an empty disk, which may be formatted. `used`: its disk is never
    * formatted. `ended`: it no longer has a disk, and the machines release its name.
    */
-  readonly state: 'wanted' | 'blank' | 'used' | 'ended';
+  state: z.enum(['wanted', 'blank', 'used', 'ended']),
   /** `undefined` until its disk is created, and after it has ended. */
-  readonly diskId?: string | undefined;
+  diskId: z.string().optional(),
   /** True once every machine has reserved the name, so that none has a local volume with it. False: they released it. */
-  readonly isReserved?: boolean | undefined;
+  isReserved: z.boolean().optional(),
   /**
    * Set while only workers have not reserved the name, and a person has decided to do without their data. The controller
    * asks them again, ever more rarely. Milliseconds since the epoch.
    */
-  readonly waiver?: { readonly since: number; readonly askedAt: number } | undefined;
+  waiver: z.object({ since: time, askedAt: time }).optional(),
   /**
    * True if it is `wanted`, but the Swarm showed that it had a disk which the table has forgotten. It gets no empty disk
    * until a person deletes it.
    */
-  readonly isLost?: boolean | undefined;
-  readonly obstacle?: DiskObstacle | undefined;
-  readonly change?: DiskChange | undefined;
+  isLost: z.boolean().optional(),
+  obstacle: DISK_OBSTACLE.optional(),
+  change: DISK_CHANGE.optional(),
   /** Ids of disks that the volume had, until they have the tag `stale` and are detached. */
-  readonly former?: readonly string[] | undefined;
+  former: z.array(z.string()).optional(),
   /** `DiskOrder.at` of the last order that was carried out. */
-  readonly doneOrder?: number | undefined;
-}
+  doneOrder: time.optional(),
+});
 
-/** What made the last step fail. The controller tries the step again some time later. */
-export interface DiskObstacle {
-  /** What the volume waited for. Other steps don't wait for this one. */
-  readonly step: string;
-  /** For people, with the remedy. */
-  readonly reason: string;
-  /** Milliseconds since the epoch. */
-  readonly at: number;
-  /** True if nothing failed: a snapshot or a copy only needs time. */
-  readonly isPassing?: boolean | undefined;
-  /** Instance ids of the machines that have a local volume with this name. */
-  readonly localOn?: readonly string[] | undefined;
-}
-
-/** How far the controller has got with an order. */
-export interface DiskChange {
-  /** `DiskOrder.at` */
-  readonly order: number;
-  /** True from when the volume's services must stop. */
-  readonly isStopping?: boolean | undefined;
-  /** The snapshot that carries the data to another zone. */
-  readonly snapshotId?: string | undefined;
-  /** The disk that takes the place of the present one. */
-  readonly diskId?: string | undefined;
-  /** True once that disk has the whole copy of a local volume. */
-  readonly isCopied?: boolean | undefined;
-}
+const ORDERED = {
+  volume: z.string(),
+  by: z.string(),
+  /** Milliseconds since the epoch. It tells one order from the next. */
+  at: time,
+};
+const AT_HOME = { ...ORDERED, home: z.string() };
 
 /** An operator's order about one volume. It lasts until it is carried out or withdrawn. */
-export type DiskOrder = {
-  readonly volume: string;
-  readonly by: string;
-  /** Milliseconds since the epoch. It tells one order from the next. */
-  readonly at: number;
-} & (
-  | { readonly what: 'move'; readonly home: string }
+export type DiskOrder = Stored<typeof DISK_ORDER>;
+export const DISK_ORDER = z.discriminatedUnion('what', [
+  z.object({ ...AT_HOME, what: z.literal('move') }),
   /** A new disk from the snapshot takes the place of the present one, also if that one is missing or out of reach. */
-  | {
-      readonly what: 'restore';
-      readonly home: string;
-      readonly snapshotId: string;
-      /** The volume whose tags the snapshot must have. @default this one */
-      readonly copyOf?: string | undefined;
-    }
+  z.object({
+    ...AT_HOME,
+    what: z.literal('restore'),
+    snapshotId: z.string(),
+    /** The volume whose tags the snapshot must have. @default this one */
+    copyOf: z.string().optional(),
+  }),
   /** An existing disk with the volume's tags takes that place. It must be in the zone of the home. */
-  | { readonly what: 'adopt'; readonly home: string; readonly diskId: string }
+  z.object({ ...AT_HOME, what: z.literal('adopt'), diskId: z.string() }),
   /**
    * Gives a local volume a disk, with the data of the machine `from`: a logical ID or an instance id. Without `from`, the
    * disk begins empty. Every machine keeps its local volume under another name.
    */
-  | { readonly what: 'copy'; readonly home: string; readonly sizeGiB: number; readonly from?: string | undefined }
+  z.object({ ...AT_HOME, what: z.literal('copy'), sizeGiB: count, from: z.string().optional() }),
   /** Detaches the disk, tags it `retired` and forgets it. Only a person deletes it then. */
-  | { readonly what: 'release' }
-);
+  z.object({ ...ORDERED, what: z.literal('release') }),
+]);

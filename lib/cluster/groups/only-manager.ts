@@ -1,3 +1,4 @@
+import * as z from 'zod';
 import { machineCount } from '../../spec/groups/groups.ts';
 import { architectureOf } from '../../spec/groups/instance-type.ts';
 import { refreshWindowOf } from '../../spec/settings/disks.ts';
@@ -7,6 +8,7 @@ import type { Cluster } from '../cluster.ts';
 import { LIMITS } from '../limits.ts';
 import type { Machine } from '../machine.ts';
 import { hasBegun } from '../operations.ts';
+import { type Stored, time } from '../stored.ts';
 import type { Group } from './groups.ts';
 
 /*
@@ -14,23 +16,25 @@ import type { Group } from './groups.ts';
  * weekly window. These two are the only exceptions to Safety 2, besides a recovery.
  */
 
-/** The replacement of the only manager, from the checks before it until a machine is healthy. */
-export interface Outage {
-  readonly logicalId: string;
-  /** The machine that ends. */
-  readonly instanceId: string;
-  /** The configuration that the controller has checked. */
-  readonly hash: string;
-  readonly consent: Consent;
-  /** When it was checked, in milliseconds since the epoch. */
-  readonly at: number;
-  /** Why the machine must stay; `undefined`: the checks passed, and its volume has a snapshot. */
-  readonly problem?: string | undefined;
-  /** The new machine that looks as if it has failed, and since when. */
-  readonly failing?: { readonly instanceId: string; readonly since: number } | undefined;
-}
+export type Consent = Stored<typeof CONSENT>;
+const CONSENT = z.enum(['order', 'window']);
 
-export type Consent = 'order' | 'window';
+/** The replacement of the only manager, from the checks before it until a machine is healthy. */
+export type Outage = Stored<typeof OUTAGE>;
+export const OUTAGE = z.object({
+  logicalId: z.string(),
+  /** The machine that ends. */
+  instanceId: z.string(),
+  /** The configuration that the controller has checked. */
+  hash: z.string(),
+  consent: CONSENT,
+  /** When it was checked, in milliseconds since the epoch. */
+  at: time,
+  /** Why the machine must stay; `undefined`: the checks passed, and its volume has a snapshot. */
+  problem: z.string().optional(),
+  /** The new machine that looks as if it has failed, and since when. */
+  failing: z.object({ instanceId: z.string(), since: time }).optional(),
+});
 
 type Member = Pick<Machine, 'group' | 'instance'>;
 

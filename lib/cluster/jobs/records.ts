@@ -1,32 +1,6 @@
-import type { Schedule } from '../../spec/jobs/schedule.ts';
-import type { JobTrouble } from '../swarm-events.ts';
-
-/** What the controller remembers of jobs. Times are milliseconds since the epoch. */
-export interface JobsRecord {
-  /** Counts the writes from 1, so that only one of two controllers claims a due time. */
-  readonly revision: number;
-  /** By name. */
-  readonly jobs: readonly JobRecord[];
-}
-
-export interface JobRecord {
-  /** The name of the service with the schedule, which is the template of the runs. */
-  readonly name: string;
-  /** `undefined`: the job has a `problem`, or its service is gone and only runs are left. */
-  readonly schedule?: Schedule | undefined;
-  /** Why the job doesn't run, and what to do. */
-  readonly problem?: string | undefined;
-  /** True if its label opted out of messages at the last check that found its service. */
-  readonly isQuiet?: boolean | undefined;
-  /** Only due times after this one can still get a run. It never decreases. */
-  readonly decidedUntil: number;
-  /** The newest first. */
-  readonly runs: readonly RunRecord[];
-  /** The events about runs that failed. */
-  readonly failures?: Telling | undefined;
-  /** The events about runs that did not start. */
-  readonly misses?: Telling | undefined;
-}
+import * as z from 'zod';
+import { count, type Stored, time } from '../stored.ts';
+import { JOB_TROUBLES } from '../swarm-events.ts';
 
 /**
  * `starting`: the run is claimed, or its task waits for a machine or its image. `lost`: its machine or its service went
@@ -46,42 +20,74 @@ export const RUN_OUTCOMES = [
 export type RunOutcome = (typeof RUN_OUTCOMES)[number];
 
 /** One due time. `runName` gives the name of its service. */
-export interface RunRecord {
-  readonly due: number;
-  readonly outcome: RunOutcome;
+export type RunRecord = Stored<typeof RUN>;
+const RUN = z.object({
+  due: time,
+  outcome: z.enum(RUN_OUTCOMES),
   /** A clause such as `it exited with 3`. It has no text from containers or workers. */
-  readonly why?: string | undefined;
+  why: z.string().optional(),
   /** Due times in a row that were skipped or missed share an entry, and `due` is the newest. @default 1 */
-  readonly count?: number | undefined;
+  count: count.optional(),
   /** Set until the controller has seen the run's service. Only the manager `via` may create it, and it tries once. */
-  readonly claim?: { readonly via: string; readonly at: number } | undefined;
+  claim: z.object({ via: z.string(), at: time }).optional(),
   /** When its service was created. */
-  readonly startedAt?: number | undefined;
+  startedAt: time.optional(),
   /** `undefined` also if its end is unknown. */
-  readonly endedAt?: number | undefined;
-  readonly exitCode?: number | undefined;
+  endedAt: time.optional(),
+  exitCode: count.optional(),
   /** While it runs: its node, and the end of its time limit. */
-  readonly place?: { readonly nodeId: string; readonly until: number } | undefined;
+  place: z.object({ nodeId: z.string(), until: time }).optional(),
   /** When the controller began to end it for its time limit. */
-  readonly stoppedAt?: number | undefined;
-}
-
-export interface Telling {
-  /** When the last event was logged. */
-  readonly toldAt?: number | undefined;
-  /** What waits for the next event. */
-  readonly untold?: Untold | undefined;
-}
+  stoppedAt: time.optional(),
+});
 
 /** The newest of `count` due times. */
-export interface Untold {
-  readonly outcome: JobTrouble;
-  readonly why: string;
-  readonly count: number;
+export type Untold = Stored<typeof UNTOLD>;
+const UNTOLD = z.object({
+  outcome: z.enum(JOB_TROUBLES),
+  why: z.string(),
+  count,
   /** `undefined` for `invalid`. */
-  readonly due?: number | undefined;
-  readonly exitCode?: number | undefined;
-}
+  due: time.optional(),
+  exitCode: count.optional(),
+});
+
+export type Telling = Stored<typeof TELLING>;
+const TELLING = z.object({
+  /** When the last event was logged. */
+  toldAt: time.optional(),
+  /** What waits for the next event. */
+  untold: UNTOLD.optional(),
+});
+
+export type JobRecord = Stored<typeof JOB>;
+const JOB = z.object({
+  /** The name of the service with the schedule, which is the template of the runs. */
+  name: z.string(),
+  /** `undefined`: the job has a `problem`, or its service is gone and only runs are left. */
+  schedule: z.object({ expression: z.string(), timezone: z.string(), timeout: count }).optional(),
+  /** Why the job doesn't run, and what to do. */
+  problem: z.string().optional(),
+  /** True if its label opted out of messages at the last check that found its service. */
+  isQuiet: z.boolean().optional(),
+  /** Only due times after this one can still get a run. It never decreases. */
+  decidedUntil: time,
+  /** The newest first. */
+  runs: z.array(RUN),
+  /** The events about runs that failed. */
+  failures: TELLING.optional(),
+  /** The events about runs that did not start. */
+  misses: TELLING.optional(),
+});
+
+/** What the controller remembers of jobs. Times are milliseconds since the epoch. */
+export type JobsRecord = Stored<typeof JOBS>;
+export const JOBS = z.object({
+  /** Counts the writes from 1, so that only one of two controllers claims a due time. */
+  revision: count,
+  /** By name. */
+  jobs: z.array(JOB),
+});
 
 /** Whether the run may still start, or has not ended. */
 export function isOpen({ outcome }: RunRecord): boolean {

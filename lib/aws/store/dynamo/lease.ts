@@ -141,7 +141,7 @@ function leaseKey(table: DynamoTable): ItemKey {
 /** Explains a refused release from the current lease item. */
 export function whyNotReleased(
   lease: Lease,
-  found: { readonly owner: string | undefined; readonly fence: number },
+  found: { readonly owner?: string | undefined; readonly fence: number },
 ): Release {
   if (found.fence !== lease.fence) return 'lost';
   if (found.owner === lease.owner) return 'wanted-again';
