@@ -96,7 +96,7 @@ export interface Notice extends Omit<SwarmEventDetail, 'version' | 'cluster' | '
   readonly type: SwarmEventType;
 }
 
-/** Not `RolloutRecord`, which would bring zod into the package's public types. */
+/** Not `RolloutRecord`, which would bring the schemas of all records into the package's public types. */
 type PausedRollout = { readonly group: string; readonly pause?: { readonly at: number } | undefined };
 
 /** Both the controller and operators pause rollouts. */
