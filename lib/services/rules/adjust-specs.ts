@@ -1,9 +1,10 @@
+import type { ImageSeen } from '../compose/mounts/evidence/image.ts';
 import type { Results } from '../compose/results.ts';
 import type { Tree } from '../compose/values/tree.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
 import type { PlanOptions, ServiceProblem, Watch } from '../model/stack-plan.ts';
 import type { Facts, Known, NodeFacts } from '../swarm/answers.ts';
-import type { Evidence } from '../swarm/look.ts';
+import type { Evidence, TaskSeen } from '../swarm/look.ts';
 import type { Bounds } from '../swarm/manager.ts';
 import type { RoleAccess } from '../swarm/specs/role-variables.ts';
 
@@ -88,3 +89,19 @@ export function adjustSpecs(
   }
   return services;
 }
+
+/** What a deployment does to the tasks of a service, when all other adjustments are made. */
+export interface Change {
+  /** The spec that Docker made of the files. */
+  readonly asked: ServiceSpec;
+  readonly image: ImageSeen | undefined;
+  readonly tasks: readonly TaskSeen[];
+  /** It is new, or Swarm replaces its tasks. */
+  readonly getsTasks: boolean;
+  /** Swarm replaces or removes a task that it has now. */
+  readonly endsTasks: boolean;
+  /** It will roll back by default. */
+  readonly rollsBack: boolean;
+}
+
+export type ChangeRule = (service: PlannedService, change: Change, around: Surroundings) => Adjusted;

@@ -12,15 +12,16 @@
  */
 
 import type { Service, ServiceSpec } from '../docker/service-spec.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from './adjust-specs.ts';
-import { type Change, changeOf } from './change.ts';
+import type { Adjusted, Adjustment, Change, ChangeRule, PlannedService, Surroundings } from './adjust-specs.ts';
+import { changeOf } from './change.ts';
 import { judgeEnd } from './data/before-end.ts';
 import { keepDisks } from './data/keep-disks.ts';
 import { judgeNewDisks } from './data/new-disks.ts';
 import { oneWriter } from './data/one-writer.ts';
 import { sameProject } from './data/same-project.ts';
-import { keepSkipped, noteSkipped } from './data/skipped.ts';
+import { skipLabels } from './data/skipped.ts';
 import { needsSecondLook } from './data/where-data-is.ts';
+import { addWhenDue, type Default, keepDefault } from './defaults.ts';
 import { adjustVolumes } from './disks/adjust-disks.ts';
 import { adjustFolders } from './disks/mounted-folders.ts';
 import { adjustAdditions } from './settings/adjust-additions.ts';
@@ -34,9 +35,9 @@ import { runOnce } from './settings/run-once.ts';
 import { boundLastTask } from './shared/end-sharing.ts';
 import { judgeSharing } from './shared/judge-sharing.ts';
 import type { Situation } from './situation.ts';
-import { addDefaults, keepDefaults } from './start/disk-defaults.ts';
-import { addEarlyChecks, keepEarlyChecks } from './start/early-checks.ts';
-import { answerOwnName, keepOwnName } from './start/own-name.ts';
+import { diskDefaults } from './start/disk-defaults.ts';
+import { earlyChecks } from './start/early-checks.ts';
+import { ownName } from './start/own-name.ts';
 import { keepUnnamed } from './unnamed/keep-unnamed.ts';
 import { checkIdentity } from './updates/check-engine.ts';
 import { checkProcessor } from './updates/check-images.ts';
@@ -61,8 +62,13 @@ const MEANING: readonly Adjustment[] = [
   sameProject, // Safety 29: a folder's name doesn't replace another project
 ];
 
-/** An unchanged file restarts nothing. So a service keeps what it has got, before any rule compares two specs. */
-const UNCHANGED: readonly Adjustment[] = [keepDefaults, keepEarlyChecks, keepOwnName, keepSkipped];
+/** A running service gets these only with its next tasks (`defaults.ts`). */
+const TASK_DEFAULTS: readonly Default[] = [
+  diskDefaults, // Safety 33, 34: a service with a disk gets time to start, and one host name
+  earlyChecks,
+  ownName,
+  skipLabels,
+];
 
 const DISKS: readonly Adjustment[] = [
   keepDisks, // Safety 28: a running service keeps its disk
@@ -70,14 +76,9 @@ const DISKS: readonly Adjustment[] = [
   judgeNewDisks, // Safety 32: a new disk starts as the plan says
 ];
 
-type TaskRule = (service: PlannedService, change: Change, around: Surroundings) => Adjusted;
-
 /** These must know whether tasks end, so they follow every rule that can cause this. */
-const TASKS: readonly TaskRule[] = [
-  addDefaults, // Safety 33, 34: a service with a disk gets time to start, and one host name
-  addEarlyChecks,
-  answerOwnName,
-  noteSkipped,
+const TASKS: readonly ChangeRule[] = [
+  ...TASK_DEFAULTS.map(addWhenDue),
   (service, _, around) => ({ needsSecondLook: needsSecondLook(service, around) }), // Safety 30
   keepData, // Safety 31: no task ends with data that has no disk
   judgeSharing,
@@ -93,12 +94,12 @@ export function rulesOf(
   running: readonly Service[],
 ): readonly Adjustment[] {
   const withChange =
-    (rule: TaskRule): Adjustment =>
+    (rule: ChangeRule): Adjustment =>
     (service, around) =>
       rule(service, changeOf(service, around, { ...situation, asked }), around);
   return [
     ...MEANING,
-    ...UNCHANGED,
+    ...TASK_DEFAULTS.map(keepDefault),
     ...DISKS.map(untilApproved),
     adjustAdditions,
     checkVersions,
@@ -108,7 +109,7 @@ export function rulesOf(
     makeRoom(situation, running),
     ...TASKS.map(withChange),
     // The spec is complete, so these can tell how Swarm should replace the tasks, and whether it can.
-    safeUpdates(situation),
+    withChange(addWhenDue(safeUpdates(situation))),
     checkIdentity,
     checkProcessor(situation),
   ];

@@ -11,9 +11,8 @@ import {
   type ServiceSpec,
   withValue,
 } from '../../docker/service-spec.ts';
-import { onlyTemplate } from '../../docker/spec-parts.ts';
-import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
-import type { Adjustment, Surroundings } from '../adjust-specs.ts';
+import type { Adjustment } from '../adjust-specs.ts';
+import { changes } from '../defaults.ts';
 
 const NETWORKS = ['TaskTemplate', 'Networks'] as const;
 const MARK = ['Labels', TRANSLATED_LABEL] as const;
@@ -27,12 +26,12 @@ export const adjustAdditions: Adjustment = (service, surroundings) => {
   const { name, spec, current } = service;
   const isolates = surroundings.results?.additions?.some((one) => one.service === name && one.kind === 'no network');
   const isAsked = spec.Labels?.[TRANSLATED_LABEL] !== undefined;
-  if (!isolates || current === undefined || hasSame(onlyNetworks, [current, spec], surroundings)) {
+  if (!isolates || current === undefined || !changes('networks', { current, spec }, surroundings)) {
     return withAdditions(service, surroundings);
   }
   // The mark of a running service says nothing here: versions that set it still ignored `network_mode: none`.
   const held = withAdditions({ ...service, spec: withNetworksOf(current, spec) }, surroundings);
-  if (!isAsked && hasSame(onlyTemplate, [current, held.spec ?? spec], surroundings)) {
+  if (!isAsked && !changes('template', { current, spec: held.spec ?? spec }, surroundings)) {
     const found = `${name} still reaches the internet, and follows \`network_mode: none\` only from its next change`;
     return { ...held, warnings: [`${found}. To restart it for that now, add ${AT_ONCE}`] };
   }
@@ -54,17 +53,17 @@ const withAdditions: Adjustment = ({ name, spec, current }, surroundings) => {
   const marked = withValue(whole, MARK, 'true');
   const wantsHost = own.some(({ kind }) => kind === 'host network');
   if (current === undefined || [current, spec].some((one) => one.Labels?.[TRANSLATED_LABEL] !== undefined)) {
-    const isNew = wantsHost && (current === undefined || !hasSame(onlyNetworks, [current, whole], surroundings));
+    const isNew = wantsHost && changes('networks', { current, spec: whole }, surroundings);
     return { spec: marked, notes, warnings: isNew ? [hostWarning(name)] : [] };
   }
   // In its machine's network, the other services would no longer find it.
   const safe = wantsHost ? withNetworksOf(current, whole) : marked;
   if (wantsHost) notes.push(`${name} keeps its networks and ports. To follow \`network_mode\`, add ${AT_ONCE}`);
   const ignored = own.filter((one) => wasIgnored(one, current));
-  if (ignored.length === 0 || hasSame(onlyTemplate, [current, safe], surroundings)) return { spec: safe, notes };
+  if (ignored.length === 0 || !changes('template', { current, spec: safe }, surroundings)) return { spec: safe, notes };
   const former = withValue(ignored.reduce(withoutAddition, safe), MARK, undefined);
   const fields = [...new Set(ignored.map(({ field }) => `\`${field}\``))].join(', ');
-  if (!hasSame(onlyTemplate, [current, former], surroundings)) {
+  if (changes('template', { current, spec: former }, surroundings)) {
     return { spec: safe, notes, lines: [`now follows ${fields}`] };
   }
   const note = `${name} follows ${fields} only from its next change. To restart it for that now, add ${AT_ONCE}`;
@@ -79,17 +78,6 @@ function wasIgnored(addition: Addition, current: ServiceSpec): boolean {
 
 function hostWarning(name: string): string {
   return `${name} uses its machine's network: it reaches the machine's AWS credentials, and no service by its name`;
-}
-
-const onlyNetworks = (spec: ServiceSpec): ServiceSpec => ({ TaskTemplate: { Networks: networksOf(spec) } });
-
-function hasSame(
-  part: (spec: ServiceSpec) => ServiceSpec,
-  specs: readonly [ServiceSpec, ServiceSpec],
-  { known }: Surroundings,
-): boolean {
-  const networks = new Map(known.networks.map(({ id, name }) => [id, name]));
-  return compareSpecs(part(specs[0]), part(specs[1]), networks).length === 0;
 }
 
 function withNetworksOf({ TaskTemplate, EndpointSpec }: ServiceSpec, spec: ServiceSpec): ServiceSpec {

@@ -12,11 +12,11 @@ import {
 } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
-import type { Adjusted, Adjustment, PlannedService } from '../adjust-specs.ts';
-import type { Change } from '../change.ts';
+import type { Adjusted, Change, PlannedService } from '../adjust-specs.ts';
+import type { Default } from '../defaults.ts';
 import { type Advice, warnOf } from '../verdicts.ts';
 
-/** Whether it keeps running on a disk. */
+/** Whether a service keeps running on a disk. */
 export function servesDisk(spec: ServiceSpec): boolean {
   const hasDisk = outlineOf(spec).mounts.some(({ kind }) => kind === 'disk');
   return hasDisk && staysUp(spec);
@@ -28,7 +28,7 @@ export function startLimitOf(spec: ServiceSpec, image: ImageSeen | undefined): n
   return hasCheck(spec, image) ? (of('StartPeriod') + of('Retries') * of('Interval')) / 1e6 : undefined;
 }
 
-/** A kill is what starts its rollback. */
+/** Swarm starts a service's rollback only when it kills the task. */
 const keepsLimits = (spec: ServiceSpec): boolean => spec.UpdateConfig?.FailureAction === 'rollback';
 
 export function lacksStartPeriod(spec: ServiceSpec, image: ImageSeen | undefined): boolean {
@@ -39,7 +39,7 @@ export function lacksStartPeriod(spec: ServiceSpec, image: ImageSeen | undefined
 export function withStartPeriod(spec: ServiceSpec, image: ImageSeen | undefined): ServiceSpec {
   if (!lacksStartPeriod(spec, image)) return spec;
   const keepsPace = !hasCheck(spec, image) || checkOf(spec).StartInterval || settingOf(spec, image, 'StartPeriod') > 0;
-  // In a start period, newer engines check every 5 s. Only with the pace of `addEarlyChecks` does `deploy` doubt that.
+  // In a start period, newer engines check every 5 s. Only with the pace of `earlyChecks` does `deploy` doubt that.
   return withStart(spec, LONG_START, keepsPace ? checkOf(spec).StartInterval : settingOf(spec, image, 'Interval'));
 }
 
@@ -52,30 +52,40 @@ export function shortStartInWords(name: string, limit: number): Advice {
   };
 }
 
-/** Leaves a running service the defaults that it has got, so that an unchanged file restarts nothing. */
-export const keepDefaults: Adjustment = ({ spec: given, current }) => {
-  if (current === undefined || !servesDisk(current) || !servesDisk(given)) return {};
-  const spec = containerOf(given).Hostname ? given : withValue(given, HOSTNAME, containerOf(current).Hostname);
-  if (checkOf(current).StartPeriod !== LONG_START || !lacksStartPeriod(spec, undefined)) return { spec };
-  return { spec: withStart(spec, LONG_START, checkOf(spec).StartInterval ?? checkOf(current).StartInterval) };
+/** Safety 33 and 34: a service with a disk gets time to start, and one host name. */
+export const diskDefaults: Default = {
+  waitsFor: 'tasks',
+  keep({ spec: given, current }) {
+    if (!servesDisk(current) || !servesDisk(given)) return given;
+    const spec = containerOf(given).Hostname ? given : withValue(given, HOSTNAME, containerOf(current).Hostname);
+    if (checkOf(current).StartPeriod !== LONG_START || !lacksStartPeriod(spec, undefined)) return spec;
+    return withStart(spec, LONG_START, checkOf(spec).StartInterval ?? checkOf(current).StartInterval);
+  },
+  add: addTimeAndHostName,
+  meanwhile({ name, spec, current = spec }, change) {
+    if (!servesDisk(spec)) return {};
+    const startLimit = askedLimit(spec, change);
+    const isShort = startLimit !== undefined && lacksStartPeriod(current, change.image);
+    return { startLimit, ...(isShort && warnOf(shortStartInWords(name, startLimit))) };
+  },
 };
 
-/** Safety 33 and 34: gives a service with a disk its time and its host name, when it gets new tasks anyway. */
-export function addDefaults(service: PlannedService, { asked, image, getsTasks, rollsBack }: Change): Adjusted {
-  const { name, current } = service;
-  if (!servesDisk(service.spec)) return {};
-  const own = withAskedStart(service.spec, asked);
-  const startLimit = rollsBack || keepsLimits(own) ? undefined : startLimitOf(own, image);
-  if (!getsTasks) {
-    const isShort = startLimit !== undefined && lacksStartPeriod(current ?? service.spec, image);
-    return { startLimit, ...(isShort && warnOf(shortStartInWords(name, startLimit))) };
-  }
+/** `Watch.startLimit` */
+function askedLimit(spec: ServiceSpec, { asked, image, rollsBack }: Change): number | undefined {
+  return rollsBack || keepsLimits(spec) ? undefined : startLimitOf(withAskedStart(spec, asked), image);
+}
+
+function addTimeAndHostName({ name, spec, current }: PlannedService, change: Change): Adjusted {
+  if (!servesDisk(spec)) return {};
+  const { asked, image, rollsBack } = change;
+  const own = withAskedStart(spec, asked);
+  const startLimit = askedLimit(spec, change);
   const timed = rollsBack ? own : withStartPeriod(own, image);
   const isLonger = startLimit !== undefined && timed !== own && checkOf(current).StartPeriod !== LONG_START;
   const lines = isLonger ? ['a start may take 30 minutes before its health check counts'] : [];
   if (containerOf(timed).Hostname || (current !== undefined && servesDisk(current)))
     return { spec: timed, startLimit, lines };
-  // There, the name would lead to no address, and Java, for one, fails without it.
+  // In the machine's network, the name would lead to no address, and Java, for one, fails without it.
   if (usesHostNetwork(timed)) return { spec: timed, startLimit, lines };
   // templates/programs/terminal/once.py knows this name, too.
   const hostname = name.replaceAll(/[_.]/g, '-');

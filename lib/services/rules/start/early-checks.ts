@@ -11,8 +11,8 @@ import {
   withAskedStart,
   withStart,
 } from '../../swarm/specs/check-settings.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
-import type { Change } from '../change.ts';
+import type { Adjusted, Change, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Default } from '../defaults.ts';
 import { servesDisk } from './disk-defaults.ts';
 
 /** With such an interval, a task is found soon enough. */
@@ -38,21 +38,24 @@ function periodOf(spec: ServiceSpec, image: ImageSeen | undefined): number {
   return period === LONG_START ? period : interval * Math.max(1, Math.ceil(period / interval));
 }
 
-/** Leaves a running service its early checks, so that an unchanged file restarts nothing. */
-export const keepEarlyChecks: Adjustment = ({ name, spec, current }, { evidence }) => {
-  if (checkOf(current).StartInterval !== EARLY || checkOf(spec).StartInterval) return {};
-  const [image, period] = [evidence?.images.get(name), checkOf(current).StartPeriod ?? 0];
-  const isSame = image ? periodOf(spec, image) === period : settingOf(spec, image, 'StartPeriod') <= period;
-  return isSame ? { spec: withStart(spec, period, EARLY) } : {};
+/** Swarm resolves a service's name only after a good check. So a task that starts is checked early. */
+export const earlyChecks: Default = {
+  waitsFor: 'tasks',
+  keep({ name, spec, current }, { evidence }) {
+    if (checkOf(current).StartInterval !== EARLY || checkOf(spec).StartInterval) return spec;
+    const [image, period] = [evidence?.images.get(name), checkOf(current).StartPeriod ?? 0];
+    const isSame = image ? periodOf(spec, image) === period : settingOf(spec, image, 'StartPeriod') <= period;
+    return isSame ? withStart(spec, period, EARLY) : spec;
+  },
+  add: addEarlyChecks,
 };
 
-/** Swarm resolves a service's name only after a good check. So a service that gets new tasks is checked early. */
-export function addEarlyChecks(
+function addEarlyChecks(
   { spec, current }: PlannedService,
-  { asked, image, getsTasks }: Change,
+  { asked, image }: Change,
   { engine }: Surroundings,
 ): Adjusted {
-  if (!getsTasks || !staysUp(spec)) return {};
+  if (!staysUp(spec)) return {};
   const own = servesDisk(spec) ? spec : withAskedStart(spec, asked);
   // An unknown image may have a longer start period.
   const isKnown = image !== undefined || Boolean(checkOf(own).StartPeriod);

@@ -11,8 +11,8 @@ import {
 } from '../../docker/service-spec.ts';
 import { checkOf, staysUp, TEST, testOf } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
-import type { Adjusted, Adjustment, PlannedService } from '../adjust-specs.ts';
-import type { Change } from '../change.ts';
+import type { Adjusted, Change, PlannedService } from '../adjust-specs.ts';
+import type { Default } from '../defaults.ts';
 import { servesDisk } from './disk-defaults.ts';
 
 const LOOPBACK = '127.0.0.1';
@@ -42,25 +42,27 @@ function onLoopback(spec: ServiceSpec, name: string): ServiceSpec {
   return withValue(spec, TEST, withHost(checkOf(spec).Test ?? [], name, LOOPBACK));
 }
 
-/** Leaves a running service what `answerOwnName` has given it, so that an unchanged file restarts nothing. */
-export const keepOwnName: Adjustment = (service, { evidence }) => {
-  const { spec, current } = service;
-  if (current === undefined) return {};
-  const image = evidence?.images.get(service.name);
-  const [name, test, hostname] = [askedName(service, image), testOf(spec, image), containerOf(current).Hostname ?? ''];
-  const isNeeded = test === undefined ? namesOf(service).includes(hostname) : name === hostname;
-  if (isNeeded && !containerOf(spec).Hostname) return { spec: withValue(spec, HOSTNAME, hostname) };
-  const changed = name === undefined ? spec : onLoopback(spec, name);
-  return `${checkOf(changed).Test}` === `${checkOf(current).Test}` ? { spec: changed } : {};
-};
-
 /**
  * Lets a check reach its own task by the service's name, as under Compose. As the host name, that name leads to the
  * task's own address, so a server that listens there stays reachable.
  */
-export function answerOwnName(service: PlannedService, { image, getsTasks }: Change): Adjusted {
+export const ownName: Default = {
+  waitsFor: 'tasks',
+  keep(service, { evidence }) {
+    const { spec, current } = service;
+    const image = evidence?.images.get(service.name);
+    const [name, hostname] = [askedName(service, image), containerOf(current).Hostname ?? ''];
+    const isNeeded = testOf(spec, image) === undefined ? namesOf(service).includes(hostname) : name === hostname;
+    if (isNeeded && !containerOf(spec).Hostname) return withValue(spec, HOSTNAME, hostname);
+    const changed = name === undefined ? spec : onLoopback(spec, name);
+    return `${checkOf(changed).Test}` === `${checkOf(current).Test}` ? changed : spec;
+  },
+  add: answerOwnName,
+};
+
+function answerOwnName(service: PlannedService, { image }: Change): Adjusted {
   const { spec, current } = service;
-  const [name, hostname] = [getsTasks ? askedName(service, image) : undefined, containerOf(spec).Hostname];
+  const [name, hostname] = [askedName(service, image), containerOf(spec).Hostname];
   if (name === undefined || name === hostname) return {};
   // Programs file their data under the host name.
   if (!hostname && !(current !== undefined && servesDisk(current))) {

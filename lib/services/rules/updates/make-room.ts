@@ -1,10 +1,11 @@
 import { mostMachines } from '../../../spec/groups/groups.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import { nameOf, type Service, type ServiceSpec } from '../../docker/service-spec.ts';
-import { forTasks, replicasOf } from '../../docker/spec-parts.ts';
+import { replicasOf } from '../../docker/spec-parts.ts';
 import type { NodeFacts } from '../../swarm/answers.ts';
 import { scalingOf, withNumber } from '../../swarm/specs/scaling-of.ts';
 import type { Adjustment } from '../adjust-specs.ts';
+import { changes } from '../defaults.ts';
 import { eligibleGroups, eligibleNodes, hasHome, hasRoomForAnother } from '../places.ts';
 import type { Situation } from '../situation.ts';
 
@@ -12,11 +13,11 @@ import type { Situation } from '../situation.ts';
  * Gives up replicas for an update if scaling has filled the machines. Swarm waits forever for a new task without a
  * machine, and the controller waits for the update. Afterwards it adds them again.
  */
-export function makeRoom({ facts, compare }: Situation, services: readonly Service[]): Adjustment {
-  return ({ spec, current }, { options: { cluster } }) => {
+export function makeRoom({ facts }: Situation, services: readonly Service[]): Adjustment {
+  return ({ spec, current }, { known, options: { cluster } }) => {
     const [scaling, number] = [scalingOf(spec), replicasOf(spec)];
     if (current === undefined || scaling === undefined || number === undefined) return {};
-    if (compare(forTasks(current), forTasks(spec)).length === 0 || mayGetMachine(spec, facts.nodes, cluster)) return {};
+    if (!changes('tasks', { current, spec }, { known }) || mayGetMachine(spec, facts.nodes, cluster)) return {};
     const id = services.find((one) => nameOf(one) === nameOf({ Spec: current }))?.ID;
     const pending = facts.tasks.filter(
       (one) => one.service === id && one.desired === 'running' && one.state === 'pending',

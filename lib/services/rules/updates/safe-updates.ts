@@ -6,7 +6,8 @@ import { hasCheck, staysUp } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Default } from '../defaults.ts';
 import { hasRoomForAnother } from '../places.ts';
 import type { Situation } from '../situation.ts';
 
@@ -36,39 +37,41 @@ const DEFAULTS: readonly Setting[] = [
 ];
 
 /** Keeps the old version serving until the new one works, wherever the files don't say otherwise. */
-export function safeUpdates(situation: Situation): Adjustment {
-  return (service, surroundings) => {
-    const { spec, current } = service;
-    if (!staysUp(spec)) return {};
-    if (current !== undefined) {
-      // A default alone is no reason to write to a service. Swarm takes it from the new spec, so it can wait for that.
-      const asNow = withDefaults(
-        spec,
-        DEFAULTS.filter(([[config, field], value]) => current[config]?.[field] === value),
-      );
-      if (situation.compare(current, asNow).length === 0) return { spec: asNow };
-    }
-    const notes = hasAddress(spec) && !hasCheck(spec) ? [noHealthcheck(service.name)] : [];
-    if (unsafeMount(spec) !== undefined) return { notes };
-    const order = orderOf(service, surroundings, situation);
-    const ordered = withDefaults(spec, order.startsFirst ? [[ORDER, 'start-first']] : []);
-    const acting = withDefaults(
-      ordered,
-      getsRollback(service, surroundings, situation) ? [[ON_FAILURE, 'rollback']] : [],
-    );
-    const startsFirst = acting.UpdateConfig?.Order === 'start-first';
-    const rollsBack = acting.UpdateConfig?.FailureAction === 'rollback';
-    const safe = withDefaults(acting, [
-      ...(rollsBack ? [[WATCHING, MONITOR] as const] : []),
-      ...(rollsBack && startsFirst ? [[RETURN_ORDER, 'start-first'] as const] : []),
-    ]);
-    const lines = [
-      ...(order.startsFirst ? ['an update starts the new task first'] : []),
-      ...(order.lines ?? []),
-      ...(acting === ordered ? [] : ['a failed update rolls back']),
-    ];
-    return { spec: safe, lines, notes: [...(order.notes ?? []), ...notes] };
+export function safeUpdates(situation: Situation): Default {
+  return {
+    // Swarm takes these settings from the new spec, so the next update has them in time.
+    waitsFor: 'write',
+    keep({ spec, current }) {
+      const present = DEFAULTS.filter(([[config, field], value]) => current[config]?.[field] === value);
+      return staysUp(spec) ? withDefaults(spec, present) : spec;
+    },
+    add: (service, _, surroundings) => addSafeUpdates(service, surroundings, situation),
   };
+}
+
+function addSafeUpdates(service: PlannedService, surroundings: Surroundings, situation: Situation): Adjusted {
+  const { spec } = service;
+  if (!staysUp(spec)) return {};
+  const notes = hasAddress(spec) && !hasCheck(spec) ? [noHealthcheck(service.name)] : [];
+  if (unsafeMount(spec) !== undefined) return { notes };
+  const order = orderOf(service, surroundings, situation);
+  const ordered = withDefaults(spec, order.startsFirst ? [[ORDER, 'start-first']] : []);
+  const acting = withDefaults(
+    ordered,
+    getsRollback(service, surroundings, situation) ? [[ON_FAILURE, 'rollback']] : [],
+  );
+  const startsFirst = acting.UpdateConfig?.Order === 'start-first';
+  const rollsBack = acting.UpdateConfig?.FailureAction === 'rollback';
+  const safe = withDefaults(acting, [
+    ...(rollsBack ? [[WATCHING, MONITOR] as const] : []),
+    ...(rollsBack && startsFirst ? [[RETURN_ORDER, 'start-first'] as const] : []),
+  ]);
+  const lines = [
+    ...(order.startsFirst ? ['an update starts the new task first'] : []),
+    ...(order.lines ?? []),
+    ...(acting === ordered ? [] : ['a failed update rolls back']),
+  ];
+  return { spec: safe, lines, notes: [...(order.notes ?? []), ...notes] };
 }
 
 /** Whether a service gets `failure_action: rollback` as a default with its next change. */

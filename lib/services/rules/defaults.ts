@@ -1,0 +1,54 @@
+/**
+ * An unchanged file restarts nothing, also if a newer Everswarm would add more to its services. So an addition of ours
+ * waits until the service changes anyway.
+ */
+
+import { networksOf, type ServiceSpec } from '../docker/service-spec.ts';
+import { forTasks, onlyTemplate } from '../docker/spec-parts.ts';
+import { compareSpecs } from '../swarm/specs/compare-specs.ts';
+import type { ChangeRule, PlannedService, Surroundings } from './adjust-specs.ts';
+
+/** A setting that `deploy` adds, although the files don't ask for it. */
+export interface Default {
+  /** `tasks`: Swarm replaces the service's tasks. `write`: anything in its spec changes. */
+  readonly waitsFor: 'tasks' | 'write';
+  /** The spec with as much of this default as the running service has. */
+  keep(service: PlannedService & { readonly current: ServiceSpec }, around: Surroundings): ServiceSpec;
+  /** Gives the default to a service that is new, or that changes anyway. */
+  readonly add: ChangeRule;
+  /** For all other services, e.g. a warning. It must not replace tasks. @default nothing happens */
+  readonly meanwhile?: ChangeRule;
+}
+
+const PARTS = {
+  networks: (spec: ServiceSpec): ServiceSpec => ({ TaskTemplate: { Networks: networksOf(spec) } }),
+  template: onlyTemplate,
+  tasks: forTasks,
+  write: (spec: ServiceSpec) => spec,
+};
+
+/** Whether a service is new, or this part of its spec differs from the running one. */
+export function changes(
+  part: keyof typeof PARTS,
+  { current, spec }: Pick<PlannedService, 'current' | 'spec'>,
+  { known }: Pick<Surroundings, 'known'>,
+): boolean {
+  const networks = new Map(known.networks.map(({ id, name }) => [id, name]));
+  return current === undefined || compareSpecs(PARTS[part](current), PARTS[part](spec), networks).length > 0;
+}
+
+/** Leaves a running service its default. One that waits for `tasks` needs this before any rule compares two specs. */
+export function keepDefault({ keep }: Default) {
+  return ({ current, ...service }: PlannedService, around: Surroundings): { readonly spec: ServiceSpec } => ({
+    spec: current === undefined ? service.spec : keep({ ...service, current }, around),
+  });
+}
+
+/** Decides whether a service gets a default now. */
+export function addWhenDue(one: Default): ChangeRule {
+  return (service, change, around) => {
+    const { spec } = one.waitsFor === 'tasks' ? service : keepDefault(one)(service, around);
+    if (changes(one.waitsFor, { ...service, spec }, around)) return one.add(service, change, around);
+    return { spec, ...one.meanwhile?.({ ...service, spec }, change, around) };
+  };
+}
