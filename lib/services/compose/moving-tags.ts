@@ -1,13 +1,13 @@
+import { anyDatabase } from '../docker/programs.ts';
 import { mountOf } from './mounts/binds.ts';
 import type { Results } from './results.ts';
 import { fieldAt, isNothing, itemsOf, type Tree, textOf, textsOf } from './values/tree.ts';
 
 /** Where databases keep files that another major version refuses, or converts for good. */
-const FOLDER =
-  /^\/(var\/lib\/(postgresql|mysql|mongodb|clickhouse|cassandra|influxdb\d?|rabbitmq)|data\/db|var\/opt\/mssql|opt\/couchdb\/data|usr\/share\/(elastic|open)search\/data|bitnami\/(postgresql|mysql|mariadb|mongodb)|meili_data)(\/|$)/;
+const FOLDER = new RegExp(`^${anyDatabase('folders')}(/|$)`);
 /** The last part of an image's name, for those whose folder is just `/data` or `/config`. */
-const NAME =
-  /^(postgres(ql)?|postgis|pgvector|timescaledb(-ha)?|mysql(-server)?|mariadb|percona(-server)?|mongo(db)?|couchdb|cassandra|influxdb|clickhouse-server|(elastic|open|meili)search|neo4j|cockroach|rabbitmq|redis(-stack(-server)?)?|valkey)$/;
+const NAME = new RegExp(`^${anyDatabase('names')}$`);
+/** Anywhere in a command. So it lacks the servers whose name a client may have as its host, such as `cassandra`. */
 const SERVER = /^$|^-|\b(postgres|mysqld|mariadbd|mongod|\w+-server|start(-single-node)?)\b/;
 /** Their numbers are no versions of the database. */
 const SYSTEM = /(alpine|ubi|oraclelinux|debian|ubuntu|centos|arm|amd|ltsc)-?[\d.]+/g;

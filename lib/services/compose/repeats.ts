@@ -3,7 +3,7 @@ import { labelsIn } from './labels.ts';
 import { type Built, readBuilt } from './mounts/evidence/built.ts';
 import { knownImage } from './mounts/unnamed/known-images.ts';
 import { hostsIn } from './order/hosts.ts';
-import { hasHealthcheck, whyServer } from './order/once.ts';
+import { hasHealthcheck, knownDatabase, whyServer } from './order/once.ts';
 import { NO_ORDER } from './order/start-order.ts';
 import type { StartOrder } from './results.ts';
 import type { Translation } from './translation.ts';
@@ -14,7 +14,7 @@ const REPEATS = 'Swarm repeats it whenever it ends; to run it once, add restart:
 /** Names the services that may end for good on a laptop, and that Swarm starts again. Their policy would be a guess. */
 export const repeats: Translation<ReadonlyMap<string, Built>> = {
   gather: (_, files, { builds }) => readBuilt(builds, [...(builds?.keys() ?? [])], files),
-  translate(tree, { results: { order = NO_ORDER, loopback } }, built) {
+  translate(tree, { results: { order = NO_ORDER, loopback, builds } }, built) {
     const needs = [...order.needs.values()].flat();
     const services = servicesOf(tree);
     const hosts = new Set(services.flatMap(([, service]) => settingsOf(service).flatMap(hostsIn)));
@@ -29,7 +29,9 @@ export const repeats: Translation<ReadonlyMap<string, Built>> = {
         [JOB_LABELS.schedule, REPLICA_LABELS.range].some((one) =>
           labelsIn(fieldAt(service, 'deploy', 'labels')).has(one),
         );
-      if (isDecided || whyServer(service, awaited, (loopback?.get(name) ?? []).length > 0)) continue;
+      const hasLoopback = (loopback?.get(name) ?? []).length > 0;
+      const isDatabase = knownDatabase(service, builds?.has(name) === true) !== undefined;
+      if (isDecided || whyServer(service, awaited, { hasLoopback, isDatabase })) continue;
       // A migration often shares the check of its application.
       const hasOwnCheck = hasHealthcheck(service) && checks.get(checkOf(service))?.length === 1;
       if (textOf(service.fields.get('restart'))?.startsWith('on-failure')) {

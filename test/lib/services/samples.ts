@@ -2,10 +2,11 @@ import { resolve } from 'node:path';
 import type { Json } from '../../../lib/base/json-value.ts';
 import type { Bundle } from '../../../lib/services/compose/bundle.ts';
 import type { ServiceSpec } from '../../../lib/services/docker/service-spec.ts';
+import type { ComposeFiles } from '../../../lib/services/model/options.ts';
 import { bundleStack } from '../../../lib/services/project/read-stack.ts';
 import type { ContainerFacts } from '../../../lib/services/swarm/terminal/examine.ts';
 
-export interface StackFolder {
+export interface StackFolder extends Pick<ComposeFiles, 'running'> {
   /** Beside `compose.yaml`. */
   readonly files?: Readonly<Record<string, string | Uint8Array>>;
   readonly environment?: Readonly<Record<string, string>>;
@@ -21,7 +22,7 @@ export async function bundleOf(compose: string, options: StackFolder = {}): Prom
   const texts = Object.entries({ 'compose.yaml': compose, ...files });
   const all = new Map(texts.map(([name, text]) => [resolve(name), Buffer.from(text)]));
   const stack = 'stack' in options ? options.stack : 'shop';
-  return await bundleStack({ paths, stack, environment, read: async (path) => all.get(path) });
+  return await bundleStack({ ...options, paths, stack, environment, read: async (path) => all.get(path) });
 }
 
 /** What an empty Swarm has. */

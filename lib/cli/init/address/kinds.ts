@@ -1,5 +1,6 @@
 import { socketOf } from '../../../services/compose/proxies/recognise.ts';
 import { fieldAt, textsOf } from '../../../services/compose/values/tree.ts';
+import { anyDatabase } from '../../../services/docker/programs.ts';
 import type { ServiceFacts } from '../compose-facts.ts';
 
 /** Finds one of the names as whole words: `dns` in `my-dns_1`, but not in `dnsimple`. */
@@ -24,11 +25,7 @@ const PRIVATE: Readonly<Record<string, RegExp>> = {
     mongo-express redis-commander redis-insight kafdrop akhq cerebro portainer dockge watchtower visualizer flower
     bull-board asynqmon rq-dashboard crowdsec socket-proxy wg-easy
     komodo rclone code-server gluetun selenium browserless localstack azurite`),
-  [DATABASE]: oneOf(`
-    postgres(ql)? postgis pgvector pgbouncer timescaledb mysql mariadb mssql mongo(db)? redis valkey memcached
-    elasticsearch opensearch solr meilisearch typesense qdrant weaviate milvus chroma(db)? clickhouse influxdb couchdb
-    couchbase neo4j arangodb rethinkdb cassandra cockroach(db)? dynamodb minio rabbitmq activemq kafka redpanda nats
-    mosquitto emqx zookeeper temporal(io)? db database`),
+  [DATABASE]: oneOf(`${anyDatabase('names', 'words')} db database`),
   [DNS]: oneOf('dns pi-hole adguard-(home)? unbound coredns dnsmasq bind9 powerdns cloudflared'),
   'a configuration server': oneOf('config-(server|service)? consul etcd vault eureka nacos discovery registry'),
   'a mail catcher': oneOf('mail-hog mailpit maildev mail-catcher mailcrab mailslurper smtp4dev inbucket papercut'),

@@ -1,13 +1,14 @@
 import { fieldAt, textsOf } from '../../../services/compose/values/tree.ts';
+import { DATABASE_PORTS } from '../../../services/docker/programs.ts';
 import type { ServiceFacts } from '../compose-facts.ts';
 
 const WEB_PORTS = [80, 8080, 3000, 8000, 5000, 4000, 4200, 5173, 8081, 8888];
 const TLS_PORTS = [443, 4443, 8443, 9443];
 /** Of FTP, SSH, mail, LDAP, databases, queues, VNC, debuggers, gRPC, VPNs and games. */
 const OTHER_PORTS = [
-  ...[21, 22, 2222, 25, 110, 143, 465, 587, 993, 995, 1025, 389, 636, 445, 1433, 1521, 3306, 33060, 5432, 6379, 9042],
-  ...[9200, 9300, 11211, 27017, 1883, 4222, 5672, 9092, 5900, 9229, 9230, 35729, 50051, 500, 1194, 4500],
-  ...[51820, 25565, 27015],
+  ...[21, 22, 2222, 25, 110, 143, 465, 587, 993, 995, 1025, 389, 636, 445],
+  ...DATABASE_PORTS,
+  ...[5900, 9229, 9230, 35729, 50051, 500, 1194, 4500, 51820, 25565, 27015],
 ];
 
 export const isUsualPort = (port: number): boolean => WEB_PORTS.includes(port);

@@ -1,4 +1,6 @@
 import { posix } from 'node:path';
+import { anyDatabase, FORMERLY } from '../../docker/programs.ts';
+import type { MountKind } from './labels.ts';
 
 /**
  * What the name of a folder says about its content.
@@ -45,13 +47,13 @@ const WRITTEN_BY_PEOPLE = words(`
   conf config cfg cnf ini toml yaml yml xml properties hcl env rules template tmpl tpl j2 vcl alloy lua sh bash sql
   html htm css scss js mjs cjs jsx ts tsx vue svelte py rb php go rs java kt cs ex exs pl`);
 const BESIDE_THEM = words('json txt md lock map svg png ico jpg gif webp woff woff2 ttf example sample pem crt key');
-const DATABASE = /\.(db|sqlite3?|rdb|aof|ibd|wt|mdb|bolt|ldb|sst)(-wal|-shm)?$|^(PG_VERSION|ibdata1|acme\.json)$/;
+const DATABASE = new RegExp(`\\.${anyDatabase('extensions')}(-wal|-shm)?$|^${anyDatabase('files', 'serverFiles')}$`);
 
 function extensionOf(path: string): string {
   return posix.basename(path).split('.').slice(1).at(-1)?.toLowerCase() ?? '';
 }
 
-/** Whether it is a setting, a script or source code. */
+/** Whether a file is a setting, a script or source code. */
 export function isHandWritten(path: string): boolean {
   return WRITTEN_BY_PEOPLE.has(extensionOf(path)) || /^[A-Z]\w+file$/.test(posix.basename(path));
 }
@@ -66,26 +68,27 @@ export function isRewritten(path: string): boolean {
   return /(^|\/)[\w-]*sentinel[\w-]*\.conf$/.test(path);
 }
 
-export function isDatabase(path: string): boolean {
-  return DATABASE.test(posix.basename(path));
+/** @param former what the file's mount is in the stack that runs */
+export function isDatabase(path: string, former: MountKind | undefined): boolean {
+  return (former === undefined ? DATABASE : FORMERLY.file).test(posix.basename(path));
 }
 
 /** A script that sets up a database is rarely compressed, or named like this. */
 const DUMP = /(dump|backup)[^/]*\.sql$|\.sql\.(gz|xz|zst|bz2)$/i;
 
-export function isProgramOutput(path: string): boolean {
-  return isDatabase(path) || DUMP.test(path) || /\.(log|pid|dump|bak)(\.\d+)?(\.gz)?$/.test(path);
+export function isProgramOutput(path: string, former: MountKind | undefined): boolean {
+  return isDatabase(path, former) || DUMP.test(path) || /\.(log|pid|dump|bak)(\.\d+)?(\.gz)?$/.test(path);
 }
 
-/** Whether it is there only so that Git keeps the folder. */
+/** Whether a file is there only so that Git keeps the folder. */
 export function isPlaceholder(path: string): boolean {
   return /^(\.(git)?keep(me)?|\.gitignore|\.empty|\.?placeholder|readme(\.\w+)?)$/i.test(posix.basename(path));
 }
 
 /** For a path that doesn't exist. */
-export function isNamedLikeFile(path: string): boolean {
+export function isNamedLikeFile(path: string, former?: MountKind): boolean {
   const isHidden = /^\.(?!env$)[^.]*$/.test(posix.basename(path));
-  return !isHidden && (mayBeHandWritten(path) || isProgramOutput(path) || path.endsWith('.sock'));
+  return !isHidden && (mayBeHandWritten(path) || isProgramOutput(path, former) || path.endsWith('.sock'));
 }
 
 const SECRET_NAME = /(^|\/)(\.env|id_[a-z0-9]+$)|\.(env|key|pem|p12|pfx|jks)$|secret|passw|credential|token/i;

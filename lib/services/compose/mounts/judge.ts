@@ -102,7 +102,7 @@ function allFiles(evidence: Evidence): Verdict {
   if (survey.closed.length > 0) {
     return refuse("can't be sent, because you may not read all of it", 'the permission to read it');
   }
-  const isFile = binds.some(({ target }) => isNamedLikeFile(target));
+  const isFile = binds.some(({ target }) => isNamedLikeFile(target, evidence.former));
   if (survey.kind !== 'missing' || !(isFile || evidence.answer === 'files')) return files(survey.files);
   // The machines may have a user with the same home.
   const answers: readonly Answer[] = source.where === 'personal' ? ['skip', 'machine'] : ['skip'];
@@ -125,7 +125,8 @@ function byEvidence(evidence: Evidence): Verdict {
   const { source, survey, binds } = evidence;
   const isWritten = binds.some(({ isReadOnly }) => !isReadOnly);
   if (survey.kind === 'file') return judgeFile(evidence, isWritten);
-  if (survey.kind === 'missing' && binds.some(({ target }) => isNamedLikeFile(target))) return allFiles(evidence);
+  if (survey.kind === 'missing' && binds.some(({ target }) => isNamedLikeFile(target, evidence.former)))
+    return allFiles(evidence);
   const content = survey.files.filter(({ path }) => !isPlaceholder(path));
   // Only a container makes files that the user may not read.
   if (survey.closed.length > 0 && isWritten && !content.some(isTracked)) return VOLUME;
@@ -143,10 +144,10 @@ function judgeFile(evidence: Evidence, isWritten: boolean): Verdict {
   const [file] = survey.files;
   if (file === undefined) return allFiles(evidence);
   const { git, bytes } = file;
-  const isOutput = git !== 'tracked' && isProgramOutput(source.name);
+  const isOutput = git !== 'tracked' && isProgramOutput(source.name, evidence.former);
   const isFilled = !isHandWritten(source.name) && (bytes === 0 || (git !== 'tracked' && isInData(evidence)));
   const mayChange = isWritten && !binds.every(({ target }) => isOnlyRead(posix.dirname(target)));
-  if (mayChange && (isOutput || isFilled || isDatabase(source.name))) {
+  if (mayChange && (isOutput || isFilled || isDatabase(source.name, evidence.former))) {
     const remedy = `a mount of a folder, which becomes a lasting volume. Or add ${askFor(source.name, ['files', 'skip'])}`;
     return refuse("looks like a file that the container writes, and a single file can't keep changes", remedy);
   }
@@ -171,7 +172,7 @@ function judgeRead(evidence: Evidence, content: readonly Found[]): Verdict {
   const data = content.find(({ path, git }) => {
     if (git === 'tracked') return false;
     const isDoubtful = git === 'ignored' || (isBelowData(evidence) && !isHandWritten(path));
-    return isProgramOutput(path) || hint === 'data' || (isDoubtful && hint === undefined);
+    return isProgramOutput(path, evidence.former) || hint === 'data' || (isDoubtful && hint === undefined);
   });
   return data === undefined ? allFiles(evidence) : mayBeData(evidence, data, ['files', 'skip']);
 }
@@ -186,7 +187,7 @@ function mayBeData(evidence: Evidence, { path }: Found, answers: readonly Answer
 function judgeTracked(evidence: Evidence, content: readonly Found[]): Verdict {
   const { survey } = evidence;
   const hint = hintFor(evidence);
-  const database = content.find((one) => isTracked(one) && isDatabase(one.path));
+  const database = content.find((one) => isTracked(one) && isDatabase(one.path, evidence.former));
   if (database !== undefined) {
     return ask(evidence, `has ${database.path} from Git, which is not sent unasked`, ['writable', 'volume', 'files']);
   }
@@ -196,7 +197,9 @@ function judgeTracked(evidence: Evidence, content: readonly Found[]): Verdict {
   if (mustWrite && lastingKind(evidence) === 'writable') return withTracked(evidence);
   const data = content.find(({ path, git }) => {
     if (git === 'tracked') return false;
-    return isProgramOutput(path) || (hint === undefined && (git === 'ignored' || !mayBeHandWritten(path)));
+    return (
+      isProgramOutput(path, evidence.former) || (hint === undefined && (git === 'ignored' || !mayBeHandWritten(path)))
+    );
   });
   return data === undefined ? allFiles(evidence) : mayBeData(evidence, data, [lastingKind(evidence), 'files']);
 }
@@ -206,11 +209,11 @@ function judgeUntracked(evidence: Evidence, content: readonly Found[]): Verdict 
   const isIgnored = content.every(({ git }) => git === 'ignored');
   const isSettings = hint === 'settings' && !isBelowData(evidence);
   if (hint === 'data' || (isIgnored && !isSettings)) return VOLUME;
-  if (hint === undefined && content.some(({ path }) => isDatabase(path))) return VOLUME;
+  if (hint === undefined && content.some(({ path }) => isDatabase(path, evidence.former))) return VOLUME;
   const isScript = ({ path, mode }: Found): boolean => (mode & 0o111) !== 0 && mode !== 0o777 && !path.includes('.');
   const isOwn =
     hint === 'settings'
-      ? !content.some(({ path }) => isProgramOutput(path))
+      ? !content.some(({ path }) => isProgramOutput(path, evidence.former))
       : content.every((one) => mayBeHandWritten(one.path) || isScript(one)) &&
         content.some((one) => isHandWritten(one.path) || isScript(one));
   const isKnown = evidence.former === 'files' || (!isIgnored && hint !== 'mixed');

@@ -1,4 +1,5 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
+import { FORMERLY, startsDatabase } from '../../docker/programs.ts';
 import { labelsIn } from '../labels.ts';
 import { type Fields, fieldAt, isNothing, itemsOf, textOf, textsOf } from '../values/tree.ts';
 import type { Need } from './needs.ts';
@@ -29,12 +30,12 @@ export function onceOf(service: Fields, awaited: readonly Need['until'][]): Once
 export function whyServer(
   service: Fields,
   awaited: readonly Need['until'][],
-  hasLoopback: boolean,
+  { hasLoopback, isDatabase }: { readonly hasLoopback: boolean; readonly isDatabase: boolean },
 ): string | undefined {
   if (labelsIn(fieldAt(service, 'deploy', 'labels')).has(ADDRESS_LABELS.host)) return 'it has an address';
   if (hasLoopback || itemsOf(service.fields.get('ports')).length > 0) return 'it has ports';
   if (awaited.includes('healthy')) return 'others wait until it is healthy';
-  if (databaseOf(service) !== undefined) return 'it is a database';
+  if (isDatabase) return 'it is a database';
   // A healthcheck alone says little, because a migration often shares the fields of its application.
   return awaited.length > 0 && hasHealthcheck(service) ? 'it has a healthcheck, and others need it' : undefined;
 }
@@ -45,13 +46,11 @@ export function hasHealthcheck(service: Fields): boolean {
   return !isNothing(test) && textsOf(test)[0] !== 'NONE' && !isDisabled;
 }
 
-const OFFICIAL = /^(?:docker\.io\/)?(?:library\/)?(postgres|mysql|mariadb|mongo|redis)(?:[:@]|$)/;
-/** Their entrypoints pass options on to the server. */
-const SERVER = /^(-|(postgres|mysqld|mariadbd|mongod|redis-server)(\s|$))/;
-
-/** @returns the name of the official image, if the service runs its database server and not one of its clients */
-function databaseOf({ fields }: Fields): string | undefined {
-  const [program = '-'] = textsOf(fields.get('command'));
-  if (!isNothing(fields.get('entrypoint')) || !SERVER.test(program)) return undefined;
-  return OFFICIAL.exec(textOf(fields.get('image')) ?? '')?.[1];
+/** Whether a service runs a database's server. `newly`: earlier versions didn't know that, and may have run it once. */
+export function knownDatabase({ fields }: Fields, isBuilt: boolean): 'always' | 'newly' | undefined {
+  const [image, [command = '-']] = [textOf(fields.get('image')) ?? '', textsOf(fields.get('command'))];
+  if (!isNothing(fields.get('entrypoint')) || !startsDatabase(image, command)) return undefined;
+  if (FORMERLY.server.test(`${image} ${command}`)) return 'always';
+  // The name of a built image says nothing: `acme/postgres` may have the migrations.
+  return isBuilt ? undefined : 'newly';
 }

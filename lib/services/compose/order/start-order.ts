@@ -3,15 +3,17 @@ import type { StartOrder } from '../results.ts';
 import type { ServiceLine, Translation } from '../translation.ts';
 import { type Fields, fieldAt, servicesOf, textOf } from '../values/tree.ts';
 import { type Need, readNeeds, withoutCycles } from './needs.ts';
-import { hasHealthcheck, type Once, onceOf, whyServer } from './once.ts';
+import { hasHealthcheck, knownDatabase, ONCE_LABEL, type Once, onceOf, whyServer } from './once.ts';
 
 export const NO_ORDER: StartOrder = { needs: new Map(), once: new Map(), servers: new Set(), unchecked: new Set() };
 
 const STAYS_UP = /^(always|unless-stopped)$/;
 
 /** Reads `depends_on` and `restart`, which `docker stack deploy` ignores (docs/apps/releases.md). */
-export const startOrder: Translation = {
-  translate(tree, { results }) {
+export const startOrder: Translation<readonly string[]> = {
+  gather: async (_, { running = [] }) =>
+    running.filter(({ labels }) => labels[ONCE_LABEL.key] === ONCE_LABEL.value).map(({ name }) => name),
+  translate(tree, { stack, results }, runningOnce) {
     const services = new Map(servicesOf(tree));
     const read = [...services].map(([name, service]) => ({ name, ...readNeeds(name, service) }));
     const { jobs = new Set() } = results;
@@ -22,6 +24,7 @@ export const startOrder: Translation = {
     const all = [...given.values()].flat();
     const [once, servers, unchecked] = [new Map<string, Once>(), new Set<string>(), new Set<string>()];
     const lines: ServiceLine[] = [];
+    let needsSwarm = false;
     const notes = [
       ...read.flatMap(({ name, needs: own }) =>
         own
@@ -39,7 +42,12 @@ export const startOrder: Translation = {
       const awaited = all.flatMap((need) => (need.service === name ? [need.until] : []));
       const wish = onceOf(service, awaited);
       const hasLoopback = (results.loopback?.get(name) ?? []).length > 0;
-      const server = wish?.isAwaited === false ? whyServer(service, awaited, hasLoopback) : undefined;
+      const database =
+        wish?.isAwaited === false ? knownDatabase(service, results.builds?.has(name) === true) : undefined;
+      // Another restart policy would restart the database.
+      const isDatabase = database === 'always' || (database === 'newly' && !runningOnce.includes(`${stack}_${name}`));
+      needsSwarm ||= database === 'newly';
+      const server = wish?.isAwaited === false ? whyServer(service, awaited, { hasLoopback, isDatabase }) : undefined;
       if (wish !== undefined && server === undefined) once.set(name, wish);
       else if (server !== undefined || STAYS_UP.test(textOf(service.fields.get('restart')) ?? '')) servers.add(name);
       if (server !== undefined && fieldAt(service, 'deploy', 'restart_policy') === undefined) {
@@ -53,7 +61,8 @@ export const startOrder: Translation = {
       }
     }
     const problems = [...read.flatMap((one) => one.problems), ...onJobs.problems];
-    return { notes, lines, problems, results: { order: { needs, once, servers, unchecked } } };
+    const order = { needs, once, servers, unchecked };
+    return { notes, lines, problems, results: { order, ...(needsSwarm && { needsSwarm }) } };
   },
 };
 

@@ -3,6 +3,7 @@ import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
 import { evidentData } from '../../compose/mounts/evidence/signs.ts';
 import { below, normal } from '../../compose/mounts/paths.ts';
 import { recognise } from '../../compose/mounts/unnamed/known-images.ts';
+import { anyDatabase, databaseServer } from '../../docker/programs.ts';
 import { containerOf, imageOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
@@ -23,8 +24,7 @@ export interface DatabaseSign {
   readonly isServer: boolean;
 }
 
-const SERVERS = 'postgres mysqld mongod couchdb cassandra influxd redis-server rabbitmq-server'.split(' ');
-const OF_A_SERVER = /\/(PG_VERSION|ibdata1|schema\.DAT|WiredTiger\w*\.wt)$/;
+const OF_A_SERVER = new RegExp(`/${anyDatabase('serverFiles')}$`);
 
 const overlaps = (one: string, other: string): boolean => (below(one, other) ?? below(other, one)) !== undefined;
 
@@ -46,7 +46,7 @@ function signsAt(target: string, volume: string, { spec, image, tasks }: Witness
     value: one.replace(/^[^=]*=?/, ''),
   }));
   const folder = variables.find(({ name }) => name === known?.variable)?.value ?? known?.folder ?? '';
-  const server = overlaps(target, folder) ? SERVERS.find((one) => known?.server.test(one)) : undefined;
+  const server = known && overlaps(target, folder) ? databaseServer(known) : undefined;
   // A path can be relative, as in `file:./data/app.db`.
   const namesOne = (text: string): boolean =>
     (text.match(/[\w./-]+/g) ?? []).some(

@@ -1,3 +1,4 @@
+import { anyDatabase } from '../../docker/programs.ts';
 import { mountsOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { checkOf, EARLY, hasCheck, LONG_START, settingOf, testOf } from './check-settings.ts';
 
@@ -11,9 +12,9 @@ export interface CheckState {
   readonly asksDatabase: boolean;
 }
 
-const CLIENT = /(^|[\s;&|(]|bin\/)(pg_isready|psql|mysql(admin)?|mariadb(-admin)?|mongo(sh)?)(\s|$)/;
+const CLIENT = new RegExp(`(^|[\\s;&|(]|bin/)${anyDatabase('clients')}(\\s|$)`);
 /** A database that shares its socket may never open a port. */
-const SOCKETS = /\/run\/(postgresql|mysqld)\/?$/;
+const SOCKETS = new RegExp(`${anyDatabase('sockets')}/?$`);
 
 /** @returns `undefined` if the spec shows no check */
 export function checkStateOf(spec: ServiceSpec): CheckState | undefined {

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { anyDatabase } from '../../../docker/programs.ts';
 import { isHandWritten, isPlaceholder } from '../hints.ts';
 
 /** What programs can make again. */
@@ -32,8 +33,7 @@ export const SIGNS = {
     '/nssdb(/|$)',
     '/(celerybeat-schedule[^/]*|\\.coverage[^/]*|Thumbs\\.db|[^/]*cache[^/]*\\.\\w+)$|\\.rdb$',
   ].join('|'),
-  database:
-    '\\.(db|sqlite3?|duckdb|aof|ibd|wt|mdb|bolt|ldb|sst)$|/(PG_VERSION|ibdata1|schema\\.DAT|segments_\\w+|acme\\.json)$',
+  database: `\\.${anyDatabase('extensions')}$|/${anyDatabase('files', 'serverFiles')}$`,
   /** Logs, locks, code, and what is compiled from it. */
   noise: [
     '[._]log([._-][\\w.-]+)?$|\\.(pid|lock|sock|te?mp|swp|out|err|tsbuildinfo|map)$|/\\.[^/]*$|/\\.tmp/',

@@ -1,3 +1,4 @@
+import type { KnownImage } from '../../../docker/programs.ts';
 import { type Fields, fieldAt, isNothing, textOf, textsOf } from '../../values/tree.ts';
 import type { Mount } from '../binds.ts';
 import type { Image } from '../evidence/dockerfile.ts';
@@ -5,7 +6,7 @@ import { hasCodeAt, type ImageSeen } from '../evidence/image.ts';
 import { isScratch } from '../evidence/signs.ts';
 import { hintOf } from '../hints.ts';
 import { below, normal } from '../paths.ts';
-import { type KnownImage, recognise } from './known-images.ts';
+import { recognise } from './known-images.ts';
 
 /**
  * A path that `docker compose` hands from one container to the next, in a volume without a name.

@@ -1,0 +1,194 @@
+/** What we know of well-known programs. Every rule about databases takes its names, paths and ports from here. */
+
+/** What the Dockerfile of a well-known image says about its data. */
+export interface KnownImage {
+  /** Its `VOLUME`. */
+  readonly folder: string;
+  /** Matches the commands that start its server. Other commands are clients, or helpers. */
+  readonly server: RegExp;
+  /** Matches the paths below the folder that hold all of its data. @default none does */
+  readonly inner?: RegExp;
+  /** The variable that moves its data. */
+  readonly variable?: string;
+  /** The folder has the program, too. */
+  readonly hasCode?: true;
+  /** It often holds only what may be lost. */
+  readonly isCache?: true;
+  /** The folder differs between releases, and the tag names none. Then `folder` is above all of them. */
+  readonly isUnsure?: true;
+}
+
+/** By their names on Docker Hub. Sources: their Dockerfiles, which docs/decisions/0027 lists. */
+type Images = Readonly<Record<string, KnownImage | ((tag: string | undefined) => KnownImage | undefined)>>;
+
+/** The texts are regular expressions. A missing field is unknown. */
+interface Program {
+  /** The last part of an image's name, in any registry. Another major version of such a server may refuse the data. */
+  readonly names?: string;
+  /** Further words that suggest the program. They are only enough for `init` to give a service no address. */
+  readonly words?: string;
+  readonly images?: Images;
+  /** The executables of its server. Messages name the first one. */
+  readonly servers?: string;
+  /** Where its images keep the data, unless that is a common folder such as `/data`. */
+  readonly folders?: string;
+  /** The names of its data files. */
+  readonly files?: string;
+  readonly extensions?: string;
+  /** Further names of data files. They prove a server, which must be alone with its data. */
+  readonly serverFiles?: string;
+  /** Its clients, if a temporary server answers them at the first start. */
+  readonly clients?: string;
+  /** The folder of its Unix socket. */
+  readonly sockets?: string;
+  readonly ports?: readonly number[];
+}
+
+/** The entrypoints of these images pass options on to the server. */
+const serving = (program: string): RegExp => new RegExp(`^(-|(\\S*/)?(${program})(\\s|$))`);
+const PHP = serving('apache2-foreground|php-fpm');
+const MYSQL: KnownImage = { folder: '/var/lib/mysql', server: serving('mysqld|mariadbd') };
+
+/** Release 18 has moved the volume: github.com/docker-library/postgres/pull/1259 */
+function postgres(tag: string | undefined): KnownImage {
+  const server = { server: serving('postgres'), variable: 'PGDATA' };
+  const release = /^(latest|alpine|bookworm|trixie)$/.test(tag ?? '') ? 18 : Number.parseInt(tag ?? '', 10);
+  if (release < 18) return { ...server, folder: '/var/lib/postgresql/data' };
+  const newer = { ...server, folder: '/var/lib/postgresql', inner: /^(data|\d+(\/docker)?)$/ };
+  return release >= 18 ? newer : { ...newer, isUnsure: true };
+}
+
+function influxdb(tag = ''): KnownImage | undefined {
+  const folder = { '1': '/var/lib/influxdb', '2': '/var/lib/influxdb2' }[/^\d+/.exec(tag)?.[0] ?? ''];
+  return folder === undefined ? undefined : { folder, server: serving('influxd') };
+}
+
+/** Databases, queues and other stores. */
+const DATABASES: readonly Program[] = [
+  {
+    names: 'postgres(ql)?|postgis|pgvector|timescaledb(-ha)?',
+    words: 'pgbouncer',
+    images: { postgres, 'postgis/postgis': postgres },
+    servers: 'postgres',
+    folders: '/var/lib/postgresql|/bitnami/postgresql',
+    serverFiles: 'PG_VERSION',
+    clients: 'pg_isready|psql',
+    sockets: '/run/postgresql',
+    ports: [5432],
+  },
+  {
+    names: 'mysql(-server)?|mariadb|percona(-server)?',
+    images: { mysql: MYSQL, mariadb: MYSQL },
+    servers: 'mysqld|mariadbd',
+    folders: '/var/lib/mysql|/bitnami/(mysql|mariadb)',
+    extensions: 'ibd',
+    serverFiles: 'ibdata1',
+    clients: 'mysql(admin)?|mariadb(-admin)?',
+    sockets: '/run/mysqld',
+    ports: [3306, 33060],
+  },
+  {
+    names: 'mongo(db)?',
+    images: { mongo: { folder: '/data/db', server: serving('mongod') } },
+    servers: 'mongod',
+    folders: '/data/db|/var/lib/mongodb|/bitnami/mongodb',
+    extensions: 'wt',
+    serverFiles: 'WiredTiger\\w*\\.wt',
+    clients: 'mongo(sh)?',
+    ports: [27017],
+  },
+  {
+    names: 'couchdb',
+    images: { couchdb: { folder: '/opt/couchdb/data', server: serving('couchdb') } },
+    servers: 'couchdb',
+    folders: '/opt/couchdb/data',
+  },
+  {
+    names: 'cassandra',
+    images: { cassandra: { folder: '/var/lib/cassandra', server: serving('cassandra') } },
+    servers: 'cassandra',
+    folders: '/var/lib/cassandra',
+    ports: [9042],
+  },
+  { names: 'influxdb', images: { influxdb }, servers: 'influxd', folders: '/var/lib/influxdb\\d?' },
+  {
+    names: 'redis(-stack(-server)?)?|valkey',
+    images: { redis: { folder: '/data', server: serving('(redis|valkey)-server'), isCache: true } },
+    servers: 'redis-server|valkey-server',
+    extensions: 'aof|rdb',
+    ports: [6379],
+  },
+  {
+    names: 'rabbitmq',
+    // Under Compose, too, a new container doesn't find the queues, because it has another host name.
+    images: { rabbitmq: { folder: '/var/lib/rabbitmq', server: serving('rabbitmq-server'), isCache: true } },
+    servers: 'rabbitmq-server',
+    folders: '/var/lib/rabbitmq',
+    serverFiles: 'schema\\.DAT',
+    ports: [5672],
+  },
+  {
+    names: '(elastic|open)search',
+    folders: '/usr/share/(elastic|open)search/data',
+    files: 'segments_\\w+',
+    ports: [9200, 9300],
+  },
+  { names: 'meilisearch', folders: '/meili_data' },
+  { names: 'clickhouse-server', words: 'clickhouse', folders: '/var/lib/clickhouse' },
+  { names: 'cockroach', words: 'cockroachdb' },
+  { names: 'neo4j' },
+  { words: 'mssql', folders: '/var/opt/mssql', ports: [1433] },
+  { ports: [1521] }, // Oracle
+  { words: 'memcached', ports: [11211] },
+  { words: 'kafka|redpanda', ports: [9092] },
+  { words: 'mosquitto|emqx', ports: [1883] },
+  { words: 'nats', ports: [4222] },
+  { words: 'solr|typesense|qdrant|weaviate|milvus|chroma(db)?|couchbase|arangodb|rethinkdb|dynamodb' },
+  { words: 'minio|activemq|zookeeper|temporal(io)?' },
+  { extensions: 'db|sqlite3?|duckdb|mdb|bolt|ldb|sst' }, // Embedded databases, which have no server
+  { files: 'acme\\.json' }, // Traefik's certificates
+];
+
+const APPLICATIONS: Images = {
+  wordpress: (tag = '') =>
+    tag.startsWith('cli') ? undefined : { folder: '/var/www/html', server: PHP, inner: /^wp-content$/, hasCode: true },
+  nextcloud: { folder: '/var/www/html', server: PHP, hasCode: true },
+  matomo: { folder: '/var/www/html', server: PHP, hasCode: true },
+  ghost: { folder: '/var/lib/ghost/content', server: /^node current\/index\.js/ },
+  redmine: { folder: '/usr/src/redmine/files', server: /^rails server/ },
+  'gitea/gitea': (tag = '') =>
+    tag.includes('rootless') ? undefined : { folder: '/data', server: serving('s6-svscan') },
+  'minio/minio': { folder: '/data', server: /^(minio )?server (.* )?\/data(\/|\s|$)/ },
+  'dpage/pgadmin4': { folder: '/var/lib/pgadmin', server: /^-/ },
+  'prom/prometheus': { folder: '/prometheus', server: /^-/ },
+  'prom/alertmanager': { folder: '/alertmanager', server: /^-/ },
+  'linuxserver/plex': { folder: '/config', server: /^-/ },
+};
+
+export const IMAGES: Images = Object.assign({}, ...DATABASES.map(({ images }) => images), APPLICATIONS);
+
+export const DATABASE_PORTS: readonly number[] = DATABASES.flatMap(({ ports = [] }) => ports);
+
+/** A group for a regular expression that matches these fields of any database. Python reads it alike. */
+export function anyDatabase(...fields: readonly Exclude<keyof Program, 'images' | 'ports'>[]): string {
+  return `(${DATABASES.flatMap((row) => fields.flatMap((field) => row[field] ?? [])).join('|')})`;
+}
+
+/** The executable of a known image's server, if the image is a database. */
+export function databaseServer({ server }: KnownImage): string | undefined {
+  return DATABASES.flatMap(({ servers }) => servers?.split('|') ?? []).find((one) => server.test(one));
+}
+
+/** Whether an image is named as a database, and the command starts its server and not a client. */
+export function startsDatabase(image: string, command = '-'): boolean {
+  const name = image.split('/').at(-1) ?? '';
+  return new RegExp(`^${anyDatabase('names')}([:@]|$)`).test(name) && serving(anyDatabase('servers')).test(command);
+}
+
+/** What earlier versions knew. A running service keeps the meaning that it got, so never extend these. */
+export const FORMERLY = {
+  /** An image and its command, for which `restart: "no"` never meant a single run. */
+  server: /^(docker\.io\/)?(library\/)?(postgres|mysql|mariadb|mongo|redis)([:@]\S*)? (?!\/)/,
+  /** The name of a mounted file that counted as a database. */
+  file: /\.(db|sqlite3?|rdb|aof|ibd|wt|mdb|bolt|ldb|sst)(-wal|-shm)?$|^(PG_VERSION|ibdata1|acme\.json)$/,
+};
