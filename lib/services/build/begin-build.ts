@@ -35,7 +35,7 @@ export class BegunBuild {
   readonly repository: Promise<ImageRepository | undefined>;
   readonly #tools: Tools;
   readonly #stop = new AbortController();
-  readonly #surveyed = Promise.withResolvers<readonly Need[]>();
+  readonly #requiredImages = Promise.withResolvers<readonly Need[]>();
   readonly #guessed: Promise<readonly Job[] | undefined>;
   readonly #early: Promise<Images | undefined>;
   #answers: Promise<DockerAnswers> | undefined;
@@ -51,7 +51,9 @@ export class BegunBuild {
     if (certain.length > 0) this.#answers = askDocker(tools.docker);
     // Without a guess, the build waits for the survey, and meets the same error.
     this.#guessed = this.#guess(certain.length === builds.size ? builds : new Map()).catch(() => undefined);
-    this.#early = this.#guessed.then((jobs) => jobs && this.#run(jobs, this.#surveyed.promise, this.#stop.signal));
+    this.#early = this.#guessed.then(
+      (jobs) => jobs && this.#run(jobs, this.#requiredImages.promise, this.#stop.signal),
+    );
     this.#early.catch((error: unknown) => {
       const isCtrlC = error instanceof OperateError && error.code === 'Interrupted' && !this.#stop.signal.aborted;
       if (isCtrlC) this.#interruption = error;
@@ -64,7 +66,7 @@ export class BegunBuild {
   async finish(jobs: readonly Job[]): Promise<Images> {
     const needs = jobs.flatMap((job) => job.needs);
     const guessed = await this.#guessed;
-    if (guessed !== undefined && identityOf(guessed) === identityOf(jobs)) this.#surveyed.resolve(needs);
+    if (guessed !== undefined && identityOf(guessed) === identityOf(jobs)) this.#requiredImages.resolve(needs);
     else await this.stop();
     if (this.#interruption !== undefined) throw this.#interruption;
     const early = this.#stop.signal.aborted ? undefined : await this.#early;
@@ -79,7 +81,7 @@ export class BegunBuild {
     // buildx may report that as an error of its own.
     if (this.#isBuilding) this.#tools.person.tell('Stopping the build.');
     this.#stop.abort();
-    this.#surveyed.resolve([]);
+    this.#requiredImages.resolve([]);
     await Promise.allSettled([this.#early]);
   }
 
@@ -87,7 +89,7 @@ export class BegunBuild {
     return this.stop();
   }
 
-  async #run(jobs: readonly Job[], surveyed: Promise<readonly Need[]>, signal?: AbortSignal): Promise<Images> {
+  async #run(jobs: readonly Job[], requiredImages: Promise<readonly Need[]>, signal?: AbortSignal): Promise<Images> {
     this.#answers ??= askDocker(this.#tools.docker);
     const [repository, answers] = await Promise.all([this.repository, this.#answers]);
     signal?.throwIfAborted();
@@ -97,7 +99,7 @@ export class BegunBuild {
         stack: this.files.bundle.stack,
         repository,
         answers,
-        surveyed,
+        requiredImages,
         signal,
       });
     } finally {

@@ -7,9 +7,9 @@ import { inWords } from '../rules/updates/check-images.ts';
 import { builderOf, type DockerAnswers } from './builder.ts';
 import { unsupportedCaches } from './buildx-arguments.ts';
 import { type Job, servicesOf } from './jobs.ts';
-import { checkBuilder, runJobs, type Workshop } from './run-jobs.ts';
+import { type BuildContext, checkBuilder, runJobs } from './run-jobs.ts';
 
-interface Order extends Pick<Workshop, 'stack' | 'signal' | 'surveyed'> {
+interface Order extends Pick<BuildContext, 'stack' | 'signal' | 'requiredImages'> {
   /** `undefined` if an earlier version deployed the cluster's stack. */
   readonly repository: ImageRepository | undefined;
   readonly answers: DockerAnswers;

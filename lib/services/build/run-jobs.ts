@@ -9,7 +9,7 @@ import { buildCall } from './buildx-arguments.ts';
 import { type Job, servicesOf } from './jobs.ts';
 import type { Need } from './survey.ts';
 
-export interface Workshop {
+export interface BuildContext {
   readonly stack: string;
   readonly docker: LocalDocker;
   readonly builder: Builder;
@@ -17,8 +17,8 @@ export interface Workshop {
   readonly environment: Variables;
   /** Ends the build. */
   readonly signal?: AbortSignal | undefined;
-  /** The needs as the survey has found them. It may end later than the first build. */
-  readonly surveyed: Promise<readonly Need[]>;
+  /** Resolves when the cluster has said which images it needs. That may be after the first build. */
+  readonly requiredImages: Promise<readonly Need[]>;
   /** @returns what to call at the job's end */
   began(job: Job): (result: { readonly isUnchanged: boolean }) => void;
 }
@@ -42,32 +42,32 @@ export function checkBuilder(jobs: readonly Job[], { isClassic }: Builder): void
  * @returns the image of each service, with its digest
  * @throws OperateError `BuildFailed`, `Interrupted`; AWS's errors
  */
-export async function runJobs(jobs: readonly Job[], workshop: Workshop): Promise<ReadonlyMap<string, string>> {
-  const { stack, docker, builder, repository, environment, signal } = workshop;
+export async function runJobs(jobs: readonly Job[], context: BuildContext): Promise<ReadonlyMap<string, string>> {
+  const { stack, docker, builder, repository, environment, signal } = context;
   const nameOf = (service: string): string => `${repository.uri}:${stack}_${service}`;
   const login = await repository.signIn();
   const digests = new Map<Job, string>();
   const images = new Map<string, string>();
   for (const job of jobs) {
     const { build, platforms } = job;
-    const ended = workshop.began(job);
+    const ended = context.began(job);
     const bases = job.bases.map(([name, base]) => [name, `${repository.uri}@${digests.get(base)}`] as const);
     const order = {
       build,
       platforms,
       bases,
       names: servicesOf(job).map(nameOf),
-      former: await formerOf(job, workshop),
+      former: await formerOf(job, context),
     };
     const outcome = await docker.build(buildCall(order, builder, environment), login, signal);
-    const surveyed = outcome.kind === 'done' ? await workshop.surveyed : [];
+    const requiredImages = outcome.kind === 'done' ? await context.requiredImages : [];
     if (outcome.kind === 'interrupted' || signal?.aborted) {
       throw new OperateError('Interrupted', `you interrupted the build of ${servicesOf(job).join(', ')}`, NO_CHANGE);
     }
     if (outcome.kind !== 'done') throw failure(job, builder);
     const digest = digestIn(outcome.metadata, job);
     digests.set(job, digest);
-    const needs = surveyed.filter(({ service }) => job.needs.some((need) => need.service === service));
+    const needs = requiredImages.filter(({ service }) => job.needs.some((need) => need.service === service));
     const contents = new Map<string, Promise<string | undefined>>();
     for (const { service, running } of needs) {
       const old = running?.split('@')[1];
@@ -80,7 +80,7 @@ export async function runJobs(jobs: readonly Job[], workshop: Workshop): Promise
 }
 
 /** The image that runs, or else the last one that was pushed. Docker would show an error for a missing one. */
-async function formerOf(job: Job, { stack, repository }: Workshop): Promise<string | undefined> {
+async function formerOf(job: Job, { stack, repository }: BuildContext): Promise<string | undefined> {
   const running = job.needs.find((need) => need.running !== undefined)?.running;
   const tag = `${stack}_${servicesOf(job)[0]}`;
   return running ?? ((await repository.has(tag)) ? `${repository.uri}:${tag}` : undefined);

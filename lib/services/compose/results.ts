@@ -16,7 +16,7 @@ export interface Results {
   readonly builds?: Builds;
   /** The result depends on `LocalFiles.running`. Each translation may set it. */
   readonly needsSwarm?: boolean;
-  /** Those of all translations. */
+  /** The leaks of all translations. */
   readonly leaks?: readonly JudgedLeak[];
   /** The names of the leaks that lines allow. */
   readonly allowed?: readonly string[];
@@ -95,7 +95,7 @@ export type Addition = { readonly service: string; readonly field: string } & (
 
 /** What a service has in volumes without a name. */
 export interface Unnamed {
-  /** Without those that may be lost. */
+  /** Without the paths that may be lost. */
   readonly paths: readonly UnnamedPath[];
   /** The paths that a line of the user gives up, also with their disks. */
   readonly skipped: readonly string[];

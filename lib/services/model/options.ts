@@ -33,7 +33,7 @@ export interface SourceOptions {
 export interface ComposeFiles extends ProjectOptions {
   /** About the choice. @default none */
   readonly notes?: readonly string[];
-  /** Those that sign the command's requests. @default the keys in `environment`, unless it names a profile */
+  /** The credentials that sign the command's requests. @default the keys in `environment`, unless it names a profile */
   credentials?(): Promise<Credentials | undefined>;
   /** Adds where the secrets came from. @default the bundle doesn't say */
   withSource?(bundle: Bundle): Promise<Bundle>;

@@ -68,7 +68,7 @@ export interface StackPlan {
   readonly managers: readonly string[];
   /** The ids of the services that Swarm is rolling back, or has rolled back, to the spec that this plan wants. */
   readonly rolledBack: ReadonlySet<string>;
-  /** It has no files: it is a rollback, a restart or a scaling. So no release step runs. */
+  /** The plan has no files: it is a rollback, a restart or a scaling. So no release step runs. */
   readonly isReturn?: true;
   /** @default the release takes none */
   readonly snapshots?: PlannedSnapshots | undefined;
@@ -80,7 +80,7 @@ export interface PlannedSnapshots {
   readonly volumes: readonly string[];
   /** A clause that fits after "before", e.g. `migrate runs`. */
   readonly before: string;
-  /** For how long they stay. */
+  /** For how long the snapshots stay. */
   readonly days: number;
 }
 
@@ -97,19 +97,19 @@ export interface PlanSource {
 
 export interface PlanOptions {
   readonly prune: boolean;
-  /** The cluster's spec. Without it, only the present nodes count. */
+  /** The cluster's spec. @default only the present nodes count */
   readonly cluster?: ClusterSpec | undefined;
   /** For `restart` and `scale`. Unlike a rollback, they are refused if they would lose data. @default false */
   readonly isByHand?: boolean;
   /** The controller is paused. @default false */
   readonly isPaused?: boolean;
-  /** Without it, an image that its registry lacks only gets a note. */
+  /** @default an image that its registry lacks only gets a note */
   readonly findImage?: FindImage | undefined;
-  /** Without it, the cluster has no roles. */
+  /** @default the cluster has no roles */
   readonly findRole?: FindRole | undefined;
   /** The plan that the operator has approved, if this one is for its rest. */
   readonly approved?: Pick<StackPlan, 'changes' | 'evidence'> | undefined;
-  /** Without it, only the files tell where data is. */
+  /** @default only the files tell where data is */
   readonly look?: Look | undefined;
   /** `Looks.ahead` */
   readonly lookAhead?: ((questions: readonly Question[]) => void) | undefined;
@@ -120,9 +120,9 @@ export interface PlanOptions {
   /** `IngressDeployment.secureHosts` */
   readonly secureHosts?: readonly string[] | undefined;
   readonly redirects?: IngressDeployment['redirects'];
-  /** Without them, no volume gets a disk. */
+  /** @default no volume gets a disk */
   readonly volumes?: VolumeFacts | undefined;
-  /** For a stack whose files declare no volume, and that needs them anyway. */
+  /** For a stack whose files declare no volume, and that needs `volumes` anyway. */
   readonly readVolumes?: () => Promise<VolumeFacts>;
   /** Gets what the manager has noted down, before that is judged. */
   onAnswer?(answer: PlanAnswer): void;

@@ -30,7 +30,7 @@ export interface ClusterAccess {
   readonly operator: Operator;
   readonly region: string;
   readonly containers: Containers;
-  /** Those that sign the requests, wherever the SDK has found them. */
+  /** The credentials that sign the requests, wherever the SDK has found them. */
   readonly credentials?: Credentials;
   /** `undefined` if an earlier version deployed the cluster's stack. */
   findRepository?(): Promise<ImageRepository | undefined>;

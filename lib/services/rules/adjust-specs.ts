@@ -12,9 +12,9 @@ import type { RoleAccess } from '../swarm/specs/role-variables.ts';
 export interface PlannedService {
   /** The name without the stack's. */
   readonly name: string;
-  /** The engine's spec that it will get. */
+  /** The engine's spec that the service will get. */
   readonly spec: ServiceSpec;
-  /** The spec that it has now; `undefined` if it is new. */
+  /** The spec that the service has now; `undefined` if it is new. */
   readonly current: ServiceSpec | undefined;
   /** Its entry in the Compose files; `undefined` when a stack returns to its previous deployment. */
   readonly entry: Tree | undefined;
@@ -32,7 +32,7 @@ export interface Surroundings {
   readonly known: Known;
   /** @default their free resources are unknown */
   readonly nodes?: readonly NodeFacts[];
-  /** That of the manager which plans. */
+  /** The engine of the manager that plans. */
   readonly engine?: Facts['engine'];
   /** @default no engine was asked about images and tasks */
   readonly evidence?: Evidence;
@@ -46,13 +46,13 @@ export interface Adjusted extends Watch {
   readonly spec?: ServiceSpec;
   /** The write keeps the number that the service has by then, within these. @default it has the spec's number */
   readonly bounds?: Bounds;
-  /** The plan shows them below the service, if it adds or changes the service. */
+  /** The plan shows these lines below the service, if it adds or changes the service. */
   readonly lines?: readonly string[];
   /** What the user should know, one sentence each. The plan shows equal ones once. */
   readonly notes?: readonly string[];
-  /** The same for what can cost data. */
+  /** Notes about what can cost data. */
   readonly warnings?: readonly string[];
-  /** Those of the warnings that come from a look into its tasks. */
+  /** The warnings that come from a look into the service's tasks. */
   readonly risks?: readonly string[];
   readonly problems?: readonly ServiceProblem[];
 }
@@ -96,11 +96,11 @@ export interface Change {
   readonly asked: ServiceSpec;
   readonly image: ImageSeen | undefined;
   readonly tasks: readonly TaskSeen[];
-  /** It is new, or Swarm replaces its tasks. */
+  /** The service is new, or Swarm replaces its tasks. */
   readonly getsTasks: boolean;
   /** Swarm replaces or removes a task that it has now. */
   readonly endsTasks: boolean;
-  /** It will roll back by default. */
+  /** A failed update will roll back by default. */
   readonly rollsBack: boolean;
 }
 

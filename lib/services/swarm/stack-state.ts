@@ -60,7 +60,7 @@ export interface ServiceState {
   readonly runsOnce?: true;
   /** Its containers have a terminal (`tty: true`). */
   readonly hasTerminal?: true;
-  /** It has a disk and a health check. */
+  /** Set only if the service has a disk and a health check. `services -o json` shows this name. */
   readonly hasCheck?: true;
   readonly check?: CheckState;
   /** What it mounts of the project. */

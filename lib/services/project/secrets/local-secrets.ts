@@ -7,7 +7,7 @@ import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
 import type { Disk } from './overlay.ts';
 import { fileOfVariables, keyOf } from './stored-files.ts';
 
-/** Those that this computer has, and Git lacks. */
+/** The files that this computer has, and Git lacks. */
 export async function onlyHere(all: readonly LocalSecrets[]): Promise<readonly LocalSecrets[]> {
   const tracked = await Promise.all(all.map((one) => one.isTracked()));
   return all.filter(({ file }, index) => file !== undefined && !tracked[index]);

@@ -12,7 +12,7 @@ import { fittingHomes, whyNoHome } from '../disks/fit.ts';
 import type { Trouble } from '../disks/kinds.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
 import { volumeFor } from '../unnamed/mounts.ts';
-import { askedOtherwise } from '../unnamed/obstacles.ts';
+import { conflictWithDisk } from '../unnamed/obstacles.ts';
 import { type Advice, refusedUnlessSkipped, together, warnOf } from '../verdicts.ts';
 import { hostNameInUse, isGivenUp, type Risk, rescueCommand, risksInWords, risksOf } from './at-risk.ts';
 
@@ -104,7 +104,7 @@ function whyNoDisk(
   const need = { constraints: outlineOf(current).constraints, architectures: [], disks: risks.length };
   const taken = [...(records?.values() ?? [])].map(({ home }) => home);
   const noHome = homes && fittingHomes(homes, need, taken).length === 0 ? whyNoHome(homes, need) : undefined;
-  return askedOtherwise(service, { ...surroundings, planned: others }) ?? noHome;
+  return conflictWithDisk(service, { ...surroundings, planned: others }) ?? noHome;
 }
 
 /** For a service that began without a fixed host name. */

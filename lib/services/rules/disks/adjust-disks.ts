@@ -138,7 +138,7 @@ function warningOf(volume: string, { placed, services }: Decided): string | unde
   const { key, value } = VOLUME_LABELS.disposable;
   const where = users.some((user) => mountOf(user, volume)?.isExternal) ? 'service' : 'volume';
   const [hint = ''] = users.flatMap((user) =>
-    user.several === undefined
+    user.multiTaskConflict === undefined
       ? []
       : user.mounts.flatMap((one) => (one.volume === volume ? uploadsHint(user, one) : [])),
   );

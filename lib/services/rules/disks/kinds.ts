@@ -29,8 +29,8 @@ export function keepCommand(volume: string): string {
 }
 
 /** For a shared volume whose service has more tasks than its home can take. */
-export function crowdedHome({ short, several }: Written): Trouble {
-  return { found: `is shared at one home, but ${short} ${several}`, remedy: 'one replica' };
+export function crowdedHome({ short, multiTaskConflict }: Written): Trouble {
+  return { found: `is shared at one home, but ${short} ${multiTaskConflict}`, remedy: 'one replica' };
 }
 
 export function kindOf(volume: string, services: Services, facts: VolumeFacts): VolumeKind {
@@ -42,7 +42,11 @@ export function kindOf(volume: string, services: Services, facts: VolumeFacts): 
   if (isBlocked(volume, facts) && usersOf(services.others, volume).length === 0) {
     // It has no disk yet. So a file that no longer wants one ends the hold.
     const kind = withoutDisk(volume, services, runsLocally);
-    if (kind.kind === 'untouched' || usersOf(services.written, volume).some(({ several }) => several)) return kind;
+    if (
+      kind.kind === 'untouched' ||
+      usersOf(services.written, volume).some(({ multiTaskConflict }) => multiTaskConflict)
+    )
+      return kind;
   }
   if (recorded !== undefined && !isLeftOver) return { kind: 'disk', home: recorded.home, sizeGiB: recorded.sizeGiB };
   const unrecorded = runsLocally ? undefined : withoutRecord(volume, wish, facts);
@@ -92,10 +96,11 @@ function withoutDisk(volume: string, services: Services, runsLocally: boolean): 
   const keep = keepCommand(volume);
   if (isTemplate(volume)) return local('each task has its own', 'give each task a service and a volume of its own');
   if (!isVolumeName(volume)) return local('its name is too short or too long for a disk', 'use 2 to 128 characters');
-  const crowded = users.find(({ several }) => several !== undefined);
+  const crowded = users.find(({ multiTaskConflict }) => multiTaskConflict !== undefined);
   if (crowded !== undefined && !runsLocally && mounts.some(({ isShared }) => isShared))
     return { kind: 'refused', ...crowdedHome(crowded) };
-  if (crowded !== undefined) return local(`${crowded.short} ${crowded.several}`, `run one replica, then ${keep}`);
+  if (crowded !== undefined)
+    return local(`${crowded.short} ${crowded.multiTaskConflict}`, `run one replica, then ${keep}`);
   if (mounts.some(({ isExternal }) => isExternal))
     return local('it is external, unless you gave it a driver or options', `run ${keep}`);
   if (runsLocally || services.isReturn) return local('it began without a disk', `run ${keep}`);

@@ -46,12 +46,12 @@ export function refusalsOf(service: Written, decided: Decided): readonly Service
 }
 
 function leavesDisk(service: Written, disk: DiskMount): Trouble | undefined {
-  const [{ short, several }, { volume, kind, isDisposable, isShared }] = [service, disk];
+  const [{ short, multiTaskConflict }, { volume, kind, isDisposable, isShared }] = [service, disk];
   const giveUp = `To give up the data, remove the service, and run \`everswarm volumes delete ${volume}\``;
-  if (several !== undefined) {
+  if (multiTaskConflict !== undefined) {
     if (isShared) return crowdedHome(service);
     const remedy = `one replica${uploadsHint(service, disk)}. ${giveUp}`;
-    return { found: `has a disk, which serves one task, but ${short} ${several}`, remedy };
+    return { found: `has a disk, which serves one task, but ${short} ${multiTaskConflict}`, remedy };
   }
   if (kind === 'other') {
     return {

@@ -13,14 +13,14 @@ export type Resources = Pick<NodeFacts, 'cpus' | 'memory'>;
 export interface Written extends Outline {
   /** The name without the stack's. */
   readonly short: string;
-  /** As it runs now. */
+  /** The service as it runs now. */
   readonly before: Outline | undefined;
   /** Several of its tasks may use its disks at once. */
   readonly shares: boolean;
-  /** From `whyCrowded`. */
-  readonly several: string | undefined;
+  /** Why several tasks rule out a disk. */
+  readonly multiTaskConflict: string | undefined;
   readonly architectures: readonly string[];
-  /** What its tasks will take from a machine. Those of a running service have it already. */
+  /** What its tasks will take from a machine. Running tasks have their share already. */
   readonly reserves: Resources;
 }
 
@@ -55,7 +55,7 @@ export function servicesOf({ stack, planned, known, options, tree, nodes = [] }:
       short: name,
       before: current && outlineOf(current),
       shares: mayShare(own) && veto === undefined,
-      several: whyCrowded(spec, veto),
+      multiTaskConflict: whyCrowded(spec, veto),
       reserves: reservedBy(current === undefined ? spec : {}),
       architectures: spec.TaskTemplate?.Placement?.Platforms?.map(({ Architecture }) => Architecture ?? '') ?? [],
     };

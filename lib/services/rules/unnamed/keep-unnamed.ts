@@ -6,7 +6,7 @@ import { outlineOf, volumesOf, whySeveral, wishOf } from '../../swarm/specs/moun
 import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
 import type { Trouble } from '../disks/kinds.ts';
 import { inRunningOrder, keptPaths, mountAt, volumeFor, withVolumes } from './mounts.ts';
-import { askedOtherwise, noPlace, tryOut } from './obstacles.ts';
+import { conflictWithDisk, noPlace, tryOut } from './obstacles.ts';
 import { stayWithDisk } from './stay-with-disk.ts';
 
 /** The volumes of all services compete for the homes, so one decision serves them all. */
@@ -98,7 +98,7 @@ function withNewDisks(choice: Choice, all: readonly Choice[], surroundings: Surr
     return noPlace(volumes, tryOut(before, surroundings, facts), tryOut(after, surroundings, facts));
   };
   const { volumes: facts } = surroundings.options;
-  const trouble = askedOtherwise(changed, surroundings) ?? (current ? RUNS : facts ? placeFor(facts) : UNREAD);
+  const trouble = conflictWithDisk(changed, surroundings) ?? (current ? RUNS : facts ? placeFor(facts) : UNREAD);
   if (trouble === undefined) return { ...choice, service: changed, kept: [...kept, ...open], open: [] };
   const warnings = open.map((target) => {
     const rescue = `run \`everswarm volumes keep ${surroundings.stack}_${name}:${target}\` while it has that folder, or else`;

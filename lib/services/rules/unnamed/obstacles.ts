@@ -10,8 +10,11 @@ import { placeVolumes } from '../disks/place.ts';
 import { type Decided, refusalsOf } from '../disks/refusals.ts';
 import { servicesOf } from '../disks/services.ts';
 
-/** What the files ask of a service, and a disk would forbid. Without a remedy, the user's line is enough. */
-export function askedOtherwise({ name, spec }: PlannedService, surroundings: Surroundings): Trouble | undefined {
+/**
+ * What the files ask of a service, and a disk would forbid. An empty remedy means that `x-everswarm …: volume`
+ * overrides the conflict.
+ */
+export function conflictWithDisk({ name, spec }: PlannedService, surroundings: Surroundings): Trouble | undefined {
   const [several, shares] = [whyCrowded(spec), mayShare(outlineOf(spec))];
   if (!shares && spec.Labels?.[REPLICA_LABELS.range] !== undefined) {
     return {
