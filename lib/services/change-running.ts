@@ -15,7 +15,7 @@ import { readSurroundings } from './plan/plan-deployment.ts';
 import { refuseDuringRestore } from './plan/stops.ts';
 import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { releaseFormer } from './release/release.ts';
-import type { Write } from './swarm/answers.ts';
+import { networkNames, type Write } from './swarm/answers.ts';
 import { askForPlan } from './swarm/manager.ts';
 import { type ManagerSession, withAnyManager } from './swarm/session.ts';
 import { type Condition, conditionsOf, isJob, runsOnce } from './swarm/specs/condition.ts';
@@ -85,7 +85,7 @@ async function planWishes(
   const compose = JSON.stringify({ version: OLD_VERSION, services });
   const answer = await askForPlan(session, { stack, compose, cargo: new Map(), prune: false });
   if (answer.exitCode !== 0) throw refused(`the Swarm refused: ${failureOf(answer)}`, '');
-  const networks = new Map(answer.known.networks.map(({ id, name }) => [id, name]));
+  const networks = networkNames(answer.known);
   const conditions = conditionsOf(stack, answer.services, answer.facts.tasks);
   const notes: string[] = [];
   const writes = [...wishes].flatMap(([name, wish]): readonly Write[] => {

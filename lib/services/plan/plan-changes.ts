@@ -9,7 +9,7 @@ import { withEvidence } from '../rules/data/where-data-is.ts';
 import { judgeRemoval, rulesOf } from '../rules/guarantees.ts';
 import type { Situation } from '../rules/situation.ts';
 import { objectProblems, refusalProblem } from '../rules/updates/check-engine.ts';
-import type { PlanAnswer, Write } from '../swarm/answers.ts';
+import { networkNames, type PlanAnswer, type Write } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
 import { conditionsOf } from '../swarm/specs/condition.ts';
 import { scalingOf, withoutScaledNumber } from '../swarm/specs/scaling-of.ts';
@@ -34,7 +34,7 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
   const { stack, tree } = source;
   const { facts, services, writes } = answer;
   const short = (name: string): string => shortName(name, stack);
-  const networks = new Map(answer.known.networks.map(({ id, name }) => [id, name]));
+  const networks = networkNames(answer.known);
   const conditions = conditionsOf(stack, services, facts.tasks);
   const paused = services.filter(
     ({ Spec, UpdateStatus }) => scalingOf(Spec) && UpdateStatus?.State?.endsWith('paused'),

@@ -5,6 +5,7 @@
 
 import { networksOf, type ServiceSpec } from '../docker/service-spec.ts';
 import { forTasks, onlyTemplate } from '../docker/spec-parts.ts';
+import { networkNames } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
 import type { ChangeRule, PlannedService, Surroundings } from './adjust-specs.ts';
 
@@ -33,7 +34,7 @@ export function changes(
   { current, spec }: Pick<PlannedService, 'current' | 'spec'>,
   { known }: Pick<Surroundings, 'known'>,
 ): boolean {
-  const networks = new Map(known.networks.map(({ id, name }) => [id, name]));
+  const networks = networkNames(known);
   return current === undefined || compareSpecs(PARTS[part](current), PARTS[part](spec), networks).length > 0;
 }
 

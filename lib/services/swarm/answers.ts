@@ -43,6 +43,11 @@ export const KNOWN = LISTED.transform(({ services, ports, ...others }) => {
 });
 export type Known = z.output<typeof KNOWN>;
 
+/** The names of the networks by their ids, because the engine's specs have only ids. */
+export function networkNames({ networks }: Known): ReadonlyMap<string, string> {
+  return new Map(networks.map(({ id, name }) => [id, name]));
+}
+
 /**
  * How a release has ended.
  * - `unfinished`: it has not. It is under way, or its command was killed or overtaken.

@@ -13,13 +13,7 @@ import { FILE_FACTS, type StoredFile } from '../../compose/secret-source.ts';
 /** By `keyOf`. */
 export type StoredFiles = ReadonlyMap<string, StoredFile>;
 
-export interface Version {
-  readonly version: number;
-  readonly by: string;
-  /** Milliseconds since the epoch. */
-  readonly at: number;
-  /** With this version, the stack has left the store. */
-  readonly hasLeft?: boolean | undefined;
+export interface Version extends Readonly<Omit<z.output<typeof PACKED>, 'files'>> {
   readonly files: StoredFiles;
 }
 
@@ -27,7 +21,9 @@ const NAMED = FILE_FACTS.extend({ path: z.string() });
 const PACKED = z.object({
   version: z.number().int().positive(),
   by: z.string(),
+  /** Milliseconds since the epoch. */
   at: z.number(),
+  /** With this version, the stack has left the store. */
   hasLeft: z.boolean().optional(),
   files: z.array(z.union([NAMED.extend({ text: z.string() }), NAMED.extend({ base64: z.string() })])),
 });

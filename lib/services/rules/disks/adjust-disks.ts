@@ -10,8 +10,8 @@ import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts'
 import { adjustCopies, copiedBy } from './copy-steps.ts';
 import { unmetConstraint } from './fit.ts';
 import { diskInWords } from './kinds.ts';
-import { placeVolumes } from './place.ts';
-import { type Decided, type DiskMount, diskMounts, refusalsOf } from './refusals.ts';
+import { type Decided, placeVolumes } from './place.ts';
+import { type DiskMount, diskMounts, refusalsOf } from './refusals.ts';
 import { isOfStack, servicesOf, usersOf, type Written } from './services.ts';
 import { disksLeft } from './staying.ts';
 import { restartNotes, withDisks, withRunningSizes } from './with-disks.ts';

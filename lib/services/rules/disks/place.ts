@@ -61,14 +61,8 @@ export function leftBehind(user: Written, kinds: ReadonlyMap<string, { readonly 
   )?.volume;
 }
 
-interface SoFar {
-  readonly services: Services;
-  readonly facts: VolumeFacts;
-  readonly placed: ReadonlyMap<string, Placed>;
-}
-
 /** Gives one home to the new and found disks among volumes that belong together. */
-function placeGroup(group: ReadonlyMap<string, VolumeKind>, soFar: SoFar): readonly (readonly [string, Placed])[] {
+function placeGroup(group: ReadonlyMap<string, VolumeKind>, soFar: Decided): readonly (readonly [string, Placed])[] {
   const open = [...group].filter(([, { kind }]) => kind === 'new' || kind === 'found');
   const home = homeFor(group, open.length, soFar);
   return open.map(([volume, one]): [string, Placed] => {
@@ -90,7 +84,7 @@ function placeGroup(group: ReadonlyMap<string, VolumeKind>, soFar: SoFar): reado
   });
 }
 
-function homeFor(group: ReadonlyMap<string, VolumeKind>, disks: number, soFar: SoFar): string | Trouble {
+function homeFor(group: ReadonlyMap<string, VolumeKind>, disks: number, soFar: Decided): string | Trouble {
   const { services, facts, placed } = soFar;
   const kinds = [...group.values()];
   const found = kinds.flatMap((one) => (one.kind === 'found' ? [one.disk] : []));
@@ -129,7 +123,7 @@ function homeFor(group: ReadonlyMap<string, VolumeKind>, disks: number, soFar: S
 function workingHome(
   homes: readonly HomeNow[],
   { need, isUser }: { readonly need: Need; readonly isUser: (one: Outline) => boolean },
-  soFar: SoFar,
+  soFar: Decided,
 ): string | Trouble {
   const add = (workers: string): string => `add a group of ${workers} with \`logicalIds\` to the spec`;
   const { nodes } = soFar.services;
@@ -152,7 +146,7 @@ function workingHome(
 }
 
 /** Whether a home has what these services reserve, beside those that the deployment already sends there. */
-function hasRoom({ instanceId = '', logicalId }: HomeNow, isUser: (one: Outline) => boolean, soFar: SoFar): boolean {
+function hasRoom({ instanceId = '', logicalId }: HomeNow, isUser: (one: Outline) => boolean, soFar: Decided): boolean {
   const { services, placed } = soFar;
   const isThere = (one: Placed | undefined): boolean => one !== undefined && 'home' in one && one.home === logicalId;
   const coming = services.written.filter((one) => isUser(one) || tiesOf(one).some((name) => isThere(placed.get(name))));
@@ -161,4 +155,11 @@ function hasRoom({ instanceId = '', logicalId }: HomeNow, isUser: (one: Outline)
     const needed = coming.reduce((sum, { reserves }) => sum + reserves[what], 0);
     return free === undefined || needed === 0 || needed <= free[what];
   });
+}
+
+/** All that is decided about the volumes of a deployment. */
+export interface Decided {
+  readonly services: Services;
+  readonly facts: VolumeFacts;
+  readonly placed: ReadonlyMap<string, Placed>;
 }

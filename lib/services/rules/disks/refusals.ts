@@ -3,20 +3,12 @@ import { diskLabel } from '../../../cluster/disks/labels.ts';
 import { STEP_LABEL } from '../../compose/mounts/labels.ts';
 import { shortName } from '../../docker/service-spec.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
-import type { VolumeFacts } from '../../model/volume-facts.ts';
 import { followedVolume, mountOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import { uploadsHint } from '../../swarm/specs/sharing.ts';
 import { unmetConstraint } from './fit.ts';
 import { crowdedHome, keepCommand, type Trouble } from './kinds.ts';
-import { leftBehind, type Placed } from './place.ts';
-import { isOfStack, type Services, type Written } from './services.ts';
-
-/** All that is decided about the volumes of a deployment. */
-export interface Decided {
-  readonly services: Services;
-  readonly facts: VolumeFacts;
-  readonly placed: ReadonlyMap<string, Placed>;
-}
+import { type Decided, leftBehind, type Placed } from './place.ts';
+import { isOfStack, type Written } from './services.ts';
 
 /** A service's mount of a volume that has a disk or gets one. */
 export type DiskMount = VolumeMount & { readonly placed: Extract<Placed, { home: string }> };

@@ -6,8 +6,8 @@ import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { mayShare, whyCrowded } from '../../swarm/specs/sharing.ts';
 import type { PlannedService, Surroundings } from '../adjust-specs.ts';
 import type { Trouble } from '../disks/kinds.ts';
-import { placeVolumes } from '../disks/place.ts';
-import { type Decided, refusalsOf } from '../disks/refusals.ts';
+import { type Decided, placeVolumes } from '../disks/place.ts';
+import { refusalsOf } from '../disks/refusals.ts';
 import { servicesOf } from '../disks/services.ts';
 
 /**

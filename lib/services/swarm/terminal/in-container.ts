@@ -58,7 +58,7 @@ const REMOVAL_RETRY_MS = 5_000;
  * @param task its number, its machine, or the start of its id; empty: the first one
  * @throws OperateError, AWS's errors, Error if the connection is lost
  */
-export async function executeInTask(
+async function executeInTask(
   operator: Operator,
   { task, ...command }: ContainerCommand & { readonly task: string },
   streams: OperatorStreams,

@@ -9,7 +9,7 @@ import { accepted, askManager } from './requests.ts';
 import { refusal } from './streams.ts';
 
 /** Each has a window of its own, so this also limits the memory on both ends. */
-export const MOST_CONNECTIONS = 256;
+const MOST_CONNECTIONS = 256;
 /** The bytes at the start of a frame that name its connection. */
 const NAME = 4;
 
