@@ -8,7 +8,7 @@ export const sideBugs: readonly PlantedBug[] = [
     breaks: 'a pass fails if it cannot write to the event log',
     caughtBy: ['repairs-need-no-side-work'],
     scenario: withSideFaults('event-log-fails'),
-    plant: () => ({ store: (real) => ({ ...real, load: () => real.log([]).then(real.load) }) }),
+    plant: () => ({ store: (real) => ({ ...real, load: () => real.log([]).then(() => real.load()) }) }),
   },
   {
     name: 'side-work-has-a-bug',
