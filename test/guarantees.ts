@@ -47,4 +47,9 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   34: { tests: ['the host name of a service with a disk'] },
   35: { tests: ['leaves the newer code stopped after a timeout'] },
   36: { tests: ['uses the store after the loss of either record', 'stops if it cannot read the store'] },
+  37: {
+    rules: ['repairs-need-no-side-work', 'failures-have-a-cause'],
+    tests: ['unless their repair needs what is broken'],
+  },
+  38: { tests: ['managers stay while their boot script is too long'] },
 };

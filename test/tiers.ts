@@ -21,6 +21,7 @@ export const CI: readonly string[] = [
 
   // The simulation.
   'test/sim/campaign.long.test.ts',
+  'test/sim/isolation/isolation.long.test.ts',
   'test/sim/spending.long.test.ts',
 
   // The runner, which must notice a failure.

@@ -199,6 +199,7 @@ async function converge(deps: ReconcileDependencies, run: Run): Promise<Converge
     }
     if (remaining() - delay <= HAND_OVER_BEFORE_END) {
       await recorder.settled(remaining() - NO_ACTIONS_BEFORE_END);
+      if (recorder.error !== undefined) throw recorder.error;
       await releaseLease(keeper);
       return { outcome: 'out-of-time', fence, ...progress };
     }

@@ -11,6 +11,7 @@ import { SPEC_FORMAT } from '../../../lib/spec/stored/formats.ts';
 import { planInput, type TestCluster, wholeCluster } from '../../support/cluster.ts';
 import { awsError, fakeEc2, fakeLambda, fakeSsm } from '../../support/fake-aws.ts';
 import { createMemoryStore } from '../../support/memory-store.ts';
+import { MemoryTable } from '../../support/memory-table/table.ts';
 import { packedReport } from '../controller/observe/packed-report.ts';
 
 const EMPTY_BALANCER: BalancerSeen = { routes: [], foreignPriorities: [] };
@@ -21,7 +22,8 @@ export type OperateWorld = Awaited<ReturnType<typeof createOperateWorld>>;
 export async function createOperateWorld(cluster: TestCluster = wholeCluster()) {
   cluster.committed = withParameters(cluster.committed);
   const clock = createVirtualClock(cluster.now);
-  const store = createMemoryStore({ clock, cluster: 'demo' });
+  const table = new MemoryTable();
+  const store = createMemoryStore({ clock, cluster: 'demo', table });
   await fillStore(store, cluster);
   const calls: string[] = [];
   const asked: string[][] = [];
@@ -124,6 +126,7 @@ export async function createOperateWorld(cluster: TestCluster = wholeCluster()) 
     },
   };
   return {
+    items: table,
     cluster,
     clock,
     store,

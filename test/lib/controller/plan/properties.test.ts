@@ -12,6 +12,15 @@ import { forAnyCluster } from './for-any-cluster.ts';
 import { ofKind } from './planned.ts';
 
 describe('for any observation, even an impossible one,', () => {
+  it('no step of the planner throws, although the plan would survive that', () => {
+    forAnyCluster((_, { held }) =>
+      assert.deepEqual(
+        held.filter(({ rule }) => rule === 'side-work'),
+        [],
+      ),
+    );
+  });
+
   it('the planner launches at most one machine per logical ID, and only if it has none (Safety 1)', () => {
     forAnyCluster((input, decided) => {
       const launched = ofKind(decided.actions, 'launch').flatMap(({ order }) =>
