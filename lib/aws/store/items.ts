@@ -157,7 +157,7 @@ export function tryRead<T>(reader: Reader<T>, key: ItemKey, item: Item): T | Gar
 }
 
 /**
- * The item for a value. Every write passes here, so the table holds only what can be read.
+ * The item for a value. Every write passes here, so all items are readable.
  * @throws UnwritableItemError
  */
 export function readableItem(reader: Reader<unknown>, key: ItemKey, value: object): Item {

@@ -160,6 +160,8 @@ export const STATUS = z.object({
   loads: LOADS_NOTED.optional(),
   /** Events with a notice that the log has refused so far. @default none */
   unlogged: z.array(EVENT).optional(),
+  /** Side work that was slow, and until when it waits for repairs. @default none */
+  slow: z.array(z.object({ work: z.string(), until: time })).optional(),
 });
 
 /** What is wrong with the newest spec, and the parts of its item that are readable. */

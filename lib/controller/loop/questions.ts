@@ -19,9 +19,9 @@ const LOADS = 'listing the reservations';
 
 /** Asks machines for their own reports. */
 export function probeOf({ deps, side }: Pass, { cluster, plan }: Planned, unanswered: readonly string[]): Question {
-  const listAddresses: Questions['listAddresses'] = async (...asked) => {
+  const listAddresses: Questions['listAddresses'] = async (managers, signal) => {
     if (side.mustWait(ADDRESSES, cluster, plan)) return new Map();
-    return (await side.attempt(ADDRESSES, () => deps.listAddresses?.(...asked))) ?? new Map();
+    return (await side.timed(ADDRESSES, () => deps.listAddresses?.(managers, signal), signal)) ?? new Map();
   };
   return async (signal) => {
     const answers = await askMachines(
@@ -62,13 +62,13 @@ export function sideQuestionOf(pass: Pass, { cluster, plan }: Planned, asked: Se
   if (swarm.kind !== 'quorum') return undefined;
   if (deps.askAboutNetwork !== undefined && instanceIds.length > 0 && takes(NETWORK)) {
     return async (signal) => {
-      const network = await side.attempt(NETWORK, () => deps.askAboutNetwork?.(swarm.via, instanceIds, signal));
+      const network = await side.timed(NETWORK, () => deps.askAboutNetwork?.(swarm.via, instanceIds, signal), signal);
       return { network: network ?? new Map() };
     };
   }
   if (deps.askAboutLoads === undefined || types.length === 0 || !takes(LOADS)) return undefined;
   return async (signal) => {
-    const loads = await side.attempt(LOADS, () => deps.askAboutLoads?.(swarm.via, types, signal));
+    const loads = await side.timed(LOADS, () => deps.askAboutLoads?.(swarm.via, types, signal), signal);
     if (loads?.seen === false && !signal.aborted) side.fail(LOADS, loads.reason);
     return { loads: loads ?? { seen: false, reason: `${LOADS} failed` } };
   };

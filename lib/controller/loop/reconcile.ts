@@ -28,6 +28,8 @@ const HAND_OVER_BEFORE_END = 20_000;
 const ASK_AT_LEAST_EVERY = 20_000;
 /** After this many failed passes in a row the invocation ends with the error. */
 const FAILURES_TO_GIVE_UP = 5;
+/** The pause before the last attempt to write the status and the events. */
+const RECORD_AGAIN = 2_000;
 /** Longer than the attempts of one request take. */
 const LONGEST_SENDING = 5_000;
 
@@ -148,6 +150,7 @@ async function converge(deps: ReconcileDependencies, run: Run): Promise<Converge
   await recorder.record([]);
   let askedAt = clock.monotonic();
   let failures = 0;
+  let wasUnrecorded = false;
   for (let pass = 1; ; pass += 1) {
     progress.passes = pass;
     let seen = keeper.wanted;
@@ -179,9 +182,7 @@ async function converge(deps: ReconcileDependencies, run: Run): Promise<Converge
         ? 0
         : pace.next(result.plan, pacing(result), clock.now(), remaining() - HAND_OVER_BEFORE_END);
       if (delay === undefined && keeper.wanted === seen) await finishSideWork(deps, run);
-      // No repair is left to suffer, so now a status or a log that fails counts towards the alarm of the function.
-      if (delay === undefined && keeper.wanted === seen && recorder.error !== undefined) throw recorder.error;
-      if (!isRead) delay ??= 0;
+      if (!isRead && recorder.isRead) delay ??= 0;
       failures = 0;
     } catch (error) {
       if (error instanceof LeaseLostError) throw error;
@@ -190,6 +191,13 @@ async function converge(deps: ReconcileDependencies, run: Run): Promise<Converge
       await recorder.record([errorEvent(error, fence, deps.cluster, clock.now())]);
       if (failures >= FAILURES_TO_GIVE_UP) throw error;
       delay = 500 * 2 ** failures;
+    }
+    if (recorder.error === undefined) wasUnrecorded = false;
+    else if (delay === undefined && keeper.wanted === seen) {
+      // No repair is left to suffer. So the invocation fails, and its alarm tells what the table can't.
+      if (wasUnrecorded) throw recorder.error;
+      wasUnrecorded = true;
+      delay = RECORD_AGAIN;
     }
     if (delay === undefined) {
       const release = await keeper.release(seen);

@@ -37,7 +37,7 @@ export class Recorder {
     return this.#status;
   }
 
-  /** False until the stored status is read. So long, nobody can tell what has changed, and nothing overwrites it. */
+  /** False until the stored status is read. Until then, a pass can't tell what has changed, and stores none. */
   get isRead(): boolean {
     return this.#isRead;
   }
@@ -106,12 +106,12 @@ export class Recorder {
     const stored = await store.status((item) => {
       this.#events = [...this.#events, discardEvent(item, this.#lease.fence, clock.now())];
     });
-    const { held = [], unlogged = [] } = stored ?? {};
+    const { unlogged = [] } = stored ?? {};
     this.#status = stored;
     this.#stored = stored;
     this.#storedUnlogged = unlogged.length;
     this.#events = [...unlogged, ...this.#events];
-    this.#side.note(held, { isInherited: true });
+    if (stored !== undefined) this.#side.inherit(stored);
     this.#isRead = true;
   }
 

@@ -50,5 +50,6 @@ function statusAfter({ cluster, plan, asked }: PassResult, { keeper, side, recor
     knowsNetwork: isNetworkKnown(cluster),
     choosesSizes: cluster.groups.some(({ spec }) => rangeOf(spec) !== undefined),
     failing: side.held,
+    slow: side.slow,
   });
 }

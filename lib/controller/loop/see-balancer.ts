@@ -18,7 +18,7 @@ export const BALANCER = 'reading the load balancer';
 export const ALL_TARGETS = 'reading all targets of the load balancer';
 
 /** The pass reads the load balancer later, if it has no repair to do. */
-export const NOT_READ = { seen: false, reason: 'the last read was slow or failed, and repairs come first' } as const;
+export const NOT_READ = { seen: false, reason: 'the last read was slow, and repairs come first' } as const;
 
 /** Reads the load balancer beside EC2, unless that would hold up the pass. */
 export async function seeBalancerUnlessSlow(
@@ -52,7 +52,7 @@ export async function seeBalancer(
   const signal = urgent === undefined ? ending.signal : AbortSignal.any([ending.signal, urgent]);
   try {
     const look = { fence: keeper.lease.fence, isHurried: urgent === undefined, signal };
-    const seen = await side.attempt(work, () => Promise.race([observeBalancer(ingress, look), late()]));
+    const seen = await side.timed(work, () => Promise.race([observeBalancer(ingress, look), late()]), urgent);
     if (seen === tooLate) side.fail(work, tooLate.reason);
     return seen ?? { seen: false, reason: `${work} failed` };
   } finally {

@@ -1,4 +1,4 @@
-import { type HeldNoted, LeaseLostError } from '../../aws/store/store.ts';
+import { type ClusterStatus, type HeldNoted, LeaseLostError } from '../../aws/store/store.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Held, Plan } from '../plan/action.ts';
@@ -12,10 +12,13 @@ export type OnFailure = (work: string, error: unknown) => void;
 const FAILURE_LASTS = 120_000;
 /** Just below the time-out of one call to AWS. */
 export const SLOW = 4_500;
-/** During repairs, slow work pauses this many times as long as it took. It can't wait for their end, which may never come. */
-const PAUSE_FACTOR = 6;
-/** The pause of work that has failed in an earlier convergence, after an unknown time. */
-const FIRST_PAUSE = 30_000;
+/**
+ * During repairs, slow work pauses this long. It can't wait for their end, which may never come. The second pause
+ * outlasts the schedule's minute, so that a repair finds the work paused.
+ */
+const PAUSE = { first: 20_000, again: 75_000 } as const;
+/** Work that was slow longer ago is no longer remembered. */
+const SLOWNESS_LASTS = 600_000;
 
 interface Failure {
   readonly held: Held;
@@ -41,7 +44,6 @@ export class SideWork {
 
   /** @returns `undefined` if the work throws @throws LeaseLostError */
   async attempt<T>(work: string, run: () => Promise<T> | T): Promise<T | undefined> {
-    const startedAt = this.#clock.monotonic();
     try {
       const result = await run();
       this.succeed(work);
@@ -50,9 +52,15 @@ export class SideWork {
       if (error instanceof LeaseLostError) throw error;
       this.fail(work, error);
       return undefined;
-    } finally {
-      this.took(work, this.#clock.monotonic() - startedAt);
     }
+  }
+
+  /** `attempt` for work that a pass waits for. @param signal if it aborts, the time says nothing */
+  async timed<T>(work: string, run: () => Promise<T> | T, signal?: AbortSignal): Promise<T | undefined> {
+    const startedAt = this.#clock.monotonic();
+    const result = await this.attempt(work, run);
+    if (signal?.aborted !== true) this.took(work, this.#clock.monotonic() - startedAt);
+    return result;
   }
 
   readonly fail: OnFailure = (work, error) => this.note([sideWorkHeld(work, error)]);
@@ -62,17 +70,32 @@ export class SideWork {
   }
 
   took(work: string, milliseconds: number): void {
-    const pause = Math.min(FAILURE_LASTS / 2, milliseconds * PAUSE_FACTOR);
-    this.#slowUntil.set(work, milliseconds < SLOW ? 0 : this.#clock.monotonic() + pause);
+    const pause = this.#slowUntil.has(work) ? PAUSE.again : PAUSE.first;
+    if (milliseconds < SLOW) this.#slowUntil.delete(work);
+    else this.#slowUntil.set(work, this.#clock.now() + pause);
   }
 
-  /** Takes the failures among the held actions of a plan, or of the status that an earlier convergence has stored. */
+  /** Continues from the status that an earlier convergence has stored. */
+  inherit({ held, slow = [] }: Pick<ClusterStatus, 'held' | 'slow'>): void {
+    if (this.#isSettled) return;
+    this.note(
+      held.filter(({ subject }) => !this.#failures.has(subject)),
+      { isInherited: true },
+    );
+    for (const { work, until } of slow) if (!this.#slowUntil.has(work)) this.#slowUntil.set(work, until);
+  }
+
+  get slow(): ClusterStatus['slow'] {
+    const recent = [...this.#slowUntil].filter(([, until]) => this.#clock.now() - until < SLOWNESS_LASTS);
+    return recent.length === 0 ? undefined : recent.map(([work, until]) => ({ work, until }));
+  }
+
+  /** Takes the failures among the held actions of a plan. */
   note(held: readonly HeldNoted[], { isInherited = false } = {}): void {
     const at = this.#clock.monotonic();
     for (const { rule, subject, reason } of held) {
-      if (rule !== 'side-work' || (isInherited && (this.#isSettled || this.#failures.has(subject)))) continue;
+      if (rule !== 'side-work') continue;
       this.#failures.set(subject, { held: { rule, subject, reason, until: undefined }, at, isInherited });
-      if (isInherited) this.#slowUntil.set(subject, at + FIRST_PAUSE);
     }
   }
 
@@ -92,7 +115,7 @@ export class SideWork {
   }
 
   isSlow(work: string): boolean {
-    return this.#clock.monotonic() < (this.#slowUntil.get(work) ?? 0);
+    return this.#clock.now() < (this.#slowUntil.get(work) ?? 0);
   }
 
   /** True if the work would spend the time of a repair. */

@@ -11,7 +11,7 @@ import type { Held, Plan } from '../plan/action.ts';
 const SIGN_OF_LIFE = 5 * 60_000;
 
 /** The facts of a pass that its status needs. */
-interface PassFacts extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at'> {
+interface PassFacts extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at' | 'slow'> {
   /** `undefined`: unknown in this pass. */
   readonly strangers: readonly SwarmNode[] | undefined;
   readonly machines: MachinesNoted;
@@ -32,7 +32,7 @@ export function statusOf(
   plan: Plan,
   asked: boolean,
   before: ClusterStatus | undefined,
-  { specVersion, fence, at, strangers, machines, knowsNetwork, choosesSizes, failing = [] }: PassFacts,
+  { specVersion, fence, at, strangers, machines, knowsNetwork, choosesSizes, failing = [], slow }: PassFacts,
 ): ClusterStatus {
   const loads = choosesSizes ? (plan.loads ?? before?.loads) : undefined;
   const noted = noteStrangers(before?.strangers, strangers, at);
@@ -55,6 +55,7 @@ export function statusOf(
     waiting: plan.waiting,
     ...(noted === undefined ? {} : { strangers: noted }),
     machines,
+    ...(slow && { slow }),
     ...(loads === undefined ? {} : { loads }),
   };
 }
@@ -144,5 +145,6 @@ function fingerprint(status: ClusterStatus): string {
     lasting,
     status.machines,
     status.loads,
+    status.slow,
   ]);
 }

@@ -80,7 +80,7 @@ export async function tryRepairs(breakage: Breakage): Promise<ReadonlyMap<Repair
 async function fill(world: World): Promise<void> {
   assert.ok(await isWholeWithin(world, 10 * MINUTE));
   beginVolumes(world);
-  const shop = { name: 'shop', replicas: 1, labels: { [ADDRESS_LABELS.host]: '*' }, ports: [{ target: 80 }] };
+  const shop = { name: 'shop', replicas: 3, labels: { [ADDRESS_LABELS.host]: '*' }, ports: [{ target: 80 }] };
   await finish(world, world.fleet.swarm.createService(viaLeader(world), shop));
   await finish(world, db(world).deploy({ home: HOME, sizeGiB: 10 }));
   assert.ok(await isWholeWithin(world, 10 * MINUTE));
