@@ -1,4 +1,3 @@
-import type { EventBridgeClient } from '@aws-sdk/client-eventbridge';
 import { createLaunchRateLimiter } from '../../lib/aws/calls/launch-rate-limiter.ts';
 import type { ThrottleCount } from '../../lib/aws/calls/throttle-count.ts';
 import type { AwsClients } from '../../lib/aws/clients.ts';
@@ -32,7 +31,7 @@ export interface Surroundings extends Pick<AwsClients, 'ec2' | 'ssm' | 'balancer
   readonly cluster: string;
   readonly clock: Clock;
   readonly store: Store;
-  readonly eventBridge: EventBridgeClient;
+  readonly eventBridge: Parameters<typeof putEvents>[0];
   readonly throttles: ThrottleCount;
   readonly logger: Record<'info' | 'warn' | 'error', (message: string, fields: Record<string, unknown>) => void>;
   measure(measurements: readonly Measurement[]): void;

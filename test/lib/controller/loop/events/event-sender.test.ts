@@ -148,7 +148,7 @@ describe('a convergence that sends events', () => {
     terminate(cluster, instanceId(1));
     const { putStatus } = store;
     Object.assign(store, { putStatus: () => Promise.reject(new Error('killed')) });
-    await settle(start(25_000));
+    await assert.rejects(settle(start(25_000)), /killed/);
     Object.assign(store, { putStatus });
     await clock.advance(MINUTE);
     await settle(start(25_000));
