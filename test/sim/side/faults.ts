@@ -59,7 +59,8 @@ export const SIDE_FAULTS = {
     },
   },
   'loads-slow': {
-    begin: ({ troubles }) => troubles.delays.set('loads', 10_000),
+    // Each answer is in time, but both together are too old for a repair.
+    begin: ({ troubles }) => troubles.delays.set('loads', 10_000).set('probe', 10_000),
     fits: ({ truth }) => hasRange(truth),
     explains: /reservations/,
   },
