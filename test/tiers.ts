@@ -31,6 +31,8 @@ export const CI: readonly string[] = [
   'test/{bin,examples,judges,lab,scripts}/**',
   'test/templates/documents/**',
   'test/lib/aws/{boot,ssm/documents}/**',
+  'test/lib/base/templates.test.ts',
+  'test/lib/infra/constructs/**',
   'test/sim/{adversary,jobs,outages,planted,replicas,stories}/**',
 ];
 
