@@ -17,6 +17,7 @@ export type Work =
   | 'rollouts'
   | 'rollbacks of the only manager'
   | 'new AMIs'
+  | 'withdrawn AMIs'
   | 'sizes of groups'
   /** The initialisation of the Swarm, and all changes of its voters. */
   | 'votes'
@@ -54,7 +55,7 @@ export const IF_UNREADABLE: { readonly [K in RecordKind]: 'discard' | Holding | 
   rotation: 'discard',
   retry: 'discard',
   suspicions: 'discard',
-  // It remembers an AMI that has failed.
+  // It remembers an AMI that has failed. Even that one is better than a withdrawn one, so repairs don't wait.
   imageChecks: { work: ['new AMIs'] },
   sizes: { work: ['sizes of groups'] },
   orders: { work: ['rollouts'] },

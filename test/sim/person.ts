@@ -107,7 +107,7 @@ export async function unlockLockedEngines(world: World): Promise<void> {
         continue;
       }
       const own = truth.instance(instanceId)?.tags.get(TAG.logicalId);
-      const held = (await store.status())?.held ?? [];
+      const held = (await store.status())?.held ?? world.sideRules.lastHeld;
       // One report is enough, because a pass that probes no machine can't report it again.
       known.isReported ||= held.some(({ rule, subject }) => rule === 'autolock' && subject === own);
       const lockedFor = world.now() - Math.max(known.at, world.calmSince ?? Number.POSITIVE_INFINITY);

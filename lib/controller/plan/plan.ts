@@ -130,7 +130,7 @@ function planCluster(cluster: Cluster, draft: Draft): void {
   if (recovery !== undefined) {
     planRecovery(cluster, draft, recovery);
     // Without an image, the managers that the recovery needs could never be launched.
-    draft.side('new AMIs', () => replaceGoneImages(cluster, draft));
+    draft.side('withdrawn AMIs', () => replaceGoneImages(cluster, draft));
     return;
   }
   // Not during a recovery: it would discard the new volumes of a restore.
@@ -144,7 +144,7 @@ function planCluster(cluster: Cluster, draft: Draft): void {
   fillSizedGroups(cluster, draft);
 
   // These need no quorum and claim nothing. In any order, they plan the same actions.
-  draft.side('new AMIs', () => replaceGoneImages(cluster, draft));
+  draft.side('withdrawn AMIs', () => replaceGoneImages(cluster, draft));
   nameUndeclared(cluster, draft);
   nameUnknownStates(cluster, draft);
   deleteStaleRecords(cluster, draft);

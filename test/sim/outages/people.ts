@@ -96,7 +96,7 @@ export async function answerHolds(world: World): Promise<void> {
     await clock.sleep(reaction);
     const machine = onlyManagerOf(world);
     if (world.calmSince === undefined || machine === undefined) continue;
-    const rules = ((await store.status())?.held ?? []).map(({ rule }) => rule);
+    const rules = ((await store.status())?.held ?? world.sideRules.lastHeld).map(({ rule }) => rule);
     if (rules.some((rule) => AWAITS_CONSENT.includes(rule))) await acceptOutage(world);
     else if (rules.includes('outage-checks')) {
       terminate(region.internals.ec2, machine);

@@ -31,6 +31,8 @@ export class SideRules {
   readonly faults: SideFault[] = [];
   /** False in tests that break things in their own ways, of which the rules know nothing. */
   knowsAllFaults = false;
+  /** What the last pass has reported. A fault may garble the stored status before a person looks. */
+  lastHeld: readonly HeldNoted[] = [];
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -53,6 +55,7 @@ export class SideRules {
   }
 
   passed(held: readonly HeldNoted[]): void {
+    this.lastHeld = held;
     if (!this.knowsAllFaults) return;
     for (const hold of held) {
       const { rule, subject, reason } = hold;

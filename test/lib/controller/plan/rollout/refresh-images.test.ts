@@ -137,6 +137,14 @@ describe('an image that EC2 refuses to launch', () => {
     assert.deepEqual(refreshed(cluster), ['managers gone']);
   });
 
+  it('is replaced although the record of the last check is unreadable', () => {
+    const cluster = pinned({});
+    refusedLaunch(cluster);
+    const unreadable = [{ kind: 'imageChecks', id: 'managers', key: 'KEY', found: 'nonsense' }] as const;
+    cluster.records = { ...cluster.records, unreadable };
+    assert.deepEqual(refreshed(cluster), ['managers gone']);
+  });
+
   it('is replaced for the only manager too, because that one is gone already', () => {
     const cluster = pinned({}, MANAGER_IPS.slice(0, 1));
     refusedLaunch(cluster);
