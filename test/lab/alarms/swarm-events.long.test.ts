@@ -103,7 +103,7 @@ describe('a rule of the construct', () => {
     assert.equal((await cluster.store.status())?.whole, true);
     allow();
     await cluster.minutes(2);
-    assert.deepEqual(news(), ['Machine Lost: managers', 'Machine Back: managers']);
+    assert.deepEqual(news(), ['Machine Lost: managers', 'Machine Back: managers', 'Action Held: sending events']);
   });
 
   it('got each event once', () => {
