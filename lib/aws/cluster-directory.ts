@@ -14,7 +14,7 @@ export interface ClusterEntry {
   readonly table: string;
   /** Name of the function that reconciles. */
   readonly reconcileFunction: string;
-  /** The newest format of specs that this function reads. Older stacks don't say it. */
+  /** The newest format of specs that this function reads. Stacks say it from format 5 on. */
   readonly specFormat?: number | undefined;
 }
 

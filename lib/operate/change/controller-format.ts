@@ -21,7 +21,7 @@ export async function formatRefusals(
   if (fields.length === 0) return [];
   const why =
     known === undefined
-      ? "the cluster's controller is older than this command, and nothing shows that it can read that"
+      ? "the cluster's controller may be older than this command, and nothing shows that it can read that"
       : "the cluster's controller is too old to read that, and would stop all repairs";
   const remedy = 'First update the cluster with `npx cdk deploy` and its present spec. Then make this change.';
   return [{ code: 'old-controller', what: shortList(fields), why, remedy }];
@@ -50,7 +50,7 @@ async function unpublishedFormat({ aws, cluster }: Operator): Promise<number | u
 }
 
 /**
- * Four versions don't publish their format. Their documents tell them apart, and come and go with the controller.
+ * Stacks don't publish the first four formats. Their documents tell them apart, and come and go with the controller.
  * @returns `undefined` if the documents are not those of one version, as during an update
  */
 export function formatByDocuments(cluster: string, names: ReadonlySet<string>): number | undefined {

@@ -5,6 +5,9 @@ import { clusterParameterName, repositoryName, repositoryParameterName } from '.
 import { SPEC_FORMAT } from '../../../spec/stored/formats.ts';
 import { ownRegistry } from '../machines/image-repository.ts';
 
+/** Up to this format, the stack's documents show it (`formatByDocuments`), and the parameter stays as it was. */
+const SHOWN_BY_DOCUMENTS = 4;
+
 export interface ClusterParameterProps {
   readonly cluster: string;
   readonly tableName: string;
@@ -20,10 +23,11 @@ export class ClusterParameter extends Construct {
   constructor(scope: Construct, id: string, props: ClusterParameterProps) {
     super(scope, id);
     const { cluster, tableName: table, reconcileFunctionName: reconcileFunction } = props;
+    const format = SPEC_FORMAT > SHOWN_BY_DOCUMENTS && { specFormat: SPEC_FORMAT };
     new StringParameter(this, 'Parameter', {
       parameterName: clusterParameterName(cluster),
       description: `The everswarm command line finds the Swarm "${cluster}" through this parameter`,
-      stringValue: Stack.of(this).toJsonString({ table, reconcileFunction, specFormat: SPEC_FORMAT }),
+      stringValue: Stack.of(this).toJsonString({ table, reconcileFunction, ...format }),
     });
     new StringParameter(this, 'Repository', {
       parameterName: repositoryParameterName(cluster),
