@@ -48,6 +48,8 @@ export function healthOfWorker(cluster: Cluster, instance: InstanceSeen): Health
   // A new machine needs no question: it must join, and the script refuses that until the boot is over.
   if (outcome === undefined) return age < LIMITS.boot ? { kind: 'blank' } : { kind: 'notAsked' };
   if (outcome.kind === 'silent') {
+    // Its agent works. A slow answer to a question about disks must not keep it from joining.
+    if (age < LIMITS.boot && outcome.why === 'timeout') return { kind: 'blank' };
     if (age < LIMITS.boot) return { kind: 'starting', what: 'the first answer of its SSM agent' };
     const there = nodeAt(view.nodes, instance);
     if (there !== undefined)

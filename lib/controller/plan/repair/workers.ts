@@ -55,7 +55,7 @@ export function planWorkers(cluster: ClusterWithQuorum, draft: Draft): void {
 
 /** Records since when a booted worker has been outside the Swarm. New workers are not asked, and need no record. */
 function noteOutside(cluster: ClusterWithQuorum, draft: Draft, { id }: InstanceSeen): void {
-  if (cluster.answerOf(id) === undefined || cluster.records.suspicions.get(id)?.symptom === 'not-joined') return;
+  if (cluster.answerOf(id)?.kind !== 'answered' || cluster.records.suspicions.get(id)?.symptom === 'not-joined') return;
   const suspicion = {
     instanceId: id,
     symptom: 'not-joined' satisfies Symptom,

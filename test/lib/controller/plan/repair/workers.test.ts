@@ -127,6 +127,12 @@ describe('workers', () => {
     assert.deepEqual(planned(cluster).ask, []);
   });
 
+  it('join although their answer to a question about disks comes too late', () => {
+    const cluster = withNewcomer(10_000);
+    cluster.probes?.set(instanceId(200), { kind: 'silent', why: 'timeout', reason: 'no result after 12 s' });
+    assert.deepEqual(kinds(planned(cluster).actions), ['join']);
+  });
+
   it('are asked first once they are older, and join after their boot', () => {
     const cluster = withNewcomer(LIMITS.boot);
     assert.deepEqual(planned(cluster).ask, [instanceId(200)]);
