@@ -26,6 +26,8 @@ const UNAWAITED_MS = 30_000;
 const ENDED_BADLY: ReadonlySet<string> = new Set(['failed', 'rejected', 'orphaned']);
 /** A manager's new machine has its node's labels some seconds before it has mounted their disks. */
 const DISK_NOT_MOUNTED = 'no such file or directory';
+/** A task can reach its node before the node has an address in its network (moby#37604). Swarm then starts another. */
+const NETWORK_NOT_ATTACHED = 'node is missing network attachments';
 const PORT_IN_USE = 'host-mode port already in use';
 
 export interface When {
@@ -133,12 +135,12 @@ function whyStopped(service: ServiceState, when: When): string | undefined {
   const { since } = when;
   const { update, changedAt, tasks } = service;
   if (update === undefined) return undefined;
-  const [last] = failuresOf(service, since);
+  const last = failuresOf(service, since).find(({ error }) => !error?.startsWith(NETWORK_NOT_ATTACHED));
   const shown = last ?? failuresOf(service, update.startedAt ?? since)[0];
   const reason = shown === undefined ? update.message : inWords(shown);
   if (isTakenBack(service, when)) return `Swarm rolled it back: ${reason}`;
   if (!update.state.endsWith('paused')) return undefined;
-  // A pause changes nothing once all tasks are new. So one for a task that only waited for its disk does no harm.
+  // A pause changes nothing once all tasks are new. So one for a task that came too early does no harm.
   const hasFailed = changedAt >= since && last !== undefined;
   return hasFailed || tasks.some(isLeftOver) ? `Swarm paused its update: ${reason}` : undefined;
 }

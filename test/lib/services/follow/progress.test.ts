@@ -67,6 +67,16 @@ describe('the progress of a service', () => {
     assert.deepEqual(progress({ tasks: [failed()] }), { kind: 'failed', reason });
   });
 
+  it('waits for the next task if one came before its network, but not for ever', () => {
+    const error = 'node is missing network attachments, ip addresses may be exhausted';
+    const early = { ...failed(), state: 'rejected', error };
+    const update = { state: 'paused', message: 'update paused due to failure' };
+    const next = task({ state: 'preparing' });
+    assert.equal(progress({ tasks: [next, early], update }).kind, 'waiting');
+    assert.equal(progress({ running: 1, tasks: [task({}), early], update }).kind, 'running');
+    assert.equal(progress({ tasks: [next, early, early, early], update }).kind, 'failed');
+  });
+
   it('fails if Swarm paused the update or rolled it back, even while the former tasks run', () => {
     const former = { running: 1, tasks: [failed(), task({ createdAt: -1 })] };
     const update = { state: 'paused', message: 'update paused due to failure' };
