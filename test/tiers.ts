@@ -15,9 +15,8 @@ export const CI: readonly string[] = [
   'test/e2e/order.long.test.ts',
   'test/e2e/rollback.long.test.ts',
 
-  // The package.
+  // The package, installed as a user does it.
   'test/package/getting-started.long.test.ts',
-  'test/package/install.long.test.ts',
 
   // The simulation.
   'test/sim/campaign.long.test.ts',
