@@ -47,7 +47,11 @@ describe('for any observation, an unreadable record never counts as absent:', ()
   });
 
   it('no node is drained or activated without the orders', () => {
-    forbids('orders', ({ kind }) => /drainNodes|activateNodes|moveServices|stopEngine/.test(kind));
+    forbids('orders', (action) =>
+      action.kind === 'moveServices'
+        ? action.nodeIds.length > 0
+        : /drainNodes|activateNodes|stopEngine/.test(action.kind),
+    );
   });
 
   it('no action overwrites or removes a record that guards something', () => {

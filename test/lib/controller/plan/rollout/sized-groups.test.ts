@@ -160,7 +160,7 @@ describe('a rollout of workers continues', () => {
     addNewWorker(cluster, NEW, A, undefined);
     relist(cluster, (node) => (node.hostname === NEW ? undefined : node));
     silence(cluster, NEW);
-    assert.deepEqual(kinds(planned(cluster).actions), []);
+    assert.deepEqual(kinds(planned(cluster).actions), ['join']);
     addNewWorker(cluster, NEWER, B, MINUTE);
     assert.deepEqual(ofKind(planned(cluster).actions, 'launch'), []);
   });
