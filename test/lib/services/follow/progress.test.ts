@@ -67,7 +67,7 @@ describe('the progress of a service', () => {
     assert.deepEqual(progress({ tasks: [failed()] }), { kind: 'failed', reason });
   });
 
-  it('waits for the next task if one came before its network, but not for ever', () => {
+  it('waits for the next task if one came before its network, but not forever', () => {
     const error = 'node is missing network attachments, ip addresses may be exhausted';
     const early = { ...failed(), state: 'rejected', error };
     const update = { state: 'paused', message: 'update paused due to failure' };
