@@ -62,7 +62,7 @@ function servesAddress(service: Fields, entries: readonly Entry[]): (entry: Entr
 /** A file may name a port once for IPv4 and once for IPv6. */
 function eachOnce(entries: readonly Entry[]): readonly Tree[] {
   const keyOf = ({ ports }: Entry, index: number) =>
-    ports[0]?.published === undefined ? index : JSON.stringify(ports);
+    ports[0]?.published === undefined ? index : JSON.stringify([ports[0], ports.at(-1)]);
   return [...new Map(entries.map((entry, index) => [keyOf(entry, index), entry.rest])).values()];
 }
 

@@ -90,7 +90,7 @@ export function portKey({ published, protocol }: Pick<PublishedPort, 'published'
 function range(first = '', last = first): readonly number[] | undefined {
   const [from, to] = [Number(first), Number(last)];
   if (!isPort(from) || !isPort(to) || to < from) return undefined;
-  return Array.from({ length: to - from + 1 }, (_, index) => from + index);
+  return new Array<number>(to - from + 1).fill(from).map((start, index) => start + index);
 }
 
 function isPort(port: number): boolean {

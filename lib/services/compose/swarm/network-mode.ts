@@ -68,8 +68,9 @@ function ownNetwork(service: string, tree: Fields, stack: string): string {
 function leakWarnings(tree: Fields): readonly string[] {
   const isInternal = (key: string): boolean => /^true$/i.test(textOf(fieldAt(tree, 'networks', key, 'internal')) ?? '');
   return servicesOf(tree).flatMap(([name, service]) => {
+    if (!networksOf(service).every(isInternal)) return [];
     const ports = itemsOf(service.fields.get('ports')).flatMap((entry) => portsOf(entry) ?? []);
-    if (!networksOf(service).every(isInternal) || ports.every(({ mode }) => mode === HOST)) return [];
+    if (ports.every(({ mode }) => mode === HOST)) return [];
     return [
       `${name} has only internal networks, but reaches the internet because it has \`ports\`. To isolate it, remove them`,
     ];
