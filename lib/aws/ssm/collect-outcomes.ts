@@ -80,8 +80,7 @@ function limitOf({ order, punctual }: CollectOptions, id = ''): number {
 }
 
 /** AWS publishes no time for a command. So the polls begin shortly before the quickest one had its result. */
-function firstUrgentPoll({ milliseconds }: CollectOptions['quickest']): number {
-  if (milliseconds === undefined) return POLL_MILLISECONDS[0];
+function firstUrgentPoll({ milliseconds = POLL_MILLISECONDS[0] }: CollectOptions['quickest']): number {
   return Math.max(125, Math.min(750, milliseconds - 250));
 }
 

@@ -196,7 +196,7 @@ async function open(
 ): Promise<Connection | { readonly reasons: readonly string[] }> {
   const session = randomBytes(16).toString('hex');
   const send = (instanceIds: readonly string[], step: Step, waitSeconds: number, signal?: AbortSignal) => {
-    const isUrgent = step['step'] === 'run';
+    const isUrgent = step['step'] === 'run' || step['step'] === 'open';
     return run({ document: 'session', instanceIds, parameters: { session, ...step }, waitSeconds, signal, isUrgent });
   };
   const slow = new AbortController();
