@@ -28,10 +28,14 @@ export const CI: readonly string[] = [
 
   // Short files that cost too much for `npm test`: the lab and the tools, and what starts many programs or syntheses.
   'test/{bin,examples,judges,lab,scripts}/**',
-  'test/templates/documents/**',
+  'test/templates/**',
   'test/lib/aws/{boot,ssm/documents}/**',
   'test/lib/base/templates.test.ts',
-  'test/lib/infra/constructs/**',
+  'test/lib/aws/store/dynamo/**',
+  'test/lib/controller/plan/reach.test.ts',
+  'test/lib/controller/plan/scope.test.ts',
+  'test/lib/infra/{constructs,custom-resources}/**',
+  'test/sim/aws-failures.test.ts',
   'test/sim/{adversary,jobs,outages,planted,replicas,stories}/**',
 ];
 

@@ -7,7 +7,7 @@ import { variants } from '../support/variants.ts';
 import { runCampaign } from './campaign.ts';
 
 /** `campaign.test.ts` runs the seeds before this one. */
-const FROM = 16;
+const FROM = 5;
 const LAST = 400;
 /** Without the variants, the campaign ends after this seed, or later when it has seen every kind of action. */
 const AT_LEAST = Math.max(65, ...variants(LAST));

@@ -4,7 +4,7 @@ import { runCampaign } from './campaign.ts';
 import { simulate } from './simulate.ts';
 
 /** A sample. `npm test -- --all` runs the seeds up to 400, and `npm run sim` runs any number. */
-const SEEDS = 15;
+const SEEDS = 4;
 
 describe('the simulation', () => {
   it(`breaks no rule under faults, and the cluster is whole again afterwards: seeds 1 to ${SEEDS}`, async () => {
@@ -15,14 +15,10 @@ describe('the simulation', () => {
   });
 
   it('gives the same timeline for the same seed, and another one for another seed', async () => {
-    const digests = new Set<string>();
-    for (const seed of [3, 4]) {
-      const first = await simulate({ seed });
-      const second = await simulate({ seed, keepTimeline: true });
-      assert.equal(second.digest, first.digest);
-      assert.ok(second.timeline.length > 50);
-      digests.add(first.digest);
-    }
-    assert.equal(digests.size, 2);
+    const first = await simulate({ seed: 3 });
+    const second = await simulate({ seed: 3, keepTimeline: true });
+    assert.equal(second.digest, first.digest);
+    assert.ok(second.timeline.length > 50);
+    assert.notEqual((await simulate({ seed: 4 })).digest, first.digest);
   });
 });

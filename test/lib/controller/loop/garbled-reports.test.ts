@@ -11,6 +11,7 @@ import type { Action } from '../../../../lib/controller/plan/action.ts';
 import { settingsHash } from '../../../../lib/spec/groups/settings-hash.ts';
 import { NOW, planInput, probeOf, wholeCluster } from '../../../support/cluster.ts';
 import { createMemoryStore } from '../../../support/memory-store.ts';
+import { sampled } from '../../../support/sample.ts';
 
 /** The reports of a whole cluster's machines. Every pass gets them garbled. */
 const CLUSTER = wholeCluster();
@@ -115,7 +116,7 @@ test('for any answers, the controller neither crashes nor touches anything but a
       let turn = 0;
       assertHarmless(await converge((report) => spoilings[turn++ % spoilings.length]?.(report)));
     }),
-    { numRuns: 500 },
+    { numRuns: sampled(500) },
   );
 });
 
@@ -152,7 +153,7 @@ test('if a machine always gives the same odd answers, the controller leaves it a
         `${later} machines were asked, so the controller does not stay at rest`,
       );
     }),
-    { numRuns: 500 },
+    { numRuns: sampled(500) },
   );
 });
 

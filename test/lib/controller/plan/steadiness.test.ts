@@ -2,13 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import type { MachineProbe, ProbeOutcome } from '../../../../lib/cluster/seen/observation.ts';
-import { ACTIONS } from '../../../../lib/controller/plan/action-table.ts';
-import { DISK_ACTIONS } from '../../../../lib/controller/plan/disks/action-table.ts';
 import { plan } from '../../../../lib/controller/plan/plan.ts';
 import { anyCluster } from '../../../support/any-cluster.ts';
 import { anyClusterWithDisks } from '../../../support/any-disks.ts';
 import { planInput, type TestCluster } from '../../../support/cluster.ts';
-import { keysOf } from '../../../support/keys-of.ts';
 import { sampled } from '../../../support/sample.ts';
 
 type Shuffle = <T>(list: Iterable<T>) => T[];
@@ -90,15 +87,5 @@ describe('the plan for any observation', () => {
       }),
       { numRuns: sampled(500) },
     );
-  });
-
-  it('can contain every kind of action, which these clusters show', () => {
-    // A fixed seed, so that the rarest kind always appears.
-    const clusters = fc.sample(anyCluster, { numRuns: 4_000, seed: 1 });
-    const reached = new Set(clusters.flatMap((cluster) => plan(planInput(cluster)).actions.map(({ kind }) => kind)));
-    // `disks/properties.test.ts` and `backups.test.ts` have the others, and so has `test/sim/outages`.
-    const others = [...keysOf(DISK_ACTIONS), 'expireSnapshots', 'prepareOutage', 'recordOutage', 'closeOutage'];
-    const all = keysOf(ACTIONS).filter((kind) => !others.includes(kind));
-    assert.deepEqual([...reached].sort(), all.sort());
   });
 });

@@ -3,7 +3,6 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { Cluster } from '../../../../../lib/cluster/cluster.ts';
 import type { Action } from '../../../../../lib/controller/plan/action.ts';
-import { DISK_ACTIONS } from '../../../../../lib/controller/plan/disks/action-table.ts';
 import { plan } from '../../../../../lib/controller/plan/plan.ts';
 import { anyClusterWithDisks } from '../../../../support/any-disks.ts';
 import { planInput } from '../../../../support/cluster.ts';
@@ -19,15 +18,6 @@ function always(check: (cluster: Cluster, actions: readonly Action[]) => void): 
 }
 
 describe('for any disks, the planner', () => {
-  it('takes every kind of step in these clusters', () => {
-    const clusters = fc.sample(anyClusterWithDisks, { numRuns: 1_500, seed: 1 });
-    const reached = new Set<string>(clusters.flatMap((one) => plan(planInput(one)).actions.map(({ kind }) => kind)));
-    assert.deepEqual(
-      Object.keys(DISK_ACTIONS).filter((kind) => !reached.has(kind)),
-      [],
-    );
-  });
-
   it('writes the record of a volume at most once in a pass', () => {
     always((_, actions) => {
       const written = actions.flatMap((action) => {

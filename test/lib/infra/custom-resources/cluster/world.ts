@@ -171,8 +171,9 @@ export function createWorld() {
       PhysicalResourceId: id = '',
       ResourceProperties: given,
     }: Record<string, unknown> = { ...request('Create'), ...event };
-    const ResourceStatus = `${String(type).toUpperCase()}_IN_PROGRESS` as ResourceStatus;
-    stack.resources.set(String(name), resource(String(name), ResourceStatus, String(id)));
+    if (typeof type !== 'string' || typeof name !== 'string' || typeof id !== 'string') return;
+    const ResourceStatus = `${type.toUpperCase()}_IN_PROGRESS` as ResourceStatus;
+    stack.resources.set(name, resource(name, ResourceStatus, id));
     const text: unknown = Object(given).Spec;
     stack.specHash = typeof text === 'string' ? textHash(text) : '';
   }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
+import { sampled } from '../../../../support/sample.ts';
 import { IGNORED, type Laptop, onLaptop, TRACKED, web } from './laptop.ts';
 
 type Files = NonNullable<Laptop['files']>;
@@ -88,7 +89,7 @@ describe('a stack that runs', () => {
       if (first.kind === 'volume') assert.deepEqual([second.text, second.read], [first.text, []]);
       assert.ok(!second.read.includes('x/rows.db') || after['x/rows.db'] === TRACKED);
     });
-    await fc.assert(property, { numRuns: 300, seed: 48 });
+    await fc.assert(property, { numRuns: sampled(300), seed: 48 });
   });
 
   it('keeps the data of a folder that got another name, if the file names its volume', async () => {
