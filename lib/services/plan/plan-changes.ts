@@ -103,7 +103,15 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
     ],
     risks: all.flatMap(({ risks = [] }) => risks),
     evidence: surroundings.evidence ?? NO_EVIDENCE,
-    before: { stack, services, conditions, networks, kept: facts.kept },
+    before: {
+      stack,
+      services,
+      conditions,
+      networks,
+      kept: facts.kept,
+      tasks: facts.tasks,
+      configs: answer.known.configs,
+    },
     rolledBack: new Set(rolledBack.map(({ ID }) => ID)),
     managers: facts.nodes.flatMap(({ role, isReady, hostname }) => (role === 'manager' && isReady ? [hostname] : [])),
   };

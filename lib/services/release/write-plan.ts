@@ -82,16 +82,18 @@ export async function applyPlan(session: ManagerSession, planned: Approved, opti
 }
 
 /**
- * Plans Compose files again after a part of an approved plan was carried out.
+ * Plans again after a part of an approved plan was carried out.
  * @param made as in `Applied`. The result leaves them out, also if Swarm has rolled them back.
  * @throws OperateError `StackChanged`
  */
 export async function planRest(
   session: ManagerSession,
-  planned: PlannedStack,
+  planned: PlannedStack | Approved,
   made: readonly string[],
 ): Promise<StackPlan> {
-  const plan = await planStack(session, planned.bundle, { ...planned, approved: planned.plan });
+  const plan = await ('bundle' in planned
+    ? planStack(session, planned.bundle, { ...planned, approved: planned.plan })
+    : planned.planRest());
   const rest = { ...plan, changes: plan.changes.filter((change) => !made.includes(labelOf(change))) };
   refuseOthers(rest, new Set(planned.plan.changes.map(identityOf)));
   return rest;

@@ -31,7 +31,7 @@ import { checkRoleMachines, giveRole } from './settings/give-role.ts';
 import { checkScaling, keepNumber } from './settings/keep-number.ts';
 import { keepPublishedPorts } from './settings/keep-ports.ts';
 import { keepValues } from './settings/keep-values.ts';
-import { runOnce } from './settings/run-once.ts';
+import { runOnce, stayFinished } from './settings/run-once.ts';
 import { boundLastTask } from './shared/end-sharing.ts';
 import { judgeSharing } from './shared/judge-sharing.ts';
 import type { Situation } from './situation.ts';
@@ -67,6 +67,7 @@ const TASK_DEFAULTS: readonly Default[] = [
   diskDefaults, // Safety 33, 34: a service with a disk gets time to start, and one host name
   earlyChecks,
   ownName,
+  stayFinished,
   skipLabels,
 ];
 

@@ -9,7 +9,8 @@ import { OperateError } from '../../operate/errors.ts';
 import { SIGNS } from '../compose/mounts/evidence/signs.ts';
 import { VERSION_LABEL } from '../compose/objects.ts';
 import { SERVICE, SERVICE_SPEC, type ServiceSpec, TASK } from '../docker/service-spec.ts';
-import { type About, KEPT, type Kept, KNOWN, type Known, LOOK, PLAN, type PlanAnswer } from './answers.ts';
+import type { About } from './about.ts';
+import { KEPT, type Kept, KNOWN, type Known, LOOK, PLAN, type PlanAnswer } from './answers.ts';
 import type { ManagerSession } from './session.ts';
 
 /** Reads what the Swarm has already. */
@@ -86,7 +87,7 @@ export interface Opening {
   /** Of its config. */
   readonly name: string;
   readonly about: About;
-  /** The specs that it replaces. */
+  /** What it asks for, and what ran before. */
   readonly data: string;
   /** The newest release that its plan has seen. */
   readonly after: Pick<Kept, 'name' | 'version'> | undefined;

@@ -90,7 +90,10 @@ function showPlan(context: CommandContext, shown: ShownPlan): void {
   for (const line of dataReturnLines(shown.data, { paint, columns: terminal.columns, now }))
     format === 'table' ? terminal.out(line) : terminal.note(line);
   for (const one of stackPlanNotes(plan)) terminal.note(`note: ${one}`);
-  printWarnings(context, [...plan.warnings, ...(stops === undefined ? [] : [`${stops} is under way; this stops it`])]);
+  printWarnings(context, [
+    ...plan.warnings,
+    ...(stops === undefined ? [] : [`${stops} is under way; this stops its command`]),
+  ]);
   if (release?.isTooLarge) {
     terminal.note(
       `note: the specs of ${plan.stack} are too large to keep, so \`everswarm rollback\` can't return to them`,

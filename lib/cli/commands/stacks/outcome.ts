@@ -1,6 +1,6 @@
 import { OperateError } from '../../../operate/errors.ts';
 import { plannedJobs, timetableData } from '../../../services/commands/jobs/planned-jobs.ts';
-import type { Outcome } from '../../../services/model/outcome.ts';
+import { type Outcome, undoneInWords } from '../../../services/model/outcome.ts';
 import { releaseSteps } from '../../../services/plan/release-steps.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
@@ -24,11 +24,7 @@ export async function printOutcome(context: CommandContext, outcome: Outcome): P
   for (const line of offerLines(outcome.offers ?? [], context.world.clock.now(), terminal.noteColumns))
     terminal.note(line);
   if (error !== undefined && undone !== undefined) {
-    const remedy =
-      undone.error === undefined
-        ? 'Its previous deployment runs again.'
-        : `So has its rollback: ${undone.error.message}.`;
-    throw new OperateError(error.code, `release ${outcome.release} of ${plan.stack} has failed`, remedy);
+    throw new OperateError(error.code, `release ${outcome.release} of ${plan.stack} has failed`, undoneInWords(undone));
   }
   if (error !== undefined) throw error;
   if (ingress !== undefined) await noteHosts(context, addresses, ingress);

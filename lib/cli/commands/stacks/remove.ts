@@ -3,6 +3,7 @@ import { logDecision } from '../../../operate/operator.ts';
 import { endingData } from '../../../services/commands/check-data.ts';
 import { isUnderWay, removeWithRuns, runsOfStack } from '../../../services/commands/jobs/runs.ts';
 import { readStayingDisks } from '../../../services/disks/read-facts.ts';
+import { startsBeforeRemoval, writeMarks } from '../../../services/plan/record/first-starts.ts';
 import { findLeftovers, removeLocalNetworks } from '../../../services/swarm/leftovers.ts';
 import { withSession } from '../../../services/swarm/session.ts';
 import { readServices, unknownStack } from '../../../services/swarm/stack-state.ts';
@@ -24,7 +25,7 @@ export const remove: CommandDefinition = {
   examples: [{ line: 'remove shop', what: 'stop all services of this stack' }],
   async run(context, given) {
     const stack = given.operands[0] ?? '';
-    const { operator, secrets } = await context.connect();
+    const { operator, secrets, containers } = await context.connect();
     const { names, runs, disks } = await withSession(operator, async (session) => {
       const read = await readServices(session);
       const all = read.services;
@@ -41,7 +42,10 @@ export const remove: CommandDefinition = {
       }
       const staying = await readStayingDisks(operator, session, { stack, prices: ownPrices(context.world) });
       printWarnings(context, await endingData(operator, session, stack));
+      const starts = await startsBeforeRemoval({ operator, session, containers }, stack);
+      printWarnings(context, starts.warnings);
       await confirm(context, `Remove ${stack} from ${operator.cluster}?`);
+      await writeMarks(session, starts.marks);
       const { exitCode, stderr, runs: removed } = await removeWithRuns(session, read, stack);
       await removeLocalNetworks(operator, stack, left?.managers ?? []);
       // Newer engines fail if they find nothing, and the jobs may have been all.

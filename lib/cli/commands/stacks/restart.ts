@@ -21,7 +21,7 @@ const OPTIONS = z.object({
 
 export const restart: CommandDefinition = {
   detail: [
-    'Swarm replaces the tasks by new ones, in the order of an update. Volumes keep their data. Other files that a ' +
+    'Swarm replaces the tasks by new ones, in the order of depends_on. Volumes keep their data. Other files that a ' +
       'container has written are lost.',
     'It reads no Compose file and no secret. To apply a change of those, run `everswarm deploy`.',
     'As `deploy` does, it waits for another release, shows a plan, asks, and exits with 1 if the new tasks fail.',

@@ -15,6 +15,8 @@ export const IMAGE_SEEN = z.object({
   volumes: z.array(SEEN_PATH).max(50),
   /** Its `CMD`, or else its `ENTRYPOINT`. */
   command: z.array(z.string()),
+  /** `undefined` on a cluster of an earlier version. */
+  entrypoint: z.array(z.string().transform(printableLine)).optional(),
   /** Its variables that name a path for data. */
   paths: z.record(z.string(), SEEN_PATH),
   check: z
