@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { Mask } from '../../base/text/mask.ts';
 import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import { withNamedNetworks } from '../docker/spec-parts.ts';
 import type { NextRelease } from '../model/planned.ts';
@@ -20,6 +21,7 @@ export interface Intent extends Omit<About, 'number' | 'changes' | 'hasSpecs' | 
   readonly text?: string;
   /** It has found out something that the history must keep. @default false */
   readonly hasNews?: boolean;
+  readonly mask?: Mask | undefined;
 }
 
 const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
@@ -29,7 +31,7 @@ const hashOf = (text: string): string => createHash('sha256').update(text).diges
  * @returns `undefined` if the history has nothing to learn: nothing changes, and a good release has asked for the same
  */
 export function nextRelease(now: StackNow, given: Intent): NextRelease | undefined {
-  const { changes, orphans: _, asked = askedOf(now, given), text, hasNews, ...intent } = given;
+  const { changes, orphans: _, asked = askedOf(now, given), text, hasNews, mask, ...intent } = given;
   const { stack, kept } = now;
   const history = historyOf(kept).map(
     (one): Release => (one.number === intent.settles ? { ...one, end: 'good' } : one),
@@ -52,7 +54,7 @@ export function nextRelease(now: StackNow, given: Intent): NextRelease | undefin
     name: `everswarm-kept-${hashOf(stack)}-${number}`,
     about: {
       ...{ ...intent, number, hasSpecs, isSame },
-      changes: [...restored, ...inWords(changes, intent.isByHand)],
+      changes: [...restored, ...inWords(changes, intent.isByHand)].map((words) => mask?.hide(words) ?? words),
       replaces: hasSpecs ? standingIn(history)?.number : undefined,
       files: text && hashOf(intent.id + text),
     },

@@ -13,6 +13,18 @@ import type { About } from './about.ts';
 import { KEPT, type Kept, KNOWN, type Known, LOOK, PLAN, type PlanAnswer } from './answers.ts';
 import type { ManagerSession } from './session.ts';
 
+/** A session that shows each answer to a listener first. */
+export function withListener(session: ManagerSession, listen: (answer: unknown) => void): ManagerSession {
+  return {
+    ...session,
+    async ask(request, schema, waitSeconds) {
+      const answer = await session.ask(request, schema, waitSeconds);
+      listen(answer);
+      return answer;
+    },
+  };
+}
+
 /** Reads what the Swarm has already. */
 export function readKnown(session: ManagerSession): Promise<Known> {
   return session.ask({ action: 'known', addressLabel: ADDRESS_LABELS.host }, KNOWN);

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { proposeRollback } from '../../../operate/change/rollback.ts';
 import { STACK_NAME } from '../../../services/project/read-stack.ts';
+import { maskStored } from '../../../services/project/secrets/mask-files.ts';
 import { rollback as rollbackStack } from '../../../services/rollback.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
@@ -69,6 +70,7 @@ export const rollback: CommandDefinition = {
         backups: backup,
         ...times,
       };
+      await maskStored(toolsOf(context), text);
       return await printOutcome(context, await rollbackStack(toolsOf(context), options));
     }
     versionOf(text);

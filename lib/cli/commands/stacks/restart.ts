@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { changeRunning, type Wish } from '../../../services/change-running.ts';
 import { openDeployment } from '../../../services/model/tools.ts';
+import { maskStored } from '../../../services/project/secrets/mask-files.ts';
 import { readServices, type ServiceState, type ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf, type TypedArguments } from '../../command.ts';
@@ -68,6 +69,7 @@ async function change(context: CommandContext, given: TypedArguments, asked: Rea
   }
   const stack = stackOf(chosen.map(([service]) => service));
   const isWholeStack = whole !== undefined || (asked.get(stack) === 'restart' && wishes.size > asked.size);
+  await maskStored(deployment, stack);
   return await changeRunning(deployment, { stack, wishes, isWholeStack, skip, ...times });
 }
 
