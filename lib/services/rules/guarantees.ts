@@ -27,6 +27,8 @@ import { adjustFolders } from './disks/mounted-folders.ts';
 import { adjustAdditions } from './settings/adjust-additions.ts';
 import { recordReading } from './settings/adjust-variables.ts';
 import { checkJobs } from './settings/check-jobs.ts';
+import { checkFirstStart } from './settings/first-start.ts';
+import { checkFormerSecrets } from './settings/former-secrets.ts';
 import { checkRoleMachines, giveRole } from './settings/give-role.ts';
 import { checkScaling, keepNumber } from './settings/keep-number.ts';
 import { keepPublishedPorts } from './settings/keep-ports.ts';
@@ -104,6 +106,8 @@ export function rulesOf(
     ...DISKS.map(untilApproved),
     adjustAdditions,
     checkVersions,
+    checkFirstStart,
+    checkFormerSecrets,
     checkJobs,
     checkRoleMachines,
     tryAgain(situation),
