@@ -126,7 +126,12 @@ export function droppedNotes(written: readonly FileChange[], secrets: IgnoreLine
     const added = addedLines(before, after).filter((line) => line !== '.git' && secrets.get(path)?.includes(line));
     const dropped = added.filter((line) => has(posix.join(posix.dirname(path), line)));
     if (!path.endsWith('.dockerignore') || dropped.length === 0) return [];
-    const remedy = 'If your app or its build reads secrets from there, see `everswarm docs secrets`.';
+    const variables = dropped.find((line) => /(^|[./])env($|[.-])/.test(line));
+    const file = variables && posix.join(posix.dirname(path), variables);
+    const remedy = file
+      ? `An app that reads ${file} itself loses these settings, unless its service has \`env_file: ${file}\`. ` +
+        'A build needs `build.args`.'
+      : 'If your app or its build reads secrets from there, see `everswarm docs secrets`.';
     return [`${path} now keeps ${dropped.join(', ')} out of your images. ${remedy}`];
   });
 }

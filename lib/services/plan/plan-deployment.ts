@@ -15,6 +15,8 @@ import type { VolumeFacts } from '../model/volume-facts.ts';
 import { hasVolumes } from '../project/check-volume-labels.ts';
 import { sentBy } from '../project/judge-leaks.ts';
 import { checkVersion } from '../project/secrets/check-source.ts';
+import { keepIgnoredFiles } from '../project/secrets/ignored-files.ts';
+import { folderOf } from '../project/secrets/local-secrets.ts';
 import { sharedSecretWarnings } from '../project/secrets/other-stacks.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import { withAnyManager } from '../swarm/session.ts';
@@ -37,7 +39,7 @@ interface Surroundings extends Omit<PlanOptions, 'prune'> {
 export async function plan(
   deployment: Deployment,
   bundle: Bundle,
-  { prune, skip, rerun, commit }: DeployOptions,
+  { prune, skip, rerun, commit, files }: DeployOptions,
 ): Promise<PlannedDeployment> {
   await checkVersion(deployment, bundle);
   const options = { ...(await readSurroundings(deployment, wantsOf(bundle))), prune, skip };
@@ -45,6 +47,7 @@ export async function plan(
   return await withAnyManager(deployment, async () => {
     const first = await planWithWarnings(deployment, bundle, options);
     refuseDuringRestore(first.plan.before, options.volumes);
+    const lacking = await keepIgnoredFiles(first.plan, { inspect: deployment.inspect, folder: folderOf(files), skip });
     const { order = NO_ORDER } = bundle.results;
     const past = await readPast(deployment, first.plan, options);
     const wishes = { past, order, skip, rerun };
@@ -57,7 +60,7 @@ export async function plan(
     const release = nextRelease(
       { ...plan.before, kept: first.plan.before.kept },
       {
-        ...{ ...past.intent, id, by: deployment.operator.by, commit, sent: sentBy(bundle) },
+        ...{ ...past.intent, id, by: deployment.operator.by, commit, sent: sentBy(bundle), mask: deployment.mask },
         ...{ changes: plan.changes, orphans: plan.orphans, order: kept },
         migrations: writtenServices(plan).flatMap(({ name }) => (ending.has(name) ? [`${plan.stack}_${name}`] : [])),
         runs: [...past.intent.runs, ...accepted, ...comingRuns(plan, id, wishes)],
@@ -66,7 +69,7 @@ export async function plan(
       },
     );
     const stopped = unfinishedRestore(plan.before);
-    const warnings = [...plan.warnings, ...past.warnings, ...unknown.warnings];
+    const warnings = [...plan.warnings, ...lacking, ...past.warnings, ...unknown.warnings];
     if (stopped) warnings.push(`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`);
     const snapshots = planSnapshots(plan, new Set([...ending, ...again.keys()]), options);
     return { ...options, bundle, known, plan: { ...plan, snapshots, warnings }, release, marks: past.marks };
