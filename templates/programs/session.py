@@ -145,7 +145,7 @@ class Recorder(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         try:
-            status, headers, body = ask_engine(self.command, self.path, headers=self.authentication())
+            status, headers, body = ask_once(SESSION, ask_engine, self.command, self.path, headers=self.authentication())
         except (OSError, http.client.HTTPException) as error:
             status, headers, body = 500, [], json.dumps({"message": str(error)}).encode()
         # A registry that can't be asked is not the engine's failure.

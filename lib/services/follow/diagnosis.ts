@@ -1,6 +1,7 @@
 import { printable, printableLine } from '../../base/text/printable.ts';
 import { whyReadOnly } from '../compose/mounts/writable/read-only.ts';
 import { hostsIn } from '../compose/order/hosts.ts';
+import { isPullLimit, PULL_LIMIT } from '../docker/pull-limit.ts';
 import { shortName } from '../docker/service-spec.ts';
 import type { Diagnosis } from '../model/outcome.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
@@ -27,6 +28,7 @@ export function diagnose(evidence: Evidence): Diagnosis {
   const causes = [
     lackOfMemory(evidence),
     otherProcessor(evidence),
+    isPullLimit(evidence.task.error ?? '') ? `Its machine lacks the image: ${PULL_LIMIT}.` : undefined,
     whyReadOnly(evidence.service.mounts ?? [], evidence.lines ?? []),
     evidence.task.state === 'complete' ? whyEnded(check !== undefined) : undefined,
     check && checkMistake(evidence, check.output),

@@ -35,7 +35,9 @@ export function formerSession(script: string): { readonly script: string; readon
   const description = "The session's secret, encrypted with its public key";
   const secret = { description, allowedPattern: `^(${SEALED})?$`, default: '' };
   return {
-    script: script.replace('serve_forever, args=[0.01],', 'serve_forever,'),
+    script: script
+      .replace('serve_forever, args=[0.01],', 'serve_forever,')
+      .replace('ask_once(SESSION, ask_engine, ', 'ask_engine('),
     facts: { ...SESSION_FACTS, parameters: { ...SESSION_FACTS.parameters, secret } },
   };
 }
