@@ -1,12 +1,14 @@
 import { z } from 'zod';
+import type { PolicyPlace } from '../base/team-policies.ts';
 import { Mask } from '../base/text/mask.ts';
 import { SpecError } from '../spec/error.ts';
 import { CliError } from './cli-error.ts';
-import { type CommandDefinition, optionsOf, type TypedArguments } from './command.ts';
+import { type CommandDefinition, type CommandTitle, optionsOf, type TypedArguments } from './command.ts';
 import type { CliWorld, ClusterLocation, CommandContext, Connection } from './command-context.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import { explain } from './explain.ts';
 import { projectCluster } from './init/cdk-settings.ts';
+import { rightsFor, withPolicyNames } from './needed-policy.ts';
 import { wrapAfterLead } from './terminal/layout.ts';
 import { masked } from './terminal/masked.ts';
 import { painter } from './terminal/style.ts';
@@ -21,12 +23,24 @@ const GLOBALS = z.object({
 });
 
 /** Runs the command that the parser has chosen, prints its error, and returns its exit code. */
-export async function runCommand(world: CliWorld, command: CommandDefinition, typed: TypedArguments): Promise<number> {
+export async function runCommand(
+  world: CliWorld,
+  command: CommandDefinition & Pick<CommandTitle, 'name'>,
+  typed: TypedArguments,
+): Promise<number> {
+  let place: PolicyPlace = {};
+  const connect = async (wanted: ClusterLocation): Promise<Connection> => {
+    const { EVERSWARM_CLUSTER, AWS_REGION } = world.variables;
+    place = { cluster: wanted.cluster ?? EVERSWARM_CLUSTER, region: wanted.region ?? AWS_REGION };
+    const connection = await world.connect(wanted);
+    place = { cluster: connection.operator.cluster, region: connection.region };
+    return connection;
+  };
   const mask = new Mask();
   try {
-    return await command.run(contextOf(world, typed, mask), typed);
+    return await command.run(contextOf({ ...world, connect }, typed, mask), typed);
   } catch (error) {
-    const code = printError(world, withHiddenValues(error, mask), mask);
+    const code = printError(world, withHiddenValues(error, mask), { hide: mask.hide, command: command.name, ...place });
     return command.failure ?? code;
   }
 }
@@ -67,11 +81,20 @@ function withHiddenValues(error: unknown, { hide, isEmpty }: Mask): unknown {
   return new SpecError(problems, error.source);
 }
 
-function printError({ terminal, endpoint }: CliWorld, error: unknown, { hide }: Mask): ExitCode {
+function printError(
+  { terminal, endpoint }: CliWorld,
+  error: unknown,
+  { hide, command, cluster, region }: Pick<Mask, 'hide'> & PolicyPlace & { readonly command: string },
+): ExitCode {
   const explanation = explain(error, terminal.noteColor, endpoint);
   if (explanation === undefined) throw error;
   const paint = painter(terminal.noteColor);
-  const { exit, message, remedy } = explanation;
+  const { exit, isDenied } = explanation;
+  // If the first call is denied, only its message has the Region of the profile.
+  const place = { cluster, region: region ?? /\barn:[\w-]+:ssm:([\w-]+):/.exec(explanation.message)?.[1] };
+  const [message = '', remedy] = [explanation.message, isDenied ? rightsFor(command) : explanation.remedy].map(
+    (text) => text && withPolicyNames(text, command, place),
+  );
   const [first = '', ...rest] = hide(message).split('\n');
   const isUnconfirmed = error instanceof CliError && exit === EXIT.unconfirmed;
   const lead = isUnconfirmed ? '' : paint('bad', 'error: ');

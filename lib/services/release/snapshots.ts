@@ -1,5 +1,6 @@
 import { type SnapshotRelease, takeDiskSnapshot } from '../../aws/ec2/disk-snapshots.ts';
 import { errorMessage, isAwsError, isSnapshotTooSoon, isUnauthorized } from '../../aws/errors.ts';
+import { askForPolicy } from '../../base/team-policies.ts';
 import { loadMemory } from '../../operate/situation.ts';
 import type { PlannedSnapshots } from '../model/stack-plan.ts';
 import type { Deployment } from '../model/tools.ts';
@@ -44,7 +45,7 @@ function whyRefused(error: Error): string {
     return `EC2 allows a disk one snapshot in 15 s, and five unfinished ones (${error.name})`;
   if (!isUnauthorized(error)) return `${errorMessage(error)} (${error.name})`;
   return (
-    "your role doesn't allow ec2:CreateSnapshot with tags. `grantDeploy` allows it after the next `cdk deploy`. " +
+    `your role doesn't allow ec2:CreateSnapshot with tags. ${askForPolicy('deploy')} ` +
     'To do without, write `volumes: { beforeRelease: none }` in swarm.yaml'
   );
 }
