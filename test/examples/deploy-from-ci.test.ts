@@ -55,3 +55,11 @@ test('the Compose file of the example can be deployed with the variables of its 
   assert.deepEqual(await missingSources(results.builds?.get('web') ?? assert.fail(), inspectLocal), []);
   assert.deepEqual([...cargo.values()].map(String), ['secret']);
 });
+
+test('a preview has a bucket of its own, and a host that the certificate covers', async () => {
+  const { ROLE, ADDRESS } = parse(await read('.github/workflows/preview.yaml')).jobs.deploy.env;
+  const { roles, ingress } = parse(await read('swarm.yaml'));
+  const [, live = ''] = /everswarm.role: \$\{ROLE:-(\w+)\}/.exec(await read('compose.yaml')) ?? [];
+  assert.ok(roles[ROLE].buckets.every((name: string) => !roles[live].buckets.includes(name)));
+  assert.equal(ADDRESS.replace(/^pr-\$\{\{.*\}\}\./, ''), ingress.domain);
+});

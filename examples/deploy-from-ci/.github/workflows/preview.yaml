@@ -1,4 +1,4 @@
-# Gives each pull request its own copy of the shop, e.g. https://pr-12.example.com, until it is merged or closed.
+# Gives each pull request its own copy of the shop, e.g. https://pr-12.shop.example.com, until it is closed.
 # It needs `previews: true` under `github` in swarm.yaml.
 name: Preview
 on:
@@ -18,11 +18,12 @@ jobs:
     concurrency: preview-${{ github.event.number }}
     environment: # the pull request shows its address
       name: preview
-      url: https://pr-${{ github.event.number }}.example.com
+      url: https://pr-${{ github.event.number }}.shop.example.com
     runs-on: ubuntu-24.04-arm # as the machines: a t4g.small has an ARM processor
     timeout-minutes: 20
     env:
-      ADDRESS: pr-${{ github.event.number }}.example.com
+      ADDRESS: pr-${{ github.event.number }}.shop.example.com
+      ROLE: preview
       REPLICAS: 1
       DATA: disposable
       NOTIFY: "false"
