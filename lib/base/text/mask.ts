@@ -95,6 +95,7 @@ export class Mask {
         if (!isWhole && !entry.hasParts) continue;
         reached.set(entry, from + length);
         let [start, end] = [at[from] ?? 0, (at[from + length - 1] ?? 0) + 1];
+        if (!isWhole && length < 2 * TELLING && isPhrase(text.slice(start, end))) continue;
         // The signs at both ends belong to it.
         for (let it = own.at[first] ?? 0; start > 0 && text[start - 1] === entry.text[it - 1]; it--) start--;
         for (let it = own.at[first + length - 1] ?? 0; text[end] && text[end] === entry.text[it + 1]; it++) end++;
@@ -121,6 +122,11 @@ export class Mask {
       }
     }
   }
+}
+
+/** A secret that begins with `shop-production` must not hide these words elsewhere. */
+function isPhrase(text: string): boolean {
+  return text.split(/[^\p{L}\p{N}]+/u).every((word) => /^([A-Z]?[a-z]{0,11}|\d{1,2})$/.test(word));
 }
 
 function lettersOf(text: string): Letters {

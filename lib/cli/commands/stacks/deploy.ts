@@ -28,6 +28,7 @@ export const deploy: CommandDefinition = {
     "Before that, it builds the services with `build` and pushes them to the cluster's ECR. Only that needs Docker.",
     'It refuses what is sure to fail before any change, and Swarm rolls a failed update back.',
     'It refuses a change that would cost a service its data, and says how to keep it.',
+    'It masks secrets in its output. It removes a mounted file that Git ignores only with `--skip FILE`.',
     'If another release of the stack is under way, it waits for that one, and plans again.',
     'It starts services in the order of depends_on, and runs a migration once.',
     'A service with the label `everswarm.schedule` becomes a job. A deployment neither starts nor ends its runs.',

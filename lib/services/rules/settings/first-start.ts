@@ -90,12 +90,12 @@ export const checkFirstStart: Adjustment = ({ name, spec, current }) => {
     const [old, fresh] = [settingOf(current, row, ending), settingOf(spec, row, ending)];
     if (fresh === undefined || old?.value === fresh.value) return [];
     const [command, input] = commandOf(namesOf(row, current, spec));
-    const effect = ending.includes('PASS') ? 'the old password stays valid, and the new one fails' : 'nothing changes';
+    const effect = ending.includes('PASS') ? 'the old password stays valid, and any other fails' : 'nothing changes';
     // The content of a secret can't be compared with a value.
     const gets = old !== undefined && old.isFile !== fresh.isFile ? 'may get' : 'gets';
     const found = `${name} ${gets} another ${fresh.variable}, but reads it only at its first start. So ${effect}`;
     const there = input === undefined ? '' : `\nand there: ${input}`;
-    return [`${found} until you change it in the database:\neverswarm exec ${spec.Name} ${command}${there}`];
+    return [`${found}. To change it in the database:\neverswarm exec ${spec.Name} ${command}${there}`];
   });
   return { warnings };
 };

@@ -56,6 +56,9 @@ describe('the mask', () => {
     assert.equal(shown('A=https://example.com/hook/aB3dE5fG7hI9jK1l', '/hook/aB3dE5fG7hI9jK1l'), '/hook/***');
     assert.equal(shown('A=Server=db.example.com;Password=hunter2', 'db.example.com hunter2'), 'db.example.com ***');
     assert.equal(shown('KEY=bookshop-staging-Xk39', 'rollback bookshop-staging'), 'rollback bookshop-staging');
+    assert.equal(shown('KEY=everswarm-sec-Xk39', 'run everswarm secrets'), 'run everswarm secrets');
+    const role = 'Everswarm-demo-SwarmServiceRoles-4CV51';
+    assert.ok(shown(`AWS_CONTAINER_CREDENTIALS_RELATIVE_URI=/${role}/T0kenT0kenT0ken`).startsWith(`/${role}/$`));
     const mask = new Mask();
     maskSecret(mask, '{\n  "type": "service_account",\n  "password": "hunter2"\n}\n');
     assert.equal(mask.hide('service_account hunter2'), 'service_account ***');
