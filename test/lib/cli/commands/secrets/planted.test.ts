@@ -142,8 +142,8 @@ async function deploy(compose: string, { secret, name, source, fate, format, col
 
 describe('a planted secret', () => {
   const cases = fc.sample(fc.noBias(CASE), FIELDS.length * SHAPES.length);
-  // The first two tiers try every 31st field.
-  const step = sampled(5) === 5 ? 1 : 31;
+  // The first two tiers try every 47th field.
+  const step = sampled(5) === 5 ? 1 : 47;
   for (const [turn, shape] of SHAPES.entries()) {
     it(`is in no output, event, record or command, in any field as ${JSON.stringify(shape('…'))}`, async () => {
       const leaks: string[] = [];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
@@ -94,7 +94,7 @@ export async function createSecretsWorld(
       isOver = true;
     });
     // The command also waits for the real file system.
-    while (!isOver) await Promise.all([it.clock.run(() => isOver, 100), setImmediate()]);
+    while (!isOver) await Promise.all([it.clock.run(() => isOver, 100), sleep(1)]);
     return await running;
   }
 
