@@ -542,6 +542,19 @@ def text_of(output):
     return (output or b"")[-MOST_OUTPUT:].decode("utf-8", "replace")
 
 
+def look_closely(request):
+    inspect = inspector(ask_engine)
+    return with_layers(request, look(request, inspect, [DOCKER, *configuration()]), inspect)
+
+
+def note_owners(request):
+    """Notes who gets the disks that this machine formats next: partials/disk-format.sh.hbs."""
+    for volume, owner in request["owners"].items():
+        with open(f"{SESSION}/../../owner-{volume}", "w", encoding="ascii") as file:
+            file.write(owner)
+    return {}
+
+
 ACTIONS = {
     "known": known,
     "plan": plan,
@@ -553,7 +566,8 @@ ACTIONS = {
     "state": state,
     "unused": unused,
     "docker": docker,
-    "look": lambda request: look(request, inspector(ask_engine), [DOCKER, *configuration()]),
+    "look": look_closely,
+    "owners": note_owners,
     "copy": lambda request: copy_out(request, DOCKER),
 }
 

@@ -16,6 +16,8 @@ import type { VolumeFacts } from './volume-facts.ts';
 export interface Watch {
   /** The volumes that start empty. @default none */
   readonly newDisks?: readonly string[] | undefined;
+  /** `uid:gid` of its user, who gets these. @default root */
+  readonly owner?: string | undefined;
   /** The milliseconds that its own health check allows for a start, if it has got a longer start period. */
   readonly startLimit?: number | undefined;
   /** @default false */
@@ -78,6 +80,8 @@ export interface StackPlan {
 export interface PlannedSnapshots {
   /** Their names in Docker. */
   readonly volumes: readonly string[];
+  /** Those from which it deletes files. It stops without their snapshots. @default none */
+  readonly required?: readonly string[];
   /** A clause that fits after "before", e.g. `migrate runs`. */
   readonly before: string;
   /** For how long the snapshots stay. */

@@ -20,6 +20,7 @@ import { isCopyStep } from '../rules/disks/copy-steps.ts';
 import { type KeptOrder, needsIn } from '../swarm/about.ts';
 import { removeLocalNetworks } from '../swarm/leftovers.ts';
 import type { TaskState } from '../swarm/stack-state.ts';
+import { giveDisks } from './give-disks.ts';
 import { growDisks, growingDisks } from './grow-first.ts';
 import { keptFileWarnings } from './kept-files.ts';
 import { watcherOf } from './restore/restore-data.ts';
@@ -45,6 +46,7 @@ export async function release(
 ): Promise<Released> {
   const { person, session, containers } = deployment;
   const { plan, bundle } = planned;
+  await giveDisks(deployment, planned);
   if (waits) await growFirst(deployment, planned, timeout);
   const about = planned.release?.about;
   const snapshotIds =

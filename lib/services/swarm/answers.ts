@@ -190,6 +190,19 @@ const WRITTEN = z.array(
 );
 export type WrittenFile = z.output<typeof WRITTEN>[number];
 
+/** A file, or all files of a folder: `templates/programs/layers.py`. */
+const MOUNTED = WRITTEN.element.extend({
+  /** The smallest folder that should get a disk for it. */
+  folder: SEEN_PATH,
+  /** The file or folder that a person would give up. */
+  part: SEEN_PATH,
+  /** Of the contents. `null` for a database, for what is large, and for what a line gives up. */
+  digest: z.string().nullable(),
+  /** The task has not changed it since its start. */
+  isEarly: z.boolean(),
+});
+export type MountedFile = z.output<typeof MOUNTED>;
+
 const CONTAINER_SEEN = z.object({
   hostname: z
     .string()
@@ -201,6 +214,8 @@ const CONTAINER_SEEN = z.object({
   unnamed: z.record(SEEN_PATH, WRITTEN),
   /** The same for its own files. */
   own: WRITTEN,
+  /** All that it has written below each of `Guarded.roots`. A cluster of an earlier version doesn't tell. */
+  mounted: z.record(SEEN_PATH, z.array(MOUNTED)).optional(),
   /** The paths of the volumes that have a folder with its host name. */
   byHostName: z.array(SEEN_PATH),
   /** Those of the paths that were asked for at which a volume has files. */

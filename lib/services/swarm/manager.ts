@@ -12,6 +12,7 @@ import { SERVICE, SERVICE_SPEC, type ServiceSpec, TASK } from '../docker/service
 import type { About } from './about.ts';
 import { KEPT, type Kept, KNOWN, type Known, LOOK, PLAN, type PlanAnswer } from './answers.ts';
 import type { ManagerSession } from './session.ts';
+import type { Guarded } from './specs/guarded.ts';
 
 /** A session that shows each answer to a listener first. */
 export function withListener(session: ManagerSession, listen: (answer: unknown) => void): ManagerSession {
@@ -232,9 +233,13 @@ export interface ImageQuestion {
   readonly mounted: readonly string[];
   /** Whether the machine pulls the image if it lacks it. */
   readonly pull: boolean;
+  /** The paths of its services' volumes, for `ImageSeen.folders`. */
+  readonly disks: readonly string[];
+  /** Their `user`, for `ImageSeen.owners`. */
+  readonly users: readonly string[];
 }
 
-export interface ContainerQuestion {
+export interface ContainerQuestion extends Partial<Guarded & Pick<ImageQuestion, 'disks'>> {
   readonly id: string;
   readonly paths: readonly string[];
 }
@@ -252,6 +257,11 @@ export function lookAt(
 ): Promise<z.output<typeof LOOK>> {
   const seconds = images.some(({ pull }) => pull) ? LOOK_SECONDS.pull : LOOK_SECONDS.look;
   return session.ask({ action: 'look', images, containers, signs: SIGNS }, LOOK, seconds);
+}
+
+/** Tells a home to whom the disks belong that it formats next. @param owners `uid:gid` by volume */
+export async function noteOwners(session: ManagerSession, owners: Readonly<Record<string, string>>): Promise<void> {
+  await session.ask({ action: 'owners', owners }, z.object({}));
 }
 
 export interface CopyRequest {

@@ -58,4 +58,4 @@ jobs:
         with:
           role-to-assume: arn:aws:iam::123456789012:role/… # the output GitHubPreviewRole
           aws-region: eu-central-1
-      - run: node .everswarm/run.mjs remove "$STACK" --yes
+      - run: node .everswarm/run.mjs remove "$STACK" --delete-disposable --yes

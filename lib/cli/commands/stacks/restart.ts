@@ -23,7 +23,7 @@ const OPTIONS = z.object({
 export const restart: CommandDefinition = {
   detail: [
     'Swarm replaces the tasks by new ones, in the order of depends_on. Volumes keep their data. Other files that a ' +
-      'container has written are lost.',
+      'container has written are lost, so it refuses if a mounted folder has data without a disk.',
     'It reads no Compose file and no secret. To apply a change of those, run `everswarm deploy`.',
     'As `deploy` does, it waits for another release, shows a plan, asks, and exits with 1 if the new tasks fail.',
     'For a whole stack, it leaves out jobs and what runs only once.',
