@@ -10,7 +10,7 @@ import {
 } from '../../../lib/controller/act/balancer/target-groups.ts';
 import type { Findings } from '../findings.ts';
 import { trialOwner } from '../names.ts';
-import { ask, type Running } from '../service/machines.ts';
+import type { Running } from '../service/machines.ts';
 import { OWN_PORT } from '../service/script.ts';
 import { untilTrue } from '../until.ts';
 import { type Balancing, findTarget, PLEASE_REPORT } from './balancing.ts';
@@ -29,11 +29,10 @@ const EXACTNESS = 5;
  * controller's. The controller ignores this group, and the removal deletes it.
  */
 export async function checkTargets(balancing: Balancing, findings: Findings): Promise<void> {
-  const { clients, clock, ingress, client, managers } = balancing;
+  const { clients, clock, visit, managers } = balancing;
   const [changed, other] = managers;
   const group = await openTrialGroup(balancing);
-  const answers = async ({ id }: Running) =>
-    (await ask(balancing, client.id, `http://${ingress.dnsName}${PATH}`)).includes(id);
+  const answers = async ({ id }: Running) => (await visit(PATH)).includes(id);
   await register(clients.balancer, group, [targetOf(other)]);
   await untilTrue(clock, { what: 'the first target gets requests', seconds: START }, () => answers(other));
 
