@@ -10,7 +10,7 @@ import { checkBalancer } from '../balancer/check.ts';
 import { readCreated } from '../created.ts';
 import type { Findings } from '../findings.ts';
 import type { RunNames } from '../names.ts';
-import { openProject, type Project } from '../project/project.ts';
+import { openProject } from '../project/project.ts';
 import { deleteVolume, growVolume, release, replaceMachines, untilDataIsBack } from '../project/steps.ts';
 import { checkIpvs } from '../service/ipvs.ts';
 import { runningMachines } from '../service/machines.ts';
@@ -62,7 +62,7 @@ export async function measure(measuring: Measuring): Promise<void> {
     tell("deploying a project, changing it and restoring it, with only the cluster's policies");
     const runs = await release(project, measuring);
     await findings.experiment('the settings for IPVS', () => checkIpvs(measuring, findings));
-    if (runs) await checkServices(project, measuring);
+    if (runs) await checkServices(measuring);
     await heal(FAULTS.leader);
     await heal(FAULTS.managers);
     // The home of the volume is a manager.
@@ -78,15 +78,17 @@ export async function measure(measuring: Measuring): Promise<void> {
   await heal(FAULTS.worker);
   if (!runs) return;
   await replaceMachines(project, measuring);
+  // This is late, because a disk that can't grow keeps the cluster from being whole.
+  await growVolume(project, measuring);
   await deleteVolume(project, measuring);
 }
 
-async function checkServices(project: Project, measuring: Measuring): Promise<void> {
+async function checkServices(measuring: Measuring): Promise<void> {
   const { findings, tell } = measuring;
-  const untilGrown = await growVolume(project, measuring);
   await findings.experiment('a service', () => checkService(measuring, findings));
+  await checkContainer(measuring);
   // The load balancer is last, because its checks end tasks.
-  await Promise.all([untilGrown(), checkContainer(measuring).then(() => checkBalancer(measuring, findings, tell))]);
+  await checkBalancer(measuring, findings, tell);
 }
 
 async function checkContainer({ names: { cluster }, operator, clock, findings, tell }: Measuring): Promise<void> {

@@ -40,11 +40,8 @@ export async function release(project: Project, measuring: Measuring): Promise<b
   return true;
 }
 
-/** Deploys a larger size. @returns the wait for it, which disturbs no other check */
-export async function growVolume(project: Project, measuring: Measuring): Promise<() => Promise<unknown>> {
+export async function growVolume(project: Project, measuring: Measuring): Promise<void> {
   const { operator, clock, findings } = measuring;
-  const deployed = project.deploy(1, GROWN_GIB);
-  await Promise.allSettled([deployed]);
   const isGrown = async (): Promise<boolean> => {
     await clock.sleep(5_000);
     const answers = await operator.probe((await runningMachines(operator, 'managers')).map(({ id }) => id));
@@ -52,12 +49,11 @@ export async function growVolume(project: Project, measuring: Measuring): Promis
       .flatMap((answer) => (answer.kind === 'answered' ? (answer.probe.disks ?? []) : []))
       .some(({ volume, sizeGiB, use }) => volume === VOLUME && sizeGiB === GROWN_GIB && use !== undefined);
   };
-  return () =>
-    findings.step('volume-grown', measuring, async () => {
-      await deployed;
-      await untilTrue(clock, { what: `a task has a disk of ${GROWN_GIB} GiB`, seconds: SECONDS.growth }, isGrown);
-      return `${GROWN_GIB} GiB`;
-    });
+  await findings.step('volume-grown', measuring, async () => {
+    await project.deploy(1, GROWN_GIB);
+    await untilTrue(clock, { what: `a task has a disk of ${GROWN_GIB} GiB`, seconds: SECONDS.growth }, isGrown);
+    return `${GROWN_GIB} GiB`;
+  });
 }
 
 /** Waits until the services are back on new machines, with their data. @throws StepError with the last reason */
