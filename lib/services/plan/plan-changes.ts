@@ -12,7 +12,7 @@ import type { Situation } from '../rules/situation.ts';
 import { objectProblems, refusalProblem } from '../rules/updates/check-engine.ts';
 import { networkNames, type PlanAnswer, type Write } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
-import { conditionsOf } from '../swarm/specs/condition.ts';
+import { conditionsOf, runsOnce } from '../swarm/specs/condition.ts';
 import { outlineOf } from '../swarm/specs/mounts.ts';
 import { scalingOf, withoutScaledNumber } from '../swarm/specs/scaling-of.ts';
 import { isSharing } from '../swarm/specs/sharing.ts';
@@ -147,6 +147,8 @@ function withoutDefaults(
   { compare }: Situation,
 ): readonly Difference[] {
   const asked = new Set(compare(current?.Spec ?? {}, body ?? {}).map(({ what }) => what));
+  // The files have no say in the updates of a service that runs once.
+  if (runsOnce(current?.Spec ?? {})) asked.delete('update_config');
   const own = differences.filter(({ what }) => asked.has(what) || !['update_config', 'rollback_config'].includes(what));
   return own.length > 0 ? own : differences;
 }

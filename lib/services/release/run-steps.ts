@@ -57,7 +57,7 @@ const HINT_MS = 60_000;
 function longStepHint(way: string | undefined, endsSteps: boolean): string {
   const cause = 'An entrypoint that ignores its arguments starts a server instead, so end its script with `exec "$@"`.';
   const end = endsSteps ? 'Ctrl-C or --timeout ends it.' : 'Without --timeout, only Ctrl-C ends it.';
-  return `the release step has run for ${age(HINT_MS)}${way === undefined ? '' : `, ${way}`}. ${cause} ${end}`;
+  return `the release step has not ended after ${age(HINT_MS)}${way === undefined ? '' : `, and runs ${way}`}. ${cause} ${end}`;
 }
 
 type ReleaseOptions = OrderOptions & { readonly findRoom: FindRoom; readonly endsSteps: boolean };
@@ -76,8 +76,10 @@ async function runStep(
   const disks = outlineOf(spec).mounts.flatMap(({ kind, volume }) => (kind === 'disk' ? [volume] : []));
   const ended = new AbortController();
   let watching: Promise<string | undefined> | undefined;
+  let waitedAt = began;
   // Only a task that exists asks the controller for its disks.
   const waits = (reason: string): void => {
+    waitedAt = clock.monotonic();
     if (disks.length === 0 || !reason.includes('no suitable node')) tell(reason);
     else if (watching === undefined) {
       tell(`waiting for the disk of ${disks.join(' and ')}`);
@@ -91,9 +93,12 @@ async function runStep(
       );
     }
   };
-  void sleepUntilAborted(clock, HINT_MS, ended.signal).then(
-    () => ended.signal.aborted || tell(longStepHint(way, endsSteps)),
-  );
+  const hint = async (): Promise<void> => {
+    const left = () => waitedAt + HINT_MS - clock.monotonic();
+    while (left() > 0 && !ended.signal.aborted) await sleepUntilAborted(clock, Math.min(left(), HINT_MS), ended.signal);
+    if (!ended.signal.aborted) tell(longStepHint(way, endsSteps));
+  };
+  void hint();
   let isLate = false;
   if (endsSteps) {
     void sleepUntilAborted(clock, Math.max(0, time.began + time.limit - began), ended.signal).then(() => {

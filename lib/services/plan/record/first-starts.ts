@@ -3,6 +3,7 @@
  * on the first starts that no command has seen end. One that was cut leaves a mark for its disk (Safety 33).
  */
 
+import { DISK_LINKS } from '../../../base/names.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { loadMemory } from '../../../operate/situation.ts';
 import { nameOf, shortName } from '../../docker/service-spec.ts';
@@ -20,8 +21,8 @@ import { type DiskRecords, usedDisk } from '../plan-snapshots.ts';
 import { releaseStepOf } from '../release-steps.ts';
 
 export interface SeenStart extends FirstStart {
-  /** `idle`: no task works on the disk, or each one has crashed by itself. */
-  readonly stage: 'idle' | 'starting' | 'cut';
+  /** `idle`: it has no task, or its tasks fail by themselves. `waiting`: its task can begin at any moment. */
+  readonly stage: 'idle' | 'waiting' | 'starting' | 'cut';
 }
 
 type Reader = Pick<Deployment, 'session' | 'containers'>;
@@ -60,19 +61,20 @@ async function stageOf(
   // Codes above 127 are signals. Swarm calls an unhealthy task `complete` if it exits with 0 when it is stopped.
   const hasCrashed = ({ state, error = '' }: TaskState): boolean =>
     state === 'rejected' ||
+    error.startsWith('starting container failed') ||
     (state === 'complete' && check === undefined) ||
     (state === 'failed' && Number(/^exit code (\d+)$/.exec(error)?.[1]) < 128);
-  const own = tasks.filter(({ createdAt }) => createdAt >= since);
-  const first = own.findLast((task) => !hasCrashed(task) && (task.wanted ? task.instanceId : task.container));
+  // A task can come before its machine has mounted the disk.
+  const own = tasks.filter(({ createdAt, error }) => createdAt >= since && !error?.includes(DISK_LINKS));
+  const first = own.findLast((task) => !hasCrashed(task) && (task.wanted || task.container));
   if (first === undefined) return 'idle';
   const { wanted, state, error, createdAt, changedAt, instanceId: machine = '', container = '' } = first;
   if (!wanted) {
     const wasUnhealthy = state === 'complete' || error?.includes('unhealthy');
     return wasUnhealthy || changedAt - createdAt < LONGEST_MS ? 'cut' : 'done';
   }
-  const crashes = own.some((task) => hasCrashed(task) && task.container !== undefined && !task.isOutdated);
-  if ((crashes && now - createdAt < CRASH_MS) || state === 'ready') return 'idle';
-  if (state !== 'running') return 'starting';
+  if (own.some((task) => hasCrashed(task) && !task.isOutdated) && now - createdAt < CRASH_MS) return 'idle';
+  if (state !== 'running') return state === 'starting' ? 'starting' : 'waiting';
   if (check?.asksDatabase === false || now - createdAt > LONGEST_MS) return 'done';
   // A temporary server passes such a check. If its machine doesn't tell, it may be one.
   const listens = await containers.examine({ machine, container }).then(hasOpenPort, () => false);
@@ -90,7 +92,13 @@ export function nextFirstStarts(plan: StackPlan, seen: readonly SeenStart[]): Fi
     return { service: nameOf({ Spec: spec }), volumes: [...newDisks], isAlone };
   });
   const open = seen.filter(({ service, stage }) => stage !== 'cut' && !fresh.some((one) => one.service === service));
-  return [...fresh, ...open.map(({ stage, ...start }) => ({ ...start, isAlone: stage === 'starting' }))];
+  return [
+    ...fresh,
+    ...open.map(({ stage, ...start }) => ({
+      ...start,
+      isAlone: stage === 'waiting' ? start.isAlone : stage === 'starting',
+    })),
+  ];
 }
 
 /** Warns of the changes that end a first start. */

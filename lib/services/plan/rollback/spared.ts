@@ -27,7 +27,7 @@ export async function readSpared(
     spared.set(shortName(name, stack), 'it still runs');
   }
   for (const { service, volumes, stage } of await readFirstStarts(deployment, { stack, kept: history }, records)) {
-    if (stage !== 'starting' || volumes.some((volume) => skip.includes(volume))) continue;
+    if (stage === 'idle' || stage === 'cut' || volumes.some((volume) => skip.includes(volume))) continue;
     const cut = `To cut it, roll back with \`--skip ${volumes[0]}\``;
     spared.set(shortName(service, stack), `its first start on ${volumes.join(' and ')} has not ended. ${cut}`);
   }
