@@ -50,9 +50,15 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
     ],
   },
   32: { tests: ['does not become the first contents of a disk'] },
-  33: { tests: ['may take 30 minutes', 'outlasts a first start that is slower than its health check allows'] },
+  33: {
+    tests: [
+      'may take 30 minutes',
+      'outlasts a first start that is slower than its health check allows',
+      'lets a first start continue after a timeout',
+    ],
+  },
   34: { tests: ['the host name of a service with a disk'] },
-  35: { tests: ['leaves the newer code stopped after a timeout'] },
+  35: { tests: ['leaves the newer code stopped after a timeout', 'leaves neither restart nor scale a way'] },
   36: { tests: ['uses the store after the loss of either record', 'stops if it cannot read the store'] },
   37: {
     rules: ['repairs-need-no-side-work', 'failures-have-a-cause'],
