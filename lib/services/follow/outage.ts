@@ -12,7 +12,7 @@ export const OUTAGE_MS = 50_000;
 /** Gets each sight of a service. @param why `undefined` if it is up */
 export type WatchOutage = (service: ServiceState, why: string | undefined) => Promise<void>;
 
-/** Says once that a release has taken a service down. The waiting continues, because the service may still be starting. */
+/** Says once that a release has taken a service down. The waiting continues, because it may still be starting. */
 export function outageWatcher(
   { clock, person, session }: Deployment,
   { stack, before, isReturn }: StackPlan,

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { FROM_BACKUP, RESTORE } from './script.ts';
 import { deploy, story } from './stories.ts';
 
-describe('a rollback, whatever happened before', () => {
+describe('a rollback after other events', () => {
   it('returns to what a release asked for, and not to a change by hand', async () => {
     const { exits, said, web } = await story([
       'scale shop_web=0',

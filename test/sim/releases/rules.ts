@@ -7,7 +7,7 @@ export const RULES = {
   'rollback-serves': 'after exit code 0, `rollback` serves what the release that it names asked for',
   'undoes-its-own': '`deploy --rollback` returns to what ran before it, or changes nothing',
   'first-start': 'no command cuts an import unasked, and no deployment is silent about half of one (Safety 33)',
-  'running-migration': '`rollback` says what becomes of a running migration',
+  'running-migration': '`rollback` says what happens to a running migration',
   'older-data': 'the newer code never starts on the older data (Safety 35)',
   migrated: 'after exit code 0, the data has the migration of the deployment, and no second seed',
   'all-snapshots': '`--restore` names each snapshot of the releases that it undoes',

@@ -52,7 +52,7 @@ const STEPS = 8;
 
 function circumstances({ chance, pick }: Dice, line: string): Omit<Step, 'line'> {
   const fault = { kind: pick(['killed', ...FAULTS] as const) ?? 'killed', after: pick([1, 2, 3, 4, 5, 6]) ?? 1 };
-  // `volumes` takes no lock, and the controller goes on without it.
+  // `volumes` takes no lock, and the controller continues without it.
   const isOrder = line.startsWith('volumes');
   return {
     fault: chance(0.4) ? fault : undefined,
