@@ -141,7 +141,7 @@ export class Referee {
       this.check('rollback-serves', isRight, `${name} serves ${runs}, and not ${image ?? 'a good release'}`);
     }
     const migration = this.#world.swarm.working().find(({ spec }) => lifeOf(spec).work && stackOf(spec) === 'shop');
-    this.check('running-migration', !migration || text.includes('runs on'), `${migration?.spec.Name} still runs`);
+    this.check('running-migration', !migration || text.includes('runs on,'), `${migration?.spec.Name} still runs`);
   }
 
   #snapshots(command: Command): void {
