@@ -103,6 +103,15 @@ describe('story: a restored disk', () => {
     });
   }
 
+  it('warns that the new seed of a stack runs on a copy', async () => {
+    const { said } = await story([
+      { line: 'deploy staging', fault: { kind: 'killed', after: 2 } },
+      COPY,
+      'deploy staging',
+    ]);
+    assert.match(said(-1), /staging_data has restored data, .* even if it has their work: seed, migrate/);
+  });
+
   it('has the snapshot that the person chose, also if the second run of the command lacks it', async () => {
     const chosen = {
       line: `${RESTORE} --to 1 --backup SNAPSHOT`,

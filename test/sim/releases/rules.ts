@@ -36,6 +36,8 @@ export class Referee {
   #allowed: string | undefined;
   /** The volumes for which a person has answered. */
   readonly #skipped = new Set<unknown>();
+  /** The stacks whose plan has warned that its new seed runs on a copy. */
+  readonly #reseeded = new Set<unknown>();
   #newest: Command | undefined;
 
   constructor(world: World) {
@@ -59,6 +61,7 @@ export class Referee {
 
   #begin(command: Command): void {
     const [verb, stack] = command.words;
+    if (/even if it has their work: [^.]*seed/.test(textOf(command))) this.#reseeded.add(stack);
     if (stack !== 'staging') this.#newest = command;
     if (stack !== 'shop' || verb === 'restart') return;
     const image =
@@ -110,7 +113,7 @@ export class Referee {
       (work.includes(image) && seeds > 0) ||
       text.includes('it is unknown whether') ||
       this.#skipped.has(`${stack}_data`);
-    this.check('migrated', isWhole && seeds <= 1, `${image} runs on ${work}`);
+    this.check('migrated', isWhole && (seeds <= 1 || this.#reseeded.has(stack)), `${image} runs on ${work}`);
   }
 
   #undone(command: Command, stack: string): void {

@@ -53,7 +53,10 @@ export async function planRuns(deployment: Deployment, plan: StackPlan, wishes: 
   const open = idle.filter((one) => !isAccepted(one));
   return {
     again,
-    warnings: [...Map.groupBy(open, ({ volume }) => volume)].map(([volume, some]) => unknownWarning(volume, some)),
+    warnings: [
+      ...[...Map.groupBy(open, ({ volume }) => volume)].map(([volume, some]) => unknownWarning(volume, some)),
+      ...copyWarnings(plan, wishes),
+    ],
     accepted: idle
       .filter(isAccepted)
       .map(({ spec, volume }): Run => ({ ...versionOf(spec), disks: disksOf([volume], facts), after: 0 })),
@@ -66,6 +69,20 @@ function unknownWarning(volume: string, steps: readonly Restored[]): string {
     `${volume} was restored, and it is unknown whether its data needs ${names.join(' or ')}. None runs until you ` +
     `choose: \`--rerun ${steps[0]?.name}\` runs one, and \`--skip ${volume}\` does without the others`
   );
+}
+
+/** Swarm runs each service that it creates. So a stack that begins on a copy repeats the seed of the original. */
+function copyWarnings(plan: StackPlan, { past: { volumes, facts }, order }: Wishes): readonly string[] {
+  const added = runningIn(plan, order).flatMap(({ verb, name }) => (verb === 'add' ? name : []));
+  const isCopy = (volume: string): boolean =>
+    facts.orders?.get(volume)?.what === 'restore' ||
+    facts.disks.some((disk) => disk.volume === volume && disk.isCurrent && disk.isRestored);
+  const copy = volumes.find(isCopy);
+  if (copy === undefined || added.length === 0 || plan.before.kept.some(({ end }) => end === 'good')) return [];
+  return [
+    `${copy} has restored data, and these new migrations and release steps run on it even if it has their work: ` +
+      `${added.join(', ')}. If one must not repeat, restore the volume again after this deployment`,
+  ];
 }
 
 function runningIn(plan: StackPlan, order: StartOrder | undefined): readonly StackChange[] {

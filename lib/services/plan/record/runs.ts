@@ -10,7 +10,7 @@ import type { Kept } from '../../swarm/answers.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 
-export type Disks = Pick<VolumeFacts, 'records' | 'disks'>;
+export type Disks = Pick<VolumeFacts, 'records' | 'disks'> & Partial<Pick<VolumeFacts, 'orders'>>;
 type Version = Pick<Run, 'service' | 'code' | 'settings'>;
 
 /** The hashes don't depend on the stack, because a copy takes its data to another one. */
