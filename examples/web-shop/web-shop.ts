@@ -15,7 +15,7 @@ import { addOutputs, type ClusterSpec, SelfHealingSwarm } from 'everswarm';
  */
 export class WebShop extends Stack {
   constructor(scope: Construct, id: string, spec: ClusterSpec) {
-    super(scope, id, { suppressTemplateIndentation: true });
+    super(scope, id);
     const swarm = new SelfHealingSwarm(this, 'Swarm', { spec, alarmTopic: new Topic(this, 'Pager') });
     addOutputs(this, swarm);
     this.addPictures(swarm);

@@ -28,10 +28,9 @@ export async function runCli(given: CliWorld, typed: readonly string[]): Promise
   const program = createProgram(commands, {
     version: world.version,
     terminal: world.terminal,
-    async chosen({ name, load }, command) {
+    async chosen({ load }, command) {
       const { runCommand } = await import('./run-command.ts');
-      const given = { operands: command.args, options: command.optsWithGlobals() };
-      exit = await runCommand(world, { ...(await load()), name }, given);
+      exit = await runCommand(world, await load(), { operands: command.args, options: command.optsWithGlobals() });
     },
   });
   try {

@@ -62,10 +62,9 @@ export class ServiceRoles extends Construct {
           abortIncompleteMultipartUploadAfter: Duration.days(7),
         },
       ],
-      // Only the rollback of its creation deletes it, and S3 refuses that unless it is empty.
-      removalPolicy: RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE,
+      removalPolicy: RemovalPolicy.RETAIN,
     });
-    bucket.policy?.applyRemovalPolicy(RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE);
+    bucket.policy?.applyRemovalPolicy(RemovalPolicy.RETAIN);
     acknowledge(bucket, 'AwsSolutions-S1', 'An access log needs another bucket, and costs money for each request.');
     return bucket;
   }
@@ -85,10 +84,7 @@ export class ServiceRoles extends Construct {
     const role = new iam.Role(this, `Role-${name}`, {
       path: serviceRolePath(spec.cluster),
       description: `Services with the role "${name}" in the Swarm "${spec.cluster}"`,
-      // IAM would bind a role as principal to its unique id, and so distrust one that was created again.
-      assumedBy: new iam.AccountRootPrincipal().withConditions({
-        ArnEquals: { 'aws:PrincipalArn': machines.map(({ roleArn }) => roleArn) },
-      }),
+      assumedBy: new iam.CompositePrincipal(...machines.map(({ roleArn }) => new iam.ArnPrincipal(roleArn))),
       // The template has only a reference, which CloudFormation resolves.
       externalIds: [token.secretValue.unsafeUnwrap()],
       // A presigned URL ends with its credentials.

@@ -1,5 +1,4 @@
 import { errorCode } from '../../aws/errors.ts';
-import { askForPolicy } from '../../base/team-policies.ts';
 import { volumeSubject } from '../../cluster/disks/disks.ts';
 import type { DiskOrder, DiskRecord } from '../../cluster/disks/records.ts';
 import type { Records } from '../../cluster/records.ts';
@@ -71,7 +70,7 @@ export async function refuseWithoutOrders({ store }: Operator): Promise<void> {
     throw new OperateError(
       'MayNotOrder',
       "your AWS credentials don't allow a restore of data. Nothing has changed",
-      askForPolicy('operate'),
+      "Use an operator's credentials, or a role with `swarm.grantOperate(role)`. `grantDeploy` only returns the code.",
     );
   }
 }

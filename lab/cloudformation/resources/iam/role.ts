@@ -16,7 +16,8 @@ import { integer, jsonObject, tags, text, texts } from '../fields.ts';
 import { defineResource } from '../handler.ts';
 import { asTagList, tagDelta, tagList } from '../tags.ts';
 import { deleteWhenUnused, unlessGone } from '../waiting.ts';
-import { NO_ENTITY } from './holders.ts';
+
+const NO_ENTITY = ['NoSuchEntityException', 'NoSuchEntity'];
 
 export const role = defineResource({
   type: 'AWS::IAM::Role',

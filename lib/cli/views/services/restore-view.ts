@@ -44,13 +44,7 @@ function volumeLines(one: VolumeReturn, { paint, columns, now }: Look): readonly
     ...steps.map((text) => ({ lead: '-', text })),
     ...warnings.map((text) => ({ lead: paint('bad', '!'), text })),
   ];
-  const others = (one.stage === 'new' ? one.others : []).map(
-    (other) =>
-      `    --backup ${other.id}  before release ${other.release?.number}, ` +
-      `${clockTime(other.takenAt, now)} (${age(now - other.takenAt)} ago)`,
-  );
-  const choice = others.length === 0 ? [] : ['  To return to another snapshot, add to the command:', ...others];
-  return [`${paint('strong', volume)} returns to ${which}`, ...wrapList(items, columns), ...choice];
+  return [`${paint('strong', volume)} returns to ${which}`, ...wrapList(items, columns)];
 }
 
 /** Names the commands that return code and data together. */

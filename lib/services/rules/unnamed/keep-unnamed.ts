@@ -85,10 +85,7 @@ function homeOf(volume: string, { current }: PlannedService, facts: VolumeFacts 
 }
 
 const RUNS: Trouble = { found: 'it began without a disk', remedy: '' };
-const UNREAD: Trouble = {
-  found: "you may not read the cluster's disks",
-  remedy: 'get the IAM policy for deploying (`everswarm docs team`)',
-};
+const UNREAD: Trouble = { found: "you may not read the cluster's disks", remedy: 'get the rights of `grantDeploy`' };
 
 function withNewDisks(choice: Choice, all: readonly Choice[], surroundings: Surroundings): Choice {
   const { service, kept, open } = choice;

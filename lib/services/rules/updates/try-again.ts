@@ -16,7 +16,6 @@ const forcedOf = (spec: ServiceSpec | undefined): number => spec?.TaskTemplate?.
  * - It has the spec of the files but doesn't run it. Without new tasks, Swarm would resume a paused update with the failing
  *   task that it has, and stop the old one at once.
  * - It runs once, and changes in any way. So the tasks of an earlier run never look like those of this one.
- * - Its migration or release step must run again.
  * - It needs another service with `restart: true`, and that one gets new tasks.
  */
 export function tryAgain({ conditions, unscaled, compare }: Situation): Adjustment {
@@ -30,7 +29,7 @@ export function tryAgain({ conditions, unscaled, compare }: Situation): Adjustme
     if (unscaled.has(name)) return REASONS.paused;
     return condition === 'paused' || condition === 'failed' ? REASONS[condition] : undefined;
   };
-  return (service, { planned, results, options: { approved, again } }) => {
+  return (service, { planned, results, options: { approved } }) => {
     const { name, spec, current } = service;
     if (current === undefined || isScheduled(spec)) return {};
     const forced = withValue(spec, FORCE_UPDATE, forcedOf(current) + 1);
@@ -39,8 +38,6 @@ export function tryAgain({ conditions, unscaled, compare }: Situation): Adjustme
       const change = approved.changes.find((one) => one.kind === 'service' && one.name === name);
       return forcedOf(change?.spec) > forcedOf(current) ? { spec: forced } : {};
     }
-    const reason = again?.get(name);
-    if (reason !== undefined) return { spec: forced, lines: [reason] };
     if (changesOnce(service)) return { spec: forced };
     if (changesTasks(service)) return {};
     const stuck = whyStuck(service);
@@ -48,8 +45,7 @@ export function tryAgain({ conditions, unscaled, compare }: Situation): Adjustme
     const needs = [...(results?.order?.needs ?? [])];
     const followed = reachedFrom(new Map(needs.map(([key, own]) => [key, own.filter((one) => one.restarts)])), [name]);
     const cause = planned.find(
-      (one) =>
-        followed.has(one.name) && (changesOnce(one) || changesTasks(one) || whyStuck(one) || again?.has(one.name)),
+      (one) => followed.has(one.name) && (changesOnce(one) || changesTasks(one) || whyStuck(one)),
     );
     return cause === undefined ? {} : { spec: forced, lines: [`because ${cause.name} gets new tasks (restart: true)`] };
   };

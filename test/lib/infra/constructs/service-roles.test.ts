@@ -43,9 +43,7 @@ describe('the roles of services', () => {
   it("trust the Swarm's machines, and each only with its own token", () => {
     for (const name of ['shop', 'mailer']) {
       const statements: readonly Record<string, unknown>[] = roleOf(name).AssumeRolePolicyDocument.Statement;
-      const principals = JSON.stringify(
-        statements.map(({ Condition }) => Object(Condition).ArnEquals['aws:PrincipalArn']),
-      );
+      const principals = JSON.stringify(statements.map(({ Principal }) => Principal));
       assert.deepEqual(principals.match(/(?<=NodeRoles)[A-Za-z]+?Role/g), ['ManagerRole', 'WorkerRole']);
       for (const { Condition } of statements) {
         assert.match(JSON.stringify(Condition), new RegExp(`sts:ExternalId.*resolve:secretsmanager.*Token${name}`));
@@ -71,11 +69,7 @@ describe('the roles of services', () => {
   });
 
   it('give the controller nothing: only deployers read a token, and only machines assume a role', () => {
-    assert.deepEqual(mentioning(template, 'secret:everswarm-roles/demo/*'), [
-      'CiDefaultPolicy',
-      'PoliciesDeploy',
-      'PoliciesOperate',
-    ]);
+    assert.deepEqual(mentioning(template, 'secret:everswarm-roles/demo/*'), ['CiDefaultPolicy']);
     assert.deepEqual(mentioning(template, 'ServiceRolesTokenshop'), ['ServiceRolesRoleshop']);
     assert.deepEqual(mentioning(template, 'role/everswarm/demo/*'), ['NodeRolesManagerRole', 'NodeRolesWorkerRole']);
     assert.deepEqual(mentioning(template, 'ServiceRolesRoleshop'), ['Deployment']);
@@ -88,7 +82,7 @@ describe('the roles of services', () => {
   it('have a private bucket with a generated name, which outlives the stack with its policy', () => {
     template.resourceCountIs('AWS::S3::Bucket', 1);
     template.hasResource('AWS::S3::Bucket', {
-      DeletionPolicy: 'RetainExceptOnCreate',
+      DeletionPolicy: 'Retain',
       UpdateReplacePolicy: 'Retain',
       Properties: {
         BucketName: Match.absent(),
@@ -100,7 +94,7 @@ describe('the roles of services', () => {
     });
     const refusal = Match.objectLike({ Effect: 'Deny', Condition: { Bool: { 'aws:SecureTransport': 'false' } } });
     template.hasResource('AWS::S3::BucketPolicy', {
-      DeletionPolicy: 'RetainExceptOnCreate',
+      DeletionPolicy: 'Retain',
       Properties: { PolicyDocument: { Statement: [refusal] } },
     });
   });
