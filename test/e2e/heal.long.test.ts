@@ -18,7 +18,7 @@ describe(`a deployed cluster on ${FLEET} machines`, () => {
     assert.equal(sameNodeId, false);
   });
 
-  for (const [what, fault] of variants(['manager', 'kill-leader'], ['worker', 'kill-worker'])) {
+  for (const [what, fault] of [['manager', 'kill-leader'], ...variants(['worker', 'kill-worker'])] as const) {
     it(`accepts a ${what} that the demo's script replaced`, async () => {
       const { stage, progress } = get();
       await measureScriptedRepair(stage, fault, progress);
