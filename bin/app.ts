@@ -1,6 +1,9 @@
 // The CDK app of a clone. It also checks cdk-nag's AwsSolutions rules, and fails on a finding that isn't acknowledged next
 // to its resource.
+import { Validations } from 'aws-cdk-lib';
 import { AwsSolutionsChecks } from 'cdk-nag';
-import { synthesiseSpec } from '../lib/infra/constructs/spec-app.ts';
+import { synthesiseProject } from '../lib/infra/constructs/spec-app.ts';
 
-process.exitCode = await synthesiseSpec([new AwsSolutionsChecks()]);
+process.exitCode = await synthesiseProject(({ node }) =>
+  Validations.of(node.root).addPlugins(new AwsSolutionsChecks()),
+);

@@ -1,5 +1,5 @@
 // The CDK app of the installed package. Keep its path: it is in each `cdk.json` that `everswarm init` has written.
 import './older-node.ts';
-import { synthesiseSpec } from '../lib/infra/constructs/spec-app.ts';
+import { synthesiseProject } from '../lib/infra/constructs/spec-app.ts';
 
-process.exitCode = await synthesiseSpec();
+process.exitCode = await synthesiseProject();

@@ -20,6 +20,7 @@ export { ZoneCountError } from './infra/constructs/network/zones.ts';
 export { addOutputs } from './infra/constructs/outputs.ts';
 export { SelfHealingSwarm } from './infra/constructs/self-healing-swarm.ts';
 export type { SelfHealingSwarmProps } from './infra/constructs/self-healing-swarm-props.ts';
+export { synthesiseProject } from './infra/constructs/spec-app.ts';
 export { SwarmStack, type SwarmStackProps } from './infra/constructs/swarm-stack.ts';
 export { formatSpecError, SpecError } from './spec/error.ts';
 export { readSpec } from './spec/flavors/read-spec.ts';

@@ -47,7 +47,7 @@ const ABOUT: readonly string[] = [
   '## How it finds a cluster',
   '`everswarm` uses the same AWS credentials as the AWS CLI and the CDK. It finds each cluster by the parameter ' +
     '`/everswarm-clusters/<name>` in Parameter Store.',
-  '`swarm.grantOperate(role)` grants the permissions (`everswarm docs construct`). An operator can run commands as ' +
+  'Two IAM policies of the cluster have the permissions (`everswarm docs team`). An operator can run commands as ' +
     'root on the machines.',
   '## Results',
   'Results go to standard output, progress and errors to standard error. `-o json` and `-o yaml` print the same data ' +

@@ -41,11 +41,24 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   28: { tests: ['only if the command names the disk, also in a rollback', 'stays on its disk, which no second stack'] },
   29: { tests: ['gets no second writer', 'refuses another project, unless the command names the stack'] },
   30: { tests: ['is pulled by one machine, or else checked after the start'] },
-  31: { tests: ['is not replaced or pruned', "is found in its image's volume before the task ends"] },
+  31: {
+    tests: [
+      'is not replaced or pruned',
+      'stops deploy, --prune, restart and scale, under any name',
+      'loses only the copied files that have left the project',
+      "is found in its image's volume before the task ends",
+    ],
+  },
   32: { tests: ['does not become the first contents of a disk'] },
-  33: { tests: ['may take 30 minutes', 'outlasts a first start that is slower than its health check allows'] },
+  33: {
+    tests: [
+      'may take 30 minutes',
+      'outlasts a first start that is slower than its health check allows',
+      'lets a first start continue after a timeout',
+    ],
+  },
   34: { tests: ['the host name of a service with a disk'] },
-  35: { tests: ['leaves the newer code stopped after a timeout'] },
+  35: { tests: ['leaves the newer code stopped after a timeout', 'leaves neither restart nor scale a way'] },
   36: { tests: ['uses the store after the loss of either record', 'stops if it cannot read the store'] },
   37: {
     rules: ['repairs-need-no-side-work', 'failures-have-a-cause'],

@@ -10,7 +10,7 @@ import {
 } from 'aws-cdk-lib/aws-rds';
 import { addOutputs, parseSpec, SelfHealingSwarm } from 'everswarm';
 
-const stack = new Stack(new App(), 'Shop');
+const stack = new Stack(new App(), 'Shop', { suppressTemplateIndentation: true });
 const swarm = new SelfHealingSwarm(stack, 'Swarm', { spec: parseSpec(readFileSync('swarm.yaml', 'utf8')) });
 addOutputs(stack, swarm);
 

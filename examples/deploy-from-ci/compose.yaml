@@ -7,6 +7,7 @@ services:
       replicas: ${REPLICAS:-3}
       labels:
         everswarm.host: ${ADDRESS:-shop.example.com} # previews have their own
+        everswarm.role: ${ROLE:-shop} # and their own bucket
         everswarm.notify: ${NOTIFY:-true} # previews say `false`, so they wake no person
       placement:
         preferences: [{ spread: node.labels.zone }]

@@ -7,7 +7,7 @@ import { addOutputs, declaredLogicalIds, parseSpec, SelfHealingSwarm } from 'eve
 
 const MQTT = 1883;
 
-const stack = new Stack(new App(), 'Devices');
+const stack = new Stack(new App(), 'Devices', { suppressTemplateIndentation: true });
 const spec = parseSpec(readFileSync('swarm.yaml', 'utf8'));
 const swarm = new SelfHealingSwarm(stack, 'Swarm', { spec });
 addOutputs(stack, swarm);

@@ -14,6 +14,10 @@ services:
       test: wget -q -O /dev/null http://127.0.0.1:2019/metrics # Caddy would log each request for another path
       interval: 2s
       start_period: 1m
+    deploy:
+      labels: # a typo ends the deployment while the old Caddy still serves
+        everswarm.release: caddy validate --config /etc/caddy/Caddyfile
+      update_config: { failure_action: rollback } # if the new one fails anyway, the old one returns
 
   app: # put your own here; it needs no `ports`
     image: node:24-alpine

@@ -15,7 +15,7 @@ import { addOutputs, type ClusterSpec, SelfHealingSwarm } from 'everswarm';
  */
 export class WebShop extends Stack {
   constructor(scope: Construct, id: string, spec: ClusterSpec) {
-    super(scope, id);
+    super(scope, id, { suppressTemplateIndentation: true });
     const swarm = new SelfHealingSwarm(this, 'Swarm', { spec, alarmTopic: new Topic(this, 'Pager') });
     addOutputs(this, swarm);
     this.addPictures(swarm);

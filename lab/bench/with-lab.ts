@@ -18,7 +18,7 @@ export async function withLab(
     pace = DEFAULT_PACE,
     settings,
   }: Pick<LabOptions, 'name' | 'settings'> & { readonly docker: DockerRelease; readonly pace?: Pace },
-  progress: Progress,
+  progress: Pick<Progress, 'say'>,
   benchmark: (directory: string, lab: Lab) => Promise<void>,
 ): Promise<never> {
   if (!canRunRealMachines()) throw new Error('The benchmark needs real machines, which need Linux and root.');

@@ -40,5 +40,6 @@ const WITH_RESOLVER = 'mount --bind "$0" /etc/resolv.conf && exec "$@"';
 export function programIn({ resolver }: LabAccess, command: readonly string[]): readonly [string, ...string[]] {
   const [program = '', ...args] = command;
   if (resolver === undefined) return [program, ...args];
-  return ['unshare', '--mount', '--', 'sh', '-c', WITH_RESOLVER, resolver, program, ...args];
+  // As a slave, it still sees the namespaces of machines that start later.
+  return ['unshare', '--mount', '--propagation=slave', '--', 'sh', '-c', WITH_RESOLVER, resolver, program, ...args];
 }

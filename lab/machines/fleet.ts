@@ -28,6 +28,8 @@ export interface Fleet {
   isReachable(instanceId: string): boolean;
   /** Cuts all connections of a running machine, or restores them. Its next boot restores them, too. */
   setNetwork(instanceId: string, state: 'up' | 'down'): Promise<void>;
+  /** Lets a real machine seem to have a crashed kernel: it answers nothing, and doesn't shut down. */
+  crash?(instanceId: string): Promise<void>;
   /** Removes a stopped machine and its root disk. */
   release(instanceId: string): Promise<void>;
   createVolume(volumeId: string, sizeGiB: number, source?: VolumeSource): Promise<void>;

@@ -4,13 +4,6 @@ export interface Host {
   metadata(instanceId: string): MachineMetadata | undefined;
   /** The machine has switched its own power off. EC2 notices later. */
   poweredOff(instanceId: string): void;
-  /** The targets to which a load balancer sends requests for a URL now. None if no load balancer has this name. */
-  targetsOf(url: string): Promise<readonly RequestTarget[]>;
-}
-
-export interface RequestTarget {
-  readonly address: string;
-  readonly port: number;
 }
 
 export interface MachineMetadata {

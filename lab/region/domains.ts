@@ -10,7 +10,7 @@ export interface DomainServices {
 
 /** Creates both services, and lets the load balancers use the certificates. */
 export function createDomainServices({ context, settings, internals, linkCertificates }: Region): DomainServices {
-  const route53 = createRoute53Service(context, settings.recordMilliseconds);
+  const route53 = createRoute53Service(context, settings.recordMilliseconds, settings.throttle === 'published');
   const { listeners } = internals.balancer;
   const acm = createAcmService({
     dns: route53.world,

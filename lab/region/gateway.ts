@@ -25,6 +25,9 @@ interface Site {
 const SOURCE = 'x-lab-source';
 const PORT = 'x-lab-port';
 
+/** Crashes the kernel, or cuts the power. Machines share this computer's kernel, so the lab does it in their place. */
+const SYSRQ = /echo ([co]) > \/proc\/sysrq-trigger/;
+
 const Poll = z.object({ agent: z.string().min(1) });
 const Refusal = z.object({ commandId: z.string() });
 const Report = z.object({
@@ -72,7 +75,11 @@ export async function serveGateway(region: Region, socketPath: string, sites: Si
     if (request.path === '/_lab/agent/poll') {
       const poll = Poll.safeParse(parseJson(request.body));
       if (!poll.success) return json(400, { error: z.prettifyError(poll.error) });
-      return json(200, { tasks: await channel.poll(instanceId, poll.data.agent, gone) });
+      const tasks = await channel.poll(instanceId, poll.data.agent, gone);
+      const key = tasks.map(({ script }) => SYSRQ.exec(script)?.[1]).find(Boolean);
+      if (key === 'o') await region.ec2.powerCut(instanceId);
+      if (key === 'c') await region.internals.ec2.fleet.crash?.(instanceId);
+      return json(200, { tasks: key === undefined ? tasks : [] });
     }
     if (request.path === '/_lab/agent/refuse') {
       const refusal = Refusal.safeParse(parseJson(request.body));

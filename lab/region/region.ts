@@ -4,7 +4,6 @@ import type { Fleet } from '../machines/fleet.ts';
 import type { Host } from '../machines/host.ts';
 import { Background, type RegionFault } from './background.ts';
 import type { BalancerWorld, CertificateSource } from './balancer/model.ts';
-import { requestTargets } from './balancer/requests.ts';
 import { balancerOperations, balancerService, createBalancerWorld } from './balancer/service.ts';
 import { type CallEntry, CallLog } from './call-log.ts';
 import { CredentialBook } from './credentials.ts';
@@ -141,7 +140,6 @@ export function createRegion(options: RegionOptions): Region {
     ...createSsmHost(ssm),
     metadata: (instanceId) => metadataOf(ec2, instanceId),
     poweredOff: (instanceId) => background.run(`power off ${instanceId}`, controls.powerCut(instanceId)),
-    targetsOf: (url) => requestTargets(balancer, url),
   };
   const handle = (request: ServiceRequest) => router.handle(request);
   options.fleet.plug(host);

@@ -63,7 +63,7 @@ export interface RegionSettings {
    * `published` uses EC2's documented token buckets (`ec2/throttle.ts`). There are buckets for requests, e.g.
    * RunInstances with 5 tokens and 2 a second, and for instances, e.g. launches with 1000 and 2 a second. Source: EC2
    * Developer Guide, "Request throttling for the Amazon EC2 API". It also has those of load balancers
-   * (`balancer/throttle.ts`), and `balancer` has only these.
+   * (`balancer/throttle.ts`), and Route 53's. `balancer` has only those of load balancers.
    */
   readonly throttle: 'none' | 'balancer' | 'published';
   /** A deregistered target is `draining` no longer than this, also if its group says so. AWS allows an hour. */

@@ -9,6 +9,8 @@ export type DeploymentErrorCode =
   | 'UnusableZones'
   /** The load balancer would get no certificate for the domain, or no requests. */
   | 'UnusableDomain'
+  /** The account's identity provider for GitHub would refuse the workflows. */
+  | 'UnusableProvider'
   /** The subnets are not where the stack declares them. */
   | 'UnusableSubnets'
   /** An instance type is missing in a zone that needs it. */

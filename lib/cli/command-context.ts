@@ -2,12 +2,14 @@ import type { FiringAlarm } from '../aws/alarms.ts';
 import type { RegionAccess } from '../aws/leftovers/leftover.ts';
 import type { ServiceLogReader } from '../aws/service-logs.ts';
 import type { Clock } from '../base/clock.ts';
+import type { Mask } from '../base/text/mask.ts';
 import type { RestoredTable } from '../infra/custom-resources/cluster/update/restore-table.ts';
 import type { Marks } from '../services/compose/read/origin.ts';
 import type { LocalDocker } from '../services/model/local-docker.ts';
 import type { RequestPage } from '../services/model/page.ts';
 import type { ClusterAccess } from '../services/model/tools.ts';
 import type { Account } from './init/account/account.ts';
+import type { MaskedTerminal } from './terminal/masked.ts';
 import type { OwnStreams } from './terminal/own-streams.ts';
 import type { Paint } from './terminal/style.ts';
 import type { Format, Terminal } from './terminal/terminal.ts';
@@ -74,7 +76,9 @@ export interface CliWorld {
 /** What a running command works with. */
 export interface CommandContext {
   readonly world: CliWorld;
-  readonly terminal: Terminal;
+  readonly terminal: MaskedTerminal;
+  /** What `terminal`, `print` and errors hide. It stays empty unless the command changes a stack. */
+  readonly mask: Mask;
   readonly format: Format;
   /** Colours results, if standard output may have colours. */
   readonly paint: Paint;

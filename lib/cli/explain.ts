@@ -15,6 +15,8 @@ export interface Explanation {
   readonly exit: ExitCode;
   readonly message: string;
   readonly remedy: string | undefined;
+  /** Whether a policy would help. Only the command knows which one. */
+  readonly isDenied?: true;
 }
 
 const EXPIRED: ReadonlySet<string> = new Set(['ExpiredToken', 'ExpiredTokenException', 'RequestExpired']);
@@ -99,8 +101,7 @@ function explainAws(error: unknown, endpoint: string | undefined): Explanation |
     return aws(`permission denied: ${errorMessage(error)}`, remedy);
   }
   if (isUnauthorized(error)) {
-    const remedy = 'Grant your role the permissions with `swarm.grantOperate(role)` (see `everswarm docs construct`).';
-    return aws(`permission denied: ${errorMessage(error)}`, remedy);
+    return { ...aws(`permission denied: ${errorMessage(error)}`, 'Ask an administrator for it.'), isDenied: true };
   }
   if (code === 'ResourceNotFoundException') {
     const remedy = '`everswarm doctor` says what is missing, and how to bring it back.';

@@ -1,11 +1,16 @@
 import { z } from 'zod';
+import type { PolicyPlace } from '../base/team-policies.ts';
+import { Mask } from '../base/text/mask.ts';
+import { SpecError } from '../spec/error.ts';
 import { CliError } from './cli-error.ts';
-import { type CommandDefinition, optionsOf, type TypedArguments } from './command.ts';
+import { type CommandDefinition, type CommandTitle, optionsOf, type TypedArguments } from './command.ts';
 import type { CliWorld, ClusterLocation, CommandContext, Connection } from './command-context.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import { explain } from './explain.ts';
 import { projectCluster } from './init/cdk-settings.ts';
+import { rightsFor, withPolicyNames } from './needed-policy.ts';
 import { wrapAfterLead } from './terminal/layout.ts';
+import { masked } from './terminal/masked.ts';
 import { painter } from './terminal/style.ts';
 import { FORMATS } from './terminal/terminal.ts';
 
@@ -18,21 +23,35 @@ const GLOBALS = z.object({
 });
 
 /** Runs the command that the parser has chosen, prints its error, and returns its exit code. */
-export async function runCommand(world: CliWorld, command: CommandDefinition, typed: TypedArguments): Promise<number> {
+export async function runCommand(
+  world: CliWorld,
+  command: CommandDefinition & Pick<CommandTitle, 'name'>,
+  typed: TypedArguments,
+): Promise<number> {
+  let place: PolicyPlace = {};
+  const connect = async (wanted: ClusterLocation): Promise<Connection> => {
+    const { EVERSWARM_CLUSTER, AWS_REGION } = world.variables;
+    place = { cluster: wanted.cluster ?? EVERSWARM_CLUSTER, region: wanted.region ?? AWS_REGION };
+    const connection = await world.connect(wanted);
+    place = { cluster: connection.operator.cluster, region: connection.region };
+    return connection;
+  };
+  const mask = new Mask();
   try {
-    return await command.run(contextOf(world, typed), typed);
+    return await command.run(contextOf({ ...world, connect }, typed, mask), typed);
   } catch (error) {
-    const code = printError(world, error);
+    const code = printError(world, withHiddenValues(error, mask), { hide: mask.hide, command: command.name, ...place });
     return command.failure ?? code;
   }
 }
 
-function contextOf(world: CliWorld, given: TypedArguments): CommandContext {
+function contextOf(world: CliWorld, given: TypedArguments, mask: Mask): CommandContext {
   const { output, yes, ...place } = optionsOf(given, GLOBALS);
   let connection: Promise<Connection> | undefined;
   return {
     world,
-    terminal: world.terminal,
+    terminal: masked(world.terminal, mask, output),
+    mask,
     format: output,
     paint: painter(world.terminal.color && output === 'table'),
     yes,
@@ -52,16 +71,36 @@ async function placeOf(
   return { cluster: isNamed ? cluster : await projectCluster(world.readFile), region, profile };
 }
 
-function printError({ terminal, endpoint }: CliWorld, error: unknown): ExitCode {
+/** The message of such an error has only a shortened value, and that of a bug is printed by Node.js. */
+function withHiddenValues(error: unknown, { hide, isEmpty }: Mask): unknown {
+  if (isEmpty || !(error instanceof Error)) return error;
+  if (!(error instanceof SpecError)) return Object.assign(error, { stack: error.stack && hide(error.stack) });
+  const problems = error.problems.map((one) =>
+    typeof one.value === 'string' ? { ...one, value: hide(one.value) } : one,
+  );
+  return new SpecError(problems, error.source);
+}
+
+function printError(
+  { terminal, endpoint }: CliWorld,
+  error: unknown,
+  { hide, command, cluster, region }: Pick<Mask, 'hide'> & PolicyPlace & { readonly command: string },
+): ExitCode {
   const explanation = explain(error, terminal.noteColor, endpoint);
   if (explanation === undefined) throw error;
   const paint = painter(terminal.noteColor);
-  const { exit, message, remedy } = explanation;
-  const [first = '', ...rest] = message.split('\n');
+  const { exit, isDenied } = explanation;
+  // If the first call is denied, only its message has the Region of the profile.
+  const place = { cluster, region: region ?? /\barn:[\w-]+:ssm:([\w-]+):/.exec(explanation.message)?.[1] };
+  const [message = '', remedy] = [explanation.message, isDenied ? rightsFor(command) : explanation.remedy].map(
+    (text) => text && withPolicyNames(text, command, place),
+  );
+  const [first = '', ...rest] = hide(message).split('\n');
   const isUnconfirmed = error instanceof CliError && exit === EXIT.unconfirmed;
   const lead = isUnconfirmed ? '' : paint('bad', 'error: ');
   for (const line of wrapAfterLead(lead, first, terminal.noteColumns)) terminal.note(line);
   for (const line of rest) terminal.note(line);
-  if (remedy !== undefined) for (const line of wrapAfterLead('  ', remedy, terminal.noteColumns)) terminal.note(line);
+  if (remedy !== undefined)
+    for (const line of wrapAfterLead('  ', hide(remedy), terminal.noteColumns)) terminal.note(line);
   return exit;
 }

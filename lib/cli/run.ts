@@ -28,9 +28,10 @@ export async function runCli(given: CliWorld, typed: readonly string[]): Promise
   const program = createProgram(commands, {
     version: world.version,
     terminal: world.terminal,
-    async chosen({ load }, command) {
+    async chosen({ name, load }, command) {
       const { runCommand } = await import('./run-command.ts');
-      exit = await runCommand(world, await load(), { operands: command.args, options: command.optsWithGlobals() });
+      const given = { operands: command.args, options: command.optsWithGlobals() };
+      exit = await runCommand(world, { ...(await load()), name }, given);
     },
   });
   try {

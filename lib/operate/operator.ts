@@ -14,6 +14,7 @@ import { runnerForEitherVersion } from '../aws/ssm/run-either-version.ts';
 import { createDynamoStore } from '../aws/store/dynamo/dynamo.ts';
 import type { EventRecord, Store } from '../aws/store/store.ts';
 import type { Clock } from '../base/clock.ts';
+import type { Mask } from '../base/text/mask.ts';
 import type { BalancerSeen } from '../cluster/seen/balancer-seen.ts';
 import type { Observation, ProbeOutcome, Sighting } from '../cluster/seen/observation.ts';
 import type { Notice } from '../cluster/swarm-events.ts';
@@ -29,6 +30,8 @@ export interface Operator {
   readonly cluster: string;
   /** The operator's name in the history and the event log. */
   readonly by: string;
+  /** What the event log must not get. @default the command knows no secrets */
+  readonly mask?: Mask;
   readonly store: Store;
   readonly clock: Clock;
   readonly aws: Pick<AwsClients, 'ec2' | 'ssm' | 'lambda'>;
@@ -74,7 +77,7 @@ export function createOperator(options: {
 
 /** Writes an operator's decision to the event log. */
 export async function logDecision(
-  { store, clock, by }: Pick<Operator, 'store' | 'clock' | 'by'>,
+  { store, clock, by, mask }: Pick<Operator, 'store' | 'clock' | 'by' | 'mask'>,
   decision: {
     readonly kind?: EventRecord['kind'];
     readonly name: string;
@@ -85,7 +88,9 @@ export async function logDecision(
   },
 ): Promise<void> {
   const { kind = 'action', reason, ...rest } = decision;
-  await store.log([{ at: clock.now(), kind, reason: `${reason} (by ${by})`, fence: undefined, ...rest }]);
+  await store.log([
+    { at: clock.now(), kind, reason: `${mask?.hide(reason) ?? reason} (by ${by})`, fence: undefined, ...rest },
+  ]);
 }
 
 /** Most commands read once. They may take more of the account's 10 calls a second, because a person waits. */

@@ -2,6 +2,7 @@
 
 import { ADDRESS_LABELS } from '../base/names.ts';
 import { OperateError } from '../operate/errors.ts';
+import { reachedFrom } from './compose/order/needs.ts';
 import { imageOf, nameOf, type ServiceSpec, shortName, withValue } from './docker/service-spec.ts';
 import { FORCE_UPDATE, modeOf, REPLICAS, replicasOf, withNamedNetworks } from './docker/spec-parts.ts';
 import type { DeployOptions } from './model/options.ts';
@@ -12,12 +13,15 @@ import { nextRelease } from './plan/next-release.ts';
 import { failureOf, OLD_VERSION } from './plan/plan-answer.ts';
 import { planOf } from './plan/plan-changes.ts';
 import { readSurroundings } from './plan/plan-deployment.ts';
-import { refuseDuringRestore } from './plan/stops.ts';
+import { readPast } from './plan/record/past.ts';
+import { unfinishedRestore } from './plan/stops.ts';
 import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { releaseFormer } from './release/release.ts';
+import { type KeptOrder, needsIn } from './swarm/about.ts';
 import { networkNames, type Write } from './swarm/answers.ts';
-import { askForPlan } from './swarm/manager.ts';
+import { askForPlan, readPrevious } from './swarm/manager.ts';
 import { type ManagerSession, withAnyManager } from './swarm/session.ts';
+import { staysUp } from './swarm/specs/check-settings.ts';
 import { type Condition, conditionsOf, isJob, runsOnce } from './swarm/specs/condition.ts';
 import { isScheduled } from './swarm/specs/job-template.ts';
 import { scalingOf } from './swarm/specs/scaling-of.ts';
@@ -41,37 +45,67 @@ export async function changeRunning(connected: Deployment, change: RunningChange
   const question = `${verb} this on ${connected.operator.cluster}?`;
   const makePlan = () => withAnyManager(connected, () => plan(connected, change));
   const planned = await planAskAndLock(connected, makePlan, { question, timeout: change.timeout });
-  const running = carryOut(locked(connected, planned), planned, change);
+  const running = carryOut(locked(connected, planned), planned);
   return await unlockAfter(connected, planned, { running });
 }
 
 async function carryOut(
   deployment: Deployment,
-  { plan: approved, given, specs, release }: Awaited<ReturnType<typeof plan>>,
-  change: RunningChange,
+  { plan: approved, given, specs, release, change, order }: Awaited<ReturnType<typeof plan>>,
 ): Promise<Outcome> {
   const planRest = () => planWishes(deployment.session, { ...change, specs }, { ...given, approved });
   const reason = release?.about.changes.join('; ') ?? '';
-  const steps = { plan: approved, planRest, first: new Set<string>(), ingress: given.ingress, reason };
-  const released = await releaseFormer(deployment, steps, change.waits ? change.timeout : 0);
+  const steps = { plan: approved, planRest, order, ingress: given.ingress, reason };
+  const released = await releaseFormer(deployment, steps, change);
   const own = new Set([...approved.changes.map(({ name }) => name), ...approved.unchanged]);
   const except = [...approved.before.conditions.keys()].filter((name) => !own.has(name));
   return await judge(deployment, { ...released, except });
 }
 
-async function plan(deployment: Deployment, change: RunningChange) {
+async function plan(deployment: Deployment, asked: RunningChange) {
   const { session, operator, newId } = deployment;
-  const running = await readSpecs(session, change.stack);
+  const { stack } = asked;
+  // First, so that a release that changes the specs meanwhile makes this plan stale.
+  const { kept } = await readPrevious(session, stack);
+  const running = await readSpecs(session, stack);
+  // Safety 35: the specs that run are those of the newer code.
+  const stopped = unfinishedRestore({ stack, services: running });
+  if (stopped !== undefined)
+    throw new OperateError('OrderOpen', stopped.found, `Nothing has changed. ${stopped.remedy}.`);
+  const order = kept.find(({ about }) => about?.order)?.about?.order;
+  const change = {
+    ...asked,
+    wishes: withFollowers(
+      asked,
+      running.map(({ Spec }) => Spec),
+      order,
+    ),
+  };
   const specs = running.flatMap((one) => (change.wishes.has(nameOf(one)) ? [one.Spec] : []));
   const addresses = specs.some(({ Labels }) => Labels?.[ADDRESS_LABELS.host] !== undefined);
   const around = await readSurroundings(deployment, { addresses, volumes: true });
   const given = { ...around, prune: false, skip: change.skip, isByHand: true };
   const plan = await planWishes(session, { ...change, specs }, given);
-  refuseDuringRestore(plan.before, around.volumes);
+  const past = await readPast(deployment, plan, given);
   // The stack keeps the files of its last release.
   const { commit } = plan.before.kept[0]?.about ?? {};
   const intent = { id: newId(), by: operator.by, commit, changes: plan.changes, migrations: [], isByHand: true };
-  return { given, specs, plan, release: plan.changes.length === 0 ? undefined : nextRelease(plan.before, intent) };
+  const release =
+    plan.changes.length === 0 ? undefined : nextRelease({ ...plan.before, kept }, { ...past.intent, ...intent });
+  const warned = { ...plan, warnings: [...plan.warnings, ...past.warnings] };
+  return { given, specs, change, order, release, plan: warned, marks: past.marks };
+}
+
+/** Adds the services that depend on a restarted one with `restart: true`. */
+function withFollowers({ stack, wishes }: RunningChange, specs: readonly ServiceSpec[], order: KeptOrder | undefined) {
+  const needs = new Map([...needsIn(order)].map(([name, own]) => [name, own.filter(({ restarts }) => restarts)]));
+  const followers = specs
+    .filter((spec) => staysUp(spec) && replicasOf(spec) !== 0)
+    .map((Spec) => nameOf({ Spec }))
+    .filter((name) =>
+      [...reachedFrom(needs, [shortName(name, stack)])].some((one) => wishes.get(`${stack}_${one}`) === 'restart'),
+    );
+  return new Map<string, Wish>([...followers.map((name) => [name, 'restart'] as const), ...wishes]);
 }
 
 /** Docker plans a file that has only the images, as for a rollback. Then the changed specs take the place of Docker's. */

@@ -44,7 +44,7 @@ async function deployFiles(tools: Tools, files: ReadFiles, options: DeployOption
   const planned = await planAskAndLock(deployment, buildAndPlan, { question, timeout });
 
   const running = carryOut(locked(deployment, planned), planned, options);
-  const onFailure = async () => (undoes ? undo(deployment, planned.release, options) : undefined);
+  const onFailure = async () => (undoes ? undo(deployment, planned, options) : undefined);
   const ending = unlockAfter(deployment, planned, { running, onFailure });
   return await withAdvice(deployment, { ...planned, undoes }, ending);
 }

@@ -3,13 +3,16 @@ import { OperateError } from '../operate/errors.ts';
 import { isDue } from './model/data-return.ts';
 import type { DeployOptions } from './model/options.ts';
 import type { Outcome } from './model/outcome.ts';
-import type { NextRelease } from './model/planned.ts';
+import type { PlannedDeployment } from './model/planned.ts';
 import { type Deployment, openDeployment, type Tools } from './model/tools.ts';
 import { nextRelease } from './plan/next-release.ts';
 import { readSurroundings } from './plan/plan-deployment.ts';
+import { servicesIn } from './plan/record/content.ts';
+import { readPast } from './plan/record/past.ts';
 import { readOffers, returnCommand, servicesWithDisks } from './plan/rollback/offers.ts';
 import { planRestore, replacedDisks } from './plan/rollback/plan-restore.ts';
-import { planReturn } from './plan/rollback/plan-return.ts';
+import { planReturn, type ReturnPlan } from './plan/rollback/plan-return.ts';
+import { readSpared } from './plan/rollback/spared.ts';
 import { readTarget, type TargetChoice } from './plan/rollback/target.ts';
 import { refuseDuringRestore, stopsOf } from './plan/stops.ts';
 import { holderInWords, locked, planAskAndLock, unlockAfter } from './release/lock.ts';
@@ -22,10 +25,12 @@ import { judge } from './verdict/judge-stack.ts';
 export interface RollbackOptions extends TargetChoice, Pick<DeployOptions, 'skip' | 'waits' | 'timeout'> {
   /** The volumes whose data returns, too. @default none */
   readonly restore?: readonly string[];
+  /** The ids of their snapshots. @default those from the end of the target's time */
+  readonly backups?: readonly string[];
 }
 
 /**
- * Returns a stack to specs that the Swarm has kept. It needs no files, and it stops a release that is under way.
+ * Returns a stack to what a good release asked for. It needs no files, and it stops a release that is under way.
  * @throws as `deploy`
  */
 export async function rollback(tools: Tools, options: RollbackOptions): Promise<Outcome> {
@@ -37,12 +42,12 @@ export async function rollback(tools: Tools, options: RollbackOptions): Promise<
 }
 
 /**
- * Rolls back the failed release of this command, which still has the lock. It asks nothing.
+ * Returns to what ran before the failed release of this command, which still has the lock. It asks nothing.
  * @returns `undefined` if there is nothing to undo, or if that is refused
  */
 export async function undo(
   connected: Deployment,
-  failed: NextRelease | undefined,
+  { release: failed, plan: failedPlan }: PlannedDeployment,
   { skip, timeout }: DeployOptions,
 ): Promise<Outcome | undefined> {
   if (failed === undefined || failed.about.isSame || failed.isTooLarge) return undefined;
@@ -52,7 +57,7 @@ export async function undo(
   // If another release has begun, this session refuses to plan.
   const own = { ...connected, session: underLock(session, failed), person: { ...person, confirm: async () => {} } };
   try {
-    const planned = await planAskAndLock(own, () => plan(own, options, failed), { question: '', timeout });
+    const planned = await planAskAndLock(own, () => plan(own, options, failedPlan), { question: '', timeout });
     return await returnAndUnlock(connected, planned, options);
   } catch (error) {
     if (!(error instanceof OperateError) || error.code === 'Interrupted') throw error;
@@ -61,33 +66,55 @@ export async function undo(
   }
 }
 
-/** @param own the release of this command */
-async function plan(deployment: Deployment, options: RollbackOptions, own?: NextRelease) {
+/** @param failed the plan of this command's own release, which is the newest */
+async function plan(deployment: Deployment, options: RollbackOptions, failed?: PlannedDeployment['plan']) {
   const { session, operator, newId } = deployment;
-  const target = await readTarget(session, options);
-  const { stack, holder, history, now } = target;
+  const good = await readTarget(session, options);
+  const { stack, history, now } = good;
+  const [newest = good.holder] = history;
+  const before = { holder: newest, release: newest === good.holder ? good.release : undefined };
+  const target = failed === undefined ? good : { ...good, ...before, services: servicesIn(newest) };
+  const { holder } = target;
   const restored = [...new Set(options.restore)];
-  const volumes = await planRestore(deployment, target, restored);
+  const volumes = await planRestore(deployment, target, { volumes: restored, backups: options.backups });
   const addresses = target.services.some(({ spec }) => spec.Labels?.[ADDRESS_LABELS.host] !== undefined);
   const around = await readSurroundings(deployment, { addresses, volumes: true });
-  const given = { ...around, prune: true, skip: options.skip, restored };
-  const found = await planReturn(session, target, given);
+  const given = { ...around, prune: true, skip: options.skip, restored, failed, stopsCode: isDue({ volumes }) };
+  const found = await planSparing(deployment, target, given);
   refuseDuringRestore(found.before, around.volumes, restored);
   // The target belongs to this history, so a newer release must make the plan stale.
-  const plan = { ...found, before: { ...found.before, kept: history } };
-  const { commit } = target.release?.about ?? {};
-  const intent = { id: newId(), by: operator.by, commit, from: holder.number, changes: plan.changes, migrations: [] };
-  const release = nextRelease(plan.before, { ...intent, replacedDisks: replacedDisks(volumes) });
-  const command = returnCommand(options, restored);
-  const takesOver = now.isBusy || own !== undefined;
+  const own = { ...found, before: { ...found.before, kept: history } };
+  const past = await readPast(deployment, own, given);
+  const plan = { ...own, warnings: [...own.warnings, ...past.warnings] };
+  // An earlier version of Everswarm has recorded no order. That of a later release is better than none.
+  const order = [good.release, ...history].find((one) => one?.about?.order)?.about?.order;
+  const release = nextRelease(plan.before, {
+    ...{ ...past.intent, id: newId(), by: operator.by, commit: target.release?.about?.commit },
+    ...{ from: holder.number, changes: plan.changes, migrations: [], replacedDisks: replacedDisks(volumes) },
+    order: order ?? { needs: {}, unchecked: [] },
+    asked: good.services.map(({ spec }) => spec),
+    backups: Object.fromEntries(volumes.map(({ volume, snapshot }) => [volume, snapshot.id])),
+  });
+  // From now on, `--earlier` would lead further back.
+  const command = returnCommand({ stack, to: options.to }, restored);
+  const takesOver = now.isBusy || failed !== undefined;
   const shown = {
     ...{ plan, release, to: target.release?.number, until: holder.beganAt },
-    data: volumes.length === 0 ? undefined : { stack, volumes, command, ...stopsOf(plan, target) },
-    offers: volumes.length === 0 ? await readOffers(deployment, target, options) : [],
+    data: volumes.length === 0 ? undefined : { stack, volumes, command, ...stopsOf(plan, target, plan.running) },
+    offers:
+      volumes.length === 0
+        ? await readOffers(deployment, good, { stack, to: options.earlier ? good.release?.number : options.to })
+        : [],
     earlierUntil: plan.changes.length + volumes.length === 0 && !takesOver ? target.earlier?.beganAt : undefined,
-    stops: now.isBusy && history[0]?.isOpen && own === undefined ? holderInWords(stack, history[0]) : undefined,
+    stops: now.isBusy && newest.isOpen && failed === undefined ? holderInWords(stack, newest) : undefined,
   };
-  return { target, given, plan, release, shown, takesOver };
+  return { target, given, plan, release, shown, takesOver, order, marks: past.marks };
+}
+
+async function planSparing(...[deployment, target, given]: Parameters<typeof readSpared>) {
+  const { spared, running, warnings } = await readSpared(deployment, target, given);
+  const plan = await planReturn(deployment.session, target, { ...given, spared });
+  return { ...plan, spared, running, warnings: [...plan.warnings, ...warnings] };
 }
 
 type Planned = Awaited<ReturnType<typeof plan>>;
@@ -105,21 +132,35 @@ async function carryOut(
   planned: Planned,
   { waits, timeout }: RollbackOptions,
 ): Promise<Outcome> {
-  const { target, given, shown } = planned;
+  const { target, given, shown, order } = planned;
   const { session, person, operator, region } = deployment;
   // The release that this one has stopped may have written more since the plan.
   const isCurrent = shown.stops === undefined && !session.hasLostPlan?.();
-  let plan = isCurrent ? planned.plan : await withAnyManager(deployment, () => planReturn(session, target, given));
-  if (plan.changes.length !== planned.plan.changes.length) {
-    person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, plan, stops: undefined });
+  const whole = isCurrent
+    ? planned.plan
+    : await withAnyManager(deployment, () => planSparing(deployment, target, given));
+  const { stack, spared, running, held, changes, warnings } = whole;
+  if (changes.length !== planned.plan.changes.length || warnings.some((one) => !planned.plan.warnings.includes(one))) {
+    person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, plan: whole, stops: undefined });
   }
-  const planRest = () => planReturn(session, target, { ...given, approved: plan });
+  let plan: ReturnPlan = whole;
+  const planRest = () => planReturn(session, target, { ...given, spared, approved: plan });
   if (shown.data !== undefined && isDue(shown.data)) {
-    await restoreData(deployment, { ...shown.data, ...stopsOf(plan, target) }, timeout);
+    await restoreData(deployment, { ...shown.data, ...stopsOf(plan, target, running) }, timeout);
     plan = await withAnyManager(deployment, planRest);
   }
   const first = new Set(shown.data === undefined ? [] : servicesWithDisks(target, plan));
-  const approved = { plan, planRest, first, ingress: given.ingress };
-  const released = await releaseFormer(deployment, approved, waits ? timeout : 0);
-  return await judge(deployment, { ...released, except: plan.untouched });
+  const released = await releaseFormer(
+    deployment,
+    { plan, planRest, first, order, ingress: given.ingress },
+    { waits, timeout },
+  );
+  const outcome = await judge(deployment, { ...released, except: [...plan.untouched, ...held] });
+  if (outcome.error !== undefined || held.length === 0) return outcome;
+  // A service that only stays beside the target doesn't keep that from serving.
+  if (!target.services.some(({ spec }) => held.some((name) => spec.Name === `${stack}_${name}`)))
+    return { ...outcome, held };
+  const remedy = `The warning says why. To finish later, run \`everswarm rollback ${stack}\`.`;
+  const error = new OperateError('StackUnfinished', `${stack} has returned, except for ${held.join(', ')}`, remedy);
+  return { ...outcome, kind: 'stopped', held, error };
 }

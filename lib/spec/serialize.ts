@@ -8,12 +8,17 @@ import type { ClusterSpec } from './spec.ts';
  */
 const MOST_BYTES = 400 * 1024 - 256;
 
+/** A spec without what only the stack needs. The controller never sees that, so it needs no format. */
+export function storedPart({ github: _, ...stored }: ClusterSpec): Omit<ClusterSpec, 'github'> {
+  return stored;
+}
+
 /**
  * A spec as JSON, for the table and for CloudFormation, which turns numbers in properties into text.
  * Escapes all but ASCII, because CloudFormation has replaced other characters by question marks.
  */
 export function serializeSpec(spec: ClusterSpec): string {
-  return JSON.stringify(spec).replace(
+  return JSON.stringify(storedPart(spec)).replace(
     /[\u007f-\uffff]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );

@@ -1,6 +1,7 @@
 import type { Json } from '../base/json-value.ts';
 import type { EngineSettings } from './engine/engine-fields.ts';
 import type { CustomFlavor } from './flavors/custom-flavor.ts';
+import type { GitHubSpec } from './settings/github.ts';
 import type { BucketSpec, RoleSpec } from './settings/roles.ts';
 
 /** The declared cluster (`swarm.yaml`), validated and with all defaults. */
@@ -21,6 +22,8 @@ export interface ClusterSpec {
   /** IAM roles for services, by name. Never empty. */
   readonly roles?: Readonly<Record<string, RoleSpec>> | undefined;
   readonly buckets?: Readonly<Record<string, BucketSpec>> | undefined;
+  /** Only the stack needs it, so a stored spec lacks it (`storedPart`). */
+  readonly github?: GitHubSpec | undefined;
 }
 
 /** Who gets a message when a service goes down or an alarm goes off, and when that ends. */

@@ -2,6 +2,7 @@ import { PARAMETER_NAME } from '../../lib/spec/flavors/custom-flavor.ts';
 import { CLUSTER_SHAPE, DEFAULT_LOGS, DEFAULT_NETWORK, REQUIRED } from '../../lib/spec/read/draft.ts';
 import { MOST_GROUPS, NETWORK_FIELDS, OVERLAY_FIELDS } from '../../lib/spec/read/fields.ts';
 import { DEFAULT_WINDOW, VOLUMES_FIELDS } from '../../lib/spec/settings/disks.ts';
+import { GITHUB_FIELDS, GITHUB_REQUIRED } from '../../lib/spec/settings/github.ts';
 import { DOMAIN_FIELDS, INGRESS_FIELDS, MOST_OTHERS } from '../../lib/spec/settings/ingress.ts';
 import { EMAIL, EMAILS, NOTIFY_FIELDS } from '../../lib/spec/settings/notify.ts';
 import { OWN_ECR, REGISTRY_FIELDS } from '../../lib/spec/settings/registries.ts';
@@ -94,6 +95,17 @@ const NOTIFY = section(NOTIFY_FIELDS, {
   chat: 'The name or ARN of the secret in Secrets Manager that holds the URL of a webhook.',
 });
 
+const GITHUB = section(
+  GITHUB_FIELDS,
+  {
+    repository:
+      'The repository with its ids, such as acme@1234/shop@5678. `everswarm docs ci` says where to find them.',
+    branch: 'The one branch whose workflows may deploy.',
+    previews: 'Gives a second role to jobs in the environment "preview". All who can push a branch can then deploy.',
+  },
+  { required: GITHUB_REQUIRED, defaults: { previews: false } },
+);
+
 const STATEMENTS = listOf(
   ROLE_FIELDS.allow,
   section(
@@ -149,6 +161,7 @@ export const SPEC_SCHEMA: Schema = {
       notify: ['Who hears of alarms, and of services that are down.', NOTIFY],
       roles: ['IAM roles for the services with the label everswarm.role, by name.', byName(ROLE, MOST_ROLES)],
       buckets: ['Private buckets in S3, by name.', byName(BUCKET, MOST_BUCKETS)],
+      github: ['A role with which GitHub deploys. It equals root access to the machines.', GITHUB],
     },
     { required: REQUIRED.cluster, defaults: { logs: DEFAULT_LOGS } },
   ),

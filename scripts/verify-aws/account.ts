@@ -45,6 +45,13 @@ export async function readAccount({ sts }: Pick<Clients, 'sts'>): Promise<Accoun
   return { id, region, caller };
 }
 
+/** @throws CliError for the account's root user */
+export function refuseRoot({ caller }: Account): void {
+  if (!caller.endsWith(':root')) return;
+  const found = "the run assumes roles, which AWS doesn't allow the account's root user";
+  throw new CliError(EXIT.failed, found, 'Sign in as an IAM user or a role with the rights of an administrator.');
+}
+
 /** The first zones that offer the instance type. @throws CliError if there are too few */
 export async function findZones({ ec2 }: Pick<Clients, 'ec2'>, type: MachineType): Promise<readonly string[]> {
   const { InstanceTypeOfferings = [] } = await ec2.send(

@@ -16,8 +16,8 @@ export type MachineType = keyof typeof MACHINE_TYPES;
  */
 export const FREE_PLAN_TYPES: readonly MachineType[] = ['t4g.small'];
 
-/** 14 minutes in the lab at the pace of EC2. On AWS, CloudFormation itself takes much longer. */
-const HOURS = 1;
+/** An estimate: on AWS, CloudFormation takes much longer than in the lab. */
+const HOURS = 1.5;
 /** The cluster's machines and one trial machine. */
 const MACHINES = MANAGERS + WORKERS + 1;
 const HOURS_PER_MONTH = 730;
@@ -31,6 +31,8 @@ const OTHER_COSTS = [
   ((MACHINES + MANAGERS) * 30 * 0.08) / HOURS_PER_MONTH,
   // A last snapshot of each manager's volume, if it were full, and the output of `exec`.
   (MANAGERS * 30 * 0.05) / HOURS_PER_MONTH + 0.04 * 0.09,
+  // The project: two secrets, and 3 GiB of disks with their snapshots.
+  (2 * 0.4 + 3 * (0.08 + 0.05)) / HOURS_PER_MONTH,
   // Ten metrics, ten alarms and a dashboard.
   (10 * 0.3 + 10 * 0.1 + 3) / HOURS_PER_MONTH,
 ];
@@ -49,17 +51,20 @@ export function announcement(
   return [
     `Account ${id} in ${region}, as ${caller}`,
     '',
-    'This creates a small cluster, terminates its machines several times, and measures what AWS does. Then it removes',
-    'everything that it has created. It changes nothing else in the account.',
+    'This creates a small cluster, deploys a project to it, terminates and replaces its machines, and measures what AWS',
+    'does. Then it removes everything that it has created. It changes nothing else in the account.',
     '',
     `  stack ${names.stack}`,
     `    ${MANAGERS} managers, ${WORKERS} worker and 1 trial machine at a time: ${type} in ${zones.join(', ')}`,
     `    a VPC, ${MANAGERS} Elastic IP addresses, a load balancer, and the functions, roles and alarms of a cluster`,
     `    a policy for backups, and a snapshot of each manager's volume`,
-    '    a disk of 2 GiB for a service, and its snapshot; a role for a service, and the secret with its token',
+    '    a role for a service, with its token; two roles that deploy and operate',
+    '  the project, which your Docker builds',
+    '    two disks of up to 2 GiB with their snapshots, a repository in ECR, and a stored secret',
     `  stack ${names.toolkitStack}`,
     '    roles and a bucket, for the CDK',
     '',
-    `It takes up to an hour and costs about $${dollarsOf(type).toFixed(2)} in us-east-1, and up to twice as much elsewhere.`,
+    `It takes up to ${HOURS * 60} minutes and costs about $${dollarsOf(type).toFixed(2)} in us-east-1, ` +
+      'and up to twice as much elsewhere.',
   ];
 }

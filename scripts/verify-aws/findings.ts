@@ -1,6 +1,7 @@
 import type { EC2_DELAYS } from '../../lab/region/paces.ts';
 import { errorCode, errorMessage, isAwsError } from '../../lib/aws/errors.ts';
 import { documentFacts } from '../../lib/aws/ssm/documents/document-facts.ts';
+import type { Clock } from '../../lib/base/clock.ts';
 import { MOST_VALUES } from '../../lib/cluster/addresses/conditions.ts';
 import { LIMITS } from '../../lib/cluster/limits.ts';
 import { DEREGISTRATION_DELAY } from '../../lib/controller/act/balancer/target-groups.ts';
@@ -29,6 +30,12 @@ export const RESULT_SECONDS = documentFacts('make-key').waitSeconds;
 
 /** What our code assumes and AWS doesn't document. docs/aws.md says where it matters. */
 export const CHECKS = {
+  'denied-command': "the policy for deploying can't store a secret, and the error names the policy that can",
+  'first-deploy': 'that policy deploys a project with a build, a disk, a release step, a stored secret and a role',
+  'next-deploy': 'it deploys a change, with a snapshot before the release step',
+  restore: 'the policy for operating returns the code and the data with `rollback --restore`',
+  'stack-update': 'an update of the stack replaces all machines, and the services keep their data',
+  leftovers: '`cluster leftovers` deletes what the removed cluster has left',
   'document-hash': "Systems Manager's hash of a document is the SHA-256 of its text",
   'terminated-token': 'the client token of a terminated instance is refused with IdempotentInstanceTerminated',
   'termination-time': 'EC2 reports when an instance was terminated',
@@ -50,7 +57,6 @@ export const CHECKS = {
   'exec-output': 'all output of a command in a container arrives, unchanged',
   'service-role': "a container gets a role's credentials within a second, and only with its token",
   'backup-policy': "the policy for backups is enabled, and its tags match each manager's volume",
-  'volume-disk': 'a machine finds a new disk by its id, and formats it for a service',
   'volume-kept': "the disk has its data on the home's next machine",
   'volume-grown': 'a disk and its file system grow while a service uses them',
   'volume-deleted': 'a disk is detached from a running machine, and deleted after its last snapshot',
@@ -78,6 +84,12 @@ export interface Healed {
   readonly answeredSeconds: number | undefined;
 }
 
+/** A command has failed, or its result is wrong. */
+export class StepError extends Error {
+  readonly code = 'StepFailed';
+  override readonly name = 'StepError';
+}
+
 /** The results so far. Each part of a run fills them in, so that there is a report after a failure too. */
 export class Findings {
   readonly delays = new Map<DelayName, number>();
@@ -98,6 +110,25 @@ export class Findings {
   check(name: CheckName, holds: boolean, found: string): void {
     if (this.checks.get(name)?.holds === false) return;
     this.checks.set(name, { holds, found });
+  }
+
+  /** Fills in a check with what a step returns, or with why it failed. @returns whether it holds */
+  async step(
+    name: CheckName,
+    { clock, tell }: { readonly clock: Clock; readonly tell: (line: string) => void },
+    perform: () => Promise<string>,
+  ): Promise<boolean> {
+    const began = clock.monotonic();
+    try {
+      const found = await perform();
+      this.check(name, true, `${found}, after ${((clock.monotonic() - began) / 1000).toFixed(0)} s`);
+    } catch (error) {
+      if (!isAwsError(error) && !(error instanceof TooSlowError || error instanceof StepError)) throw error;
+      this.check(name, false, errorMessage(error));
+    }
+    const { holds = false, found } = this.checks.get(name) ?? {};
+    tell(`${name}${holds ? '' : ' failed'}: ${found}`);
+    return holds;
   }
 
   /** Runs an experiment. If AWS refuses a call or takes too long, the run continues with the next one. */

@@ -18,8 +18,8 @@ import { verify } from './verify.ts';
 
 const HELP = `Usage: npm run verify:aws -- [options]
 
-Checks on your AWS account what Everswarm assumes about AWS: deploys a small cluster, terminates its machines, measures
-how long everything takes, and removes it again. First it says what it will do and what that costs, and asks.
+Checks Everswarm on your AWS account: creates a small cluster, deploys and restores a project, terminates and replaces
+the machines, and removes it all again. It needs Docker. First it says what it will do and what that costs, and asks.
 
   --region <region>   the AWS Region [AWS_REGION, AWS_DEFAULT_REGION, or that of the profile]
   --profile <name>    the AWS CLI profile [AWS_PROFILE]
@@ -60,7 +60,7 @@ async function main(): Promise<ExitCode> {
   // The SDK and the CDK both read these.
   if (options.region !== undefined) process.env['AWS_REGION'] = options.region;
   if (options.profile !== undefined) process.env['AWS_PROFILE'] = options.profile;
-  const common = { names, clients: createClients(), clock: systemClock };
+  const common = { names, clients: createClients(), world, clock: systemClock };
   if (options.remove === undefined) {
     const type = machineType(options['instance-type']);
     const publish = async (markdown: string): Promise<void> => {

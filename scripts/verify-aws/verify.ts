@@ -1,17 +1,19 @@
 import { errorMessage } from '../../lib/aws/errors.ts';
 import type { Clock } from '../../lib/base/clock.ts';
+import type { CliWorld } from '../../lib/cli/command-context.ts';
 import { EXIT, type ExitCode } from '../../lib/cli/exit-codes.ts';
 import { confirm } from '../../lib/cli/terminal/confirm.ts';
 import type { Terminal } from '../../lib/cli/terminal/terminal.ts';
 import { locateCluster } from '../../lib/operate/locate.ts';
 import { createOperator, type Operator } from '../../lib/operate/operator.ts';
-import { type Account, type Clients, findZones, readAccount } from './account.ts';
+import { type Account, type Clients, findZones, readAccount, refuseRoot } from './account.ts';
 import { checkPlan } from './account-plan.ts';
 import { announcement, type MachineType } from './announcement.ts';
 import { deploy } from './cluster/deploy.ts';
 import { measure } from './cluster/measure.ts';
 import { Findings } from './findings.ts';
 import { type RunNames, removeCommand } from './names.ts';
+import { checkDocker } from './project/project.ts';
 import { removeRun } from './removal/remove.ts';
 import { isGood, markdownOf, type Report } from './report.ts';
 import { stoppable } from './until.ts';
@@ -22,6 +24,7 @@ export interface Run {
   readonly names: RunNames;
   readonly type: MachineType;
   readonly clients: Clients;
+  readonly world: CliWorld;
   readonly clock: Clock;
   readonly terminal: Terminal;
   /** Starts to listen for Ctrl-C. Until then, it ends the program. */
@@ -40,6 +43,8 @@ export interface Run {
 export async function verify(run: Run, { yes }: { readonly yes: boolean }): Promise<ExitCode> {
   const { names, type, clients, clock, terminal } = run;
   const account = await readAccount(clients);
+  refuseRoot(account);
+  await checkDocker();
   await checkPlan(type);
   const zones = await findZones(clients, type);
   for (const line of announcement(account, { names, type, zones })) terminal.out(line);
@@ -51,7 +56,7 @@ export async function verify(run: Run, { yes }: { readonly yes: boolean }): Prom
   const ended = await perform(run, { account, zones, tell });
   // The removal deletes the logs.
   const warnings = await readWarnings(clients, names);
-  const left = await removeRun({ names, account, clients, clock, tell, findings: ended.findings });
+  const left = await removeRun({ ...run, account, tell, findings: ended.findings });
   const date = new Date(clock.now()).toISOString().slice(0, 10);
   const docker = `Docker ${ended.findings.engine ?? 'unknown'}`;
   const facts = [`Everswarm ${run.version}`, docker, account.region, type, date, `${minutes()} minutes`];
@@ -83,11 +88,13 @@ async function perform(
   const clock = stoppable(run.clock, signal);
   let operator: Operator | undefined;
   try {
-    const outputs = await deploy({ names, account, type, zones, signal, tell });
+    const deploying = { names, account, type, zones, signal, tell };
+    const outputs = await deploy(deploying);
     const entry = await locateCluster(clients.ssm, names.cluster);
     operator = createOperator({ entry, by: 'verify-aws', aws: clients, clock });
     const stop = (error: unknown): void => failed.abort(error);
-    await measure({ names, operator, clients, clock, outputs, findings, tell, stop });
+    const update = () => deploy(deploying, 2);
+    await measure({ names, operator, clients, clock, outputs, findings, tell, signal, update, stop });
     return { findings, failure: undefined, events: await newestEvents(operator) };
   } catch (error) {
     return { findings, failure: errorMessage(error), events: await newestEvents(operator) };

@@ -42,12 +42,23 @@ class CopyOut:
             json.dump({"state": state, "why": why}, file)
         os.replace(self.note + ".new", self.note)
 
+    def memory_reader(self, path: str) -> list[str]:
+        """`docker cp` doesn't see a tmpfs. The container is frozen, so it can't put a link in the way."""
+        state = json.loads(self.docker("container", "inspect", self.container))[0]["State"]
+        root = f"/proc/{state['Pid']}/root"
+        parents = [root + path[:at] for at, sign in enumerate(path) if at and sign == "/"]
+        if not state["Paused"] or any(map(os.path.islink, parents)):
+            raise CopyFailed(f"{path} is in memory, and can't be read now")
+        return ["tar", "-c", "--one-file-system", "-C", root + os.path.dirname(path), "--", os.path.basename(path)]
+
     def read_into_tar(self, path: str, *words: str) -> None:
         """Docker resolves the path inside the container, also after it has ended."""
         mounts = json.loads(self.docker("container", "inspect", self.container))[0]["Mounts"]
         inner = [one["Destination"] for one in mounts if one["Destination"].startswith(path + "/")]
         others = [f"--exclude={os.path.relpath(one, os.path.dirname(path))}" for one in inner]
         source = [self.program, "cp", f"{self.container}:{path}", "-"]
+        if any(one["Type"] == "tmpfs" and (path + "/").startswith(one["Destination"] + "/") for one in mounts):
+            source = self.memory_reader(path)
         with subprocess.Popen(source, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as reader:
             ended = subprocess.run(
                 ["tar", *words, "--file=-", "--numeric-owner", "--anchored", "--no-wildcards", *others],

@@ -194,6 +194,7 @@ def describe_image(image: Found) -> Found:
     return {
         "volumes": sorted({"/" + os.path.normpath(one).strip("/") for one in config.get("Volumes") or {}}),
         "command": config.get("Cmd") or config.get("Entrypoint") or [],
+        "entrypoint": config.get("Entrypoint") or [],
         # Other variables may be secrets.
         "paths": dict(one.split("=", 1) for one in config.get("Env") or [] if re.match(r"\w*DATA\w*=/", one)),
         "check": config.get("Healthcheck"),

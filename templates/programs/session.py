@@ -145,7 +145,7 @@ class Recorder(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         try:
-            status, headers, body = ask_engine(self.command, self.path, headers=self.authentication())
+            status, headers, body = ask_once(SESSION, ask_engine, self.command, self.path, headers=self.authentication())
         except (OSError, http.client.HTTPException) as error:
             status, headers, body = 500, [], json.dumps({"message": str(error)}).encode()
         # A registry that can't be asked is not the engine's failure.
@@ -542,6 +542,19 @@ def text_of(output):
     return (output or b"")[-MOST_OUTPUT:].decode("utf-8", "replace")
 
 
+def look_closely(request):
+    inspect = inspector(ask_engine)
+    return with_layers(request, look(request, inspect, [DOCKER, *configuration()]), inspect)
+
+
+def note_owners(request):
+    """Notes who gets the disks that this machine formats next: partials/disk-format.sh.hbs."""
+    for volume, owner in request["owners"].items():
+        with open(f"{SESSION}/../../owner-{volume}", "w", encoding="ascii") as file:
+            file.write(owner)
+    return {}
+
+
 ACTIONS = {
     "known": known,
     "plan": plan,
@@ -553,7 +566,8 @@ ACTIONS = {
     "state": state,
     "unused": unused,
     "docker": docker,
-    "look": lambda request: look(request, inspector(ask_engine), [DOCKER, *configuration()]),
+    "look": look_closely,
+    "owners": note_owners,
     "copy": lambda request: copy_out(request, DOCKER),
 }
 

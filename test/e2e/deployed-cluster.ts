@@ -41,8 +41,8 @@ const FOR_SERVICES = ['releases', 'containers', 'services'] as const;
 /** Only the clusters for services have these, so the others run the machines of a cluster without roles. */
 const ROLES = '\nbuckets: { uploads: {} }\nroles: { shop: { buckets: [uploads] } }\n';
 
-/** Deploys three managers and two workers from the synthesised template. */
-async function deploy(prefix: string, docker: DockerRelease): Promise<RunningCluster> {
+/** Deploys the synthesised template. @param text the spec @default three managers and two workers */
+async function deploy(prefix: string, docker: DockerRelease, text?: string): Promise<RunningCluster> {
   const name = `${prefix}-${process.pid}`;
   const stateDirectory = defaultStateDirectory(name);
   const progress = new Progress({ write: (text) => process.stderr.write(text) }, { coloured: false });
@@ -60,7 +60,10 @@ async function deploy(prefix: string, docker: DockerRelease): Promise<RunningClu
   lab.region.onFault(({ what, error }) => progress.say(`the lab failed to ${what}: ${error}`));
   const watch = watchTokensIn(lab);
   const spec = join(stateDirectory, 'swarm.yaml');
-  await writeFile(spec, `${await readFile(SPEC, 'utf8')}${FOR_SERVICES.some((one) => one === prefix) ? ROLES : ''}`);
+  await writeFile(
+    spec,
+    text ?? `${await readFile(SPEC, 'utf8')}${FOR_SERVICES.some((one) => one === prefix) ? ROLES : ''}`,
+  );
   const stage = await stageOf(name, spec, await createStack(lab, spec, progress));
   undo.defer(() => stage.close());
   const payload = new Payload(stage);
@@ -70,10 +73,10 @@ async function deploy(prefix: string, docker: DockerRelease): Promise<RunningClu
 }
 
 /** Gives a suite a cluster of its own, which takes a minute. */
-export function deployedCluster(name: string, docker: DockerRelease = DEFAULT_DOCKER): SuiteWithCluster {
+export function deployedCluster(name: string, docker: DockerRelease = DEFAULT_DOCKER, spec?: string): SuiteWithCluster {
   let cluster: RunningCluster | undefined;
   before(async () => {
-    cluster = await deploy(name, docker);
+    cluster = await deploy(name, docker, spec);
   });
   after(() => cluster?.[Symbol.asyncDispose]());
   return suiteWith(() => cluster);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
+import { variants } from '../support/variants.ts';
 import { sharedCluster } from './deployed-cluster.ts';
 import { ServiceFolder } from './service-folder.ts';
 
@@ -64,12 +65,6 @@ describe('the data of a service on real engines', { skip: await unfitHost() }, (
     });
     await endOfImport;
     assert.match(text, /db: not healthy after 2 s.* ls: \/srv\/store\/imported: No such file/);
-    const [own, once] = await Promise.all([
-      everswarm(0, 'exec vault_db hostname'),
-      everswarm(0, 'run vault_db hostname'),
-    ]);
-    assert.equal(own.trim(), 'db');
-    assert.match(once, /^[0-9a-f]{12} /);
   });
 
   it('stays on its disk, which no second stack gets', async () => {
@@ -89,17 +84,27 @@ describe('the data of a service on real engines', { skip: await unfitHost() }, (
     const [, command = ''] = /`everswarm (volumes keep .*?)`/.exec(refused) ?? [];
     assert.equal(command, 'volumes keep vault_db:/srv/store/data');
     assert.doesNotMatch(await everswarm(0, `${command} --yes`), /warning/);
-    assert.doesNotMatch(await everswarm(0, 'deploy vault --yes', { RELEASE: '2' }), /warning/);
-    const kept = await everswarm(0, 'exec vault_db cat /srv/store/data/log /srv/store/data/orders');
-    assert.match(kept, /^stopped stopped root:/);
+    const kept = await everswarm(0, 'exec vault_db cat /etc/hostname /srv/store/data/log /srv/store/data/orders');
+    assert.match(kept, /^db stopped root:/);
   });
 
-  it('leaves no disk that a person has deleted', async () => {
-    await everswarm(0, 'remove vault --yes');
-    const volumes = ['store', 'vault_unnamed.db.srv.store.data'];
-    await Promise.all(volumes.map((volume) => everswarm(0, `volumes delete ${volume} --yes`)));
-    assert.doesNotMatch(await everswarm(0, 'volumes'), /ready/);
-  });
+  // CI ends here. `mounted-data` and `volumes` show the rest, too.
+  for (const RELEASE of variants('2')) {
+    it('stays there in the next deployment, and a run gets another host name', async () => {
+      assert.doesNotMatch(await everswarm(0, 'deploy vault --yes', { RELEASE }), /warning/);
+      assert.match(
+        await everswarm(0, 'run vault_db cat /etc/hostname /srv/store/data/log'),
+        /^[0-9a-f]{12} stopped stopped /,
+      );
+    });
+
+    it('leaves no disk that a person has deleted', async () => {
+      await everswarm(0, 'remove vault --yes');
+      const volumes = ['store', 'vault_unnamed.db.srv.store.data'];
+      await Promise.all(volumes.map((volume) => everswarm(0, `volumes delete ${volume} --yes`)));
+      assert.doesNotMatch(await everswarm(0, 'volumes'), /ready/);
+    });
+  }
 
   lastTests();
 });

@@ -28,7 +28,9 @@ export async function synthesisedExample(
     const env = { CDK_OUTDIR: out, CDK_CONTEXT_JSON: context, CDK_VALIDATION: 'false', ...ACCOUNT };
     const { code, stderr } = await run(process.execPath, words, { cwd: join(examples, name), env });
     assert.equal(code, 0, stderr);
-    return Template.fromJSON(JSON.parse(await readFile(join(out, `${stack}.template.json`), 'utf8')));
+    const text = await readFile(join(out, `${stack}.template.json`), 'utf8');
+    assert.ok(!text.includes('\n'), "indentation brings a template near CloudFormation's limit");
+    return Template.fromJSON(JSON.parse(text));
   } finally {
     await rm(out, { recursive: true, force: true });
   }

@@ -141,8 +141,10 @@ describe('the package in an empty project', () => {
     const installed = await synthesise('installed', project);
     const flags = ['--conditions=everswarm-source'];
     const source = await synthesise('source', join(ROOT, 'examples', 'web-shop'), flags, process.env['PATH']);
-    // The example has no domain and no `notify`, so it lacks their functions.
-    const functions = files.filter((path) => /^dist\/functions\/(?!domain\/|notify\/)[^/]+\/index\.mjs$/.test(path));
+    // The example has no domain, `github` or `notify`, so it lacks their functions.
+    const functions = files.filter((path) =>
+      /^dist\/functions\/(?!domain\/|github\/|notify\/)[^/]+\/index\.mjs$/.test(path),
+    );
     assert.equal(installed.bundles.length, functions.length);
     assert.ok(installed.bundles.every((code, index) => code === source.bundles[index]));
     assert.deepEqual(installed.template, source.template);

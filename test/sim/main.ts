@@ -4,6 +4,7 @@ import { runCampaign } from './campaign.ts';
 import { reportOf } from './campaign-report.ts';
 import { attackDeploys } from './deploys/reports.ts';
 import { huntAll } from './planted/hunt-all.ts';
+import { attackReleases } from './releases/campaign.ts';
 import { shrink } from './shrink.ts';
 import { simulate } from './simulate.ts';
 
@@ -17,7 +18,9 @@ npm run sim -- --jobs …                                                give ev
 npm run sim -- --outages …                                             give every seed one manager
 npm run sim -- --side …                                                give every seed side faults that never end
 npm run sim -- --planted [name] [--seeds 1000]                         check that it finds the planted bugs, or one
-npm run sim -- --deploys [--seeds 1000 | --seed 17 | --planted]        attack \`deploy\` instead of the controller`;
+npm run sim -- --deploys [--seeds 1000 | --seed 17 | --planted]        attack \`deploy\` instead of the controller
+npm run sim -- --releases [--seeds 1000 | --seed 17] [--every-write]   attack releases and rollbacks
+npm run sim -- --releases --earlier <clone of a9102698>                check that it finds the faults of that version`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -34,6 +37,9 @@ const { values, positionals } = parseArgs({
     side: { type: 'boolean' },
     jobs: { type: 'boolean' },
     deploys: { type: 'boolean', default: false },
+    releases: { type: 'boolean', default: false },
+    'every-write': { type: 'boolean', default: false },
+    earlier: { type: 'string' },
     planted: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
@@ -45,7 +51,7 @@ const flag = Object.entries({ volumes, jobs, replicas, outages, side })
 const without = values.without === '' ? [] : values.without.split(',');
 
 if (values.help) await print(HELP);
-else if (values.deploys) process.exitCode = await deploys();
+else if (values.deploys || values.releases) process.exitCode = await deploys();
 else if (values.planted) process.exitCode = await plantedBugs(positionals[0]);
 else if (values.seed !== undefined) {
   const seed = wholeNumber('seed', values.seed, HELP);
@@ -109,12 +115,15 @@ async function shrinkSeed(seed: number): Promise<number> {
 }
 
 async function deploys(): Promise<number> {
-  const { report, isGood } = await attackDeploys({
+  const choice = {
     from: wholeNumber('from', values.from, HELP),
     seeds: wholeNumber('seeds', values.seeds, HELP),
     seed: values.seed === undefined ? undefined : wholeNumber('seed', values.seed, HELP),
     planted: values.planted,
-  });
+    everyWrite: values['every-write'],
+    earlier: values.earlier,
+  };
+  const { report, isGood } = await (values.releases ? attackReleases : attackDeploys)(choice);
   await print(report);
   return isGood ? 0 : 1;
 }

@@ -73,7 +73,7 @@ export class Project {
       stdout,
       text: output.replace(/\s+/g, ' '),
       // A killed command keeps its lock for a while. The warning about that lock is right.
-      hasWarning: /^\s*warning:(?!.* is under way; this stops it$)/m.test(output),
+      hasWarning: /^\s*warning:(?!.* is under way; this stops its command$)/m.test(output),
       transcript,
     };
     if (words[0] !== 'exec') this.setting.onEnded(ended);

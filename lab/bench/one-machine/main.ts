@@ -80,6 +80,11 @@ async function play(stage: Stage, project: Project, outside: Outside): Promise<v
   await answer(outside, 'Welcome');
   await update(project, outside, CADDYFILE, ['\treverse_proxy', '\trespond /news News\n\treverse_proxy']);
 
+  progress.heading('Deploying a typo in the Caddyfile');
+  await project.commit({ [CADDYFILE]: `${DOMAIN} {\n\treverse_prxy app:8080\n}\n` });
+  assert.equal((await project.deploy()).code, 1);
+  assert.equal((await outside.visit()).page, `Welcome, ${CLIENT}`);
+
   progress.heading('Killing the machine');
   for (const { id } of await stage.machines.running('managers')) await stage.kill(id);
   const killedAt = progress.seconds;

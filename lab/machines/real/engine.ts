@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { shellQuote } from '../../../lib/base/templates.ts';
@@ -7,15 +8,19 @@ import { processesIn, procFile } from './processes.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../docker.ts');
 
-/** The address of the engine on the lab's first machine that has one, as `DOCKER_HOST` takes it. */
+/** The address of the lab's first engine, as `DOCKER_HOST` takes it. The machines of a cluster come first. */
 export async function findEngine(name: string): Promise<string | undefined> {
   const namespaces = (await readdir(NETNS_DIRECTORY)).filter((one) => isNamespaceOf(name, one));
+  let other: string | undefined;
   for (const namespace of namespaces.filter((one) => one !== vpcNamespace(name)).sort()) {
     for (const pid of await processesIn(namespace)) {
-      if ((await procFile(pid, 'comm')) === 'dockerd\n') return `unix:///proc/${pid}/root/run/docker.sock`;
+      if ((await procFile(pid, 'comm')) !== 'dockerd\n') continue;
+      const address = `unix:///proc/${pid}/root/run/docker.sock`;
+      if (existsSync(`/proc/${pid}/root/run/everswarm`)) return address;
+      other ??= address;
     }
   }
-  return undefined;
+  return other;
 }
 
 /** Writes the program `docker` of a lab (`lab/docker.ts`). @returns its path */

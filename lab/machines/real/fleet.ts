@@ -123,6 +123,7 @@ export function createRealFleet(options: RealFleetOptions): Fleet {
     reboot: (instanceId) => machine(instanceId).reboot(),
     isReachable: (instanceId) => machine(instanceId).isReachable,
     setNetwork: (instanceId, state) => machine(instanceId).setNetwork(state),
+    crash: (instanceId) => machine(instanceId).crash(),
 
     async release(instanceId) {
       await machine(instanceId).release();

@@ -49,6 +49,7 @@ export class Machine {
   readonly #devices: () => readonly AttachedDevice[];
   #running: Running | undefined;
   #stopping: Running | undefined;
+  #crashed: Running | undefined;
   #network: 'up' | 'down' = 'up';
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -106,6 +107,13 @@ export class Machine {
       await setLink(this.#site.name, this.#order.instanceId, state);
       this.#network = state;
     });
+  }
+
+  /** @throws MachineStateError when it does not run */
+  async crash(): Promise<void> {
+    this.#crashed = this.#mustRun();
+    await this.setNetwork('down');
+    this.#site.hangUp(this.#order.privateIp);
   }
 
   /** @throws MachineStateError when it does not run */
@@ -233,7 +241,7 @@ export class Machine {
     this.#stopping = running;
     if (running) {
       if (how === 'clean') {
-        signal(running.init, POWER_OFF_SIGNAL);
+        if (running !== this.#crashed) signal(running.init, POWER_OFF_SIGNAL);
         await Promise.race([running.ended, sleep(this.#site.cleanStopMilliseconds, undefined, { ref: false })]);
       } else await dropUnflushedWrites(running.init);
       signal(running.init, 'SIGKILL');

@@ -19,6 +19,9 @@ export interface Role {
   readonly attached: Set<string>;
 }
 
+/** A user or a group. The lab keeps only their policies, for IAM's quotas. */
+export type Person = Pick<Role, 'name' | 'policies' | 'attached'>;
+
 export interface InstanceProfile {
   readonly name: string;
   readonly arn: string;
@@ -46,6 +49,8 @@ export interface ManagedPolicy {
 
 /** Keeps roles, managed policies and instance profiles, with policies as given. */
 export interface Directory {
+  /** By `user/NAME` or `group/NAME`. */
+  readonly people: Map<string, Person>;
   createRole(order: {
     name: string;
     path: string;
@@ -77,6 +82,7 @@ export function createDirectory(context: RegionContext): Directory {
     `arn:aws:iam::${context.account}:${kind}${path}${name}`;
 
   const directory: Directory = {
+    people: new Map(),
     createRole(order) {
       if (roles.has(order.name)) throw exists('Role', order.name);
       const role: Role = {
@@ -109,6 +115,7 @@ export function createDirectory(context: RegionContext): Directory {
         throw conflict('Cannot delete entity, must remove roles from instance profile first.');
       }
       roles.delete(name);
+      for (const other of roles.values()) other.assumeRolePolicy = withoutPrincipal(other.assumeRolePolicy, role);
     },
     createProfile(name, path) {
       if (profiles.has(name)) throw exists('Instance Profile', name);
@@ -165,7 +172,7 @@ export function createDirectory(context: RegionContext): Directory {
       return policy?.versions.get(policy.defaultVersion);
     },
     deleteManagedPolicy(policyArn) {
-      if (directory.roles().some(({ attached }) => attached.has(policyArn))) {
+      if ([...roles.values(), ...directory.people.values()].some(({ attached }) => attached.has(policyArn))) {
         throw conflict('Cannot delete a policy attached to entities.');
       }
       if (directory.managedPolicy(policyArn).versions.size > 1) {
@@ -179,11 +186,21 @@ export function createDirectory(context: RegionContext): Directory {
   return directory;
 }
 
+/**
+ * IAM stores a principal as its unique id, so a new role with the same ARN is not trusted.
+ * Source: https://github.com/DataDog/terraform-module-datadog-agentless-scanner/pull/43
+ */
+function withoutPrincipal(trustPolicy: string, { arn, id }: Role): string {
+  return JSON.stringify(JSON.parse(trustPolicy), (key, value: unknown) =>
+    key === 'Principal' ? JSON.parse(JSON.stringify(value).replaceAll(`"${arn}"`, `"${id}"`)) : value,
+  );
+}
+
 export function missing(kind: string, name: string): ServiceError {
   return new ServiceError('NoSuchEntity', `The ${kind} with name ${name} cannot be found.`, 404);
 }
 
-function exists(kind: string, name: string): ServiceError {
+export function exists(kind: string, name: string): ServiceError {
   return new ServiceError('EntityAlreadyExists', `${kind} with name ${name} already exists.`, 409);
 }
 

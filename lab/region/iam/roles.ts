@@ -7,8 +7,8 @@ import {
   type XmlValue,
 } from '../protocol/query-service.ts';
 import { ServiceError } from '../protocol/service-error.ts';
-import { type Directory, missing, type Role } from './directory.ts';
-import { checkAttachment, checkInlinePolicy } from './quotas.ts';
+import { type Directory, missing, type Person, type Role } from './directory.ts';
+import { checkAttachment, checkInlinePolicy, type Holder } from './quotas.ts';
 
 /** The operations on roles and their policies. */
 export function roleOperations(directory: Directory): Record<string, QueryOperation> {
@@ -41,14 +41,7 @@ export function roleOperations(directory: Directory): Record<string, QueryOperat
       directory.deleteRole(required(input, 'RoleName'));
       return {};
     },
-    PutRolePolicy(input) {
-      const role = named(input);
-      const name = required(input, 'PolicyName');
-      const document = policyDocument(input, 'PolicyDocument');
-      checkInlinePolicy(role, name, document);
-      role.policies.set(name, document);
-      return {};
-    },
+    ...policyOperations(directory, 'role', named),
     GetRolePolicy(input) {
       const role = named(input);
       const name = required(input, 'PolicyName');
@@ -56,26 +49,7 @@ export function roleOperations(directory: Directory): Record<string, QueryOperat
       if (document === undefined) throw missing('role policy', name);
       return { RoleName: role.name, PolicyName: name, PolicyDocument: encodeURIComponent(document) };
     },
-    DeleteRolePolicy(input) {
-      const name = required(input, 'PolicyName');
-      if (!named(input).policies.delete(name)) throw missing('role policy', name);
-      return {};
-    },
     ListRolePolicies: (input) => ({ PolicyNames: [...named(input).policies.keys()], IsTruncated: false }),
-    AttachRolePolicy(input) {
-      const role = named(input);
-      const arn = required(input, 'PolicyArn');
-      // The policies of AWS itself have no account.
-      if (!arn.startsWith('arn:aws:iam::aws:')) directory.managedPolicy(arn);
-      checkAttachment(role, arn);
-      role.attached.add(arn);
-      return {};
-    },
-    DetachRolePolicy(input) {
-      const arn = required(input, 'PolicyArn');
-      if (!named(input).attached.delete(arn)) throw missing('policy', arn);
-      return {};
-    },
     ListAttachedRolePolicies: (input) => ({
       AttachedPolicies: [...named(input).attached].map((arn) => ({
         PolicyArn: arn,
@@ -94,6 +68,43 @@ export function roleOperations(directory: Directory): Record<string, QueryOperat
       return {};
     },
     ListRoleTags: (input) => ({ Tags: tagsXml(named(input).tags), IsTruncated: false }),
+  };
+}
+
+export const TITLES = { role: 'Role', user: 'User', group: 'Group' } as const;
+
+/** The operations that give policies to a role, a user or a group, and take them away. */
+export function policyOperations(
+  directory: Directory,
+  kind: Holder,
+  named: (input: QueryInput) => Person,
+): Record<string, QueryOperation> {
+  const title = TITLES[kind];
+  return {
+    [`Put${title}Policy`](input: QueryInput) {
+      const policy = [required(input, 'PolicyName'), policyDocument(input, 'PolicyDocument')] as const;
+      checkInlinePolicy(kind, named(input), policy);
+      named(input).policies.set(...policy);
+      return {};
+    },
+    [`Delete${title}Policy`](input: QueryInput) {
+      const name = required(input, 'PolicyName');
+      if (!named(input).policies.delete(name)) throw missing(`${kind} policy`, name);
+      return {};
+    },
+    [`Attach${title}Policy`](input: QueryInput) {
+      const [holder, arn] = [named(input), required(input, 'PolicyArn')];
+      // The policies of AWS itself have no account.
+      if (!arn.startsWith('arn:aws:iam::aws:')) directory.managedPolicy(arn);
+      checkAttachment(title, holder, arn);
+      holder.attached.add(arn);
+      return {};
+    },
+    [`Detach${title}Policy`](input: QueryInput) {
+      const arn = required(input, 'PolicyArn');
+      if (!named(input).attached.delete(arn)) throw missing('policy', arn);
+      return {};
+    },
   };
 }
 

@@ -3,14 +3,16 @@ import { queryService } from '../protocol/query-service.ts';
 import type { RegionContext, Service } from '../service.ts';
 import { createDirectory, type Directory } from './directory.ts';
 import { managedPolicyOperations } from './managed-policies.ts';
+import { peopleOperations } from './people.ts';
 import { profileOperations } from './profiles.ts';
+import { providerOperations } from './providers.ts';
 import { roleOperations } from './roles.ts';
 
 export interface IamService extends Service {
   readonly directory: Directory;
 }
 
-/** IAM's roles, policies and instance profiles. `../permissions` evaluates the policies. */
+/** IAM's roles, users, groups, providers, policies and instance profiles. `../permissions` evaluates the policies. */
 export function createIamService(context: RegionContext): IamService {
   const directory = createDirectory(context);
   const service = queryService({
@@ -20,6 +22,9 @@ export function createIamService(context: RegionContext): IamService {
     requestId: () => uuid(context.random),
     operations: {
       ...roleOperations(directory),
+      ...peopleOperations(directory, 'user'),
+      ...peopleOperations(directory, 'group'),
+      ...providerOperations(context.account),
       ...managedPolicyOperations(directory),
       ...profileOperations(directory),
     },

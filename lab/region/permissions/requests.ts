@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { providerArn } from '../iam/providers.ts';
 import { parseJsonObject } from '../protocol/json-service.ts';
 import type { RegionInternals } from '../region.ts';
 import type { PendingCall } from '../router.ts';
@@ -61,6 +62,12 @@ export function checksOf(inside: RegionInternals, profiles: Profiles, call: Pend
       return logsChecks(context, action, request.body);
     case 'sns':
       return snsChecks(action, request.body);
+    case 'iam': {
+      const input = new URLSearchParams(request.body);
+      const url = input.get('Url');
+      const provider = url === null ? input.get('OpenIDConnectProviderArn') : providerArn(context.account, url);
+      return [{ action: `iam:${action}`, resource: provider ?? '*', context: {} }];
+    }
     case 'secretsmanager': {
       const named = z.object({
         SecretId: z.string().catch(''),

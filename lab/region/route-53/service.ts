@@ -1,6 +1,7 @@
 import { Collection } from '../ec2/collection.ts';
 import { ServiceError } from '../protocol/service-error.ts';
 import type { RegionContext, Service, ServiceRequest } from '../service.ts';
+import { TokenBuckets } from '../token-buckets.ts';
 import { getChange } from './change-info.ts';
 import { changeRecords } from './changes.ts';
 import type { DnsWorld } from './model.ts';
@@ -19,6 +20,9 @@ interface Operation {
   readonly path: RegExp;
   run(world: DnsWorld, id: string, request: ServiceRequest): Elements;
 }
+
+/** Source: https://docs.aws.amazon.com/Route53/latest/DeveloperGuide/throttling-api-requests.html */
+const REQUEST = { bucket: 'account', rate: { size: 50, perSecond: 10 }, tokens: 1 };
 
 const ZONE = /^hostedzone\/([^/]+)$/;
 const RECORDS = /^hostedzone\/([^/]+)\/rrset\/?$/;
@@ -70,7 +74,12 @@ export function route53Operation({ method, path }: Pick<ServiceRequest, 'method'
  *
  * @param syncMilliseconds how long a change is `PENDING`
  */
-export function createRoute53Service(context: RegionContext, syncMilliseconds: number): Route53Service {
+export function createRoute53Service(
+  context: RegionContext,
+  syncMilliseconds: number,
+  throttles = false,
+): Route53Service {
+  const buckets = new TokenBuckets(context.clock);
   const world: DnsWorld = {
     context,
     zones: new Collection(),
@@ -87,6 +96,7 @@ export function createRoute53Service(context: RegionContext, syncMilliseconds: n
       if (found === undefined) {
         throw new ServiceError('UnknownOperationException', `the lab's route53 has no operation for ${action}`, 501);
       }
+      if (throttles && buckets.take([REQUEST])) throw new ServiceError('Throttling', 'Rate exceeded');
       const body = writeDocument(`${action}Response`, found.operation.run(world, found.id, request));
       return { status: action === 'CreateHostedZone' ? 201 : 200, headers: { 'content-type': 'text/xml' }, body };
     } catch (thrown) {

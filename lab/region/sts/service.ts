@@ -18,9 +18,8 @@ interface Session {
 }
 
 /**
- * STS, for GetCallerIdentity and AssumeRole. `../permissions` checks the trust policy. The session of a machine or a
- * function has the rights of its role. That of the lab's operator may still do everything, because the lab doesn't have
- * the managed policies of the CDK's bootstrap stack.
+ * STS, for GetCallerIdentity and AssumeRole. `../permissions` checks the trust policy. A session has the rights of its
+ * role. Those of the CDK's bootstrap stack may do everything, because the lab doesn't have their managed policies.
  */
 export function createStsService(context: RegionContext, parts: StsParts): Service {
   const { credentials, roles, longestMilliseconds = Number.POSITIVE_INFINITY } = parts;
@@ -34,7 +33,7 @@ export function createStsService(context: RegionContext, parts: StsParts): Servi
       GetCallerIdentity(_input, request) {
         const session = sessions.get(accessKeyOf(request) ?? '');
         return {
-          Arn: session?.arn ?? `arn:aws:iam::${context.account}:root`,
+          Arn: session?.arn ?? `arn:aws:iam::${context.account}:user/operator`,
           UserId: session?.userId ?? context.account,
           Account: context.account,
         };
@@ -47,7 +46,7 @@ export function createStsService(context: RegionContext, parts: StsParts): Servi
         const seconds = Number(input.get('DurationSeconds') ?? 3600);
         checkDuration(seconds, role, caller);
         const principal: Principal =
-          caller?.role === undefined
+          caller?.role === undefined && role.name.startsWith('cdk-')
             ? { kind: 'user', name: `${role.name}/${name}`, role: undefined }
             : { kind: 'session', name, role: role.name };
         const issued = credentials.issue(principal, Math.min(seconds * 1000, longestMilliseconds));

@@ -26,11 +26,13 @@ const VALUES = 200;
 const COPIED = 'vol-ffffffff';
 const BY_SCHEDULE = 'aws:dlm:lifecycle-policy-id';
 
+const userOf = ({ Attachments = [] }: Volume) => Attachments.find(({ State }) => State !== 'detached');
+
 /** The disks of services, and the volumes of logical IDs. */
 export async function leftVolumes(aws: RegionAccess, cluster: string): Promise<Leftover[]> {
   return (await describeVolumes(aws, clusterFilter(cluster))).map((volume) => {
-    const { VolumeId: id = '', Size = 0, VolumeType = 'gp3', Iops = 0, Attachments = [] } = volume;
-    const user = Attachments.find(({ State }) => State !== 'detached');
+    const { VolumeId: id = '', Size = 0, VolumeType = 'gp3', Iops = 0 } = volume;
+    const user = userOf(volume);
     const fate: Fate =
       user === undefined ? { remove: () => deleteDisk(aws.ec2, id) } : { stays: `${user.InstanceId} uses it` };
     const kind = tagOf(volume.Tags, TAG.volume) === undefined ? 'volume' : 'disk';
@@ -42,7 +44,9 @@ export async function leftVolumes(aws: RegionAccess, cluster: string): Promise<L
 /** Those without the tag come first: after an interrupted deletion, the others still lead to them. */
 export async function leftSnapshots(aws: RegionAccess, cluster: string, history: History): Promise<Leftover[]> {
   const tagged = await describeSnapshots(aws.ec2, clusterFilter(cluster));
-  const all = [...(await untaggedSnapshots(aws, { cluster, history, tagged })), ...tagged];
+  const present = await describeVolumes(aws, clusterFilter(cluster));
+  const spared = new Set(present.flatMap((volume) => (userOf(volume) ? [volume.VolumeId] : [])));
+  const all = [...(await untaggedSnapshots(aws, { cluster, history, tagged, present })), ...tagged];
   return all.map((snapshot) => {
     const { SnapshotId: id = '', VolumeId, VolumeSize = 0, StartTime } = snapshot;
     const relatives = all.filter((other) => other === snapshot || (other.VolumeId === VolumeId && VolumeId !== COPIED));
@@ -51,7 +55,8 @@ export async function leftSnapshots(aws: RegionAccess, cluster: string, history:
     // Snapshots of one volume share their blocks, and AWS doesn't say how many.
     const billed: Billed[] = [['snapshot', (bytes / GIB) * (relatives[0] === snapshot ? 1 : CHANGING)]];
     const what = `${content}, ${StartTime?.toISOString().slice(0, 10)}, ${purposeOf(snapshot)}`;
-    return { kind: 'snapshot', id, what, bytes, billed, ...fateOf(aws, snapshot) };
+    const fate = spared.has(VolumeId) ? { stays: `its volume ${VolumeId} is in use` } : fateOf(aws, snapshot);
+    return { kind: 'snapshot', id, what, bytes, billed, ...fate };
   });
 }
 
@@ -67,11 +72,15 @@ function fateOf({ ec2 }: RegionAccess, { SnapshotId, VolumeId, Tags }: Snapshot)
  */
 async function untaggedSnapshots(
   aws: RegionAccess,
-  { cluster, history, tagged }: { cluster: string; history: History; tagged: readonly Snapshot[] },
+  {
+    cluster,
+    history,
+    tagged,
+    present,
+  }: { cluster: string; history: History; tagged: readonly Snapshot[]; present: Volume[] },
 ): Promise<Snapshot[]> {
   const ownerOf = ({ Tags }: Snapshot | Volume) => tagOf(Tags, TAG.cluster);
   const idOf = ({ VolumeId = '' }: Snapshot | Volume) => VolumeId;
-  const present = await describeVolumes(aws, clusterFilter(cluster));
   const proven = new Set([...idsOf(history, 'AWS::EC2::Volume'), ...present.map(idOf)]);
   const likely = tagged.filter((one) => purposeOf(one) !== OTHER).map(idOf);
   const ids = [...new Set([...proven, ...likely])].filter((id) => id !== COPIED);

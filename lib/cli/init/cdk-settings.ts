@@ -5,9 +5,11 @@ import { utf8Text } from '../../spec/read/utf8-text.ts';
 import { readJson } from './json-text.ts';
 
 const APP = 'node_modules/everswarm/dist/bin/installed-app.js';
+/** The user's own app, which adds resources to the same stack: docs/cluster/own-app.md */
+const OWN_APP = /\.everswarm[/\\]app\./;
 
 const SETTINGS = z.object({
-  app: z.string().includes(APP),
+  app: z.string().refine((app) => app.includes(APP) || OWN_APP.test(app)),
   context: z.object({ spec: z.string().default('swarm.yaml') }).prefault({}),
 });
 
@@ -18,9 +20,9 @@ export function cdkSettings(home: string): string {
 }
 
 /** Reads a `cdk.json` that runs Everswarm's app; `undefined` for that of another app. */
-export function readCdkSettings(text: string): { readonly app: string; readonly specFile: string } | undefined {
+export function readCdkSettings(text: string) {
   const { data } = SETTINGS.safeParse(readJson(text));
-  return data && { app: data.app, specFile: data.context.spec };
+  return data && { app: data.app, isExtended: OWN_APP.test(data.app), specFile: data.context.spec };
 }
 
 /**

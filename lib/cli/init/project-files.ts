@@ -4,6 +4,7 @@ import { isObject } from '../../spec/read/is-object.ts';
 import { cdkSettings, readCdkSettings } from './cdk-settings.ts';
 import { InitError } from './init-error.ts';
 import { jsonLike, readJson } from './json-text.ts';
+import { launcher } from './launcher.ts';
 import { addedLines, linesOf, withLines } from './lines.ts';
 import type { IgnoreLines } from './secret-lines.ts';
 
@@ -44,7 +45,10 @@ export function layoutOf(read: ReadText): Layout {
     );
   }
   const own = read('package.json');
-  const isApart = settings?.app.includes(OWN_FOLDER) ?? (own !== undefined && sourceIn(own) === undefined);
+  const told = settings?.isExtended
+    ? read(`${OWN_FOLDER}package.json`) !== undefined
+    : settings?.app.includes(OWN_FOLDER);
+  const isApart = told ?? (own !== undefined && sourceIn(own) === undefined);
   const home = isApart ? OWN_FOLDER : '';
   const named = sourceIn(read(`${home}package.json`) ?? '');
   // With a version, npm would ask its registry.
@@ -95,6 +99,7 @@ export function cdkFiles(read: ReadText, { home }: Layout, packages: Packages): 
   const isUpdate = sourceIn(read(`${home}package.json`) ?? '') !== packages.source;
   return [
     change('cdk.json', (text) => text || cdkSettings(home)),
+    change(`${OWN_FOLDER}run.mjs`, (text) => (text === '' || isUpdate ? launcher(home === '' ? '..' : '.') : text)),
     ...Object.entries(manifests).map(([folder, wanted]) => {
       const path = `${folder}package.json`;
       return change(path, (text) => withPackages(text || '{ "private": true }', path, wanted, isUpdate));
@@ -126,7 +131,12 @@ export function droppedNotes(written: readonly FileChange[], secrets: IgnoreLine
     const added = addedLines(before, after).filter((line) => line !== '.git' && secrets.get(path)?.includes(line));
     const dropped = added.filter((line) => has(posix.join(posix.dirname(path), line)));
     if (!path.endsWith('.dockerignore') || dropped.length === 0) return [];
-    const remedy = 'If your app or its build reads secrets from there, see `everswarm docs secrets`.';
+    const variables = dropped.find((line) => /(^|[./])env($|[.-])/.test(line));
+    const file = variables && posix.join(posix.dirname(path), variables);
+    const remedy = file
+      ? `An app that reads ${file} itself loses these settings, unless its service has \`env_file: ${file}\`. ` +
+        'A build needs `build.args`.'
+      : 'If your app or its build reads secrets from there, see `everswarm docs secrets`.';
     return [`${path} now keeps ${dropped.join(', ')} out of your images. ${remedy}`];
   });
 }

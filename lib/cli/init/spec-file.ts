@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 import { DEFAULT_WINDOW } from '../../spec/settings/disks.ts';
+import { GITHUB_FORM } from '../../spec/settings/github.ts';
 import { lineEndOf } from './lines.ts';
 
 export const PROCESSORS = { arm64: 't4g.small', amd64: 't3.small' } as const;
@@ -35,6 +36,7 @@ export function specFile({ name, ingress, email, processor, machines }: SpecChoi
     `cluster: ${scalar(name)}`,
     ...(ingress === undefined ? [] : ingressLines(ingress)),
     ...(email === undefined ? [] : [`notify: { email: [${scalar(email)}] }`]),
+    `# github: ${GITHUB_FORM} # lets GitHub deploy: \`everswarm docs ci\``,
     'network: { cidr: 10.42.0.0/16 }',
     'groups:',
     '  managers: # they run services, too',

@@ -14,6 +14,8 @@ const EVERYDAY_WORDS: Names = {
   'releases#deploy-without-downtime': 'healthcheck downtime zero-downtime',
   secrets: 'secret env environment password passwords',
   ci: 'github',
+  team: 'colleagues policy policies rights',
+  'own-app': 'rds',
   'ci#staging-beside-production': 'staging environments',
   'ci#preview-a-pull-request': 'preview previews',
   images: 'image build',

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { z } from 'zod';
 import type { RegistryLogin } from '../../aws/ecr.ts';
@@ -25,7 +26,7 @@ export function systemDocker(environment: Variables): LocalDocker {
       const [code, ...outputs] = await Promise.all([exitOf(child, program), text(child.stdout), text(child.stderr)]);
       return code === undefined ? undefined : { code, output: outputs.join('') };
     },
-    async build({ words, folder, input, variables }, login, stop): Promise<BuildOutcome> {
+    async build({ words, folder, input, variables, show }, login, stop): Promise<BuildOutcome> {
       let child: ChildProcess | undefined;
       let interruptions = 0;
       // This program must outlive Docker, to delete the login.
@@ -38,7 +39,9 @@ export function systemDocker(environment: Variables): LocalDocker {
         const metadata = join(own, 'metadata.json');
         const all = ['buildx', 'build', `--metadata-file=${metadata}`, ...words];
         if (stop?.aborted) return { kind: 'interrupted' };
-        child = spawn(program, all, { cwd: folder, env, stdio: ['pipe', STANDARD_ERROR, STANDARD_ERROR] });
+        const output = show === undefined ? STANDARD_ERROR : 'pipe';
+        child = spawn(program, all, { cwd: folder, env, stdio: ['pipe', output, output] });
+        if (show !== undefined) passLines(child, show);
         for (const signal of SIGNALS) process.on(signal, interrupt);
         stop?.addEventListener('abort', kill);
         // Docker can fail before it reads the Dockerfile. Its exit code says so.
@@ -54,6 +57,14 @@ export function systemDocker(environment: Variables): LocalDocker {
       }
     },
   };
+}
+
+function passLines(child: ChildProcess, show: (line: string) => void): void {
+  for (const input of [child.stdout, child.stderr].filter((one) => one !== null)) {
+    createInterface({ input }).on('line', show);
+    // Its buildx may keep the pipe open.
+    child.once('exit', () => child.killed && input.destroy());
+  }
 }
 
 /** @returns `undefined` if the program is not installed @throws CliError if it can't start */

@@ -1,13 +1,13 @@
 import { CliError } from '../cli-error.ts';
-import type { CommandContext } from '../command-context.ts';
 import { EXIT } from '../exit-codes.ts';
+import type { Terminal } from './terminal.ts';
 
 export const NOT_CONFIRMED = 'Not confirmed; nothing changed';
 export const NO_TERMINAL = "Can't ask, because standard input is not a terminal";
 
 /** Asks before a change. @throws CliError if the answer is no, or standard input is not a terminal */
 export async function confirm(
-  { terminal, yes }: Pick<CommandContext, 'terminal' | 'yes'>,
+  { terminal, yes }: { readonly terminal: Terminal; readonly yes: boolean },
   question: string,
 ): Promise<void> {
   if (yes) return;

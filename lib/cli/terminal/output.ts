@@ -1,4 +1,5 @@
 import { stringify } from 'yaml';
+import type { Mask } from '../../base/text/mask.ts';
 import { plainData } from './plain.ts';
 import { painter } from './style.ts';
 import type { Format, Terminal } from './terminal.ts';
@@ -10,10 +11,10 @@ export interface Result {
 }
 
 export function print(
-  { terminal, format }: { readonly terminal: Terminal; readonly format: Format },
+  { terminal, format, mask }: { readonly terminal: Terminal; readonly format: Format; readonly mask?: Mask },
   { data, lines }: Result,
 ): void {
-  for (const line of linesOf(format, data, lines)) terminal.out(line);
+  for (const line of linesOf(format, () => plainData(data, mask?.hide), lines)) terminal.out(line);
 }
 
 export function printWarnings({ terminal }: { readonly terminal: Terminal }, warnings: readonly string[]): void {
@@ -24,13 +25,13 @@ export function printWarnings({ terminal }: { readonly terminal: Terminal }, war
   }
 }
 
-function linesOf(format: Format, data: unknown, lines: Result['lines']): readonly string[] {
+function linesOf(format: Format, data: () => unknown, lines: Result['lines']): readonly string[] {
   switch (format) {
     case 'table':
       return lines();
     case 'json':
-      return JSON.stringify(plainData(data), undefined, 2).split('\n');
+      return JSON.stringify(data(), undefined, 2).split('\n');
     case 'yaml':
-      return stringify(plainData(data), { lineWidth: 0 }).trimEnd().split('\n');
+      return stringify(data(), { lineWidth: 0 }).trimEnd().split('\n');
   }
 }

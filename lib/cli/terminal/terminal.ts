@@ -38,10 +38,16 @@ export interface Terminal {
  * AWS or from an old record then can't move the cursor, hide a line or start a new one.
  */
 export function textOnly(terminal: Terminal): Terminal {
-  return {
+  return withOutput(terminal, {
     out: (line) => terminal.out(terminalLine(line, terminal.color)),
     note: (line) => terminal.note(terminalLine(line, terminal.noteColor)),
     ask: (question, isSecret) => terminal.ask(terminalLine(question, false), isSecret),
+  });
+}
+
+export function withOutput(terminal: Terminal, output: Pick<Terminal, 'out' | 'note' | 'ask'>): Terminal {
+  return {
+    ...output,
     write: (text) => terminal.write(text),
     // Getters, because the size of the window can change at any time.
     get columns() {

@@ -1,6 +1,7 @@
 import { CfnCondition, CfnOutput, Fn, Stack } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 import { profilePath } from '../../base/names.ts';
+import { policyName } from '../../base/team-policies.ts';
 import { hasSwarm, managerGroup } from '../../spec/groups/groups.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
 import type { SelfHealingSwarm } from './self-healing-swarm.ts';
@@ -25,6 +26,14 @@ export function addOutputs(scope: Construct, swarm: SelfHealingSwarm): void {
   const everswarm = (command: string) => `everswarm ${command} --cluster ${spec.cluster} --region ${region}`;
   output('Status', 'Shows the quorum, the machines and the work in progress', everswarm('status'));
   output('AfterDestroy', 'After `cdk destroy`, lists what stays and costs money', everswarm('cluster leftovers'));
+  const place = { cluster: spec.cluster, region };
+  output('DeployPolicy', 'IAM policy for those who deploy services', policyName('deploy', place));
+  output('OperatePolicy', 'IAM policy for those who also operate the cluster', policyName('operate', place));
+  const { amis } = swarm.policies;
+  if (amis) output('AmiPolicy', 'IAM policy that operators need for your own AMIs', amis.managedPolicyName);
+  const { role, previewRole } = swarm.github ?? {};
+  if (role) output('GitHubRole', 'For `role-to-assume` in the workflow that deploys the branch', role.roleArn);
+  if (previewRole) output('GitHubPreviewRole', 'For `role-to-assume` in the workflow of previews', previewRole.roleArn);
   if (spec.notify !== undefined) {
     output('TestMessage', 'Sends a test message; first click the link in the mail from AWS', everswarm('notify test'));
   }

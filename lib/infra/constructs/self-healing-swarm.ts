@@ -1,12 +1,12 @@
 /**
  * The part `infra` is what `cdk deploy` runs. The construct in this file creates the cluster's resources from the
- * folders beside it: `network/`, `machines/`, `controller/`, `monitoring/` and `policies/`.
+ * folders beside it: `network/`, `machines/`, `controller/`, `monitoring/`, `team/` and `policies/`.
  *
  * Read on in `../custom-resources/` for the code that CloudFormation calls during a deployment, and in `../bundles/`
  * for the build of the functions and the command line.
  */
 
-import { RemovalPolicy, Tags } from 'aws-cdk-lib';
+import { RemovalPolicy } from 'aws-cdk-lib';
 import * as cloudwatch from 'aws-cdk-lib/aws-cloudwatch';
 import type * as dynamodb from 'aws-cdk-lib/aws-dynamodb';
 import * as ec2 from 'aws-cdk-lib/aws-ec2';
@@ -16,7 +16,6 @@ import { type ILogGroup, LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import type { IBucket } from 'aws-cdk-lib/aws-s3';
 import { Construct } from 'constructs';
 import { METRIC } from '../../base/metrics.ts';
-import { TAG } from '../../base/names.ts';
 import { secretsOf } from '../../spec/flavors/secrets-of.ts';
 import { sendsLogs } from '../../spec/settings/logs.ts';
 import { hasRoles } from '../../spec/settings/roles.ts';
@@ -44,11 +43,11 @@ import { openFlavorPorts } from './network/flavor-ports.ts';
 import { SwarmIngress } from './network/ingress.ts';
 import { SwarmNetwork } from './network/network.ts';
 import { ReservedAddresses } from './network/reserved-addresses.ts';
-import { deleteDisksStatements } from './policies/delete-disks-policy.ts';
-import { grantAll } from './policies/grant-all.ts';
-import { deployStatements, type OperatePolicyProps, operateStatements } from './policies/operate-policy.ts';
 import type { SelfHealingSwarmProps } from './self-healing-swarm-props.ts';
 import { ServiceRoles } from './service-roles.ts';
+import { tagResources } from './tags.ts';
+import { GitHubAccess } from './team/github-access.ts';
+import { TeamPolicies } from './team/team-policies.ts';
 import { addWarnings } from './warnings.ts';
 
 /**
@@ -79,6 +78,9 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
   /** The load balancer for services; `undefined` if the spec declares no `ingress`. */
   readonly ingress: SwarmIngress | undefined;
   readonly publicAddresses: readonly string[] | undefined;
+  /** The managed policies for people and CI. */
+  readonly policies: TeamPolicies;
+  readonly github: GitHubAccess | undefined;
   private readonly roles: NodeRoles;
   private readonly services: ServiceRoles;
 
@@ -197,11 +199,16 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
       runbookUrl: props.runbookUrl,
     });
     this.alarms.node.addDependency(this.deployment);
-    const { notify } = spec;
+    const { notify, github } = spec;
     const alarmTopic = props.alarmTopic === undefined ? this.alarms.topic : undefined;
     this.notify = notify && new SwarmNotify(this, 'Notify', { spec, notify, table, alarmTopic, logRetention });
     // CloudFormation then deletes it before the machines, so their end sends no message.
     this.notify?.node.addDependency(this.deployment);
+    const operated = { spec, tableArn: table.tableArn, logGroup, reconcileFunctionArn: reconcile.functionArn };
+    this.policies = new TeamPolicies(this, 'Policies', operated);
+    this.policies.node.addDependency(entry);
+    this.github = github && new GitHubAccess(this, 'GitHub', { github, policy: this.policies.deploy, logRetention });
+    this.deployment.runsAfter(this.policies, ...(this.github ? [this.github] : []));
     this.ingress?.checksBefore(this.node.children.filter((part) => part !== this.ingress));
 
     this.spec = spec;
@@ -212,8 +219,7 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
     this.table = table;
     this.containerLogs = logGroup;
     this.roles = roles;
-    // Dashboards have tags since June 2026, and not yet in every Region: CloudFormation would refuse the template there.
-    Tags.of(this).add(TAG.cluster, cluster, { excludeResourceTypes: ['AWS::CloudWatch::Dashboard'] });
+    tagResources(this, cluster);
   }
 
   /**
@@ -242,8 +248,7 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
    * allow deploying the stack, opening a shell through Session Manager, or deleting a disk.
    */
   grantOperate(grantee: iam.IGrantable): iam.Grant {
-    const notify = this.notify === undefined ? [] : [this.notify.askStatement()];
-    return grantAll(grantee, [...operateStatements(this, this.operated()), ...notify]);
+    return this.policies.grant(grantee, 'Operate', 'Amis');
   }
 
   /**
@@ -251,7 +256,7 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
    * change the spec. **This equals root access to the machines**, because a container can mount the disk of its machine.
    */
   grantDeploy(grantee: iam.IGrantable): iam.Grant {
-    return grantAll(grantee, deployStatements(this, this.operated()));
+    return this.policies.grant(grantee, 'Deploy');
   }
 
   /**
@@ -259,7 +264,7 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
    * deleting a snapshot or the volume of a manager.
    */
   grantDeleteVolumes(grantee: iam.IGrantable): iam.Grant {
-    return grantAll(grantee, deleteDisksStatements(this, this.spec.cluster));
+    return this.policies.grant(grantee, 'DeleteVolumes');
   }
 
   /** Passes the cluster's events (`docs/reference/events.md`) to a target, e.g. a function. @param id of the rule */
@@ -290,11 +295,5 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
   /** Seconds from the first sign of a problem until the cluster was whole. By default the maximum of each minute. */
   metricSecondsToWhole(options?: cloudwatch.MetricOptions): cloudwatch.Metric {
     return swarmMetric(this.spec.cluster, METRIC.secondsToWhole, cloudwatch.Stats.MAXIMUM, options);
-  }
-
-  private operated(): OperatePolicyProps {
-    const { spec, table, containerLogs: logGroup, controller } = this;
-    const { functionArn: reconcileFunctionArn } = controller.reconcile.function;
-    return { spec, tableArn: table.tableArn, logGroup, reconcileFunctionArn };
   }
 }

@@ -62,9 +62,10 @@ export class ServiceRoles extends Construct {
           abortIncompleteMultipartUploadAfter: Duration.days(7),
         },
       ],
-      removalPolicy: RemovalPolicy.RETAIN,
+      // Only the rollback of its creation deletes it, and S3 refuses that unless it is empty.
+      removalPolicy: RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE,
     });
-    bucket.policy?.applyRemovalPolicy(RemovalPolicy.RETAIN);
+    bucket.policy?.applyRemovalPolicy(RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE);
     acknowledge(bucket, 'AwsSolutions-S1', 'An access log needs another bucket, and costs money for each request.');
     return bucket;
   }
@@ -84,7 +85,10 @@ export class ServiceRoles extends Construct {
     const role = new iam.Role(this, `Role-${name}`, {
       path: serviceRolePath(spec.cluster),
       description: `Services with the role "${name}" in the Swarm "${spec.cluster}"`,
-      assumedBy: new iam.CompositePrincipal(...machines.map(({ roleArn }) => new iam.ArnPrincipal(roleArn))),
+      // IAM would bind a role as principal to its unique id, and so distrust one that was created again.
+      assumedBy: new iam.AccountRootPrincipal().withConditions({
+        ArnEquals: { 'aws:PrincipalArn': machines.map(({ roleArn }) => roleArn) },
+      }),
       // The template has only a reference, which CloudFormation resolves.
       externalIds: [token.secretValue.unsafeUnwrap()],
       // A presigned URL ends with its credentials.

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { App, type IPolicyValidationPlugin, Validations } from 'aws-cdk-lib';
+import { App } from 'aws-cdk-lib';
 import { z } from 'zod';
 import { BootScriptError } from '../../aws/boot/boot.ts';
 import { checkBootScripts } from '../../aws/boot/boot-problems.ts';
@@ -32,12 +32,12 @@ const context = z.object({
  * - `volumeKey`: ARN of a customer managed key for all volumes (default: the account's default key).
  * - `reserveAddresses`: `true` keeps the addresses next to the logical IDs free for further ones.
  *
+ * @param extend adds your own resources to the stack
  * @returns the exit code. If it is not 0, standard error says why
  */
-export async function synthesiseSpec(checks: readonly IPolicyValidationPlugin[] = []): Promise<number> {
+export async function synthesiseProject(extend?: (stack: SwarmStack) => unknown): Promise<number> {
   // No automatic synthesis at exit, because an invalid spec must not leave an assembly behind, not even an empty one.
   const app = new App({ autoSynth: false, context: featureFlags() });
-  Validations.of(app).addPlugins(...checks);
   const names = Object.keys(context.shape);
   const settings = context.safeParse(Object.fromEntries(names.map((name) => [name, app.node.tryGetContext(name)])));
   if (!settings.success) {
@@ -48,12 +48,13 @@ export async function synthesiseSpec(checks: readonly IPolicyValidationPlugin[] 
   const { spec: path, zones, volumeKey, reserveAddresses } = settings.data;
   const spec = await readDeclared(path);
   if (spec === undefined) return 1;
-  new SwarmStack(app, {
+  const stack = new SwarmStack(app, {
     spec,
     ...(zones === undefined ? {} : { availabilityZones: zones }),
     ...(volumeKey === undefined ? {} : { volumeKeyArn: volumeKey }),
     ...(reserveAddresses === undefined ? {} : { reserveAddresses }),
   });
+  await extend?.(stack);
   app.synth();
   return 0;
 }

@@ -8,6 +8,7 @@ import { storable } from '../../aws/store/items.ts';
 import { SpecConflictError } from '../../aws/store/store.ts';
 import { wakeReconciler } from '../../aws/wake.ts';
 import { unbuildableGroups } from '../../controller/act/machines/unbuildable.ts';
+import { storedPart } from '../../spec/serialize.ts';
 import type { ClusterSpec, CommittedSpec } from '../../spec/spec.ts';
 import { OperateError } from '../errors.ts';
 import { logDecision, type Operator } from '../operator.ts';
@@ -47,7 +48,7 @@ export async function proposeSpec(
     const found = `the file declares cluster "${spec.cluster}", but this is cluster "${operator.cluster}"`;
     throw new OperateError('OtherCluster', found, `Use --cluster ${spec.cluster} or another file.`);
   }
-  return proposeLaunchable(operator, situation, { spec, images: keptPins(spec, committed) });
+  return proposeLaunchable(operator, situation, { spec: storedPart(spec), images: keptPins(spec, committed) });
 }
 
 /**

@@ -1,4 +1,5 @@
 import { errorCode } from '../../aws/errors.ts';
+import { askForPolicy } from '../../base/team-policies.ts';
 import { volumeSubject } from '../../cluster/disks/disks.ts';
 import type { DiskOrder, DiskRecord } from '../../cluster/disks/records.ts';
 import type { Records } from '../../cluster/records.ts';
@@ -70,7 +71,7 @@ export async function refuseWithoutOrders({ store }: Operator): Promise<void> {
     throw new OperateError(
       'MayNotOrder',
       "your AWS credentials don't allow a restore of data. Nothing has changed",
-      "Use an operator's credentials, or a role with `swarm.grantOperate(role)`. `grantDeploy` only returns the code.",
+      askForPolicy('operate'),
     );
   }
 }

@@ -5,20 +5,17 @@ import type { ServicesChecked } from '../../operate/doctor/facts.ts';
 import type { CheckResult, Finding } from '../../operate/doctor/finding.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { runningManagers } from '../../operate/running-managers.ts';
-import { unnamedLine } from '../compose/mounts/unnamed/names.ts';
 import { containerOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
-import { hostNameInUse, isGivenUp, rescueCommand, risksInWords, risksOf } from '../rules/data/at-risk.ts';
-import { hostNameInWords } from '../rules/data/before-end.ts';
+import { givenUpBy, hostNameInUse, risksInWords, risksOf, skipLines } from '../rules/data/at-risk.ts';
+import { hostNameInWords, wayToKeep } from '../rules/data/before-end.ts';
 import { rivalInWords, rivalsOf } from '../rules/data/one-writer.ts';
-import { isOfStack } from '../rules/disks/services.ts';
 import { databaseIn, databaseInWords } from '../rules/shared/databases.ts';
 import { lacksStartPeriod, servesDisk, shortStartInWords, startLimitOf } from '../rules/start/disk-defaults.ts';
 import type { Advice } from '../rules/verdicts.ts';
 import { imageIn, looker, lookIntoTasks, type TaskSeen } from '../swarm/look.ts';
-import type { ManagerSession } from '../swarm/session.ts';
 import { onAnyManager } from '../swarm/session.ts';
-import { outlineOf, type VolumeMount, whySeveral } from '../swarm/specs/mounts.ts';
-import { readUsers } from '../swarm/volume-users.ts';
+import { outlineOf, type VolumeMount } from '../swarm/specs/mounts.ts';
+import { readUsers, type VolumeUser } from '../swarm/volume-users.ts';
 import { roleUsersOf } from './role-users.ts';
 
 /** A service, and what its machines say about its tasks. */
@@ -34,7 +31,7 @@ export async function checkData(operator: Operator, cluster: Cluster): Promise<S
   const users =
     cluster.swarm.kind === 'quorum' ? await onAnyManager(operator, runningManagers(cluster), readUsers) : undefined;
   if (users === undefined) return { check: 'data', said: 'no manager lists the services', looked: false, findings: [] };
-  const wanted = users.map(({ name, tasks, mounts }) => [name, { tasks, volumes: mounts.filter(isShared) }] as const);
+  const wanted = users.map((user) => [user.name, { ...user, volumes: user.mounts.filter(isShared) }] as const);
   const seen = await lookIntoTasks(looker(operator), new Map(wanted));
   const data = judgeData(users.map(({ name, service }) => ({ spec: service.Spec, tasks: seen.get(name) ?? [] })));
   return { ...data, roleUsers: roleUsersOf(users) };
@@ -77,25 +74,22 @@ function adviceFor({ spec, tasks }: ServiceSeen): readonly Advice[] {
 }
 
 function riskAdvice({ spec, tasks }: ServiceSeen): readonly Advice[] {
-  const risks = risksOf(spec, tasks).filter((risk) => !isGivenUp(spec, risk));
+  const risks = risksOf(spec, tasks, givenUpBy(spec));
   if (risks.length === 0) return [];
   const [name, stack] = [nameOf({ Spec: spec }), spec.Labels?.[STACK_LABEL]];
   const what = `${name} has ${risksInWords(risks)}`;
   if (stack === undefined) return [{ what, remedy: 'Export the data, and give the service a named volume' }];
-  const lines = risks.map(({ path }) => unnamedLine(shortName(name, stack), path, 'skip')).join(' and ');
-  const keep = whySeveral(spec)
-    ? 'A disk serves one task, so use a database or S3'
-    : `To move it to a disk, run ${rescueCommand(spec, risks)}`;
-  return [{ what, remedy: `${keep}. If it may be lost, deploy it with ${lines}` }];
+  const [lines, { command, effect }] = [skipLines(shortName(name, stack), risks), wayToKeep(spec, risks, undefined)];
+  return [{ what, remedy: `Run ${command}, which ${effect}. If it may be lost, deploy it with ${lines}` }];
 }
 
-/** Warnings about the data that the removal of a stack ends, because it has no disk. @throws SessionError */
-export async function endingData(operator: Operator, session: ManagerSession, stack: string): Promise<string[]> {
-  const users = (await readUsers(session)).filter((user) => isOfStack(user, stack));
+/** The data that ends with these services, because it has no disk. `places` are such as `shop_web:/app/uploads`. */
+export async function endingData(operator: Operator, users: readonly VolumeUser[]) {
   const seen = await lookIntoTasks(looker(operator), new Map(users.map((user) => [user.name, user])));
   return users.flatMap(({ name, service: { Spec } }) => {
-    const risks = risksOf(Spec, seen.get(name) ?? []).filter((risk) => risk.file && !isGivenUp(Spec, risk));
+    const risks = risksOf(Spec, seen.get(name) ?? [], givenUpBy(Spec)).filter(({ file }) => file);
     if (risks.length === 0) return [];
-    return `${name} has ${risksInWords(risks)}. To keep it, run ${rescueCommand(Spec, risks)} first`;
+    const warning = `${name} has ${risksInWords(risks)}. To keep it, run ${wayToKeep(Spec, risks, undefined).command} first`;
+    return { warning, places: risks.map(({ path }) => `${name}:${path}`) };
   });
 }

@@ -1,5 +1,5 @@
 import { compareText } from '../../base/text/text-order.ts';
-import { historyOf, holderOf, MOST_RELEASES, stateOf } from '../swarm/history.ts';
+import { historyOf, holderOf, MOST_RELEASES, replacedBy, stateOf } from '../swarm/history.ts';
 import { readPrevious } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
 
@@ -15,7 +15,7 @@ export interface ListedRelease {
   /** For a rollback: the release to which it returned. */
   readonly returnedTo: number | undefined;
   readonly state: ReturnType<typeof stateOf>;
-  /** Whether `rollback --to` finds its specs. */
+  /** Whether `rollback --to` finds its specs. A restart or a scaling has none. */
   readonly canReturn: boolean;
 }
 
@@ -29,11 +29,13 @@ export async function listReleases(session: ManagerSession, chosen?: string): Pr
     const isLocked = chosen === undefined ? own[0]?.isOpen && (await readPrevious(session, stack)).isBusy : isBusy;
     for (const release of history.slice(0, MOST_RELEASES)) {
       const { number, beganAt: at, about } = release;
+      const holder = history.find((one) => one.number === about?.from);
       all.push({
         ...{ stack, number, at, by: about?.by, commit: about?.commit, changes: about?.changes },
-        returnedTo: about?.from === undefined ? undefined : about.from - 1,
+        returnedTo:
+          about?.from === undefined ? undefined : ((holder && replacedBy(history, holder)?.number) ?? about.from - 1),
         state: stateOf(release, history, isLocked === true),
-        canReturn: holderOf(history, number) !== undefined,
+        canReturn: !about?.isByHand && holderOf(history, number) !== undefined,
       });
     }
   }

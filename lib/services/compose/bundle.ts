@@ -48,7 +48,7 @@ export async function bundleProject(
   project: ReadProject,
   translations: readonly Translation[] = TRANSLATIONS,
 ): Promise<Bundle> {
-  const { stack, files } = project;
+  const { stack, files, inactive = [] } = project;
   const { problems, notes } = files;
   const { tree, ...translated } = await translateAll(translations, project, files);
   checkReferences(tree, problems);
@@ -60,7 +60,11 @@ export async function bundleProject(
   checkNames(sent, stack, problems);
   return {
     ...translated,
-    results: { ...translated.results, ...(project.origin && { origin: project.origin }) },
+    results: {
+      ...translated.results,
+      ...(inactive.length > 0 && { inactive }),
+      ...(project.origin && { origin: project.origin }),
+    },
     stack,
     tree: forDocker(sent),
     shown: withSendLines(forPeople(shown, translated.results.builds), translated.results.leaks),

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import type { Json } from '../../base/json-value.ts';
+import type { Mask } from '../../base/text/mask.ts';
 import { utf8Text } from '../../spec/read/utf8-text.ts';
 import { MOST_IN_FILE } from './limits.ts';
 import { type ComposeProblems, problemAt, throwProblems } from './problems.ts';
@@ -18,6 +19,8 @@ export interface LocalFiles {
   readonly variableFiles?: Map<string, 'command' | 'files'>;
   /** The stack's stored files, which `read` and `inspect` show. Docker sees only `disk`. @default none */
   readonly stored?: { readonly paths: readonly string[]; readonly disk: Pick<LocalFiles, 'read' | 'inspect'> };
+  /** Learns the secrets while the files are read. */
+  readonly mask?: Mask | undefined;
   /** A Compose file came from the standard input. */
   readonly isPiped?: boolean;
   /** The stack's services in the Swarm. `deploy` reads the files again with them if a translation sets `needsSwarm`. */

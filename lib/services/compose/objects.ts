@@ -134,15 +134,19 @@ async function contentOf(
   return undefined;
 }
 
+/** A command reads the files several times. */
+const SLOW_HASHES = new Map<string, string>();
+
 /**
  * A name that changes with the content. Everybody who may list secrets sees it, so a secret's hash is slow: it can't be
  * used to try many passwords.
  */
 export function versionedName(stack: string, key: string, section: 'secrets' | 'configs', content: Uint8Array): string {
   const name = `${stack}_${key}`;
-  const isSecret = section === 'secrets';
-  const hash = isSecret ? scryptSync(content, name, 8) : createHash('sha256').update(name).update(content).digest();
-  const version = hash.toString('hex').slice(0, 8);
+  const quick = createHash('sha256').update(name).update(content).digest('hex');
+  const id = `${section} ${name} ${quick}`;
+  if (section === 'secrets' && !SLOW_HASHES.has(id)) SLOW_HASHES.set(id, scryptSync(content, name, 8).toString('hex'));
+  const version = (SLOW_HASHES.get(id) ?? quick).slice(0, 8);
   return `${name.slice(0, MOST_CHARACTERS - version.length - 1)}_${version}`;
 }
 

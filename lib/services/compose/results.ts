@@ -36,6 +36,9 @@ export interface Results {
   /** What else decides about the data of each service, by its name. */
   readonly storage?: ReadonlyMap<string, Storage>;
   readonly leftOut?: readonly LeftOut[];
+  readonly project?: ProjectFiles;
+  /** The services that no chosen profile has. */
+  readonly inactive?: readonly string[];
   /** The folders of which a line says that they are no volumes, e.g. `./data`. */
   readonly declined?: readonly string[];
   /** By the name of the service. */
@@ -124,8 +127,18 @@ export interface LocalData {
 export interface LeftOut {
   readonly service: string;
   readonly target: string;
+  /** Its folder has no code, so a disk there hides none. @default false */
+  readonly isPlain?: boolean;
   /** Where the service would find the databases that this computer has in these sources. */
   readonly databases: readonly string[];
+}
+
+/** Questions about the mounted folders that only the plan can ask. */
+export interface ProjectFiles {
+  /** The digest of the file that Git tracks for a path of a service's container. */
+  digestAt(service: string, path: string): Promise<string | undefined>;
+  /** Those files that a folder no longer has. An ignored one never counts, because a fresh clone lacks it, too. */
+  departed(folder: string, files: readonly string[]): Promise<readonly string[]>;
 }
 
 /** What this computer has of a service that may be a proxy. */

@@ -60,7 +60,7 @@ function disksFound({ diskVolumes, instancesById }: Cluster): readonly DiskFound
   return diskVolumes.filter(isThere).flatMap(({ id, disk, zone, createdAt, mark, attachedTo, snapshotId }) => {
     if (disk === undefined || mark === 'retired') return [];
     const attachedAt = instancesById.get(attachedTo ?? '')?.logicalId;
-    const origin = snapshotId === undefined ? {} : ({ isRestored: true } as const);
+    const origin = snapshotId === undefined ? {} : ({ isRestored: true, snapshotId } as const);
     return [{ id, ...disk, zone, createdAt, isCurrent: mark === undefined, attachedAt, ...origin }];
   });
 }

@@ -185,6 +185,17 @@ export function startsDatabase(image: string, command = '-'): boolean {
   return new RegExp(`^${anyDatabase('names')}([:@]|$)`).test(name) && serving(anyDatabase('servers')).test(command);
 }
 
+/** Whether a mounted folder has the data of this server: by its path, or because the service starts the server. */
+export function keepsDataIn(
+  server: string,
+  folder: string,
+  { image, command }: { readonly image: string; readonly command: string | undefined },
+): boolean {
+  const { names, folders } = DATABASES.find(({ servers }) => servers?.split('|').includes(server)) ?? {};
+  if (new RegExp(`^(${folders})(/|$)`).test(folder)) return true;
+  return new RegExp(`(^|/)(${names})([:@]|$)`).test(image) && startsDatabase(image, command);
+}
+
 /** What earlier versions knew. A running service keeps the meaning that it got, so never extend these. */
 export const FORMERLY = {
   /** An image and its command, for which `restart: "no"` never meant a single run. */

@@ -56,6 +56,7 @@ const CONTAINER_SPEC = fields({
   Args: TEXTS,
   Env: TEXTS,
   Hostname: TEXT,
+  User: TEXT,
   Hosts: TEXTS,
   Groups: TEXTS,
   TTY: FLAG,

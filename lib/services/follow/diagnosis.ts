@@ -1,6 +1,7 @@
 import { printable, printableLine } from '../../base/text/printable.ts';
 import { whyReadOnly } from '../compose/mounts/writable/read-only.ts';
 import { hostsIn } from '../compose/order/hosts.ts';
+import { isPullLimit, PULL_LIMIT } from '../docker/pull-limit.ts';
 import { shortName } from '../docker/service-spec.ts';
 import type { Diagnosis } from '../model/outcome.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
@@ -27,6 +28,7 @@ export function diagnose(evidence: Evidence): Diagnosis {
   const causes = [
     lackOfMemory(evidence),
     otherProcessor(evidence),
+    isPullLimit(evidence.task.error ?? '') ? `Its machine lacks the image: ${PULL_LIMIT}.` : undefined,
     whyReadOnly(evidence.service.mounts ?? [], evidence.lines ?? []),
     evidence.task.state === 'complete' ? whyEnded(check !== undefined) : undefined,
     check && checkMistake(evidence, check.output),
@@ -86,12 +88,23 @@ function otherProcessor({ task: { error = '' }, lines = [], facts }: Evidence): 
   return `Its program is for another processor than the machine has, or is a script without a #! line. ${remedy}`;
 }
 
-function checkMistake({ service: { name, stack, disks }, task, facts }: Evidence, output: string): string | undefined {
+const UNKNOWN_NAME = /bad address|(not|unable to) resolve host|no such host|ENOTFOUND|service not known|UnknownHost/i;
+
+function checkMistake(
+  { service: { name, stack, disks }, task, facts, lines = [] }: Evidence,
+  output: string,
+): string | undefined {
   const names = [name, shortName(name, stack ?? '')];
   const hosts = hostsIn(facts?.healthCommand.join(' ') ?? '');
   const own = names.find((one) => hosts.includes(one));
   if (own !== undefined)
     return `The health check asks ${own}, but that name leads to a task only after it is healthy. Use 127.0.0.1.`;
+  if ([output, ...lines].some((text) => UNKNOWN_NAME.test(text))) {
+    return (
+      "It can't find a name. Swarm gives a service's name only to a healthy task, so services whose health checks " +
+      'need each other never start. Let each check ask only its own task, at 127.0.0.1.'
+    );
+  }
   if (!/connection refused|ECONNREFUSED|couldn't connect|could not connect/i.test(output)) return undefined;
   const isWaitedFor = disks !== undefined && task.state === 'starting';
   return (

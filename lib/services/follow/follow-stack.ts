@@ -6,6 +6,7 @@ import type { Tools } from '../model/tools.ts';
 import { type ManagerSession, mayPass } from '../swarm/session.ts';
 import { readServices, runInWords, type ServiceState } from '../swarm/stack-state.ts';
 import type { Trouble } from './explain-tasks.ts';
+import type { WatchOutage } from './outage.ts';
 import { withoutSurplus } from './placed.ts';
 import { type Doubt, failuresOf, isRolledBack, lacksPlace, type Progress, progressOf } from './progress.ts';
 import type { Examine, Readiness } from './readiness.ts';
@@ -57,6 +58,8 @@ export interface FollowOptions {
   readonly examine?: Examine;
   /** Share it between calls. @default a healthy task is ready, and each failure counts */
   readonly readiness?: Readiness;
+  /** Share it between calls. @default a service that is down gets only its line of progress */
+  readonly watchOutage?: WatchOutage;
   /** Decides in the place of the services when the waiting ends. It may add to `only`. @returns true to end it */
   steer?(look: Look): Promise<boolean>;
 }
@@ -126,6 +129,8 @@ export async function followStack(
       told.set(service.id, line);
       const name = shortName(service.name, stack);
       await tellSlowStart(person, service, { name, limit: watches?.get(name)?.startLimit, now, told, examine });
+      const isDown = progress.kind === 'waiting' && service.running === 0 && !service.runsOnce;
+      await options.watchOutage?.(service, isDown ? (progress.reason ?? 'no task is ready') : undefined);
     }
     const result = (kind: StackOutcome['kind']): StackOutcome => {
       const troubles = all.flatMap((one) => troubleOf(one, since) ?? []);

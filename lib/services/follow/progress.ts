@@ -114,9 +114,16 @@ function serverProgress(service: ServiceState, when: When): Progress {
 
 /** A database imports only into an empty folder. So its next task would call half of the data healthy. */
 function whyIncomplete(service: ServiceState, { since, newDisks = [] }: When): string | undefined {
-  const first = failuresOf(service, since).findLast(({ container }) => container !== undefined);
+  const first = service.tasks.findLast(
+    ({ container, createdAt, error }) => container !== undefined && createdAt >= since && !lacksDisk({ error }),
+  );
+  // A person has replaced it with `docker`, or its machine is lost.
+  const wasStopped = first?.wanted === false && !['failed', 'rejected', 'complete'].includes(first.state);
   // Swarm calls an unhealthy task `complete` if it exits with 0 when it is stopped.
-  const wasKilled = first?.state === 'complete' ? service.hasCheck : /unhealthy|exit code 137/.test(first?.error ?? '');
+  const wasKilled =
+    wasStopped || (first?.state === 'complete' && !service.endsByItself)
+      ? service.hasCheck
+      : /unhealthy|exit code 137/.test(first?.error ?? '');
   if (first === undefined || !wasKilled || newDisks.length === 0) return undefined;
   const again = newDisks.map((volume) => `\`everswarm volumes delete ${volume}\``).join(' and ');
   return (
@@ -185,7 +192,7 @@ function awaitsFormer({ disks, tasks }: ServiceState): boolean {
   return disks !== undefined && isLockedOut && tasks.some(({ wanted, state }) => !wanted && state === 'running');
 }
 
-function lacksDisk({ error = '' }: TaskState): boolean {
+function lacksDisk({ error = '' }: Pick<TaskState, 'error'>): boolean {
   return error.includes(`${DISK_LINKS}/`) && error.includes(DISK_NOT_MOUNTED);
 }
 

@@ -4,7 +4,7 @@ import { containerOf, shortName } from '../docker/service-spec.ts';
 import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import { LONG_START } from '../swarm/specs/check-settings.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
-import type { ContainerFacts } from '../swarm/terminal/examine.ts';
+import { type ContainerFacts, hasOpenPort } from '../swarm/terminal/examine.ts';
 import { type Doubt, type Excuse, failuresOf } from './progress.ts';
 
 export type Examine = (task: TaskState) => Promise<{ readonly facts?: ContainerFacts }>;
@@ -22,7 +22,6 @@ const WARMING_MS = 30_000;
 const STARTING_MS = 180_000;
 /** Each question to a machine is a session of Systems Manager. The pause grows with the age of the task. */
 const LEAST_PAUSE_MS = 2_000;
-const LOOPBACK = /^(127\.|::1$|::ffff:127\.)/;
 
 interface Sighting {
   /** When its container started, or a little later. */
@@ -133,8 +132,7 @@ export class Readiness {
     const { listens, askedAt = -Infinity, startedAt } = sighting;
     if (listens || now - askedAt < Math.max(LEAST_PAUSE_MS, (now - startedAt) / 20)) return listens;
     sighting.askedAt = now;
-    const sockets = (await this.#examine(task)).facts?.listens;
-    sighting.listens = sockets?.some(({ address }) => !LOOPBACK.test(address)) ?? listens;
+    sighting.listens = hasOpenPort((await this.#examine(task)).facts) ?? listens;
     return sighting.listens;
   }
 }

@@ -12,6 +12,8 @@ export type VolumeReturn = {
       readonly order: DraftOrder;
       /** The disk that it has now. */
       readonly diskId: string;
+      /** The other snapshots that the person can choose, the newest first. */
+      readonly others: readonly DiskSnapshot[];
       /** Sentences for the plan. */
       readonly steps: readonly string[];
       readonly warnings: readonly string[];

@@ -10,6 +10,8 @@ export interface BuildCall {
   readonly input: string;
   /** In addition to the user's. Other programs can read a command line, but not these. */
   readonly variables: Variables;
+  /** Gets each line of Docker's output. @default Docker writes to standard error */
+  readonly show?: (line: string) => void;
 }
 
 export type BuildOutcome =

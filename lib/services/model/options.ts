@@ -9,6 +9,8 @@ export interface DeployOptions extends SourceOptions {
   readonly prune: boolean;
   /** `PlanOptions.skip` */
   readonly skip: readonly string[];
+  /** The services whose migration or release step runs although they don't change. @default none */
+  readonly rerun?: readonly string[] | undefined;
   /** Whether to wait for the result. What other services need is awaited anyway. */
   readonly waits: boolean;
   /** Milliseconds. */

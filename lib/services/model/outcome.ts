@@ -72,3 +72,11 @@ export interface WhatRuns extends Pick<StackPlan, 'stack'> {
   readonly held: readonly string[];
   readonly rolledBack: StackPlan['rolledBack'] | undefined;
 }
+
+/** Says what `deploy --rollback` has left. */
+export function undoneInWords({ error, held = [], services }: Outcome): string {
+  if (error !== undefined) return `Its rollback has not succeeded: ${error.message}.`;
+  const isOff = services.some(({ desired, jobLabels }) => desired === 0 && jobLabels === undefined);
+  const rest = held.length === 0 ? '' : ` These have not ended their work, and stay: ${held.join(', ')}.`;
+  return `${isOff ? 'Its services are as they were before this command' : 'Its previous deployment runs again'}.${rest}`;
+}

@@ -11,7 +11,7 @@ export interface PlannedStack extends PlanOptions {
 }
 
 export interface NextRelease extends Opening {
-  /** What runs was worth keeping, but is too large. */
+  /** What runs is too large to keep. */
   readonly isTooLarge: boolean;
 }
 
@@ -25,5 +25,7 @@ export interface PlannedDeployment extends PlannedStack {
   /** `undefined` if no service wants an address. */
   readonly ingress: Ingress | undefined;
   readonly release: NextRelease | undefined;
+  /** `writeMarks` */
+  readonly marks: ReadonlyMap<string, boolean>;
   readonly known: Known | undefined;
 }

@@ -5,7 +5,7 @@ import type { Results } from '../compose/results.ts';
 import type { Fields, TreePath } from '../compose/values/tree.ts';
 import type { ObjectSpec, Service, ServiceSpec } from '../docker/service-spec.ts';
 import type { Difference } from '../docker/spec-parts.ts';
-import type { Kept, PlanAnswer } from '../swarm/answers.ts';
+import type { Kept, PlanAnswer, TaskFacts } from '../swarm/answers.ts';
 import type { Evidence, Look, Question } from '../swarm/look.ts';
 import type { Bounds } from '../swarm/manager.ts';
 import type { Conditions } from '../swarm/specs/condition.ts';
@@ -16,6 +16,8 @@ import type { VolumeFacts } from './volume-facts.ts';
 export interface Watch {
   /** The volumes that start empty. @default none */
   readonly newDisks?: readonly string[] | undefined;
+  /** `uid:gid` of its user, who gets these. @default root */
+  readonly owner?: string | undefined;
   /** The milliseconds that its own health check allows for a start, if it has got a longer start period. */
   readonly startLimit?: number | undefined;
   /** @default false */
@@ -78,6 +80,8 @@ export interface StackPlan {
 export interface PlannedSnapshots {
   /** Their names in Docker. */
   readonly volumes: readonly string[];
+  /** Those from which it deletes files. It stops without their snapshots. @default none */
+  readonly required?: readonly string[];
   /** A clause that fits after "before", e.g. `migrate runs`. */
   readonly before: string;
   /** For how long the snapshots stay. */
@@ -101,6 +105,8 @@ export interface PlanOptions {
   readonly cluster?: ClusterSpec | undefined;
   /** For `restart` and `scale`. Unlike a rollback, they are refused if they would lose data. @default false */
   readonly isByHand?: boolean;
+  /** The services whose migration or release step runs although they don't change, each with its reason. @default none */
+  readonly again?: ReadonlyMap<string, string>;
   /** The controller is paused. @default false */
   readonly isPaused?: boolean;
   /** @default an image that its registry lacks only gets a note */
@@ -132,6 +138,10 @@ export interface StackNow {
   readonly stack: string;
   readonly services: readonly (Service & { readonly PreviousSpec?: ServiceSpec | null | undefined })[];
   readonly conditions: Conditions;
+  /** @default none */
+  readonly tasks?: readonly TaskFacts[];
+  /** The names of all configs in the Swarm. @default none */
+  readonly configs?: readonly string[];
   /** Names by id. */
   readonly networks: ReadonlyMap<string, string>;
   /** The newest first. */
@@ -155,4 +165,10 @@ export interface ServiceProblem {
   readonly value?: string;
   readonly found: string;
   readonly remedy: string;
+}
+
+/** Whether a service had a running task when the plan was made. @param name the whole one */
+export function hasServed({ services, tasks = [] }: StackNow, name: string): boolean {
+  const { ID } = services.find(({ Spec }) => Spec.Name === name) ?? {};
+  return tasks.some(({ service, state, desired }) => service === ID && state === 'running' && desired === 'running');
 }

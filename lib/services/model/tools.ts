@@ -1,11 +1,14 @@
 import type { ImageRepository } from '../../aws/ecr.ts';
 import type { SecretStore } from '../../aws/stack-secrets.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { Mask } from '../../base/text/mask.ts';
 import type { Operator } from '../../operate/operator.ts';
 import type { OwnPrices } from '../../spec/cost/prices.ts';
 import type { ProjectOptions } from '../compose/read/project.ts';
 import { Looks } from '../swarm/look.ts';
+import { withListener } from '../swarm/manager.ts';
 import { type ManagerSession, openSession } from '../swarm/session.ts';
+import { specMasker } from '../swarm/specs/mask-specs.ts';
 import type { Containers } from '../swarm/terminal/in-container.ts';
 import type { Dialogue } from './dialogue.ts';
 import type { LocalDocker } from './local-docker.ts';
@@ -14,6 +17,8 @@ import type { RequestPage } from './page.ts';
 /** What `deploy` and `rollback` need from the computer that runs them. */
 export interface Tools {
   readonly person: Dialogue;
+  /** Learns the secrets, so that no message needs to care about them. @default nothing is hidden */
+  readonly mask?: Mask;
   readonly clock: Clock;
   readonly docker: LocalDocker;
   /** The variables of the environment. */
@@ -54,7 +59,9 @@ export async function openDeployment(tools: Tools): Promise<Deployment & AsyncDi
   const looks = new Looks(access.operator);
   const session = await openSession(access.operator, waitingFor(tools));
   const close = () => looks.close().finally(() => session[Symbol.asyncDispose]());
-  return { ...tools, ...access, session, looks, [Symbol.asyncDispose]: close };
+  const { mask } = tools;
+  const masking = mask && { session: withListener(session, specMasker(mask)), operator: { ...access.operator, mask } };
+  return { ...tools, ...access, session, ...masking, looks, [Symbol.asyncDispose]: close };
 }
 
 export function waitingFor({ person }: Pick<Tools, 'person'>): (reason: string) => void {

@@ -50,6 +50,7 @@ export interface DiskFound {
   readonly isCurrent: boolean;
   /** It was made from a snapshot. */
   readonly isRestored?: true;
+  readonly snapshotId?: string;
   /** The logical ID whose machine it is attached to. */
   readonly attachedAt: string | undefined;
 }

@@ -1,9 +1,12 @@
 import type { ImageSeen } from '../compose/mounts/evidence/image.ts';
-import { imageOf, nameOf, shortName } from '../docker/service-spec.ts';
+import { normal } from '../compose/mounts/paths.ts';
+import { containerOf, imageOf, nameOf, shortName } from '../docker/service-spec.ts';
 import { withoutDigest } from '../docker/spec-parts.ts';
+import { isBuiltFor } from '../docker/stand-in.ts';
 import type { PlanSource } from '../model/stack-plan.ts';
 import type { PlannedService } from '../rules/adjust-specs.ts';
 import { newInnerPaths } from '../rules/data/keep-disks.ts';
+import { copiedBy, droppedFiles } from '../rules/disks/copy-steps.ts';
 import { eligibleNodes } from '../rules/places.ts';
 import { doubtfulVolumes } from '../rules/shared/judge-sharing.ts';
 import { keptPaths } from '../rules/unnamed/mounts.ts';
@@ -19,8 +22,9 @@ import {
   taskQuestions,
   type WantedTasks,
 } from '../swarm/look.ts';
+import { guardedIn } from '../swarm/specs/guarded.ts';
 import { isScheduled } from '../swarm/specs/job-template.ts';
-import { outlineOf } from '../swarm/specs/mounts.ts';
+import { mountOf, outlineOf } from '../swarm/specs/mounts.ts';
 
 export const NO_EVIDENCE: Evidence = { images: new Map(), tasks: new Map() };
 
@@ -43,11 +47,23 @@ export async function gatherEvidence(look: Look, source: PlanSource, noted: Note
     if (image !== undefined) images.set(name, image);
   }
   const tasks = await lookIntoTasks(look, wantedTasks(source, noted, images));
-  for (const { name } of planned.filter((service) => !getsImage(service))) {
+  for (const { name } of planned.filter((service) => !getsImage(service) && !images.has(service.name))) {
     const image = imageIn(tasks.get(name) ?? []);
     if (image !== undefined) images.set(name, image);
   }
-  return { images, tasks };
+  return { images, tasks, deletions: await deletionsOf(source, planned) };
+}
+
+/** Of the files that the copy steps no longer get, those that have left the project's folder. */
+async function deletionsOf({ results }: PlanSource, planned: readonly PlannedService[]) {
+  const all = planned.map(async (service) => {
+    const [folder, files] = [copiedBy(service.spec), droppedFiles(service)];
+    return [
+      service.name,
+      (folder && files.length > 0 && (await results?.project?.departed(folder, files))) || [],
+    ] as const;
+  });
+  return new Map(await Promise.all(all));
 }
 
 /** All questions of `gatherEvidence`, unless a new image declares a `VOLUME` inside a disk. */
@@ -55,16 +71,32 @@ export function likelyQuestions(source: PlanSource, noted: Noted): readonly Ques
   return [...newImageQuestions(source, noted), ...taskQuestions(wantedTasks(source, noted, new Map()))];
 }
 
-const isChanging = (service: PlannedService): boolean => getsImage(service) && !isScheduled(service.spec);
+/** For a new volume, the image tells the owner. */
+function isChanging(service: PlannedService): boolean {
+  const [before, after] = [outlineOf(service.current ?? {}), outlineOf(service.spec)];
+  const getsVolume = after.mounts.some(({ volume }) => mountOf(before, volume) === undefined);
+  return (getsImage(service) || getsVolume) && !isScheduled(service.spec);
+}
 
-function wantedTasks({ stack }: PlanSource, { planned, answer }: Noted, images: Evidence['images']): WantedTasks {
+const diskPaths = ({ spec }: PlannedService): readonly string[] =>
+  outlineOf(spec).mounts.map(({ target }) => normal(target));
+
+function wantedTasks(source: PlanSource, { planned, answer }: Noted, images: Evidence['images']): WantedTasks {
+  const { stack, results } = source;
+  const added = planned.flatMap(({ name, current }) => (current === undefined ? [name] : []));
   return new Map(
     answer.services.map((running) => {
       const name = shortName(nameOf(running), stack);
       const service = planned.find((one) => one.name === name);
       const tasks = answer.facts.tasks.filter((task) => task.service === running.ID);
       const more = service && { paths: newInnerPaths(service, images.get(name)), volumes: doubtfulVolumes(service) };
-      return [name, { tasks, ...more }];
+      // An earlier version has left no labels, and a new service may be this one with another name.
+      const names = service === undefined && isBuiltFor(imageOf(running.Spec), nameOf(running)) ? added : [name];
+      const roots = (results?.leftOut ?? []).flatMap((one) => (names.includes(one.service) ? [one.target] : []));
+      const guarded = guardedIn(running.Spec, { roots, skipped: results?.storage?.get(name)?.skipped ?? [] });
+      const disks = service && isChanging(service) ? diskPaths(service) : [];
+      const digestInProject = async (path: string) => await results?.project?.digestAt(name, path);
+      return [name, { tasks, ...more, guarded, disks, digestInProject }];
     }),
   );
 }
@@ -73,14 +105,14 @@ function newImageQuestions(source: PlanSource, noted: Noted): readonly Question[
   const running = wantedTasks(source, noted, new Map());
   return noted.planned.filter(isChanging).flatMap((service, index) => {
     const [own] = containersOf(running.get(service.name)?.tasks ?? []);
-    return imageQuestions(service, { source, answer: noted.answer, machine: own?.machine, index });
+    return imageQuestions(service, { source, ...noted, machine: own?.machine, index });
   });
 }
 
 /** One machine that may run the service pulls its image. Without a registry, any machine may have it. */
 function imageQuestions(
   service: PlannedService,
-  around: { source: PlanSource; answer: PlanAnswer; machine: string | undefined; index: number },
+  around: Noted & { source: PlanSource; machine: string | undefined; index: number },
 ): readonly Question[] {
   const { stack, results } = around.source;
   const { nodes, unresolved } = around.answer.facts;
@@ -88,13 +120,17 @@ function imageQuestions(
   const doubtful = (results?.storage?.get(service.name)?.localData ?? []).map(({ target }) => target);
   const paths = [...new Set([...keptPaths(stack, service), ...doubtful])];
   const mounted = outlineOf(service.spec).mounts.flatMap(({ target }) => (paths.includes(target) ? [] : [target]));
+  // One answer serves all services with this image.
+  const alike = around.planned.filter(({ spec }) => imageOf(spec) === name);
+  const users = [...new Set(alike.map(({ spec }) => containerOf(spec).User ?? ''))];
+  const image = { name, paths, mounted, users, disks: [...new Set(alike.flatMap(diskPaths))] };
   const ready = nodes.filter(({ isReady }) => isReady);
   if (Object.hasOwn(unresolved, name) || withoutDigest(name) === name) {
     return ready
       .slice(0, MOST_MACHINES)
-      .map(({ hostname }) => ({ machine: hostname, image: { name, paths, mounted, pull: false } }));
+      .map(({ hostname }) => ({ machine: hostname, image: { ...image, pull: false } }));
   }
   const eligible = eligibleNodes(service.spec, ready);
   const machine = around.machine ?? eligible[around.index % eligible.length]?.hostname;
-  return machine === undefined ? [] : [{ machine, image: { name, paths, mounted, pull: true } }];
+  return machine === undefined ? [] : [{ machine, image: { ...image, pull: true } }];
 }

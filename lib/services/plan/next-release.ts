@@ -1,68 +1,83 @@
 import { createHash } from 'node:crypto';
-import { gunzipSync, gzipSync } from 'node:zlib';
-import { z } from 'zod';
-import { nameOf, SERVICE_SPEC, shortName } from '../docker/service-spec.ts';
+import type { Mask } from '../../base/text/mask.ts';
+import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import { withNamedNetworks } from '../docker/spec-parts.ts';
 import type { NextRelease } from '../model/planned.ts';
-import { labelOf, type StackChange, type StackNow } from '../model/stack-plan.ts';
+import { labelOf, type StackChange, type StackNow, writtenServices } from '../model/stack-plan.ts';
 import { onlyTriesAgain } from '../rules/updates/try-again.ts';
-import type { About, Kept } from '../swarm/answers.ts';
-import { expired, historyOf, type Release } from '../swarm/history.ts';
+import type { About } from '../swarm/about.ts';
+import { expired, historyOf, type Release, standingIn } from '../swarm/history.ts';
 import { neverRestarts } from '../swarm/specs/condition.ts';
-
-const CONTENT = z.array(
-  z.object({ spec: SERVICE_SPEC, /** It runs only once, and had ended. */ isFinished: z.boolean() }),
-);
-export type KeptService = z.output<typeof CONTENT>[number];
-
-export function servicesIn({ data }: Pick<Kept, 'data'>): readonly KeptService[] {
-  return CONTENT.parse(JSON.parse(gunzipSync(Buffer.from(data, 'base64')).toString('utf8')));
-}
-
-/** SwarmKit refuses a config of this size: manager/controlapi/config.go */
-const TOO_MANY_BYTES = 1000 * 1024;
+import { type KeptService, packed } from './record/content.ts';
 
 /** What a command knows about its release. */
-export interface Intent
-  extends Pick<About, 'id' | 'by' | 'commit' | 'from' | 'migrations' | 'replacedDisks' | 'sent' | 'isByHand'> {
+export interface Intent extends Omit<About, 'number' | 'changes' | 'hasSpecs' | 'isSame' | 'replaces' | 'files'> {
   readonly changes: readonly StackChange[];
+  /** `StackPlan.orphans` @default none */
+  readonly orphans?: readonly string[];
+  /** @default what the changes make of the stack */
+  readonly asked?: readonly ServiceSpec[];
+  /** The text of its files. @default it has none */
+  readonly text?: string;
+  /** It has found out something that the history must keep. @default false */
+  readonly hasNews?: boolean;
+  readonly mask?: Mask | undefined;
 }
 
+const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
+
 /**
- * The next release of a stack. It keeps what runs now, unless that is what a failed release left.
- * @returns `undefined` if the history has nothing to learn: nothing changes, and the last release was good
+ * The next release of a stack.
+ * @returns `undefined` if the history has nothing to learn: nothing changes, and a good release has asked for the same
  */
-export function nextRelease(now: StackNow, { changes, ...intent }: Intent): NextRelease | undefined {
+export function nextRelease(now: StackNow, given: Intent): NextRelease | undefined {
+  const { changes, orphans: _, asked = askedOf(now, given), text, hasNews, mask, ...intent } = given;
   const { stack, kept } = now;
-  const history = historyOf(kept);
+  const history = historyOf(kept).map(
+    (one): Release => (one.number === intent.settles ? { ...one, end: 'good' } : one),
+  );
   const [after] = history;
   const restored = Object.keys(intent.replacedDisks ?? {}).map((volume) => `${volume}: restored`);
-  const deployments = history.filter(({ about }) => !about?.isByHand);
-  if (changes.length + restored.length === 0 && (deployments[0]?.end ?? 'good') === 'good') return undefined;
+  if (changes.length + restored.length === 0 && !hasNews && isRepeated(history, given)) return undefined;
   // A restore may stop services, which changes their specs.
   const isSame =
     intent.isByHand === true ||
     (restored.length === 0 && !changes.some((change) => change.kind === 'service' && !onlyTriesAgain(change)));
-  const keeps = !isSame && now.services.length > 0 && isWorthKeeping(deployments, now);
-  const packed = gzipSync(JSON.stringify(keeps ? specsOf(now) : []));
-  const isTooLarge = packed.length >= TOO_MANY_BYTES;
+  const data = intent.isByHand ? packed([], []) : (packed(specsOf(now), asked) ?? packed(specsOf(now), []));
+  const hasSpecs = !isSame && data !== undefined && now.services.length > 0 && isWorthKeeping(history, now);
   // What ran before the first recorded release counts as number 1.
   const number = Math.max(now.services.length > 0 ? 1 : 0, ...history.map((one) => one.number)) + 1;
+  const target = history.find((one) => one.number === intent.from);
+  const needed = [intent.from, target?.about?.replaces];
   return {
     stack,
-    name: `everswarm-kept-${createHash('sha256').update(stack).digest('hex').slice(0, 16)}-${number}`,
+    name: `everswarm-kept-${hashOf(stack)}-${number}`,
     about: {
-      ...intent,
-      number,
-      changes: [...restored, ...inWords(changes, intent.isByHand)],
-      hasSpecs: keeps && !isTooLarge,
-      isSame,
+      ...{ ...intent, number, hasSpecs, isSame },
+      changes: [...restored, ...inWords(changes, intent.isByHand)].map((words) => mask?.hide(words) ?? words),
+      replaces: hasSpecs ? standingIn(history)?.number : undefined,
+      files: text && hashOf(intent.id + text),
     },
-    data: (isTooLarge ? gzipSync('[]') : packed).toString('base64'),
+    data: data ?? packed([], []) ?? '',
     after: after && { name: after.name, version: after.version },
-    drop: expired(history).flatMap(({ name, number: own }) => (own === intent.from ? [] : [name])),
-    isTooLarge,
+    drop: expired(history).flatMap((one) => (needed.includes(one.number) ? [] : [one.name])),
+    isTooLarge: data === undefined,
   };
+}
+
+/** Files can change and leave the specs as they are: in `depends_on`, or to follow a change by hand. */
+function isRepeated(history: readonly Release[], { from, text }: Intent): boolean {
+  const { end = 'good', about } = history.find((one) => !one.about?.isByHand) ?? {};
+  if (end !== 'good' || about === undefined) return end === 'good';
+  if (from !== undefined) return from === about.from && !history[0]?.isOpen;
+  return text === undefined || hashOf(about.id + text) === about.files;
+}
+
+function askedOf({ stack, services, networks }: StackNow, { changes, orphans = [] }: Intent): readonly ServiceSpec[] {
+  const others = [...orphans, ...changes.flatMap(({ kind, name }) => (kind === 'service' ? [name] : []))];
+  const unchanged = services.filter((one) => !others.includes(shortName(nameOf(one), stack))).map(({ Spec }) => Spec);
+  const written = writtenServices({ changes }).flatMap(({ spec }) => spec ?? []);
+  return [...written, ...unchanged].map((spec) => withNamedNetworks(spec, networks));
 }
 
 function specsOf({ stack, services, conditions, networks }: StackNow): readonly KeptService[] {
@@ -76,7 +91,9 @@ function specsOf({ stack, services, conditions, networks }: StackNow): readonly 
 }
 
 function isWorthKeeping(history: readonly Release[], { services, conditions }: StackNow): boolean {
-  const { end = 'good' } = history.find((one) => one.end === 'good' || !one.about?.isSame) ?? {};
+  const { end = 'good', about } = standingIn(history) ?? {};
+  // `deploy --rollback` has returned to what an earlier failure left.
+  if (history.find(({ number }) => number === about?.from)?.about?.hasSpecs === false) return false;
   if (end !== 'unjudged') return end === 'good';
   const hasFailed = [...conditions.values()].some((condition) => condition === 'failed' || condition === 'paused');
   return !hasFailed && !services.some(({ UpdateStatus }) => UpdateStatus?.State?.startsWith('rollback'));

@@ -6,12 +6,14 @@ import { type Difference, REPLICAS } from '../docker/spec-parts.ts';
 import type { PlanOptions, PlanSource, ServiceProblem, StackChange, StackPlan } from '../model/stack-plan.ts';
 import { type AdjustedService, adjustSpecs, type PlannedService, type Surroundings } from '../rules/adjust-specs.ts';
 import { withEvidence } from '../rules/data/where-data-is.ts';
+import { restingServices } from '../rules/disks/services.ts';
 import { judgeRemoval, rulesOf } from '../rules/guarantees.ts';
 import type { Situation } from '../rules/situation.ts';
 import { objectProblems, refusalProblem } from '../rules/updates/check-engine.ts';
 import { networkNames, type PlanAnswer, type Write } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
-import { conditionsOf } from '../swarm/specs/condition.ts';
+import { conditionsOf, runsOnce } from '../swarm/specs/condition.ts';
+import { outlineOf } from '../swarm/specs/mounts.ts';
 import { scalingOf, withoutScaledNumber } from '../swarm/specs/scaling-of.ts';
 import { isSharing } from '../swarm/specs/sharing.ts';
 import { changedNetworks } from './checks/changed-networks.ts';
@@ -32,7 +34,14 @@ export interface JudgedPlan {
 /** Turns the writes that a manager has noted into a plan. */
 export async function planOf(source: PlanSource, answer: PlanAnswer, options: PlanOptions): Promise<JudgedPlan> {
   const { stack, tree } = source;
-  const { facts, services, writes } = answer;
+  const { facts, services } = answer;
+  const resting = restingServices(
+    source,
+    services.map(({ Spec }) => outlineOf(Spec)),
+  );
+  const writes = answer.writes.filter(
+    ({ method, current }) => method !== 'DELETE' || !resting.has(current?.Spec.Name ?? ''),
+  );
   const short = (name: string): string => shortName(name, stack);
   const networks = networkNames(answer.known);
   const conditions = conditionsOf(stack, services, facts.tasks);
@@ -41,12 +50,14 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
   );
   const unscaled = new Set(paused.map((one) => short(nameOf(one))));
   const situation: Situation = { facts, conditions, unscaled, compare: (from, to) => compareSpecs(from, to, networks) };
-  const surroundings = await surroundingsOf(source, answer, options);
+  const pruned = writes.flatMap(({ method, path, current }) =>
+    method === 'DELETE' && path.startsWith('/services') && current ? [current.Spec] : [],
+  );
+  const surroundings = { ...(await surroundingsOf(source, answer, options)), pruned };
   const adjusted = adjust(surroundings, answer, situation);
-  const removals = writes.flatMap(({ method, path, current }) => {
-    if (method !== 'DELETE' || !path.startsWith('/services') || current === undefined) return [];
-    const name = short(nameOf(current));
-    return [{ name, ...judgeRemoval(name, current.Spec, surroundings) }];
+  const removals = pruned.map((Spec) => {
+    const name = short(nameOf({ Spec }));
+    return { name, ...judgeRemoval(name, Spec, surroundings) };
   });
   // Docker's own order is random.
   const declared = tree === undefined ? [...conditions.keys()].sort() : [...fieldsOf(fieldAt(tree, 'services')).keys()];
@@ -59,6 +70,7 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
         lines = [],
         bounds,
         newDisks,
+        owner,
         startLimit,
         needsSecondLook = false,
       } = adjusted.get(write.id) ?? {};
@@ -69,7 +81,7 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
           ...change,
           differences,
           bounds,
-          watch: { newDisks, startLimit, needsSecondLook },
+          watch: { newDisks, ...(owner && { owner }), startLimit, needsSecondLook },
           lines: [...translated, ...lines],
         };
       });
@@ -89,7 +101,7 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
     stack,
     changes,
     unchanged: names.filter((name) => written.has(name) && !changed.has(short(name))).map(short),
-    orphans: names.filter((name) => !written.has(name)).map(short),
+    orphans: names.filter((name) => !written.has(name) && !resting.has(name)).map(short),
     notes: [
       ...source.notes,
       ...notesOf(answer.stderr, (image) => Object.hasOwn(facts.unresolved, image)),
@@ -103,7 +115,15 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
     ],
     risks: all.flatMap(({ risks = [] }) => risks),
     evidence: surroundings.evidence ?? NO_EVIDENCE,
-    before: { stack, services, conditions, networks, kept: facts.kept },
+    before: {
+      stack,
+      services,
+      conditions,
+      networks,
+      kept: facts.kept,
+      tasks: facts.tasks,
+      configs: answer.known.configs,
+    },
     rolledBack: new Set(rolledBack.map(({ ID }) => ID)),
     managers: facts.nodes.flatMap(({ role, isReady, hostname }) => (role === 'manager' && isReady ? [hostname] : [])),
   };
@@ -127,6 +147,8 @@ function withoutDefaults(
   { compare }: Situation,
 ): readonly Difference[] {
   const asked = new Set(compare(current?.Spec ?? {}, body ?? {}).map(({ what }) => what));
+  // The files have no say in the updates of a service that runs once.
+  if (runsOnce(current?.Spec ?? {})) asked.delete('update_config');
   const own = differences.filter(({ what }) => asked.has(what) || !['update_config', 'rollback_config'].includes(what));
   return own.length > 0 ? own : differences;
 }

@@ -1,7 +1,8 @@
 import { loadMemory } from '../../operate/situation.ts';
 import type { Bundle } from '../compose/bundle.ts';
 import { wantAddresses } from '../compose/checks/address-labels.ts';
-import { endingServices } from '../compose/order/start-order.ts';
+import { endingServices, NO_ORDER } from '../compose/order/start-order.ts';
+import { printCompose } from '../compose/print-compose.ts';
 import { readVolumeFacts } from '../disks/read-facts.ts';
 import { isDue } from '../model/data-return.ts';
 import type { ShownPlan } from '../model/dialogue.ts';
@@ -14,6 +15,8 @@ import type { VolumeFacts } from '../model/volume-facts.ts';
 import { hasVolumes } from '../project/check-volume-labels.ts';
 import { sentBy } from '../project/judge-leaks.ts';
 import { checkVersion } from '../project/secrets/check-source.ts';
+import { keepIgnoredFiles } from '../project/secrets/ignored-files.ts';
+import { folderOf } from '../project/secrets/local-secrets.ts';
 import { sharedSecretWarnings } from '../project/secrets/other-stacks.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import { withAnyManager } from '../swarm/session.ts';
@@ -22,7 +25,9 @@ import { roleFinder } from './lookups/find-role.ts';
 import { nextRelease } from './next-release.ts';
 import { type DiskRecords, planSnapshots } from './plan-snapshots.ts';
 import { planStack } from './plan-stack.ts';
-import { refuseDuringRestore } from './stops.ts';
+import { readPast } from './record/past.ts';
+import { comingRuns, planRuns } from './record/plan-runs.ts';
+import { refuseDuringRestore, unfinishedRestore } from './stops.ts';
 
 interface Surroundings extends Omit<PlanOptions, 'prune'> {
   /** `undefined` if no service wants an address. */
@@ -34,19 +39,41 @@ interface Surroundings extends Omit<PlanOptions, 'prune'> {
 export async function plan(
   deployment: Deployment,
   bundle: Bundle,
-  { prune, skip, commit }: DeployOptions,
+  { prune, skip, rerun, commit, files }: DeployOptions,
 ): Promise<PlannedDeployment> {
   await checkVersion(deployment, bundle);
   const options = { ...(await readSurroundings(deployment, wantsOf(bundle))), prune, skip };
   // A build can outlast the session, or its manager.
-  const { plan, known } = await withAnyManager(deployment, () => planWithWarnings(deployment, bundle, options));
-  refuseDuringRestore(plan.before, options.volumes);
-  const ending = endingServices(bundle.results.order);
-  const migrations = writtenServices(plan).flatMap(({ name }) => (ending.has(name) ? [`${plan.stack}_${name}`] : []));
-  const intent = { id: deployment.newId(), by: deployment.operator.by, commit, changes: plan.changes, migrations };
-  const snapshots = planSnapshots(plan, ending, options);
-  const release = nextRelease(plan.before, { ...intent, sent: sentBy(bundle) });
-  return { ...options, bundle, known, plan: { ...plan, snapshots }, release };
+  return await withAnyManager(deployment, async () => {
+    const first = await planWithWarnings(deployment, bundle, options);
+    refuseDuringRestore(first.plan.before, options.volumes);
+    const lacking = await keepIgnoredFiles(first.plan, { inspect: deployment.inspect, folder: folderOf(files), skip });
+    const { order = NO_ORDER } = bundle.results;
+    const past = await readPast(deployment, first.plan, options);
+    const wishes = { past, order, skip, rerun };
+    const { again, accepted, ...unknown } = await planRuns(deployment, first.plan, wishes);
+    const { plan, known } =
+      again.size === 0 ? first : await planWithWarnings(deployment, bundle, { ...options, again });
+    const [id, ending] = [deployment.newId(), endingServices(order)];
+    const kept = { needs: Object.fromEntries(order.needs), unchecked: [...order.unchecked] };
+    // The past belongs to the first history, so a newer release must make the plan stale.
+    const release = nextRelease(
+      { ...plan.before, kept: first.plan.before.kept },
+      {
+        ...{ ...past.intent, id, by: deployment.operator.by, commit, sent: sentBy(bundle), mask: deployment.mask },
+        ...{ changes: plan.changes, orphans: plan.orphans, order: kept },
+        migrations: writtenServices(plan).flatMap(({ name }) => (ending.has(name) ? [`${plan.stack}_${name}`] : [])),
+        runs: [...past.intent.runs, ...accepted, ...comingRuns(plan, id, wishes)],
+        text: printCompose(bundle.tree) + JSON.stringify(kept),
+        hasNews: past.intent.hasNews || accepted.length > 0,
+      },
+    );
+    const stopped = unfinishedRestore(plan.before);
+    const warnings = [...plan.warnings, ...lacking, ...past.warnings, ...unknown.warnings];
+    if (stopped) warnings.push(`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`);
+    const snapshots = planSnapshots(plan, new Set([...ending, ...again.keys()]), options);
+    return { ...options, bundle, known, plan: { ...plan, snapshots, warnings }, release, marks: past.marks };
+  });
 }
 
 async function planWithWarnings({ session }: Deployment, bundle: Bundle, options: PlanOptions) {

@@ -8,13 +8,13 @@ import {
   type StackPlan,
   writtenServices,
 } from '../model/stack-plan.ts';
-import { isCopyStep } from '../rules/disks/copy-steps.ts';
+import { deletedBy, isCopyStep } from '../rules/disks/copy-steps.ts';
 import { outlineOf, volumesOf } from '../swarm/specs/mounts.ts';
 import { releaseStepOf } from './release-steps.ts';
 
 /**
- * The snapshots that a plan needs: of all the stack's disks, if a migration, a release step or a new image may change
- * the data on one.
+ * The snapshots that a plan needs: of all the stack's disks, if a migration, a release step, a deletion or a new image
+ * may change the data on one.
  * @param migrations the names of the services that others wait for
  */
 export function planSnapshots(
@@ -30,7 +30,7 @@ export function planSnapshots(
     );
   const reasonOf = (change: StackChange): readonly string[] => {
     const { name, verb, spec, differences } = change;
-    if (isCopyStep(change)) return [];
+    if (isCopyStep(change)) return deletedBy(spec).length > 0 ? [`${name} deletes files`] : [];
     if (migrations.has(name)) return [`${name} runs`];
     if (releaseStepOf(change) !== undefined) return [`${name} runs its release step`];
     const isNew = verb === 'add' || differences.some(({ what }) => what === 'image');
@@ -39,7 +39,8 @@ export function planSnapshots(
   const [before] = written.flatMap(reasonOf);
   const volumes = disksOf([...plan.before.services.map(({ Spec }) => Spec), ...written.map(({ spec }) => spec)]);
   if (days === undefined || before === undefined || volumes.length === 0) return undefined;
-  return { volumes: volumes.toSorted(), before, days };
+  const required = disksOf(written.map(({ spec }) => spec).filter((spec) => deletedBy(spec).length > 0));
+  return { volumes: volumes.toSorted(), before, days, ...(required.length > 0 && { required }) };
 }
 
 export type DiskRecords = ReadonlyMap<string, DiskRecord> | undefined;

@@ -2,10 +2,11 @@ import { RELEASE_LABEL } from '../../base/names.ts';
 import { reachedFrom } from '../compose/order/needs.ts';
 import { NO_ORDER } from '../compose/order/start-order.ts';
 import { commandWords } from '../compose/values/command-words.ts';
-import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
+import { containerOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import type { PlannedStack } from '../model/planned.ts';
 import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import { runsOnce } from '../swarm/specs/condition.ts';
+import { type Passage, passageOf, scriptOf } from './entrypoint.ts';
 
 /** A command that must succeed before a service changes. */
 export interface ReleaseStep {
@@ -28,6 +29,14 @@ export function releaseStepOf({ kind, verb, name, spec }: StackChange): ReleaseS
   const split = commandWords(line);
   // `compose/checks/check-labels.ts` has reported the others.
   return 'words' in split ? { service: name, line, command: split.words, spec } : undefined;
+}
+
+/** How a step gets through the entrypoint of the file, or else of the image. */
+export function stepPassage({ service, spec, command }: ReleaseStep, { evidence }: StackPlan): Passage {
+  const [own, image] = [containerOf(spec).Command ?? [], evidence?.images.get(service)];
+  // The machines of an older cluster tell the entrypoint only of an image without a command.
+  const ofImage = image?.entrypoint ?? (image && scriptOf(image.command)?.length === 0 ? image.command : []);
+  return passageOf(own.length > 0 ? own : ofImage, command);
 }
 
 /** The services that come before the release steps: those that they need, if they are new or must end. */

@@ -6,7 +6,8 @@ import { shortHash } from '../compose/mounts/paths.ts';
 import { servicesOf } from '../compose/values/tree.ts';
 import { imageOf, nameOf, type Service } from '../docker/service-spec.ts';
 import { isBuiltFor } from '../docker/stand-in.ts';
-import type { About, Kept } from '../swarm/answers.ts';
+import type { About } from '../swarm/about.ts';
+import type { Kept } from '../swarm/answers.ts';
 import { historyOf } from '../swarm/history.ts';
 
 export interface RunningStack {

@@ -11,6 +11,7 @@ import { checkReplicaLabels } from './check-replica-labels.ts';
 import { checkVolumeLabels } from './check-volume-labels.ts';
 import { externalsOf } from './externals.ts';
 import { hasNewLeaks, judgeLeaks } from './judge-leaks.ts';
+import { maskBundle } from './secrets/mask-files.ts';
 
 /** Names that a stack may have: https://docs.docker.com/reference/cli/docker/stack/deploy/ */
 export const STACK_NAME = /^[a-z0-9][a-z0-9_-]{0,62}$/i;
@@ -79,5 +80,7 @@ export async function bundleStack({
   const own = await credentialLeaks(bundle, credentialsInUse(options.environment, signing), options.read);
   const leaks = [...(bundle.results.leaks ?? []), ...own];
   const checked = { ...bundle, notes, results: { ...bundle.results, ...(own.length > 0 && { leaks }) } };
-  return (await withSource?.(checked)) ?? checked;
+  const whole = (await withSource?.(checked)) ?? checked;
+  if (options.mask !== undefined) maskBundle(options.mask, whole);
+  return whole;
 }

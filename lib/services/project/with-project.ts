@@ -12,7 +12,7 @@ export async function withProject<T>(
   options: SourceOptions,
   steps: (files: ReadFiles) => Promise<T>,
 ): Promise<T> {
-  const files = { ...options.files, credentials: () => credentialsOf(tools) };
+  const files = { ...options.files, mask: tools.mask, credentials: () => credentialsOf(tools) };
   return await withSecrets(tools, { ...options, files }, (read) => read.withMistakesFirst(() => steps(read)));
 }
 

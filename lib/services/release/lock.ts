@@ -2,16 +2,18 @@
  * One release of a stack at a time. The newest release is the lock (`templates/programs/releases.py`). A command takes the
  * lock after its question.
  */
+
 import { errorMessage, isAwsError } from '../../aws/errors.ts';
 import { shortList } from '../../base/text/few.ts';
 import { age } from '../../base/text/words.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { logDecision } from '../../operate/operator.ts';
-import type { Outcome } from '../model/outcome.ts';
+import { type Outcome, undoneInWords } from '../model/outcome.ts';
 import type { NextRelease } from '../model/planned.ts';
 import type { StackPlan } from '../model/stack-plan.ts';
 import type { Deployment } from '../model/tools.ts';
 import { ask } from '../plan/plan-deployment.ts';
+import { writeMarks } from '../plan/record/first-starts.ts';
 import type { Kept } from '../swarm/answers.ts';
 import { beginRelease, endRelease, readPrevious, removeUnused, underLock } from '../swarm/manager.ts';
 import { mayPass, withAnyManager } from '../swarm/session.ts';
@@ -22,6 +24,8 @@ interface Lockable {
   readonly shown?: Parameters<typeof ask>[2];
   /** `undefined` if the plan needs none. */
   readonly release: NextRelease | undefined;
+  /** The release no longer passes on a first start that was cut, so its mark comes first. */
+  readonly marks?: ReadonlyMap<string, boolean>;
   /** Takes the lock from its holder. @default waits for the holder */
   readonly takesOver?: boolean;
 }
@@ -49,6 +53,7 @@ export async function planAskAndLock<Planned extends Lockable>(
     const { plan, release, takesOver = false } = planned;
     if (!takesOver && plan.before.kept[0]?.isOpen && (await wait(plan.stack))) continue;
     await ask(deployment, question, planned.shown ?? { plan, release });
+    await withAnyManager(deployment, () => writeMarks(deployment.session, planned.marks));
     if (release === undefined) return planned;
     if (await withAnyManager(deployment, () => beginRelease(deployment.session, release, takesOver))) return planned;
     if (!(await wait(plan.stack))) deployment.person.tell(`Another release has changed ${plan.stack}. Planning again.`);
@@ -123,8 +128,10 @@ export async function unlockAfter(
     if (outcome.kind === 'running') await orNote(own, note, () => removeUnused(own.session, stack));
   } catch (error) {
     // The first error says more than one that follows from it.
-    await finish(endOf(error)).catch(() => undefined);
-    throw error;
+    const undone = await finish(endOf(error)).catch(() => undefined);
+    if (!(error instanceof OperateError) || !undone?.plan.changes.length) throw error;
+    // The remedy says what was in force before the rollback.
+    throw new OperateError(error.code, error.message, undoneInWords(undone));
   }
   const ends = { running: 'good', written: 'unjudged', stopped: endOf(outcome.error) } as const;
   const troubled = (outcome.failures ?? []).map(({ service }) => service);

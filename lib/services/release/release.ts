@@ -3,10 +3,12 @@ import { counted } from '../../base/text/words.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { logDecision, type Operator } from '../../operate/operator.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
-import { endingServices } from '../compose/order/start-order.ts';
+import type { Need } from '../compose/order/needs.ts';
+import { endingServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { fieldAt, fieldsOf, type Tree } from '../compose/values/tree.ts';
 import { examineTask } from '../follow/explain-tasks.ts';
 import { type FollowOptions, followStack, type StackOutcome } from '../follow/follow-stack.ts';
+import { outageWatcher } from '../follow/outage.ts';
 import { Readiness } from '../follow/readiness.ts';
 import { roomFinder } from '../follow/room.ts';
 import type { DeployOptions } from '../model/options.ts';
@@ -15,8 +17,10 @@ import type { Ingress, PlannedDeployment } from '../model/planned.ts';
 import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import { type Deployment, waitingFor } from '../model/tools.ts';
 import { isCopyStep } from '../rules/disks/copy-steps.ts';
+import { type KeptOrder, needsIn } from '../swarm/about.ts';
 import { removeLocalNetworks } from '../swarm/leftovers.ts';
 import type { TaskState } from '../swarm/stack-state.ts';
+import { giveDisks } from './give-disks.ts';
 import { growDisks, growingDisks } from './grow-first.ts';
 import { keptFileWarnings } from './kept-files.ts';
 import { watcherOf } from './restore/restore-data.ts';
@@ -24,13 +28,11 @@ import { runReleaseSteps } from './run-steps.ts';
 import { takeSnapshots } from './snapshots.ts';
 import { StackWriter } from './stack-writer.ts';
 import { startInOrder } from './start-in-order.ts';
-import { type Applied, type ApplyOptions, type Approved, applyPlan, inForce } from './write-plan.ts';
+import { type Applied, type ApplyOptions, type Approved, inForce } from './write-plan.ts';
 
 /** A manager answers within seconds. After a longer silence, no answer will come. */
 const ANSWER_MS = 20_000;
 const FINISHING = 'Asking the manager what is in force. Press Ctrl-C again to end at once.';
-/** A rollback that doesn't wait still waits for the steps that copy files, as long as a deployment does by default. */
-const COPY_MS = 600_000;
 /** A database needs this long at most to get its disk, and to recover from a snapshot. */
 const HEAD_START_MS = 120_000;
 /** EC2 usually needs seconds to grow a disk. */
@@ -44,6 +46,7 @@ export async function release(
 ): Promise<Released> {
   const { person, session, containers } = deployment;
   const { plan, bundle } = planned;
+  await giveDisks(deployment, planned);
   if (waits) await growFirst(deployment, planned, timeout);
   const about = planned.release?.about;
   const snapshotIds =
@@ -76,64 +79,77 @@ async function growFirst(deployment: Deployment, { plan, volumes, isPaused }: Pl
   throw new OperateError('Interrupted', 'you interrupted the deployment before its services', state);
 }
 
-/**
- * Carries out an approved return to an earlier deployment, a restart or a scaling. No release step runs.
- * @param approved `first`: the services that get a head start. The others don't wait for each other. `reason`: for
- * the event log.
- */
+interface Former extends Approved, Pick<PlannedDeployment, 'ingress'> {
+  readonly order: KeptOrder | undefined;
+  /** The services that get a head start, because their disks have just returned. @default none */
+  readonly first?: ReadonlySet<string>;
+  /** For the event log. @default it is a rollback */
+  readonly reason?: string;
+}
+
+/** Carries out an approved rollback, restart or scaling, in the order of `depends_on`. No release step runs. */
 export async function releaseFormer(
   deployment: Deployment,
-  approved: Approved &
-    Pick<PlannedDeployment, 'ingress'> & { readonly first: ReadonlySet<string>; readonly reason?: string },
-  limit: number,
+  approved: Former,
+  { waits, timeout }: Pick<DeployOptions, 'waits' | 'timeout'>,
 ): Promise<Released> {
-  const { person, session } = deployment;
-  const { plan, first } = approved;
-  const begun = begin(deployment, approved, limit);
+  const { person, session, operator } = deployment;
+  const { plan } = approved;
+  const begun = begin(deployment, approved, waits ? timeout : 0);
   if (!begun.changed) return begun;
   const apply = applyOptionsOf(deployment);
-  // The manager knows only the writes of the last plan.
-  const rest: { plan: StackPlan } & Approved = {
-    plan,
-    async planRest() {
-      rest.plan = await approved.planRest();
-      return rest.plan;
-    },
+  const writer = new StackWriter(session, approved, apply);
+  const options = {
+    ...{ ...begun, limit: timeout, signal: apply.signal, waitsForStart: waits, order: orderOf(approved) },
+    onWritten: (changes: readonly StackChange[]) => wakeFor(operator, { changes }, undefined),
   };
-  const write = (only: (change: StackChange) => boolean) =>
-    awaitWrites(deployment, { ...begun, ...apply }, () => applyPlan(session, rest, { ...apply, only }));
-  let stopped: Released['stopped'];
-  // The former files must be back before the services start.
-  const steps = new Set(plan.changes.filter(isCopyStep).map(({ name }) => name));
-  if (steps.size > 0) {
-    await write(isCopyStep);
-    const waiting = { only: steps, limit: limit || COPY_MS, signal: apply.signal };
-    const outcome = await followStack(deployment, session, { ...begun, ...waiting });
-    const held = plan.changes.flatMap(({ name }) => (steps.has(name) ? [] : [name]));
-    if (outcome.kind !== 'running') stopped = { outcome, held };
-    person.tell({ kind: 'warnings', warnings: await keptFileWarnings(session, plan) });
-  }
-  // A removal can free a port.
-  const isFirst = (change: StackChange): boolean =>
-    first.size > 0 && (first.has(change.name) || change.verb === 'remove');
-  if (stopped === undefined && first.size > 0) {
-    await write((change) => isFirst(change) && !isCopyStep(change));
-    // They may need the others, so their failure holds nothing back.
-    await followStack(deployment, session, { ...begun, only: first, limit: HEAD_START_MS, signal: apply.signal });
-  }
-  if (stopped === undefined) await write((change) => !isFirst(change) && !isCopyStep(change));
+  let outcome: StackOutcome | undefined;
+  await awaitWrites(deployment, options, async () => {
+    // The former files must be back before the services start.
+    const steps = new Set(plan.changes.filter(isCopyStep).map(({ name }) => name));
+    if (steps.size > 0) {
+      await writer.write(isCopyStep);
+      const copied = await followStack(deployment, session, { ...options, only: steps });
+      if (copied.kind !== 'running') outcome = copied;
+      person.tell({ kind: 'warnings', warnings: await keptFileWarnings(session, plan) });
+    }
+    const isFree = (name: string) => (options.order.needs.get(name) ?? []).every(({ service }) => steps.has(service));
+    const first = new Set([...(approved.first ?? [])].filter(isFree));
+    if (outcome === undefined && first.size > 0) {
+      // A removal can free a port.
+      await writer.write(({ name, verb }) => first.has(name) || verb === 'remove');
+      // They may need the others, so their failure holds nothing back.
+      await followStack(deployment, session, { ...options, only: first, limit: HEAD_START_MS });
+    }
+    if (!apply.signal.aborted) outcome ??= await startInOrder(deployment, writer, options);
+    return writer.applied;
+  });
   const { reason = `returned to its previous deployment: ${counted(plan.changes.length, 'change')}` } = approved;
   await record(deployment, approved, reason);
-  return { ...begun, stopped };
+  return { ...begun, stopped: outcome && { outcome, held: writer.left.map(({ name }) => name) } };
+}
+
+/** A service waits only for what this command starts. In a rollback, one that fails keeps no other from returning. */
+function orderOf({ plan, order, reason }: Former) {
+  const started = writtenServices(plan).map(({ name }) => name);
+  const adapt = (need: Need): Need => ({
+    ...need,
+    until: started.includes(need.service) && need.until !== 'completed' ? need.until : 'written',
+    isRequired: need.isRequired && reason !== undefined,
+  });
+  const needs = new Map([...needsIn(order)].map(([name, own]) => [name, own.map(adapt)]));
+  return { needs, unchecked: new Set(order?.unchecked) };
 }
 
 type Planned = Pick<PlannedDeployment, 'plan' | 'ingress'>;
 
 /** Starts the clock of a change. */
-function begin({ clock, operator }: Deployment, { plan, ingress }: Planned, limit: number) {
+function begin(deployment: Deployment, { plan, ingress }: Planned, limit: number) {
+  const { clock, operator } = deployment;
+  const watchOutage = outageWatcher(deployment, plan);
   const { stack, rolledBack, changes } = plan;
   const progress = { began: clock.monotonic(), told: new Map<string, string>(), findRoom: roomFinder(operator) };
-  return { plan, ingress, stack, rolledBack, limit, changed: changes.length > 0, ...progress };
+  return { plan, ingress, stack, rolledBack, limit, changed: changes.length > 0, watchOutage, ...progress };
 }
 
 async function writeInOrder(
@@ -151,6 +167,7 @@ async function writeInOrder(
   const writer = new StackWriter(session, planned, apply);
   const options = {
     ...{ ...begun, limit: timeout, signal: apply.signal, waitsForStart: begun.limit > 0 },
+    order: planned.bundle.results.order ?? NO_ORDER,
     onWritten: (written: readonly StackChange[]) => wakeFor(operator, { changes: written }, undefined),
   };
   await runReleaseSteps(deployment, writer, options);

@@ -1,10 +1,14 @@
 import { sleepUntilAborted } from '../../base/clock.ts';
+import { age } from '../../base/text/words.ts';
 import { OperateError } from '../../operate/errors.ts';
+import { CONTAINER, withValue } from '../docker/service-spec.ts';
 import { explainServices } from '../follow/explain-tasks.ts';
 import { followStack } from '../follow/follow-stack.ts';
 import type { FindRoom } from '../follow/room.ts';
 import type { Deployment } from '../model/tools.ts';
-import { neededServices, type ReleaseStep, releaseSteps } from '../plan/release-steps.ts';
+import type { Passage } from '../plan/entrypoint.ts';
+import { neededServices, type ReleaseStep, releaseSteps, stepPassage } from '../plan/release-steps.ts';
+import { readPrevious } from '../swarm/manager.ts';
 import { withAnyManager } from '../swarm/session.ts';
 import { outlineOf } from '../swarm/specs/mounts.ts';
 import { watchFirstDisks } from './await-disks.ts';
@@ -40,14 +44,27 @@ export async function runReleaseSteps(
     throw new OperateError(outcome.kind === 'failed' ? 'StackFailed' : 'StackUnfinished', found, state);
   }
   const rest = await withAnyManager(deployment, () => writer.planAgain());
-  for (const step of releaseSteps(rest)) await runStep(deployment, step, { ...options, state });
+  for (const [index, step] of releaseSteps(rest).entries()) {
+    // A step knows no lock, and a rollback may have come during the last one.
+    if (index > 0) await withAnyManager(deployment, () => readPrevious(session, options.stack));
+    await runStep(deployment, { ...step, ...stepPassage(step, approved.plan) }, { ...options, state });
+  }
+}
+
+/** Most steps have ended after this time. */
+const HINT_MS = 60_000;
+
+function longStepHint(way: string | undefined, endsSteps: boolean): string {
+  const cause = 'An entrypoint that ignores its arguments starts a server instead, so end its script with `exec "$@"`.';
+  const end = endsSteps ? 'Ctrl-C or --timeout ends it.' : 'Without --timeout, only Ctrl-C ends it.';
+  return `the release step has not ended after ${age(HINT_MS)}${way === undefined ? '' : `, and runs ${way}`}. ${cause} ${end}`;
 }
 
 type ReleaseOptions = OrderOptions & { readonly findRoom: FindRoom; readonly endsSteps: boolean };
 
 async function runStep(
   deployment: Deployment,
-  { service, line, command, spec }: ReleaseStep,
+  { service, line, spec, entrypoint, args, way }: ReleaseStep & Passage,
   { signal, state, findRoom, stack, endsSteps, ...time }: ReleaseOptions & { readonly state: string },
 ): Promise<void> {
   const { clock, person, containers } = deployment;
@@ -59,8 +76,10 @@ async function runStep(
   const disks = outlineOf(spec).mounts.flatMap(({ kind, volume }) => (kind === 'disk' ? [volume] : []));
   const ended = new AbortController();
   let watching: Promise<string | undefined> | undefined;
+  let waitedAt = began;
   // Only a task that exists asks the controller for its disks.
   const waits = (reason: string): void => {
+    waitedAt = clock.monotonic();
     if (disks.length === 0 || !reason.includes('no suitable node')) tell(reason);
     else if (watching === undefined) {
       tell(`waiting for the disk of ${disks.join(' and ')}`);
@@ -74,6 +93,12 @@ async function runStep(
       );
     }
   };
+  const hint = async (): Promise<void> => {
+    const left = () => waitedAt + HINT_MS - clock.monotonic();
+    while (left() > 0 && !ended.signal.aborted) await sleepUntilAborted(clock, Math.min(left(), HINT_MS), ended.signal);
+    if (!ended.signal.aborted) tell(longStepHint(way, endsSteps));
+  };
+  void hint();
   let isLate = false;
   if (endsSteps) {
     void sleepUntilAborted(clock, Math.max(0, time.began + time.limit - began), ended.signal).then(() => {
@@ -85,7 +110,8 @@ async function runStep(
   let code: number;
   try {
     using streams = notedStreams(deployment, AbortSignal.any([signal, ended.signal]));
-    const planned = { spec, stack, command, env: [], user: '', directory: '' };
+    const own = entrypoint === undefined ? spec : withValue(spec, [...CONTAINER, 'Command'], entrypoint);
+    const planned = { spec: own, stack, command: args, env: [], user: '', directory: '' };
     code = await containers.runOnce(planned, streams, waits).catch((error: unknown) => {
       if (!(error instanceof OperateError)) throw error;
       throw new OperateError(

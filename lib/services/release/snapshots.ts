@@ -1,5 +1,7 @@
 import { type SnapshotRelease, takeDiskSnapshot } from '../../aws/ec2/disk-snapshots.ts';
 import { errorMessage, isAwsError, isSnapshotTooSoon, isUnauthorized } from '../../aws/errors.ts';
+import { askForPolicy } from '../../base/team-policies.ts';
+import { OperateError } from '../../operate/errors.ts';
 import { loadMemory } from '../../operate/situation.ts';
 import type { PlannedSnapshots } from '../model/stack-plan.ts';
 import type { Deployment } from '../model/tools.ts';
@@ -8,10 +10,11 @@ import { usedDisk } from '../plan/plan-snapshots.ts';
 /**
  * Takes the planned snapshots. It returns when their moment is fixed, and only warns if AWS refuses one.
  * @returns their ids, by volume
+ * @throws OperateError `StackRefused` without a required one
  */
 export async function takeSnapshots(
   { operator, person }: Pick<Deployment, 'operator' | 'person'>,
-  { volumes }: PlannedSnapshots,
+  { volumes, required = [] }: PlannedSnapshots,
   release: SnapshotRelease,
 ): Promise<ReadonlyMap<string, string>> {
   const { aws, cluster } = operator;
@@ -32,6 +35,10 @@ export async function takeSnapshots(
   };
   await Promise.all(volumes.map(take));
   for (const volume of volumes) if (taken.has(volume)) person.tell(`${volume}: took the snapshot ${taken.get(volume)}`);
+  for (const volume of required.filter((one) => refused.has(one))) {
+    const found = `${volume} needs a snapshot before files are deleted from it: ${refused.get(volume)}`;
+    throw new OperateError('StackRefused', found, 'No service was changed. Run the command again.');
+  }
   const warnings = [...Map.groupBy(volumes, (volume) => refused.get(volume))].flatMap(([why, some]) =>
     why === undefined ? [] : `the deployment continues without a snapshot of ${some.join(', ')}: ${why}`,
   );
@@ -44,7 +51,7 @@ function whyRefused(error: Error): string {
     return `EC2 allows a disk one snapshot in 15 s, and five unfinished ones (${error.name})`;
   if (!isUnauthorized(error)) return `${errorMessage(error)} (${error.name})`;
   return (
-    "your role doesn't allow ec2:CreateSnapshot with tags. `grantDeploy` allows it after the next `cdk deploy`. " +
+    `your role doesn't allow ec2:CreateSnapshot with tags. ${askForPolicy('deploy')} ` +
     'To do without, write `volumes: { beforeRelease: none }` in swarm.yaml'
   );
 }

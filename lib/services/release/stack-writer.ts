@@ -1,17 +1,17 @@
 import type { PlannedStack } from '../model/planned.ts';
 import { labelOf, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import type { ManagerSession } from '../swarm/session.ts';
-import { type Applied, type ApplyOptions, applyPlan, planRest } from './write-plan.ts';
+import { type Applied, type ApplyOptions, type Approved, applyPlan, planRest } from './write-plan.ts';
 
 /** Carries out an approved plan in parts. */
-export class StackWriter {
+export class StackWriter<Source extends PlannedStack | Approved = PlannedStack> {
   readonly session: ManagerSession;
-  readonly approved: PlannedStack;
+  readonly approved: Source;
   readonly #options: ApplyOptions;
   readonly #made: string[] = [];
   #plan: StackPlan;
 
-  constructor(session: ManagerSession, approved: PlannedStack, options: ApplyOptions) {
+  constructor(session: ManagerSession, approved: Source, options: ApplyOptions) {
     this.approved = approved;
     this.#options = options;
     this.#plan = approved.plan;

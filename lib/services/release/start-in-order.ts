@@ -1,5 +1,6 @@
 import type { Need } from '../compose/order/needs.ts';
-import { NO_ORDER, needsInWords } from '../compose/order/start-order.ts';
+import { needsInWords } from '../compose/order/start-order.ts';
+import type { StartOrder } from '../compose/results.ts';
 import { shortName } from '../docker/service-spec.ts';
 import type { Trouble } from '../follow/explain-tasks.ts';
 import {
@@ -11,14 +12,19 @@ import {
   troubleOf,
 } from '../follow/follow-stack.ts';
 import type { Dialogue } from '../model/dialogue.ts';
+import type { PlannedStack } from '../model/planned.ts';
 import { type StackChange, writtenServices } from '../model/stack-plan.ts';
 import type { Tools } from '../model/tools.ts';
 import { runsOnce } from '../swarm/specs/condition.ts';
 import { type Verdict, verdictOf } from './gates.ts';
 import { isInTheWay, nextWave, type Wave, withHandovers } from './next-services.ts';
 import type { StackWriter } from './stack-writer.ts';
+import type { Approved } from './write-plan.ts';
+
+type Writer = StackWriter<PlannedStack | Approved>;
 
 export interface OrderOptions extends Omit<FollowOptions, 'only' | 'steer'> {
+  readonly order: Pick<StartOrder, 'needs' | 'unchecked'>;
   readonly signal: AbortSignal;
   /** Whether to wait for `service_started`, too. */
   readonly waitsForStart: boolean;
@@ -35,7 +41,7 @@ export interface OrderOptions extends Omit<FollowOptions, 'only' | 'steer'> {
  */
 export async function startInOrder(
   tools: Pick<Tools, 'clock' | 'person'>,
-  writer: StackWriter,
+  writer: Writer,
   options: OrderOptions,
 ): Promise<StackOutcome | undefined> {
   const start = new OrderedStart(tools.person, writer, options);
@@ -59,14 +65,13 @@ class OrderedStart {
   readonly #met = new Set<Need>();
   readonly #told = new Set<string>();
   readonly #person: Dialogue;
-  readonly #writer: StackWriter;
+  readonly #writer: Writer;
   readonly #options: OrderOptions;
   readonly #order;
   readonly #changed: ReadonlySet<string>;
 
-  constructor(person: Dialogue, writer: StackWriter, options: OrderOptions) {
-    const { plan, bundle } = writer.approved;
-    const order = bundle.results.order ?? NO_ORDER;
+  constructor(person: Dialogue, writer: Writer, options: OrderOptions) {
+    const [{ plan }, { order }] = [writer.approved, options];
     const left = writtenServices({ changes: writer.left }).map(({ name }) => name);
     this.pending = new Set(left.filter((name) => options.part?.has(name) !== false));
     this.#changed = new Set(writtenServices(plan).map(({ name }) => name));

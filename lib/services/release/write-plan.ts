@@ -5,6 +5,7 @@ import { labelOf, type StackChange, type StackPlan } from '../model/stack-plan.t
 import { planStack } from '../plan/plan-stack.ts';
 import { applyWrites } from '../swarm/manager.ts';
 import { type ManagerSession, mayPass, withAnyManager } from '../swarm/session.ts';
+import { takesDiskOf } from '../swarm/specs/mounts.ts';
 import { removeSurplus } from './remove-surplus.ts';
 
 /** An approved plan, from Compose files or not. */
@@ -58,13 +59,18 @@ export async function applyPlan(session: ManagerSession, planned: Approved, opti
     return rest;
   };
   let plan = session.hasLostPlan?.() ? await planAgain() : planned.plan;
+  const renamed: StackChange[] = [];
   let deadline: number | undefined;
   let former: Result | undefined;
   for (;;) {
-    const changes = plan.changes.filter(only);
-    const result = await carryOut(session, { ...plan, changes });
+    const chosen = plan.changes.filter((change) => only(change) && !renamed.includes(change));
+    const first = formerNames(plan, chosen).filter((one) => !renamed.includes(one) && !earlier.includes(labelOf(one)));
+    const changes = [...new Set([...first, ...chosen])];
+    const result = await carryOut(session, { ...plan, changes: first.length > 0 ? first : changes });
     made.push(...result.made.map(labelOf));
     const left = changes.filter((change) => !result.made.includes(change)).map(labelOf);
+    renamed.push(...first.filter((change) => result.made.includes(change)));
+    if (result.reason === undefined && first.length > 0) continue;
     if (result.reason === undefined) return { made, left: [] };
     if (signal.aborted) return { made, left };
     // A lost manager costs time, too. So the time counts from the first failure, and again after each success.
@@ -82,16 +88,30 @@ export async function applyPlan(session: ManagerSession, planned: Approved, opti
 }
 
 /**
- * Plans Compose files again after a part of an approved plan was carried out.
+ * Safety 22 in a rename: the removals of the services whose disks these take over. They need a request of their own. The
+ * manager then refuses the next one until their tasks have ended (`busy_disks`).
+ */
+function formerNames({ stack, changes, before }: StackPlan, written: readonly StackChange[]): readonly StackChange[] {
+  return changes.filter(({ kind, verb, name }) => {
+    if (kind !== 'service' || verb !== 'remove') return false;
+    const former = before.services.find(({ Spec }) => Spec.Name === `${stack}_${name}`)?.Spec ?? {};
+    return written.some((one) => one.verb !== 'remove' && takesDiskOf(one.spec ?? {}, former));
+  });
+}
+
+/**
+ * Plans again after a part of an approved plan was carried out.
  * @param made as in `Applied`. The result leaves them out, also if Swarm has rolled them back.
  * @throws OperateError `StackChanged`
  */
 export async function planRest(
   session: ManagerSession,
-  planned: PlannedStack,
+  planned: PlannedStack | Approved,
   made: readonly string[],
 ): Promise<StackPlan> {
-  const plan = await planStack(session, planned.bundle, { ...planned, approved: planned.plan });
+  const plan = await ('bundle' in planned
+    ? planStack(session, planned.bundle, { ...planned, approved: planned.plan })
+    : planned.planRest());
   const rest = { ...plan, changes: plan.changes.filter((change) => !made.includes(labelOf(change))) };
   refuseOthers(rest, new Set(planned.plan.changes.map(identityOf)));
   return rest;

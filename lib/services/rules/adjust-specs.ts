@@ -29,6 +29,8 @@ export interface Surroundings {
   readonly results?: Results;
   /** All services of the deployment, also this one and the unchanged ones, as the former adjustments left them. */
   readonly planned: readonly PlannedService[];
+  /** The services that it removes. @default none */
+  readonly pruned?: readonly ServiceSpec[];
   readonly known: Known;
   /** @default their free resources are unknown */
   readonly nodes?: readonly NodeFacts[];

@@ -15,23 +15,28 @@ import type { Service, ServiceSpec } from '../docker/service-spec.ts';
 import type { Adjusted, Adjustment, Change, ChangeRule, PlannedService, Surroundings } from './adjust-specs.ts';
 import { changeOf } from './change.ts';
 import { judgeEnd } from './data/before-end.ts';
+import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
 import { keepDisks } from './data/keep-disks.ts';
 import { judgeNewDisks } from './data/new-disks.ts';
 import { oneWriter } from './data/one-writer.ts';
+import { pathLabels } from './data/path-labels.ts';
+import { takeOver } from './data/renamed.ts';
 import { sameProject } from './data/same-project.ts';
-import { skipLabels } from './data/skipped.ts';
 import { needsSecondLook } from './data/where-data-is.ts';
 import { addWhenDue, type Default, keepDefault } from './defaults.ts';
 import { adjustVolumes } from './disks/adjust-disks.ts';
+import { copyCommand } from './disks/copy-steps.ts';
 import { adjustFolders } from './disks/mounted-folders.ts';
 import { adjustAdditions } from './settings/adjust-additions.ts';
 import { recordReading } from './settings/adjust-variables.ts';
 import { checkJobs } from './settings/check-jobs.ts';
+import { checkFirstStart } from './settings/first-start.ts';
+import { checkFormerSecrets } from './settings/former-secrets.ts';
 import { checkRoleMachines, giveRole } from './settings/give-role.ts';
 import { checkScaling, keepNumber } from './settings/keep-number.ts';
 import { keepPublishedPorts } from './settings/keep-ports.ts';
 import { keepValues } from './settings/keep-values.ts';
-import { runOnce } from './settings/run-once.ts';
+import { runOnce, stayFinished } from './settings/run-once.ts';
 import { boundLastTask } from './shared/end-sharing.ts';
 import { judgeSharing } from './shared/judge-sharing.ts';
 import type { Situation } from './situation.ts';
@@ -67,11 +72,15 @@ const TASK_DEFAULTS: readonly Default[] = [
   diskDefaults, // Safety 33, 34: a service with a disk gets time to start, and one host name
   earlyChecks,
   ownName,
-  skipLabels,
+  stayFinished,
+  pathLabels,
+  copyCommand,
+  diskOwners,
 ];
 
 const DISKS: readonly Adjustment[] = [
   keepDisks, // Safety 28: a running service keeps its disk
+  takeOver, // Safety 28 for a service with a new name
   oneWriter, // Safety 29: two stacks don't write to one disk
   judgeNewDisks, // Safety 32: a new disk starts as the plan says
 ];
@@ -82,6 +91,7 @@ const TASKS: readonly ChangeRule[] = [
   (service, _, around) => ({ needsSecondLook: needsSecondLook(service, around) }), // Safety 30
   keepData, // Safety 31: no task ends with data that has no disk
   judgeSharing,
+  warnOfHiddenFiles,
 ];
 
 /**
@@ -103,6 +113,8 @@ export function rulesOf(
     ...DISKS.map(untilApproved),
     adjustAdditions,
     checkVersions,
+    checkFirstStart,
+    checkFormerSecrets,
     checkJobs,
     checkRoleMachines,
     tryAgain(situation),

@@ -17,10 +17,10 @@ export function refusedUnlessSkipped(
   volume: string,
   { options, tree }: Surroundings,
   accepted: Adjusted,
-  problem: ServiceProblem,
+  { consent: when = 'To continue without that data', ...problem }: ServiceProblem & { readonly consent?: string },
 ): Adjusted {
   if (options.skip?.includes(volume)) return accepted;
-  const consent = `To continue without that data, add \`--skip ${volume}\` to the command`;
+  const consent = `${when}, add \`--skip ${volume}\` to the command`;
   // A rollback has no files to change, and shows only what was found.
   if (tree === undefined) return { problems: [{ ...problem, found: `${problem.found}. ${consent}` }] };
   return { problems: [{ ...problem, remedy: `${problem.remedy}. ${consent}` }] };

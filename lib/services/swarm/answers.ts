@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { RUN_LABEL, STACK_LABEL } from '../../base/names.ts';
 import { IMAGE_SEEN, SEEN_PATH } from '../compose/mounts/evidence/image.ts';
 import { MOUNT, OBJECT_SPEC, SERVICE, SERVICE_SPEC } from '../docker/service-spec.ts';
+import { ABOUT, type About } from './about.ts';
 
 const NETWORK_SETTINGS = z.object({
   isInternal: z.boolean(),
@@ -55,32 +56,6 @@ export function networkNames({ networks }: Known): ReadonlyMap<string, string> {
  * - `good`: its command has seen it run.
  */
 const END = z.enum(['unfinished', 'unjudged', 'good', 'failed', 'timeout', 'interrupted']);
-
-/** What a release says about itself when it begins. */
-const ABOUT = z.object({
-  number: z.number().int(),
-  /** Random. Numbers begin again when a stack is removed. */
-  id: z.string(),
-  by: z.string(),
-  commit: z.string().optional(),
-  /** For people. They have no values of variables. */
-  changes: z.array(z.string()),
-  /** Its config has the specs that it replaced. */
-  hasSpecs: z.boolean(),
-  /** It changes the spec of no service, or only by hand. */
-  isSame: z.boolean(),
-  /** It is a `restart` or a `scale`. That is no deployment to return to, and says nothing about the last one. */
-  isByHand: z.boolean().optional(),
-  /** For a rollback: the number of the release whose config has the specs to which it returns. */
-  from: z.number().optional(),
-  /** For `rollback --restore`: the ids of the disks that it takes out of use, by volume. */
-  replacedDisks: z.record(z.string(), z.string()).optional(),
-  /** The whole names of services. While one runs, the release keeps its lock. */
-  migrations: z.array(z.string()),
-  /** For a deployment: marks of the leaks that each of its services has. Earlier versions have none. */
-  sent: z.record(z.string(), z.array(z.string())).optional(),
-});
-export type About = z.output<typeof ABOUT>;
 
 /**
  * The config of a release. It can't be a secret, because the engine never returns one. No service refers to it, so it
@@ -215,6 +190,19 @@ const WRITTEN = z.array(
 );
 export type WrittenFile = z.output<typeof WRITTEN>[number];
 
+/** A file, or all files of a folder: `templates/programs/layers.py`. */
+const MOUNTED = WRITTEN.element.extend({
+  /** The smallest folder that should get a disk for it. */
+  folder: SEEN_PATH,
+  /** The file or folder that a person would give up. */
+  part: SEEN_PATH,
+  /** Of the contents. `null` for a database, for what is large, and for what a line gives up. */
+  digest: z.string().nullable(),
+  /** The task has not changed it since its start. */
+  isEarly: z.boolean(),
+});
+export type MountedFile = z.output<typeof MOUNTED>;
+
 const CONTAINER_SEEN = z.object({
   hostname: z
     .string()
@@ -226,6 +214,8 @@ const CONTAINER_SEEN = z.object({
   unnamed: z.record(SEEN_PATH, WRITTEN),
   /** The same for its own files. */
   own: WRITTEN,
+  /** All that it has written below each of `Guarded.roots`. A cluster of an earlier version doesn't tell. */
+  mounted: z.record(SEEN_PATH, z.array(MOUNTED)).optional(),
   /** The paths of the volumes that have a folder with its host name. */
   byHostName: z.array(SEEN_PATH),
   /** Those of the paths that were asked for at which a volume has files. */

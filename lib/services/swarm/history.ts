@@ -1,6 +1,7 @@
 /**
- * A release is a deployment or a rollback that has begun to change a stack. Its config has the specs that it replaced, so
- * the specs of release 4 are in the config of release 5. They include what people changed by hand in between.
+ * A release is a command that has begun to change a stack. Before its first write, its config records what it asks for
+ * and what ran before (`plan/record`). It is open, good or bad. Its command gives the verdict, or else the next one does.
+ * The release that replaces a good one is its holder: it marks a way back, also for earlier versions of Everswarm.
  */
 import type { Kept } from './answers.ts';
 
@@ -19,9 +20,23 @@ export function historyOf(kept: readonly Kept[]): readonly Release[] {
   return oldestFirst
     .map((one) => {
       number = one.about?.number ?? number + 1;
-      return { ...one, number };
+      const isSettled = kept.some(({ about }) => about?.settles === number);
+      return { ...one, number, ...(isSettled && ({ end: 'good', isOpen: false } as const)) };
     })
     .toReversed();
+}
+
+/** The release that has last decided what runs. One that changed nothing and failed says nothing about that. */
+export function standingIn(history: readonly Release[]): Release | undefined {
+  return history.find(({ about, end }) => !about?.isByHand && (end === 'good' || !about?.isSame));
+}
+
+/** The release that a holder has replaced; `undefined` if the history no longer has it. */
+export function replacedBy(history: readonly Release[], holder: Release): Release | undefined {
+  const older = history.filter(({ number }) => number < holder.number);
+  const { replaces } = holder.about ?? {};
+  if (replaces !== undefined) return older.find(({ number }) => number === replaces);
+  return standingIn(older.filter(({ number }, index) => number === holder.number - 1 - index));
 }
 
 const hasSpecs = ({ about }: Release): boolean => about?.hasSpecs !== false;
@@ -63,7 +78,8 @@ export function expired(history: readonly Release[]): readonly Release[] {
   const rollback = history.find(({ about }) => about?.from === needed[0]?.number);
   // Its end says whether what runs is worth keeping.
   const deployed = history.find(({ about }) => !about?.isByHand);
-  return history.slice(MOST_RELEASES - 1).filter((one) => ![...needed, rollback, deployed].includes(one));
+  const asking = [standingIn(history), ...needed.map((holder) => replacedBy(history, holder))];
+  return history.slice(MOST_RELEASES - 1).filter((one) => ![...needed, ...asking, rollback, deployed].includes(one));
 }
 
 /** How a release has ended, for people. @param isBusy whether its stack is locked */

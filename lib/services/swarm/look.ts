@@ -8,7 +8,9 @@ import type { ContainerSeen } from './answers.ts';
 import { INSTANCE_ID } from './leftovers.ts';
 import { MachineSessions } from './machine-sessions.ts';
 import { type ContainerQuestion, type ImageQuestion, lookAt } from './manager.ts';
+import { mayBeRemade, withoutRemade, withoutTracked } from './no-data.ts';
 import { onMachine, unlessRefused } from './session.ts';
+import { type Guarded, UNGUARDED } from './specs/guarded.ts';
 import type { VolumeMount } from './specs/mounts.ts';
 
 export type Question = { readonly machine: string } & ({ image: ImageQuestion } | { container: ContainerQuestion });
@@ -126,6 +128,7 @@ function copy<T>(key: string, from: ReadonlyMap<string, T> | undefined, to: Map<
 
 /** A task, as far as a look needs it. */
 export interface TaskPlace {
+  readonly slot?: number | null | undefined;
   readonly state?: string | null | undefined;
   readonly desired?: string | null | undefined;
   readonly machine?: string | null | undefined;
@@ -136,6 +139,8 @@ export interface TaskSeen {
   readonly machine: string;
   /** `undefined`: its machine did not answer. */
   readonly container: ContainerSeen | undefined;
+  /** `Guarded.roots` @default none */
+  readonly roots?: readonly string[];
   /** The files of databases, by the volumes that were asked for. */
   readonly databases?: ReadonlyMap<string, readonly string[]>;
 }
@@ -146,6 +151,8 @@ export interface Evidence {
   readonly images: ReadonlyMap<string, ImageSeen>;
   /** The tasks that they have now. */
   readonly tasks: ReadonlyMap<string, readonly TaskSeen[]>;
+  /** What this computer adds: the files that each copy step may delete. @default none */
+  readonly deletions?: ReadonlyMap<string, readonly string[]>;
 }
 
 /** The image of the first task whose machine has answered. */
@@ -169,30 +176,58 @@ interface Wanted {
   readonly paths?: readonly string[];
   /** Named volumes to search for databases. */
   readonly volumes?: readonly VolumeMount[];
+  readonly guarded?: Guarded;
+  /** `ImageQuestion.disks` */
+  readonly disks?: readonly string[];
+  /** The digest of the file that Git tracks for a path of the container. */
+  digestInProject?(path: string): Promise<string | undefined>;
 }
 
 /** By any key. */
 export type WantedTasks = ReadonlyMap<string, Wanted>;
 
 export function taskQuestions(wanted: WantedTasks): readonly Question[] {
-  return [...wanted.values()].flatMap(({ tasks, paths: given = [], volumes = [] }) => {
+  return [...wanted.values()].flatMap(({ tasks, paths: given = [], volumes = [], guarded = UNGUARDED, disks = [] }) => {
     const paths = [...given, ...volumes.map(({ volume }) => volume)];
-    return containersOf(tasks).map(({ machine, id }) => ({ machine, container: { id, paths } }));
+    return containersOf(tasks).map(({ machine, id }) => ({ machine, container: { id, paths, disks, ...guarded } }));
   });
 }
 
-/** Looks into the containers of services. */
+/** Looks into the containers of services. The result lacks the files that evidence excuses. */
 export async function lookIntoTasks(
   look: Look,
   wanted: WantedTasks,
 ): Promise<ReadonlyMap<string, readonly TaskSeen[]>> {
   const { containers } = await look(taskQuestions(wanted));
-  return new Map(
-    [...wanted].map(([key, { tasks, volumes = [] }]) => [
-      key,
-      containersOf(tasks).map(({ machine, id }) => taskSeen(machine, containers.get(id), volumes)),
-    ]),
+  const all = await Promise.all(
+    [...wanted].map(async ([key, one]) => {
+      const places = containersOf(one.tasks);
+      const seen = await Promise.all(places.map(({ id }) => withoutTracked(containers.get(id), one.digestInProject)));
+      const open = seen.map((own, at) => withoutRemade(own, seen.toSpliced(at, 1)));
+      return { key, ...one, places, open, former: open.some(mayBeRemade) ? formerQuestions(one) : [] };
+    }),
   );
+  const questions = all.flatMap(({ former }) => former);
+  const ended = questions.length === 0 ? undefined : await look(questions);
+  return new Map(
+    all.map(({ key, places, open, former, volumes = [], guarded: { roots } = UNGUARDED }) => {
+      const others = former.map(({ container }) => ended?.containers.get(container.id));
+      const tasks = places.map(({ machine }, at) => taskSeen(machine, withoutRemade(open[at], others), volumes));
+      return [key, tasks.map((task) => ({ ...task, roots }))];
+    }),
+  );
+}
+
+/** Swarm keeps the containers of a slot's last four tasks. */
+const FORMER_TASKS = 4;
+
+function formerQuestions({ tasks, guarded = UNGUARDED }: Wanted) {
+  return tasks
+    .filter(({ state }) => state === 'shutdown' || state === 'complete' || state === 'failed')
+    .flatMap(({ machine, container: id }) =>
+      machine && id ? [{ machine, container: { id, paths: [], ...guarded } }] : [],
+    )
+    .slice(0, FORMER_TASKS);
 }
 
 /** A machine describes a volume whose name is among the paths as it does one without a name. This tells them apart. */

@@ -9,8 +9,22 @@ import { OperateError } from '../../operate/errors.ts';
 import { SIGNS } from '../compose/mounts/evidence/signs.ts';
 import { VERSION_LABEL } from '../compose/objects.ts';
 import { SERVICE, SERVICE_SPEC, type ServiceSpec, TASK } from '../docker/service-spec.ts';
-import { type About, KEPT, type Kept, KNOWN, type Known, LOOK, PLAN, type PlanAnswer } from './answers.ts';
+import type { About } from './about.ts';
+import { KEPT, type Kept, KNOWN, type Known, LOOK, PLAN, type PlanAnswer } from './answers.ts';
 import type { ManagerSession } from './session.ts';
+import type { Guarded } from './specs/guarded.ts';
+
+/** A session that shows each answer to a listener first. */
+export function withListener(session: ManagerSession, listen: (answer: unknown) => void): ManagerSession {
+  return {
+    ...session,
+    async ask(request, schema, waitSeconds) {
+      const answer = await session.ask(request, schema, waitSeconds);
+      listen(answer);
+      return answer;
+    },
+  };
+}
 
 /** Reads what the Swarm has already. */
 export function readKnown(session: ManagerSession): Promise<Known> {
@@ -86,7 +100,7 @@ export interface Opening {
   /** Of its config. */
   readonly name: string;
   readonly about: About;
-  /** The specs that it replaces. */
+  /** What it asks for, and what ran before. */
   readonly data: string;
   /** The newest release that its plan has seen. */
   readonly after: Pick<Kept, 'name' | 'version'> | undefined;
@@ -219,9 +233,13 @@ export interface ImageQuestion {
   readonly mounted: readonly string[];
   /** Whether the machine pulls the image if it lacks it. */
   readonly pull: boolean;
+  /** The paths of its services' volumes, for `ImageSeen.folders`. */
+  readonly disks: readonly string[];
+  /** Their `user`, for `ImageSeen.owners`. */
+  readonly users: readonly string[];
 }
 
-export interface ContainerQuestion {
+export interface ContainerQuestion extends Partial<Guarded & Pick<ImageQuestion, 'disks'>> {
   readonly id: string;
   readonly paths: readonly string[];
 }
@@ -239,6 +257,11 @@ export function lookAt(
 ): Promise<z.output<typeof LOOK>> {
   const seconds = images.some(({ pull }) => pull) ? LOOK_SECONDS.pull : LOOK_SECONDS.look;
   return session.ask({ action: 'look', images, containers, signs: SIGNS }, LOOK, seconds);
+}
+
+/** Tells a home to whom the disks belong that it formats next. @param owners `uid:gid` by volume */
+export async function noteOwners(session: ManagerSession, owners: Readonly<Record<string, string>>): Promise<void> {
+  await session.ask({ action: 'owners', owners }, z.object({}));
 }
 
 export interface CopyRequest {

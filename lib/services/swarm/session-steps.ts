@@ -1,6 +1,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
 import type { CommandOutcome } from '../../aws/ssm/run-command.ts';
+import { askForPolicy } from '../../base/team-policies.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { type Agreement, decrypt, encrypt, inParts } from './encryption.ts';
 
@@ -72,7 +73,7 @@ export function outputOf(instanceId: string, outcome: CommandOutcome | undefined
     const remedy =
       outcome.code === 'DocumentMissing'
         ? 'If the cluster is older than this program, update it with `npx cdk deploy`.'
-        : 'Ask for the rights in `everswarm docs ci`.';
+        : askForPolicy('deploy');
     throw new OperateError('CommandRefused', outcome.reason, remedy);
   }
   if (outcome.kind !== 'finished') throw new SessionError(instanceId, outcome.reason);

@@ -34,7 +34,7 @@ export interface SessionRequest {
   readonly action:
     | ('known' | 'plan' | 'apply' | 'write' | 'state' | 'unused' | 'docker')
     | ('begin' | 'end' | 'previous')
-    | ('look' | 'copy');
+    | ('look' | 'owners' | 'copy');
   readonly [field: string]: unknown;
 }
 

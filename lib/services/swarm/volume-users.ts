@@ -1,8 +1,10 @@
 import { RUN_LABEL } from '../../base/names.ts';
+import { compareText } from '../../base/text/text-order.ts';
 import { nameOf, ONE_COMMAND_LABEL } from '../docker/service-spec.ts';
 import type { TaskPlace } from './look.ts';
 import { readState, type StoredService } from './manager.ts';
 import type { ManagerSession } from './session.ts';
+import { type Guarded, guardedIn } from './specs/guarded.ts';
 import { isRun } from './specs/job-template.ts';
 import { chooseLockPorts, lockPortOf, ownUdpPorts } from './specs/lock-port.ts';
 import { type Outline, outlineOf } from './specs/mounts.ts';
@@ -12,7 +14,9 @@ export interface VolumeUser extends Outline {
   readonly service: StoredService;
   /** The port that it needs with a disk. */
   readonly lockPort: number;
+  /** The newest first. */
   readonly tasks: readonly TaskPlace[];
+  readonly guarded: Guarded;
   /** Its tasks, or those of its runs, that have had a container. `idleMs` is `undefined` while it runs. */
   readonly ran: readonly { readonly instanceId: string; readonly idleMs: number | undefined }[];
 }
@@ -35,7 +39,11 @@ export async function readUsers(session: ManagerSession): Promise<readonly Volum
       const idleMs = state === 'running' ? undefined : clock - Date.parse(changedAt ?? createdAt);
       return [{ instanceId: machine, idleMs }];
     });
-    const own = tasks.filter((task) => task.service === service.ID);
-    return [{ ...outline, service, tasks: own, lockPort: lockPortFor(outline.name), ran }];
+    const own = tasks
+      .filter((task) => task.service === service.ID)
+      .sort((a, b) => compareText(b.createdAt, a.createdAt));
+    return [
+      { ...outline, service, tasks: own, guarded: guardedIn(service.Spec), lockPort: lockPortFor(outline.name), ran },
+    ];
   });
 }

@@ -1,11 +1,14 @@
 import { isAwsError } from '../../aws/errors.ts';
 import { OperateError } from '../../operate/errors.ts';
+import { isRolledBack } from '../follow/progress.ts';
 import type { DataOffer } from '../model/data-return.ts';
 import type { Outcome } from '../model/outcome.ts';
-import type { PlannedStack } from '../model/planned.ts';
+import type { PlannedDeployment } from '../model/planned.ts';
+import { writtenServices } from '../model/stack-plan.ts';
 import type { Deployment } from '../model/tools.ts';
 import { readOffers } from '../plan/rollback/offers.ts';
 import { targetIn } from '../plan/rollback/target.ts';
+import { formerSecretWarnings } from '../rules/settings/former-secrets.ts';
 import { readPrevious } from '../swarm/manager.ts';
 import { mayPass } from '../swarm/session.ts';
 import { lookAgain } from './second-look.ts';
@@ -13,7 +16,7 @@ import { lookAgain } from './second-look.ts';
 /** Adds what the person should do next: give data a disk after a success, or go back after a failure. */
 export async function withAdvice(
   deployment: Deployment,
-  planned: PlannedStack & { readonly undoes: boolean },
+  planned: PlannedDeployment & { readonly undoes: boolean },
   ending: Promise<Outcome>,
 ): Promise<Outcome> {
   const { person, session } = deployment;
@@ -26,8 +29,18 @@ export async function withAdvice(
     throw error;
   });
   if (outcome.kind === 'running') person.tell({ kind: 'warnings', warnings: await lookAgain(session, planned) });
+  else person.tell({ kind: 'warnings', warnings: returnedSecrets(planned, outcome) });
   const canReturn = outcome.failures !== undefined && outcome.services.length > 0 && outcome.undone === undefined;
   return { ...outcome, order: results.order, ...(canReturn ? await readWayBack(deployment, stack) : NO_WAY_BACK) };
+}
+
+/** Swarm's own rollback has no plan that could say so. */
+function returnedSecrets({ plan, known }: PlannedDeployment, { services }: Outcome): readonly string[] {
+  return writtenServices(plan).flatMap(({ name, spec: newer = {} }) => {
+    const former = plan.before.services.find(({ Spec }) => Spec.Name === newer.Name)?.Spec;
+    const hasReturned = services.some((one) => one.name === newer.Name && isRolledBack(one));
+    return former && hasReturned ? formerSecretWarnings(name, { former, newer }, { stack: plan.stack, known }) : [];
+  });
 }
 
 interface WayBack {

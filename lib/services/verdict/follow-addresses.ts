@@ -36,6 +36,10 @@ interface AddressOptions extends FollowOptions {
   readonly hasCompany?: boolean;
   /** When the change began, by the clock of the managers. @default no service is new */
   readonly since?: number;
+  /** For how long a service may answer with a status of `NOT_YET`. @default until the time is over */
+  patienceOf?(service: string): number;
+  /** Gets each sight of an address. */
+  onLook?(address: FollowedAddress): Promise<void>;
   /** Asks whether the tasks still run. @default they do */
   runsStill?(): Promise<boolean>;
   /** Asks why a service refuses connections to this port of its containers. @default it stays unknown */
@@ -55,7 +59,7 @@ const BROKEN_MS = 10_000;
 const BROKEN_IN_COMPANY_MS = 60_000;
 /** The same for a new service that fails AWS's health checks, too. It may be filling its database. */
 const BROKEN_AT_FIRST_MS = 300_000;
-/** Servers and proxies answer with these while they start, however long that takes. */
+/** Servers and proxies answer with these while they start. */
 const NOT_YET: ReadonlySet<number> = new Set([502, 503, 504]);
 /** The time between two questions about the tasks. */
 const TASKS_MS = 5_000;
@@ -100,6 +104,7 @@ export async function followAddresses(
       return { kind: 'answering', addresses: now };
     }
     if (looks.some(({ isBroken }) => isBroken)) return { kind: 'failed', addresses: now };
+    for (const address of now) await options.onLook?.(address);
     if (now.some(({ answers, isStuck }) => !answers && !isStuck)) hopedAt = elapsed;
     if (elapsed - hopedAt >= STUCK_MS) return { kind: 'stuck', addresses: now };
     if (elapsed > limit) return { kind: 'unfinished', addresses: now };
@@ -123,13 +128,14 @@ interface History {
   last?: FollowedAddress;
   deafness?: { readonly at: number; readonly found: Deafness | undefined } | undefined;
   brokenSince?: number | undefined;
+  downSince?: number | undefined;
 }
 
 /** Returns a function that looks at all addresses. */
 function looker(
   world: Surroundings,
   operator: Pick<Operator, 'observeBalancer'>,
-  { ingress, services, hasCompany, since = Number.POSITIVE_INFINITY, whyDeaf }: AddressOptions,
+  { ingress, services, hasCompany, since = Number.POSITIVE_INFINITY, whyDeaf, patienceOf }: AddressOptions,
 ): () => Promise<readonly Look[]> {
   const { clock } = world;
   const ids = services.map(({ id }) => id);
@@ -160,7 +166,9 @@ function looker(
     const hasError = errorStatus !== undefined && !NOT_YET.has(errorStatus);
     history.brokenSince = hasError || found?.isMistake ? (history.brokenSince ?? at) : undefined;
     const isBroken = at - (history.brokenSince ?? at) >= (hasError ? patienceWithErrors(address, asked) : BROKEN_MS);
-    return { address: found === undefined ? now : { ...now, reason: found.reason }, isBroken };
+    history.downSince = errorStatus === undefined ? undefined : (history.downSince ?? at);
+    const isDown = !hasError && at - (history.downSince ?? at) >= (patienceOf?.(address.service) ?? Infinity);
+    return { address: found === undefined ? now : { ...now, reason: found.reason }, isBroken: isBroken || isDown };
   };
   return async () => {
     const balancer = await operator.observeBalancer(ingress, ids);

@@ -3,10 +3,13 @@ import { shortName } from '../docker/service-spec.ts';
 import { whyDeaf } from '../follow/diagnosis.ts';
 import { examineTask, explainServices, type Trouble } from '../follow/explain-tasks.ts';
 import { followStack, readStack, type StackOutcome } from '../follow/follow-stack.ts';
+import { OUTAGE_MS } from '../follow/outage.ts';
 import { failuresOf, isRolledBack } from '../follow/progress.ts';
 import type { Outcome } from '../model/outcome.ts';
+import { hasServed, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import type { Deployment } from '../model/tools.ts';
 import type { Released } from '../release/release.ts';
+import { checkOf, hasCheck, LONG_START, staysUp } from '../swarm/specs/check-settings.ts';
 import { runInWords, type ServiceState, type TaskState } from '../swarm/stack-state.ts';
 import { type AddressOutcome, followAddresses, notAnswering } from './follow-addresses.ts';
 import { tellWhatRuns } from './what-runs.ts';
@@ -44,7 +47,7 @@ async function follow(deployment: Deployment, options: Released): Promise<Ended>
     const idle = new Set(
       services.flatMap(({ id, mode, desired }) => (mode === 'replicated' && desired === 0 ? [id] : [])),
     );
-    const addressed = outcome.addressed.filter(({ id }) => !idle.has(id));
+    const addressed = outcome.addressed.filter(({ id }) => !idle.has(id) && services.some((one) => one.id === id));
     if (addressed.length === 0) return { outcome, opened: { kind: 'answering', addresses: [] } };
     const opened = await followAddresses(deployment, operator, {
       ...options,
@@ -52,6 +55,12 @@ async function follow(deployment: Deployment, options: Released): Promise<Ended>
       services: addressed,
       since,
       hasCompany: services.length > 1,
+      patienceOf: (name) => (hasServed(options.plan.before, name) ? patienceWith(options.plan) : Infinity),
+      async onLook({ service: name, answers, isStuck, state, reason = 'it does not answer' }) {
+        const service = services.find((one) => one.name === name);
+        if (service)
+          await options.watchOutage?.(service, answers || isStuck || state === 'opening' ? undefined : reason);
+      },
       async runsStill() {
         const read = await readStack(session, stack);
         const now = read?.services.filter(({ name }) => !options.except?.includes(shortName(name, stack)));
@@ -65,6 +74,17 @@ async function follow(deployment: Deployment, options: Released): Promise<Ended>
     });
     if (opened.kind !== 'disturbed') return { outcome, opened };
   }
+}
+
+/** Only a health check that has passed, and the end of its start period, show that a service has started. */
+function patienceWith(plan: StackPlan): number {
+  const periods = writtenServices(plan).map(({ name, spec = {}, watch }) => {
+    if (!staysUp(spec)) return 0;
+    if (!hasCheck(spec, plan.evidence?.images.get(name))) return Infinity;
+    const period = checkOf(spec).StartPeriod ?? 0;
+    return period === LONG_START ? (watch?.startLimit ?? 0) : period / 1e6;
+  });
+  return Math.max(OUTAGE_MS, ...periods);
 }
 
 /** Changes with each task that fails, and with each rollback. */

@@ -6,6 +6,7 @@ import { namedAmi } from '../groups/ami.ts';
 import { architectureOf } from '../groups/instance-type.ts';
 import { BACKUP, readBackup } from '../settings/backup.ts';
 import { readDiskSettings, VOLUMES } from '../settings/disks.ts';
+import { GITHUB, readGitHub } from '../settings/github.ts';
 import { INGRESS, readIngress } from '../settings/ingress.ts';
 import { checkLogDriver } from '../settings/logs.ts';
 import { defaultOverlay } from '../settings/network.ts';
@@ -49,7 +50,7 @@ import { readFields, readValue } from './read-fields.ts';
 import { readUpdate } from './read-update.ts';
 
 /** A partly readable cluster. Refused fields are `undefined`, so that the others can still be checked. */
-export interface Draft extends Pick<ClusterSpec, 'roles' | 'buckets'> {
+export interface Draft extends Pick<ClusterSpec, 'roles' | 'buckets' | 'github'> {
   readonly cluster: string | undefined;
   readonly network: NetworkSpec | undefined;
   readonly registries: readonly RegistrySpec[];
@@ -82,6 +83,7 @@ export const CLUSTER_SHAPE = {
   notify: NOTIFY,
   roles: ROLES,
   buckets: BUCKETS,
+  github: GITHUB,
 };
 export const GROUP_SHAPE = { ...GROUP_FIELDS, backup: BACKUP };
 export const REQUIRED = {
@@ -139,6 +141,7 @@ export function readDraft(value: unknown, problems: Problems): Draft {
     ingress: fields.ingress && readIngress(fields.ingress, problems),
     volumes: fields.volumes && readDiskSettings(fields.volumes, problems),
     notify: fields.notify && readNotify(fields.notify, problems),
+    github: fields.github && readGitHub(fields.github, problems),
     ...readAccess(fields, problems),
   };
 }

@@ -34,7 +34,7 @@ export function validate(
   if (problems.all.length > 0 || draft.cluster === undefined || draft.network === undefined) {
     throw new SpecError(problems.all, source);
   }
-  const { cluster, network, registries, values, ingress, volumes, notify, roles, buckets } = draft;
+  const { cluster, network, registries, values, ingress, volumes, notify, roles, buckets, github } = draft;
   const all = {
     cluster,
     network,
@@ -47,6 +47,7 @@ export function validate(
     ...(notify && { notify }),
     ...(roles && { roles }),
     ...(buckets && { buckets }),
+    ...(github && { github }),
   };
   const spec = withSoftware(all, problems, loaded);
   if (loaded !== undefined) checkSize(spec, problems);

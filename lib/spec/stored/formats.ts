@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { EngineSettings } from '../engine/engine-fields.ts';
 import type { CustomFlavor, PortRule } from '../flavors/custom-flavor.ts';
 import { formatPath } from '../read/problems.ts';
+import type { storedPart } from '../serialize.ts';
 import type { BucketSpec, RoleSpec, StatementSpec } from '../settings/roles.ts';
 import type * as Spec from '../spec.ts';
 
@@ -98,7 +99,7 @@ function cluster(since: Since): z.ZodType {
     window: text.optional(),
   });
   const others = since(4, z.array(fields<Spec.DomainSpec>(domain)));
-  return fields<Spec.ClusterSpec>({
+  return fields<ReturnType<typeof storedPart>>({
     cluster: name,
     network: fields<Spec.NetworkSpec>({ ...block, zones: count.min(1), overlay: fields<Spec.OverlaySpec>(block) }),
     registries: z.array(fields<Spec.RegistrySpec>({ host: text, secret: text.optional(), parameter: text.optional() })),

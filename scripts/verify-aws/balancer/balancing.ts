@@ -10,8 +10,8 @@ import { until } from '../until.ts';
 export interface Balancing extends Asking {
   readonly clients: Pick<Clients, 'ssm' | 'balancer'>;
   readonly ingress: IngressDeployment;
-  /** The machine that sends the requests. It is a worker, so it is no target. */
-  readonly client: Running;
+  /** Asks the load balancer for a page. @returns the machines that have answered */
+  readonly visit: (path: string) => Promise<readonly string[]>;
   readonly managers: readonly [Running, Running, Running];
 }
 
@@ -52,4 +52,18 @@ export async function findTarget(
 export function stateOf(target: TargetSeen | undefined): string {
   if (target === undefined) return 'missing';
   return target.reason === undefined ? target.state : `${target.state} (${target.reason})`;
+}
+
+/** A load balancer sends requests to its targets in turn. */
+const REQUESTS = 6;
+
+/** Sends requests from this computer, as visitors do. @returns the machines whose tasks have answered */
+export async function visit(ingress: IngressDeployment, path: string): Promise<readonly string[]> {
+  const request = async (): Promise<string> => {
+    const options = { headers: { connection: 'close' }, signal: AbortSignal.timeout(2_000) };
+    return (await (await fetch(`http://${ingress.dnsName}${path}`, options)).text()).trim();
+  };
+  const all = await Promise.allSettled(Array.from({ length: REQUESTS }, request));
+  // The load balancer's own answers are pages of HTML or text.
+  return all.flatMap((one) => (one.status === 'fulfilled' && /^i-[0-9a-f]+$/.test(one.value) ? one.value : []));
 }

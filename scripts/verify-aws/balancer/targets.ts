@@ -8,11 +8,10 @@ import {
   setAttributes,
   tagsOf,
 } from '../../../lib/controller/act/balancer/target-groups.ts';
-import { MANAGERS, WORKERS } from '../cluster/spec.ts';
 import type { Findings } from '../findings.ts';
 import { trialOwner } from '../names.ts';
-import { ask, type Running, refusalOf } from '../service/machines.ts';
-import { OWN_PORT, SERVICE } from '../service/script.ts';
+import type { Running } from '../service/machines.ts';
+import { OWN_PORT } from '../service/script.ts';
 import { untilTrue } from '../until.ts';
 import { type Balancing, findTarget, PLEASE_REPORT } from './balancing.ts';
 
@@ -30,16 +29,10 @@ const EXACTNESS = 5;
  * controller's. The controller ignores this group, and the removal deletes it.
  */
 export async function checkTargets(balancing: Balancing, findings: Findings): Promise<void> {
-  const { clients, clock, ingress, client, managers } = balancing;
+  const { clients, clock, visit, managers } = balancing;
   const [changed, other] = managers;
-  const problem = await refusalOf(balancing, other.id, SERVICE.createTargets(MANAGERS + WORKERS));
-  if (problem !== undefined) {
-    findings.check('registered-target', false, `no service: ${problem}`);
-    return;
-  }
   const group = await openTrialGroup(balancing);
-  const answers = async ({ id }: Running) =>
-    (await ask(balancing, client.id, `http://${ingress.dnsName}${PATH}`)).includes(id);
+  const answers = async ({ id }: Running) => (await visit(PATH)).includes(id);
   await register(clients.balancer, group, [targetOf(other)]);
   await untilTrue(clock, { what: 'the first target gets requests', seconds: START }, () => answers(other));
 
@@ -56,7 +49,6 @@ export async function checkTargets(balancing: Balancing, findings: Findings): Pr
   findings.check('registered-target', isSoon, `after ${seconds.toFixed(0)} s${isSoon ? '' : late}`);
 
   await watchDeregistration(balancing, group, { answers: () => answers(changed), findings });
-  await refusalOf(balancing, other.id, SERVICE.removeTargets);
 }
 
 /** Measures how long a deregistered target still gets new requests, and how long AWS lists it. */

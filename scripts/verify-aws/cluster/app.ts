@@ -8,16 +8,19 @@ import { z } from 'zod';
 import { SwarmStack } from '../../../lib/infra/constructs/swarm-stack.ts';
 import { smallCluster } from './spec.ts';
 
-/** The CDK app that `npm run verify:aws` deploys: a small cluster, and what the trial machines need. */
+/** The CDK app of `npm run verify:aws`: a small cluster, a role for each policy, and what the trial machines need. */
 const app = new App();
-const { cluster, instanceType, zones } = z
-  .object({ cluster: z.string(), instanceType: z.string(), zones: z.string() })
-  .parse(Object.fromEntries(['cluster', 'instanceType', 'zones'].map((name) => [name, app.node.tryGetContext(name)])));
+const context = (name: string): string => z.string().parse(app.node.tryGetContext(name));
 const stack = new SwarmStack(app, {
-  spec: smallCluster(cluster, instanceType),
-  availabilityZones: zones.split(','),
+  spec: smallCluster(context('cluster'), context('instanceType'), context('generation')),
+  availabilityZones: context('zones').split(','),
 });
 const { swarm } = stack;
+
+for (const [name, policy] of Object.entries({ Deployer: swarm.policies.deploy, Operator: swarm.policies.operate })) {
+  const role = new iam.Role(stack, name, { assumedBy: new iam.AccountRootPrincipal(), managedPolicies: [policy] });
+  new CfnOutput(stack, `${name}Arn`, { value: role.roleArn });
+}
 
 // The controller ignores the trial machines, because their instance profile is not the cluster's.
 const profile = new iam.CfnInstanceProfile(stack, 'TrialProfile', { roles: [swarm.roleOf('swarm-worker').roleName] });

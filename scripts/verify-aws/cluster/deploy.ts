@@ -19,11 +19,17 @@ export interface Deploying {
   readonly tell: (line: string) => void;
 }
 
-/** The stack's outputs that the trial machines need. */
-const Outputs = z.object({ TrialProfileArn: z.string(), TrialSecurityGroupId: z.string(), TrialQueueUrl: z.string() });
+/** The stack's outputs that the run needs. */
+const Outputs = z.object({
+  DeployerArn: z.string(),
+  OperatorArn: z.string(),
+  TrialProfileArn: z.string(),
+  TrialSecurityGroupId: z.string(),
+  TrialQueueUrl: z.string(),
+});
 export type Outputs = Readonly<z.infer<typeof Outputs>>;
 
-/** The CDK could not create a stack. */
+/** The CDK could not create or update a stack. */
 export class DeployError extends Error {
   readonly code = 'DeployFailed';
   constructor(reasons: readonly string[]) {
@@ -36,28 +42,35 @@ const APP = fileURLToPath(new URL('app.ts', import.meta.url));
 
 /**
  * Creates the run's own CDK bootstrap stack, and deploys the cluster with it. Resolves when the cluster is whole.
+ * @param generation a later one updates the stack, and starts the replacement of all machines
  * @throws DeployError
  */
-export async function deploy({ names, account, type, zones, signal, tell }: Deploying): Promise<Outputs> {
+export async function deploy(
+  { names, account, type, zones, signal, tell }: Deploying,
+  generation = 1,
+): Promise<Outputs> {
   const { cluster, stack, toolkitStack, qualifier } = names;
   const environment = { ...process.env, AWS_REGION: account.region, AWS_DEFAULT_REGION: account.region };
   const directory = await mkdtemp(join(tmpdir(), 'everswarm-verify-'));
   const failures: string[] = [];
   const onLine = (line: string): void => {
-    if (resourceEvent(line)?.status !== 'CREATE_FAILED' || line.endsWith('cancelled')) return;
+    if (!/^(CREATE|UPDATE)_FAILED$/.test(resourceEvent(line)?.status ?? '') || line.endsWith('cancelled')) return;
     // The resource and the reason follow the fifth bar.
     failures.push(line.split('|').slice(5).join('|').trim());
   };
   const common = ['--toolkit-stack-name', toolkitStack, '--tags', `${RUN_TAG}=${cluster}`];
   try {
-    tell(`creating the stack ${toolkitStack}`);
-    const bootstrap = ['bootstrap', `aws://${account.id}/${account.region}`, '--qualifier', qualifier, ...common];
-    // In a directory without an app, the CDK synthesises none.
-    await runCdkIn(environment, bootstrap, { directory, onLine, signal });
-    tell(`creating the stack ${stack}. It is complete when the cluster is whole`);
+    if (generation === 1) {
+      tell(`creating the stack ${toolkitStack}`);
+      const bootstrap = ['bootstrap', `aws://${account.id}/${account.region}`, '--qualifier', qualifier, ...common];
+      // In a directory without an app, the CDK synthesises none.
+      await runCdkIn(environment, bootstrap, { directory, onLine, signal });
+      tell(`creating the stack ${stack}. It is complete when the cluster is whole`);
+    } else tell(`updating the stack ${stack}, which replaces all machines`);
     const outputs = join(directory, 'outputs.json');
     const context = {
       cluster,
+      generation,
       instanceType: type,
       zones: zones.join(),
       '@aws-cdk/core:bootstrapQualifier': qualifier,

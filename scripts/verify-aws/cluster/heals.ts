@@ -74,7 +74,7 @@ async function untilServiceAnswers(
 }
 
 /** Waits until every declared machine is healthy and none of the victims is left. */
-function untilWhole(operator: Operator, clock: Clock, victims: readonly string[]) {
+export function untilWhole(operator: Operator, clock: Clock, victims: readonly string[]) {
   return until(clock, { what: 'the cluster is whole', seconds: PATIENCE }, async () => {
     // The controller's own verdict costs one read. Ask the machines only to confirm it.
     if ((await operator.store.status())?.whole !== true) return undefined;

@@ -6,10 +6,10 @@ export const ZONES = 3;
 export const MANAGERS = 3;
 export const WORKERS = 1;
 /** It has no bucket, because that would outlive the stack. */
-export const ROLE = 'verify';
+const ROLE = 'verify';
 
-/** The smallest cluster on which every repair can be tried. */
-export function smallCluster(cluster: string, instanceType: string): ClusterSpec {
+/** The smallest cluster on which every repair can be tried. @param generation another one replaces all machines */
+export function smallCluster(cluster: string, instanceType: string, generation: string): ClusterSpec {
   const text = `
 cluster: ${cluster}
 network: { cidr: 10.42.0.0/16, zones: ${ZONES}, subnetMask: 24 }
@@ -22,10 +22,14 @@ groups:
     flavor: swarm-manager
     allocation: { logicalIds: [10.42.0.10, 10.42.1.10, 10.42.2.10] }
     instanceType: ${instanceType}
+    initCommands: [echo generation ${generation}]
+    update: { healthySeconds: 10 }
   workers:
     flavor: swarm-worker
     allocation: { size: ${WORKERS} }
     instanceType: ${instanceType}
+    initCommands: [echo generation ${generation}]
+    update: { healthySeconds: 10 }
 `;
   return parseSpec(text, 'scripts/verify-aws/cluster/spec.ts');
 }

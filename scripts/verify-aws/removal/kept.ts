@@ -1,35 +1,62 @@
-import { DeleteLogGroupCommand } from '@aws-sdk/client-cloudwatch-logs';
-import { DeleteSnapshotCommand, type EC2Client, paginateDescribeSnapshots, type Snapshot } from '@aws-sdk/client-ec2';
-import { errorCode } from '../../../lib/aws/errors.ts';
+import { type EC2Client, paginateDescribeSnapshots, type Snapshot } from '@aws-sdk/client-ec2';
+import { z } from 'zod';
 import { TAG } from '../../../lib/base/names.ts';
+import type { CliWorld } from '../../../lib/cli/command-context.ts';
+import { EXIT } from '../../../lib/cli/exit-codes.ts';
+import { runCli } from '../../../lib/cli/run.ts';
 import type { Clients } from '../account.ts';
 import { readCreated } from '../created.ts';
-import type { Findings } from '../findings.ts';
+import { type Findings, StepError } from '../findings.ts';
 import type { RunNames } from '../names.ts';
 
 /** Data Lifecycle Manager sets this tag on each backup. */
 const BACKUP_TAG = 'aws:dlm:lifecycle-policy-id';
 
+const Listed = z.object({
+  leftovers: z.array(z.object({ kind: z.string(), id: z.string(), stays: z.string().optional() })),
+});
+
+interface Kept {
+  readonly clients: Pick<Clients, 'cloudformation' | 'ec2'>;
+  readonly world: CliWorld;
+  readonly names: RunNames;
+  readonly findings?: Findings | undefined;
+}
+
 /**
- * Deletes what outlives the stack of a cluster: the snapshots of its volumes, and the logs of its functions.
- * @param findings receive the tags of the last snapshots
- * @throws AWS's errors
+ * Deletes what outlives the stack with `cluster leftovers`, unless another program has created a stack of that name.
+ * @throws StepError, AWS's errors
  */
-export async function removeKept(
-  { cloudformation, ec2, logs }: Pick<Clients, 'cloudformation' | 'ec2' | 'logs'>,
-  names: RunNames,
-  findings: Findings | undefined,
-): Promise<void> {
-  const created = await readCreated(cloudformation, names);
-  const snapshots = await snapshotsOf(ec2, created('AWS::EC2::Volume'));
+export async function removeKept({ clients, world, names, findings }: Kept): Promise<void> {
+  const created = await readCreated(clients.cloudformation, names);
+  if (created('AWS::Logs::LogGroup').length === 0) return;
+  const snapshots = await snapshotsOf(clients.ec2, created('AWS::EC2::Volume'));
   const last = snapshots.filter((snapshot) => !hasTag(snapshot, BACKUP_TAG));
   if (last.length > 0) findings?.answers.set('last-snapshot', describeTags(last));
-  for (const { SnapshotId } of snapshots) await ec2.send(new DeleteSnapshotCommand({ SnapshotId }));
-  for (const logGroupName of created('AWS::Logs::LogGroup')) {
-    await logs.send(new DeleteLogGroupCommand({ logGroupName })).catch((error: unknown) => {
-      if (errorCode(error) !== 'ResourceNotFoundException') throw error;
-    });
+  // DynamoDB's own backup of a deleted table is free, and only DynamoDB can delete it.
+  const all = (await deleteLeftovers(world, names.cluster)).filter(({ kind }) => kind !== 'table backup');
+  const left = all.flatMap(({ kind, id, stays }) => (stays === undefined ? [] : `${kind} ${id} stays: ${stays}`));
+  if (left.length > 0) throw new StepError(left.join('; '));
+  const counts = [...Map.groupBy(all, ({ kind }) => kind)].map(([kind, some]) => `${kind}: ${some.length}`);
+  findings?.check('leftovers', true, counts.join(', '));
+}
+
+/** Runs in this process, to answer the command's question: the person has agreed to the removal at the start. */
+async function deleteLeftovers(world: CliWorld, cluster: string) {
+  const [output, notes]: [string[], string[]] = [[], []];
+  const terminal = {
+    ...world.terminal,
+    noteColor: false,
+    out: (line: string) => void output.push(line),
+    note: (line: string) => void notes.push(line),
+    ask: async () => cluster,
+  };
+  const words = ['cluster', 'leftovers', '--cluster', cluster, '--delete', '--output', 'json'];
+  if ((await runCli({ ...world, terminal }, words)) === EXIT.done) {
+    return Listed.parse(JSON.parse(output.join('\n'))).leftovers;
   }
+  const reasons = notes.filter((line) => !line.startsWith('deleted ')).slice(-5);
+  throw new StepError(`\`everswarm cluster leftovers\` failed: ${reasons.join(' ')}`);
 }
 
 /** Finds them by their volume, because a last snapshot may have no tags. */

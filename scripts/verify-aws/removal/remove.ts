@@ -1,11 +1,11 @@
 import { errorMessage } from '../../../lib/aws/errors.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
+import type { CliWorld } from '../../../lib/cli/command-context.ts';
 import { removeAddresses } from '../../../lib/infra/custom-resources/cluster/delete/remove-addresses.ts';
 import type { Account, Clients } from '../account.ts';
 import type { Findings } from '../findings.ts';
 import { type RunNames, trialOwner } from '../names.ts';
 import { removeBucket } from './bucket.ts';
-import { removeDisks } from './disks.ts';
 import { removeKept } from './kept.ts';
 import { removeStack } from './stacks.ts';
 import { removeTrialMachines } from './trial-machines.ts';
@@ -14,6 +14,7 @@ export interface Removing {
   readonly names: RunNames;
   readonly account: Account;
   readonly clients: Clients;
+  readonly world: CliWorld;
   readonly clock: Clock;
   readonly tell: (line: string) => void;
   /** Receive what the removal shows. @default it has no report */
@@ -43,16 +44,15 @@ export async function removeRun(removing: Removing): Promise<string | undefined>
 }
 
 /** In this order: a stack can't delete what a machine uses, and CloudFormation needs the roles of the toolkit's stack. */
-async function removeOnce({ names, account, clients, clock, tell, findings }: Removing): Promise<void> {
+async function removeOnce({ names, account, clients, world, clock, tell, findings }: Removing): Promise<void> {
   const { cluster, stack, toolkitStack } = names;
   tell(`removing the trial machines and the stack ${stack}`);
   await removeTrialMachines(clients.ec2, clock, cluster);
   const limit = { giveUpAt: clock.monotonic() + GROUP_MS, signal: new AbortController().signal };
   await removeAddresses({ balancer: clients.balancer, cluster: trialOwner(cluster), clock }, limit);
   await removeStack(clients.cloudformation, clock, stack, cluster);
-  tell('removing its disks, snapshots and logs');
-  await removeDisks(clients.ec2, clock, cluster);
-  await removeKept(clients, names, findings);
+  tell('removing its leftovers');
+  await removeKept({ clients, world, names, findings });
   tell(`removing the stack ${toolkitStack} and its bucket`);
   await removeBucket(clients.s3, names, account);
   await removeStack(clients.cloudformation, clock, toolkitStack, cluster);

@@ -3,7 +3,6 @@ import {
   DeleteStackCommand,
   DescribeStacksCommand,
   type Stack,
-  type StackStatus,
 } from '@aws-sdk/client-cloudformation';
 import { errorCode } from '../../../lib/aws/errors.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
@@ -36,25 +35,25 @@ export async function removeStack(
   name: string,
   run: string,
 ): Promise<void> {
-  const afterStatus = async (status: StackStatus): Promise<Stack | undefined> => {
+  const afterStatus = async (status: RegExp): Promise<Stack | undefined> => {
     const { found } = await until(
       clock,
-      { what: `stack ${name} is no longer ${status}`, seconds: SECONDS },
+      { what: `stack ${name} is no longer in progress`, seconds: SECONDS },
       async () => {
         const stack = await findStack(client, name);
-        return stack?.StackStatus === status ? undefined : { stack };
+        return status.test(stack?.StackStatus ?? '') ? undefined : { stack };
       },
     );
     return found.stack;
   };
-  // CloudFormation refuses to delete a stack during a rollback.
-  const stack = await afterStatus('ROLLBACK_IN_PROGRESS');
+  // CloudFormation refuses to delete a stack during an update or a rollback.
+  const stack = await afterStatus(/^(UPDATE|ROLLBACK)_.*IN_PROGRESS$/);
   if (stack === undefined) return;
   if (!isOfRun(stack, run)) {
     throw new StackLeftError(name, `it has no tag ${RUN_TAG}=${run}, so another program has created it`);
   }
   await client.send(new DeleteStackCommand({ StackName: name }));
-  const left = await afterStatus('DELETE_IN_PROGRESS');
+  const left = await afterStatus(/^DELETE_IN_PROGRESS$/);
   if (left !== undefined)
     throw new StackLeftError(name, left.StackStatusReason ?? left.StackStatus ?? 'unknown reason');
 }

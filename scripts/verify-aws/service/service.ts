@@ -1,23 +1,18 @@
 import type { Findings } from '../findings.ts';
 import { untilTrue } from '../until.ts';
-import { type Asking, ask, engineOf, refusalOf, runningMachines } from './machines.ts';
-import { PORT, SERVICE, TASKS } from './script.ts';
+import { type Asking, ask, engineOf, runningMachines } from './machines.ts';
+import { PORT, TASKS } from './script.ts';
 
 /** Seconds for the images' download and the start of the tasks. */
 const START = 300;
 
-/** Starts a service, and checks that its published port reaches the tasks on other machines. */
+/** Checks that the service's published port reaches the tasks on other machines. */
 export async function checkService(asking: Asking, findings: Findings): Promise<void> {
   const { operator } = asking;
   const managers = await runningMachines(operator, 'managers');
   const [manager] = managers;
   if (manager === undefined) return;
   findings.engine = (await engineOf(operator, manager.id))?.version;
-  const problem = await refusalOf(asking, manager.id, SERVICE.create);
-  if (problem !== undefined) {
-    findings.check('published-port', false, `no service: ${problem}`);
-    return;
-  }
   const wait = { what: `${TASKS} tasks answer, each through another machine`, seconds: START };
   await untilAnswered(asking, wait, []).then(
     () => findings.check('published-port', true, `${TASKS} tasks, each asked through another machine`),

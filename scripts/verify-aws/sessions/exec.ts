@@ -56,7 +56,7 @@ export async function checkExec(executing: Executing, findings: Findings, bytes 
 export async function execute(
   { containers, clock }: Executing,
   script: string,
-  { input, env = [] }: { readonly input?: Buffer; readonly env?: readonly string[] } = {},
+  { input }: { readonly input?: Buffer } = {},
 ): Promise<Ended | string> {
   const written = { output: [] as Buffer[], errors: [] as Buffer[] };
   const over = new AbortController();
@@ -74,7 +74,7 @@ export async function execute(
     write: async (to, bytes) => void written[to].push(bytes),
   };
   const began = clock.monotonic();
-  const command = { service: SERVICE_NAME, task: '', command: ['sh', '-c', script], env, user: '', directory: '' };
+  const command = { service: SERVICE_NAME, task: '', command: ['sh', '-c', script], env: [], user: '', directory: '' };
   const ended = await Promise.race([
     containers.execute(command, streams).catch(errorMessage),
     clock.sleep(SECONDS * 1000, over.signal).then(() => `no end within ${SECONDS} s`),

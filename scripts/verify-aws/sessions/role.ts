@@ -1,7 +1,6 @@
 import { GetParameterCommand, SSMClient } from '@aws-sdk/client-ssm';
 import { z } from 'zod';
 import { isUnauthorized } from '../../../lib/aws/errors.ts';
-import type { RoleAccess } from '../../../lib/services/swarm/specs/role-variables.ts';
 import type { Findings } from '../findings.ts';
 import { type Executing, execute } from './exec.ts';
 
@@ -14,10 +13,12 @@ const ANSWER = z.object({
 type Credentials = z.output<typeof ANSWER>;
 
 export interface Trying extends Executing {
-  readonly role: Pick<RoleAccess, 'iamName' | 'token'>;
   /** Whether these credentials may do what the role allows. */
   isAllowed(credentials: Credentials): Promise<boolean>;
 }
+
+/** `deploy` sets it for the label. It ends with the role's token. */
+const VARIABLE = 'AWS_CONTAINER_CREDENTIALS_RELATIVE_URI';
 
 /** Prints the answer, and to standard error the machine's uptime before and after it. */
 const ASK =
@@ -27,22 +28,18 @@ const ASK =
 /** The SDK for JavaScript waits this long for each try. */
 const SDK_SECONDS = 1;
 
-/**
- * Asks for a role's credentials from a task of the run's service, with the right token and with a wrong one. The token
- * travels in the encrypted session, so Run Command's history doesn't have it.
- */
+/** Asks for a role's credentials from a task of the run's service, with its own token and with a wrong one. */
 export async function checkRole(trying: Trying, findings: Findings): Promise<void> {
-  const { role, clock, isAllowed } = trying;
-  const ask = (token: string) => execute(trying, ASK, { env: [`URI=/${role.iamName}/${token}`] });
-  const asked = await ask(role.token);
+  const { clock, isAllowed } = trying;
+  const asked = await execute(trying, `URI=$${VARIABLE}; ${ASK}`);
   if (typeof asked === 'string') {
-    findings.check('service-role', false, asked.replaceAll(role.token, '…'));
+    findings.check('service-role', false, asked.replace(/\/\w{40}\b/g, '/…'));
     return;
   }
   const credentials = ANSWER.parse(JSON.parse(asked.output.toString()));
   const [began = 0, ended = Number.NaN] = asked.errors.trim().split(' ').map(Number);
   const hours = (Date.parse(credentials.Expiration) - clock.now()) / 3_600_000;
-  const wrong = await ask('0'.repeat(40));
+  const wrong = await execute(trying, `URI=\${${VARIABLE}%/*}/${'0'.repeat(40)}; ${ASK}`);
   const failures = [
     ...((await isAllowed(credentials)) ? [] : ["the credentials lack the role's right"]),
     ...(typeof wrong === 'string' && wrong.includes(' 403 ') ? [] : ['a wrong token was not refused with 403']),

@@ -96,6 +96,27 @@ describe("the roles of services, under IAM's rules", () => {
       await assert.rejects(assume(caller, 'shop'), DENIED);
   });
 
+  it("deny an administrator's role with the token, and trust a machine's role that was created again", async () => {
+    const { directory, region } = world;
+    const [name = ''] = rolesOf(stack).machines.values();
+    const former = directory.role(name);
+    const other = directory.createRole({ ...former, name: `${name}2` });
+    other.attached.add('arn:aws:iam::aws:policy/AdministratorAccess');
+    const stranger = region.credentials.issue({ kind: 'instance', name: 'i-0a', role: other.name }, 60_000);
+    await assert.rejects(assume(stranger, 'shop'), DENIED);
+
+    other.assumeRolePolicy = JSON.stringify({ Statement: [{ Principal: { AWS: former.arn } }] });
+    const [policies, profiles] = [[...former.policies], directory.profiles().filter(({ role }) => role === former)];
+    former.policies.clear();
+    for (const profile of profiles) profile.role = undefined;
+    directory.deleteRole(name);
+    const again = directory.createRole(former);
+    for (const policy of policies) again.policies.set(...policy);
+    for (const profile of profiles) profile.role = again;
+    assert.ok(other.assumeRolePolicy.includes(former.id), 'IAM binds a principal to its id');
+    await assume(machine, 'shop');
+  });
+
   it("lead neither to the machine's role nor to a role below another path", async () => {
     const own = [...rolesOf(stack).machines.values()].map((name) => world.directory.role(name).arn);
     for (const RoleArn of [...own, arnOf('shop').replace('/everswarm/demo/', '/')])

@@ -17,7 +17,7 @@ describe('explain says what to do about', () => {
     ['an expired token', thrown('ExpiredTokenException'), 4, /have expired/, /Log in again/],
     ['an expired SSO session', thrown('TokenProviderError', {}), 4, /can't find AWS credentials/, /aws sso login/],
     ['keys that AWS rejects', thrown('InvalidClientTokenId'), 4, /rejects these credentials/, /AWS_PROFILE/],
-    ['no permission', thrown('AccessDeniedException'), 4, /permission denied: as AWS puts it/, /grantOperate/],
+    ['no permission', thrown('AccessDeniedException'), 4, /permission denied: as AWS puts it/, /administrator/],
     [
       'a forbidden Region',
       Object.assign(thrown('AccessDeniedException'), { message: 'with an explicit deny in a service control policy' }),
@@ -35,7 +35,7 @@ describe('explain says what to do about', () => {
       new ObservationError('DescribeInstances', 'UnauthorizedOperation', 'no', thrown('UnauthorizedOperation')),
       4,
       /permission denied/,
-      /grantOperate/,
+      /administrator/,
     ],
   ];
   for (const [what, error, exit, message, remedy] of cases) {
@@ -53,6 +53,22 @@ describe('explain says what to do about', () => {
     const it = await createCliWorld();
     it.world.connect = () => Promise.reject(new TypeError('a defect'));
     await assert.rejects(it.run('status'), TypeError);
+  });
+
+  it('a denied command: it names the policy for that command', async () => {
+    const it = await createCliWorld();
+    const message = 'not authorized on resource: arn:aws:ssm:eu-west-3:123456789012:parameter/everswarm-clusters/shop';
+    it.world.connect = () => Promise.reject(Object.assign(thrown('AccessDeniedException'), { message }));
+    for (const [line, remedy] of Object.entries({
+      services: / everswarm-shop-eu-west-3-deploy /,
+      status: / everswarm-shop-eu-west-3-operate /,
+      'rollback shop': /-3-deploy .*For --restore.*-3-operate/,
+      'rescue restore-table': /an administrator's credentials/,
+    })) {
+      const { exit, notes } = await it.run(...line.split(' '), '--cluster', 'shop');
+      assert.equal(exit, 4);
+      assert.match(notes.join(' ').replace(/ +/g, ' '), remedy);
+    }
   });
 
   it('an error on standard error, and prints no result', async () => {

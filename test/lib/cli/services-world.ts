@@ -20,7 +20,10 @@ export interface Answers {
   apply?(request: Request): unknown;
   write?(request: Request): void;
   /** @param seconds since the program began */
-  state?(seconds: number): { readonly services: readonly object[]; readonly tasks?: readonly object[] };
+  state?(
+    seconds: number,
+    request: Request,
+  ): { readonly services: readonly object[]; readonly tasks?: readonly object[] };
   docker?(words: readonly string[], input: string): { exitCode: number | null; stdout?: string; stderr?: string };
 }
 
@@ -79,7 +82,7 @@ export async function createServicesWorld(
         return {};
       case 'state': {
         const elapsed = it.clock.monotonic();
-        return { clock: CREATED + elapsed, tasks: [], ...given.state(elapsed / 1000) };
+        return { clock: CREATED + elapsed, tasks: [], ...given.state(elapsed / 1000, request) };
       }
       case 'docker': {
         const input = Buffer.from(String(request['input']), 'base64').toString();

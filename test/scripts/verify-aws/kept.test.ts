@@ -6,6 +6,7 @@ import { Findings } from '../../../scripts/verify-aws/findings.ts';
 import { namesOf, RUN_TAG } from '../../../scripts/verify-aws/names.ts';
 import { removeKept } from '../../../scripts/verify-aws/removal/kept.ts';
 import { readWarnings } from '../../../scripts/verify-aws/warnings.ts';
+import { createCliWorld } from '../../lib/cli/world.ts';
 import { awsError, fakeCloudFormation, fakeEc2 } from '../../support/fake-aws.ts';
 
 const NAMES = namesOf('verify-1a2b3c') ?? assert.fail();
@@ -15,7 +16,6 @@ const LINES = [JSON.stringify(REFUSED), JSON.stringify(REFUSED), 'ERROR\tUncaugh
 
 /** An account with a deleted stack of the run's name. @param run what the stack's tag says */
 function account(run: string) {
-  const deleted: unknown[] = [];
   const cloudformation = fakeCloudFormation(() => ({
     $metadata,
     StackSummaries: [{ StackName: NAMES.stack, StackId: 'arn', CreationTime: new Date(0), StackStatus: undefined }],
@@ -28,24 +28,22 @@ function account(run: string) {
     ],
   }));
   const ec2 = fakeEc2((_, input) => {
-    if ('SnapshotId' in input) deleted.push(input.SnapshotId);
     if ('Filters' in input) assert.deepEqual(input.Filters, [{ Name: 'volume-id', Values: ['vol-1'] }]);
     const backup = [TAG.cluster, TAG.logicalId, 'aws:dlm:lifecycle-policy-id'].map((Key) => ({ Key }));
     return { $metadata, Snapshots: [{ SnapshotId: 'snap-backup', Tags: backup }, { SnapshotId: 'snap-last' }] };
   });
   const logs = new CloudWatchLogsClient({ region: 'us-east-1' });
   logs.middlewareStack.add(
-    (_, context) =>
+    () =>
       async ({ input }) => {
         const group = 'logGroupName' in input ? input.logGroupName : undefined;
         if (group === 'gone') throw awsError('ResourceNotFoundException');
-        if (context['commandName'] === 'DeleteLogGroupCommand') deleted.push(group);
         const events = LINES.map((message, index) => ({ message, timestamp: index * 1000 }));
         return { output: { $metadata, events }, response: {} };
       },
     { step: 'initialize', priority: 'high' },
   );
-  return { clients: { cloudformation, ec2, logs }, deleted };
+  return { clients: { cloudformation, ec2, logs } };
 }
 
 describe('npm run verify:aws, after its stack is gone', () => {
@@ -56,17 +54,20 @@ describe('npm run verify:aws, after its stack is gone', () => {
     ]);
   });
 
-  it('deletes logs, backups, and a last snapshot without tags', async () => {
-    const { clients, deleted } = account(NAMES.cluster);
+  /** A world in which `cluster leftovers` is denied. */
+  const denying = async () => ({
+    ...(await createCliWorld()).world,
+    openRegion: () => Promise.reject(awsError('AccessDenied')),
+  });
+
+  it('notes a last snapshot without tags, and says why `cluster leftovers` has failed', async () => {
     const findings = new Findings();
-    await removeKept(clients, NAMES, findings);
-    assert.deepEqual(deleted, ['snap-backup', 'snap-last', 'kept']);
+    const removing = removeKept({ ...account(NAMES.cluster), world: await denying(), names: NAMES, findings });
+    await assert.rejects(removing, /cluster leftovers` failed: error: permission denied/);
     assert.equal(findings.answers.get('last-snapshot'), '0 of 1 have them. Their tags: none');
   });
 
-  it('deletes nothing of a stack that another program has created', async () => {
-    const { clients, deleted } = account('other');
-    await removeKept(clients, NAMES, undefined);
-    assert.deepEqual(deleted, []);
+  it('does not run it for a stack that another program has created', async () => {
+    await assert.doesNotReject(removeKept({ ...account('other'), world: await denying(), names: NAMES }));
   });
 });

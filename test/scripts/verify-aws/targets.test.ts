@@ -5,7 +5,7 @@ import { checkTargets } from '../../../scripts/verify-aws/balancer/targets.ts';
 import { Findings } from '../../../scripts/verify-aws/findings.ts';
 import { runningMachines } from '../../../scripts/verify-aws/service/machines.ts';
 import { createOperateWorld } from '../../lib/operate/world.ts';
-import { fakeBalancer, fakeSsm } from '../../support/fake-aws.ts';
+import { fakeBalancer } from '../../support/fake-aws.ts';
 import { INGRESS } from '../../support/ingress.ts';
 
 const GROUP = 'arn:aws:elasticloadbalancing:eu-west-1:1:targetgroup/everswarm-trial/a';
@@ -24,8 +24,8 @@ interface Aws {
 /** Measures an AWS that behaves like this. @returns what each check says, and whether it holds */
 async function measure({ firstRequest, lastRequest, listed, throttles }: Aws): Promise<ReadonlyMap<string, unknown>> {
   const { operator, clock } = await createOperateWorld();
-  const [first, second, third, client] = await runningMachines(operator);
-  assert.ok(first && second && third && client);
+  const [first, second, third] = await runningMachines(operator);
+  assert.ok(first && second && third);
   const targets = new Map<string, { readonly from: number; until: number }>();
   const change = (input: object, apply: (address: string) => void) => {
     if ('Targets' in input && Array.isArray(input.Targets)) for (const { Id } of input.Targets) apply(Id);
@@ -58,20 +58,19 @@ async function measure({ firstRequest, lastRequest, listed, throttles }: Aws): P
         return { TargetGroups: [{ TargetGroupArn: GROUP }], $metadata };
     }
   });
-  const ssm = fakeSsm((command) => {
-    if (command === 'SendCommandCommand') return { Command: { CommandId: 'c' }, $metadata: {} };
+  const visit = async () => {
     const now = clock.monotonic();
     const answering = [first, second, third].filter(({ privateIp }) => {
       const { from, until } = targets.get(privateIp) ?? { from: Number.POSITIVE_INFINITY, until: 0 };
       return now >= from + firstRequest * 1000 && now < until + lastRequest * 1000;
     });
-    return { Status: 'Success', StandardOutputContent: answering.map(({ id }) => `${id}\n`).join(''), $metadata: {} };
-  });
+    return answering.map(({ id }) => id);
+  };
   const findings = new Findings();
   let ended = false;
-  const clients = { ssm, balancer };
+  const clients = { ssm: operator.aws.ssm, balancer };
   const checked = checkTargets(
-    { operator, clock, clients, ingress: INGRESS, client, managers: [first, second, third] },
+    { operator, clock, clients, ingress: INGRESS, visit, managers: [first, second, third] },
     findings,
   ).finally(() => {
     ended = true;

@@ -22,6 +22,7 @@ import { LAB_REGION, type Lab, startLab } from '../../../lab/lab.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
+// Simulated machines have no Docker. `npm run bench -- verify` makes a whole run.
 describe('npm run verify:aws', () => {
   let lab: Lab;
   let directory: string;
@@ -53,7 +54,7 @@ describe('npm run verify:aws', () => {
   async function verify(interruptAt?: string): Promise<{ readonly code: number; readonly output: string }> {
     const child = spawn(process.execPath, ['scripts/verify-aws/main.ts', '--yes', '--report', report], {
       cwd: ROOT,
-      env: { ...process.env, ...exportedVariables(lab.endpoint) },
+      env: { ...process.env, ...exportedVariables(lab.endpoint), EVERSWARM_DOCKER: 'false' },
     });
     const ended = new Promise<number>((settle) => child.once('close', (code) => settle(code ?? -1)));
     const ignore = lab.region.calls.listen(({ action }) => {
@@ -86,16 +87,18 @@ describe('npm run verify:aws', () => {
     return found.flatMap((one: readonly unknown[] = []) => one);
   }
 
-  it('fills in every row but those that need Docker, and removes everything', async () => {
+  it('continues after a failed `deploy`, and removes everything', async () => {
     const { code, output } = await verify();
     const markdown = await readFile(report, 'utf8');
-    const open = markdown.split('\n').filter((line) => /^\|.*(unknown|\*\*different\*\*)|^\*\*|^- /.test(line));
+    const different = markdown.split('\n').filter((line) => /\*\*different\*\*|^\*\*|^- /.test(line));
     assert.deepEqual(
-      open.map((line) => line.split('`')[1]),
-      ['session-document', 'exec-input', 'exec-output', 'service-role'],
+      different.map((line) => line.split('`')[1]),
+      ['first-deploy'],
       `${output}\n${markdown}`,
     );
-    assert.match(open[0] ?? '', /a simulated machine has no Docker/);
+    assert.match(markdown, /`denied-command` \| as assumed/);
+    assert.match(markdown, /`leftovers` \| as assumed.*secret: 1/);
+    assert.doesNotMatch(markdown, /^\| from .*unknown/m);
     assert.equal(code, 1);
     assert.match(markdown, /`last-snapshot`.* of 3 have them/);
     assert.doesNotMatch(markdown, new RegExp(LAB_REGION.account));

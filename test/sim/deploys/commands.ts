@@ -100,11 +100,11 @@ export class Commands {
       const swarm = this.#swarm;
       const [users, facts] = [await readUsers(this.#session), swarm.facts()];
       const folders = foldersNamed(operands, users);
-      const copy = folders && copyOutOf(folders, users, facts);
+      const { look = lookOf(swarm) } = this.#options('keep', { prune: false });
+      const copy = folders && (await copyOutOf(folders, users, { facts, look, skip: [] }));
       const [volume = ''] = folders?.volumes.values() ?? operands;
       const mounted = users.map((user) => withFolders(user, folders));
       const plan = planKeep({ volume, from: copy?.machine }, mounted, facts);
-      const { look = lookOf(swarm) } = this.#options('keep', { prune: false });
       const seen = await lookIntoTasks(look, new Map(plan.users.map((user) => [user.name, user])));
       refuseOtherData({ ...plan, folders, seen }, []);
       const container = swarm.services.get(folders?.service ?? '')?.containers[0];

@@ -7,12 +7,12 @@ const MOST_SEEDS = 500;
 
 /** Where the hunt for a rare bug begins. It only saves time: `npm run sim -- --deploys --planted` prints these seeds. */
 const LIKELY_SEEDS: Readonly<Record<string, number>> = {
-  'a rollback does not look': 48,
-  'the replicas still run when a volume loses its label': 36,
-  'no image has a VOLUME': 160,
-  'two old writers get no warning': 124,
-  'the look misses data below a new mount': 35,
-  'a new service with a disk gets no host name': 35,
+  'the look misses a folder with settings': 34,
+  'the look misses data below a new mount': 39,
+  'no image has a VOLUME': 48,
+  'a silent machine gets no warning': 154,
+  'two old writers get no warning': 67,
+  'a new service with a disk gets no host name': 64,
 };
 
 describe('the simulation of deploy', () => {

@@ -1,5 +1,5 @@
 import { volumeFor } from '../../../lib/services/rules/unnamed/mounts.ts';
-import { type Container, foldersOf, isInside, mountFor } from './model/container.ts';
+import { type Container, foldersOf, mountFor } from './model/container.ts';
 import { HOST } from './model/images.ts';
 import type { Service } from './model/swarm.ts';
 import type { Project } from './people/project.ts';
@@ -40,7 +40,7 @@ export function excuseFor(write: Write, now: Service | undefined, excusing: Excu
   if (skip.includes(store.name) || folders.some((one) => skip.includes(volumeFor(service.stack, name, one)))) {
     return '--skip';
   }
-  if (folders.some((folder) => project?.lines[`${name}:${folder}`] === 'skip')) return 'a skip line';
+  if ([...folders, path].some((one) => project?.lines[`${name}:${one}`] === 'skip')) return 'a skip line';
   if (now === undefined && store.name !== '') return 'the service is removed, and its volume stays';
   const isByChance = file.includes(HOST) && container.hostname === container.id;
   if (isByChance && store.name === '') return 'Compose would give it another host name, too';
@@ -50,9 +50,8 @@ export function excuseFor(write: Write, now: Service | undefined, excusing: Excu
   return why && `a warning: ${why}`;
 }
 
-function whyOnlyWarned({ path, service, container }: Write, now: Service | undefined, excusing: Excusing) {
+function whyOnlyWarned({ path, container }: Write, now: Service | undefined, excusing: Excusing) {
   const { command, silent } = excusing;
-  const project = excusing.filesOf(service.stack);
   const { store } = mountFor(container, path);
   const next = now?.containers[0];
   if (silent.has(container.machine) && (store.name === '' || next?.mounts.some((one) => one.store === store))) {
@@ -66,11 +65,6 @@ function whyOnlyWarned({ path, service, container }: Write, now: Service | undef
     return 'the disk has left the sources, and the program follows it';
   }
   if (next?.image.isSlow && next.image !== container.image && !isMoved) return 'no machine had the image';
-  if (store.kind === 'disk') return undefined;
   if (store.kind === 'local') return 'the volume has no disk';
-  if (command === 'rollback') return 'a rollback';
-  if (Math.max(service.containers.length, now?.containers.length ?? 0) > 1) return "it can't have a disk";
-  const entry = project?.services.find(({ name }) => `${service.stack}_${name}` === service.name);
-  const isInSources = entry?.mounts.some(({ source, target }) => source === '.' && isInside(target, path));
-  return store.kind === 'own' && !isInSources ? 'Compose would lose it, too' : undefined;
+  return command === 'rollback' && store.kind !== 'disk' ? 'a rollback' : undefined;
 }

@@ -1,5 +1,5 @@
 import { type Excusing, excuseFor, type Write } from './excuses.ts';
-import { type Container, mountFor, pathOf, read, serves, write } from './model/container.ts';
+import { type Container, isInside, mountFor, pathOf, read, serves, write } from './model/container.ts';
 import type { Service, Swarm } from './model/swarm.ts';
 
 /** What happened to a write that its service no longer reads. */
@@ -19,21 +19,30 @@ export interface Rivals {
 export class Ledger {
   readonly #swarm: Swarm;
   #writes: Write[] = [];
+  /** By the files with which it has started. */
+  readonly #hasSources = new Map<Container, boolean>();
 
   constructor(swarm: Swarm) {
     this.#swarm = swarm;
   }
 
-  /** Lets each program write. @returns how many writes they have acknowledged */
-  work(): number {
+  /**
+   * Lets each program write. Only what Compose would keep counts.
+   * @param mountsSources whether the files of a service mount its sources
+   * @returns how many writes they have acknowledged
+   */
+  work(mountsSources: (service: Service) => boolean): number {
     const before = this.#writes.length;
     for (const service of this.#swarm.servicesOf(null)) {
       const [container] = service.containers.filter(serves);
       if (container === undefined) continue;
+      if (!this.#hasSources.has(container)) this.#hasSources.set(container, mountsSources(service));
       for (const file of container.image.scratch) write(container, file, 0);
       for (const file of container.image.data) {
         const [path, number] = [pathOf(container, file), this.#swarm.next()];
-        if (write(container, path, number)) this.#writes.push({ number, file, path, service, container });
+        const isInSources = this.#hasSources.get(container) && isInside('/app', path);
+        const isKept = isInSources || mountFor(container, path).store.kind !== 'own';
+        if (write(container, path, number) && isKept) this.#writes.push({ number, file, path, service, container });
       }
     }
     return this.#writes.length - before;

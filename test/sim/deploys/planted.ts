@@ -1,7 +1,8 @@
 import type { ImageSeen } from '../../../lib/services/compose/mounts/evidence/image.ts';
+import { evidentData } from '../../../lib/services/compose/mounts/evidence/signs.ts';
 import type { ServiceSpec } from '../../../lib/services/docker/service-spec.ts';
 import { withValue } from '../../../lib/services/docker/service-spec.ts';
-import type { ContainerSeen } from '../../../lib/services/swarm/answers.ts';
+import type { ContainerSeen, MountedFile } from '../../../lib/services/swarm/answers.ts';
 import type { Look } from '../../../lib/services/swarm/look.ts';
 import { withAny } from '../../lib/services/json-paths.ts';
 import {
@@ -38,6 +39,12 @@ function changedContainers(change: (seen: ContainerSeen) => Partial<ContainerSee
     },
     only,
   );
+}
+
+function changedMounted(change: (one: MountedFile) => MountedFile[]): Seams {
+  return changedContainers(({ mounted = {} }) => ({
+    mounted: Object.fromEntries(Object.entries(mounted).map(([root, all]) => [root, all.flatMap(change)])),
+  }));
 }
 
 function changedImages(change: Partial<ImageSeen>): Seams {
@@ -106,8 +113,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     changedContainers(() => ({ unnamed: {} })),
   ),
   lost(
-    "the look misses a container's own files",
-    changedContainers(() => ({ own: [] })),
+    'the look misses a folder with settings',
+    changedMounted((one) => (one.file.includes('/config/') ? [] : [one])),
+  ),
+  lost(
+    'only names make a file data',
+    changedMounted((one) => (evidentData(one.file) ? [one] : [])),
   ),
   lost(
     'the look misses folders with the host name',
@@ -123,13 +134,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ),
   lost(
     'a rollback does not look',
-    changedContainers(() => ({ unnamed: {}, own: [] }), 'rollback'),
+    changedContainers(() => ({ unnamed: {}, own: [], mounted: {} }), 'rollback'),
   ),
   lost('no image has a VOLUME', changedImages({ volumes: [] })),
   lost('--prune does not look', PRUNE_IS_BLIND),
   lost('a silent machine gets no warning', withoutWarnings('did not answer')),
   lost('a disk moves without a warning', withoutWarnings('finds the data of')),
-  lost('a service without a disk gets no warning', withoutWarnings("can't have a disk")),
   lost(
     'a write drops the host name',
     changedSpecs((spec) => withValue(spec, HOSTNAME, undefined)),

@@ -29,7 +29,7 @@ export async function simulateDeploys(seed: number, seams: Seams = {}): Promise<
       const { what, step } = oneOf(dice, weighted(count <= STEPS_OF_A_SEED ? STEPS : SHARING_STEPS));
       timeline.push(stack === undefined ? 'begin' : `${stack.name}: ${what}`);
       await (stack === undefined ? begin(world) : step(world, stack));
-      world.count('acknowledged writes', world.ledger.work());
+      world.count('acknowledged writes', world.ledger.work(world.mountsSources));
     }
     return { violation: undefined, timeline, counts };
   } catch (error) {

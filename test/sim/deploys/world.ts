@@ -6,7 +6,7 @@ import type { Excusing } from './excuses.ts';
 import { Ledger } from './ledger.ts';
 import { mountFor } from './model/container.ts';
 import { Manager } from './model/manager.ts';
-import { Swarm } from './model/swarm.ts';
+import { type Service, Swarm } from './model/swarm.ts';
 import { type Project, textOf } from './people/project.ts';
 import type { Seams } from './seams.ts';
 
@@ -57,6 +57,12 @@ export class World {
     this.dice = dice;
     this.#commands = new Commands(this.swarm, this.manager, seams);
   }
+
+  readonly mountsSources = (service: Service): boolean => {
+    const stack = this.stacks.get(service.stack);
+    const entry = stack?.history[0].services.find(({ name }) => `${service.stack}_${name}` === service.name);
+    return !stack?.isRolledBack && entry?.mounts.some(({ source }) => source === '.') === true;
+  };
 
   count(what: string, more = 1): void {
     this.counts.set(what, (this.counts.get(what) ?? 0) + more);

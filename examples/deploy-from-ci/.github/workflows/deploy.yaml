@@ -18,9 +18,8 @@ jobs:
           node-version: 24
       - uses: aws-actions/configure-aws-credentials@v6
         with:
-          role-to-assume: arn:aws:iam::123456789012:role/… # the output DeployerRole
+          role-to-assume: arn:aws:iam::123456789012:role/… # the output GitHubRole
           aws-region: eu-central-1
-      - run: npm ci --allow-git=root # installs the version in package-lock.json; npm 12 needs the flag for Git
-      - run: npx --no everswarm deploy shop --yes --rollback
+      - run: node .everswarm/run.mjs deploy shop --yes --rollback
         env:
           DB_PASSWORD: ${{ secrets.DB_PASSWORD }}

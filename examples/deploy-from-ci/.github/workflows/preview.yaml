@@ -1,26 +1,29 @@
-# Gives each pull request its own copy of the shop, e.g. https://pr-12.example.com, until it is merged or closed.
+# Gives each pull request its own copy of the shop, e.g. https://pr-12.shop.example.com, until it is closed.
+# It needs `previews: true` under `github` in swarm.yaml.
 name: Preview
 on:
-  pull_request: # opened, reopened, or changed
-  pull_request_target: # runs this file from the main branch, and also after conflicts
+  pull_request: # doesn't start for a pull request with conflicts
+    types: [opened, reopened, synchronize, closed]
+  pull_request_target: # starts also then, but GitHub blocks it in public repositories
     types: [closed]
 permissions:
   id-token: write # to sign in to AWS
   contents: read
-concurrency: preview-${{ github.event.number }} # a removal waits for the deployment
 env:
   STACK: pr-${{ github.event.number }}
 jobs:
   deploy:
-    # GitHub gives no token for AWS to pull requests from forks. So don't start for them.
-    if: github.event_name == 'pull_request' && github.event.pull_request.head.repo.full_name == github.repository
+    # Never run the code of a fork.
+    if: github.event.action != 'closed' && github.event.pull_request.head.repo.full_name == github.repository
+    concurrency: preview-${{ github.event.number }}
     environment: # the pull request shows its address
       name: preview
-      url: https://pr-${{ github.event.number }}.example.com
+      url: https://pr-${{ github.event.number }}.shop.example.com
     runs-on: ubuntu-24.04-arm # as the machines: a t4g.small has an ARM processor
     timeout-minutes: 20
     env:
-      ADDRESS: pr-${{ github.event.number }}.example.com
+      ADDRESS: pr-${{ github.event.number }}.shop.example.com
+      ROLE: preview
       REPLICAS: 1
       DATA: disposable
       NOTIFY: "false"
@@ -31,25 +34,28 @@ jobs:
           node-version: 24
       - uses: aws-actions/configure-aws-credentials@v6
         with:
-          role-to-assume: arn:aws:iam::123456789012:role/… # the output DeployerRole
+          role-to-assume: arn:aws:iam::123456789012:role/… # the output GitHubPreviewRole
           aws-region: eu-central-1
-      - run: npm ci --allow-git=root
-      - run: npx --no everswarm deploy "$STACK" --yes
+      - run: node .everswarm/run.mjs deploy "$STACK" --yes
         env:
           DB_PASSWORD: ${{ secrets.DB_PASSWORD }} # of the environment "preview", if it has one
   remove:
-    if: github.event_name == 'pull_request_target' && github.event.pull_request.head.repo.full_name == github.repository
+    if: >- # after only one of the two events
+      github.event.action == 'closed' && github.event.pull_request.head.repo.full_name == github.repository
+      && github.event.repository.private == (github.event_name == 'pull_request_target')
+    concurrency: preview-${{ github.event.number }} # waits for the deployment
     environment: preview
     runs-on: ubuntu-latest
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v6 # the main branch. Never check out the pull request here
+      - uses: actions/checkout@v6
+        with:
+          ref: ${{ github.event.repository.default_branch }} # never check out the pull request here
       - uses: actions/setup-node@v6
         with:
           node-version: 24
       - uses: aws-actions/configure-aws-credentials@v6
         with:
-          role-to-assume: arn:aws:iam::123456789012:role/… # the output DeployerRole
+          role-to-assume: arn:aws:iam::123456789012:role/… # the output GitHubPreviewRole
           aws-region: eu-central-1
-      - run: npm ci --allow-git=root
-      - run: npx --no everswarm remove "$STACK" --yes
+      - run: node .everswarm/run.mjs remove "$STACK" --delete-disposable --yes

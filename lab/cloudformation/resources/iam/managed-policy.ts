@@ -1,21 +1,18 @@
 import {
-  AttachRolePolicyCommand,
   CreatePolicyCommand,
   CreatePolicyVersionCommand,
   DeletePolicyCommand,
   DeletePolicyVersionCommand,
-  DetachRolePolicyCommand,
   ListPolicyVersionsCommand,
 } from '@aws-sdk/client-iam';
 import { z } from 'zod';
 import { requireField } from '../../errors.ts';
-import { jsonObject, text, texts } from '../fields.ts';
+import { jsonObject, text } from '../fields.ts';
 import { defineResource, type ResourceContext } from '../handler.ts';
 import { unlessGone } from '../waiting.ts';
+import { HOLDERS, holdersOf, NO_ENTITY } from './holders.ts';
 
-const NO_ENTITY = ['NoSuchEntityException', 'NoSuchEntity'];
-
-/** A policy of its own, which is attached to its roles. The lab has no IAM users or groups. */
+/** A policy of its own. Its deletion fails while somebody has it whom the template doesn't name. */
 export const managedPolicy = defineResource({
   type: 'AWS::IAM::ManagedPolicy',
   attributes: ['PolicyArn'],
@@ -24,10 +21,10 @@ export const managedPolicy = defineResource({
     Description: text.optional(),
     Path: text.optional(),
     PolicyDocument: jsonObject,
-    Roles: texts.optional(),
+    ...HOLDERS,
   }),
   createOnly: ['Description', 'ManagedPolicyName', 'Path'],
-  async create({ ManagedPolicyName, Description, Path, PolicyDocument, Roles = [] }, context) {
+  async create({ ManagedPolicyName, Description, Path, PolicyDocument, ...holders }, context) {
     const { iam } = context.clients;
     const PolicyName = ManagedPolicyName ?? context.name(128);
     const answer = await iam.send(
@@ -36,10 +33,10 @@ export const managedPolicy = defineResource({
     const PolicyArn = requireField(answer.Policy?.Arn, 'CreatePolicy', 'Policy.Arn');
     const identity = { physicalId: PolicyArn, attributes: { PolicyArn } };
     context.reportCreated(identity);
-    for (const RoleName of Roles) await iam.send(new AttachRolePolicyCommand({ RoleName, PolicyArn }));
+    for (const holder of holdersOf(holders, context)) await holder.attach(PolicyArn);
     return identity;
   },
-  async update(identity, context, { PolicyDocument, Roles = [] }, before) {
+  async update(identity, context, { PolicyDocument, ...holders }, before) {
     const { iam } = context.clients;
     const PolicyArn = identity.physicalId;
     await iam.send(
@@ -50,13 +47,12 @@ export const managedPolicy = defineResource({
       }),
     );
     await deleteOldVersions(PolicyArn, context);
-    for (const RoleName of Roles) await iam.send(new AttachRolePolicyCommand({ RoleName, PolicyArn }));
-    const left = (before.Roles ?? []).filter((role) => !Roles.includes(role));
-    await detach(PolicyArn, left, context);
+    for (const holder of holdersOf(holders, context)) await holder.attach(PolicyArn);
+    for (const holder of holdersOf(before, context, holders)) await holder.detach(PolicyArn);
     return identity;
   },
-  async delete({ physicalId: PolicyArn }, context, { Roles = [] }) {
-    await detach(PolicyArn, Roles, context);
+  async delete({ physicalId: PolicyArn }, context, holders) {
+    for (const holder of holdersOf(holders, context)) await holder.detach(PolicyArn);
     await unlessGone(NO_ENTITY, async () => {
       await deleteOldVersions(PolicyArn, context);
       await context.clients.iam.send(new DeletePolicyCommand({ PolicyArn }));
@@ -69,11 +65,5 @@ async function deleteOldVersions(PolicyArn: string, { clients: { iam } }: Resour
   const { Versions = [] } = await iam.send(new ListPolicyVersionsCommand({ PolicyArn }));
   for (const { VersionId } of Versions.filter(({ IsDefaultVersion }) => !IsDefaultVersion)) {
     await iam.send(new DeletePolicyVersionCommand({ PolicyArn, VersionId }));
-  }
-}
-
-async function detach(PolicyArn: string, roles: readonly string[], { clients }: ResourceContext): Promise<void> {
-  for (const RoleName of roles) {
-    await unlessGone(NO_ENTITY, () => clients.iam.send(new DetachRolePolicyCommand({ RoleName, PolicyArn })));
   }
 }

@@ -1,50 +1,26 @@
-import { DeleteRolePolicyCommand, PutRolePolicyCommand } from '@aws-sdk/client-iam';
 import { z } from 'zod';
-import { jsonObject, text, texts } from '../fields.ts';
-import { defineResource, type ResourceContext } from '../handler.ts';
-import { unlessGone } from '../waiting.ts';
+import { jsonObject, text } from '../fields.ts';
+import { defineResource } from '../handler.ts';
+import { HOLDERS, holdersOf } from './holders.ts';
 
-/** An inline policy, which is added to each of its roles. The lab has no IAM users or groups. */
+/** An inline policy, which is added to each of its roles, users and groups. */
 export const policy = defineResource({
   type: 'AWS::IAM::Policy',
   attributes: ['Id'],
-  properties: z.strictObject({
-    PolicyName: text,
-    PolicyDocument: jsonObject,
-    Roles: texts.min(1, 'must name a role'),
-  }),
-  async create({ PolicyName, PolicyDocument, Roles }, context) {
+  properties: z.strictObject({ PolicyName: text, PolicyDocument: jsonObject, ...HOLDERS }),
+  async create({ PolicyName, PolicyDocument, ...holders }, context) {
     const identity = { physicalId: PolicyName, attributes: { Id: PolicyName } };
     context.reportCreated(identity);
-    for (const RoleName of Roles) {
-      await context.clients.iam.send(
-        new PutRolePolicyCommand({ RoleName, PolicyName, PolicyDocument: JSON.stringify(PolicyDocument) }),
-      );
-    }
+    for (const holder of holdersOf(holders, context)) await holder.put(PolicyName, JSON.stringify(PolicyDocument));
     return identity;
   },
-  async update(_identity, context, after, before) {
-    const { PolicyName, PolicyDocument, Roles } = after;
-    for (const RoleName of Roles) {
-      await context.clients.iam.send(
-        new PutRolePolicyCommand({ RoleName, PolicyName, PolicyDocument: JSON.stringify(PolicyDocument) }),
-      );
-    }
-    const renamed = before.PolicyName !== PolicyName;
-    const left = renamed ? before.Roles : before.Roles.filter((role) => !Roles.includes(role));
-    await removeFromRoles({ PolicyName: before.PolicyName, Roles: left }, context);
+  async update(_identity, context, { PolicyName, PolicyDocument, ...holders }, before) {
+    for (const holder of holdersOf(holders, context)) await holder.put(PolicyName, JSON.stringify(PolicyDocument));
+    const kept = before.PolicyName === PolicyName ? holders : {};
+    for (const holder of holdersOf(before, context, kept)) await holder.delete(before.PolicyName);
     return { physicalId: PolicyName, attributes: { Id: PolicyName } };
   },
-  delete: (_identity, context, properties) => removeFromRoles(properties, context),
+  async delete(_identity, context, { PolicyName, ...holders }) {
+    for (const holder of holdersOf(holders, context)) await holder.delete(PolicyName);
+  },
 });
-
-async function removeFromRoles(
-  { PolicyName, Roles }: { readonly PolicyName: string; readonly Roles: readonly string[] },
-  context: ResourceContext,
-): Promise<void> {
-  for (const RoleName of Roles) {
-    await unlessGone(['NoSuchEntityException', 'NoSuchEntity'], () =>
-      context.clients.iam.send(new DeleteRolePolicyCommand({ RoleName, PolicyName })),
-    );
-  }
-}

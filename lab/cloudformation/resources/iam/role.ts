@@ -16,8 +16,7 @@ import { integer, jsonObject, tags, text, texts } from '../fields.ts';
 import { defineResource } from '../handler.ts';
 import { asTagList, tagDelta, tagList } from '../tags.ts';
 import { deleteWhenUnused, unlessGone } from '../waiting.ts';
-
-const NO_ENTITY = ['NoSuchEntityException', 'NoSuchEntity'];
+import { NO_ENTITY } from './holders.ts';
 
 export const role = defineResource({
   type: 'AWS::IAM::Role',

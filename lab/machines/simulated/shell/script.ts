@@ -3,30 +3,26 @@ import { gzipSync } from 'node:zlib';
 import type { Host } from '../../host.ts';
 import { EXIT, failed, type Outcome } from '../documents/document.ts';
 import { hang, type Machine } from '../machine.ts';
-import { mountsOf } from '../swarm/mounts.ts';
 import type { World } from '../swarm/world.ts';
-import { tasksAt } from './requests.ts';
 import { run } from './shell.ts';
 
 /** What a script can affect. */
 interface Place {
   readonly world: World;
-  readonly host: Pick<Host, 'poweredOff' | 'targetsOf'>;
+  readonly host: Pick<Host, 'poweredOff'>;
   readonly machine: Machine;
 }
 
 type Perform = (place: Place, words: readonly string[]) => string | Outcome | Promise<string | Outcome>;
 
-/** The lines that a simulated machine understands. `npm run verify:aws` sends them. */
+/** The lines that a simulated machine understands. Tests and `npm run verify:aws` send them. */
 const LINES: readonly (readonly [RegExp, Perform])[] = [
   [/^cat \/proc\/uptime$/, ({ world, machine }) => `${secondsUp(world, machine).toFixed(2)} 0.00\n`],
   [/^sysctl -qw kernel\.panic=0$/, () => ''],
   [/^grep -qx (\S+) \/sys\/devices\/virtual\/dmi\/id\/board_asset_tag && echo ([co]) > \/proc\/sysrq-trigger$/, sysrq],
   [/^(docker (?:service (?:create|update|rm)|node update) .+)$/, docker],
-  [/^for i in [\d ]+; do curl -s --max-time \d+ (http:\S+); done \| sort -u$/, request],
   [/^nsenter --net=\S+\/ingress_sbox cat \/proc\/sys\/net\/ipv4\/vs\/expire_nodest_conn$/, ipvsSetting],
   [/^test -b \S+_vol(\w+) && head -c (\d+) .+ \| tr -d '\\000' \| wc -c && .+ \| gzip -1 \| wc -c$/, sample],
-  [/^mountpoint -q \S+\/([^/]+)\/_data && (?:echo (\d+) > \S+ && sync -f|cat) \S+$/, note],
 ];
 
 /** Runs the script of AWS-RunShellScript, line by line. A simulated machine has no real shell. */
@@ -54,13 +50,6 @@ async function docker({ world, machine }: Place, [line = '']: readonly string[])
   return { exitCode: code, ...output };
 }
 
-/** The tasks that a URL reaches answer with the hostname of their machine. */
-async function request({ world, host, machine: { engine } }: Place, [url = '']: readonly string[]): Promise<string> {
-  if (engine?.process !== 'up') return '';
-  const names = await tasksAt(world, host, url);
-  return names.map((name) => `${name}\n`).join('');
-}
-
 /** The engine has made the network of published ports, with its settings. */
 function ipvsSetting({ machine: { engine } }: Place): string | Outcome {
   return engine?.process === 'up' ? '1\n' : failed(EXIT.other, 'nsenter: cannot open ingress_sbox');
@@ -72,15 +61,6 @@ function sample({ machine }: Place, [id, bytes]: readonly string[]): string | Ou
   if (disk === undefined) return { exitCode: 1, stdout: '', stderr: '' };
   const data = disk.format === 'blank' ? randomBytes(Number(bytes)) : Buffer.alloc(Number(bytes)).fill('ext4', 0, 4096);
   return `${data.filter(Boolean).length}\n${gzipSync(data, { level: 1 }).length}\n`;
-}
-
-/** Writes a number to the disk that a task has mounted, or reads it. */
-function note({ machine }: Place, [volume, number]: readonly string[]): string | Outcome {
-  const disk = mountsOf(machine.engine).find((one) => one.volume === volume)?.disk;
-  if (disk === undefined) return { exitCode: 32, stdout: '', stderr: '' };
-  if (number === undefined) return `${disk.data}\n`;
-  disk.data = Number(number);
-  return '';
 }
 
 /** `c` crashes the kernel, and `o` switches the power off, but only on the instance that the line names. */

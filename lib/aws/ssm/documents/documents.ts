@@ -23,7 +23,9 @@ import { formerSession } from './session-document.ts';
 
 /** The script of a document. Its parameters are still placeholders: `{{ name }}`. */
 export function documentScript(cluster: string, key: DocumentKey, paths: MachinePaths = MACHINE_PATHS): string {
-  return renderScript(cluster, key, { paths, age: 0 });
+  const script = renderScript(cluster, key, { paths, age: 0 });
+  // A document may have 64 KB, and a tenth of this one is the indentation of its Python.
+  return key === 'session' ? script.replace(/^( {4})+/gm, (spaces) => ' '.repeat(spaces.length / 4)) : script;
 }
 
 function renderScript(

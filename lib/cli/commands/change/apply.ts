@@ -3,7 +3,7 @@ import { proposeSpec } from '../../../operate/change/proposal.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { ASK_OPTION } from '../inspect/status.ts';
 import { applyProposal, FOLLOW, FOLLOW_OPTIONS } from './carry-out.ts';
-import { DEFAULT_FILE, FILE_OPTION, readDeclared } from './read-spec-file.ts';
+import { DEFAULT_FILE, FILE_OPTION, readProposed } from './read-spec-file.ts';
 
 const OPTIONS = FOLLOW.extend({ ask: z.boolean(), file: z.string().default(DEFAULT_FILE) });
 
@@ -22,7 +22,7 @@ export const apply: CommandDefinition = {
   ],
   async run(context, given) {
     const { ask, file, ...follow } = optionsOf(given, OPTIONS);
-    const declared = await readDeclared(context, file);
+    const declared = await readProposed(context, file);
     const connection = await context.connect();
     return applyProposal(context, connection, await proposeSpec(connection.operator, declared, { ask }), follow);
   },

@@ -11,7 +11,7 @@ import { costChangeLines } from '../../views/cost-view.ts';
 import { needsDeployment, previewLines, summaryOf } from '../../views/preview-view.ts';
 import { refreshLines } from '../../views/services/data-view.ts';
 import { ASK_OPTION } from '../inspect/status.ts';
-import { FILE_OPTION, readDeclared } from './read-spec-file.ts';
+import { FILE_OPTION, readProposed } from './read-spec-file.ts';
 
 const OPTIONS = z.object({ ask: z.boolean(), file: z.string().optional() });
 const FAILING = ['home', 'boot-script', 'old-controller'];
@@ -29,7 +29,7 @@ export const plan: CommandDefinition = {
   ],
   async run(context, given) {
     const { ask, file } = optionsOf(given, OPTIONS);
-    const declared = file === undefined ? undefined : await readDeclared(context, file);
+    const declared = file === undefined ? undefined : await readProposed(context, file);
     const { operator, region } = await context.connect();
     const proposal =
       declared === undefined ? await whatIsLeft(operator, ask) : await proposeSpec(operator, declared, { ask });

@@ -21,3 +21,10 @@ export async function readDeclared({ world }: CommandContext, path: string): Pro
     throw new CliError(EXIT.usage, `can't read the spec file: ${error.message}`, 'Choose another file with --file.');
   }
 }
+
+/** Reads a spec file for a comparison with the stored spec, and says what that leaves out. @throws as `readDeclared` */
+export async function readProposed(context: CommandContext, path: string): Promise<ClusterSpec> {
+  const spec = await readDeclared(context, path);
+  if (spec.github) context.terminal.note('note: only `npx cdk diff` and `npx cdk deploy` see a change of `github`');
+  return spec;
+}

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { proposeRollback } from '../../../operate/change/rollback.ts';
 import { STACK_NAME } from '../../../services/project/read-stack.ts';
+import { maskStored } from '../../../services/project/secrets/mask-files.ts';
 import { rollback as rollbackStack } from '../../../services/rollback.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
@@ -21,12 +22,14 @@ const OPTIONS = FOLLOW.extend({
   stack: z.boolean().default(false),
   skip: z.array(z.string()).default([]),
   restore: z.array(z.string()).default([]),
+  backup: z.array(z.string()).default([]),
 });
 
 export const rollback: CommandDefinition = {
   detail: [
     'A stack gets its former services with their images, variables, secrets and configs. It needs no Compose file. ' +
       'No release step or job runs, and volumes keep their data. It stops a release that is under way.',
+    'It cuts no migration and no first start on a new disk, and names the services that stay for them.',
     'With --restore, a volume returns to its snapshot from before the undone releases. ' +
       "That needs an operator's rights, and loses the newer writes. The newer disk is kept.",
   ],
@@ -35,6 +38,7 @@ export const rollback: CommandDefinition = {
     { flags: '--earlier', what: 'skip the deployment that ran before a failed one' },
     { flags: '--to <release>', what: 'a number from `everswarm releases`' },
     { flags: '--restore <volume>', what: 'return the data of this volume, too', repeatable: true, destroys: true },
+    { flags: '--backup <id>', what: 'for --restore: another snapshot that the plan lists', repeatable: true },
     { flags: '--stack', what: 'the target is a stack, although its name is a number' },
     SKIP_OPTION,
     { flags: '--no-wait', what: "don't wait until the stack runs" },
@@ -47,7 +51,9 @@ export const rollback: CommandDefinition = {
     { line: 'rollback shop --restore shop_data', what: 'return its code and the data of shop_data together' },
   ],
   async run(context, given) {
-    const { earlier, to, stack, skip, restore, ...follow } = optionsOf(given, OPTIONS);
+    const { earlier, to, stack, skip, restore, backup, ...follow } = optionsOf(given, OPTIONS);
+    if (backup.length > 0 && restore.length === 0)
+      throw new CliError(EXIT.usage, '--backup is only for --restore', 'Name its volume with --restore.');
     const [text = ''] = given.operands;
     if (STACK_NAME.test(text) && (stack || !/^\d+$/.test(text))) {
       if (earlier && to !== undefined)
@@ -61,8 +67,10 @@ export const rollback: CommandDefinition = {
         to: to === undefined ? undefined : Number(to),
         skip,
         restore: volumes,
+        backups: backup,
         ...times,
       };
+      await maskStored(toolsOf(context), text);
       return await printOutcome(context, await rollbackStack(toolsOf(context), options));
     }
     versionOf(text);

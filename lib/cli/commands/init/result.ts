@@ -33,6 +33,8 @@ export interface Outcome {
   readonly installs: readonly string[];
 }
 
+const NO_CI = 'off. `github` in swarm.yaml lets a branch deploy (`everswarm docs ci`)';
+
 /** What `init` has done, and the next commands. */
 export function resultOf({ paint, terminal }: CommandContext, outcome: Outcome): Result {
   const { spec, account, created, changed, skipped, notes, address } = outcome;
@@ -59,6 +61,7 @@ export function resultOf({ paint, terminal }: CommandContext, outcome: Outcome):
       '',
       ...(files.length === 0 ? ['This folder is set up already. No file has changed.'] : files),
       ...(address === undefined ? [] : wrapAfterLead('Public   ', addressInWords(address), columns)),
+      ...(spec.github === undefined && created.length > 0 ? wrapAfterLead('CI       ', NO_CI, columns) : []),
       ...notes.flatMap((note) => {
         const [text = '', ...lines] = note.split('\n');
         return [...wrapAfterLead(paint('busy', 'note: '), text, columns), ...lines.map((line) => `      ${line}`)];

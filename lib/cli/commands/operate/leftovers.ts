@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { errorCode, errorMessage } from '../../../aws/errors.ts';
 import type { Leftover, RegionAccess } from '../../../aws/leftovers/leftover.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import { counted } from '../../../base/text/words.ts';
@@ -30,16 +29,7 @@ export const leftovers: CommandDefinition = {
     { line: 'cluster leftovers --cluster shop', what: 'list what the removed cluster shop has left' },
     { line: 'cluster leftovers --cluster shop --delete', what: 'delete it' },
   ],
-  async run(context, given) {
-    try {
-      return await listOrDelete(context, given);
-    } catch (error) {
-      // The usual remedy doesn't fit: the rights of `grantOperate` end with the stack.
-      const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
-      if (!/^(AccessDenied|UnauthorizedOperation)/.test(errorCode(cause))) throw error;
-      throw new CliError(EXIT.aws, `permission denied: ${errorMessage(cause)}`, "Use an administrator's credentials.");
-    }
-  },
+  run: listOrDelete,
 };
 
 async function listOrDelete(context: CommandContext, given: TypedArguments): Promise<ExitCode> {

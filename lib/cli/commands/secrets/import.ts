@@ -2,9 +2,15 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { chooseFiles } from '../../../services/project/secrets/choose-files.ts';
 import { losesValues } from '../../../services/project/secrets/differences.ts';
+import { ignoredFiles } from '../../../services/project/secrets/ignored-files.ts';
 import { filesOf } from '../../../services/project/secrets/store.ts';
+import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { EXIT } from '../../exit-codes.ts';
+import { NOT_CONFIRMED } from '../../terminal/confirm.ts';
 import { printWarnings } from '../../terminal/output.ts';
+import { CANCELLED } from '../../terminal/terminal.ts';
 import { COMPOSE_OPTIONS } from '../stacks/compose-files.ts';
 import { carryOut, openStore, projectOf, STACK } from './shared.ts';
 
@@ -14,6 +20,7 @@ export const importCommand: CommandDefinition = {
   detail: [
     'From then on, `deploy` reads these files from Secrets Manager, and not from the computer that runs it.',
     'It asks before it replaces or removes a stored value. It changes no service, and no file of yours.',
+    'It asks about each file of a mount or a config that Git ignores. With --yes, it takes only those that you name.',
     "A stack's only file of variables, such as .env.staging, becomes its .env.",
   ],
   operands: [
@@ -30,7 +37,21 @@ export const importCommand: CommandDefinition = {
     const { as } = optionsOf(given, OPTIONS);
     const store = await openStore(context, given);
     const [project, stored] = [await projectOf(context, given), filesOf(store.newest)];
-    const chosen = await chooseFiles(project, { names: given.operands.slice(1), as }, stored);
+    const names = given.operands.slice(1);
+    const ignored = (project.bundle ? await ignoredFiles(project.bundle, project) : []).filter(
+      (key) => !project.used.some((one) => one.key === key),
+    );
+    const listed = as === undefined ? names.map((name) => resolve(name)) : [resolve(project.folder, as)];
+    const open = ignored.filter((key) => !stored.has(key) && !listed.includes(resolve(project.folder, key)));
+    const declined = names.length === 0 ? await declinedOf(context, open) : open;
+    if (declined.length > 0) {
+      const remedy = `Name each one that colleagues or CI need: \`everswarm secrets import ${store.stack} FILE\``;
+      printWarnings(context, [
+        `services also get files that Git ignores, and the store lacks: ${declined.join(', ')}. ${remedy}`,
+      ]);
+    }
+    const mounted = ignored.filter((key) => !declined.includes(key));
+    const chosen = await chooseFiles(project, { names, as, mounted }, stored);
     const exit = await carryOut(context, store, {
       apply: (files) => new Map([...files, ...chosen]),
       question: (changes) => (losesValues(changes) ? `Replace these secrets of ${store.stack}?` : undefined),
@@ -52,3 +73,18 @@ export const importCommand: CommandDefinition = {
     return exit;
   },
 };
+
+/** More files are the output of a build. */
+const MOST_QUESTIONS = 10;
+
+/** A stored file hides each newer one of the project, so only a person can choose. @throws CliError */
+async function declinedOf({ terminal, yes }: CommandContext, keys: readonly string[]): Promise<readonly string[]> {
+  if (yes || keys.length > MOST_QUESTIONS) return keys;
+  const declined: string[] = [];
+  for (const key of keys) {
+    const answer = await terminal.ask(`A service gets ${key}, which Git ignores. Store it, too? [y/N] `);
+    if (answer === CANCELLED) throw new CliError(EXIT.unconfirmed, NOT_CONFIRMED);
+    if (!/^y(es)?$/i.test(answer?.trim() ?? '')) declined.push(key);
+  }
+  return declined;
+}

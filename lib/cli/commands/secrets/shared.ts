@@ -5,6 +5,8 @@ import type { StoredFile } from '../../../services/compose/secret-source.ts';
 import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import { readSecretsProject, type SecretsProject } from '../../../services/project/secrets/choose-files.ts';
 import { changesBetween, type FileChange, variablesInWords } from '../../../services/project/secrets/differences.ts';
+import { folderOf } from '../../../services/project/secrets/local-secrets.ts';
+import { overlay } from '../../../services/project/secrets/overlay.ts';
 import {
   type Change,
   filesOf,
@@ -45,10 +47,18 @@ export async function openStore(
   return { ...store, ...(await readStored(store, await readRecord(store))) };
 }
 
-export async function projectOf({ world }: CommandContext, given: TypedArguments): Promise<SecretsProject> {
+/** @param stored they count instead of the files of this computer @default none */
+export async function projectOf(
+  { world }: CommandContext,
+  given: TypedArguments,
+  stored?: StoredFiles,
+): Promise<SecretsProject> {
   const disk = localDisk(world);
   try {
-    return await readSecretsProject(await composeFiles(world, given), disk);
+    const files = await composeFiles(world, given);
+    if (stored === undefined) return await readSecretsProject(files, disk);
+    const { read, inspect, paths } = await overlay(disk, folderOf(files), stored);
+    return await readSecretsProject({ ...files, read, inspect, stored: { paths, disk } }, disk);
   } catch (error) {
     if (error instanceof NoComposeFileError)
       return { ...disk, folder: resolve(), composeFiles: [], touched: new Set(), used: [], untracked: [] };
@@ -82,6 +92,8 @@ export function noSecrets(stack: string): CliError {
 export interface AskedChange extends Change {
   /** @returns the question, if this change needs one. @default none does */
   question?(changes: readonly FileChange[]): string | undefined;
+  /** Why no service gets the change. @default `deploy` tells */
+  readonly unread?: readonly string[];
 }
 
 const SIGNS = { added: ['good', '+'], changed: ['busy', '~'], removed: ['bad', '-'] } as const;
@@ -109,10 +121,11 @@ export async function carryOut(context: CommandContext, store: OpenStore, change
   const { version, changes } = await writeChange(store, store, change);
   const begins = !change.leaves && !record?.isUsed;
   if (begins) await recordInSwarm(context, store);
+  const { unread = [] } = change;
   const stored =
     changes.length === 0
       ? `Nothing to change: ${stack} has version ${version}.`
-      : `Stored version ${version}. The services get it with \`everswarm deploy ${stack}\`.`;
+      : `Stored version ${version}.${unread.length > 0 ? '' : ` No service changes before \`everswarm deploy ${stack}\`.`}`;
   const lines = change.leaves ? [`${stack} uses the files of the computer that deploys it again.`] : [stored];
   if (begins)
     lines.push(
@@ -122,6 +135,7 @@ export async function carryOut(context: CommandContext, store: OpenStore, change
     data: { stack, version, isUsed: !change.leaves, changes },
     lines: () => lines.flatMap((line) => wrapAfterLead('', line, terminal.columns)),
   });
+  printWarnings(context, unread);
   return EXIT.done;
 }
 

@@ -168,7 +168,9 @@ function serviceLines(service: ServiceState, now: number, { terminal, paint }: C
   const header = ['TASK', 'STATE', 'MACHINE', 'SINCE', ''];
   return [
     `${paint('strong', name)}: ${state}, ${image}${ports.length === 0 ? '' : `, ports ${ports.join(', ')}`}`,
-    ...(update === undefined ? [] : wrapAfterLead('', `update ${update.state}: ${update.message}`, terminal.columns)),
+    ...(update === undefined || service.runsOnce
+      ? []
+      : wrapAfterLead('', `update ${update.state}: ${update.message}`, terminal.columns)),
     '',
     ...fitTable(header, current.map(row), terminal.columns, [4, 3], '  '),
     ...(former.length === 0 ? [] : ['', 'Former tasks that failed']),

@@ -19,7 +19,8 @@ const OFFLINE = 'this command reads only the files of this computer, and never t
 export const config: CommandDefinition = {
   detail: [
     'It merges the files, replaces variables and aliases, translates them for a Swarm, and reports all mistakes. ' +
-      'The contents of secrets are not printed. The values under `environment` are.',
+      'Like `docker compose config`, it prints the values of your variables and of `env_file`, also passwords. ' +
+      'It leaves out only the contents of `secrets`.',
     'It prints what a new stack gets. What depends on the cluster, such as the disks of volumes, stored secrets or ' +
       'the way a running stack reads `env_file`, shows only in the plan of `deploy`.',
   ],

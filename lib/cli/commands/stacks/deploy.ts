@@ -14,6 +14,7 @@ const OPTIONS = z.object({
   dryRun: z.boolean().default(false),
   prune: z.boolean().default(false),
   skip: z.array(z.string()).default([]),
+  rerun: z.array(z.string()).default([]),
   build: z.boolean().optional(),
   wait: z.boolean(),
   timeout: z.string().optional(),
@@ -27,6 +28,7 @@ export const deploy: CommandDefinition = {
     "Before that, it builds the services with `build` and pushes them to the cluster's ECR. Only that needs Docker.",
     'It refuses what is sure to fail before any change, and Swarm rolls a failed update back.',
     'It refuses a change that would cost a service its data, and says how to keep it.',
+    'It masks secrets in its output. It removes a mounted file that Git ignores only with `--skip FILE`.',
     'If another release of the stack is under way, it waits for that one, and plans again.',
     'It starts services in the order of depends_on, and runs a migration once.',
     'A service with the label `everswarm.schedule` becomes a job. A deployment neither starts nor ends its runs.',
@@ -42,11 +44,12 @@ export const deploy: CommandDefinition = {
     { flags: '--secrets-of <stack>', what: 'use the stored secrets of another stack, e.g. for a preview' },
     { flags: '--prune', what: 'remove services of the stack that are no longer in the files', destroys: true },
     SKIP_OPTION,
+    { flags: '--rerun <service>', what: 'run this migration or release step again', repeatable: true },
     { flags: '--build', what: 'also build the services whose `image` a registry has' },
     { flags: '--no-build', what: 'build nothing; a service keeps the image that was built for it' },
     { flags: '--no-wait', what: "don't wait until the services run and answer, only for what others need" },
     { flags: '--timeout <time>', what: 'how long to wait, e.g. 90s, 30m or 2h; it also ends a release step [10m]' },
-    { flags: '--rollback', what: 'if this release fails, return the stack to its previous deployment' },
+    { flags: '--rollback', what: 'if this release fails, return to what ran before it' },
   ],
   changes: true,
   examples: [
@@ -57,14 +60,25 @@ export const deploy: CommandDefinition = {
     { line: 'deploy shop --yes --rollback', what: 'deploy from CI, and undo this release if it fails' },
   ],
   async run(context, given) {
-    const { dryRun, prune, skip, build, wait, timeout, rollback, secretsOf } = optionsOf(given, OPTIONS);
+    const { dryRun, prune, skip, rerun, build, wait, timeout, rollback, secretsOf } = optionsOf(given, OPTIONS);
     if (rollback && !wait) {
       throw new CliError(EXIT.usage, '--rollback must wait to see a failure', 'Leave out --no-wait or --rollback.');
     }
     const times = { waits: wait, timeout: timeoutOf(timeout ?? '10m'), endsSteps: timeout !== undefined };
     const files = await composeFiles(context.world, given);
     const commit = await context.world.commitOf?.(dirname(files.paths[0]));
-    const options = { files, secretsOf, prune, skip, build, ...times, undoes: rollback, isDryRun: dryRun, commit };
+    const options = {
+      files,
+      secretsOf,
+      prune,
+      skip,
+      rerun,
+      build,
+      ...times,
+      undoes: rollback,
+      isDryRun: dryRun,
+      commit,
+    };
     return await printOutcome(context, await deployStack(toolsOf(context), options));
   },
 };

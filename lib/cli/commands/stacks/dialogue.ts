@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { counted } from '../../../base/text/words.ts';
 import type { Dialogue, Message, ShownPlan } from '../../../services/model/dialogue.ts';
+import type { BuildCall, LocalDocker } from '../../../services/model/local-docker.ts';
 import type { Tools } from '../../../services/model/tools.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { inspectLocal } from '../../system/inspect-local.ts';
@@ -19,23 +20,40 @@ const ENDING_MS = 5_000;
 
 /** Gives a deployment this computer, and the person at its terminal. */
 export function toolsOf(context: CommandContext): Tools {
-  const { world, connect } = context;
-  const { clock, docker, variables, requestPage } = world;
+  const { world, connect, mask } = context;
+  const { clock, variables, requestPage } = world;
   const person: Dialogue = {
-    tell: (message) => show(context, message),
+    tell: (message) => context.terminal.together(() => show(context, message)),
     confirm: (question) => confirm(context, question),
     interruption: (grace = ENDING_MS) => world.interruption(grace),
   };
   return {
     person,
     clock,
-    docker,
+    mask,
+    docker: maskedDocker(context),
     variables,
     requestPage,
     connect,
     inspect: inspectLocal,
     prices: () => ownPrices(world),
     newId: () => randomBytes(8).toString('hex'),
+  };
+}
+
+/** Docker draws its progress on a terminal by itself, unless the build gets a secret. */
+function maskedDocker({ world: { docker, variables }, terminal, mask }: CommandContext): LocalDocker {
+  const getsSecret = ({ words, input, variables: own }: BuildCall): boolean => {
+    const inherited = words.map((word) => variables[word.replace('--build-arg=', '')]);
+    const text = [...words, input, ...Object.values(own), ...inherited].join('\n');
+    return text.includes('--secret=') || mask.hide(text) !== text;
+  };
+  return {
+    ask: (words) => docker.ask(words),
+    build(call, ...rest) {
+      const isMasked = !mask.isEmpty && (terminal.noteColumns === undefined || getsSecret(call));
+      return docker.build(isMasked ? { ...call, show: terminal.note } : call, ...rest);
+    },
   };
 }
 
@@ -90,7 +108,10 @@ function showPlan(context: CommandContext, shown: ShownPlan): void {
   for (const line of dataReturnLines(shown.data, { paint, columns: terminal.columns, now }))
     format === 'table' ? terminal.out(line) : terminal.note(line);
   for (const one of stackPlanNotes(plan)) terminal.note(`note: ${one}`);
-  printWarnings(context, [...plan.warnings, ...(stops === undefined ? [] : [`${stops} is under way; this stops it`])]);
+  printWarnings(context, [
+    ...plan.warnings,
+    ...(stops === undefined ? [] : [`${stops} is under way; this stops its command`]),
+  ]);
   if (release?.isTooLarge) {
     terminal.note(
       `note: the specs of ${plan.stack} are too large to keep, so \`everswarm rollback\` can't return to them`,

@@ -1,6 +1,7 @@
 import { OperateError } from '../../../operate/errors.ts';
 import { plannedJobs, timetableData } from '../../../services/commands/jobs/planned-jobs.ts';
-import type { Outcome } from '../../../services/model/outcome.ts';
+import { wordsIn } from '../../../services/compose/values/command-words.ts';
+import { type Outcome, undoneInWords } from '../../../services/model/outcome.ts';
 import { releaseSteps } from '../../../services/plan/release-steps.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
@@ -14,9 +15,10 @@ import { noteHosts } from './dns-notes.ts';
 export async function printOutcome(context: CommandContext, outcome: Outcome): Promise<ExitCode> {
   const { terminal } = context;
   const { plan, notes = [], addresses = [], ingress, wayBack, error, undone } = outcome;
-  for (const line of notes.flatMap((note) => wrapAfterLead('note: ', note, terminal.noteColumns))) terminal.note(line);
+  const noted = notes.flatMap((note) => wrapAfterLead('note: ', context.mask.hide(note), terminal.noteColumns));
+  for (const line of noted) terminal.note(line);
   const answering = addresses.filter(({ answers }) => answers);
-  print(context, { data: dataOf(outcome, context.world.clock.now()), lines: () => urlLines(answering, context.paint) });
+  print(context, { data: dataOf(outcome, context), lines: () => urlLines(answering, context.paint) });
   if (wayBack) {
     const lines = ['To return the whole stack to its previous deployment:', `  everswarm rollback ${plan.stack}`, ''];
     for (const line of lines) terminal.note(line);
@@ -24,11 +26,7 @@ export async function printOutcome(context: CommandContext, outcome: Outcome): P
   for (const line of offerLines(outcome.offers ?? [], context.world.clock.now(), terminal.noteColumns))
     terminal.note(line);
   if (error !== undefined && undone !== undefined) {
-    const remedy =
-      undone.error === undefined
-        ? 'Its previous deployment runs again.'
-        : `So has its rollback: ${undone.error.message}.`;
-    throw new OperateError(error.code, `release ${outcome.release} of ${plan.stack} has failed`, remedy);
+    throw new OperateError(error.code, `release ${outcome.release} of ${plan.stack} has failed`, undoneInWords(undone));
   }
   if (error !== undefined) throw error;
   if (ingress !== undefined) await noteHosts(context, addresses, ingress);
@@ -36,13 +34,17 @@ export async function printOutcome(context: CommandContext, outcome: Outcome): P
 }
 
 /** The fields of `-o json`. They have no values of variables. */
-function dataOf(outcome: Outcome, now: number): object {
+function dataOf(outcome: Outcome, context: CommandContext): object {
+  const now = context.world.clock.now();
   const { kind, plan, order, until, services, addresses, failures, held, release, undone } = outcome;
   const { stack, changes, orphans, isReturn } = plan;
   const jobs = [...plannedJobs(plan, now)].map(([service, timetable]) => ({ service, ...timetableData(timetable) }));
   const needs = [...(order?.needs ?? [])];
   const ofFiles = {
-    releaseSteps: releaseSteps(plan).map(({ service, command }) => ({ service, command })),
+    releaseSteps: releaseSteps(plan).map(({ service, line }) => ({
+      service,
+      command: wordsIn(context.mask.hide(line)),
+    })),
     snapshots: plan.snapshots?.volumes.map((volume) => ({ volume, id: outcome.snapshotIds?.get(volume) ?? null })),
     order: needs.flatMap(([service, own]) => own.map(({ service: after, until }) => ({ service, after, until }))),
   };
@@ -54,6 +56,6 @@ function dataOf(outcome: Outcome, now: number): object {
     ...(isReturn ? { until, restored: outcome.restored } : ofFiles),
     ...(kind !== 'written' && { services, addresses, failures, held }),
     release,
-    rollback: undone && { ...dataOf(undone, now), succeeded: undone.kind === 'running' },
+    rollback: undone && { ...dataOf(undone, context), succeeded: undone.kind === 'running' },
   };
 }

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { changeRunning, type Wish } from '../../../services/change-running.ts';
 import { openDeployment } from '../../../services/model/tools.ts';
+import { maskStored } from '../../../services/project/secrets/mask-files.ts';
 import { readServices, type ServiceState, type ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf, type TypedArguments } from '../../command.ts';
@@ -21,8 +22,8 @@ const OPTIONS = z.object({
 
 export const restart: CommandDefinition = {
   detail: [
-    'Swarm replaces the tasks by new ones, in the order of an update. Volumes keep their data. Other files that a ' +
-      'container has written are lost.',
+    'Swarm replaces the tasks by new ones, in the order of depends_on. Volumes keep their data. Other files that a ' +
+      'container has written are lost, so it refuses if a mounted folder has data without a disk.',
     'It reads no Compose file and no secret. To apply a change of those, run `everswarm deploy`.',
     'As `deploy` does, it waits for another release, shows a plan, asks, and exits with 1 if the new tasks fail.',
     'For a whole stack, it leaves out jobs and what runs only once.',
@@ -68,6 +69,7 @@ async function change(context: CommandContext, given: TypedArguments, asked: Rea
   }
   const stack = stackOf(chosen.map(([service]) => service));
   const isWholeStack = whole !== undefined || (asked.get(stack) === 'restart' && wishes.size > asked.size);
+  await maskStored(deployment, stack);
   return await changeRunning(deployment, { stack, wishes, isWholeStack, skip, ...times });
 }
 

@@ -66,7 +66,7 @@ async function readPlan(
 ) {
   const [users, facts] = await Promise.all([readUsers(session), readVolumeFacts(operator, ownPrices(world))]);
   const folders = foldersNamed(operands, users);
-  const copy = folders && copyOutOf(folders, users, facts);
+  const copy = folders && (await copyOutOf(folders, users, { facts, look: looker(operator), skip: chosen.skip }));
   if (copy !== undefined && (chosen.empty || chosen.from !== undefined)) {
     throw new CliError(EXIT.usage, 'a folder has its data only in the task that runs', 'Leave out --from and --empty.');
   }

@@ -8,6 +8,7 @@ import type { VolumeFacts } from '../../../services/model/volume-facts.ts';
 import { riskInWords } from '../../../services/rules/data/at-risk.ts';
 import { backupWords, diskCost } from '../../../services/rules/disks/words.ts';
 import { mountOf } from '../../../services/swarm/specs/mounts.ts';
+import { SHARED_WORDS } from '../../../services/swarm/specs/sharing.ts';
 
 /** What `everswarm volumes keep` will do. */
 export function keepPlanInWords(plan: KeepPlan, facts: VolumeFacts): VolumePlan {
@@ -60,7 +61,11 @@ function leftInTasks(plan: KeepPlan): readonly string[] {
   const withCode = [...(folders?.volumes.keys() ?? [])].filter((path) =>
     containers.some(({ folder, image }) => folder === path || hasCodeAt(image, path)),
   );
+  const alone =
+    `${folders?.service} keeps one replica, and what the others write from now on is lost. For more replicas, give ` +
+    `${[...(folders?.volumes.values() ?? [])].join(' and ')} the label ${SHARED_WORDS}.`;
   return [
+    ...(containers.length > 1 ? [alone] : []),
     ...otherData(plan).map(({ user, risk }) => `${user.name} also has ${riskInWords(risk)}.`),
     ...withCode.map((path) => `${path} may have the program, too. Then a new image needs the disk at another path.`),
   ];

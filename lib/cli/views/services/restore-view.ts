@@ -44,7 +44,13 @@ function volumeLines(one: VolumeReturn, { paint, columns, now }: Look): readonly
     ...steps.map((text) => ({ lead: '-', text })),
     ...warnings.map((text) => ({ lead: paint('bad', '!'), text })),
   ];
-  return [`${paint('strong', volume)} returns to ${which}`, ...wrapList(items, columns)];
+  const others = (one.stage === 'new' ? one.others : []).map(
+    (other) =>
+      `    --backup ${other.id}  before release ${other.release?.number}, ` +
+      `${clockTime(other.takenAt, now)} (${age(now - other.takenAt)} ago)`,
+  );
+  const choice = others.length === 0 ? [] : ['  To return to another snapshot, add to the command:', ...others];
+  return [`${paint('strong', volume)} returns to ${which}`, ...wrapList(items, columns), ...choice];
 }
 
 /** Names the commands that return code and data together. */

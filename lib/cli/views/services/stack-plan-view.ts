@@ -5,7 +5,7 @@ import { imageOf, nameOf, shortName } from '../../../services/docker/service-spe
 import { withoutDigest } from '../../../services/docker/spec-parts.ts';
 import { labelOf, type StackChange, type StackPlan } from '../../../services/model/stack-plan.ts';
 import { unspreadServices } from '../../../services/plan/plan-stack.ts';
-import { releaseStepOf } from '../../../services/plan/release-steps.ts';
+import { releaseStepOf, stepPassage } from '../../../services/plan/release-steps.ts';
 import { isScheduled } from '../../../services/swarm/specs/job-template.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import type { Tone } from '../../terminal/style.ts';
@@ -43,6 +43,7 @@ export function stackPlanLines(
       ...(job === undefined ? [] : timetableLines(job)),
       ...change.lines,
       ...(step === undefined ? [] : [`first runs ${step.line}`]),
+      ...[step && stepPassage(step, plan).way].filter((way) => way !== undefined),
     ];
     return texts.flatMap((text, at) => wrapAfterLead(at === 0 ? lead : below, text, look.columns));
   });

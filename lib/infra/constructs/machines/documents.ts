@@ -3,16 +3,11 @@ import { Construct } from 'constructs';
 import { type ClusterDocument, clusterDocument } from '../../../aws/ssm/documents/documents.ts';
 import { terminalDocument } from '../../../aws/ssm/documents/terminal-document.ts';
 import { DOCUMENTS } from '../../../base/names.ts';
+import { fewAtOnce } from '../few-at-once.ts';
 
 export interface DocumentsProps {
   readonly cluster: string;
 }
-
-/**
- * Systems Manager throttles accounts that create many documents at once. AWS's own solutions create five at a time, too:
- * https://github.com/aws-solutions/automated-security-response-on-aws (SsmDocRateLimit).
- */
-const AT_ONCE = 5;
 
 /**
  * The SSM documents with the scripts that the controller runs on machines. It can run no others.
@@ -22,8 +17,6 @@ const AT_ONCE = 5;
  * string, because CloudFormation would reformat an object and so change its hash.
  */
 export class Documents extends Construct {
-  private readonly documents: CfnDocument[] = [];
-
   constructor(scope: Construct, id: string, props: DocumentsProps) {
     super(scope, id);
     const { cluster } = props;
@@ -34,6 +27,7 @@ export class Documents extends Construct {
       });
     }
     this.add('terminal', terminalDocument(cluster), { documentType: 'Session' });
+    fewAtOnce(this, CfnDocument.CFN_RESOURCE_TYPE_NAME);
   }
 
   private add(
@@ -46,8 +40,5 @@ export class Documents extends Construct {
     document.addPropertyOverride('Content', content);
     // cfn-lint can't read a string here, so it would report each document as invalid.
     document.addMetadata('cfn-lint', { config: { ignore_checks: ['E3051'] } });
-    const earlier = this.documents.at(-AT_ONCE);
-    if (earlier !== undefined) document.addResourceDependency(earlier);
-    this.documents.push(document);
   }
 }

@@ -73,12 +73,6 @@ export class SwarmNotify extends Construct {
     this.listen(spec);
   }
 
-  /** Allows `everswarm notify test`, and the check of `everswarm doctor`. */
-  askStatement(): iam.PolicyStatement {
-    const resources = [this.handler.function.functionArn];
-    return new iam.PolicyStatement({ sid: 'AskNotify', actions: ['lambda:InvokeFunction'], resources });
-  }
-
   private mailTopic(cluster: string, address: string): sns.Topic {
     const topicName = mailTopicName(cluster, address);
     const topic = new sns.Topic(this, `Mail${topicName.split('-').at(-1)}`, {

@@ -1,6 +1,7 @@
 import * as elb from 'aws-cdk-lib/aws-elasticloadbalancingv2';
 import { Construct } from 'constructs';
 import type { SecureIngress } from '../../../spec/settings/ingress.ts';
+import { fewAtOnce } from '../few-at-once.ts';
 import { SwarmDomain, type SwarmDomainProps } from './domain.ts';
 import { checkFunction } from './domain-check.ts';
 
@@ -16,7 +17,7 @@ export class OtherDomains extends Construct {
     super(scope, id);
     const shared = checkFunction(this, props, others);
     this.domains = others.map((ingress) => new SwarmDomain(this, ingress.domain, { ...props, ingress, shared }));
-    // One at a time, because Route 53 answers five requests a second.
+    // One at a time, because Route 53 takes 50 requests at once, and then 10 a second.
     for (const [index, { check }] of this.domains.entries()) {
       this.domains[index - 1]?.check.runsBefore([check]);
     }
@@ -36,5 +37,7 @@ export class OtherDomains extends Construct {
         new elb.CfnListenerCertificate(this, id, { listenerArn, certificates: [{ certificateArn }] });
       domain.leadTo(balancer, served);
     }
+    fewAtOnce(this, 'AWS::ElasticLoadBalancingV2::ListenerCertificate');
+    fewAtOnce(this, 'AWS::Route53::RecordSet');
   }
 }

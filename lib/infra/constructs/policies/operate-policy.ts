@@ -1,3 +1,4 @@
+import { Stack } from 'aws-cdk-lib';
 import * as iam from 'aws-cdk-lib/aws-iam';
 import type { ILogGroup } from 'aws-cdk-lib/aws-logs';
 import type { Construct } from 'constructs';
@@ -10,11 +11,12 @@ import {
   roleTokenName,
   stackSecretName,
 } from '../../../base/names.ts';
+import { notifyFunctionName } from '../../../base/notify-names.ts';
 import { hasRoles } from '../../../spec/settings/roles.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
-import { ownImageParameterArns, publicParametersArn } from '../machines/image-parameters.ts';
+import { publicParametersArn } from '../machines/image-parameters.ts';
 import { pushStatements } from '../machines/image-repository.ts';
-import { secretArns, secretStatements } from '../machines/secret-access.ts';
+import { allow, secretArns, secretStatements } from '../machines/secret-access.ts';
 import { parameterArn } from './arns.ts';
 import { takeSnapshotStatements } from './backup-policy.ts';
 import { tableStatement } from './controller-policy.ts';
@@ -53,11 +55,12 @@ export function operateStatements(scope: Construct, props: OperatePolicyProps): 
     ...takeSnapshotStatements(scope, cluster, 'operator'),
     storedSecretsStatement(scope, cluster, 'CreateSecret', 'PutSecretValue', 'TagResource'),
     ...tokenStatements(scope, spec),
+    ...notifyStatements(scope, spec),
     // The command line pins the images when it commits a spec.
     new iam.PolicyStatement({
       sid: 'FindImages',
       actions: ['ssm:GetParameter'],
-      resources: [publicParametersArn(scope), ...ownImageParameterArns(scope, spec)],
+      resources: [publicParametersArn(scope)],
     }),
     readClusterStatement(
       'cloudwatch:DescribeAlarms',
@@ -108,6 +111,12 @@ export function deployStatements(
     // A volume that has backups gets no new, empty disk, and the plan says so.
     readClusterStatement('ec2:DescribeSnapshots', ...addressReads(spec)),
   ];
+}
+
+/** By its name: a reference would let a policy that can't be deleted keep the function, and so the machines. */
+function notifyStatements(scope: Construct, { cluster, notify }: ClusterSpec): iam.PolicyStatement[] {
+  const arn = Stack.of(scope).formatArn({ service: 'lambda', resource: `function:${notifyFunctionName(cluster)}` });
+  return allow('AskNotify', ['lambda:InvokeFunction'], notify === undefined ? [] : [arn]);
 }
 
 /** Reads the secrets that `everswarm secrets` stores. The key that AWS manages needs no permission. */

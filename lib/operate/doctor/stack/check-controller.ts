@@ -1,3 +1,4 @@
+import { askForPolicy } from '../../../base/team-policies.ts';
 import { age, counted } from '../../../base/text/words.ts';
 import { AWAITS_CONSENT, type HeldRule } from '../../../cluster/held-rules.ts';
 import { withRemedy } from '../../../cluster/launches/launch-remedies.ts';
@@ -14,16 +15,14 @@ const OWN_TROUBLE: readonly string[] = ['stuck', 'unreadable-record', 'side-work
 
 export function checkAccess({ overview, wake, silent }: DoctorFacts): CheckResult {
   const findings: Finding[] = [];
+  const remedy = askForPolicy('operate', { cluster: overview.cluster });
   if (!wake.seen) {
     const what = `can't invoke the controller, so your commands wait for its next pass: ${wake.reason}`;
-    const remedy = 'Grant your role the permissions with `swarm.grantOperate(role)`.';
     findings.push({ check: 'access', severity: 'warning', what, remedy });
   }
   const denied = [...silent].filter(([, reason]) => /^(AccessDenied|UnauthorizedOperation)/.test(reason));
   const [first] = denied;
   if (first !== undefined) {
-    const remedy =
-      'Grant your role ssm:SendCommand on the documents `probe` and `node-list` with `swarm.grantOperate(role)`.';
     findings.push({ check: 'access', severity: 'error', what: `can't ask the machines: ${first[1]}`, remedy });
   }
   const said = `you can read ${overview.cluster} and invoke its controller`;

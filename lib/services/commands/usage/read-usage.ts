@@ -1,3 +1,4 @@
+import { askForPolicy } from '../../../base/team-policies.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import type { Reservations, ServiceReservation } from '../../../controller/observe/reports/reservations-report.ts';
@@ -69,7 +70,7 @@ function refuseIfAllAreRefused(answers: readonly Answer<unknown>[]): void {
   }
   // A role of `grantOperate` may send only the deployed documents.
   if (first.code === 'AccessDeniedException') {
-    const remedy = `Is the cluster older than this program? ${DEPLOY} Otherwise your role needs \`swarm.grantOperate(role)\`.`;
+    const remedy = askForPolicy('operate');
     throw new OperateError('CommandRefused', 'you may not send the SSM documents for `top`', remedy);
   }
 }

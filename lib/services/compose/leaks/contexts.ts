@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { isRemote, type Recipe } from '../build/recipe.ts';
 import type { LocalFiles } from '../local-files.ts';
 import type { Built } from '../mounts/evidence/built.ts';
-import type { Taken } from '../mounts/evidence/dockerfile.ts';
+import type { Move, Taken } from '../mounts/evidence/dockerfile.ts';
 import { type IgnoreFile, matcherOf, readIgnoreFile } from '../mounts/evidence/ignore-file.ts';
 import { below, normal } from '../mounts/paths.ts';
 
@@ -15,6 +15,8 @@ export interface Context {
   readonly realPath: string;
   readonly ignoreFile: IgnoreFile;
   readonly taken: readonly Taken[];
+  /** Those of the last stage. `undefined` if they don't tell where its files go. */
+  readonly moves: readonly Move[] | undefined;
 }
 
 /** @param built `undefined` if Docker fetches the main context itself, and with it the Dockerfile */
@@ -33,7 +35,10 @@ export async function contextsOf(recipe: Recipe, built: Built | undefined, files
       const target = (await files.inspect(posix.join(realPath, take.from)))?.realPath;
       taken.push({ ...take, from: (target && below(realPath, normal(target))) ?? take.from });
     }
-    if (taken.length > 0) contexts.push({ name, path, realPath, taken, ignoreFile: await readIgnoreFile(one, files) });
+    const hasLinks = taken.some(({ from }) => !all.some((take) => take.from === from));
+    const moves = hasLinks ? undefined : built?.image?.moves;
+    if (taken.length > 0)
+      contexts.push({ name, path, realPath, taken, moves, ignoreFile: await readIgnoreFile(one, files) });
   }
   return contexts;
 }

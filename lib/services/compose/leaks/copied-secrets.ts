@@ -4,6 +4,7 @@ import { ignoreLine } from '../mounts/evidence/ignore-file.ts';
 import { below, normal } from '../mounts/paths.ts';
 import { type Context, isCopied, isNamed } from './contexts.ts';
 import type { SecretFile } from './secret-files.ts';
+import { reachesStage } from './stages.ts';
 
 /** A file with secrets that is not in Git, and that a build copies. */
 export interface CopiedSecret {
@@ -15,6 +16,8 @@ export interface CopiedSecret {
   readonly line: string;
   /** The Dockerfile names it. */
   readonly isNamed: boolean;
+  /** No copy brings it from an earlier stage into the image. */
+  readonly staysInStage: boolean;
 }
 
 export async function copiedSecrets(
@@ -35,6 +38,7 @@ export async function copiedSecrets(
       ignoreFile: context.ignoreFile.path,
       line: ignoreLine(own),
       isNamed: isNamed(context, file),
+      staysInStage: context.moves !== undefined && !reachesStage(context.moves, context.name, file),
     });
   }
   return [...copied.values()];

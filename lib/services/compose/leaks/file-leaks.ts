@@ -7,7 +7,7 @@ import { findOrigin } from '../mounts/gather.ts';
 import { below, locate, normal, type Origin } from '../mounts/paths.ts';
 import type { Builds } from '../results.ts';
 import type { Translation } from '../translation.ts';
-import { type Fields, fieldAt, textOf } from '../values/tree.ts';
+import { type Fields, fieldAt, itemsOf, textOf } from '../values/tree.ts';
 import { type Context, contextsOf } from './contexts.ts';
 import { type CopiedSecret, copiedSecrets } from './copied-secrets.ts';
 import type { Leak } from './leak.ts';
@@ -118,6 +118,9 @@ const HOLDS = {
   history: 'has each file that was ever committed',
 } as const;
 
+const IN_STAGE =
+  'may have secrets, and an earlier stage of the build copies it. What that stage makes may contain them';
+
 async function ofBuild({ build, contexts, secrets }: BuildCopies, tree: Fields, computer: Computer): Promise<Leak[]> {
   const { files, origin, project, nameOf } = computer;
   const { owner: service, place, recipe } = build;
@@ -126,11 +129,24 @@ async function ofBuild({ build, contexts, secrets }: BuildCopies, tree: Fields, 
     ...{ place, path, service, isOfBuild: true, isFile: true },
     ...{ name, value: name, found, remedy },
   });
-  const leaks = secrets.map(({ kind, path, ignoreFile, line, isNamed }): Leak => {
-    const found = `${HOLDS[kind]}, but the build copies it, and every machine can read the image`;
+  const { variables } = namedFiles(tree, files);
+  const passed = itemsOf(fieldAt(tree, 'services', service, 'env_file')).map((one) =>
+    normal(resolve(files.folder, textOf(fieldAt(one, 'path')) ?? '')),
+  );
+  const leaks = secrets.map(({ kind, path, ignoreFile, line, isNamed, staysInStage }): Leak => {
+    const found = staysInStage
+      ? IN_STAGE
+      : `${HOLDS[kind]}, but the build copies it, and every machine can read the image`;
     const ignore = `the line \`${line}\` at the end of ${fromProject(ignoreFile, origin)}`;
     const remedy = isNamed ? `${ignore}, and a Dockerfile that doesn't name it` : ignore;
-    return { ...leakOf(nameOf(path), found, remedy), isDoubtful: kind === 'other' || kind === 'history' };
+    const instead = staysInStage
+      ? '. If the build reads it, pass its values by `build.args` or `build.secrets`'
+      : `. If your app reads it, also add \`env_file: ${fromProject(path, origin)}\` to ${service}`;
+    const losesValues = variables.includes(path) && (staysInStage || !passed.includes(path));
+    return {
+      ...leakOf(nameOf(path), found, losesValues ? remedy + instead : remedy),
+      isDoubtful: staysInStage || kind === 'other' || kind === 'history',
+    };
   });
   for (const { name, path: folder, realPath, taken } of contexts) {
     const found = outsideWords(project, folder, realPath);

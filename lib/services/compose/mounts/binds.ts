@@ -1,7 +1,8 @@
-import { REPLICA_LABELS, VOLUME_LABELS } from '../../../base/names.ts';
+import { ADDRESS_LABELS, REPLICA_LABELS, VOLUME_LABELS } from '../../../base/names.ts';
 import { labelsIn } from '../labels.ts';
 import { splitMount } from '../values/mount-entry.ts';
 import { type Fields, fieldAt, itemsOf, servicesOf, type Tree, textOf } from '../values/tree.ts';
+import { isScratch } from './evidence/signs.ts';
 import { locate, normal, type Origin, type Source, volumeKeyOf } from './paths.ts';
 
 /** An entry of a service's `volumes` that names a path. */
@@ -57,6 +58,23 @@ export function isDiskless({ service, source }: Bind, tree: Fields): boolean {
   const isScaled = labelsIn(fieldAt(deploy, 'labels')).has(REPLICA_LABELS.range);
   const volume = fieldAt(tree, 'volumes', volumeKeyOf(source));
   return isGlobal || ((isSeveral || isScaled) && !isShared(volume)) || [deploy, volume].some(isDisposable);
+}
+
+/** What a disk for this mount would take from its service, e.g. `its replicas`. */
+export function costOfDisk(bind: Bind, tree: Fields): string | undefined {
+  if (isDiskless(bind, tree)) return 'its replicas';
+  const service = fieldAt(tree, 'services', bind.service);
+  const volumes = itemsOf(fieldAt(service, 'volumes')).map(mountOf);
+  const pauses = volumes.some(
+    (one) =>
+      one.type === 'volume' && one.source && !isScratch(one.target) && !isShared(fieldAt(tree, 'volumes', one.source)),
+  );
+  const isSafe =
+    labelsIn(fieldAt(service, 'deploy', 'labels')).has(ADDRESS_LABELS.host) ||
+    volumes.some(({ source }) => isShared(fieldAt(tree, 'volumes', source)));
+  const isAsked = textOf(fieldAt(service, 'deploy', 'update_config', 'order')) === 'start-first';
+  const isFree = isShared(fieldAt(tree, 'volumes', volumeKeyOf(bind.source)));
+  return !isFree && (isAsked || (isSafe && !pauses)) ? 'its updates without downtime' : undefined;
 }
 
 export function isShared(volume: Tree | undefined): boolean {

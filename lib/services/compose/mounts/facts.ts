@@ -1,4 +1,5 @@
 import type { RunningService } from '../local-files.ts';
+import type { Fields } from '../values/tree.ts';
 import type { Bind } from './binds.ts';
 import type { Answers } from './evidence/answers.ts';
 import type { Built } from './evidence/built.ts';
@@ -18,6 +19,8 @@ export interface MountFacts {
   readonly built: ReadonlyMap<string, Built>;
   /** Whether a line says what happens to a service's data at a path. */
   hasLine(service: string, target: string): boolean;
-  /** Whether the files rule out a disk for this mount. */
-  isDiskless(bind: Bind): boolean;
+  /** The Compose files. */
+  readonly tree: Fields;
+  /** The folders of which a build copies data that is not in Git, by `Source.path`. A new disk would start with it. */
+  readonly baked: ReadonlySet<string>;
 }

@@ -1,9 +1,10 @@
 import type { Json } from '../../../base/json-value.ts';
-import type { Bind } from './binds.ts';
+import { type Bind, isDiskless } from './binds.ts';
 import { askFor } from './evidence/answers.ts';
 import { mountsContext, mountsSources } from './evidence/built.ts';
 import { NOTHING, type Survey, without } from './evidence/survey.ts';
 import type { MountFacts } from './facts.ts';
+import { firstDisk } from './first-disk.ts';
 import { hintFor, judge, type Refusal, type Verdict } from './judge.ts';
 import { type Deployed, deployedIn, isLasting } from './labels.ts';
 import { TIME_ZONE_FILE } from './machine-paths.ts';
@@ -25,6 +26,8 @@ export interface Fated extends Bind {
   readonly isAdded?: true;
   /** For sources that are left out: the folders in them that the service should share with others, and doesn't. */
   readonly apart?: readonly Bind[];
+  /** Why a folder that may get data has no disk. */
+  readonly obstacle?: string;
 }
 
 /** The fate of a bind that means the machine's own path, as it does in a stack that runs with it. */
@@ -59,16 +62,38 @@ export function fatesOf(facts: MountFacts): readonly Fated[] {
   const shared = sharedFolders(leftOut, facts);
   const joining = shared.filter(({ isApart }) => !isApart);
   const fates = judgeSources([...open, ...joining], facts);
-  const fated = facts.binds.flatMap((bind) => {
+  const judged = facts.binds.flatMap((bind) => {
     const fate = early.get(bind) ?? fates.get(bind.source.path);
     const apart = shared.filter(({ isApart, entry }) => isApart && entry === bind.entry);
     return fate === undefined ? [] : [{ ...bind, fate, apart: apart.filter((one) => one.service === bind.service) }];
   });
+  const fated = withFirstDisks(judged, facts);
   const added = joining.flatMap((bind): Fated[] => {
     const fate = fates.get(bind.source.path);
     return fate !== undefined && isLasting(fate.kind) ? [{ ...bind, fate, isAdded: true }] : [];
   });
   return [...fated, ...added, ...innerVolumes(fated, facts)];
+}
+
+function withFirstDisks(given: readonly Fated[], facts: MountFacts): readonly Fated[] {
+  const sentBy = (some: readonly Fated[]) => [
+    ...new Set(some.flatMap(({ fate }) => ('sent' in fate ? fate.sent : []))),
+  ];
+  let all = given;
+  for (const [path, own] of Map.groupBy(given, ({ source }) => source.path)) {
+    const [first, ...more] = own;
+    const isOpen = own.every(({ fate }) => fate.kind === 'files' || isInImage(fate));
+    if (first === undefined || !isOpen || formerOf(facts, first.source) !== undefined) continue;
+    const binds = all.filter((one) => !own.includes(one) && 'sent' in one.fate);
+    const disk = firstDisk(
+      { binds: [first, ...more], copied: sentBy(own), others: { binds, sent: sentBy(binds) } },
+      facts,
+    );
+    const survey = facts.surveys.get(path) ?? NOTHING;
+    const change = disk && 'sent' in disk ? { fate: { kind: 'writable' as const, ...disk, survey } } : disk;
+    all = all.map((one) => (own.includes(one) ? { ...one, ...change } : one));
+  }
+  return all;
 }
 
 /** Whether a mount is left out because the image is built from it. */
@@ -99,7 +124,7 @@ function judgeSources(binds: readonly Bind[], facts: MountFacts): ReadonlyMap<st
     binds: binds.filter((one) => one.source.path === source.path),
     answer: facts.answers.given.get(source.name)?.answer,
     former: formerOf(facts, source),
-    isDiskless: binds.some((one) => one.source.path === source.path && facts.isDiskless(one)),
+    isDiskless: binds.some((one) => one.source.path === source.path && isDiskless(one, facts.tree)),
   });
   const fates = new Map<string, Refusal | Arrival>();
   // Inner folders come first, because their data is no part of the outer ones.

@@ -1,13 +1,14 @@
 import { posix } from 'node:path';
 import { findTree, type ProjectTree } from '../leaks/project-tree.ts';
 import type { LocalFiles } from '../local-files.ts';
-import type { Results } from '../results.ts';
+import type { ProjectFiles, Results } from '../results.ts';
 import type { Fields } from '../values/tree.ts';
-import { type Bind, bindsOf, isDiskless } from './binds.ts';
+import { bindsOf } from './binds.ts';
 import { answersOf, pathInService } from './evidence/answers.ts';
 import { mountsContext, readBuilt } from './evidence/built.ts';
-import { databasesIn } from './evidence/local-data.ts';
-import { type Found, type Survey, survey } from './evidence/survey.ts';
+import { databasesIn, localDataOf } from './evidence/local-data.ts';
+import { projectFiles } from './evidence/project-files.ts';
+import { type Found, holdsCode, NOTHING, type Survey, survey } from './evidence/survey.ts';
 import type { MountFacts } from './facts.ts';
 import { type Fated, fateOnMachine, fatesOf, isInImage } from './fates.ts';
 import { beyondLimits } from './limits.ts';
@@ -19,6 +20,7 @@ export interface Gathered extends MountFacts {
   /** The files of databases in the sources that are left out, by `Source.path`. */
   readonly databases: ReadonlyMap<string, readonly string[]>;
   readonly project: ProjectTree;
+  readonly projectFiles: ProjectFiles;
   /** `LocalFiles.configs` */
   readonly configs: readonly string[];
 }
@@ -37,7 +39,7 @@ export async function gatherMounts(
     origin,
     hasLine: (service: string, path: string) =>
       lines.some((line) => line.service === service && below(line.target, path) !== undefined),
-    isDiskless: (bind: Bind) => isDiskless(bind, tree),
+    tree,
     binds: bindsOf(tree, origin),
     answers: answersOf(tree, origin),
     running: files.running ?? [],
@@ -56,7 +58,13 @@ export async function gatherMounts(
     const isLeftOut = answer === undefined ? own !== undefined && mountsContext(bind, own) : answer === 'skip';
     if (!isLeftOut && !surveys.has(source.path)) surveys.set(source.path, await survey(source.path, files));
   }
-  const facts = { ...known, surveys, built };
+  const baked = new Set<string>();
+  for (const { service, source, target } of local) {
+    const [own, found] = [built.get(service), surveys.get(source.path) ?? NOTHING];
+    if (own === undefined || holdsCode(found) || found.files.every(({ git }) => git === 'tracked')) continue;
+    if ((await localDataOf(own, [{ target, isFolder: true }], files)).length > 0) baked.add(source.path);
+  }
+  const facts = { ...known, surveys, built, baked };
   const fated = fatesOf(facts);
   const databases = new Map<string, readonly string[]>();
   for (const { source } of fated.filter(({ fate, isReadOnly }) => isInImage(fate) && !isReadOnly)) {
@@ -69,7 +77,14 @@ export async function gatherMounts(
     if (content !== undefined) contents.set(path, content);
   }
   const project = await findTree(origin, files, [...surveys.keys()]);
-  return { ...facts, contents, databases, project, configs: files.configs ?? [] };
+  return {
+    ...facts,
+    contents,
+    databases,
+    project,
+    projectFiles: projectFiles(local, files),
+    configs: files.configs ?? [],
+  };
 }
 
 export async function findOrigin({ folder, variables, isPiped = false, inspect }: LocalFiles): Promise<Origin> {

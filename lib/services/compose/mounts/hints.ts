@@ -43,9 +43,10 @@ export function isOnlyRead(target: string): boolean {
   return ONLY_READ.test(target);
 }
 
-const WRITTEN_BY_PEOPLE = words(`
-  conf config cfg cnf ini toml yaml yml xml properties hcl env rules template tmpl tpl j2 vcl alloy lua sh bash sql
-  html htm css scss js mjs cjs jsx ts tsx vue svelte py rb php go rs java kt cs ex exs pl`);
+const CODE = `template tmpl tpl j2 vcl alloy lua sh bash sql
+  html htm css scss js mjs cjs jsx ts tsx vue svelte py rb php go rs java kt cs ex exs pl`;
+const WRITTEN_BY_PEOPLE = words(`conf config cfg cnf ini toml yaml yml xml properties hcl env rules ${CODE}`);
+const OF_A_PROGRAM = words(`${CODE} c cpp h swift scala clj dart r jar war dll erb twig ejs hbs pug prisma proto po`);
 const BESIDE_THEM = words('json txt md lock map svg png ico jpg gif webp woff woff2 ttf example sample pem crt key');
 const DATABASE = new RegExp(`\\.${anyDatabase('extensions')}(-wal|-shm)?$|^${anyDatabase('files', 'serverFiles')}$`);
 
@@ -58,7 +59,12 @@ export function isHandWritten(path: string): boolean {
   return WRITTEN_BY_PEOPLE.has(extensionOf(path)) || /^[A-Z]\w+file$/.test(posix.basename(path));
 }
 
-/** The same, or what often lies beside such files. */
+/** Whether a file is code or a template. */
+export function isOfProgram(path: string): boolean {
+  return OF_A_PROGRAM.has(extensionOf(path));
+}
+
+/** Whether a file is a setting, a script or source code, or what often lies beside such files. */
 export function mayBeHandWritten(path: string): boolean {
   return isHandWritten(path) || isPlaceholder(path) || BESIDE_THEM.has(extensionOf(path));
 }

@@ -38,6 +38,7 @@ export interface Refusal {
 /** What a source becomes, and which of its files travel. */
 export type Verdict = { readonly kind: MountKind; readonly sent: readonly Found[] } | Refusal;
 
+const IMPORT = '`everswarm secrets import` on the computer with the original';
 const VOLUME: Verdict = { kind: 'volume', sent: [] };
 const EMPTY: Verdict = { kind: 'empty', sent: [] };
 
@@ -58,7 +59,7 @@ export function judge(evidence: Evidence): Verdict {
   if (verdict.kind === 'refused' || answer !== undefined) return verdict;
   if (former === 'files') {
     if (verdict.sent.length > 0) return { ...verdict, kind: 'files' };
-    const remedy = `the same files here, or ${askFor(source.name, ['files', 'volume'])}`;
+    const remedy = `the same files here, ${IMPORT}, or ${askFor(source.name, ['files', 'volume'])}`;
     return refuse('has given files to the stack that runs, but this computer has none of them to send', remedy);
   }
   if (source.where !== 'project' && verdict.sent.length > 0) {
@@ -106,7 +107,7 @@ function allFiles(evidence: Evidence): Verdict {
   if (survey.kind !== 'missing' || !(isFile || evidence.answer === 'files')) return files(survey.files);
   // The machines may have a user with the same home.
   const answers: readonly Answer[] = source.where === 'personal' ? ['skip', 'machine'] : ['skip'];
-  return refuse(`does not exist (${source.path})`, `that file, or ${askFor(source.name, answers)}`);
+  return refuse(`does not exist (${source.path})`, `that file, ${IMPORT}, or ${askFor(source.name, answers)}`);
 }
 
 /** The path in the container says more than the name on this computer. */

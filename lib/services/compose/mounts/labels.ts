@@ -46,3 +46,22 @@ export function deployedIn(labels: Labels | null | undefined): readonly Deployed
 export function isLasting(kind: string | undefined): kind is 'volume' | 'writable' | 'both' {
   return kind === 'volume' || kind === 'writable' || kind === 'both';
 }
+
+/** Whether a service has copies of the project's files at a path, and no volume for that folder. */
+export function isCopyAt(labels: Labels | null | undefined, path: string): boolean {
+  return deployedIn(labels).some(({ target, kind }) => target === path && !isLasting(kind));
+}
+
+/**
+ * Further values of a mount's label, for the commands that have no Compose file. `image`: a writable mount is left out,
+ * because the image has its files. `skip`: a line gives up what the service has there.
+ */
+export type PathMark = 'image' | 'skip';
+
+export function markedIn(labels: Labels | null | undefined, mark: PathMark): readonly string[] {
+  return Object.entries(labels ?? {}).flatMap(([key, value]) =>
+    key.startsWith(MOUNT_LABEL_PREFIX) && value === mark
+      ? [key.slice(MOUNT_LABEL_PREFIX.length).replace(/\/$/, '')]
+      : [],
+  );
+}

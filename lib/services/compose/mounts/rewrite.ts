@@ -80,7 +80,7 @@ function guardsPackages(entry: Tree, fated: readonly Fated[]): boolean {
 }
 
 /** As far as the files say. */
-export function runsAsRoot({ fields }: Fields): boolean {
+function runsAsRoot({ fields }: Fields): boolean {
   return /^(0|root|)(:|$)/.test(textOf(fields.get('user')) ?? '');
 }
 

@@ -1,9 +1,11 @@
-import type { Bind } from './binds.ts';
+import { fieldAt, textOf } from '../values/tree.ts';
+import { type Bind, costOfDisk } from './binds.ts';
 import { isForUploads, isScratch } from './evidence/signs.ts';
 import type { MountFacts } from './facts.ts';
 import { hintOf, isPlaceholder } from './hints.ts';
 import { deployedIn, isLasting } from './labels.ts';
 import { below } from './paths.ts';
+import { knownImage } from './unnamed/known-images.ts';
 
 /** A folder that a service writes through a mount of its sources, and that another service mounts, too. */
 export interface SharedFolder extends Bind {
@@ -27,21 +29,43 @@ export function sharedFolders(leftOut: readonly Bind[], facts: MountFacts): read
       const rest = below(outer.source.path, source.path);
       const target = `${outer.target}/${rest}`;
       if (!rest || outer.isReadOnly || others.some(({ service }) => service === outer.service)) return [];
-      if (facts.hasLine(outer.service, target) || !isWrittenByApp(others, target, facts)) return [];
+      const writes = facts.hasLine(outer.service, target) ? undefined : writtenByApp(others, target, facts);
+      if (writes === undefined) return [];
       const running = facts.running.find(({ name }) => name === `${facts.stack}_${outer.service}`);
-      const isApart = running !== undefined && !deployedIn(running.labels).some((one) => one.target === target);
+      const isApart =
+        running === undefined
+          ? writes === 'likely' && costOfDisk({ ...outer, source }, facts.tree) !== undefined
+          : !deployedIn(running.labels).some((one) => one.target === target);
       return [{ ...outer, source, target, isApart }];
     }),
   );
 }
 
-function isWrittenByApp(others: readonly Bind[], target: string, { surveys, answers }: MountFacts): boolean {
+const BACKUP = /backup|dump|restic|borg|rclone|kopia|duplica/i;
+
+function writtenByApp(
+  others: readonly Bind[],
+  target: string,
+  { surveys, answers, tree }: MountFacts,
+): 'surely' | 'likely' | undefined {
   const { path = '', name = '' } = others[0]?.source ?? {};
   const survey = surveys.get(path);
   const hasTracked = survey?.files.some((one) => one.git === 'tracked' && !isPlaceholder(one.path));
   const answer = answers.given.get(name)?.answer ?? 'volume';
-  if (survey === undefined || survey.kind === 'file' || !isLasting(answer)) return false;
-  if (isForUploads(target)) return !hasTracked || others.some(({ isReadOnly }) => !isReadOnly);
-  const isOnlyWriter = others.every((one) => one.isReadOnly || one.target === target);
-  return isOnlyWriter && !hasTracked && hintOf(name) === 'data' && !isScratch(target);
+  if (survey === undefined || survey.kind === 'file' || !isLasting(answer)) return undefined;
+  if (isForUploads(target)) return !hasTracked || others.some(({ isReadOnly }) => !isReadOnly) ? 'surely' : undefined;
+  const hint = hintOf(name);
+  if (hasTracked || isScratch(target)) return undefined;
+  if (hint === 'data' && others.every((one) => one.isReadOnly || one.target === target)) return 'surely';
+  // People leave out the `:ro` of a backup service. A server has its own data at a path that says so.
+  const mayOnlyRead = (one: Bind): boolean => {
+    const image = textOf(fieldAt(tree, 'services', one.service, 'image')) ?? '';
+    if (one.isReadOnly || BACKUP.test(`${one.service} ${image} ${one.target}`)) return true;
+    return hint === 'data' && hintOf(one.target) === undefined && knownImage(image) === undefined;
+  };
+  const isUnfilled = survey.files.every((one) => one.git === 'ignored' || isPlaceholder(one.path));
+  const mayBeData =
+    hint === 'data' ||
+    (hint === undefined && isUnfilled && others.some((one) => !one.isReadOnly || BACKUP.test(one.service)));
+  return mayBeData && !BACKUP.test(name) && others.every(mayOnlyRead) ? 'likely' : undefined;
 }

@@ -5,6 +5,7 @@ import type { Translation } from '../translation.ts';
 import { mapServices, servicesOf, withFields } from '../values/tree.ts';
 import { mountOf } from './binds.ts';
 import { askFor, isAboutSource } from './evidence/answers.ts';
+import { holdsCode } from './evidence/survey.ts';
 import { type Fated, fatesOf, isInImage } from './fates.ts';
 import { type Gathered, gatherMounts, sentOf } from './gather.ts';
 import type { Refusal } from './judge.ts';
@@ -12,7 +13,7 @@ import { isLasting } from './labels.ts';
 import { beyondLimits, beyondPacked, FILE_LIMITS } from './limits.ts';
 import { below } from './paths.ts';
 import { rewrite, withDeclarations } from './rewrite.ts';
-import { apartWarnings, lineOf, notesOf } from './words.ts';
+import { apartWarnings, lineOf, noDiskWarnings, notesOf } from './words.ts';
 import { withCopySteps } from './writable/steps.ts';
 
 /** Turns mounts of this computer's files and folders into configs, secrets and volumes (docs/apps/mounts.md). */
@@ -48,7 +49,7 @@ export const translateMounts: Required<Translation<Gathered>> = {
         ...unused.map(([name, { key }]) => `the line \`${key}\` has no effect, because no service mounts ${name}`),
       ],
       problems: [...facts.answers.problems, ...refusalsOf(fated, facts)],
-      warnings: fated.flatMap((one) => apartWarnings(one, project.stack)),
+      warnings: fated.flatMap((one) => [...apartWarnings(one, project.stack), ...noDiskWarnings(one)]),
       wasRefused: fated.some(({ entry }) => mountOf(entry).type === 'bind' && !mountOf(entry).source.startsWith('/')),
       leaks: mountLeaks(fated, facts.project),
       allows: [...facts.answers.sent, ...copied.map(({ source }) => source.name)],
@@ -59,7 +60,7 @@ export const translateMounts: Required<Translation<Gathered>> = {
   },
 };
 
-function resultsOf(fated: readonly Fated[], { answers, databases, hasLine }: Gathered) {
+function resultsOf(fated: readonly Fated[], { answers, databases, hasLine, surveys, projectFiles }: Gathered) {
   const mounted = fated.filter(({ fate }) => !isInImage(fate));
   const leftOut = fated
     .filter(({ fate, isReadOnly }) => isInImage(fate) && !isReadOnly)
@@ -71,10 +72,16 @@ function resultsOf(fated: readonly Fated[], { answers, databases, hasLine }: Gat
             below(source.path, other.source.path) && below(other.source.path, `${source.path}/${path}`) !== undefined,
         );
       const own = (databases.get(source.path) ?? []).filter(isOwn);
-      return { service, target, databases: own.map((path) => `${target}/${path}`) };
+      const survey = surveys.get(source.path);
+      return {
+        service,
+        target,
+        ...(survey && !holdsCode(survey) && { isPlain: true }),
+        databases: own.map((path) => `${target}/${path}`),
+      };
     });
   const declined = [...answers.given].flatMap(([name, { answer }]) => (isLasting(answer) ? [] : [name]));
-  return { leftOut, declined };
+  return { leftOut, declined, project: projectFiles };
 }
 
 function refusalsOf(all: readonly Fated[], facts: Gathered): readonly Problem[] {

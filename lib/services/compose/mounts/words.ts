@@ -9,7 +9,7 @@ import { isLasting } from './labels.ts';
 import { sizeInWords } from './limits.ts';
 import { machineNote, timeZoneNote } from './machine-paths.ts';
 import { volumeKeyOf } from './paths.ts';
-import { type Rewritten, runsAsRoot } from './rewrite.ts';
+import type { Rewritten } from './rewrite.ts';
 
 /** What a mount became, for the plan. */
 export function lineOf({ source, target, fate }: Fated, tree: Fields, stack: string): string | undefined {
@@ -33,15 +33,13 @@ export function notesOf(all: ReadonlyMap<string, Rewritten>): readonly string[] 
   const fated = [...all.values()].flatMap((one) => one.fated);
   const writable = fated.filter(({ fate, isReadOnly }) => fate.kind === 'files' && !isReadOnly);
   const names = [...new Set(writable.map(({ source }) => source.name))];
-  const hasFolder = writable.some(({ fate }) => 'survey' in fate && fate.survey.kind === 'folder');
-  const lost = hasFolder ? ', and what they add to such a folder ends with the task' : '';
   const zoned = fated.filter(({ fate }) => fate.kind === 'skipped' && fate.why === 'not on machines');
   return [
     ...fated.flatMap((one) => (one.fate.kind === 'machine' ? (machineNote(one) ?? []) : [])),
     ...(zoned.length === 0 ? [] : [timeZoneNote(zoned.map(({ service }) => service))]),
     ...leftOutNotes(all),
     ...fated.flatMap((one) => ('sent' in one.fate ? arrivalNotes(one, one.fate) : [])),
-    ...(names.length === 0 ? [] : [`containers can't change the files from ${shortList(names)}${lost}`]),
+    ...(names.length === 0 ? [] : [`containers can't change the files from ${shortList(names)}`]),
     ...[...all].flatMap(([name, one]) => ownerNotes(name, one)),
     ...[...all.values()].flatMap(({ files }) => files.flatMap(({ name, content }) => lineEndNote(name, content))),
   ];
@@ -55,6 +53,16 @@ export function apartWarnings({ service, apart = [] }: Fated, stack: string): re
       `If that has no disk yet, run \`everswarm volumes keep ${stack}_${service}:${target}\`. ` +
       `Then add the mount \`${source.name}:${target}\``,
   );
+}
+
+/** For the folder of a new service that would get a disk, but for an obstacle. */
+export function noDiskWarnings({ service, source, target, isReadOnly, obstacle }: Fated): readonly string[] {
+  if (obstacle === undefined || isReadOnly) return [];
+  return [
+    `${source.name} gets no disk, because ${obstacle}. So a crash loses what ${service} writes to ${target}. ` +
+      `To keep it, add the line ${answerLine(source.name, 'writable')}, and see \`everswarm docs data\` for updates ` +
+      'and replicas. If it writes nothing there, mount it with `:ro`',
+  ];
 }
 
 function leftOutNotes(all: ReadonlyMap<string, Rewritten>): readonly string[] {
@@ -94,23 +102,11 @@ function arrivalNotes(
   return notes;
 }
 
-function ownerNotes(name: string, { service, fated, files }: Rewritten): readonly string[] {
+function ownerNotes(name: string, { service, files }: Rewritten): readonly string[] {
   const user = textOf(service.fields.get('user'));
   const closed = /^\d/.test(user ?? '') ? [] : files.filter(isPrivate).map((file) => file.name);
-  const written = fated
-    .filter(({ fate: { kind }, isReadOnly }) => isLasting(kind) && kind !== 'writable' && !isReadOnly)
-    .map((one) => one.target);
-  const notes: string[] = [];
-  if (closed.length > 0) {
-    notes.push(`${name}: only root can read ${shortList(closed)}; for another user, set \`user\` to its number`);
-  }
-  if (written.length > 0 && !runsAsRoot(service)) {
-    notes.push(
-      `${name} runs as ${user}, but a new volume at ${shortList(written)} belongs to the image's owner of that ` +
-        "folder, or to root; if it can't write there, see `everswarm docs mounts`",
-    );
-  }
-  return notes;
+  if (closed.length === 0) return [];
+  return [`${name}: only root can read ${shortList(closed)}; for another user, set \`user\` to its number`];
 }
 
 function lineEndNote(name: string, content: Uint8Array): readonly string[] {

@@ -101,8 +101,8 @@ class Loader {
   }
 
   #prepare(parsed: Fields, { folder, variables }: Scope): Fields {
-    const { problems } = this.#files;
-    const known = { variables, fallbacks: { COMPOSE_PROJECT_NAME: this.#stack }, weigh: this.#scale };
+    const { problems, mask } = this.#files;
+    const known = { variables, fallbacks: { COMPOSE_PROJECT_NAME: this.#stack }, weigh: this.#scale, mask };
     const interpolated = interpolate(withoutExtensions(parsed), known, problems);
     const { tree, isChanged } = withSinglePorts(interpolated.tree);
     this.wasRefused ||= interpolated.lacksValues || isChanged;

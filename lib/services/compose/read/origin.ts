@@ -10,6 +10,8 @@ const MARKS = z.object({
   roots: z.array(z.string()).optional(),
   /** Only outside Git: a hash of the computer's name. */
   computer: z.string().optional(),
+  /** Only in a label: the stack has not got its name from a folder. */
+  isNamed: z.boolean().optional(),
 });
 export type Marks = z.output<typeof MARKS>;
 

@@ -62,7 +62,11 @@ export function withVariables(
     try {
       const { variables, empty, characters } = parseDotEnv(text, environment, own);
       weigh?.({ values: Object.keys(variables).length, characters });
-      notes.push(...empty.map((one) => `${name}:${one.line}: ${one.name} has no value, so it is an empty text there`));
+      // Any other name is probably the end of a password with a dollar sign.
+      const shown = (own: string) => (/^[A-Z_]+$/.test(own) || text.includes(`\${${own}`) ? own : 'the name after a $');
+      notes.push(
+        ...empty.map((one) => `${name}:${one.line}: ${shown(one.name)} has no value, so it is an empty text there`),
+      );
       own = overlay(own, variables);
     } catch (error) {
       if (!(error instanceof DotEnvError)) throw error;

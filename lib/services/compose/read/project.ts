@@ -2,7 +2,7 @@ import { dirname, join, resolve } from 'node:path';
 import { wasAnyRefused } from '../fates/apply.ts';
 import { inspectByReading, type LocalFiles } from '../local-files.ts';
 import { createComposeProblems } from '../problems.ts';
-import { type Fields, withFields } from '../values/tree.ts';
+import { type Fields, fieldAt, servicesOf, withFields } from '../values/tree.ts';
 import type { Variables } from '../variables/use.ts';
 import { loadFiles } from './load.ts';
 import type { Marks, Origin } from './origin.ts';
@@ -42,6 +42,8 @@ export interface ReadProject {
   /** All files as one, with every variable in place, and only the services of the chosen profiles. */
   readonly tree: Fields;
   readonly files: LocalFiles;
+  /** The services that no chosen profile has. @default none */
+  readonly inactive?: readonly string[];
   /** See `Translated`. */
   readonly wasRefused: boolean;
   /** @default this computer doesn't tell */
@@ -66,7 +68,8 @@ export async function readProject(options: ProjectOptions): Promise<ReadProject>
   const tree = withProfiles(written, chosen.filter(Boolean), files);
   const marks = await marksOf?.(folder);
   const origin = marks && { marks, isNamedByFolder: given === undefined && isNamedByFolder(parsed, variables) };
-  return { stack, tree, files, origin, wasRefused: loaded.wasRefused || wasAnyRefused(written) };
+  const inactive = servicesOf(written).flatMap(([name]) => (fieldAt(tree, 'services', name) ? [] : [name]));
+  return { stack, tree, files, origin, inactive, wasRefused: loaded.wasRefused || wasAnyRefused(written) };
 }
 
 /**

@@ -20,10 +20,19 @@ export function commandWords(line: string): CommandWords {
     if (special !== undefined) {
       return { found: `contains ${special}, which only a shell understands`, remedy: "a shell: sh -c '…'" };
     }
-    words.push(raw.replace(QUOTED, (_, one, single, double) => one ?? single ?? unescaped(double)));
+    words.push(unquoted(raw));
     rest = rest.trimStart();
   }
   return (words[0] ?? '') === '' ? { found: 'has no command', remedy: 'a command such as ./migrate' } : { words };
+}
+
+/** The words of a line that is only shown. It may have references to variables. */
+export function wordsIn(line: string): readonly string[] {
+  return (line.match(new RegExp(WORD, 'gs')) ?? []).map(unquoted);
+}
+
+function unquoted(word: string): string {
+  return word.replace(QUOTED, (_, one, single, double) => one ?? single ?? unescaped(double));
 }
 
 /** Within double quotes, a backslash protects only these characters. */

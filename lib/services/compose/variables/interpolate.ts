@@ -1,3 +1,5 @@
+import type { Mask } from '../../../base/text/mask.ts';
+import { maskAsTyped } from '../leaks/secret-values.ts';
 import { TOO_LONG, type Weigh } from '../limits.ts';
 import { type ComposeProblems, throwProblems } from '../problems.ts';
 import { type Fields, mapTexts, type Text, type TreePath } from '../values/tree.ts';
@@ -10,6 +12,7 @@ interface Known {
   readonly fallbacks: Variables;
   /** Gets what the variables add. */
   readonly weigh: Weigh;
+  readonly mask?: Mask | undefined;
 }
 
 /**
@@ -18,7 +21,7 @@ interface Known {
  */
 export function interpolate(
   file: Fields,
-  { variables, fallbacks, weigh }: Known,
+  { variables, fallbacks, weigh, mask }: Known,
   problems: ComposeProblems,
 ): { readonly tree: Fields; readonly lacksValues: boolean } {
   let lacksValues = false;
@@ -27,13 +30,14 @@ export function interpolate(
     const isBuild = path[0] === 'services' && path[2] === 'build';
     const first = substitute(value.text, variables);
     lacksValues ||= first.missing.length > 0 && !isBuild;
-    const { text, missing, uses, invalid, isTooLong } =
-      first.missing.length > 0 ? substitute(value.text, variables, fallbacks) : first;
+    const result = first.missing.length > 0 ? substitute(value.text, variables, fallbacks) : first;
+    const { text, missing, uses, invalid, isTooLong } = result;
     if (isTooLong) {
       problems.add(value.place, path, undefined, TOO_LONG.found, TOO_LONG.remedy);
       throwProblems(problems.all);
     }
     weigh({ characters: Math.max(0, text.length - value.text.length) }, value.place, path);
+    if (mask !== undefined) maskAsTyped(mask, value.text, { ...result, path });
     const isBroken = BROKEN.some(([where, what]) => where.test(path.join('/')) && what.test(text));
     const mistakes = missing
       .filter(({ isRequired }) => isRequired || isBroken)

@@ -3,15 +3,16 @@ import { printableLine } from '../../../base/text/printable.ts';
 import { suggest } from '../../../base/text/suggest.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
-import { below, normal } from '../../compose/mounts/paths.ts';
+import { normal } from '../../compose/mounts/paths.ts';
 import { type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { volumeFor, withVolumes } from '../../rules/unnamed/mounts.ts';
-import { containersOf } from '../../swarm/look.ts';
+import { stayWithDisk } from '../../rules/unnamed/stay-with-disk.ts';
 import { type CopyRequest, copyOut } from '../../swarm/manager.ts';
 import { onMachine } from '../../swarm/session.ts';
 import { mountOf, outlineOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
+import { type Asking, taskWithData } from './choose-task.ts';
 
 /** Folders of a container that get disks. Each becomes a local volume first, and then goes the way of one. */
 export interface Folders {
@@ -33,10 +34,9 @@ export function foldersNamed(operands: readonly string[], users: readonly Volume
   });
   const [first] = named;
   if (first === undefined && operands.length === 1) return undefined;
-  const isFit = ({ service, path }: (typeof named)[number]): boolean =>
-    service === first?.service && /^\/./.test(path) && !named.some((other) => below(other.path, path));
+  const isFit = ({ service, path }: (typeof named)[number]): boolean => service === first?.service && /^\/./.test(path);
   if (first === undefined || named.length < operands.length || !named.every(isFit)) {
-    const remedy = 'Name one volume, or separate folders of one service, such as shop_web:/app/uploads.';
+    const remedy = 'Name one volume, or folders of one service, such as shop_web:/app/uploads.';
     throw new OperateError('UnknownVolume', `can't keep ${printableLine(operands.join(' '))}`, remedy);
   }
   const user = users.find(({ name }) => name === first.service);
@@ -68,7 +68,9 @@ export function withFolders(user: VolumeUser, folders: Folders | undefined): Vol
   const stack = user.labels[STACK_LABEL] ?? '';
   const mounted = (spec: ServiceSpec): ServiceSpec => {
     const lacking = [...folders.volumes].flatMap(([path, volume]) => (mountOf(outlineOf(spec), volume) ? [] : [path]));
-    return withVolumes({ name: shortName(user.name, stack), spec }, lacking, { stack, tree: undefined });
+    const kept = withVolumes({ name: shortName(user.name, stack), spec }, lacking, { stack, tree: undefined });
+    // A disk serves one task.
+    return stayWithDisk(kept, { home: undefined, current: spec }).spec;
   };
   const { Spec, PreviousSpec } = user.service;
   const service = { ...user.service, Spec: mounted(Spec), PreviousSpec: PreviousSpec && mounted(PreviousSpec) };
@@ -90,7 +92,11 @@ export interface CopyOut extends CopyRequest {
  * @returns `undefined` if an earlier run has made the copies
  * @throws OperateError `UnfitDisk`
  */
-export function copyOutOf(folders: Folders, users: readonly VolumeUser[], facts: VolumeFacts): CopyOut | undefined {
+export async function copyOutOf(
+  folders: Folders,
+  users: readonly VolumeUser[],
+  { facts, ...asking }: Asking & { readonly facts: VolumeFacts },
+): Promise<CopyOut | undefined> {
   const user = users.find(({ name }) => name === folders.service);
   const left = [...folders.volumes].filter(
     ([, volume]) => !facts.orders.has(volume) && !(user && mountOf(user, volume)),
@@ -100,7 +106,7 @@ export function copyOutOf(folders: Folders, users: readonly VolumeUser[], facts:
     const remedy = `If you don't need its data, run \`everswarm volumes delete ${volume}\` first.`;
     throw new OperateError('UnfitDisk', `${path} has had the disk of ${volume}, which a copy must not replace`, remedy);
   }
-  const [own] = containersOf(user?.tasks ?? []);
+  const own = user && (await taskWithData(user, new Map(left), asking));
   if (own === undefined) {
     throw new OperateError('UnfitDisk', `${folders.service} runs no task to copy from`, 'See `everswarm services`.');
   }

@@ -2,7 +2,7 @@ import { STACK_LABEL } from '../../../base/names.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { shortName } from '../../docker/service-spec.ts';
-import { isGivenUp, type Risk, rescueCommand, risksInWords, risksOf } from '../../rules/data/at-risk.ts';
+import { givenUpBy, type Risk, rescueCommand, risksInWords, risksOf } from '../../rules/data/at-risk.ts';
 import { volumeFor } from '../../rules/unnamed/mounts.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
 import type { KeepPlan } from './plan-keep.ts';
@@ -15,9 +15,11 @@ export function otherData(plan: KeepPlan): readonly { readonly user: VolumeUser;
     .filter((user) => needsWrite(user, plan))
     .flatMap((user) => {
       const kept = folders?.service === user.name ? [...folders.volumes.keys()] : [];
-      return risksOf(user.service.Spec, seen?.get(user.name) ?? [])
-        .filter((risk) => risk.file !== undefined && !isGivenUp(user.service.Spec, risk))
-        .filter((risk) => kept.every((path) => below(path, risk.path) === undefined))
+      // The copy of a folder leaves out the mounts inside it.
+      const isKept = (risk: Risk) =>
+        kept.some((path) => below(path, risk.path) !== undefined && !below(path, risk.place));
+      return risksOf(user.service.Spec, seen?.get(user.name) ?? [], givenUpBy(user.service.Spec))
+        .filter((risk) => risk.file !== undefined && !isKept(risk))
         .map((risk) => ({ user, risk }));
     });
 }

@@ -1,3 +1,4 @@
+import { RELEASE_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { compareText } from '../../../base/text/text-order.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
@@ -8,9 +9,12 @@ import { openOrder } from '../../../operate/disks/disk-orders.ts';
 import { servicesOf } from '../../../operate/disks/volume-overview.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
+import { copiedBy } from '../../rules/disks/copy-steps.ts';
 import { fittingHomes, unmetConstraint, whyNoHome } from '../../rules/disks/fit.ts';
+import type { Known } from '../../swarm/answers.ts';
 import { readKnown } from '../../swarm/manager.ts';
 import { withSession } from '../../swarm/session.ts';
+import { runsOnce } from '../../swarm/specs/condition.ts';
 import { followedVolume, tiedVolumes } from '../../swarm/specs/mounts.ts';
 
 /** Volumes that must have the same home, because services connect them. */
@@ -19,13 +23,24 @@ export interface Household {
   readonly volumes: readonly string[];
   /** All that run beside these disks. */
   readonly services: readonly { readonly name: string; readonly constraints: readonly string[] }[];
+  /** The migrations of their stacks, and the services with a release step. @default none */
+  readonly steps?: readonly { readonly name: string; readonly runsOnce: boolean }[];
 }
 
 /** Asks a manager for the constraints of the services, if the volume has any. @throws OperateError `NoWorkingManager` */
 export async function readHousehold(operator: Operator, cluster: Cluster, volume: string): Promise<Household> {
   if (servicesOf(cluster, volume)?.length === 0) return { volumes: [volume], services: [] };
   const { services } = await withSession(operator, readKnown);
-  return householdOf(services, volume);
+  return { ...householdOf(services, volume), steps: stepsBeside(services, volume) };
+}
+
+/** `Household.steps` */
+export function stepsBeside(all: Known['services'], volume: string): NonNullable<Household['steps']> {
+  const users = all.filter(({ constraints }) => constraints.some((one) => followedVolume(one) === volume));
+  return all
+    .filter(({ labels }) => users.some((user) => user.labels[STACK_LABEL] === labels[STACK_LABEL]))
+    .filter(({ labels: Labels }) => RELEASE_LABEL in Labels || (runsOnce({ Labels }) && !copiedBy({ Labels })))
+    .map(({ name, labels: Labels }) => ({ name, runsOnce: runsOnce({ Labels }) }));
 }
 
 export function householdOf(all: Household['services'], volume: string): Household {

@@ -45,7 +45,7 @@ export async function checkRights(
   throw new OperateError(
     'MayNotDelete',
     `your AWS credentials don't allow ${[...denied].join(', ')}. Nothing changed`,
-    'Only a person deletes a disk. Use your own credentials, or a role with `swarm.grantDeleteVolumes(role)`.',
+    "Only a person deletes a disk. Use an administrator's credentials, or those with `swarm.grantDeleteVolumes()`.",
   );
 }
 

@@ -1,3 +1,4 @@
+import { policyName } from '../../../base/team-policies.ts';
 import { suggest } from '../../../base/text/suggest.ts';
 import { diskById } from '../../../cluster/disks/disks.ts';
 import { isVolumeName } from '../../../cluster/disks/labels.ts';
@@ -66,7 +67,7 @@ export async function refuseOlderController(operator: Operator): Promise<void> {
     throw new OperateError(
       'CommandRefused',
       `--from needs a cluster that is as new as this program: ${error.message}`,
-      'Nothing has changed. Run `npx cdk deploy`. If the cluster is up to date, your role needs `swarm.grantOperate(role)`.',
+      `Nothing has changed. Run \`npx cdk deploy\`. If the cluster is up to date, you need the IAM policy ${policyName('operate')}.`,
     );
   }
 }

@@ -79,7 +79,10 @@ export function switchOf(cluster: Cluster, request: RestoreRequest, next: EbsVol
   const services = household.services.filter(({ constraints }) =>
     constraints.some((one) => followedVolume(one) === volume),
   );
-  const names = services.map(({ name }) => name).join(', ');
+  const { steps: runs = [] } = household;
+  const servers = services.filter(({ name }) => !runs.some((one) => one.runsOnce && one.name === name));
+  const names = servers.map(({ name }) => name).join(', ');
+  const again = runs.map(({ name, runsOnce }) => (runsOnce ? name : `the release step of ${name}`)).join(', ');
   const sizeGiB = Math.max(leastGiB, recordOf(cluster, volume)?.sizeGiB ?? 0);
   const made = `${sizeGiB} GiB, ${dollars(diskPrice({ sizeGiB }, undefined, own).disk)} a month`;
   const steps = [
@@ -89,6 +92,11 @@ export function switchOf(cluster: Cluster, request: RestoreRequest, next: EbsVol
     names === ''
       ? 'No service uses the volume now. The next one that you deploy with it gets this data.'
       : `These services ${present === undefined ? 'start' : 'stop, and start again'} with this data: ${names}.`,
+    ...(again === ''
+      ? []
+      : [
+          `No migration runs now. If this data lacks their work, the next \`everswarm deploy\` runs these again: ${again}.`,
+        ]),
     ...(present === undefined
       ? []
       : [staysBehind(present, own), `To undo this, run ${wayBack(volume, present.record.diskId)}.`]),

@@ -1,4 +1,5 @@
 import { printableLine } from '../../../base/text/printable.ts';
+import { isPullLimit, PULL_LIMIT } from '../../docker/pull-limit.ts';
 import { imageOf } from '../../docker/service-spec.ts';
 import { withoutDigest } from '../../docker/spec-parts.ts';
 import { isNotBuilt } from '../../docker/stand-in.ts';
@@ -48,6 +49,7 @@ export function unresolvedNotes(services: readonly PlannedService[], { unresolve
 }
 
 function reasonOf({ status, message }: Facts['unresolved'][string]): string {
+  if (status === 429 || isPullLimit(message)) return `not checked, because ${PULL_LIMIT}`;
   if (status === NOT_FOUND) return 'not in the registry, so only machines that have the image can run it';
   if (status === 401 || status === 403) {
     return 'not checked, because the registry denies access; check the name, and `registries` in swarm.yaml';

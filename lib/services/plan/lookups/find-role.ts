@@ -1,5 +1,6 @@
 import { errorMessage, isNotFound, isUnauthorized } from '../../../aws/errors.ts';
 import { ROLE_LABEL, roleTokenName } from '../../../base/names.ts';
+import { askForPolicy } from '../../../base/team-policies.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { bucketVariable } from '../../../spec/settings/roles.ts';
 import type { CommittedSpec } from '../../../spec/spec.ts';
@@ -41,7 +42,7 @@ async function readToken(role: string, read: () => Promise<string | undefined>):
   const token = await read().catch((error: unknown) => {
     if (isNotFound(error)) return undefined;
     if (!isUnauthorized(error)) throw error;
-    const remedy = 'Deploy the CDK app that calls `swarm.grantDeploy()` for you again: it now grants that, too.';
+    const remedy = askForPolicy('deploy');
     throw new OperateError('NoToken', `you may not read the token of the role ${role}: ${errorMessage(error)}`, remedy);
   });
   if (token !== undefined && /^[A-Za-z0-9]+$/.test(token)) return token;

@@ -18,14 +18,21 @@ export function servicesWithDisks(
     .filter((name) => !plan?.untouched.includes(name));
 }
 
-/** For each volume, the earliest snapshot that one of the undone releases took. */
+/** The usable snapshots that the undone releases took, by volume, the newest first. */
+export function snapshotsOf({ undone }: Pick<Target, 'undone'>, all: readonly DiskSnapshot[]): readonly DiskSnapshot[] {
+  const taken = all.filter(({ release, state }) => undone.includes(release?.id ?? '') && state !== 'error');
+  return taken.toSorted((a, b) => compareText(a.volume, b.volume) || b.takenAt - a.takenAt);
+}
+
+/** For each volume, the snapshot from the end of the target's time, or the nearest one. */
 export function snapshotsBefore(
-  { undone }: Pick<Target, 'undone'>,
+  target: Pick<Target, 'undone' | 'harmless'>,
   all: readonly DiskSnapshot[],
 ): ReadonlyMap<string, DiskSnapshot> {
-  const taken = all.filter(({ release, state }) => undone.includes(release?.id ?? '') && state !== 'error');
-  const ordered = taken.toSorted((a, b) => compareText(a.volume, b.volume) || b.takenAt - a.takenAt);
-  return new Map(ordered.map((one) => [one.volume, one]));
+  const taken = snapshotsOf(target, all);
+  const early = taken.filter(({ release }) => target.harmless.includes(release?.id ?? ''));
+  const bestLast = [...early.toReversed(), ...taken.filter((one) => !early.includes(one))];
+  return new Map(bestLast.map((one) => [one.volume, one]));
 }
 
 /** The command that returns a stack with these volumes. */

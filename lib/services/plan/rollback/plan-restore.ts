@@ -5,12 +5,12 @@ import { OF_VOLUMES } from '../../../cluster/unreadable.ts';
 import { openOrder, refuseWithoutOrders } from '../../../operate/disks/disk-orders.ts';
 import { type DiskSituation, readDiskSituation, recordOf } from '../../../operate/disks/disk-situation.ts';
 import { OperateError, refuseUnreadable } from '../../../operate/errors.ts';
-import { absenceOf, householdOf } from '../../disks/orders/choose-home.ts';
+import { absenceOf, householdOf, stepsBeside } from '../../disks/orders/choose-home.ts';
 import { refuseRestore, switchOf } from '../../disks/orders/propose-restore.ts';
 import { isDue, type VolumeReturn } from '../../model/data-return.ts';
 import type { Deployment } from '../../model/tools.ts';
 import { readKnown } from '../../swarm/manager.ts';
-import { snapshotsBefore } from './offers.ts';
+import { snapshotsBefore, snapshotsOf } from './offers.ts';
 import type { Target } from './target.ts';
 
 /** `About.replacedDisks` */
@@ -26,15 +26,21 @@ export function replacedDisks(volumes: readonly VolumeReturn[]): Record<string, 
 export async function planRestore(
   { operator, session, prices }: Deployment,
   target: Target,
-  volumes: readonly string[],
+  { volumes, backups = [] }: { readonly volumes: readonly string[]; readonly backups?: readonly string[] | undefined },
 ): Promise<readonly VolumeReturn[]> {
   if (volumes.length === 0) return [];
   await refuseWithoutOrders(operator);
   const [situation, { services }] = await Promise.all([readDiskSituation(operator), readKnown(session)]);
   const { cluster } = situation;
   const snapshots = snapshotsBefore(target, situation.snapshots);
+  const usable = snapshotsOf(target, situation.snapshots).filter(({ volume }) => volumes.includes(volume));
+  refuseBackups(backups, usable);
   const returns = volumes.map((volume): VolumeReturn => {
-    const snapshot = snapshots.get(volume);
+    const own = usable.filter((one) => one.volume === volume);
+    const snapshot =
+      own.find(({ id }) => backups.includes(id)) ??
+      own.find(({ id }) => id === earlierRun(target, volume)?.backups?.[volume]) ??
+      snapshots.get(volume);
     if (snapshot === undefined) throw noSnapshot(target.stack, volume, [...snapshots.keys()]);
     refuseUnreadable(cluster.records, OF_VOLUMES, volume);
     const order = openOrder(cluster.records, volume);
@@ -42,10 +48,11 @@ export async function planRestore(
       return { volume, snapshot, stage: 'ordered', order };
     refuseRestore(cluster, volume);
     if (hasReturned(situation, target, snapshot)) return { volume, snapshot, stage: 'done' };
-    const request = { volume, household: householdOf(services, volume), own: prices() };
+    const household = { ...householdOf(services, volume), steps: stepsBeside(services, volume) };
+    const request = { volume, household, own: prices() };
     const { home, steps } = switchOf(cluster, request, snapshot.volumeSizeGiB);
     return {
-      ...{ volume, snapshot, stage: 'new', steps },
+      ...{ volume, snapshot, stage: 'new', steps, others: own.filter((one) => one !== snapshot) },
       order: { what: 'restore', volume, home: home.logicalId, snapshotId: snapshot.id },
       diskId: recordOf(cluster, volume)?.diskId ?? '',
       warnings: [...gapOf(target, snapshot), ...absenceOf(cluster, home)],
@@ -64,26 +71,51 @@ export async function planRestore(
  */
 export function hasReturned(
   { cluster }: Pick<DiskSituation, 'cluster'>,
-  { history, holder }: Pick<Target, 'history' | 'holder'>,
+  target: Pick<Target, 'history' | 'holder'>,
   { id, volume }: DiskSnapshot,
 ): boolean {
   const present = diskById(cluster, recordOf(cluster, volume)?.diskId);
-  for (const { about } of history) {
-    if (about?.from !== holder.number && !about?.isSame) return false;
-    const replaced = about.replacedDisks?.[volume];
-    if (replaced !== undefined) return present?.snapshotId === id && present.id !== replaced;
-  }
-  return false;
+  const replaced = earlierRun(target, volume)?.replacedDisks?.[volume];
+  return replaced !== undefined && present?.snapshotId === id && present.id !== replaced;
 }
 
-/** A warning if an undone deployment came before the snapshot. It took none, or that one has expired. */
+/** The last run of this rollback that has begun to restore the volume, unless other code was deployed since. */
+function earlierRun({ history, holder }: Pick<Target, 'history' | 'holder'>, volume: string) {
+  for (const { about } of history) {
+    if (about?.from !== holder.number && !about?.isSame) return undefined;
+    if (about.replacedDisks?.[volume] !== undefined) return about;
+  }
+  return undefined;
+}
+
+function refuseBackups(ids: readonly string[], usable: readonly DiskSnapshot[]): void {
+  const volumeOf = (id: string) => usable.find((one) => one.id === id)?.volume;
+  const wrong = ids.find((id) =>
+    ids.some((other) => !volumeOf(id) || (other !== id && volumeOf(other) === volumeOf(id))),
+  );
+  if (wrong === undefined) return;
+  const found = volumeOf(wrong)
+    ? `two snapshots of ${volumeOf(wrong)}`
+    : `"${wrong}", which no undone release took of these volumes`;
+  const all = usable.map(({ id, volume, release }) => `${id} (${volume} before release ${release?.number})`);
+  throw new OperateError(
+    'NoBackup',
+    `--backup names ${found}`,
+    `Nothing has changed. You can choose: ${all.join(', ') || 'none'}.`,
+  );
+}
+
+/** A warning if an undone deployment came before the snapshot. Also a failed migration may have changed data. */
 function gapOf({ history, holder }: Target, { volume, release }: DiskSnapshot): readonly string[] {
   const earlier = history
-    .filter(({ number, about }) => number >= holder.number && number < (release?.number ?? 0) && !about?.from)
+    .filter(
+      ({ number, about }) =>
+        number >= holder.number && number < (release?.number ?? 0) && !about?.from && !about?.isByHand,
+    )
     .map(({ number }) => number);
   if (earlier.length === 0) return [];
   const numbers = earlier.toReversed().join(' and ');
-  return [`${volume} has no snapshot from before release ${numbers}, so it keeps what changed there.`];
+  return [`This snapshot is newer than release ${numbers}, so ${volume} keeps what changed there.`];
 }
 
 function noSnapshot(stack: string, volume: string, others: readonly string[]): OperateError {

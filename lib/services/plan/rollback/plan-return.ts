@@ -1,6 +1,5 @@
 import { OperateError } from '../../../operate/errors.ts';
 import {
-  CONTAINER,
   containerOf,
   hostPortsOf,
   imageOf,
@@ -12,28 +11,35 @@ import {
   shortName,
   withValue,
 } from '../../docker/service-spec.ts';
-import { FORCE_UPDATE } from '../../docker/spec-parts.ts';
-import type { PlanOptions, StackChange, StackPlan } from '../../model/stack-plan.ts';
+import { FORCE_UPDATE, replicasOf } from '../../docker/spec-parts.ts';
+import { hasServed, type PlanOptions, type StackChange, type StackPlan } from '../../model/stack-plan.ts';
 import { copiedBy } from '../../rules/disks/copy-steps.ts';
 import { unsafeMount } from '../../rules/updates/safe-updates.ts';
-import type { PlanAnswer, Write } from '../../swarm/answers.ts';
+import { networkNames, type PlanAnswer, type Write } from '../../swarm/answers.ts';
 import { askForPlan } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
-import { NEWER_BUILD } from '../../swarm/specs/compare-specs.ts';
+import { compareSpecs, NEWER_BUILD } from '../../swarm/specs/compare-specs.ts';
 import { conditionsOf, isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
 import { publishedPorts } from '../order-changes.ts';
 import { failureOf, OLD_VERSION } from '../plan-answer.ts';
 import { planOf } from '../plan-changes.ts';
+import { withIds } from '../record/content.ts';
 import type { Target } from './target.ts';
 
 export interface ReturnOptions extends PlanOptions {
   /** The volumes whose data returns, too. @default none */
   readonly restored?: readonly string[];
+  /** The services that must stay as they are, each with its reason as a clause. @default none */
+  readonly spared?: ReadonlyMap<string, string>;
+  /** For `deploy --rollback`: the plan of its release. Only what that has written returns. */
+  readonly failed?: StackPlan | undefined;
 }
 
 export interface ReturnPlan extends StackPlan {
   /** Names of services that run only once. The return leaves them as they are, also if they have failed. */
   readonly untouched: readonly string[];
+  /** Names of the spared services that would have changed. */
+  readonly held: readonly string[];
 }
 
 /**
@@ -57,14 +63,26 @@ export async function planReturn(session: ManagerSession, target: Target, option
     ({ spec, isFinished }) =>
       copiedBy(spec) === undefined && (isFinished || isJob(spec) || runsOnce(spec) || hasEnded(spec)),
   );
-  const writes = answer.writes.flatMap((write): readonly Write[] => {
+  const wanted = answer.writes.flatMap((write): readonly Write[] => {
     const service = kept.get(nameOf({ Spec: write.current?.Spec ?? write.body ?? {} }));
     if (!write.path.startsWith('/services')) return [];
     if (write.method === 'DELETE') return service === undefined ? [write] : [];
     if (service === undefined || once.includes(service)) return [];
     const forced = write.current?.Spec.TaskTemplate?.ForceUpdate;
-    return [{ ...write, refusal: undefined, body: withValue(withIds(service.spec, target), FORCE_UPDATE, forced) }];
+    return [{ ...write, refusal: undefined, body: withValue(withIds(service.spec, target.now), FORCE_UPDATE, forced) }];
   });
+  const { spared = new Map<string, string>(), failed } = options;
+  const nameIn = ({ current, body }: Write): string => short(current?.Spec ?? body ?? {});
+  const differs = ({ current }: Write, spec: ServiceSpec | null | undefined): boolean =>
+    compareSpecs(current?.Spec ?? {}, spec ?? {}, networkNames(answer.known)).length > 0;
+  const own = wanted.filter(
+    (write) =>
+      failed === undefined ||
+      (failed.changes.some(({ kind, name }) => kind === 'service' && name === nameIn(write)) &&
+        differs(write, failed.before.services.find(({ Spec }) => short(Spec) === nameIn(write))?.Spec)),
+  );
+  const writes = own.filter((write) => !spared.has(nameIn(write)));
+  const held = own.filter((write) => !writes.includes(write) && differs(write, write.body)).map(nameIn);
   const untouched = once.map(({ spec }) => short(spec));
   // A restore removes some of them, and its plan says so.
   const notes = (options.restored?.length ? [] : untouched).map(
@@ -87,10 +105,24 @@ export async function planReturn(session: ManagerSession, target: Target, option
     ...plan,
     changes: plan.changes.map(withFormerBuild),
     orphans: [],
-    warnings: [...plan.warnings, ...warnings],
+    warnings: [
+      ...plan.warnings,
+      ...warnings,
+      ...stopWarnings(plan),
+      ...held.map((name) => `${name} stays as it is, because ${spared.get(name)}`),
+    ],
+    held,
     isReturn: true,
     untouched,
   };
+}
+
+function stopWarnings({ stack, changes, before }: StackPlan): readonly string[] {
+  return changes.flatMap(({ kind, verb, name, spec = {} }) => {
+    if (kind !== 'service' || !hasServed(before, `${stack}_${name}`)) return [];
+    if (verb === 'remove') return `this stops ${name}, because it did not exist then`;
+    return replicasOf(spec) === 0 ? `this stops ${name}, because it had no replicas then` : [];
+  });
 }
 
 function withFormerBuild(change: StackChange): StackChange {
@@ -103,14 +135,6 @@ const FORMER_BUILD = 'the build that ran then';
 function noWayBack(stack: string, reasons: readonly string[]): OperateError {
   const found = `${stack} can't return to that deployment: ${reasons.join('; ')}`;
   return new OperateError('NoWayBack', found, 'Nothing has changed. Fix that, or deploy Compose files that work.');
-}
-
-/** A person may have removed an external secret, and created it again. */
-function withIds(spec: ServiceSpec, { now: ids }: Target): ServiceSpec {
-  const { Secrets, Configs } = containerOf(spec);
-  const secrets = Secrets?.map((one) => withValue(one, ['SecretID'], ids.secrets[one.SecretName ?? '']));
-  const configs = Configs?.map((one) => withValue(one, ['ConfigID'], ids.configs[one.ConfigName ?? '']));
-  return withValue(withValue(spec, [...CONTAINER, 'Secrets'], secrets), [...CONTAINER, 'Configs'], configs);
 }
 
 /** What a kept spec refers to, and the Swarm no longer has for it. */

@@ -1,10 +1,11 @@
 import { suggest } from '../../../base/text/suggest.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import { historyOf, holderOf, type Release, successorOf, waysBack } from '../../swarm/history.ts';
+import { historyOf, holderOf, type Release, replacedBy, successorOf, waysBack } from '../../swarm/history.ts';
 import { type Previous, readPrevious } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import { readServices } from '../../swarm/stack-state.ts';
-import { type KeptService, servicesIn } from '../next-release.ts';
+import { askedIn, type KeptService, servicesIn } from '../record/content.ts';
+import { isSameVersion } from '../record/settle.ts';
 
 /** The specs to which a stack can return. */
 export interface Target {
@@ -16,6 +17,8 @@ export interface Target {
   readonly release: Release | undefined;
   /** The ids of the releases that came after them, the oldest first. */
   readonly undone: readonly string[];
+  /** The ids of those that failed, after which the target served on. */
+  readonly harmless: readonly string[];
   /** The holder of the specs that `--earlier` would choose. */
   readonly earlier: Release | undefined;
   readonly history: readonly Release[];
@@ -47,15 +50,33 @@ export function targetIn({ kept, ...now }: Previous, { stack, earlier, to }: Tar
   const history = historyOf(kept);
   const ways = waysWithServices(history);
   const holder = to === undefined ? ways[earlier ? 1 : 0] : holderOf(history, to);
-  const services = holder === undefined ? [] : servicesIn(holder);
-  if (holder === undefined || services.length === 0) return undefined;
+  const before = holder === undefined ? [] : servicesIn(holder);
+  if (holder === undefined || before.length === 0) return undefined;
+  const release = history.find(({ number, about }) => number === to && !about?.isByHand) ?? replacedBy(history, holder);
+  const asked = askedIn(release).map((spec) => ({
+    spec,
+    isFinished: before.some((one) => one.spec.Name === spec.Name && one.isFinished),
+  }));
+  // The others were not in its files, or an earlier version of Everswarm has not recorded them.
+  const services = [...asked, ...before.filter((one) => !asked.some(({ spec }) => spec.Name === one.spec.Name))];
   const later = history.filter(({ number }) => number >= holder.number);
   return {
-    ...{ stack, services, holder, history, now },
-    release: history.find(({ number }) => number === (to ?? holder.number - 1)),
+    ...{ stack, services, holder, history, now, release },
+    harmless: harmlessOf(later, before),
     undone: later.flatMap(({ about }) => about?.id ?? []).toReversed(),
     earlier: to === undefined && !earlier ? ways[1] : undefined,
   };
+}
+
+function harmlessOf(undone: readonly Release[], before: readonly KeptService[]): readonly string[] {
+  const all = undone.filter(({ about }) => !about?.isByHand).toReversed();
+  const end = all.findIndex((release, index) => {
+    const next = all[index + 1];
+    if (next === undefined || (release.end === 'good' && release.about?.from === undefined)) return true;
+    const left = servicesIn(next);
+    return !before.every(({ spec, isFinished }) => isFinished || left.some((one) => isSameVersion(one.spec, spec)));
+  });
+  return all.slice(0, end).flatMap(({ about }) => about?.id ?? []);
 }
 
 /** Before its first deployment, a stack had no services. */
@@ -65,7 +86,7 @@ function waysWithServices(history: readonly Release[]): readonly Release[] {
 
 function noRelease(stack: string, history: readonly Release[], to: number): OperateError {
   const { end } = history.find(({ number }) => number === to) ?? {};
-  const good = history.flatMap(({ number }) => (holderOf(history, number) ? [number] : []));
+  const good = history.flatMap(({ number, about }) => (!about?.isByHand && holderOf(history, number) ? [number] : []));
   const remedy = `${good.length === 0 ? 'See' : `The good ones are: ${good.join(', ')}. See`} \`everswarm releases ${stack}\`.`;
   if (end === undefined)
     return new OperateError('UnknownTarget', `the Swarm keeps no release ${to} of ${stack}`, remedy);

@@ -3,6 +3,7 @@
 import { basename, isAbsolute, resolve } from 'node:path';
 import { OperateError } from '../../../operate/errors.ts';
 import { SpecError } from '../../../spec/error.ts';
+import type { Bundle } from '../../compose/bundle.ts';
 import { STANDARD_INPUT } from '../../compose/read/parse-files.ts';
 import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
 import type { ComposeFiles } from '../../model/options.ts';
@@ -15,6 +16,8 @@ import { mistakeIn } from './variables.ts';
 /** What the Compose files of this computer say about secrets. */
 export interface SecretsProject extends Disk {
   readonly folder: string;
+  /** @default this directory has no Compose file that can be read */
+  readonly bundle?: Bundle | undefined;
   /** Absolute. None if this directory has no Compose file. */
   readonly composeFiles: readonly string[];
   /** The absolute paths of all files that they read, also for mounts and configs. */
@@ -39,7 +42,7 @@ export async function readSecretsProject(files: ComposeFiles, disk: Disk): Promi
   const composeFiles = files.paths.map((path) => resolve(path));
   const used = await seen.list(bundle);
   for (const { path } of used) touched.add(path);
-  return { ...disk, folder: folderOf(files), composeFiles, touched, used, untracked: await onlyHere(used) };
+  return { ...disk, bundle, folder: folderOf(files), composeFiles, touched, used, untracked: await onlyHere(used) };
 }
 
 const USUAL = '.env';
@@ -53,6 +56,8 @@ export function hasVariables({ used }: SecretsProject, key: string): boolean {
 export interface ImportChoice {
   /** From the current directory. None: all that the Compose files use, and Git lacks. */
   readonly names: readonly string[];
+  /** The keys of further files to take if there are no names. */
+  readonly mounted: readonly string[];
   /** The name in the project, for one file. */
   readonly as: string | undefined;
 }
@@ -60,7 +65,7 @@ export interface ImportChoice {
 /** @throws OperateError `SecretsRefused` */
 export async function chooseFiles(
   project: SecretsProject,
-  { names, as }: ImportChoice,
+  { names, as, mounted }: ImportChoice,
   stored: StoredFiles,
 ): Promise<StoredFiles> {
   const { folder, untracked } = project;
@@ -68,9 +73,9 @@ export async function chooseFiles(
   const paths =
     names.length > 0
       ? names.map((name) => (name === STANDARD_INPUT ? name : resolve(name)))
-      : untracked.map(({ path }) => path);
+      : [...untracked.map(({ path }) => path), ...mounted.map((key) => resolve(folder, key))];
   if (paths.length === 0)
-    throw refused('the Compose files use no file with secrets that is only on this computer', 'Name the files.');
+    throw refused('the Compose files use no .env, env_file or secret that is only on this computer', 'Name the files.');
   const keys = paths.map((path) => keyOf(folder, path));
   const chosen = new Map<string, StoredFile>();
   for (const path of paths) {

@@ -15,6 +15,7 @@ import { readKnown } from '../../swarm/manager.ts';
 import { withSession } from '../../swarm/session.ts';
 import { type ReadFiles, read, STACK_NAME } from '../read-stack.ts';
 import { diskOf, folderOf, SecretFiles } from './local-secrets.ts';
+import { maskFiles } from './mask-files.ts';
 import { readRecord, readStored, type StackStore, type Stored, unread } from './store.ts';
 import { RecordedUseError, recordedUse, type Use } from './swarm-record.ts';
 import { withLocalSecrets, withStoredSecrets } from './with-source.ts';
@@ -113,6 +114,7 @@ async function readWith(files: ComposeFiles, stack: string, owner: StackStore & 
       `or return to local files with \`everswarm secrets remove ${owner.stack} --all\`.`;
     throw unread(owner, reason, remedy);
   }
+  if (files.mask !== undefined) maskFiles(files.mask, newest.files.values());
   const result = await read(await withStoredSecrets(files, owner.stack, newest));
   if (result.bundle.stack === stack) return result;
   const found = `the files of this computer call the stack ${stack}, and its stored secrets call it ${result.bundle.stack}`;

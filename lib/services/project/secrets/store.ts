@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { errorCode, errorMessage, isAwsError, isUnauthorized } from '../../../aws/errors.ts';
 import type { SecretStore, SecretsRecord } from '../../../aws/stack-secrets.ts';
 import { stackSecretName } from '../../../base/names.ts';
+import { askForPolicy } from '../../../base/team-policies.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { fromTable } from '../../../operate/lost-table.ts';
 import { logDecision, type Operator } from '../../../operate/operator.ts';
@@ -48,7 +49,7 @@ export async function readVersion(store: StackStore, version?: number): Promise<
       );
     }
     if (isUnauthorized(error)) {
-      const remedy = '`grantDeploy` and `grantOperate` allow it. After an update of Everswarm, run `npx cdk deploy`.';
+      const remedy = askForPolicy('deploy');
       throw unread(store, errorMessage(error), remedy);
     }
     throw isAwsError(error)

@@ -5,12 +5,14 @@ import { resolve } from 'node:path';
 import { shortList } from '../../../base/text/few.ts';
 import type { BuildSecret, ServiceBuild } from '../../compose/build/recipe.ts';
 import type { Bundle } from '../../compose/bundle.ts';
+import type { JudgedLeak } from '../../compose/leaks/leak.ts';
 import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
 import type { Variables } from '../../compose/variables/use.ts';
 import type { ComposeFiles } from '../../model/options.ts';
 import { changesBetween, variablesInWords } from './differences.ts';
 import { diskOf, folderOf, onlyHere, readLocal, SecretFiles } from './local-secrets.ts';
 import { type Disk, overlay } from './overlay.ts';
+import { unreadNotes } from './readers.ts';
 import type { Version } from './stored-files.ts';
 import { valuesIn } from './variables.ts';
 
@@ -20,10 +22,17 @@ export function withLocalSecrets(files: ComposeFiles, seen: SecretFiles): Compos
     onSecrets: seen.onSecrets,
     async withSource(bundle) {
       const local = (await seen.list(bundle)).filter(({ file }) => file !== undefined);
-      const notes = [...bundle.notes, ...unnamedNotes(files, local)];
+      const unread = unreadNotes(await missedByApp(local, bundle), { bundle, folder: folderOf(files), used: local });
+      const notes = [...bundle.notes, ...unnamedNotes(files, local), ...unread];
       return { ...bundle, notes, results: { ...bundle.results, secrets: { stored: undefined, local } } };
     },
   };
+}
+
+/** The `.env` that an app finds beside its sources under Compose, and that its image must not have. */
+async function missedByApp(local: readonly LocalSecrets[], { results }: Bundle): Promise<readonly LocalSecrets[]> {
+  if (!results.builds?.size || results.allowed?.includes('./.env')) return [];
+  return await onlyHere(local.filter(({ key, uses }) => key === '.env' && !uses.has('env_file')));
 }
 
 function unnamedNotes({ envFiles = [] }: ComposeFiles, local: readonly LocalSecrets[]): readonly string[] {
@@ -51,7 +60,7 @@ export async function withStoredSecrets(files: ComposeFiles, of: string, newest:
     stored: { paths: laid.paths, disk },
     onSecrets: seen.onSecrets,
     async withSource(bundle) {
-      const all = await seen.list(bundle);
+      const all = (await seen.list(bundle)).map((one) => ({ ...one, file: storedAt(one.path) ?? one.file }));
       const local = all.filter(({ path, file }) => file !== undefined && laid.keyAt(path) === undefined);
       const builds =
         bundle.results.builds &&
@@ -64,6 +73,10 @@ export async function withStoredSecrets(files: ComposeFiles, of: string, newest:
         `secrets come from ${source}: ${used.map(([key]) => key).join(', ') || 'no file'}`,
         ...(await Promise.all(used.map(([key, file]) => differenceNotes(disk, folder, [key, file])))).flat(),
         ...overriddenNotes(ofVariables, files.environment),
+        ...unreadNotes(
+          all.filter(({ path }) => laid.keyAt(path) !== undefined),
+          { bundle, folder, used: all },
+        ),
         ...(unused.length === 0 ? [] : [`the store has ${shortList(unused)}, which the Compose files don't use`]),
         ...local
           .filter(({ isNamed }) => isNamed)
@@ -74,14 +87,29 @@ export async function withStoredSecrets(files: ComposeFiles, of: string, newest:
           `${key} comes from this computer, because the store lacks it. To store it: \`everswarm secrets import ${of} ${key}\``,
       );
       const secrets = { stored: { of, version: newest.version }, local };
+      const leaks = [...(bundle.results.leaks ?? []), ...argumentLeaks(bundle, ofVariables, files.environment)];
       return {
         ...bundle,
         notes: [...notes, ...bundle.notes],
         warnings: [...warnings, ...bundle.warnings],
-        results: { ...bundle.results, secrets, ...(builds && { builds }) },
+        results: { ...bundle.results, secrets, leaks, ...(builds && { builds }) },
       };
     },
   };
+}
+
+/** Only warnings, because many stored values are public. */
+function argumentLeaks({ results }: Bundle, files: readonly StoredFile[], shell: Variables): readonly JudgedLeak[] {
+  const stored = new Map(files.flatMap(({ content }) => [...valuesIn(content)]));
+  return (results.uses ?? [])
+    .filter(({ path, value }) => path[0] === 'build' && path[1] === 'args' && value !== undefined)
+    .filter(({ name, value }) => stored.has(name) && (shell[name] === undefined || stored.get(name) === value))
+    .map(({ name, service, place, path }) => ({
+      ...{ name, service, place, path: ['services', service, ...path], isOfBuild: true, isDoubtful: true },
+      found: `gets the stored value of ${name}. The image's history keeps it, and every machine can read that`,
+      remedy: '`build.secrets` with `RUN --mount=type=secret` for a secret',
+      state: results.allowed?.includes(name) ? 'allowed' : 'new',
+    }));
 }
 
 /** Docker would read the file of a build's secret from this computer. */

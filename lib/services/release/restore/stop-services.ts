@@ -17,10 +17,11 @@ import {
 } from '../../docker/service-spec.ts';
 import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
 import type { Stops } from '../../model/data-return.ts';
-import { STOPPED_LABEL } from '../../plan/stops.ts';
 import { readState, runDocker, type StoredService, writeService } from '../../swarm/manager.ts';
 import { type ManagerSession, mayPass, SessionError } from '../../swarm/session.ts';
+import { STOPPED_AT_LABEL, STOPPED_LABEL } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
+import { scalingOf } from '../../swarm/specs/scaling-of.ts';
 
 /** Stops a service that has no number of replicas. */
 const NOWHERE = 'node.id==stopped';
@@ -31,7 +32,8 @@ const POLL_MS = 1_000;
 /** A spec for which neither Swarm nor the controller starts a task. */
 export function stoppedSpec(spec: ServiceSpec, volumes: readonly string[]): ServiceSpec {
   const { [JOB_LABELS.schedule]: _, ...labels } = spec.Labels ?? {};
-  const marked = { ...spec, Labels: { ...labels, [STOPPED_LABEL]: volumes.join(',') } };
+  const number = scalingOf(spec) && { [STOPPED_AT_LABEL]: `${replicasOf(spec)}` };
+  const marked = { ...spec, Labels: { ...labels, ...number, [STOPPED_LABEL]: volumes.join(',') } };
   if (replicasOf(spec) !== undefined) return withValue(marked, REPLICAS, 0);
   return withValue(marked, CONSTRAINTS, [...new Set([...constraintsOf(spec), NOWHERE])]);
 }

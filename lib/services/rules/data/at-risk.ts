@@ -1,13 +1,14 @@
 import { VOLUME_LABELS } from '../../../base/names.ts';
 import { compareText } from '../../../base/text/text-order.ts';
 import { hasCodeAt } from '../../compose/mounts/evidence/image.ts';
-import { isScratch } from '../../compose/mounts/evidence/signs.ts';
+import { isForUploads, isScratch } from '../../compose/mounts/evidence/signs.ts';
 import { hintOf } from '../../compose/mounts/hints.ts';
-import { deployedIn, MOUNT_LABEL_PREFIX } from '../../compose/mounts/labels.ts';
+import { isCopyAt, markedIn } from '../../compose/mounts/labels.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { recognise } from '../../compose/mounts/unnamed/known-images.ts';
+import { unnamedLine } from '../../compose/mounts/unnamed/names.ts';
 import { containerOf, imageOf, nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
-import type { ContainerSeen, WrittenFile } from '../../swarm/answers.ts';
+import type { ContainerSeen, MountedFile, WrittenFile } from '../../swarm/answers.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
 import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 
@@ -17,77 +18,95 @@ export interface Risk {
   readonly path: string;
   /** A file that shows it. `undefined`: the folder is empty yet, but hides a part of a disk. */
   readonly file: string | undefined;
-  /** In a volume without a name, or in the container's own files. */
-  readonly place: 'unnamed' | 'own';
+  /** The files and folders for which lines would give it up. */
+  readonly parts: readonly string[];
+  /** The path of the mount that has it; `/` for the container's own files. */
+  readonly place: string;
+  /** Compose would hand it to the next container. */
+  readonly isGuarded: boolean;
   readonly isDatabase: boolean;
   /** The named volume above the folder. */
   readonly hides?: string | undefined;
 }
 
-/** The value of a service's label `everswarm.mount.<path>` if a line gives up what it has there. */
-export const SKIPPED = 'skip';
+type GivesUp = (path: string) => boolean;
 
-export function skippedIn(spec: ServiceSpec | undefined): readonly string[] {
-  return Object.entries(spec?.Labels ?? {}).flatMap(([key, value]) =>
-    key.startsWith(MOUNT_LABEL_PREFIX) && value === SKIPPED ? [key.slice(MOUNT_LABEL_PREFIX.length)] : [],
-  );
-}
-
-/** Whether a running service has a label that gives up this data. */
-export function isGivenUp(spec: ServiceSpec, { path, file = path }: Risk): boolean {
+/** What the labels of a running service give up. */
+export function givenUpBy({ Labels }: ServiceSpec): GivesUp {
   const { key, value } = VOLUME_LABELS.disposable;
-  return spec.Labels?.[key] === value || skippedIn(spec).some((one) => below(one, file) !== undefined);
+  return (path) => Labels?.[key] === value || markedIn(Labels, 'skip').some((one) => below(one, path) !== undefined);
 }
 
-/** What the tasks of a running service have outside its named volumes. No folder lies inside another one. */
-export function risksOf(spec: ServiceSpec, tasks: readonly TaskSeen[]): readonly Risk[] {
-  const found = tasks.flatMap(({ container }) => (container === undefined ? [] : risksIn(spec, container)));
-  const all = [...new Map(found.toReversed().map((risk) => [risk.path, risk])).values()];
-  all.sort((a, b) => compareText(a.path, b.path));
-  return all.filter((risk) => !all.some((outer) => outer.place === risk.place && below(outer.path, risk.path)));
+/** What the tasks of a running service have outside its named volumes. In one mount, no folder lies inside another. */
+export function risksOf(
+  spec: ServiceSpec,
+  tasks: readonly TaskSeen[],
+  givesUp: GivesUp = () => false,
+): readonly Risk[] {
+  const found = tasks
+    .flatMap(({ container, roots = [] }) => (container === undefined ? [] : risksIn(spec, container, roots)))
+    .filter(({ path, file = path }) => !givesUp(path) && !givesUp(file))
+    .sort((a, b) => compareText(a.path, b.path) || Number(b.isDatabase) - Number(a.isDatabase));
+  const outerOf = (risk: Risk): Risk =>
+    found.find(({ place, path }) => place === risk.place && below(path, risk.path) !== undefined) ?? risk;
+  return [...Map.groupBy(found, outerOf)].map(([outer, all]) => ({
+    ...outer,
+    parts: [...new Set(all.flatMap(({ parts }) => parts))],
+    isGuarded: all.some(({ isGuarded }) => isGuarded),
+  }));
 }
 
-function risksIn(spec: ServiceSpec, container: ContainerSeen): readonly Risk[] {
-  const own = container.own.flatMap(({ file, folder, isDatabase }): Risk[] => {
-    if (folder === null) return [];
+function risksIn(spec: ServiceSpec, container: ContainerSeen, roots: readonly string[]): readonly Risk[] {
+  const { mounted = {}, unnamed } = container;
+  const isBelow = (paths: readonly string[], file: string): boolean => paths.some((path) => below(path, file));
+  // Compose would lose these, too. So names must accuse them.
+  const evident = container.own.filter(({ file, folder, isDatabase }) => {
+    if (folder === null || isBelow(Object.keys(mounted), file)) return false;
     // Programs also keep tables of their own in folders called `data` or `files`.
-    const isInApp = container.folder !== '/' && below(container.folder, folder);
-    const isEvident = isDatabase || isInApp || /\/(uploads?|media|attachments)$/.test(folder);
-    return isEvident ? [{ path: folder, file, place: 'own', isDatabase }] : [];
+    return isDatabase || isForUploads(folder) || (container.folder !== '/' && below(container.folder, folder));
   });
-  const unnamed = Object.entries(container.unnamed).flatMap(([path, files]) =>
-    inUnnamed({ path, files }, spec, container),
-  );
-  return [...unnamed, ...own];
+  const inOwnFiles = (one: Written): Risk => ({
+    ...riskOf('/', one.folder ?? '/', one),
+    isGuarded: isBelow(roots, one.file),
+  });
+  const inMounts = Object.entries<readonly Written[]>({ ...unnamed, ...mounted }).flatMap(([path, files]) => {
+    // The project's files lie over a disk, so it hides nothing.
+    if (isCopyAt(spec.Labels, path)) return files.map((one) => riskOf(path, path, one));
+    return Object.hasOwn(unnamed, path) ? inUnnamed({ path, files }, spec, container) : files.map(inOwnFiles);
+  });
+  return [...inMounts, ...evident.map(inOwnFiles)];
+}
+
+/** Only a file below a mounted path has `part`. */
+type Written = WrittenFile & Partial<Pick<MountedFile, 'part'>>;
+
+function riskOf(place: string, path: string, { file, part = path, isDatabase = false }: Partial<Written>): Risk {
+  return { path, file, parts: [part], place, isGuarded: true, isDatabase };
 }
 
 function inUnnamed(
-  { path, files }: { readonly path: string; readonly files: readonly WrittenFile[] },
+  { path, files }: { readonly path: string; readonly files: readonly Written[] },
   spec: ServiceSpec,
   { image, byHostName }: ContainerSeen,
 ): readonly Risk[] {
   const { mounts } = outlineOf(spec);
-  const riskAt = (folder: string, { file, isDatabase }: Partial<WrittenFile> = {}): Risk => ({
-    ...{ path: folder, file, place: 'unnamed', isDatabase: isDatabase === true },
-    hides: volumeAbove(mounts, path)?.volume,
-  });
+  const hides = volumeAbove(mounts, path)?.volume;
   const known = recognise(imageOf(spec), image);
-  const hidesDisk = volumeAbove(mounts, path) !== undefined && image.volumes.includes(path);
+  const hidesDisk = hides !== undefined && image.volumes.includes(path);
   // With a fixed host name, RabbitMQ finds its queues again under Compose.
   const isFoundAgain = byHostName.includes(path) && containerOf(spec).Hostname !== undefined;
   const isLasting = hidesDisk || isFoundAgain || files.some(({ file }) => file.endsWith('.aof'));
   if (known?.isCache && known.folder === path && !isLasting) return [];
-  const hasProgram = hasCodeAt(image, path) || deployedIn(spec.Labels).some(({ target }) => target === path);
   const isForData = !isScratch(path) && hintOf(path) !== 'settings';
-  // Such a volume has other things, too. So only evident data counts, and only its folder gets a disk.
-  if (hasProgram || !isForData || mounts.some(({ target }) => below(path, target))) {
+  // Such a volume has other things, too. So only the data's folder gets a disk.
+  if (hasCodeAt(image, path) || !isForData || mounts.some(({ target }) => below(path, target))) {
     return files.flatMap((one) => {
-      if (one.folder === null || (!one.isDatabase && !below(path, one.folder))) return [];
-      return [riskAt(below(path, one.folder) ? one.folder : path, one)];
+      const inner = one.folder !== null && below(path, one.folder) ? one.folder : undefined;
+      return inner || one.part || one.isDatabase ? [{ ...riskOf(path, inner ?? path, one), hides }] : [];
     });
   }
-  const shown = files.find(({ isDatabase }) => isDatabase) ?? files[0];
-  return shown !== undefined || (hidesDisk && known === undefined) ? [riskAt(path, shown)] : [];
+  const shown = files.length === 0 && hidesDisk && known === undefined ? [{}] : files;
+  return shown.map((one) => ({ ...riskOf(path, path, one), parts: [path], hides }));
 }
 
 function volumeAbove(mounts: readonly VolumeMount[], path: string): VolumeMount | undefined {
@@ -106,9 +125,18 @@ export function risksInWords(risks: readonly Risk[]): string {
   return risks.map(riskInWords).join(', and ');
 }
 
+/** A word for a shell. */
+export function quoted(word: string): string {
+  return /^[\w./:@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
+
+/** The lines that give up this data, and no other. @param name without the stack's */
+export function skipLines(name: string, risks: readonly Risk[]): string {
+  return risks.flatMap(({ parts }) => parts.map((part) => unnamedLine(name, part, 'skip'))).join(' and ');
+}
+
 /** The command that gives all these folders disks. They go together, because it ends the task. */
 export function rescueCommand(spec: ServiceSpec, risks: readonly Pick<Risk, 'path'>[]): string {
-  const quoted = (word: string): string => (/^[\w./:@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
   return `\`everswarm volumes keep ${risks.map(({ path }) => quoted(`${nameOf({ Spec: spec })}:${path}`)).join(' ')}\``;
 }
 

@@ -40,17 +40,22 @@ function judgeMount(former: VolumeMount, service: PlannedService, surroundings: 
   if (next?.volume === volume && subpathOf(spec, next) === subpathOf(current, former)) return {};
   const had = outlineOf(current).mounts.filter((one) => one.volume === volume);
   const moved = mounts.find((one) => one.volume === volume && !had.some((old) => old.target === one.target));
-  if (moved !== undefined && next === undefined && mayMove({ from: target, to: moved.target }, service, surroundings)) {
-    return { warnings: [`${name} finds the data of ${volume} at ${moved.target} from now on, not at ${target}`] };
-  }
-  const left = { warnings: [`${name} no longer sees its data at ${target}, which stays in ${volume}`] };
+  const to = next === undefined ? moved?.target : undefined;
+  const warning = to
+    ? `${name} finds the data of ${volume} at ${to} from now on, not at ${target}`
+    : `${name} no longer sees its data at ${target}, which stays in ${volume}`;
+  const left = { warnings: [warning] };
+  if (to && mayMove({ from: target, to }, service, surroundings)) return left;
   const isOnlyReader = former.isReadOnly && next === undefined && isStillUsed(volume, surroundings);
   if (isOnlyReader) return {};
   if (isDeclined(former, service, surroundings) || (former.kind === 'local' && next === undefined)) return left;
   const instead = next === undefined ? 'no volume' : next.volume === volume ? 'another `subpath`' : next.volume;
   return refusedUnlessSkipped(volume, surroundings, left, {
     path: next === undefined ? ['volumes'] : ['volumes', next.index],
-    found: `would ${surroundings.tree ? `give ${name}` : 'get'} ${instead} at ${target}, where it has its data in ${volume}`,
+    ...(to && { consent: `If its program looks at ${to}` }),
+    found: to
+      ? `would move ${volume} with its data from ${target} to ${to}, and ${name} must look for it there`
+      : `would ${surroundings.tree ? `give ${name}` : 'get'} ${instead} at ${target}, where it has its data in ${volume}`,
     remedy: lineThatKeeps({ former, next }, service, surroundings),
   });
 }
@@ -75,7 +80,9 @@ function mayMove({ from, to }: { from: string; to: string }, service: PlannedSer
 
 /** Whether a disk at this path has a part of the sources whose mount is left out. */
 function hasSources(path: string, { name }: PlannedService, { results, evidence }: Surroundings): boolean {
-  const roots = (results?.leftOut ?? []).flatMap(({ service, target }) => (service === name ? [target] : []));
+  const roots = (results?.leftOut ?? []).flatMap(({ service, target, isPlain }) =>
+    service === name && !isPlain ? [target] : [],
+  );
   const isInside = roots.some((root) => below(root, path) !== undefined);
   return roots.includes(path) || (isInside && hasCodeAt(evidence?.images.get(name), path));
 }

@@ -1,12 +1,15 @@
 import { posix } from 'node:path';
+import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { databaseWarnings } from '../../compose/mounts/unnamed/words.ts';
+import { compareMarks, readMarks } from '../../compose/read/origin.ts';
 import type { LocalData } from '../../compose/results.ts';
-import { imageOf } from '../../docker/service-spec.ts';
+import { imageOf, shortName } from '../../docker/service-spec.ts';
 import { isBuiltFor } from '../../docker/stand-in.ts';
-import { knownOutline, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
+import { knownOutline, mountOf, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
 import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import { copiedBy } from '../disks/copy-steps.ts';
 import { isOfStack } from '../disks/services.ts';
 import { together } from '../verdicts.ts';
 
@@ -18,7 +21,8 @@ export const judgeNewDisks: Adjustment = (service, surroundings) => {
   const sources = (surroundings.results?.leftOut ?? []).filter((one) => isNew && one.service === service.name);
   const verdict = together([
     ...mounts.map((mount) => judgeLocalData(mount, fresh.includes(mount), localDataAt(mount, service, surroundings))),
-    ...fresh.map((mount) => (isNew ? judgeLeftOver(mount, service, surroundings) : {})),
+    ...fresh.map((mount) => judgeLeftOver(mount, service, surroundings)),
+    ...fresh.map((mount) => judgeFormerFolder(mount, service, surroundings)),
     { warnings: sources.flatMap(databaseWarnings) },
   ]);
   const written = fresh.filter(({ isReadOnly }) => !isReadOnly);
@@ -59,7 +63,7 @@ function judgeLocalData({ volume, target, index }: VolumeMount, isNew: boolean, 
 /** No service shows any more that a removed stack, or a service with another name, had this data. */
 function judgeLeftOver(
   { volume, target }: VolumeMount,
-  { name }: PlannedService,
+  { name, spec }: PlannedService,
   surroundings: Surroundings,
 ): Adjusted {
   const { stack, known, planned, options } = surroundings;
@@ -68,12 +72,36 @@ function judgeLeftOver(
   const written = planned.map(({ spec }) => outlineOf(spec));
   const used = volumesOf([...written, ...running.filter((one) => !own.includes(one))]);
   const gone = own.filter((one) => !written.some((other) => other.name === one.name));
-  const former =
-    own.length === 0
-      ? [...(options.volumes?.records.values() ?? [])].flatMap((one) => (one.state === 'used' ? one.volume : []))
-      : gone.flatMap(({ mounts }) => mounts.flatMap((one) => (one.target === target ? one.volume : [])));
-  const idle = former.filter((one) => !used.includes(one) && (own.length > 0 || one.startsWith(`${stack}_`)));
-  if (idle.length === 0) return {};
+  const atPath = gone.flatMap(({ mounts }) => mounts.flatMap((one) => (one.target === target ? one.volume : [])));
+  const unused = [...(options.volumes?.records.values() ?? [])].flatMap((one) =>
+    one.state === 'used' && one.volume.startsWith(`${stack}_`) ? one.volume : [],
+  );
+  // `keepDisks` speaks about the disks that the other services have now.
+  const told = [...used, ...volumesOf(own.filter((one) => !gone.includes(one)))];
+  const idle = [...new Set([...atPath, ...unused])].filter((one) => !told.includes(one));
+  if (idle.length === 0 || copiedBy(spec) !== undefined) return {};
   const found = `${name} starts with an empty ${volume}, while no service in the files uses ${shortList(idle)}`;
   return { warnings: [`${found}. If that is its data, mount a volume with \`name: ${idle[0]}\` at ${target}`] };
+}
+
+/** A renamed folder names a second stack, which begins without the data of the first. */
+function judgeFormerFolder({ volume }: VolumeMount, { name }: PlannedService, around: Surroundings): Adjusted {
+  const { stack, known, results } = around;
+  const running = known.services.map(knownOutline);
+  if (!results?.origin?.isNamedByFolder || running.some((one) => isOfStack(one, stack))) return {};
+  const { marks } = results.origin;
+  const stacks = running.flatMap((one) => {
+    const [other, former] = [one.labels[STACK_LABEL], readMarks(one.labels[PROJECT_LABEL])];
+    if (other === undefined || former === undefined || former.isNamed || former.computer !== marks.computer) return [];
+    // Without Git, only the same service with the same volume shows the project.
+    const isAlike = one.name === `${other}_${name}` && mountOf(one, `${other}_${shortName(volume, stack)}`);
+    const isSame = marks.computer === undefined ? compareMarks(former, marks) === 'same' : isAlike;
+    return isSame && one.mounts.length > 0 ? [other] : [];
+  });
+  const warnings = stacks.map(
+    (other) =>
+      `${stack} starts with empty disks, but this project seems to run as ${other} already, from another folder. ` +
+      `To keep using its data, run \`everswarm deploy ${other}\`, or write \`name: ${other}\` in the file`,
+  );
+  return { warnings };
 }

@@ -13,7 +13,8 @@ export const sameProject: Adjustment = ({ name, spec }, { stack, results, known,
   );
   const same = noted.filter((former) => compareMarks(former, marks) === 'same');
   const merged = same.reduce((own, former) => mergeMarks(former, own), marks);
-  const labelled = { spec: withValue(spec, ['Labels', PROJECT_LABEL], JSON.stringify(merged)) };
+  const isNamed = (!isNamedByFolder && same.every((former) => former.isNamed)) || undefined;
+  const labelled = { spec: withValue(spec, ['Labels', PROJECT_LABEL], JSON.stringify({ ...merged, isNamed })) };
   const [former] = noted;
   if (former === undefined || same.length > 0 || !isNamedByFolder || name !== planned[0]?.name) return labelled;
   const another = 'a name of its own: `everswarm deploy NAME`, or `name: NAME` in the file';

@@ -3,6 +3,7 @@ import type { Results } from '../../compose/results.ts';
 import type { PlanSource } from '../../model/stack-plan.ts';
 import type { Evidence } from '../../swarm/look.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
+import { guardedIn } from '../../swarm/specs/guarded.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
@@ -35,15 +36,15 @@ export function withEvidence(
 }
 
 /** Whether only a look after its start can tell where a service keeps data. */
-export function needsSecondLook(service: PlannedService, { evidence, results }: Surroundings): boolean {
+export function needsSecondLook(service: PlannedService, { evidence }: Surroundings): boolean {
   const image = evidence?.images.get(service.name);
   const mounted = outlineOf(service.spec).mounts.map(({ target }) => target);
   if (!getsImage(service) || runsOnce(service.spec) || isScheduled(service.spec)) return false;
-  const hasSources = results?.leftOut?.some((one) => one.service === service.name) === true;
+  const isGuarded = guardedIn(service.spec).roots.length > 0;
   return (
     image === undefined ||
     // Only a task shows whether it puts a database there.
     (isSharing(service.spec) && !isSharing(service.current)) ||
-    (service.current === undefined && (hasSources || image.volumes.some((path) => !mounted.includes(path))))
+    (service.current === undefined && (isGuarded || image.volumes.some((path) => !mounted.includes(path))))
   );
 }

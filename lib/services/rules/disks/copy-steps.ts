@@ -1,7 +1,7 @@
 import { shortList } from '../../../base/text/few.ts';
 import { deployedIn, STEP_LABEL } from '../../compose/mounts/labels.ts';
 import { below } from '../../compose/mounts/paths.ts';
-import { STEP_FOLDERS } from '../../compose/mounts/writable/script.ts';
+import { STEP_FOLDERS, STEP_WORDS } from '../../compose/mounts/writable/script.ts';
 import {
   CONTAINER,
   containerOf,
@@ -15,6 +15,7 @@ import {
 import type { StackChange } from '../../model/stack-plan.ts';
 import { outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
 import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Default } from '../defaults.ts';
 
 /** The folder of the project that a service copies into a volume, if it is such a step. */
 export function copiedBy(spec: ServiceSpec | undefined): string | undefined {
@@ -77,3 +78,47 @@ function mountWithoutDisk({ name, spec: given }: PlannedService, { planned, tree
   const folders = shortList(lacking.map((one) => one.name));
   return { spec, notes: [`${name} can't change the files from ${folders} while their volume has no disk`] };
 }
+
+/** The files that a step has copied, and no longer gets. Their paths begin in its folder. */
+export function droppedFiles({ spec, current }: PlannedService): readonly string[] {
+  const left = new Set(filesOf(spec));
+  return filesOf(current).flatMap((file) => (left.has(file) ? [] : (below(STEP_FOLDERS.project, file) ?? [])));
+}
+
+/** The files that a step deletes from its disk, unless a service has changed them. */
+export function deletedBy(spec: ServiceSpec | undefined): readonly string[] {
+  return copiedBy(spec) === undefined ? [] : (containerOf(spec).Args ?? []).slice(STEP_WORDS);
+}
+
+const COMMAND = [...CONTAINER, 'Args'] as const;
+/** The owner and the mode of new folders. */
+const settingsOf = (spec: ServiceSpec): string => `${containerOf(spec).Args?.slice(STEP_WORDS - 2, STEP_WORDS)}`;
+
+/** Safety 31: a step deletes only the files that its command names. */
+export const copyCommand: Default = {
+  waitsFor: 'tasks',
+  keep({ spec, current }) {
+    const isSame = copiedBy(spec) !== undefined && settingsOf(spec) === settingsOf(current);
+    return isSame ? withValue(spec, COMMAND, containerOf(current).Args) : spec;
+  },
+  add(service, { asked }, { tree, evidence }) {
+    const { name, spec } = service;
+    if (copiedBy(spec) === undefined) return {};
+    const dropped = droppedFiles(service);
+    // A rollback takes back the files that the later releases have brought.
+    const deleted = tree === undefined ? dropped : (evidence?.deletions?.get(name) ?? []);
+    const spared = dropped.filter((file) => !deleted.includes(file));
+    const [volume] = volumesOf([outlineOf(spec)]);
+    return {
+      spec: withValue(spec, COMMAND, [...(containerOf(asked).Args ?? []).slice(0, STEP_WORDS), ...deleted]),
+      lines: [
+        ...(deleted.length > 0
+          ? [`deletes ${shortList(deleted)} from ${volume}, except what a service has changed`]
+          : []),
+        ...(spared.length > 0
+          ? [`leaves ${shortList(spared)} in ${volume}: still in the folder, or ignored by Git`]
+          : []),
+      ],
+    };
+  },
+};

@@ -83,22 +83,20 @@ function missesHome(service: Written, disk: DiskMount, decided: Decided): Troubl
   return { found, remedy: `constraints that its group in the spec meets, or ${move}` };
 }
 
-/** A service with a new name would start while the old one still writes. Even `--prune` doesn't wait for its task. */
+/** A service with a new name would start while the old one still writes. With `--prune`, it waits (`applyPlan`). */
 function joinsOrphan(
   { short, before, labels, shares }: Written,
   disk: DiskMount,
   { services }: Decided,
 ): Trouble | undefined {
   if (before !== undefined || shares || disk.isReadOnly || labels[STEP_LABEL] !== undefined) return undefined;
-  const { stack, running, written } = services;
-  const orphan = running.find((one) => {
+  const { stack, others } = services;
+  const orphan = others.find((one) => {
     const mount = mountOf(one, disk.volume);
-    const isGone = isOfStack(one, stack) && !written.some(({ name }) => name === one.name);
-    return isGone && mount?.target === disk.target && !mount.isReadOnly;
+    return isOfStack(one, stack) && mount?.target === disk.target && !mount.isReadOnly;
   });
   if (orphan === undefined) return undefined;
   const old = shortName(orphan.name, stack);
   const found = `is in use by ${old}, which is not in the files, and ${short} would write beside it`;
-  const host = `If it files its data under its host name, as RabbitMQ does, give it the \`hostname\` that ${old} has`;
-  return { found, remedy: `\`everswarm docker -- service rm ${orphan.name}\` first, and let its task end. ${host}` };
+  return { found, remedy: `\`--prune\`, which checks the data of ${old}, and ends it before ${short} starts` };
 }

@@ -1,5 +1,6 @@
 import { STACK_LABEL } from '../../../base/names.ts';
-import { nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { deployedIn, STEP_LABEL } from '../../compose/mounts/labels.ts';
+import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import type { NodeFacts } from '../../swarm/answers.ts';
 import { chooseLockPorts, lockPortOf, ownUdpPorts } from '../../swarm/specs/lock-port.ts';
 import { knownOutline, mountOf, type Outline, outlineOf } from '../../swarm/specs/mounts.ts';
@@ -40,10 +41,21 @@ export interface Services {
   readonly nodes: ReadonlyMap<string, NodeFacts>;
 }
 
-export function servicesOf({ stack, planned, known, options, tree, nodes = [] }: Surroundings): Services {
+/** The full names of the services of inactive profiles, and of their copy steps. They are in the files, and stay. */
+export function restingServices({ stack, results }: Pick<Surroundings, 'stack' | 'results'>, all: readonly Outline[]) {
+  const own = all.filter((one) => isOfStack(one, stack));
+  const inactive = own.filter(({ name }) => results?.inactive?.includes(shortName(name, stack)));
+  const folders = inactive.flatMap(({ labels }) => deployedIn(labels).map(({ name }) => name));
+  const steps = own.filter(({ labels }) => folders.includes(labels[STEP_LABEL] ?? ''));
+  return new Set([...inactive, ...steps].map(({ name }) => name));
+}
+
+export function servicesOf(around: Surroundings): Services {
+  const { stack, planned, known, options, tree, nodes = [] } = around;
   const outlines = planned.map(({ spec }) => outlineOf(spec));
   const left = known.services.map(knownOutline).filter(({ name }) => !outlines.some((one) => one.name === name));
-  const others = left.filter((one) => !(options.prune && isOfStack(one, stack)));
+  const resting = restingServices(around, left);
+  const others = left.filter((one) => resting.has(one.name) || !(options.prune && isOfStack(one, stack)));
   // A rollback leaves the services that ran once as they are.
   const rivals = others.filter((one) => tree !== undefined || !isOfStack(one, stack));
   const written = planned.map(({ name, spec, current }) => {

@@ -1,8 +1,9 @@
-import { ROLE_LABEL, SERVES_ROLES_LABEL } from '../../../base/names.ts';
+import { PROJECT_LABEL, ROLE_LABEL, SERVES_ROLES_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { suggest } from '../../../base/text/suggest.ts';
 import { howToServeRoles } from '../../../operate/doctor/services/check-credentials.ts';
 import { asFields } from '../../compose/read/merge.ts';
+import { compareMarks, readMarks } from '../../compose/read/origin.ts';
 import { fieldAt, textOf } from '../../compose/values/tree.ts';
 import { networksOf, portsOf, variableOf } from '../../docker/service-spec.ts';
 import { CREDENTIALS_VARIABLE, type RoleAccess, rivalOfRole, withRole } from '../../swarm/specs/role-variables.ts';
@@ -28,7 +29,10 @@ export const giveRole: Adjustment = (service, around) => {
   return {
     spec: withRole(spec, access),
     lines: current?.Labels?.[ROLE_LABEL] === role ? [] : [line],
-    warnings: [...(rival === undefined ? [] : [ignored]), ...(entry === undefined ? [] : overwritten(service, access))],
+    warnings: [
+      ...(rival === undefined ? [] : [ignored]),
+      ...(entry === undefined ? [] : [...overwritten(service, access), ...sharedRole(role, around)]),
+    ],
     problems: entry === undefined ? [] : networkProblems(service, around),
   };
 };
@@ -53,6 +57,27 @@ function unknownRole(role: string, { options }: Surroundings) {
   const found = `is no role of this cluster${near === undefined ? '' : ` (did you mean \`${near}\`?)`}`;
   const declared = 'a role that you have added to `roles` in swarm.yaml, after `npx cdk deploy`';
   return { found, remedy: known.length === 0 ? declared : `one of ${known.join(', ')}, or ${declared}` };
+}
+
+/** One Compose file serves all environments, so a preview easily gets the role of production. */
+function sharedRole(role: string, { stack, known, results, planned, roles }: Surroundings): readonly string[] {
+  const holders = known.services.filter(({ labels }) => labels[ROLE_LABEL] === role);
+  if (holders.some(({ labels }) => labels[STACK_LABEL] === stack)) return [];
+  const others = holders.flatMap(({ name, labels }) => {
+    const [other, marks, own] = [labels[STACK_LABEL], readMarks(labels[PROJECT_LABEL]), results?.origin?.marks];
+    const verdict = marks && own && compareMarks(marks, own);
+    const isSame =
+      verdict === 'same' || (verdict !== 'other' && planned.some((one) => name === `${other}_${one.name}`));
+    return isSame ? (other ?? []) : [];
+  });
+  if (others.length === 0) return [];
+  const buckets = [...(roles?.get(role)?.buckets.values() ?? [])];
+  const rights =
+    buckets.length === 0 ? 'has the same rights' : `may read and delete the objects in ${buckets.join(' and ')}`;
+  return [
+    `${stack} shares the role ${role} with ${shortList([...new Set(others)])}, so it ${rights}. ` +
+      `For a role of its own, write \`${ROLE_LABEL}: \${ROLE}\` (\`everswarm docs ci\`)`,
+  ];
 }
 
 function overwritten({ name, spec }: PlannedService, access: RoleAccess): readonly string[] {

@@ -1,7 +1,7 @@
 import { REPLICA_LABELS } from '../../../base/names.ts';
 import { counted } from '../../../base/text/words.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
-import { runsOnce } from '../../swarm/specs/condition.ts';
+import { runsOnce, STOPPED_AT_LABEL } from '../../swarm/specs/condition.ts';
 import { nearest, readingOf, scalingOf, withNumber } from '../../swarm/specs/scaling-of.ts';
 import type { Adjustment } from '../adjust-specs.ts';
 
@@ -16,8 +16,9 @@ export const keepNumber: Adjustment = ({ spec, current }) => {
   }
   if (declared === 0) return { bounds: fixed, lines: ["doesn't follow CPU while it has replicas: 0"] };
   const { min, max, target } = gets;
-  // A service that gets its labels back must not begin again from the minimum.
-  const bounds = { min: had === undefined ? nearest(declared, gets) : min, max };
+  // A service that gets its labels back, or that a restore has stopped, must not begin again from the minimum.
+  const least = had === undefined ? declared : Number(current?.Labels?.[STOPPED_AT_LABEL]) || min;
+  const bounds = { min: nearest(least, gets), max };
   const rule = `follows CPU with ${min}-${max} replicas, target ${target}% of the reservation`;
   if (present === undefined) {
     return { spec: withNumber(spec, declared, bounds), lines: [`${rule}; starts with ${bounds.min}`] };

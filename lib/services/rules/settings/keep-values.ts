@@ -85,7 +85,7 @@ function entriesOf(uses: readonly ServiceUse[]): readonly (readonly [string, boo
 const RECORD = z.record(z.string(), z.boolean());
 
 /** Whether each variable had a value when the service got this spec. Earlier versions noted nothing. */
-function recordOf(spec: ServiceSpec | undefined): ReadonlyMap<string, boolean> | undefined {
+export function recordOf(spec: ServiceSpec | undefined): ReadonlyMap<string, boolean> | undefined {
   try {
     return new Map(Object.entries(RECORD.parse(JSON.parse(spec?.Labels?.[VARIABLES_LABEL] ?? ''))));
   } catch (error) {

@@ -4,6 +4,7 @@ import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/se
 import { isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import type { Adjustment } from '../adjust-specs.ts';
+import type { Default } from '../defaults.ts';
 
 const POLICY = ['TaskTemplate', 'RestartPolicy'] as const;
 
@@ -50,3 +51,20 @@ function asOnce(spec: ServiceSpec): ServiceSpec {
   // An update takes each end of a task for a failure. A rollback would run the former version again.
   return withValue(unchecked, ['UpdateConfig'], { Parallelism: 0, FailureAction: 'continue', Order: 'stop-first' });
 }
+
+/** Swarm watches a run for this long, in nanoseconds. Until its end, the service counts as updating. */
+const WATCHED = 3600e9;
+
+const paused = (spec: ServiceSpec): ServiceSpec =>
+  withValue(spec, ['UpdateConfig'], { ...spec.UpdateConfig, FailureAction: 'pause', Monitor: WATCHED });
+
+/**
+ * Lets the end of a run pause its update, so that Swarm starts no other. A machine that returns reports its ended tasks
+ * again, in any order. The next leader takes the last report for the newest task, and replaces that task if it has an
+ * older spec (swarmkit, `UpdatableTasksInSlot` in manager/orchestrator/restart/restart.go).
+ */
+export const stayFinished: Default = {
+  waitsFor: 'tasks',
+  keep: ({ spec, current }) => (runsOnce(spec) && current.UpdateConfig?.Monitor === WATCHED ? paused(spec) : spec),
+  add: ({ spec, current }) => (runsOnce(spec) && current !== undefined ? { spec: paused(spec) } : {}),
+};

@@ -1,7 +1,8 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { isForUploads } from '../../compose/mounts/evidence/signs.ts';
-import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { containerOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
 import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { lockPortOf } from '../../swarm/specs/lock-port.ts';
 import { knownOutline, mountOf, outlineOf, type VolumeMount, whySeveral } from '../../swarm/specs/mounts.ts';
@@ -31,23 +32,54 @@ export function judgeSharing(service: PlannedService, { getsTasks }: Change, aro
     tasks: around.evidence?.tasks.get(name) ?? [],
   }));
   const shared = outlineOf(service.spec).mounts.filter(({ isShared }) => isShared);
-  const databases = together(shared.map((mount) => judgeDatabase(service, mount, { witnesses, around })));
+  const databases = together(shared.map((mount) => judgeDatabase(service, mount, { witnesses, around, getsTasks })));
   const warnings = [...(databases.warnings ?? []), ...dissentWarnings(service, around)];
   const verdict = { ...databases, warnings, risks: databases.warnings ?? [] };
+  if (
+    isRollback(around) &&
+    isSharing(service.spec) &&
+    shared.some((one) => !one.isReadOnly && databaseIn(one.volume, witnesses)?.isServer)
+  ) {
+    return { ...verdict, spec: oneAtATime(service.spec), lines: ['stops its task first, because it has a database'] };
+  }
   if (!getsTasks || !staysUp(service.spec)) return verdict;
   const notes = [...whyNoEffect(service), ...twoSteps(service), ...proposalFor(service, witnesses, around)];
   return { ...verdict, lines: linesOf(service), notes };
 }
 
+const isRollback = ({ tree, options }: Surroundings): boolean => tree === undefined && !options.isByHand;
+
+/** A rollback is never refused, and has no file from which to remove the label. */
+function oneAtATime(given: ServiceSpec): ServiceSpec {
+  const spec = (replicasOf(given) ?? 0) > 1 ? withValue(given, REPLICAS, 1) : given;
+  return (['UpdateConfig', 'RollbackConfig'] as const).reduce(
+    (own, config) => withValue(own, [config], { Parallelism: 1, ...own[config], Order: 'stop-first' }),
+    spec,
+  );
+}
+
+/** Whether a task would start while another one runs. A sharing service starts the new one first by default. */
+function startsBeside({ spec, current = {} }: PlannedService, getsTasks: boolean): boolean {
+  const [before = 0, after = 0] = [replicasOf(current), replicasOf(spec)];
+  if (!isSharing(spec) || !staysUp(spec) || after === 0) return false;
+  const stopsFirst = spec.UpdateConfig?.Order === 'stop-first' && spec.RollbackConfig?.Order !== 'start-first';
+  return after > Math.max(before, 1) || (getsTasks && before > (stopsFirst ? 1 : 0));
+}
+
 function judgeDatabase(
-  { current }: PlannedService,
+  service: PlannedService,
   { volume, index, isReadOnly }: VolumeMount,
-  { witnesses, around }: { readonly witnesses: readonly Witness[]; readonly around: Surroundings },
+  {
+    witnesses,
+    around,
+    getsTasks,
+  }: Pick<Change, 'getsTasks'> & { readonly witnesses: readonly Witness[]; readonly around: Surroundings },
 ): Adjusted {
   const sign = isReadOnly ? undefined : databaseIn(volume, witnesses);
   if (sign === undefined) return {};
-  const isNew = mountOf(outlineOf(current ?? {}), volume)?.isShared !== true;
-  if (!sign.isServer || !isNew || around.tree === undefined) return warnOf(databaseInWords(volume, sign));
+  const isNew = mountOf(outlineOf(service.current ?? {}), volume)?.isShared !== true;
+  const isRefused = sign.isServer && !isRollback(around) && (isNew || startsBeside(service, getsTasks));
+  if (!isRefused) return warnOf(databaseInWords(volume, sign));
   const found = `has a database (${sign.words}), and two servers destroy each other's data`;
   return {
     problems: [{ path: ['volumes', index], value: volume, found, remedy: `the volume without ${SHARED_WORDS}` }],

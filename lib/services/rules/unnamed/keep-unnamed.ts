@@ -85,7 +85,10 @@ function homeOf(volume: string, { current }: PlannedService, facts: VolumeFacts 
 }
 
 const RUNS: Trouble = { found: 'it began without a disk', remedy: '' };
-const UNREAD: Trouble = { found: "you may not read the cluster's disks", remedy: 'get the rights of `grantDeploy`' };
+const UNREAD: Trouble = {
+  found: "you may not read the cluster's disks",
+  remedy: 'get the IAM policy for deploying (`everswarm docs team`)',
+};
 
 function withNewDisks(choice: Choice, all: readonly Choice[], surroundings: Surroundings): Choice {
   const { service, kept, open } = choice;

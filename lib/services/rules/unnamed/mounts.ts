@@ -1,6 +1,6 @@
 import { STACK_LABEL, VOLUME_LABELS } from '../../../base/names.ts';
 import { labelsIn } from '../../compose/labels.ts';
-import { deployedIn } from '../../compose/mounts/labels.ts';
+import { isCopyAt } from '../../compose/mounts/labels.ts';
 import { normal } from '../../compose/mounts/paths.ts';
 import { unnamedKey } from '../../compose/mounts/unnamed/names.ts';
 import { fieldAt, textOf } from '../../compose/values/tree.ts';
@@ -24,13 +24,14 @@ function isAt(mount: Mount, target: string): boolean {
   return normal(mount.Target ?? '') === target;
 }
 
-/** What a service mounts at a path, unless the files mean a volume without a name. */
+/** What a service mounts at a path, unless a disk can take its place: a volume without a name, or a copied folder. */
 export function mountAt({ name, spec }: PlannedService, target: string, { results }: Surroundings): Mount | undefined {
   const found = mountsOf(spec).find((mount) => isAt(mount, target));
-  // The folder below mounted files has no name either, and neither has a `tmpfs` with `exec`.
-  const isOther =
-    deployedIn(spec.Labels).some((one) => one.target === target) ||
-    results?.additions?.some((one) => one.service === name && one.kind === 'mount' && one.target === target);
+  if (!found?.Source && isCopyAt(spec.Labels, target)) return found?.ReadOnly ? found : undefined;
+  // A `tmpfs` with `exec` has no name either.
+  const isOther = results?.additions?.some(
+    (one) => one.service === name && one.kind === 'mount' && one.target === target,
+  );
   return found?.Type === 'volume' && !found.Source && !isOther ? undefined : found;
 }
 
@@ -59,7 +60,7 @@ export function withVolumes(
       Type: 'volume',
       Source: volumeFor(stack, name, target),
       Target: target,
-      VolumeOptions: { ...options, Labels },
+      VolumeOptions: { ...options, ...(isCopyAt(spec.Labels, target) && { NoCopy: true }), Labels },
     };
     return withValue(result, MOUNTS, [...mounts.filter((one) => !isAt(one, target)), mount]);
   }, spec);

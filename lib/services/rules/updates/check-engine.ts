@@ -18,7 +18,7 @@ export const checkIdentity: Adjustment = ({ name, spec, current }, { stack, know
   }
   if (modeOf(current) === modeOf(spec)) return {};
   const found = `becomes ${modeOf(spec)}, but Swarm can't change the mode of a ${modeOf(current)} service`;
-  const remedy = `another name for the service, or first \`everswarm docker -- service rm ${full}\``;
+  const remedy = 'another name for the service, and deploy with `--prune`';
   return { problems: [{ path: ['deploy', 'mode'], found, remedy }] };
 };
 

@@ -16,6 +16,7 @@ const forcedOf = (spec: ServiceSpec | undefined): number => spec?.TaskTemplate?.
  * - It has the spec of the files but doesn't run it. Without new tasks, Swarm would resume a paused update with the failing
  *   task that it has, and stop the old one at once.
  * - It runs once, and changes in any way. So the tasks of an earlier run never look like those of this one.
+ * - Its migration or release step must run again.
  * - It needs another service with `restart: true`, and that one gets new tasks.
  */
 export function tryAgain({ conditions, unscaled, compare }: Situation): Adjustment {
@@ -29,7 +30,7 @@ export function tryAgain({ conditions, unscaled, compare }: Situation): Adjustme
     if (unscaled.has(name)) return REASONS.paused;
     return condition === 'paused' || condition === 'failed' ? REASONS[condition] : undefined;
   };
-  return (service, { planned, results, options: { approved } }) => {
+  return (service, { planned, results, options: { approved, again } }) => {
     const { name, spec, current } = service;
     if (current === undefined || isScheduled(spec)) return {};
     const forced = withValue(spec, FORCE_UPDATE, forcedOf(current) + 1);
@@ -38,6 +39,8 @@ export function tryAgain({ conditions, unscaled, compare }: Situation): Adjustme
       const change = approved.changes.find((one) => one.kind === 'service' && one.name === name);
       return forcedOf(change?.spec) > forcedOf(current) ? { spec: forced } : {};
     }
+    const reason = again?.get(name);
+    if (reason !== undefined) return { spec: forced, lines: [reason] };
     if (changesOnce(service)) return { spec: forced };
     if (changesTasks(service)) return {};
     const stuck = whyStuck(service);
@@ -45,7 +48,8 @@ export function tryAgain({ conditions, unscaled, compare }: Situation): Adjustme
     const needs = [...(results?.order?.needs ?? [])];
     const followed = reachedFrom(new Map(needs.map(([key, own]) => [key, own.filter((one) => one.restarts)])), [name]);
     const cause = planned.find(
-      (one) => followed.has(one.name) && (changesOnce(one) || changesTasks(one) || whyStuck(one)),
+      (one) =>
+        followed.has(one.name) && (changesOnce(one) || changesTasks(one) || whyStuck(one) || again?.has(one.name)),
     );
     return cause === undefined ? {} : { spec: forced, lines: [`because ${cause.name} gets new tasks (restart: true)`] };
   };

@@ -3,6 +3,11 @@ import { nameOf, networksOf, type Service, type ServiceSpec, shortName } from '.
 import { replicasOf } from '../../docker/spec-parts.ts';
 import type { TaskFacts } from '../answers.ts';
 
+/** On a service that waits for volumes to return: their names. Its next spec lacks the label. */
+export const STOPPED_LABEL = 'everswarm.stopped-for';
+/** Beside it, on a service that follows CPU: the replicas that it had. */
+export const STOPPED_AT_LABEL = 'everswarm.stopped-at';
+
 /**
  * How a service is before a deployment.
  * - `finished`: its tasks have done their work, as those of a migration do.
@@ -39,7 +44,8 @@ function conditionOf({ Spec, UpdateStatus }: Service, tasks: readonly TaskFacts[
   if (last?.state === 'complete' && wanted.length === 0 && isWhole) return 'finished';
   // A drain or a lost machine has interrupted it.
   if (runsOnce(Spec) && wanted.length === 0 && tasks.length > 0) return 'failed';
-  if (UpdateStatus?.State?.endsWith('paused') === true && running.length < wanted.length) return 'paused';
+  const isPaused = UpdateStatus?.State?.endsWith('paused') === true && !runsOnce(Spec);
+  if (isPaused && running.length < wanted.length) return 'paused';
   if (last === undefined || last.state === 'complete') return 'fine';
   return running.length === 0 || wanted.length < (replicas ?? 0) ? 'failed' : 'fine';
 }

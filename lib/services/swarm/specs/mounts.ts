@@ -132,3 +132,11 @@ export function followedVolume(constraint: string): string | undefined {
   const [, key = ''] = /^\s*(\S+?)\s*==\s*here\s*$/i.exec(constraint) ?? [];
   return key.startsWith(ON_DISK) ? key.slice(ON_DISK.length) : undefined;
 }
+
+/** Whether a service writes to a disk of another one at the same path, as it does after a rename. */
+export function takesDiskOf(spec: ServiceSpec, former: ServiceSpec): boolean {
+  const written = (own: ServiceSpec) => outlineOf(own).mounts.filter((one) => one.kind === 'disk' && !one.isReadOnly);
+  return written(spec).some((one) =>
+    written(former).some((old) => old.volume === one.volume && old.target === one.target),
+  );
+}

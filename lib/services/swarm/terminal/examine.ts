@@ -51,3 +51,10 @@ export async function examineContainer(
     terminal.close();
   }
 }
+
+const LOOPBACK = /^(127\.|::1$|::ffff:127\.)/;
+
+/** Whether another container can connect to this one; `undefined` if its machine has not told. */
+export function hasOpenPort(facts: Pick<ContainerFacts, 'listens'> | undefined): boolean | undefined {
+  return facts?.listens?.some(({ address }) => !LOOPBACK.test(address));
+}

@@ -3,6 +3,7 @@ import { errorCode, errorMessage, isAwsError, isInvalidDocument } from '../../..
 import { terminalDocument } from '../../../aws/ssm/documents/terminal-document.ts';
 import { openDataChannel } from '../../../aws/ssm/session-manager/data-channel.ts';
 import { startSession } from '../../../aws/ssm/session-manager/start-session.ts';
+import { askForPolicy } from '../../../base/team-policies.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { type ArmouredStream, armoured } from './armour.ts';
@@ -106,7 +107,7 @@ function explained(instanceId: string, error: unknown): unknown {
     return new OperateError('CommandRefused', found, 'Run `npx cdk deploy`.');
   }
   if (errorCode(error) === 'AccessDeniedException') {
-    const remedy = 'Ask for the rights in `everswarm docs ci`. If you have them, run `npx cdk deploy`.';
+    const remedy = askForPolicy('deploy');
     return new OperateError('CommandRefused', `permission denied: ${errorMessage(error)}`, remedy);
   }
   if (isAwsError(error) && errorCode(error) !== 'TargetNotConnected') return error;

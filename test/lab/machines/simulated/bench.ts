@@ -39,7 +39,6 @@ export function createBench(options: { seed?: number; figures?: Partial<Timings>
     },
     metadata: (instanceId) => metadata.get(instanceId),
     poweredOff: (instanceId) => void fleet.stop(instanceId, 'kill'),
-    targetsOf: async () => [],
   };
   fleet.plug(host);
 

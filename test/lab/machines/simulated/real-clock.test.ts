@@ -41,7 +41,6 @@ test('a machine boots and starts a Swarm on real timers, and destroy stops them'
       role: undefined,
     }),
     poweredOff: (id) => assert.fail(`${id} has switched its power off`),
-    targetsOf: async () => [],
   };
   fleet.plug(host);
   await fleet.prepare(() => {});

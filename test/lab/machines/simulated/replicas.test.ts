@@ -17,7 +17,7 @@ async function withService() {
   const { fleet, clock } = bench;
   await bench.swarm(1);
   const machine = given(fleet.machines.get('i-m1'));
-  const host = { poweredOff() {}, targetsOf: async () => [] };
+  const host = { poweredOff() {} };
   assert.equal((await bench.finish(runScript({ world: fleet.world, host, machine }, CREATE))).stderr, '');
   await clock.advance(10_000);
   const listed = async () =>

@@ -56,22 +56,6 @@ describe('targets of a load balancer', () => {
     assert.deepEqual(await states(), ['healthy']);
   });
 
-  it('get the requests for the balancer of a simulated machine while they are registered and healthy', async () => {
-    const { lab, elb, listenerArn, balancerArn, TargetGroupArn, Targets, address } = await withTarget();
-    const Conditions = [{ Field: 'path-pattern', PathPatternConfig: { Values: ['/shop*'] } }];
-    const Actions = [{ Type: 'forward', TargetGroupArn } as const];
-    await elb.createRule({ ListenerArn: listenerArn, Priority: 2, Conditions, Actions });
-    const { LoadBalancers = [] } = await elb.describeLoadBalancers({ LoadBalancerArns: [balancerArn] });
-    const asked = (path: string) => lab.region.host.targetsOf(`http://${LoadBalancers[0]?.DNSName}${path}`);
-    assert.deepEqual(await asked('/shop'), []);
-    await lab.clock.advance(10_000);
-    const [target] = await asked('/shop');
-    assert.deepEqual([target?.address, target?.port], [address, 30_000]);
-    assert.deepEqual(await asked('/'), []);
-    await elb.deregisterTargets({ TargetGroupArn, Targets });
-    assert.deepEqual(await asked('/shop'), []);
-  });
-
   it('are unused without a rule', async () => {
     const { elb, ruleArn, states } = await withTarget();
     await elb.deleteRule({ RuleArn: ruleArn });

@@ -43,7 +43,9 @@ describe('the roles of services', () => {
   it("trust the Swarm's machines, and each only with its own token", () => {
     for (const name of ['shop', 'mailer']) {
       const statements: readonly Record<string, unknown>[] = roleOf(name).AssumeRolePolicyDocument.Statement;
-      const principals = JSON.stringify(statements.map(({ Principal }) => Principal));
+      const principals = JSON.stringify(
+        statements.map(({ Condition }) => Object(Condition).ArnEquals['aws:PrincipalArn']),
+      );
       assert.deepEqual(principals.match(/(?<=NodeRoles)[A-Za-z]+?Role/g), ['ManagerRole', 'WorkerRole']);
       for (const { Condition } of statements) {
         assert.match(JSON.stringify(Condition), new RegExp(`sts:ExternalId.*resolve:secretsmanager.*Token${name}`));
@@ -69,7 +71,11 @@ describe('the roles of services', () => {
   });
 
   it('give the controller nothing: only deployers read a token, and only machines assume a role', () => {
-    assert.deepEqual(mentioning(template, 'secret:everswarm-roles/demo/*'), ['CiDefaultPolicy']);
+    assert.deepEqual(mentioning(template, 'secret:everswarm-roles/demo/*'), [
+      'CiDefaultPolicy',
+      'PoliciesDeploy',
+      'PoliciesOperate',
+    ]);
     assert.deepEqual(mentioning(template, 'ServiceRolesTokenshop'), ['ServiceRolesRoleshop']);
     assert.deepEqual(mentioning(template, 'role/everswarm/demo/*'), ['NodeRolesManagerRole', 'NodeRolesWorkerRole']);
     assert.deepEqual(mentioning(template, 'ServiceRolesRoleshop'), ['Deployment']);
@@ -82,7 +88,7 @@ describe('the roles of services', () => {
   it('have a private bucket with a generated name, which outlives the stack with its policy', () => {
     template.resourceCountIs('AWS::S3::Bucket', 1);
     template.hasResource('AWS::S3::Bucket', {
-      DeletionPolicy: 'Retain',
+      DeletionPolicy: 'RetainExceptOnCreate',
       UpdateReplacePolicy: 'Retain',
       Properties: {
         BucketName: Match.absent(),
@@ -94,7 +100,7 @@ describe('the roles of services', () => {
     });
     const refusal = Match.objectLike({ Effect: 'Deny', Condition: { Bool: { 'aws:SecureTransport': 'false' } } });
     template.hasResource('AWS::S3::BucketPolicy', {
-      DeletionPolicy: 'Retain',
+      DeletionPolicy: 'RetainExceptOnCreate',
       Properties: { PolicyDocument: { Statement: [refusal] } },
     });
   });

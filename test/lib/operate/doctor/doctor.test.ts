@@ -78,7 +78,7 @@ describe('everswarm doctor', () => {
 
   it('reports missing permissions of the operator', async () => {
     const denied = Object.assign(new Error('no'), { name: 'AccessDeniedException', $metadata: {} });
-    await expect('access warning', /can't invoke the controller.*: AccessDenied.*grantOperate/, healthyCluster(), {
+    await expect('access warning', /can't invoke the controller.*: AccessDenied.*-operate/, healthyCluster(), {
       before: ({ failures }) => failures.set('InvokeCommand', denied),
     });
   });

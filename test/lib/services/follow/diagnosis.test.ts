@@ -27,6 +27,11 @@ describe('the diagnosis of a task', () => {
     assert.doesNotMatch(causesOf({ healthChecks: [{ exitCode: 1, output: '' }] }, { task }), /meant to end/);
   });
 
+  it('says why health checks that need each other fail', () => {
+    const healthChecks = [{ exitCode: 1, output: "wget: bad address 'two:2380'" }];
+    assert.match(causesOf({ healthChecks }, { task: UNHEALTHY }), /name only to a healthy task/);
+  });
+
   it('names the mount that a program could not write to, and its line', () => {
     const mounts = [{ target: '/data', kind: 'both', name: './data' }] as const;
     const service = { name: 'shop_api', stack: 'shop', mounts };

@@ -3,7 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import type { StackChange, StackNow } from '../../../../lib/services/model/stack-plan.ts';
-import { nextRelease, servicesIn } from '../../../../lib/services/plan/next-release.ts';
+import { nextRelease } from '../../../../lib/services/plan/next-release.ts';
+import { servicesIn } from '../../../../lib/services/plan/record/content.ts';
 import type { Kept } from '../../../../lib/services/swarm/answers.ts';
 import { historyOf, holderOf, waysBack } from '../../../../lib/services/swarm/history.ts';
 import { web } from '../rules/updates/planning.ts';
@@ -47,8 +48,8 @@ describe('the next release of a stack', () => {
     assert.deepEqual(about.changes, ['web: image nginx:2']);
   });
 
-  it('does not keep what a failed deployment left', () => {
-    assert.deepEqual(servicesIn(next(stackWith([kept('b', 'unfinished'), kept('a', 'good')]))), []);
+  it('makes no way back to what a failed deployment left', () => {
+    assert.equal(next(stackWith([kept('b', 'unfinished'), kept('a', 'good')])).about.hasSpecs, false);
   });
 
   it('keeps a deployment that no command waited for, unless it has failed since', () => {
@@ -96,7 +97,7 @@ describe('the history of a stack', () => {
       const newest = { ...kept(name, runs < 3 ? 'good' : 'failed'), about, data };
       records = [newest, ...records.filter((one) => !drop.includes(one.name))];
     }
-    assert.deepEqual(waysBack(historyOf(records)).map(imageIn), ['v3', 'v2']);
+    assert.deepEqual(waysBack(historyOf(records)).map(imageIn), ['v3', 'v2', 'v1']);
   });
 
   it('leads back to the last good version, and to each good one of the last ten, after any events', () => {
@@ -126,7 +127,7 @@ describe('the history of a stack', () => {
 
         const after = historyOf(records);
         assert.equal(imageIn(waysBack(after)[0]), previous);
-        assert.ok(after.length <= 13);
+        assert.ok(after.length <= 16);
         for (const [number, image] of good) {
           const found = imageIn(holderOf(after, number));
           const isListed = number > about.number - 10;

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { judgeLeaks, sentBy } from '../../../../lib/services/project/judge-leaks.ts';
-import { type About, KEPT, type Kept } from '../../../../lib/services/swarm/answers.ts';
+import type { About } from '../../../../lib/services/swarm/about.ts';
+import { KEPT, type Kept } from '../../../../lib/services/swarm/answers.ts';
 import { bundleOf, service } from '../samples.ts';
 
 const bundleWith = (fields: string, more = '') =>

@@ -11,8 +11,10 @@ interface Config {
 const [STACK, KEPT] = ['com.docker.stack.namespace', 'everswarm.kept'];
 const [ABOUT, LOCK] = [`${KEPT}.about`, `${KEPT}.lock`];
 
-/** Stands for `templates/programs/releases.py`, which `releases.test.ts` tests. Its locks never expire. */
+/** Stands for `templates/programs/releases.py`, which `releases.test.ts` tests. */
 export class KeptReleases {
+  /** @param open the newest release, if it has not ended @default a lock never expires */
+  isBusy = (_stack: unknown, open: Config | undefined): boolean => open !== undefined;
   /** The newest first. */
   #all: Config[] = [];
   readonly #now: () => number;
@@ -39,7 +41,7 @@ export class KeptReleases {
   answer(request: Request): object {
     const { action, stack, name, about, after, version, force, data, drop, end } = request;
     const [newest] = this.of(stack);
-    const isBusy = newest?.Labels[LOCK] !== undefined;
+    const isBusy = stack !== null && this.isBusy(stack, newest?.Labels[LOCK] === undefined ? undefined : newest);
     if (action === 'previous') return { kept: this.of(stack), isBusy };
     const own = this.#all.find(({ Name }) => Name === name);
     if (action === 'end' && own !== undefined) {

@@ -46,6 +46,7 @@ else:
     (secret,) = [one for one in ask("GET", "/secrets") if one["Spec"]["Name"] == "shop_password"]
     print("Ignoring unsupported options: privileged", file=sys.stderr)
     container = {"Image": re.search(r"image: (\\S+)", read("compose.yaml").decode())[1], "Secrets": [{"SecretID": secret["ID"]}]}
+    ask("GET", f"/distribution/{container['Image']}/json")
     ask("POST", "/services/create", {"Name": "shop_web", "TaskTemplate": {"ContainerSpec": container}})
 `;
 
@@ -62,6 +63,8 @@ export class SessionMachine implements AsyncDisposable {
     readonly body: string;
     readonly credentials: unknown;
   }[] = [];
+  /** The paths of all requests that reached it. */
+  readonly paths: string[] = [];
   /** What the engine lists, by path. @default nothing */
   readonly lists = new Map<string, object>();
   /** Systems Manager delivers each command twice. */
@@ -74,6 +77,7 @@ export class SessionMachine implements AsyncDisposable {
     this.operator = { ...operator, run: (request) => this.#run(request) };
     this.#engine = createServer(async (request, response) => {
       const [path = '', query = ''] = (request.url ?? '').split('?');
+      this.paths.push(path);
       const body = await text(request);
       if (body.includes('everswarm-trial-')) {
         response.writeHead(400).end(JSON.stringify({ message: 'secret not found: everswarm-trial-' }));

@@ -89,6 +89,17 @@ describe('a session with a manager', () => {
     assert.ok(!(await manager.machine.read('calls')).includes('hunter2'), 'no process shows it either');
   });
 
+  it('asks the registry about an image once in each session', async () => {
+    await using manager = await SessionMachine.create();
+    const bundle = await shopBundle();
+    const askedAfter = (plans: number) =>
+      withSession(manager.operator, async (session) => {
+        for (let done = 0; done < plans; done += 1) await planStack(session, bundle, { prune: false });
+        return manager.paths.filter((path) => path.includes('/distribution/')).length;
+      });
+    assert.deepEqual([await askedAfter(2), await askedAfter(1)], [1, 2]);
+  });
+
   it('writes no service with a disk while a former task still stops on that disk', async () => {
     await using manager = await SessionMachine.create();
     const db = deploy([DB]).specs[0] ?? {};

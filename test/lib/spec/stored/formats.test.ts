@@ -35,7 +35,7 @@ test('a released format never changes: a new field needs `since`, a higher SPEC_
 });
 
 test('if swarm.yaml accepts more than before, that needs a new format too; only then change this fingerprint', () => {
-  assert.equal(fingerprint(SPEC_SCHEMA), '5007a15547da');
+  assert.equal(fingerprint(SPEC_SCHEMA), '436560b4fb08');
 });
 
 test('what swarm.yaml accepts has the newest format, and comes back from the table unchanged', () => {

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
 import { readSpec } from '../../../../lib/spec/flavors/read-spec.ts';
 import { parseSpec } from '../../../../lib/spec/parse.ts';
+import { storedPart } from '../../../../lib/spec/serialize.ts';
 import type { ClusterSpec } from '../../../../lib/spec/spec.ts';
 import { ENGINE, WHOLE } from '../samples.ts';
 
@@ -52,5 +53,5 @@ export const SPECS: readonly ClusterSpec[] = [
   ].map((fields) => specWith({}, 'managers', fields)),
   specWith({}, 'workers', { allocation: { size: { min: 0, max: 5 } } }),
   specWith({}, 'workers', { update: { maxSurge: '25%' }, ami: { id: 'ami-12345678', docker: 'install' } }),
-  ...(await Promise.all(examples.map((path) => readSpec(path)))),
+  ...(await Promise.all(examples.map((path) => readSpec(path)))).map(storedPart),
 ];

@@ -1,8 +1,8 @@
 import { HOST, type Image } from './images.ts';
 
-/** A place for files. `own` and `unnamed` end with their task, and `local` stays on its machine. */
+/** A place for files. `own`, `memory` and `unnamed` end with their task, and `local` stays on its machine. */
 export interface Store {
-  readonly kind: 'disk' | 'local' | 'unnamed' | 'own';
+  readonly kind: 'disk' | 'local' | 'unnamed' | 'memory' | 'own';
   /** Empty unless it is a named volume. */
   readonly name: string;
   /** The numbers of the writes that each file has, by its path in the store. */

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import type { ImageSeen } from '../../../../lib/services/compose/mounts/evidence/image.ts';
 import { SIGNS } from '../../../../lib/services/compose/mounts/evidence/signs.ts';
-import type { ContainerSeen, WrittenFile } from '../../../../lib/services/swarm/answers.ts';
+import type { ContainerSeen, MountedFile, WrittenFile } from '../../../../lib/services/swarm/answers.ts';
 import type { Look } from '../../../../lib/services/swarm/look.ts';
-import { type Container, foldersOf, isInside, type Mounted, pathsIn } from './container.ts';
+import { type Container, foldersOf, isInside, type Mounted, pathsIn, read } from './container.ts';
 import type { Image } from './images.ts';
 import type { Swarm } from './swarm.ts';
 
@@ -20,7 +20,10 @@ export function lookOf(swarm: Swarm): Look {
         if (image !== undefined && isThere) images.set(name, imageSeen(image, paths));
       } else {
         const found = all.find(({ id, machine }) => id === question.container.id && machine === question.machine);
-        if (found !== undefined) containers.set(found.id, containerSeen(found, question.container.paths));
+        const { paths, roots = [], skipped = [] } = question.container;
+        if (found === undefined) continue;
+        const mounted = Object.fromEntries(roots.map((root) => [root, writtenBelow(root, found, skipped)]));
+        containers.set(found.id, { ...containerSeen(found, paths), mounted });
       }
     }
     return { images, containers };
@@ -33,7 +36,7 @@ function imageSeen({ volumes, command, variables = {}, files = [] }: Image, path
 }
 
 function containerSeen({ hostname, image, mounts }: Container, paths: readonly string[]): ContainerSeen {
-  const volumes = mounts.filter(({ store }) => store.kind !== 'own');
+  const volumes = mounts.filter(({ store }) => store.kind !== 'own' && store.kind !== 'memory');
   const unnamed = volumes.filter(
     ({ store, isReadOnly }) => (store.kind === 'unnamed' || paths.includes(store.name)) && !isReadOnly,
   );
@@ -48,7 +51,7 @@ function containerSeen({ hostname, image, mounts }: Container, paths: readonly s
     hostname,
     folder: image.folder ?? '/',
     unnamed: Object.fromEntries(unnamed.map((mount) => [mount.target, writtenIn(mount)])),
-    own: mounts.filter((mount) => !volumes.includes(mount)).flatMap(writtenIn),
+    own: mounts.filter(({ store }) => store.kind === 'own').flatMap(writtenIn),
     byHostName: volumes.filter(hasHostFolder).map(({ target }) => target),
     filled: paths.filter(isFilled),
     image: imageSeen(image, []),
@@ -69,4 +72,25 @@ function writtenIn(mount: Mounted): WrittenFile[] {
     }
   }
   return [...found.values()];
+}
+
+/** `templates/programs/layers.py`. The images of the model have no files in the folders below a mount. */
+function writtenBelow(root: string, container: Container, skipped: readonly string[]): MountedFile[] {
+  const mount = container.mounts.find(({ target }) => target === root || target === '');
+  return (mount === undefined ? [] : pathsIn(mount))
+    .filter((file) => isInside(root, file) && !file.slice(root.length).match(SIGNS.excused))
+    .map((file) => {
+      const fresh = foldersOf(file).find((one) => one.length > root.length);
+      const part = skipped.find((one) => isInside(one, file)) ?? fresh ?? file;
+      // All is early, so that only the bytes tell data from what a start makes.
+      const digest = `${[...(read(container, file) ?? [])]}`;
+      return {
+        file,
+        folder: fresh ?? root,
+        part,
+        isDatabase: file.match(SIGNS.database) !== null,
+        digest,
+        isEarly: true,
+      };
+    });
 }

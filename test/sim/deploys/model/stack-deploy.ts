@@ -22,7 +22,7 @@ const SHORT_MOUNT = z.string().transform((text) => {
   };
 });
 const MOUNT = z.strictObject({
-  type: z.literal('volume'),
+  type: z.enum(['volume', 'tmpfs']),
   source: z.string().default(''),
   target: z.string(),
   read_only: z.boolean().default(false),
@@ -38,7 +38,9 @@ const FILE = z.strictObject({
       image: z.string(),
       hostname: z.string().optional(),
       environment: PAIRS,
-      /** The model has no networks. */
+      /** The model has no networks, no users, and no read-only files. */
+      user: z.unknown().optional(),
+      configs: z.unknown().optional(),
       networks: z.unknown().optional(),
       volumes: z.array(z.union([SHORT_MOUNT, MOUNT])).default([]),
       deploy: z
@@ -50,6 +52,7 @@ const FILE = z.strictObject({
         .prefault({}),
     }),
   ),
+  configs: z.unknown().optional(),
   volumes: z.record(z.string(), VOLUME.nullable()).nullish(),
 });
 
@@ -63,8 +66,8 @@ export function withDigest(name: string, content = name): string {
  */
 export function specsOf(stack: string, compose: string, isInRegistry: (image: string) => boolean): ServiceSpec[] {
   const file = FILE.parse(parse(compose, { version: '1.1' }));
-  const mountOf = ({ source, target, read_only }: Omit<z.output<typeof MOUNT>, 'type'>): Mount => {
-    const mount = { Type: 'volume', Target: target, ...(read_only && { ReadOnly: true }) };
+  const mountOf = ({ type, source, target, read_only }: z.output<typeof SHORT_MOUNT>): Mount => {
+    const mount = { Type: type, Target: target, ...(read_only && { ReadOnly: true }) };
     if (source === '') return mount;
     const volume = file.volumes?.[source];
     if (volume === undefined) throw new Error(`undefined volume "${source}"`);

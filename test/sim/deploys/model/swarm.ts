@@ -125,7 +125,8 @@ export class Swarm {
     const given = listAt(spec, ...CONTAINER, 'Mounts').map((mount): Mounted => {
       const source = textAt(mount, 'Source');
       const device = textAt(mount, 'VolumeOptions', 'DriverConfig', 'Options', 'device');
-      const store = source ? this.#volume(machine, source, device) : newStore('unnamed');
+      const kind = textAt(mount, 'Type') === 'tmpfs' ? 'memory' : 'unnamed';
+      const store = source ? this.#volume(machine, source, device) : newStore(kind);
       return { target: textAt(mount, 'Target') ?? '', store, isReadOnly: at(mount, 'ReadOnly') === true };
     });
     if (new Set(given.map(({ target }) => target)).size < given.length) throw new Error('duplicate mount point');

@@ -1,10 +1,8 @@
 import type { Dice } from '../../dice.ts';
-import { type Entry, KINDS, mount, newSource, type Project } from './project.ts';
+import { dataMounts, type Entry, KINDS, mount, newSource, type Project } from './project.ts';
 
 /** Changes a project at one of its services. An edit that doesn't fit leaves it as it is. */
 type Edit = (dice: Dice, project: Project, entry: Entry) => void;
-
-const dataMounts = ({ mounts }: Entry) => mounts.filter(({ source, isReadOnly }) => source !== '.' && !isReadOnly);
 
 export const EDITS: Readonly<Record<string, Edit>> = {
   'replaces the source of a mount'(dice, project, entry) {

@@ -7,7 +7,7 @@ import { answer, type Desk } from './remedies.ts';
 const MOST_ANSWERS = 6;
 
 /** `volumes keep` rightly stops, and asks for a decision about other data. */
-const NEEDS_THOUGHT = [' also has ', 'which a copy must not replace', 'two servers', 'replicas'];
+const NEEDS_THOUGHT = [' also has ', 'which a copy must not replace', 'two servers'];
 
 /** Deploys. After a refusal, the person reverts, follows each remedy, or consents. */
 export async function insist(world: World, deployment: Deployment): Promise<void> {
@@ -41,12 +41,6 @@ function deskOf(world: World, deployment: Deployment): Desk {
       if (refusals.some(({ text }) => NEEDS_THOUGHT.some((words) => text.includes(words)))) return false;
       if (refusals[0] !== undefined) throw new Violation('remedy', `\`volumes keep\` fails: ${refusals[0].text}`);
       return true;
-    },
-    removeService(name) {
-      world.timeline.push(`  $ docker service rm ${name}`);
-      world.swarm.services.delete(name);
-      world.ledger.forget((service) => service.name === name);
-      if (stack !== undefined) stack.isRolledBack = true;
     },
   };
 }

@@ -22,6 +22,7 @@ export function laptopWith(project: Project, clone: Clone, name: string): Omit<P
     'compose.yaml': textOf(project),
     Dockerfile: `FROM python:3\nWORKDIR /app\nCOPY . .\n${volumes}CMD ["python", "main.py"]\n`,
     '.dockerignore': FOLDERS.join('\n'),
+    'config/app.yaml': 'title: Shop',
     'main.py': `version = ${project.sources.version}`,
   };
   const ignored = clone === 'shallow' ? [] : FOLDERS.map((one) => [`${one}/local.bin`, 'rows'] as const);

@@ -40,8 +40,14 @@ export interface Entry {
   variable: number;
   replicas: number;
   hostname?: string | undefined;
+  user?: string;
   /** It has the label that asks to share its disks. */
   shares?: boolean;
+}
+
+/** The mounts with which people mean to keep data. */
+export function dataMounts({ mounts }: Entry): readonly Mount[] {
+  return mounts.filter(({ source, isReadOnly }) => source !== '.' && source !== SETTINGS.source && !isReadOnly);
 }
 
 /** The files of a project at one moment. An edit changes a copy. */
@@ -62,16 +68,25 @@ export function oneOf<T>(dice: Dice, from: readonly T[]): T {
   return picked;
 }
 
-const DATA_OF_APPS = [
-  [],
-  ['/app/db.sqlite3'],
-  ['/app/data/app.db'],
-  ['/app/media/1.jpg'],
-  ['/app/data/app.db', '/app/media/1.jpg'],
-];
+/** No list of the product has it. */
+function anyName(dice: Dice): string {
+  return Array.from({ length: 6 }, () => oneOf(dice, [...'abcdefghijklmnopqrstuvwxyz'])).join('');
+}
+
+/** The folder with settings, of which Git tracks a file. */
+export const SETTINGS = { source: './config', target: '/app/config' } as const;
+
+/** The files that an application writes: beside its code, among its settings, and in folders of any name. */
+function dataOfApp(dice: Dice): readonly string[] {
+  return Array.from({ length: oneOf(dice, [0, 1, 1, 2]) }, () => {
+    const [own, inner] = [`/app/${anyName(dice)}`, anyName(dice)];
+    const folder = oneOf(dice, ['/app', own, `${own}/${inner}`, SETTINGS.target, ...KINDS.app.targets]);
+    return `${folder}/${anyName(dice)}${oneOf(dice, ['', '.db', `.${anyName(dice)}`])}`;
+  });
+}
 
 export function newProject(dice: Dice, origin: string): Project {
-  const sources = { version: 1, volumes: dice.chance(0.2) ? ['/app/data'] : [], data: oneOf(dice, DATA_OF_APPS) };
+  const sources = { version: 1, volumes: dice.chance(0.2) ? ['/app/data'] : [], data: dataOfApp(dice) };
   const project: Project = { origin, services: [], volumes: {}, lines: {}, sources };
   const kinds = new Set([oneOf<Kind>(dice, ['db', 'queue', 'notes', 'app'])]);
   for (const kind of Object.keys(KINDS) as Kind[]) if (dice.chance(0.15)) kinds.add(kind);
@@ -86,6 +101,8 @@ export function newProject(dice: Dice, origin: string): Project {
     };
     project.services.push(entry);
     if (kind === 'app' && dice.chance(0.6)) entry.mounts.push({ source: '.', target: '/app' });
+    if (kind === 'app' && dice.chance(0.4)) entry.mounts.push({ ...SETTINGS });
+    if (kind === 'app' && dice.chance(0.3)) entry.user = '1000';
     if (kind === 'app' && dice.chance(0.15)) entry.replicas = 2;
     if (kind === 'queue' && dice.chance(0.2)) entry.hostname = 'mq';
     if (kind === 'proxy' && kinds.has('app'))
@@ -116,11 +133,12 @@ const SHARED = { [SHARED_LABEL.key]: SHARED_LABEL.value };
 
 /** The Compose file. */
 export function textOf({ services, volumes, lines }: Project): string {
-  const entries = services.map(({ name, image, mounts, variable, replicas, hostname, shares }) => {
+  const entries = services.map(({ name, image, mounts, variable, replicas, hostname, user, shares }) => {
     const short = mounts.map(({ source, target, isReadOnly }) => [source, target, isReadOnly && 'ro'].filter(Boolean));
     const fields = {
       ...(image === undefined ? { build: '.' } : { image }),
       hostname,
+      user,
       environment: { LEVEL: `${variable}` },
       volumes: short.map((parts) => parts.join(':')),
       ...((replicas > 1 || shares) && { deploy: { replicas, ...(shares && { labels: SHARED }) } }),

@@ -8,7 +8,6 @@ export interface Desk {
   readonly former: Project | undefined;
   /** @returns whether `volumes keep` has worked */
   keep(operands: readonly string[]): Promise<boolean>;
-  removeService(name: string): void;
 }
 
 /** Does what the words say. @returns `false` if this person can't */
@@ -23,9 +22,10 @@ const addLines: Way = ([lines = ''], { deployment }) => {
 /** The ways to keep the data, by the words of the message. The first that fits decides. */
 const REMEDIES: readonly (readonly [RegExp, Way])[] = [
   [
-    /Use `(\S+): \{ name: (\S+) \}` below/,
-    ([key = '', name = ''], { deployment: { project } }) => {
-      project.volumes[key] = { name };
+    /Use `(\S+): \{ name: (\S+) \}` below(.*)/,
+    ([key = '', name = '', rest = ''], desk) => {
+      desk.deployment.project.volumes[key] = { name };
+      addLines([rest], desk, undefined);
     },
   ],
   [
@@ -80,7 +80,7 @@ const REMEDIES: readonly (readonly [RegExp, Way])[] = [
     },
   ],
   [/Use a name of its own/, (_, { deployment }) => Object.assign(deployment, { stack: 'other', isNamed: true })],
-  [/Use `everswarm docker -- service rm (\S+)`/, ([name = ''], desk) => desk.removeService(name)],
+  [/Use `--prune`/, (_, { deployment }) => Object.assign(deployment, { prune: true })],
   [
     /is shared at one home, but (\S+) .*Use one replica/,
     ([name], { deployment: { project } }) => {
@@ -98,8 +98,11 @@ const REMEDIES: readonly (readonly [RegExp, Way])[] = [
 
 /** The ways to say that one means it. */
 const CONSENTS: readonly (readonly [RegExp, Way])[] = [
-  [/add `(--skip [^`]+)` to the command/, ([flags = ''], { deployment }) => deployment.skip.push(...skipsIn(flags))],
   [/If it may be lost, add (.*) at the top level/, addLines],
+  [
+    /(?:add|or) `(--skip [^`]+)` to the command/,
+    ([flags = ''], { deployment }) => deployment.skip.push(...skipsIn(flags)),
+  ],
   [
     /To share it, .* give \S+ the label/,
     (_, __, entry) => entry !== undefined && Object.assign(entry, { shares: true }),

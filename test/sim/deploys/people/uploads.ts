@@ -1,11 +1,11 @@
 import type { Dice } from '../../dice.ts';
-import { oneOf, type Project } from './project.ts';
+import { oneOf, type Project, SETTINGS } from './project.ts';
 
 /** The keys of the volumes that a service writes to, also those of folders. */
 function keysOf(project: Project, name: string): readonly string[] {
   const mounts = project.services.find((one) => one.name === name)?.mounts ?? [];
   return mounts
-    .filter(({ source, isReadOnly }) => !['', '.'].includes(source) && !isReadOnly)
+    .filter(({ source, isReadOnly }) => !['', '.', SETTINGS.source].includes(source) && !isReadOnly)
     .map(({ source }) => source.replace('./', 'folder.'))
     .filter((key) => !project.volumes[key]?.external);
 }

@@ -19,12 +19,21 @@ export interface Taken {
   readonly excluded: readonly string[];
 }
 
+/** How files get into a stage. */
+export interface Move extends Pick<Taken, 'context' | 'from'> {
+  /** The moves of the stage that has the files; `undefined` if a context has them. */
+  readonly stage: readonly Move[] | undefined;
+  /** `undefined` if the Dockerfile doesn't say. */
+  readonly to: string | undefined;
+}
+
 /** What a Dockerfile says about its image. */
 export interface Image {
   /** What it gets from its context. */
   readonly copies: readonly Copy[];
   /** What it copies, or a stage that it needs. */
   readonly taken: readonly Taken[];
+  readonly moves: readonly Move[];
   /** The image that it is built on. */
   readonly base: string;
   /** The paths of its own `VOLUME` instructions. */
@@ -48,10 +57,12 @@ interface Stage extends Omit<Image, 'taken'> {
   readonly variables: Map<string, string>;
   readonly copies: Copy[];
   readonly taken: Set<Taken>;
+  readonly moves: Move[];
 }
 
 const EMPTY = {
   copies: [],
+  moves: [],
   base: '',
   volumes: [],
   variables: new Map<string, string>(),
@@ -87,7 +98,8 @@ export function readDockerfile(dockerfile: string, target: string | undefined, a
       const base = stageOf(words[0]) ?? { ...EMPTY, base: words[0] ?? '', folder: undefined };
       const own = { variables: new Map(base.variables), copies: [...base.copies], volumes: [...base.volumes] };
       const taken = new Set(stageOf(words[0])?.taken ?? [{ context: words[0] ?? '', from: '', excluded: [] }]);
-      stages.push({ ...base, ...own, taken, name: words[2]?.toLowerCase() });
+      const moves = [{ context: words[0] ?? '', stage: stageOf(words[0])?.moves, from: '', to: '/' }];
+      stages.push({ ...base, ...own, taken, moves, name: words[2]?.toLowerCase() });
     }
     if (stage === undefined) continue;
     const from = /(?:--|,)from=([\w.-]+)/.exec(line)?.[1];
@@ -95,7 +107,10 @@ export function readDockerfile(dockerfile: string, target: string | undefined, a
       for (const one of [...(stageOf(name)?.taken ?? [])]) stage.taken.add(one);
     }
     for (const one of takenBy(instruction, all, variables)) {
-      if (stageOf(one.context) === undefined) stage.taken.add(one);
+      const source = stageOf(one.context);
+      const to = instruction === 'ONBUILD' || line.includes('--parents') ? undefined : pathIn(stage, words.at(-1));
+      if (source === undefined) stage.taken.add(one);
+      if (source !== stage) stage.moves.push({ ...one, stage: source?.moves, to });
     }
     if (from === undefined) apply(stage, instruction, words, line);
     else {
@@ -161,11 +176,13 @@ function expanded(word: string, variables: Values): string {
     });
 }
 
+function pathIn({ folder }: Stage, path = ''): string | undefined {
+  if (path.includes('$')) return undefined;
+  return path.startsWith('/') ? normal(path) : folder && normal(`${folder}/${path}`);
+}
+
 function apply(stage: Stage, instruction: string, words: readonly string[], line: string): void {
-  const inImage = (path = ''): string | undefined => {
-    if (path.includes('$')) return undefined;
-    return path.startsWith('/') ? normal(path) : stage.folder && normal(`${stage.folder}/${path}`);
-  };
+  const inImage = (path?: string) => pathIn(stage, path);
   if (instruction === 'WORKDIR') stage.folder = inImage(words[0]);
   if (instruction === 'VOLUME') {
     const paths = words.flatMap((word) => word.split(',')).filter((word) => word.startsWith('/'));

@@ -15,6 +15,8 @@ export const IMAGE_SEEN = z.object({
   volumes: z.array(SEEN_PATH).max(50),
   /** Its `CMD`, or else its `ENTRYPOINT`. */
   command: z.array(z.string()),
+  /** `undefined` on a cluster of an earlier version. */
+  entrypoint: z.array(z.string().transform(printableLine)).optional(),
   /** Its variables that name a path for data. */
   paths: z.record(z.string(), SEEN_PATH),
   check: z
@@ -28,6 +30,21 @@ export const IMAGE_SEEN = z.object({
     .nullable(),
   /** Some files of each kind, below its volumes and the paths that were asked for. */
   files: z.array(SEEN_PATH),
+  /**
+   * Those folders that it has where a volume is. `digest` is `null` without files, and only root may write to a closed
+   * one. A cluster of an earlier version tells neither this nor `owners`.
+   */
+  folders: z.record(SEEN_PATH, z.object({ digest: z.string().nullable(), isClosed: z.boolean() })).optional(),
+  /** `uid:gid` by a service's `user`. The empty name stands for the image's `USER`. */
+  owners: z
+    .record(
+      z.string(),
+      z
+        .string()
+        .regex(/^\d{1,10}:\d{1,10}$/)
+        .catch('0:0'),
+    )
+    .optional(),
 });
 export type ImageSeen = z.output<typeof IMAGE_SEEN>;
 

@@ -1,13 +1,15 @@
+import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { anyDatabase } from '../../../docker/programs.ts';
 import { isHandWritten, isPlaceholder } from '../hints.ts';
 
 /** What programs can make again. */
-const REMADE = [
-  'te?mp|\\w*[-_]?caches?|logs?|run|sessions',
-  'node_modules|bower_components|vendor|venv|site-packages|bundle|deps|npm|yarn|pnpm-store|m2|gradle|cargo|git',
-  'dist|build|target|out|bin|obj|next|nuxt|svelte-kit|angular',
+const CACHES = 'te?mp|\\w*[-_]?caches?|logs?|sessions';
+const BUILT = [
+  'node_modules|bower_components|vendor|venv|site-packages|bundle|deps|npm|yarn|pnpm-store|m2|gradle|cargo',
+  'dist|build|target|obj|next|nuxt|svelte-kit|angular',
 ].join('|');
+const REMADE = `${CACHES}|${BUILT}|run|git|out|bin`;
 const OF_THE_SYSTEM = '^/var/lib/(apt|dpkg|rpm|nginx|php|varnish|docker)(/|$)';
 const ASSETS = 'static|staticfiles|assets';
 
@@ -19,12 +21,29 @@ export function isScratch(path: string): boolean {
 }
 
 const UPLOADS = 'uploads?|media|attachments';
+const FOR_DATA = `/\\.?(${UPLOADS}|storage|data|userdata|appdata|documents|photos|pictures|files|backups?)(?=/)`;
+
+/** Packages and compiled code. In a folder for data, people choose such names, too. */
+const COMPILED = [
+  `/[._]*(${BUILT}|staticfiles|turbo|vite|astro|[^/]*\\.egg-info)_*/|/(\\.git|\\.output|bin/Debug|bin/Release)/`,
+  '\\.(pyc|pyo|class|o|beam|mo|[cm]?js|css|(js|css|ts)\\.map|d\\.ts|tsbuildinfo)$|_pb2\\w*\\.pyi?$',
+  '/(package-lock\\.json|pnpm-lock\\.yaml|go\\.sum|db/schema\\.rb|db/structure\\.sql)$',
+  // What Django, Rails and webpack make of assets has a hash in its name.
+  `/(${ASSETS}|packs)/.*(\\.[0-9a-f]{12}\\.|-([0-9a-f]{8}|[0-9a-f]{64})\\.|\\.(gz|br)$|(manifest.*|staticfiles)\\.json$)`,
+].join('|');
 
 /**
  * What the path of a written file says. `templates/programs/look.py` uses these patterns too, so Python must read them
- * alike. The first that fits decides.
+ * alike. Below a mounted path, all is data that `excused` doesn't match. Elsewhere, the first of the others decides.
  */
 export const SIGNS = {
+  /** It sees only the part below the mounted path. A folder ends with a slash. */
+  excused: [
+    `/(?!\\.tmp/)[._]*(${CACHES})_*/|/framework/views/`,
+    '[._]log([._-][\\d.-]+)?(\\.gz)?$|\\.(pid|lock|te?mp|swp|cache)$',
+    '/(celerybeat-schedule[^/]*|nohup\\.out|cache\\.[\\w-]+|\\.\\w*cache|\\.\\w+_history|\\.coverage)$',
+    `^(?:(?!${FOR_DATA}).)*?(${COMPILED})`,
+  ].join('|'),
   /** Folders and files that never count. Strapi keeps its database in `.tmp`, and Redis its cache in `dump.rdb`. */
   scratch: [
     `/(?!\\.tmp(/|$))[._]*(${REMADE})_*(/|$)`,
@@ -41,7 +60,7 @@ export const SIGNS = {
     `/(${ASSETS})/(?!(.*/)?uploads?/)`,
   ].join('|'),
   /** The match ends with the name of a folder for data. */
-  folder: `/\\.?(${UPLOADS}|storage|data|userdata|appdata|documents|photos|pictures|files|backups?)(?=/)`,
+  folder: FOR_DATA,
 } as const;
 
 const has = (sign: keyof typeof SIGNS, path: string): boolean => new RegExp(SIGNS[sign]).test(path);
@@ -61,4 +80,9 @@ export function isForUploads(folder: string): boolean {
 /** @param file of an image; the name of a program ends with `*` */
 export function isCode(file: string): boolean {
   return isHandWritten(file) || /\*$|\.(jar|dll|prisma)$/.test(file);
+}
+
+/** `digest_of` in `templates/programs/layers.py`, for one file. */
+export function digestOf(content: Uint8Array): string {
+  return createHash('sha256').update(content).digest('hex').slice(0, 16);
 }

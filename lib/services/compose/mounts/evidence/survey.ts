@@ -1,4 +1,5 @@
 import type { GitFacts, LocalEntry, LocalFiles } from '../../local-files.ts';
+import { isOfProgram } from '../hints.ts';
 import { below, normal } from '../paths.ts';
 
 /** A file that a mount would show. */
@@ -91,4 +92,11 @@ export function without(all: Survey, folders: readonly string[]): Survey {
     leftOut: all.leftOut.filter(({ path }) => isOutside(path)),
     closed: all.closed.filter(isOutside),
   };
+}
+
+/** What Git ignores doesn't count, so that each clone gets the same answer. */
+export function holdsCode({ files }: Survey): boolean {
+  const isProgram = ({ path, mode, isScript }: Found): boolean =>
+    isOfProgram(path) || (!path.includes('.') && (isScript || (mode !== 0o777 && (mode & 0o111) !== 0)));
+  return files.some((one) => one.git !== 'ignored' && isProgram(one));
 }

@@ -143,10 +143,13 @@ function hasFiles(service: Tree | undefined, target: string): boolean {
   return labelsIn(fieldAt(service, 'deploy', 'labels')).has(`${MOUNT_LABEL_PREFIX}${target}`);
 }
 
-function isMounted(tree: Fields, { service, target }: Line): boolean {
+function isMounted(tree: Fields, { service, target, value }: Line): boolean {
   const own = fieldAt(tree, 'services', service);
   const mounts = itemsOf(fieldAt(own, 'volumes')).map(mountOf);
-  return hasFiles(own, target) || mounts.some((one) => one.target === target && !isNameless(one));
+  // What a task adds to a copied folder can be given up.
+  if (hasFiles(own, target))
+    return textOf(value) !== 'skip' || mounts.some((one) => one.target === target && one.source);
+  return mounts.some((one) => one.target === target && !isNameless(one));
 }
 
 function mountsOf(name: string, service: Fields, { additions = [] }: Results) {

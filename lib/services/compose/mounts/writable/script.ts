@@ -3,18 +3,24 @@ export const STEP_FOLDERS = { project: '/project', volume: '/volume' } as const;
 /** The step prints it before the path of each file that stays as a service has made it. */
 export const KEPT_PREFIX = 'kept ';
 
+/** So many words has the step's command before the files that it may delete. */
+export const STEP_WORDS = 8;
+
 /**
- * Brings the project's files into a volume. Its arguments: the two folders, and the owner and mode of new folders.
+ * Brings the project's files into a volume. Its arguments: the two folders, the owner and mode of new folders, and the
+ * files that it may delete.
  *
  * The volume's `.everswarm-files` has the hash of each file that the project had last time. So a backup or a move
  * takes it along. It is written last, so a run that was cut off can be repeated. A service can write anything into it.
  *
- * A change of this text runs the step of each stack again. It restarts no other service.
+ * A step that has run gets a change of this text with its next files.
  */
 export const COPY_SCRIPT = `set -eu
 from=$1 owner=$3 mode=$4 record=.everswarm-files new=.everswarm-new before= after= nl='
 '
 cd "$2"
+shift 4
+left=$(printf './%s\\n' "$@")
 is_file() { [ -f "$1" ] && [ ! -L "$1" ]; }
 hash_of() { sha256sum < "$1" | cut -c-64; }
 had() { case $nl$before$nl in *"$nl$1 $2$nl"*) ;; *) false ;; esac; }
@@ -44,6 +50,7 @@ if is_file $record; then before=$(cat $record); else rm -rf $record; fi
 rm -rf $new
 while IFS= read -r line; do
   path=\${line#* }
+  case $nl$left$nl in *"$nl$path$nl"*) ;; *) continue ;; esac
   if [ -f "$from/$path" ] || ! is_inside "$path" || is_gone "$path"; then continue; fi
   if is_untouched "$path"; then
     rm "$path"

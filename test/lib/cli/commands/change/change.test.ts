@@ -110,6 +110,18 @@ describe('a command that changes the cluster', () => {
     assert.doesNotMatch(notes.join('\n'), /\[y\/N\]/);
   });
 
+  it('stores nothing for `github`, and says who sees it', async () => {
+    const it = await createCliWorld();
+    const plain = WITH_MORE.replace(/^ {2}more:.*/ms, '');
+    const planOf = (text: string) => {
+      it.files.set('ci.yaml', text);
+      return it.run('plan', '-f', 'ci.yaml');
+    };
+    const { out, notes } = await planOf(`github: { repository: acme/shop, branch: main }\n${plain}`);
+    assert.deepEqual(out, (await planOf(plain)).out);
+    assert.match(notes.join(), /`npx cdk deploy` see a change of `github`/);
+  });
+
   it('plans the steps after a deployment, and exits with 1, if the change needs one', async () => {
     const it = await createCliWorld();
     it.files.set('more.yaml', WITH_MORE);

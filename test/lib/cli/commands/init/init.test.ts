@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { after, describe, it } from 'node:test';
@@ -336,6 +336,13 @@ secrets: { db: { file: ./secrets/db.txt } }`,
     assert.deepEqual(Object.keys(other.all()), ['cdk.json']);
   });
 
+  it('names the setting for GitHub, and leaves it off', async () => {
+    const { init, read, spec } = await project({ '.github/workflows/test.yaml': '' });
+    assert.match((await init('--yes')).said, /CI +off\. `github` in swarm\.yaml/);
+    assert.equal(spec().github, undefined);
+    assert.equal(parseSpec(read('swarm.yaml').replace('# github:', 'github:')).github?.previews, false);
+  });
+
   it("gives a program's package.json only the CDK's command, which its Dockerfile can install", async () => {
     const { init, read } = await project({ 'package.json': '{"name":"shop"}', 'pnpm-lock.yaml': '' });
     assert.match((await init('--yes')).said, /\n {2}npm install --prefix \.everswarm .*\n {2}pnpm install /);
@@ -355,7 +362,7 @@ secrets: { db: { file: ./secrets/db.txt } }`,
     const { devDependencies, ...rest } = JSON.parse(read('package.json'));
     assert.deepEqual([rest, Object.keys(devDependencies)], [own, ['aws-cdk', 'aws-cdk-lib']]);
     assert.match(read('package.json'), /\n\t\t"aws-cdk": "\d/);
-    assert.deepEqual([read('.npmrc'), existsSync(join(folder, '.everswarm'))], ['allow-git=root\n', false]);
+    assert.deepEqual([read('.npmrc'), readdirSync(join(folder, '.everswarm'))], ['allow-git=root\n', ['run.mjs']]);
   });
 
   it("keeps a clone's spec, and asks for the name of the stack that runs", async () => {

@@ -121,7 +121,7 @@ describe('everswarm top', () => {
       for (const words of [['top'], ['top', 'shop']]) {
         const { exit, out, notes } = await it.run(...words);
         assert.deepEqual([exit, out], [1, []]);
-        assert.match(notes.join('\n'), /Run `npx cdk deploy` first\./);
+        assert.match(notes.join('\n'), /`npx cdk deploy`/);
       }
     });
   }

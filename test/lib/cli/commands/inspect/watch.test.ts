@@ -61,7 +61,7 @@ describe('everswarm status --watch', () => {
     useOperator(it, operator);
     const { exit, notes } = await it.run('status', '--watch');
     assert.equal(exit, 4);
-    assert.match(notes.join(' '), /permission denied: no .*grantOperate/);
+    assert.match(notes.join(' '), /permission denied: no .*everswarm-demo-[\w-]+-operate/);
     assert.ok(it.written().endsWith('\u001b[?1049l'));
   });
 

@@ -253,3 +253,12 @@ describe('a build that copies a file with secrets', () => {
     assert.deepEqual([exit, said.includes('app.env')], [5, false]);
   });
 });
+
+it('masks a secret in the output of a build', async () => {
+  const build: LocalDocker['build'] = async ({ show }) => {
+    show?.('#5 RUN npm login s3cr3t-4711');
+    return { kind: 'failed' };
+  };
+  const secret = 'web: { build: { context: ., secrets: [npm] } } }\nsecrets: { npm: { content: s3cr3t-4711 }';
+  assert.match((await deploy(secret, { docker: { build } })).said, /RUN npm login \*\*\* /);
+});

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { servicesIn } from '../../../../../lib/services/plan/next-release.ts';
 import type { Containers } from '../../../../../lib/services/swarm/terminal/in-container.ts';
 import { CREATED_AT, containerFacts, planned, service, serviceSpec, write } from '../../../services/samples.ts';
 import { type Answers, createServicesWorld, task } from '../../services-world.ts';
@@ -160,8 +159,8 @@ describe('a failed deployment', () => {
     const { managers } = await deploy({
       plan: () => planned(writes, { services: [service('web')], facts: { kept, tasks } }),
     });
-    const { data } = managers.requests.find(({ action }) => action === 'begin') ?? assert.fail();
-    assert.deepEqual(servicesIn({ data: String(data) }), []);
+    const { about } = managers.requests.find(({ action }) => action === 'begin') ?? assert.fail();
+    assert.equal(JSON.parse(String(about)).hasSpecs, false);
   });
 
   it('is one whose task crashes every 12 seconds, once that has happened', async () => {

@@ -61,6 +61,7 @@ describe('a release step', () => {
       );
       const { exit, notes } = await world.deploy('--yes', ...words);
       assert.deepEqual([exit, world.applied.includes('web')], [code, code === 0], notes.join('\n'));
+      assert.equal(/has not ended after .* ignores its arguments/.test(notes.join()), code === 0);
     }
   });
 

@@ -176,7 +176,7 @@ describe('the releases of a stack', () => {
     shop.lock();
     const { exit, text } = await shop.run('rollback', 'shop', '--yes');
     assert.deepEqual([exit, shop.image()], [0, 'web:1']);
-    assert.match(text, /warning: release 3 of shop by bob@ci is under way; this stops it/);
+    assert.match(text, /warning: release 3 of shop by bob@ci is under way; this stops its command/);
     assert.deepEqual(await shop.states(), ['succeeded', 'abandoned', 'succeeded', 'succeeded']);
   });
 });

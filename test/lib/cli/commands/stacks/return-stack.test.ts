@@ -60,10 +60,11 @@ describe('everswarm rollback with the name of a stack', () => {
       /- added +stops.*\n +~ web +image nginx:2 → nginx:1\n +variable KEY changed\n +secrets/,
     );
     assert.doesNotMatch(out.join('\n'), /hunter|migrate/);
-    assert.deepEqual(notes.slice(0, 2), [
-      'note: migrate runs only once, so it stays as it is',
-      'Return shop to this deployment? [y/N] ',
-    ]);
+    assert.match(notes[1] ?? '', /^warning: the rollback gives web the former value of KEY, \/run\/secrets/);
+    assert.deepEqual(
+      [notes[0], notes[2]],
+      ['note: migrate runs only once, so it stays as it is', 'Return shop to this deployment? [y/N] '],
+    );
     const { ids, specs } = it.managers.requests.find(({ action }) => action === 'apply') ?? assert.fail();
     assert.deepEqual(ids, ['added', 'web', 'old']);
     const container = at(specs as ServiceSpec, 'web', 'TaskTemplate', 'ContainerSpec');

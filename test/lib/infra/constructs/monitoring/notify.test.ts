@@ -20,7 +20,7 @@ describe('a stack with `notify`', () => {
     );
     const having = (text: string) => policies.filter(([, one]) => JSON.stringify(one).includes(text)).map(([id]) => id);
     assert.match(having('secret:team-chat').join(), /^SwarmNotifyHandlerRole\w+$/);
-    assert.match(having('SwarmNotifyHandlerFunction').join(), /^Operator\w+$/);
+    assert.match(having(':function:everswarm-demo-notify').sort().join(), /^Operator\w+,SwarmPoliciesOperate\w+$/);
   });
 
   it('keeps the alarms and their topic', () => {

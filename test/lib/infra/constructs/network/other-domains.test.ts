@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Match } from 'aws-cdk-lib/assertions';
 import { declared, templateOf } from '../synth.ts';
 
 const PLAIN = `
@@ -46,6 +47,12 @@ test('the redirect keeps path and query', () => {
   });
 });
 
+test('listeners and rules have no tags, which a Region may not know', () => {
+  for (const type of ['Listener', 'ListenerRule']) {
+    all.allResourcesProperties(`AWS::ElasticLoadBalancingV2::${type}`, { Tags: Match.absent() });
+  }
+});
+
 test('each domain is checked, and each one elsewhere has its record as an output', () => {
   all.resourceCountIs('Custom::EverswarmDomain', 4);
   all.hasResourceProperties('Custom::EverswarmDomain', { Domain: 'client.de', Place: 'others' });
@@ -55,9 +62,15 @@ test('each domain is checked, and each one elsewhere has its record as an output
   assert.match(JSON.stringify(all.findOutputs('DnsRecord2')), /\*\.client\.de\. CNAME/);
 });
 
-test('25 further domains with redirects fit into a stack', () => {
+test('25 further domains with redirects fit into a stack, and only a few are created at a time', () => {
   const others = Array.from({ length: 25 }, (_, at) => `{ domain: d${at}.org, zone: Z${at}, apex: true, www: main }`);
   const template = templateWith(`${FIRST}, others: [${others.join(', ')}]`).toJSON();
+  const resources = Object.entries<{ Type: string; DependsOn?: string[] }>(template['Resources']);
+  for (const [type, atOnce] of Object.entries({ RecordSet: 7, ListenerCertificate: 5 })) {
+    const own = new Map(resources.filter(([, { Type }]) => Type.endsWith(type)));
+    const awaited = new Set([...own.values()].flatMap(({ DependsOn = [] }) => DependsOn.filter((id) => own.has(id))));
+    assert.equal(own.size - awaited.size, atOnce, type);
+  }
   assert.ok(Object.keys(template['Resources']).length < 400);
   assert.ok(JSON.stringify(template).length < 800_000, 'the CDK warns about the size');
   assert.ok(

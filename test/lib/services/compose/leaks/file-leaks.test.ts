@@ -10,7 +10,9 @@ import { printCompose } from '../../../../../lib/services/compose/print-compose.
 import { assertNoProblems } from '../../../../../lib/services/compose/problems.ts';
 import type { ComposeFiles } from '../../../../../lib/services/model/options.ts';
 import { bundleStack } from '../../../../../lib/services/project/read-stack.ts';
-import { withStoredSecrets } from '../../../../../lib/services/project/secrets/with-source.ts';
+import { SecretFiles } from '../../../../../lib/services/project/secrets/local-secrets.ts';
+import { fileOfVariables } from '../../../../../lib/services/project/secrets/stored-files.ts';
+import { withLocalSecrets, withStoredSecrets } from '../../../../../lib/services/project/secrets/with-source.ts';
 import { BUILDS, filesOf } from './builds.ts';
 import { folderWith } from './folder.ts';
 
@@ -48,8 +50,9 @@ describe('a build that copies a file with secrets', () => {
   it("is found by Docker's rules", async () => {
     for (const build of BUILDS) {
       using folder = folderWith(filesOf(build), build.links);
-      const expected = build.isIn || build.isInStage ? [`./${build.secret ?? '.env'}`] : [];
-      assert.deepEqual((await leaksIn(folder.path)).refused, expected, JSON.stringify(build));
+      const expected = [build.isIn, build.isInStage].map((is) => (is ? [`./${build.secret ?? '.env'}`] : []));
+      const { refused, doubtful } = await leaksIn(folder.path);
+      assert.deepEqual([refused, doubtful], expected, JSON.stringify(build));
     }
   });
 
@@ -178,4 +181,32 @@ describe('a file from outside the project', () => {
     folder.track('.');
     assert.deepEqual((await leaksIn(folder.path, FILE)).refused, ['../shared']);
   });
+});
+
+it('offers env_file to an app that may read .env itself, before and after .dockerignore has it', async () => {
+  const told = async (more: Readonly<Record<string, string>>) => {
+    using folder = folderWith({ ...APP, '.env': 'SIGN_UP=closed', ...more });
+    const files = filesIn(folder.path);
+    const { bundle, remedies } = await leaksOf(withLocalSecrets(files, new SecretFiles(files)));
+    return [
+      /no service gets .*SIGN_UP.*`env_file: .env`/.test(bundle.notes.join()),
+      remedies.includes('`env_file: .env`'),
+    ];
+  };
+  assert.deepEqual(await told({}), [true, true]);
+  assert.deepEqual(await told({ '.dockerignore': '.env' }), [true, false]);
+  assert.deepEqual(await told({ 'compose.yaml': 'services: { web: { build: ., env_file: .env } }' }), [false, false]);
+});
+
+it('warns of a stored value in a build argument, until a line sends it', async () => {
+  const compose = 'services: { web: { build: { context: ., args: [NPM_TOKEN, "SITE=https://$DOMAIN", HOME] } } }';
+  using folder = folderWith({ ...APP, 'compose.yaml': compose });
+  const files = new Map([['.env', fileOfVariables('NPM_TOKEN=abc\nDOMAIN=example.com\nHOME=/stored')]]);
+  const read = async () =>
+    leaksOf(await withStoredSecrets(filesIn(folder.path), 'shop', { version: 1, by: '', at: 0, files }));
+  const { refused, doubtful, remedies } = await read();
+  assert.deepEqual([refused, doubtful], [[], ['NPM_TOKEN', 'DOMAIN']]);
+  assert.match(remedies, /`build.secrets`/);
+  addLines(join(folder.path, 'compose.yaml'), remedies);
+  assert.deepEqual((await read()).doubtful, []);
 });

@@ -24,12 +24,17 @@ function scene(context: TestContext) {
     const files = names.filter((name) => name !== '.everswarm-files' && fs.lstatSync(join(folder, name)).isFile());
     return Object.fromEntries(files.map((name) => [name, fs.readFileSync(join(folder, name), 'utf8')]));
   };
+  let former: Files = {};
   /** @returns the files that stay as a service has made them */
-  const deploy = (files: Files): readonly string[] => {
+  const deploy = (
+    files: Files,
+    deleted = Object.keys(former).filter((name) => !(name in files)),
+  ): readonly string[] => {
+    former = files;
     fs.rmSync(project, { recursive: true, force: true });
     write(project, files);
     const { uid, gid } = userInfo();
-    const words = ['-c', COPY_SCRIPT, 'copy', project, volume, `${uid}:${gid}`, '777'];
+    const words = ['-c', COPY_SCRIPT, 'copy', project, volume, `${uid}:${gid}`, '777', ...deleted];
     return execFileSync('sh', words, { encoding: 'utf8' }).match(/(?<=^kept ).*/gm) ?? [];
   };
   return { volume, outside, write, read, deploy };
@@ -54,6 +59,13 @@ describe('the step that copies files into a volume', { skip: process.platform !=
     const kept = deploy({ changed: '2', same: '1', added: '2', 'app.db': '2' });
     assert.deepEqual(kept.toSorted(), ['added', 'app.db', 'changed', 'removed']);
     assert.deepEqual(read(volume), { ...own, 'app.db': '1' });
+  });
+
+  it('deletes only a file that its command names, and that it has copied', (context) => {
+    const { volume, write, read, deploy } = scene(context);
+    deploy({ a: '1', '*': '1', upload: '1' });
+    write(volume, { own: '1' });
+    assert.deepEqual([deploy({ a: '1' }, ['*', 'own']), read(volume)], [[], { a: '1', upload: '1', own: '1' }]);
   });
 
   it('brings a file that a service has deleted back only with a change', (context) => {
@@ -90,7 +102,11 @@ describe('the step that copies files into a volume', { skip: process.platform !=
       fs.symlinkSync(join(outside, to), join(volume, name));
     };
     for (const [name, to] of Object.entries({ folder: '', file: 'a', '.everswarm-new': 'a' })) link(name, to);
-    assert.deepEqual(deploy({ 'folder/a': '2', 'folder/c': '2', file: '2' }), ['file', 'folder/a', 'folder/c']);
+    assert.deepEqual(deploy({ 'folder/a': '2', 'folder/c': '2', file: '2' }, ['folder/b', '../outside/a']), [
+      'file',
+      'folder/a',
+      'folder/c',
+    ]);
     link('.everswarm-files', '');
     deploy({ file: '3' });
     assert.deepEqual(read(outside), { a: '1', b: '1' });

@@ -22,6 +22,8 @@ export const IGNORED: LaptopFile = { git: 'ignored' };
 export interface Laptop extends Pick<LocalFiles, 'running' | 'isPiped' | 'configs'> {
   /** By their path in the project, or by an absolute one. */
   readonly files?: Readonly<Record<string, LaptopFile>>;
+  /** Names that Git ignores, and that no file has. */
+  readonly absent?: readonly string[];
   /** Where symbolic links lead. Both paths are absolute. */
   readonly links?: Readonly<Record<string, string>>;
   /** @default /home/ann/shop */
@@ -31,7 +33,7 @@ export interface Laptop extends Pick<LocalFiles, 'running' | 'isPiped' | 'config
 /** Translates the mounts of a Compose file on a computer that has only these files. */
 export async function onLaptop(
   compose: string,
-  { files = {}, links = {}, folder = '/home/ann/shop', ...more }: Laptop = {},
+  { files = {}, links = {}, absent = [], folder = '/home/ann/shop', ...more }: Laptop = {},
 ) {
   const all = new Map(
     Object.entries(files).map(([name, file]) => [normal(name.startsWith('/') ? name : `${folder}/${name}`), file]),
@@ -61,7 +63,7 @@ export async function onLaptop(
       const having = (state: string) => inside.filter(({ git }) => git === state).map(({ rest }) => rest);
       const git = async () => ({
         tracked: new Map(having('tracked').map((path) => [path, 'plain'] as const)),
-        ignored: async () => new Set(having('ignored')),
+        ignored: async () => new Set([...having('ignored'), ...absent]),
       });
       const file = all.get(realPath);
       const entry = { mode: file?.mode ?? 0o644, bytes: file ? contentOf(file).length : 0, realPath, git };
@@ -75,7 +77,13 @@ export async function onLaptop(
   const project = { ...local, stack: 'shop', results: {}, wasRefused: false };
   const { results = {} } = readBuilds.translate(given, project, {});
   const facts = await translateMounts.gather(given, local, results, project.stack);
-  const { tree = given, notes = [], lines = [], problems = [] } = translateMounts.translate(given, project, facts);
+  const {
+    tree = given,
+    notes = [],
+    lines = [],
+    problems = [],
+    ...rest
+  } = translateMounts.translate(given, project, facts);
   const text = printCompose(tree);
   const file = parse(text, { version: '1.1' });
   const services = Object.entries<{ deploy?: { labels?: Record<string, string> }; volumes?: Record<string, string>[] }>(
@@ -90,6 +98,8 @@ export async function onLaptop(
   const kinds = running.flatMap(({ labels }) => deployedIn(labels).map(({ kind }) => kind));
   return {
     ...{ file, text, notes, problems, read, running },
+    results: rest.results ?? {},
+    warnings: (rest.warnings ?? []).join('\n'),
     lines: lines.map(({ line }) => line),
     /** What the mounts became; `asks` after a problem, and `none` if they are left out or stay. */
     kind: problems.length > 0 ? 'asks' : [...new Set(kinds)].join(' and ') || 'none',

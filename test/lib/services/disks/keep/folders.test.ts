@@ -5,9 +5,10 @@ import { refuseOtherData } from '../../../../../lib/services/disks/keep/other-da
 import { planKeep } from '../../../../../lib/services/disks/keep/plan-keep.ts';
 import { keptSpec } from '../../../../../lib/services/disks/keep/rewrite.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import type { ContainerSeen } from '../../../../../lib/services/swarm/answers.ts';
 import type { ManagerSession } from '../../../../../lib/services/swarm/session.ts';
 import { readUsers } from '../../../../../lib/services/swarm/volume-users.ts';
-import { containerSeen, plan, written } from '../../rules/data/samples.ts';
+import { containerSeen, mounted, plan, written } from '../../rules/data/samples.ts';
 import { FIRST, factsWith, mount, recordsOf, specOf } from '../../rules/disks/samples.ts';
 import { CREATED_AT, service } from '../../samples.ts';
 
@@ -25,13 +26,18 @@ function usersOf(Spec: ServiceSpec, state = 'running') {
   return readUsers(session);
 }
 
+function asking(containers: Readonly<Record<string, ContainerSeen>> = {}, skip: readonly string[] = []) {
+  const look = async () => ({ images: new Map(), containers: new Map(Object.entries(containers)) });
+  return { facts: factsWith(), look, skip };
+}
+
 describe('keeping a folder of a container', async () => {
   const users = await usersOf(WEB);
   const folders = foldersNamed(['shop_web:/app/media/'], users) ?? assert.fail();
 
   it('copies from the task that runs, and leaves a spec that the same file keeps', async () => {
     const copy = { machine: 'i-worker', container: 'c', folders: { [VOLUME]: '/app/media' } };
-    assert.deepEqual(copyOutOf(folders, users, factsWith()), copy);
+    assert.deepEqual(await copyOutOf(folders, users, asking()), copy);
     const kept = planKeep(
       { volume: VOLUME },
       users.map((user) => withFolders(user, folders)),
@@ -59,26 +65,37 @@ describe('keeping a folder of a container', async () => {
     refuseOtherData({ ...kept, folders, seen }, ['shop_unnamed.web.app.var']);
   });
 
+  it('copies from the replica that has the data, and says how to unite that of several', async () => {
+    const two = users.map((user) => ({
+      ...user,
+      tasks: [2, 1].map((slot) => ({ ...user.tasks[0], slot, container: `c${slot}` })),
+    }));
+    const [empty, full] = [
+      containerSeen({ mounted: {} }),
+      containerSeen({ mounted: { '/app/media': [mounted('/app/media/a')] } }),
+    ];
+    assert.equal((await copyOutOf(folders, two, asking({ c1: empty, c2: full })))?.container, 'c2');
+    await assert.rejects(copyOutOf(folders, two, asking({ c1: empty })), /does not answer/);
+    await assert.rejects(copyOutOf(folders, two, asking({ c1: full, c2: full })), {
+      remedy: /--task 2 .* \| .*--task 1 .*--skip/,
+    });
+    assert.equal((await copyOutOf(folders, two, asking({ c1: full, c2: full }, [VOLUME])))?.container, 'c1');
+  });
+
   it('makes no second copy when it continues', async () => {
     const again = await usersOf(specOf('web', [{ ...mount(VOLUME), Target: '/app/media' }]), 'shutdown');
-    assert.equal(copyOutOf(folders, again, factsWith()), undefined);
+    assert.equal(await copyOutOf(folders, again, asking()), undefined);
   });
 
   it('replaces no disk, and needs a task', async () => {
     const facts = factsWith({ records: recordsOf({ [VOLUME]: FIRST }) });
-    assert.throws(() => copyOutOf(folders, users, facts), /has had the disk/);
+    await assert.rejects(copyOutOf(folders, users, { ...asking(), facts }), /has had the disk/);
     const stopped = await usersOf(WEB, 'shutdown');
-    assert.throws(() => copyOutOf(folders, stopped, factsWith()), /runs no task/);
+    await assert.rejects(copyOutOf(folders, stopped, asking()), /runs no task/);
   });
 
-  it('refuses operands that are no separate folders of one service', async () => {
-    const wrong = [
-      ['a', 'b'],
-      ['shop_web:/'],
-      ['shop_web:app'],
-      ['shop_web:/a', 'shop_web:/a/b'],
-      ['shop_web:/a', 'x:/b'],
-    ];
+  it('refuses operands that are no folders of one service', async () => {
+    const wrong = [['a', 'b'], ['shop_web:/'], ['shop_web:app'], ['shop_web:/a', 'x:/b']];
     for (const operands of wrong) assert.throws(() => foldersNamed(operands, users), /can't keep/);
     assert.throws(() => foldersNamed(['web:/a'], users), { remedy: 'Did you mean shop_web?' });
     const named = await usersOf(specOf('web', [mount('shop_data')]));

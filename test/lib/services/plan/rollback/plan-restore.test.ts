@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { returnCommand, snapshotsBefore } from '../../../../../lib/services/plan/rollback/offers.ts';
 import { hasReturned } from '../../../../../lib/services/plan/rollback/plan-restore.ts';
-import type { About } from '../../../../../lib/services/swarm/answers.ts';
+import type { About } from '../../../../../lib/services/swarm/about.ts';
 import type { Release } from '../../../../../lib/services/swarm/history.ts';
 import { DATA, serving } from '../../../controller/plan/disks/with-disk.ts';
 import { backup, situationOf } from '../../disks/orders/situation.ts';
@@ -21,7 +21,7 @@ describe('the data of a rollback', () => {
     const files = before(5, { id: 'snap-files', volume: 'shop_files' });
     const all = [backup('snap-daily', 1), files, before(5), before(4, { state: 'pending' })];
     const older = [before(3, { state: 'error' }), before(2)];
-    const chosen = snapshotsBefore({ undone: ['id-3', 'id-4', 'id-5'] }, [...all, ...older]);
+    const chosen = snapshotsBefore({ undone: ['id-3', 'id-4', 'id-5'], harmless: [] }, [...all, ...older]);
     assert.deepEqual(
       [...chosen.values()].map(({ id }) => id),
       ['snap-4', 'snap-files'],

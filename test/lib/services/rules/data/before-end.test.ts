@@ -5,7 +5,7 @@ import type { ServiceSpec } from '../../../../../lib/services/docker/service-spe
 import type { ContainerSeen } from '../../../../../lib/services/swarm/answers.ts';
 import { outlineOf } from '../../../../../lib/services/swarm/specs/mounts.ts';
 import type { Values } from '../../json-paths.ts';
-import { mount, REPLICAS, specOf } from '../disks/samples.ts';
+import { mount, specOf } from '../disks/samples.ts';
 import { CONTAINER, containerSeen, deployed, imageSeen, plan, written } from './samples.ts';
 
 const IMAGE = { [`${CONTAINER}.Image`]: 'acme/store:1' };
@@ -86,11 +86,9 @@ describe('a task with data in a volume without a name', () => {
     assert.deepEqual((await plan([changed()], { running: specs, container, file: SKIP })).changes, []);
   });
 
-  it('ends with a warning in a rollback, without a possible disk, and if its machine is silent', async () => {
-    const several = { [REPLICAS]: 2 };
+  it('ends with a warning in a rollback, and if its machine is silent', async () => {
     const all = [
       [await plan([changed()], { running, container, file: null }), command],
-      [await plan([changed(several)], { running: [web(several)], container }), /can't have a disk, because it has 2/],
       [await plan([changed()], { running, container: null }), /did not answer/],
     ] as const;
     for (const [{ problems, warnings }, warning] of all)

@@ -17,7 +17,6 @@ describe('a running service with a disk', () => {
   const refused = [
     ['another volume', [mount('shop_store')], renamed, /Use `store: \{ name: shop_data \}`/],
     ['no volume', [], undefined, /Use the mount `data:\/data`, with `data:` below/],
-    ['its disk at another path', [at('/srv')], undefined, /no volume at \/data/],
     ['a part of its disk', [mount('shop_data', {}, { Subpath: 'a' })], undefined, /another `subpath`/],
   ] as const;
   for (const [what, mounts, file, remedy] of refused) {
@@ -30,6 +29,16 @@ describe('a running service with a disk', () => {
       assert.deepEqual([accepted.problems, /no longer sees its data at \/data/.test(accepted.warnings)], ['', true]);
     });
   }
+
+  it('hears that its data goes along to another path', async () => {
+    const specs = [specOf('db', [at('/srv')])];
+    assert.match(
+      (await plan(specs, { running })).problems,
+      /with its data from \/data to \/srv.*looks at \/srv, add `--skip/,
+    );
+    const { problems, warnings } = await plan(specs, { running, skip: ['shop_data'] });
+    assert.deepEqual([problems, warnings], ['', 'db finds the data of shop_data at /srv from now on, not at /data']);
+  });
 
   it('gives up the disk of a folder for a line about that folder, and for no other', async () => {
     const folder = specOf('db', [mount('shop_folder.data')], { 'Labels.everswarm.mount./data': 'volume ./data' });

@@ -1,9 +1,10 @@
+import { posix } from 'node:path';
 import type { ImageSeen } from '../../../../../lib/services/compose/mounts/evidence/image.ts';
 import type { Results } from '../../../../../lib/services/compose/results.ts';
 import { CONSTRAINTS, MOUNTS, nameOf, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { PlanOptions } from '../../../../../lib/services/model/stack-plan.ts';
 import { planOf } from '../../../../../lib/services/plan/plan-changes.ts';
-import type { ContainerSeen, WrittenFile } from '../../../../../lib/services/swarm/answers.ts';
+import type { ContainerSeen, MountedFile, WrittenFile } from '../../../../../lib/services/swarm/answers.ts';
 import type { Look, Question } from '../../../../../lib/services/swarm/look.ts';
 import { askForPlan } from '../../../../../lib/services/swarm/manager.ts';
 import type { ManagerSession } from '../../../../../lib/services/swarm/session.ts';
@@ -25,6 +26,10 @@ export function containerSeen(more: Partial<ContainerSeen> = {}): ContainerSeen 
 
 export function written(file: string, folder: string | null = null): WrittenFile {
   return { file, folder, isDatabase: file.endsWith('.db') };
+}
+
+export function mounted(file: string, more: Partial<MountedFile> = {}): MountedFile {
+  return { ...written(file), folder: posix.dirname(file), part: file, digest: null, isEarly: false, ...more };
 }
 
 export interface Scene extends Partial<PlanOptions> {
@@ -104,6 +109,7 @@ export async function plan(specs: readonly ServiceSpec[], scene: Scene = {}) {
   const judged = await planOf(source, asked, { prune: false, volumes, look, ...options });
   const { changes, warnings } = judged.plan;
   return {
+    whole: judged.plan,
     changes,
     questions,
     specs: changes.flatMap(({ spec }) => (spec === undefined ? [] : [spec])),

@@ -65,7 +65,7 @@ describe('a volume with a disk', () => {
     [specOf('db', [mount('shop_data', {}, { DriverConfig: { Options: { type: 'tmpfs' } } })]), /no other driver/],
     [specOf('db', [DATA], { [PLACEMENT]: ['node.labels.zone==b'] }), /doesn't meet the constraint node.labels.zone==b/],
     [specOf('db', [DATA], { [PLACEMENT]: ['node.labels.everswarm.disk.shop_data != here'] }), /doesn't meet/],
-    [specOf('postgres', [DATA]), /in use by db, .* Use `everswarm docker -- service rm shop_db` first/],
+    [specOf('postgres', [DATA]), /in use by db, .* Use `--prune`/],
   ] as const;
   for (const [spec, problem] of refused) {
     it(`refuses: ${problem.source}`, () => {

@@ -6,7 +6,7 @@ import { wholeCluster } from '../../../../support/cluster.ts';
 import { BUCKET_NAME, IAM_NAME, withShopRole } from '../../../../support/cluster-roles.ts';
 import { committed } from '../../../../support/cluster-spec.ts';
 import { createServicesWorld } from '../../../cli/services-world.ts';
-import { CREATED_AT, planned, service, serviceSpec, write } from '../../samples.ts';
+import { CREATED_AT, NOTHING_KNOWN, planned, service, serviceSpec, write } from '../../samples.ts';
 import { node, web } from '../updates/planning.ts';
 
 const TOKEN = 'T0kenT0kenT0ken';
@@ -25,6 +25,8 @@ interface Case {
   readonly kept?: ServiceSpec;
   readonly nodes?: readonly object[];
   readonly compose?: string;
+  /** Services of the Swarm that have the role. */
+  readonly holders?: readonly string[];
   readonly failure?: string;
   readonly words?: readonly string[];
   readonly managers?: readonly string[];
@@ -36,9 +38,14 @@ async function run({ spec = withLabel('shop'), current, kept, nodes = [node(1, S
   const services = current === undefined ? [] : [service('web', { more: { Spec: current } })];
   const Data = gzipSync(JSON.stringify([{ spec: kept, isFinished: false }])).toString('base64');
   const record = { Name: 'k', at: CREATED_AT, Labels: { 'everswarm.kept': 'good' }, Data };
+  const holders = (given.holders ?? []).map((name) => {
+    const labels = { 'com.docker.stack.namespace': name.split('_')[0] ?? '', 'everswarm.role': 'shop' };
+    return { name, labels, mounts: [], constraints: [] };
+  });
+  const known = { ...NOTHING_KNOWN, services: holders };
   const answers = {
     plan: () =>
-      planned([write('web', spec, current)], { services, facts: { nodes: nodes.map((one) => ({ ...one })) } }),
+      planned([write('web', spec, current)], { services, known, facts: { nodes: nodes.map((one) => ({ ...one })) } }),
     ...(kept && { previous: () => ({ kept: [record], secrets: {}, configs: {} }) }),
   };
   const cli = await createServicesWorld(answers, { cluster });
@@ -68,6 +75,16 @@ describe('deploy with the label everswarm.role', () => {
     assert.deepEqual([exit, reads, env], [0, ['everswarm-roles/demo/shop/token'], OWN], said);
     assert.ok(said.includes(`gets the role shop, with BUCKET_UPLOADS=${BUCKET_NAME}`), said);
     assert.equal((await run({ current: web(), words: ['-o', 'json'] })).exit, 0);
+  });
+
+  it('warns when a second stack of the project first gets the role', async () => {
+    const { said } = await run({ holders: ['live_web'] });
+    assert.ok(
+      said.includes(`shares the role shop with live, so it may read and delete the objects in ${BUCKET_NAME}`),
+      said,
+    );
+    for (const holders of [['live_web', 'shop_web'], ['other_api']])
+      assert.doesNotMatch((await run({ holders })).said, /shares/);
   });
 
   it('writes nothing the second time', async () => {
@@ -143,7 +160,7 @@ describe('deploy with the label everswarm.role', () => {
       { compose: compose('init: true', 'networks: { default: { internal: true } }') },
       /don't reach AWS/,
     ],
-    ['a missing right', { failure: 'AccessDeniedException' }, /may not read the token of the role shop.*grantDeploy/],
+    ['a missing right', { failure: 'AccessDeniedException' }, /may not read the token of the role shop.*-deploy/],
     ['a deleted token', { failure: 'ResourceNotFoundException' }, /token of the role shop was deleted or changed/],
   ];
   for (const [what, given, text] of refusals) {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import { replicasOf } from '../../../../../lib/services/docker/spec-parts.ts';
+import { stoppedSpec } from '../../../../../lib/services/release/restore/stop-services.ts';
 import { node, planWeb, problemsOf, type Swarm, task, web } from '../updates/planning.ts';
 import { NEW_IMAGE, scaled } from './replica-samples.ts';
 
@@ -27,6 +28,11 @@ describe('the plan for a service that follows its CPU', () => {
     const { replicas, shown, lines, bounds } = await changeOf(scaled(3, NEW_IMAGE), { current: scaled(6) });
     assert.deepEqual([replicas, shown, bounds], [6, ['image'], { min: 2, max: 10 }]);
     assert.doesNotMatch(lines, /replicas/);
+  });
+
+  it('returns to the number that it had before a restore stopped it', async () => {
+    const { replicas, bounds } = await changeOf(scaled(3), { current: stoppedSpec(scaled(6), ['shop_data']) });
+    assert.deepEqual([replicas, bounds], [6, { min: 6, max: 10 }]);
   });
 
   it('moves the number into a new range', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import { mountsOf, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import { outlineOf } from '../../../../../lib/services/swarm/specs/mounts.ts';
 import type { Values } from '../../json-paths.ts';
 import { bundleOf } from '../../samples.ts';
@@ -150,15 +150,19 @@ describe('a service that runs with such a disk', () => {
     assert.match(named.problems, /has its data in shop_unnamed.db.data.*--skip shop_unnamed.db.data/);
   });
 
-  it('does not give it up for mounted files or a tmpfs, which Swarm gets as a volume without a name', async () => {
-    const cases = [
-      [specOf('db', [NAMELESS], { 'Labels.everswarm.mount./data': 'files ./site' }), '{ image: a }'],
-      [PLAIN, '{ image: a, tmpfs: "/data:exec" }'],
-    ] as const;
-    for (const [spec, entry] of cases) {
-      const { specs, problems } = await deployFile([spec], WITH_DISK, `services: { db: ${entry} }`);
-      assert.deepEqual(specs, [spec]);
-      assert.match(problems, /no volume at \/data, where it has its data/);
-    }
+  it('does not give it up for a tmpfs, which Swarm gets as a volume without a name', async () => {
+    const { specs, problems } = await deployFile(
+      [PLAIN],
+      WITH_DISK,
+      'services: { db: { image: a, tmpfs: "/data:exec" } }',
+    );
+    assert.deepEqual(specs, [PLAIN]);
+    assert.match(problems, /no volume at \/data, where it has its data/);
+  });
+
+  it('keeps it below mounted files', async () => {
+    const spec = specOf('db', [NAMELESS], { 'Labels.everswarm.mount./data': 'files ./site' });
+    const { specs, problems } = await deployFile([spec], WITH_DISK, 'services: { db: { image: a } }');
+    assert.deepEqual([mountsOf(specs[0]).map(({ Source }) => Source), problems], [['shop_unnamed.db.data'], '']);
   });
 });

@@ -99,6 +99,12 @@ describe('an image that its registry does not describe', () => {
     assert.equal(await refusals('24.0.7', 'example.com/shop:1'), 1);
   });
 
+  it('gets the remedy if the limit of pulls is used up', async () => {
+    const message = 'toomanyrequests: You have reached your pull rate limit: https://example.com/limit';
+    const { notes } = await planWeb(web(), { stderr, facts: { unresolved: { 'nginx:1': { status: 500, message } } } });
+    assert.match(notes.join(), /^nginx:1: not checked, .*\(toomanyrequests\).*`registries` in swarm\.yaml/);
+  });
+
   it('gets a note if the registry denies access or does not answer, or if the service runs it already', async () => {
     const notesFor = async (status: number) => (await planWeb(web(), swarm(status, assert.fail))).notes.join();
     for (const status of [401, 403])

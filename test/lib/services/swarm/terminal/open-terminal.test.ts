@@ -85,7 +85,7 @@ describe('the connection to the terminal of a machine', () => {
     await using machine = await TerminalMachine.create();
     for (const [code, expected, remedy] of [
       ['InvalidDocument', 'CommandRefused', /cdk deploy/],
-      ['AccessDeniedException', 'CommandRefused', /docs ci/],
+      ['AccessDeniedException', 'CommandRefused', /IAM policy \S+-deploy/],
       ['TargetNotConnected', 'SessionLost', /doctor/],
     ] as const) {
       machine.refusal = awsError(code);

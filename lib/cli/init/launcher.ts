@@ -1,0 +1,24 @@
+/**
+ * The text of a project's `.everswarm/run.mjs`. No command of npm fits all projects, because their packages are in two places.
+ * @param home the folder with the packages, from that file's own
+ */
+export function launcher(home: '.' | '..'): string {
+  return `// Runs this project's version of Everswarm, and installs it if needed: node .everswarm/run.mjs deploy
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+
+const at = (path) => new URL('${home}/' + path, import.meta.url);
+const read = (path) => (existsSync(at(path)) ? JSON.parse(readFileSync(at(path), 'utf8').trim()) : {});
+const [wanted, installed] = ['package-lock.json', 'node_modules/.package-lock.json'].map(
+  (path) => read(path).packages?.['node_modules/everswarm']?.resolved,
+);
+const program = at('node_modules/everswarm/dist/bin/everswarm.js');
+if (!existsSync(program) || (wanted && wanted !== installed)) {
+  const line = 'npm ' + (wanted ? 'ci' : 'install --no-package-lock') + ' --prefix . --include=dev --no-audit --no-fund';
+  // Standard input and output belong to the command. On Windows, npm needs a shell.
+  const { status } = spawnSync(line, { cwd: at(''), shell: true, stdio: ['ignore', 2, 2] });
+  if (status !== 0) process.exit(1);
+}
+await import(program);
+`;
+}

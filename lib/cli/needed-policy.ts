@@ -1,0 +1,32 @@
+import { askForPolicy, type PolicyPlace, policyName } from '../base/team-policies.ts';
+
+/** The commands for which the policy `deploy` is enough. */
+const FOR_DEPLOYERS = [
+  ...['deploy', 'ps', 'services', 'logs', 'restart', 'remove', 'releases', 'exec', 'run', 'forward', 'docker'],
+  ...['jobs', 'scale', 'rollback', 'secrets list', 'secrets export'],
+];
+
+/** What these do beyond that policy. */
+const BEYOND: Readonly<Record<string, string>> = {
+  scale: 'For a group of machines',
+  rollback: "For --restore, or for the cluster's spec",
+};
+
+const FOR_ADMINISTRATORS = ['machine shell', 'rescue restore-table', 'volumes delete', 'cluster leftovers'];
+
+/** The remedy for any call of this command that AWS denies. */
+export function rightsFor(command: string): string {
+  if (FOR_ADMINISTRATORS.includes(command)) {
+    return "No policy of the cluster is enough for this command. Use an administrator's credentials.";
+  }
+  if (!FOR_DEPLOYERS.includes(command)) return askForPolicy('operate');
+  const beyond = BEYOND[command];
+  return askForPolicy('deploy') + (beyond === undefined ? '' : ` ${beyond}, you need ${policyName('operate')}.`);
+}
+
+/** Completes the names of policies in a text. A step that needs only `deploy` may belong to a command that needs more. */
+export function withPolicyNames(text: string, command: string, place: PolicyPlace): string {
+  return text
+    .replaceAll(policyName('deploy'), policyName(FOR_DEPLOYERS.includes(command) ? 'deploy' : 'operate', place))
+    .replaceAll(policyName('operate'), policyName('operate', place));
+}

@@ -1,0 +1,43 @@
+import type { Mask } from '../../base/text/mask.ts';
+import { type Format, type Terminal, withOutput } from './terminal.ts';
+
+export interface MaskedTerminal extends Terminal {
+  /** Masks the lines that `print` writes as one text, because it may wrap a secret. */
+  together<T>(print: () => T): T;
+}
+
+/**
+ * The terminal of every command. It hides the secrets that the command has learned, whichever message has them.
+ * @param format `print` masks the values of JSON and YAML, so that their syntax stays valid
+ */
+export function masked(terminal: Terminal, mask: Mask, format: Format): MaskedTerminal {
+  let isHolding = false;
+  let held: { readonly to: 'out' | 'note'; readonly lines: string[] } | undefined;
+  const flush = (): void => {
+    if (held === undefined) return;
+    const { to, lines } = held;
+    held = undefined;
+    // A line end inside a line must not start a new one.
+    const text = lines.map((line) => line.replaceAll('\0', '\ufffd')).join('\0');
+    for (const line of mask.hide(text).split('\0')) terminal[to](line);
+  };
+  const writer = (to: 'out' | 'note') => (line: string) => {
+    if (held?.to !== to) flush();
+    if (mask.isEmpty || (to === 'out' && format !== 'table')) return terminal[to](line);
+    held ??= { to, lines: [] };
+    held.lines.push(line);
+    if (!isHolding) flush();
+  };
+  const ask: Terminal['ask'] = (question, isSecret) => terminal.ask(mask.hide(question), isSecret);
+  return Object.assign(withOutput(terminal, { out: writer('out'), note: writer('note'), ask }), {
+    together<T>(print: () => T): T {
+      isHolding = true;
+      try {
+        return print();
+      } finally {
+        isHolding = false;
+        flush();
+      }
+    },
+  });
+}

@@ -1,0 +1,14 @@
+import { CfnResource } from 'aws-cdk-lib';
+import type { Construct } from 'constructs';
+
+/** As in https://github.com/aws-solutions/automated-security-response-on-aws (SsmDocRateLimit). */
+const AT_ONCE = 5;
+
+/** Lets CloudFormation work on only a few resources of a type at a time. A throttled call can fail the whole stack. */
+export function fewAtOnce(scope: Construct, type: string): void {
+  const all = scope.node
+    .findAll()
+    .filter((one) => CfnResource.isCfnResource(one))
+    .filter(({ cfnResourceType }) => cfnResourceType === type);
+  for (const [index, earlier] of all.entries()) all[index + AT_ONCE]?.addResourceDependency(earlier);
+}

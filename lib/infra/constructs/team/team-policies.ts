@@ -1,0 +1,93 @@
+import { Names, Stack } from 'aws-cdk-lib';
+import * as iam from 'aws-cdk-lib/aws-iam';
+import { Construct } from 'constructs';
+import { policyName } from '../../../base/team-policies.ts';
+import { acknowledgeWildcards } from '../acknowledge.ts';
+import { ownImageParameterArns } from '../machines/image-parameters.ts';
+import { allow } from '../machines/secret-access.ts';
+import { deleteDisksStatements } from '../policies/delete-disks-policy.ts';
+import { deployStatements, type OperatePolicyProps, operateStatements } from '../policies/operate-policy.ts';
+
+type Rights = 'Deploy' | 'Operate' | 'Amis' | 'DeleteVolumes';
+
+interface Managed {
+  readonly policy: iam.ManagedPolicy;
+  readonly grant: iam.Grant;
+}
+
+/** The rights of people and CI: docs/decisions/0043-the-stack-has-the-rights-of-the-team.md */
+export class TeamPolicies extends Construct {
+  readonly deploy: iam.ManagedPolicy;
+  readonly operate: iam.ManagedPolicy;
+  /** Lets operators read the user's own parameters that name AMIs. Twenty of them would not fit into `operate`. */
+  readonly amis: iam.ManagedPolicy | undefined;
+  private readonly statements: Readonly<Record<Rights, readonly iam.PolicyStatement[]>>;
+  /** By stack and rights. */
+  private readonly policies = new Map<string, Managed>();
+
+  constructor(scope: Construct, id: string, props: OperatePolicyProps) {
+    super(scope, id);
+    const { spec } = props;
+    this.statements = {
+      Deploy: deployStatements(this, props),
+      Operate: operateStatements(this, props),
+      Amis: allow('FindOwnImages', ['ssm:GetParameter'], ownImageParameterArns(this, spec)),
+      DeleteVolumes: deleteDisksStatements(this, spec.cluster),
+    };
+    const stack = Stack.of(this);
+    const place = { cluster: spec.cluster, region: stack.region };
+    const named = (rights: Rights, name: string) => this.managedIn(stack, rights, name).policy;
+    this.deploy = named('Deploy', policyName('deploy', place));
+    this.operate = named('Operate', policyName('operate', place));
+    this.amis = this.statements.Amis.length === 0 ? undefined : named('Amis', `${policyName('operate', place)}-amis`);
+  }
+
+  /** A role gets the rights inline. Users and groups have too little room for that, so they get managed policies. */
+  grant(grantee: iam.IGrantable, ...all: readonly Rights[]): iam.Grant {
+    const principal = grantee.grantPrincipal;
+    return all
+      .filter((rights) => this.statements[rights].length > 0)
+      .map((rights) => {
+        if (!isUser(principal) && !isGroup(principal)) return grantAll(grantee, this.statements[rights]);
+        const { policy, grant } = this.managedIn(principal.stack, rights);
+        if (isUser(principal)) policy.attachToUser(principal);
+        else policy.attachToGroup(principal);
+        return grant;
+      })
+      .reduce((grants, one) => grants.combine(one));
+  }
+
+  /** Another stack gets a copy, so that the cluster's stack doesn't depend on it. */
+  private managedIn(stack: Stack, rights: Rights, name?: string): Managed {
+    const key = `${stack.node.path} ${rights}`;
+    const known = this.policies.get(key);
+    if (known !== undefined) return known;
+    const [scope, id] = stack === Stack.of(this) ? [this, rights] : [stack, `${Names.uniqueId(this)}${rights}`];
+    // Also without the CDK's feature flag, because `operate` is near IAM's limit.
+    const document = new iam.PolicyDocument({ minimize: true });
+    // It has no description, because CloudFormation would replace the policy to change that.
+    const policy = new iam.ManagedPolicy(scope, id, { document, ...(name && { managedPolicyName: name }) });
+    const statements = this.statements[rights];
+    const wild = new Set(statements.flatMap(({ resources }) => resources).filter((one) => one.includes('*')));
+    const reason = 'The calls only read, or a name or a condition limits them to this cluster.';
+    acknowledgeWildcards(
+      policy,
+      [...wild].map((resource) => ({ resource, reason })),
+    );
+    const managed = { policy, grant: grantAll(policy, statements) };
+    this.policies.set(key, managed);
+    return managed;
+  }
+}
+
+/** Imported ones have no class in common with the others. */
+const isUser = (principal: iam.IPrincipal): principal is iam.IUser => 'userName' in principal;
+const isGroup = (principal: iam.IPrincipal): principal is iam.IGroup => 'groupName' in principal;
+
+function grantAll(grantee: iam.IGrantable, statements: readonly iam.PolicyStatement[]): iam.Grant {
+  return statements
+    .map(({ actions, resources, conditions }) =>
+      iam.Grant.addToPrincipal({ grantee, actions, resourceArns: resources, conditions }),
+    )
+    .reduce((all, one) => all.combine(one));
+}

@@ -1,0 +1,55 @@
+import { CreateOpenIDConnectProviderCommand, GetOpenIDConnectProviderCommand, IAMClient } from '@aws-sdk/client-iam';
+import * as z from 'zod';
+import { CALL_LIMITS } from '../../../aws/calls/call-limits.ts';
+import { DeploymentError } from '../../../aws/deployment-error.ts';
+import { errorCode } from '../../../aws/errors.ts';
+import { GITHUB_TOKEN } from '../../../spec/settings/github.ts';
+import { answer, failure, type Outcome } from '../cloudformation/answer.ts';
+import { type Incoming, receive } from '../cloudformation/incoming.ts';
+import { type DeploymentRequest, invalidProperties } from '../cloudformation/request.ts';
+
+const PROPERTIES = z.object({ Provider: z.string() });
+
+export function createIamClient(): IAMClient {
+  return new IAMClient(CALL_LIMITS);
+}
+
+/**
+ * Answers a request for `Custom::EverswarmGitHub`: it creates GitHub's identity provider, unless the account has it. An
+ * account has only one, which other roles may trust. So this never changes or deletes it.
+ *
+ * A provider alone allows nothing, so the function doesn't need to know who sent the request.
+ */
+export async function handleGitHubRequest(invocation: Incoming & { readonly iam: IAMClient }): Promise<Outcome> {
+  const request = receive(invocation);
+  const outcome = await serve(request, invocation.iam).then((): Outcome => ({ status: 'SUCCESS', data: {} }), failure);
+  await answer(request, request.PhysicalResourceId ?? 'github', outcome, invocation);
+  return outcome;
+}
+
+async function serve({ RequestType, ResourceProperties }: DeploymentRequest, iam: IAMClient): Promise<void> {
+  if (RequestType === 'Delete') return;
+  const properties = PROPERTIES.safeParse(ResourceProperties);
+  if (!properties.success) throw invalidProperties(properties.error);
+  const { Provider: arn } = properties.data;
+  const { issuer, audience } = GITHUB_TOKEN;
+  const read = new GetOpenIDConnectProviderCommand({ OpenIDConnectProviderArn: arn });
+  const found = await iam.send(read).catch(ignoring('NoSuchEntityException'));
+  if (found === undefined) {
+    const create = new CreateOpenIDConnectProviderCommand({ Url: `https://${issuer}`, ClientIDList: [audience] });
+    // Another cluster can create it at the same time.
+    await iam.send(create).catch(ignoring('EntityAlreadyExistsException'));
+  } else if (!found.ClientIDList?.includes(audience)) {
+    throw new DeploymentError(
+      'UnusableProvider',
+      `github: the account's provider for GitHub lacks the audience ${audience}. Add it, and deploy again: aws iam ` +
+        `add-client-id-to-open-id-connect-provider --open-id-connect-provider-arn ${arn} --client-id ${audience}`,
+    );
+  }
+}
+
+function ignoring(code: string): (error: unknown) => undefined {
+  return (error) => {
+    if (errorCode(error) !== code) throw error;
+  };
+}

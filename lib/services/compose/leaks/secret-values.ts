@@ -1,0 +1,114 @@
+/** Decides which values are secret, and gives them to a mask. In doubt, a value is secret. */
+
+import { RELEASE_LABEL } from '../../../base/names.ts';
+import { HIDDEN, type Mask } from '../../../base/text/mask.ts';
+import type { TreePath } from '../values/tree.ts';
+import type { Substitution } from '../variables/variables.ts';
+
+const SECRET_WORD = 'PASS(WORD|WD|PHRASE)?|_PWD|(^|_)(PW|PIN)|SECRET|TOKEN|KEY|SALT|CREDENTIALS?';
+const MENTIONS_SECRET = new RegExp(SECRET_WORD, 'i');
+const SECRET_NAME = new RegExp(`^(?!.*PUBLI[CS]).*(${SECRET_WORD})(_BASE|_HASH|_?\\d+)?$`, 'i');
+const PUBLIC_NAME = new RegExp(
+  '^BUCKET_|(^|_)(TAG|VERSION|RELEASE|REVISION|SHA|COMMIT|BRANCH|BUILD|IMAGE|REGISTRY|HOSTS?|HOSTNAME|DOMAIN|ADDRESS|' +
+    'PORT|REGION|ENV|NAME|USER|USERNAME|DB|DATABASE|ROLE|BUCKET|DIR|FILE|PATH|HOME|TZ|LANG|LEVEL)$|^PWD$',
+  'i',
+);
+
+/** The fewest characters of a secret that its name or place reveals, and of any other. */
+const LEAST = { named: 6, other: 8 };
+/** Messages have these words anyway. */
+const USUAL = /^(password|postgres(ql)?|mariadb|mongodb|rabbitmq|wordpress|secret|example|default|(en|dis)abled)$/i;
+const WORD = /^([A-Z]?[a-z]*|[A-Z]+|v?\d{1,2})$/;
+const LONGEST_PHRASE = 15;
+const HOST = /^([\w.+-]+@|\*?\.)?([a-z\d-]+(\.[a-z\d-]+)*\.[a-z]{2,12}(:\d+)?|[a-z][\w-]*:\d+|localhost)$/;
+const NUMBERS = /^(?!.*\d{12})v?[\d.:/*+-]*$/;
+const LOCATION = /^([a-z][a-z\d+:]*:\/\/\S*|[.~]{0,2}\/[\w./-]*)$/;
+
+const LOGIN = /:\/\/[^\s/:@]{0,200}:(\S{1,500})@/g;
+const SETTING = /(?<![\w.-])([\w.-]{1,60})["']?[ \t]{0,9}[:=][ \t]{0,9}(?=(?:"([^"]+)"|'([^']+)'|([^\s"';&,]+)))/g;
+
+export const hasSecretName = (name: string): boolean => SECRET_NAME.test(name);
+export const hasPublicName = (name: string): boolean => PUBLIC_NAME.test(name) && !MENTIONS_SECRET.test(name);
+
+/** Also true for a password that is too short for a mask. */
+export function isSecret(name: string, value: string): boolean {
+  if (/^(|true|false)$/i.test(value)) return false;
+  if (hasSecretName(name) || passwordsIn(value).length > 0) return true;
+  if (value.length < LEAST.other || hasPublicName(name)) return false;
+  if (value.length <= LONGEST_PHRASE && value.split(/[ _./-]/).every((word) => WORD.test(word))) return false;
+  const isPublic = (item: string): boolean =>
+    HOST.test(item) || NUMBERS.test(item) || (LOCATION.test(item) && tokensIn(item).length === 0);
+  return !value.split(/[\s,]+/).every(isPublic);
+}
+
+/** Those of URLs, and of settings such as `password=…`. */
+function passwordsIn(text: string): readonly string[] {
+  const settings = [...text.matchAll(SETTING)]
+    .map(([, name = '', ...forms]) => ({ name, value: forms.join('') }))
+    // Settings have many a `key: word`.
+    .filter(({ name, value }) => hasSecretName(name) && (/pass/i.test(name) || !WORD.test(value)));
+  return [
+    ...[...text.matchAll(LOGIN)].flatMap(([, password = '']) => [password, percentDecoded(password)]),
+    ...settings.map(({ value }) => value).filter((value) => !LOCATION.test(value)),
+  ];
+}
+
+const percentDecoded = (text: string): string =>
+  text.replace(/(%[\da-f]{2})+/gi, (codes) => Buffer.from(codes.replaceAll('%', ''), 'hex').toString());
+
+/** The long words that no person has made up, as in the URL of a webhook. */
+function tokensIn(text: string): readonly string[] {
+  const words = text.replace(/(:\/\/|@)[a-z\d.-]+(?=[/:\s]|$)/g, ' ').match(/[\w+-]{16,}/g) ?? [];
+  return words.filter((word) => /\d[a-z]/i.test(word) || /([a-z][A-Z].*){3}|\d{4}/.test(word));
+}
+
+export function maskVariable(mask: Mask, name: string, value: string): void {
+  if (!isSecret(name, value)) return;
+  mask.spare(name);
+  maskSecret(mask, value, `\${${name}}`);
+}
+
+/** A URL or a document also has public parts, such as a host, which stay readable by themselves. */
+export function maskSecret(mask: Mask, given: string, shown = HIDDEN): void {
+  const text = given.trim();
+  const isCompound = /:\/\/|\n|^[{[<].*[>\]}]$|[=:].*[ ;].*[=:]/.test(text) || LOCATION.test(text);
+  addForms(mask, text, { shown, hasParts: !isCompound });
+  maskPasswordsIn(mask, text);
+  if (!isCompound) return;
+  const linesOfKey = (text.match(/^[\w+/-]+=*$/gm) ?? []).filter((line) => isSecret('', line));
+  for (const part of [...linesOfKey, ...tokensIn(text)]) mask.add(part, HIDDEN, true);
+}
+
+export function maskPasswordsIn(mask: Mask, text: string): void {
+  for (const password of passwordsIn(text)) addForms(mask, password, { shown: HIDDEN, hasParts: true });
+}
+
+function addForms(mask: Mask, text: string, { shown, hasParts }: { shown: string; hasParts: boolean }): void {
+  if (text.length < LEAST.named || USUAL.test(text)) return;
+  mask.add(text, shown, hasParts);
+  mask.add(JSON.stringify(text).slice(1, -1), shown);
+  mask.add(encodeURIComponent(text.toWellFormed()), shown);
+  mask.add(Buffer.from(text).toString('base64'), HIDDEN, true);
+  // A parser splits a text at a sign, and its error quotes one piece.
+  for (const piece of hasParts ? text.split(/[^\p{L}\p{N}]+/u) : []) {
+    if (piece.length >= LEAST.named && !WORD.test(piece)) mask.add(piece, HIDDEN);
+  }
+}
+
+const COMMAND = /^services\/[^/]+\/(command|entrypoint|healthcheck\/test)\b/;
+
+/**
+ * Lets the mask show a text of a Compose file as it is typed, if it is a command or has a secret. That also hides a
+ * secret which is too short to be found by itself.
+ */
+export function maskAsTyped(mask: Mask, typed: string, { text, uses, path }: Substitution & { path: TreePath }): void {
+  const given = uses.flatMap(({ name, value }) => (value === undefined ? [] : [{ name, value }]));
+  for (const { name, value } of given) maskVariable(mask, name, value);
+  // An item of a list of labels or variables.
+  const key = typeof path.at(-1) === 'number' ? (/^\w[\w.-]*=/.exec(typed)?.[0] ?? '') : '';
+  const result = text.slice(key.length).trim();
+  if (given.length === 0 || given.some(({ value }) => value.trim() === result)) return;
+  const isCommand = COMMAND.test(path.join('/')) || [path.at(-1), key.slice(0, -1)].includes(RELEASE_LABEL);
+  const hasSecret = result.length >= LEAST.other && given.some(({ name, value }) => isSecret(name, value));
+  if (hasSecret || (isCommand && /\s/.test(result))) mask.add(result, typed.slice(key.length).trim());
+}

@@ -1,0 +1,41 @@
+/** Follows a file through the copies between the stages of a Dockerfile. What a `RUN` does with it stays unknown. */
+
+import { posix } from 'node:path';
+import type { Move } from '../mounts/evidence/dockerfile.ts';
+import { matcherOf } from '../mounts/evidence/ignore-file.ts';
+import { below } from '../mounts/paths.ts';
+
+/** The place of a file that may be anywhere in its stage. */
+const ANYWHERE = '?';
+/** Each stage can multiply the places. */
+const MOST_PLACES = 100;
+
+/**
+ * Whether copies may bring a file into the stage with these moves.
+ * @param file below its context
+ */
+export function reachesStage(moves: readonly Move[], context: string | undefined, file: string): boolean {
+  const known = new Map<readonly Move[], readonly string[]>();
+  const placesIn = (stage: readonly Move[]): readonly string[] => {
+    const sourcesOf = (move: Move) =>
+      move.stage ? placesIn(move.stage) : move.context === context ? [`/${file}`] : [];
+    const places = known.get(stage) ?? [
+      ...new Set(stage.flatMap((move) => sourcesOf(move).flatMap((one) => moved(one, move)))),
+    ];
+    const few = places.length > MOST_PLACES ? [ANYWHERE] : places;
+    known.set(stage, few);
+    return few;
+  };
+  return placesIn(moves).length > 0;
+}
+
+function moved(place: string, { from, to }: Move): readonly string[] {
+  if (place === ANYWHERE) return [ANYWHERE];
+  const rest = below(`/${from}`, place);
+  if (rest === undefined && !matcherOf([from.replace(/^[!#]/, '[$&]')])(place.slice(1))) return [];
+  if (to === undefined) return [ANYWHERE];
+  if (rest) return [posix.join(to, rest)];
+  // The target is the file's new name or its folder, and a pattern may match a folder above the file.
+  const parts = place.split('/');
+  return parts.map((_, index) => posix.join(to, ...parts.slice(index + 1)));
+}

@@ -1,0 +1,54 @@
+import { fieldAt } from '../values/tree.ts';
+import { type Bind, costOfDisk, isDisposable } from './binds.ts';
+import { type Found, holdsCode, NOTHING } from './evidence/survey.ts';
+import type { MountFacts } from './facts.ts';
+import { hintFor } from './judge.ts';
+import { FILE_LIMITS } from './limits.ts';
+import { below, volumeKeyOf } from './paths.ts';
+
+/** The mounts of one folder that would be copied, or left out. */
+export interface Candidate {
+  readonly binds: readonly [Bind, ...Bind[]];
+  /** The files that its copy would have. */
+  readonly copied: readonly Found[];
+  /** The mounts of other paths that are not left out, and the files that travel for them. */
+  readonly others: { readonly binds: readonly Bind[]; readonly sent: readonly Found[] };
+}
+
+/**
+ * No guard stops a crash. So a new service's writable folder gets a disk, unless it has code or is evidently settings.
+ * @returns the files for the disk, or what speaks against one; `undefined` if the folder needs none
+ */
+export function firstDisk(
+  { binds, copied, others }: Candidate,
+  facts: MountFacts,
+): { readonly sent: readonly Found[] } | { readonly obstacle: string } | undefined {
+  const [{ source }] = binds;
+  const { tree, stack, running } = facts;
+  const survey = facts.surveys.get(source.path) ?? NOTHING;
+  const isOpen = ({ service, target, isReadOnly }: Bind): boolean =>
+    !isReadOnly && !facts.hasLine(service, target) && !isDisposable(fieldAt(tree, 'services', service, 'deploy'));
+  const isAnswered =
+    facts.answers.given.has(source.name) || isDisposable(fieldAt(tree, 'volumes', volumeKeyOf(source)));
+  const isNew = binds.every(({ service }) => running.every(({ name }) => name !== `${stack}_${service}`));
+  if (!isNew || isAnswered || !binds.some(isOpen) || survey.kind !== 'folder') return undefined;
+  if (/^[./]+$/.test(source.name) || holdsCode(survey) || hintFor({ source, binds }) === 'settings') return undefined;
+  const sent = survey.files.filter(({ git }) => git === 'tracked');
+  const all = [...others.sent, ...sent];
+  const isTooMuch =
+    all.length > FILE_LIMITS.count || all.reduce((sum, one) => sum + one.bytes, 0) > FILE_LIMITS.packedBytes;
+  const isSameView = (outer: Bind): boolean =>
+    outer.source.name === '.' &&
+    binds.some((one) => one.service === outer.service && one.target === outer.target + source.name.slice(1));
+  const nested = others.binds.find(
+    (one) => below(source.path, one.source.path) || (below(one.source.path, source.path) && !isSameView(one)),
+  );
+  const obstacle = [
+    ...binds.map((bind) => costOfDisk(bind, tree) && `a disk would cost ${bind.service} ${costOfDisk(bind, tree)}`),
+    (sent.length === 0 || copied.some(({ git }) => git !== 'tracked')) && "Git doesn't track all its files",
+    facts.baked.has(source.path) && 'the build copies files of it that are not in Git, nor in .dockerignore',
+    copied.length === 0 && isTooMuch && 'its files are too many or too large to send',
+    nested && `it overlaps with the mount of ${nested.source.name}`,
+  ].find(Boolean);
+  return obstacle ? { obstacle } : { sent };
+}

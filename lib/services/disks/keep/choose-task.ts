@@ -1,0 +1,54 @@
+import { OperateError } from '../../../operate/errors.ts';
+import { below } from '../../compose/mounts/paths.ts';
+import { mountsOf } from '../../docker/service-spec.ts';
+import { givenUpBy, quoted, risksOf } from '../../rules/data/at-risk.ts';
+import { containersOf, type Look, lookIntoTasks } from '../../swarm/look.ts';
+import type { VolumeUser } from '../../swarm/volume-users.ts';
+
+export interface Asking {
+  readonly look: Look;
+  /** With all volumes of the folders, a person does without the data of the further replicas. */
+  readonly skip: readonly string[];
+}
+
+/**
+ * The container from which `volumes keep` copies: the one replica that has data in these folders.
+ * @param volumes by path
+ * @throws OperateError `UnfitDisk`, `NeedsDeploy`
+ */
+export async function taskWithData(user: VolumeUser, volumes: ReadonlyMap<string, string>, { look, skip }: Asking) {
+  const { name, service, guarded } = user;
+  const paths = [...volumes.keys()];
+  const isKept = (file: string): boolean => paths.some((path) => below(path, file) !== undefined);
+  const tasks = user.tasks.toSorted((a, b) => (a.slot ?? 0) - (b.slot ?? 0));
+  const containers = containersOf(tasks);
+  const inMemory = mountsOf(service.Spec).find(
+    ({ Type, Target }) => Type === 'tmpfs' && paths.some((path) => below(Target ?? '', path) !== undefined),
+  );
+  if (containers.length < 2 && inMemory === undefined) return containers[0];
+  const wanted = { tasks, guarded: { ...guarded, roots: [...new Set([...guarded.roots, ...paths])] } };
+  const seen = (await lookIntoTasks(look, new Map([[name, wanted]]))).get(name) ?? [];
+  if (seen.some(({ container }) => container === undefined)) {
+    throw new OperateError('UnfitDisk', `a machine of ${name} does not answer`, 'Run the command again.');
+  }
+  if (seen.some(({ container }) => container?.mounted === undefined)) {
+    const found = `this cluster can't keep the folder of ${inMemory ? 'a service with a `user`' : 'several replicas'} yet`;
+    throw new OperateError('NeedsDeploy', found, 'Update it with `npx cdk deploy`.');
+  }
+  const isSkipped = givenUpBy(service.Spec);
+  const having = containers.filter((_, at) =>
+    risksOf(service.Spec, seen.slice(at, at + 1), isSkipped).some(
+      ({ parts, file }) => file && [file, ...parts].some(isKept),
+    ),
+  );
+  if (having.length < 2 || [...volumes.values()].every((one) => skip.includes(one))) return having[0] ?? containers[0];
+  const [first, ...others] = having.map(({ id }) => tasks.find(({ container }) => container === id)?.slot);
+  const exec = (slot: unknown): string => `everswarm exec --task ${slot} ${name} tar`;
+  const merges = others.map((slot) => `\`${exec(slot)} c ${paths.map(quoted).join(' ')} | ${exec(first)} x -C /\``);
+  throw new OperateError(
+    'UnfitDisk',
+    `${having.length} replicas of ${name} have data of their own, and the disk gets only that of task ${first}`,
+    `Bring it there with ${merges.join(' and ')}, which replaces files of the same name. ` +
+      `Then add \`${[...volumes.values()].map((volume) => `--skip ${volume}`).join(' ')}\`.`,
+  );
+}

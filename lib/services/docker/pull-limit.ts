@@ -1,0 +1,8 @@
+/** Whether a registry's answer says that its limit of pulls is used up. The engine passes it on with any status. */
+export function isPullLimit(message: string): boolean {
+  return /toomanyrequests|429 Too Many Requests/i.test(message);
+}
+
+export const PULL_LIMIT =
+  "the registry's limit of pulls is used up (toomanyrequests), so new tasks may not start for hours. " +
+  'Sign in to it with `registries` in swarm.yaml (`everswarm docs images`)';

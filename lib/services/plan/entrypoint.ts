@@ -1,0 +1,38 @@
+import { shellQuote } from '../../base/templates.ts';
+
+/** How a release step gets through the entrypoint of its service. */
+export interface Passage {
+  /** Takes the place of the service's entrypoint. @default that one stays */
+  readonly entrypoint?: readonly string[];
+  readonly args: readonly string[];
+  /** For the plan. It names only the program, because an argument may be a secret. */
+  readonly way?: string;
+}
+
+const SHELL = /(^|\/)(a|ba|da|k|z)?sh$/;
+const TAKES_SCRIPT = /^-[a-z]*c[a-z]*$/;
+
+/** The words after `sh -c`; `undefined` if the entrypoint is no such shell. */
+export function scriptOf(entrypoint: readonly string[]): readonly string[] | undefined {
+  const shell = entrypoint.findIndex((word) => SHELL.test(word));
+  const rest = shell === -1 ? [] : entrypoint.slice(shell + 1);
+  // `-o` takes a value, as in `bash -eo pipefail -c`.
+  const end = rest.findIndex((word, at) => !/^[-+]/.test(word) && !/^[-+][a-z]*o$/i.test(rest[at - 1] ?? ''));
+  const options = end === -1 ? rest : rest.slice(0, end);
+  return options.some((word) => TAKES_SCRIPT.test(word)) ? rest.slice(options.length) : undefined;
+}
+
+/** Docker appends a command to the entrypoint. `sh -c` runs only the first word that it gets, and names the next `$0`. */
+export function passageOf(entrypoint: readonly string[], command: readonly string[]): Passage {
+  if (!entrypoint[0]) return { args: command };
+  const after = scriptOf(entrypoint);
+  const name = `the entrypoint ${entrypoint[0]}${after && SHELL.test(entrypoint[0]) ? ' -c' : ''}`;
+  const way = `through ${name}`;
+  if (after === undefined) return { args: command, way };
+  const [script, zero] = after;
+  if (script === undefined) return { args: command.length === 1 ? command : [command.map(shellQuote).join(' ')], way };
+  if (!/\$\{?[@*\d]/.test(script))
+    return { entrypoint: command, args: [], way: `without ${name}, which would ignore it` };
+  const losesWord = zero === undefined && !/\$\{?0/.test(script) && !/^(--?|_)$/.test(command[0] ?? '');
+  return { args: losesWord ? ['sh', ...command] : command, way };
+}

@@ -1,0 +1,115 @@
+/** Finds the migrations and release steps whose work a restored disk lacks. */
+import { type DiskSnapshot, readDiskSnapshots } from '../../../aws/ec2/disk-snapshots.ts';
+import { type Needs, reachedFrom } from '../../compose/order/needs.ts';
+import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
+import type { StackNow } from '../../model/stack-plan.ts';
+import type { Deployment } from '../../model/tools.ts';
+import type { Run } from '../../swarm/about.ts';
+import type { Kept } from '../../swarm/answers.ts';
+import { readPrevious, readState } from '../../swarm/manager.ts';
+import { type Disks, disksOf, hasStep, isRunOf, runsIn, stepsIn, versionOf, volumesIn } from './runs.ts';
+
+/** A step that has succeeded, and a volume that has got another disk since. */
+export interface Restored {
+  /** Without the stack's name. */
+  readonly name: string;
+  readonly spec: ServiceSpec;
+  readonly volume: string;
+  /** Whether the data has the step's work. */
+  readonly work: 'present' | 'missing' | 'unknown';
+}
+
+/** Only a disk that has changed costs requests. @throws SessionError, AWS's errors */
+export async function readRestored(
+  { session, operator }: Deployment,
+  now: StackNow,
+  { runs, facts, needs }: { readonly runs: readonly Run[]; readonly facts: Disks; readonly needs: Needs },
+): Promise<readonly Restored[]> {
+  const short = (spec: ServiceSpec): string => shortName(nameOf({ Spec: spec }), now.stack);
+  const specs = now.services.map(({ Spec }) => Spec);
+  const changed = stepsIn(now).flatMap(({ Spec: spec }) =>
+    Object.entries(disksOf(volumesIn(specs), facts))
+      .filter(([volume, disk]) => disk !== '' && !runs.some((run) => isRunOf(run, spec) && run.disks[volume] === disk))
+      .map(([volume, disk]) => ({ spec, volume, disk })),
+  );
+  if (changed.length === 0) return [];
+  const snapshots = await readDiskSnapshots(operator.aws.ec2, operator.cluster);
+  const [{ kept }, state] = [await readPrevious(session, undefined), await readState(session)];
+  const stacks = [...Map.groupBy(kept, ({ stack }) => stack)].filter(([stack]) => stack !== now.stack);
+  const others = stacks.map(([, own]) => ({
+    since: recordedSince(own),
+    runs: runsIn(own, facts).map((run) => withEnd(run, state)),
+  }));
+  return changed.map(({ spec, volume, disk }) => {
+    const own = runs.filter((run) => isRunOf(run, spec)).map((run) => withEnd(run, state));
+    const work = workIn(originOf(disk, { facts, snapshots, kept }), { spec, own, others });
+    // The files tie the step to other volumes, so another run may repeat what those have.
+    const reached = reachedFrom(needs, [short(spec)]);
+    const used = volumesIn(specs.filter((one) => reached.has(short(one))));
+    const isBeside = work === 'missing' && used.length > 0 && !used.includes(volume);
+    return { name: short(spec), spec, volume, work: isBeside ? 'unknown' : work };
+  });
+}
+
+/** From when on a history has every run: it has no gap, and no release of an earlier version of Everswarm. */
+function recordedSince(kept: readonly Kept[]): number {
+  const newest = kept[0]?.about?.number ?? 0;
+  const gap = kept.findIndex(({ about }, index) => about?.runs === undefined || about.number !== newest - index);
+  return kept[(gap === -1 ? kept.length : gap) - 1]?.beganAt ?? Infinity;
+}
+
+/** A migration has ended with its task, and a release step before the tasks of its service. */
+function withEnd(run: Run, { services, tasks }: Awaited<ReturnType<typeof readState>>): Run {
+  const service = services.find(({ Spec }) => isRunOf(run, Spec));
+  if (service === undefined || run.awaits !== undefined) return run;
+  const own = tasks.filter((task) => task.service === service.ID && !task.isOutdated);
+  const times = hasStep(service.Spec)
+    ? [service.UpdatedAt, ...own.map(({ createdAt }) => createdAt)]
+    : own.flatMap(({ state, changedAt }) => (state === 'complete' && changedAt) || []);
+  const ends = times.map(Date.parse).filter((time) => time > (run.after ?? 0));
+  return { ...run, before: Math.min(run.before ?? Infinity, ...ends) };
+}
+
+/** The disks whose writes a disk has, each until a time. */
+interface Origin {
+  readonly until: ReadonlyMap<string, number>;
+  /** They all belong to one volume, and the first one began empty. */
+  readonly isWhole: boolean;
+}
+
+function originOf(
+  id: string,
+  known: { readonly facts: Disks; readonly snapshots: readonly DiskSnapshot[]; readonly kept: readonly Kept[] },
+): Origin {
+  const disk = known.facts.disks.find((one) => one.id === id);
+  const snapshot = known.snapshots.find((one) => one.id === disk?.snapshotId);
+  if (disk === undefined || snapshot?.volumeId === undefined)
+    return { until: new Map(), isWhole: disk !== undefined && !disk.isRestored };
+  const { volume, volumeId, takenAt, release } = snapshot;
+  const earlier = originOf(volumeId, { ...known, snapshots: known.snapshots.filter((one) => one !== snapshot) });
+  // A release takes its snapshots before it runs anything.
+  const time = (release && known.kept.find(({ about }) => about?.id === release.id)?.beganAt) ?? takenAt;
+  return { until: new Map([...earlier.until, [volumeId, time]]), isWhole: earlier.isWhole && volume === disk.volume };
+}
+
+interface Witnesses {
+  readonly spec: ServiceSpec;
+  /** The runs of this spec. */
+  readonly own: readonly Run[];
+  /** All runs of each other stack. */
+  readonly others: readonly { readonly since: number; readonly runs: readonly Run[] }[];
+}
+
+function workIn({ until, isWhole }: Origin, { spec, own, others }: Witnesses): Restored['work'] {
+  const { code, settings } = versionOf(spec);
+  const backupOf = ({ disks }: Run): number => Math.max(0, ...Object.values(disks).map((id) => until.get(id) ?? 0));
+  const alike = [...own, ...others.flatMap(({ runs }) => runs)].filter((run) => run.code === code);
+  if (alike.some((run) => run.settings === settings && (run.before ?? Infinity) <= backupOf(run))) return 'present';
+  // It was under way, or another stack ran it with other variables.
+  if (alike.some((run) => (run.after ?? 0) < backupOf(run))) return 'unknown';
+  const isRecorded =
+    own.some((run) => backupOf(run) > 0) ||
+    (isWhole && own.every(({ after }) => after !== 0)) ||
+    others.some(({ since, runs }) => runs.some((run) => backupOf(run) >= since));
+  return isRecorded ? 'missing' : 'unknown';
+}

@@ -1,0 +1,57 @@
+/**
+ * The content of a release's config: what ran before it, and what it asks for. Earlier versions of Everswarm read the
+ * same list, and ignore the field `asked`.
+ */
+import { gunzipSync, gzipSync } from 'node:zlib';
+import * as z from 'zod';
+import { CONTAINER, containerOf, SERVICE_SPEC, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import type { Kept } from '../../swarm/answers.ts';
+import type { Previous } from '../../swarm/manager.ts';
+
+export interface KeptService {
+  readonly spec: ServiceSpec;
+  /** It runs only once, and had ended. */
+  readonly isFinished: boolean;
+}
+
+const CONTENT = z.array(
+  z.object({
+    spec: SERVICE_SPEC.optional(),
+    isFinished: z.boolean().default(false),
+    asked: z.array(SERVICE_SPEC).default([]),
+  }),
+);
+
+function entriesIn({ data }: Pick<Kept, 'data'>) {
+  return CONTENT.parse(JSON.parse(gunzipSync(Buffer.from(data, 'base64')).toString('utf8')));
+}
+
+/** What ran before a release, with all that people had changed by hand. */
+export function servicesIn(release: Pick<Kept, 'data'>): readonly KeptService[] {
+  return entriesIn(release).flatMap(({ spec, isFinished }) => (spec === undefined ? [] : { spec, isFinished }));
+}
+
+/** What a release asked for. Empty for `restart`, `scale` and earlier versions of Everswarm. */
+export function askedIn(release: Pick<Kept, 'data'> | undefined): readonly ServiceSpec[] {
+  return release === undefined ? [] : entriesIn(release).flatMap(({ asked }) => asked);
+}
+
+/** SwarmKit refuses a config of this size: manager/controlapi/config.go */
+const TOO_MANY_BYTES = 1000 * 1024;
+
+/** The two specs of a service are neighbours, so the second one packs into a few bytes. `undefined`: too large. */
+export function packed(before: readonly KeptService[], asked: readonly ServiceSpec[]): string | undefined {
+  const placeOf = ({ Name }: ServiceSpec) => before.findIndex(({ spec }) => spec.Name === Name);
+  const byPlace = Map.groupBy(asked, (spec) => Math.max(0, placeOf(spec)));
+  const entries = (before.length === 0 ? [{}] : before).map((one, place) => ({ ...one, asked: byPlace.get(place) }));
+  const bytes = gzipSync(JSON.stringify(entries));
+  return bytes.length < TOO_MANY_BYTES ? bytes.toString('base64') : undefined;
+}
+
+/** A release records its specs before their secrets exist. And a person may create an external one again. */
+export function withIds(spec: ServiceSpec, ids: Pick<Previous, 'secrets' | 'configs'>): ServiceSpec {
+  const { Secrets, Configs } = containerOf(spec);
+  const secrets = Secrets?.map((one) => withValue(one, ['SecretID'], ids.secrets[one.SecretName ?? '']));
+  const configs = Configs?.map((one) => withValue(one, ['ConfigID'], ids.configs[one.ConfigName ?? '']));
+  return withValue(withValue(spec, [...CONTAINER, 'Secrets'], secrets), [...CONTAINER, 'Configs'], configs);
+}

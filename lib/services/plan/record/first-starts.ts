@@ -1,0 +1,153 @@
+/**
+ * A database imports only into an empty folder, so its second task calls half of the data healthy. Each release passes
+ * on the first starts that no command has seen end. One that was cut leaves a mark for its disk (Safety 33).
+ */
+
+import { DISK_LINKS } from '../../../base/names.ts';
+import { OperateError } from '../../../operate/errors.ts';
+import { loadMemory } from '../../../operate/situation.ts';
+import { nameOf, shortName } from '../../docker/service-spec.ts';
+import { forTasks, replicasOf } from '../../docker/spec-parts.ts';
+import { type StackNow, type StackPlan, writtenServices } from '../../model/stack-plan.ts';
+import type { Deployment } from '../../model/tools.ts';
+import type { FirstStart } from '../../swarm/about.ts';
+import { readPrevious, runDocker } from '../../swarm/manager.ts';
+import type { ManagerSession } from '../../swarm/session.ts';
+import { LONG_START, staysUp } from '../../swarm/specs/check-settings.ts';
+import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
+import { readServices, type ServiceState, type TaskState } from '../../swarm/stack-state.ts';
+import { hasOpenPort } from '../../swarm/terminal/examine.ts';
+import { type DiskRecords, usedDisk } from '../plan-snapshots.ts';
+import { releaseStepOf } from '../release-steps.ts';
+
+export interface SeenStart extends FirstStart {
+  /** `idle`: it has no task, or its tasks fail by themselves. `waiting`: its task can begin at any moment. */
+  readonly stage: 'idle' | 'waiting' | 'starting' | 'cut';
+}
+
+type Reader = Pick<Deployment, 'session' | 'containers'>;
+type Stack = Pick<StackNow, 'stack' | 'kept'> & Partial<Pick<StackNow, 'services'>>;
+
+/** The first starts of a stack that have not ended well. Only those cost a request. */
+export async function readFirstStarts(reader: Reader, now: Stack, records: DiskRecords): Promise<readonly SeenStart[]> {
+  const { stack, kept } = now;
+  const holder = kept.find(({ about }) => about?.firstStarts !== undefined);
+  const open = holder?.about?.firstStarts?.filter(({ since }) => since !== undefined || holder.end !== 'good') ?? [];
+  const mayExist = open.some(({ service }) => now.services?.some((one) => nameOf(one) === service) !== false);
+  const { services = [], at = 0 } = mayExist ? await readServices(reader.session, stack) : {};
+  const seen: SeenStart[] = [];
+  for (const { since = holder?.beganAt ?? 0, ...start } of open) {
+    const { volumes, isAlone } = start;
+    const service = services.find(
+      ({ name, disks }) => name === start.service && disks?.some((one) => volumes.includes(one)),
+    );
+    const isUsed = volumes.some((volume) => usedDisk(records, volume) !== undefined);
+    if (service === undefined && !isUsed) continue;
+    const stage = service ? await stageOf(reader, service, { since, now: at }) : isAlone ? 'cut' : 'idle';
+    if (stage !== 'done') seen.push({ ...start, since, stage });
+  }
+  return seen;
+}
+
+const LONGEST_MS = LONG_START / 1e6;
+/** After a crash, the next task must last this long before it counts as a start. */
+const CRASH_MS = 30_000;
+
+async function stageOf(
+  { containers }: Reader,
+  { tasks, check }: ServiceState,
+  { since, now }: { readonly since: number; readonly now: number },
+): Promise<SeenStart['stage'] | 'done'> {
+  // Codes above 127 are signals. Swarm calls an unhealthy task `complete` if it exits with 0 when it is stopped.
+  const hasCrashed = ({ state, error = '' }: TaskState): boolean =>
+    state === 'rejected' ||
+    error.startsWith('starting container failed') ||
+    (state === 'complete' && check === undefined) ||
+    (state === 'failed' && Number(/^exit code (\d+)$/.exec(error)?.[1]) < 128);
+  // A task can come before its machine has mounted the disk.
+  const own = tasks.filter(({ createdAt, error }) => createdAt >= since && !error?.includes(DISK_LINKS));
+  const first = own.findLast((task) => !hasCrashed(task) && (task.wanted || task.container));
+  if (first === undefined) return 'idle';
+  const { wanted, state, error, createdAt, changedAt, instanceId: machine = '', container = '' } = first;
+  if (!wanted) {
+    const wasUnhealthy = state === 'complete' || error?.includes('unhealthy');
+    return wasUnhealthy || changedAt - createdAt < LONGEST_MS ? 'cut' : 'done';
+  }
+  if (own.some((task) => hasCrashed(task) && !task.isOutdated) && now - createdAt < CRASH_MS) return 'idle';
+  if (state !== 'running') return state === 'starting' ? 'starting' : 'waiting';
+  if (check?.asksDatabase === false || now - createdAt > LONGEST_MS) return 'done';
+  // A temporary server passes such a check. If its machine doesn't tell, it may be one.
+  const listens = await containers.examine({ machine, container }).then(hasOpenPort, () => false);
+  return listens ? 'done' : 'starting';
+}
+
+/** What the release of this plan records. */
+export function nextFirstStarts(plan: StackPlan, seen: readonly SeenStart[]): FirstStart[] {
+  const written = writtenServices(plan);
+  const fresh = written.flatMap((change) => {
+    const { spec = {}, watch: { newDisks = [] } = {} } = change;
+    if (newDisks.length === 0 || !staysUp(spec)) return [];
+    const users = written.filter(({ watch }) => watch?.newDisks?.some((volume) => newDisks.includes(volume)));
+    const isAlone = users.length === 1 && releaseStepOf(change) === undefined;
+    return { service: nameOf({ Spec: spec }), volumes: [...newDisks], isAlone };
+  });
+  const open = seen.filter(({ service, stage }) => stage !== 'cut' && !fresh.some((one) => one.service === service));
+  return [
+    ...fresh,
+    ...open.map(({ stage, ...start }) => ({
+      ...start,
+      isAlone: stage === 'waiting' ? start.isAlone : stage === 'starting',
+    })),
+  ];
+}
+
+/** Warns of the changes that end a first start. */
+export function cutWarnings({ stack, changes, before }: StackPlan, seen: readonly SeenStart[]): readonly string[] {
+  return seen.flatMap(({ service, volumes, stage }) => {
+    const change = changes.find(({ kind, name }) => kind === 'service' && name === shortName(service, stack));
+    if (stage !== 'starting' || change === undefined) return [];
+    const { name, verb, spec = {} } = change;
+    const present = before.services.find((one) => nameOf(one) === service)?.Spec ?? {};
+    const keepsTask = compareSpecs(forTasks(present), forTasks(spec), before.networks).length === 0;
+    if (keepsTask && verb !== 'remove' && replicasOf(spec) !== 0) return [];
+    return cutWarning(name, volumes);
+  });
+}
+
+function cutWarning(name: string, volumes: readonly string[]): string {
+  return `this ends the first start of ${name}, so the data in ${volumes.join(' and ')} may be incomplete`;
+}
+
+/** A stack's history ends with it, so its open first starts become marks. */
+export async function startsBeforeRemoval(reader: Reader & Pick<Deployment, 'operator'>, stack: string) {
+  const [{ kept }, { records }] = await Promise.all([readPrevious(reader.session, stack), loadMemory(reader.operator)]);
+  const cut = (await readFirstStarts(reader, { stack, kept }, records.disks)).filter(({ stage }) => stage !== 'idle');
+  const marks = cut.flatMap(({ volumes }) => volumes.flatMap((volume) => markOf(records.disks, volume) ?? []));
+  return {
+    marks: new Map(marks.map((mark) => [mark, true])),
+    warnings: cut.flatMap(({ service, volumes, stage }) => (stage === 'starting' ? cutWarning(service, volumes) : [])),
+  };
+}
+
+/** The name of a config outside any stack, so that it outlasts `remove` and the ten releases. Each plan lists it. */
+export function markOf(records: DiskRecords, volume: string): string | undefined {
+  const disk = usedDisk(records, volume);
+  return disk && `everswarm-incomplete-${disk}`;
+}
+
+export function incompleteWarning(volume: string): string {
+  return (
+    `the data in ${volume} may be incomplete, because the first start on its disk was cut. To begin again, remove its ` +
+    `service, and run \`everswarm volumes delete ${volume}\`. If nothing is missing, deploy once with \`--skip ${volume}\``
+  );
+}
+
+/** Creates or removes marks. It can be repeated. @throws OperateError `EngineRefused`, SessionError */
+export async function writeMarks(session: ManagerSession, marks: ReadonlyMap<string, boolean> = new Map()) {
+  for (const [name, isSet] of marks) {
+    const words = isSet ? ['config', 'create', name, '-'] : ['config', 'rm', name];
+    const { exitCode, stderr } = await runDocker(session, words, { input: Buffer.from(name), seconds: 20 });
+    if (exitCode === 0 || /AlreadyExists|already exists|not found|no such config/i.test(stderr)) continue;
+    throw new OperateError('EngineRefused', `the Swarm refused to write ${name}: ${stderr.trim()}`, 'Try again.');
+  }
+}

@@ -1,0 +1,44 @@
+/** What each command finds out about the releases before it, and what its own release passes on. */
+import { type PlanOptions, type StackPlan, writtenServices } from '../../model/stack-plan.ts';
+import type { Deployment } from '../../model/tools.ts';
+import { runsOnce } from '../../swarm/specs/condition.ts';
+import type { DiskRecords } from '../plan-snapshots.ts';
+import { cutWarnings, incompleteWarning, markOf, nextFirstStarts, readFirstStarts } from './first-starts.ts';
+import { type Disks, hasStep, presentRuns, stepsIn, volumesIn } from './runs.ts';
+import { settle } from './settle.ts';
+
+type Around = Pick<PlanOptions, 'skip' | 'readVolumes'> & { readonly records: DiskRecords };
+
+export type Past = Awaited<ReturnType<typeof readPast>>;
+
+/** After a release that has ended well, this asks no manager. */
+export async function readPast(deployment: Deployment, plan: StackPlan, { records, skip = [], readVolumes }: Around) {
+  const { before } = plan;
+  const settles = await settle(deployment.session, before);
+  const starts = await readFirstStarts(deployment, before, records);
+  const specs = [
+    ...before.services.map(({ Spec }) => Spec),
+    ...writtenServices(plan).flatMap(({ spec }) => spec ?? []),
+  ];
+  const volumes = volumesIn(specs);
+  const hasSteps = stepsIn(before).length > 0 || specs.some((spec) => hasStep(spec) || runsOnce(spec));
+  const read = volumes.length > 0 && hasSteps ? await readVolumes?.() : undefined;
+  const facts: Disks = read ?? { records: records ?? new Map(), disks: [] };
+  const runs = read === undefined ? [] : [...presentRuns(before, facts)];
+
+  const cut = starts.flatMap((start) => (start.stage === 'cut' ? start.volumes : []));
+  const marks = new Map<string, boolean>();
+  const warnings = [...cutWarnings(plan, starts)];
+  for (const volume of new Set([...volumes, ...cut])) {
+    const mark = markOf(records, volume);
+    if (mark === undefined) continue;
+    const isMarked = before.configs?.includes(mark) === true;
+    const isIncomplete = (isMarked || cut.includes(volume)) && !skip.includes(volume);
+    if (isIncomplete !== isMarked) marks.set(mark, isIncomplete);
+    if (isIncomplete) warnings.push(incompleteWarning(volume));
+  }
+  const firstStarts = nextFirstStarts(plan, starts);
+  const passed = before.kept.find(({ about }) => about?.firstStarts)?.about?.firstStarts?.filter(({ since }) => since);
+  const hasNews = settles !== undefined || cut.length > 0 || (passed?.length ?? 0) > firstStarts.length;
+  return { volumes, facts, marks, warnings, intent: { settles, firstStarts, runs, hasNews } };
+}

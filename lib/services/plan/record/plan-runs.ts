@@ -1,0 +1,102 @@
+import { OperateError } from '../../../operate/errors.ts';
+import { endingServices, NO_ORDER } from '../../compose/order/start-order.ts';
+import type { StartOrder } from '../../compose/results.ts';
+import { nameOf, shortName } from '../../docker/service-spec.ts';
+import type { DeployOptions } from '../../model/options.ts';
+import { type StackChange, type StackPlan, writtenServices } from '../../model/stack-plan.ts';
+import type { Deployment } from '../../model/tools.ts';
+import { isCopyStep } from '../../rules/disks/copy-steps.ts';
+import type { Run } from '../../swarm/about.ts';
+import { runsOnce } from '../../swarm/specs/condition.ts';
+import { type Restored, readRestored } from './after-restore.ts';
+import type { Past } from './past.ts';
+import { disksOf, hasStep, stepsIn, versionOf } from './runs.ts';
+
+interface Wishes extends Pick<DeployOptions, 'skip' | 'rerun'> {
+  readonly past: Past;
+  readonly order: StartOrder | undefined;
+}
+
+/**
+ * Decides which unchanged migrations and release steps a deployment runs again.
+ * @returns `again`: as in `PlanOptions`. `accepted`: the runs that now count for another disk, too
+ * @throws OperateError `UnknownService`
+ */
+export async function planRuns(deployment: Deployment, plan: StackPlan, wishes: Wishes) {
+  const { past, skip, rerun = [], order = NO_ORDER } = wishes;
+  const { stack, before, unchanged } = plan;
+  const { facts, intent } = past;
+  const chosen = rerun.map((name) => shortName(name, stack));
+  const finished = stepsIn(before).map((one) => shortName(nameOf(one), stack));
+  const steps = [
+    ...finished.filter((name) => unchanged.includes(name)),
+    ...runningIn(plan, order).map(({ name }) => name),
+  ];
+  const wrong = chosen.find((name) => !steps.includes(name));
+  if (wrong !== undefined) {
+    const found = `--rerun names "${wrong}", which is no finished migration of ${stack}, and has no release step`;
+    throw new OperateError(
+      'UnknownService',
+      found,
+      steps.length > 0 ? `Use one of: ${steps.join(', ')}.` : 'Leave it out.',
+    );
+  }
+  const all = await readRestored(deployment, before, { runs: intent.runs, facts, needs: order.needs });
+  const isAccepted = ({ work, volume }: Restored) =>
+    work === 'present' || (work === 'unknown' && skip.includes(volume));
+  const again = new Map(chosen.map((name) => [name, 'because of --rerun']));
+  for (const { name, volume, work } of all) {
+    if (work === 'missing' && unchanged.includes(name))
+      again.set(name, `because ${volume} was restored, and this has not run on its data`);
+  }
+  const idle = all.filter(({ name }) => unchanged.includes(name) && !again.has(name));
+  const open = idle.filter((one) => !isAccepted(one));
+  return {
+    again,
+    warnings: [
+      ...[...Map.groupBy(open, ({ volume }) => volume)].map(([volume, some]) => unknownWarning(volume, some)),
+      ...copyWarnings(plan, wishes),
+    ],
+    accepted: idle
+      .filter(isAccepted)
+      .map(({ spec, volume }): Run => ({ ...versionOf(spec), disks: disksOf([volume], facts), after: 0 })),
+  };
+}
+
+function unknownWarning(volume: string, steps: readonly Restored[]): string {
+  const names = steps.map(({ name, spec }) => (hasStep(spec) ? `the release step of ${name}` : name));
+  return (
+    `${volume} was restored, and it is unknown whether its data needs ${names.join(' or ')}. None runs until you ` +
+    `choose: \`--rerun ${steps[0]?.name}\` runs one, and \`--skip ${volume}\` does without the others`
+  );
+}
+
+/** Swarm runs each service that it creates. So a stack that begins on a copy repeats the seed of the original. */
+function copyWarnings(plan: StackPlan, { past: { volumes, facts }, order }: Wishes): readonly string[] {
+  const added = runningIn(plan, order).flatMap(({ verb, name }) => (verb === 'add' ? name : []));
+  const isCopy = (volume: string): boolean =>
+    facts.orders?.get(volume)?.what === 'restore' ||
+    facts.disks.some((disk) => disk.volume === volume && disk.isCurrent && disk.isRestored);
+  const copy = volumes.find(isCopy);
+  if (copy === undefined || added.length === 0 || plan.before.kept.some(({ end }) => end === 'good')) return [];
+  return [
+    `${copy} has restored data, and these new migrations and release steps run on it even if it has their work: ` +
+      `${added.join(', ')}. If one must not repeat, restore the volume again after this deployment`,
+  ];
+}
+
+function runningIn(plan: StackPlan, order: StartOrder | undefined): readonly StackChange[] {
+  const ending = endingServices(order);
+  return writtenServices(plan)
+    .filter((change) => !isCopyStep(change))
+    .filter(({ name, spec = {} }) => hasStep(spec) || runsOnce(spec) || ending.has(name));
+}
+
+/** The runs that a release is about to start. A stack without disks needs no record of them. */
+export function comingRuns(plan: StackPlan, release: string, { past, order }: Wishes): readonly Run[] {
+  const disks = disksOf(past.volumes, past.facts);
+  return (past.volumes.length === 0 ? [] : runningIn(plan, order)).map(({ spec = {} }) => ({
+    ...{ ...versionOf(spec), disks, release },
+    awaits: spec.TaskTemplate?.ForceUpdate ?? 0,
+  }));
+}

@@ -1,0 +1,108 @@
+/** Files that services get, and that a fresh clone lacks because Git ignores them. */
+
+import { join, posix, resolve } from 'node:path';
+import { shortList } from '../../../base/text/few.ts';
+import { OperateError } from '../../../operate/errors.ts';
+import type { Bundle } from '../../compose/bundle.ts';
+import { looksSecret } from '../../compose/mounts/hints.ts';
+import { deployedIn } from '../../compose/mounts/labels.ts';
+import { below } from '../../compose/mounts/paths.ts';
+import { fieldAt, fieldsOf, textOf } from '../../compose/values/tree.ts';
+import { containerOf, fileOf, nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { type StackPlan, writtenServices } from '../../model/stack-plan.ts';
+import { splitFiles } from '../../swarm/specs/compare-files.ts';
+import type { Disk } from './overlay.ts';
+import { keyOf } from './stored-files.ts';
+
+interface Folder extends Pick<Disk, 'inspect'> {
+  readonly folder: string;
+}
+
+/** Those of mounts, `configs` and `secrets` that this computer has. @returns their keys */
+export async function ignoredFiles({ shown, cargo }: Bundle, { folder, inspect }: Folder): Promise<readonly string[]> {
+  const paths = ['configs', 'secrets'].flatMap((section) =>
+    [...fieldsOf(fieldAt(shown, section))].flatMap(
+      ([name, entry]) => (cargo.has(`${section}-${name}`) && textOf(fieldAt(entry, 'file'))) || [],
+    ),
+  );
+  const ignored: string[] = [];
+  for (const [parent, keys] of Map.groupBy(new Set(paths.map((path) => keyOf(folder, path))), (key) =>
+    posix.dirname(key),
+  )) {
+    const git = await (await inspect(resolve(folder, parent)))?.git?.(folder);
+    const names = await git?.ignored(keys.map((key) => posix.basename(key)));
+    ignored.push(...keys.filter((key) => names?.has(posix.basename(key))));
+  }
+  return ignored;
+}
+
+/**
+ * Keeps a plan from taking such a file out of a mounted folder. It asks Git only if the plan removes a file.
+ * @returns the warnings about secrets of which Git can't tell
+ * @throws OperateError `SecretsRefused`
+ */
+export async function keepIgnoredFiles(
+  plan: StackPlan,
+  { folder, inspect, skip }: Folder & { readonly skip: readonly string[] },
+): Promise<readonly string[]> {
+  const skipped = skip.map((one) => keyOf(folder, one.replaceAll('\\', '/')));
+  const removed = writtenServices(plan)
+    .flatMap(({ spec = {} }) =>
+      removedFiles(plan.before.services.find((one) => nameOf(one) === spec.Name)?.Spec ?? {}, spec),
+    )
+    .filter(({ key }) => skipped.every((one) => below(one, key) === undefined));
+  const [lost, doubtful] = [new Set<string>(), new Set<string>()];
+  for (const [source, files] of Map.groupBy(removed, (one) => resolve(folder, one.source))) {
+    const git = await (await inspect(source))?.git?.(folder);
+    const ignored = await git?.ignored(files.map(({ path }) => path));
+    const absent = [];
+    for (const one of files) if ((await inspect(join(source, one.path))) === undefined) absent.push(one);
+    // A build writes its output under new names each time. A fresh clone has no ignored file in their place.
+    const added = [...((await git?.ignored(files[0]?.added ?? [])) ?? [])].map(kindOf);
+    for (const { path, key, isSecret } of absent) {
+      if (ignored?.has(path) && (isKey(path) || !added.includes(kindOf(path)))) lost.add(key);
+      else if (git === undefined && isSecret) doubtful.add(key);
+    }
+  }
+  const store = (keys: Iterable<string>) =>
+    `\`everswarm secrets import ${plan.stack} ${[...keys].map(asWord).join(' ')}\``;
+  if (lost.size === 0)
+    return [...doubtful].map(
+      (key) => `this computer lacks ${key}, so its services lose it. To keep it, run ${store([key])} where it is`,
+    );
+  const it = lost.size === 1 ? 'it' : 'them';
+  throw new OperateError(
+    'SecretsRefused',
+    `${plan.stack} would lose ${shortList([...lost])}, which Git ignores and this computer lacks`,
+    `No service has changed. To keep ${it}, run ${store(lost)} on a computer that has ${it}. ` +
+      `To remove ${it} on purpose, add \`${[...lost].map((key) => `--skip ${asWord(key)}`).join(' ')}\`.`,
+  );
+}
+
+const kindOf = (path: string): string => posix.extname(path);
+const isKey = (path: string): boolean => looksSecret(path, new Uint8Array());
+const asWord = (path: string): string => (/^[\w./@+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`);
+
+/** What leaves a folder that the service still mounts. */
+function removedFiles(current: ServiceSpec, spec: ServiceSpec) {
+  const [had, gets] = [splitFiles(current).files, splitFiles(spec).files];
+  const secrets = (containerOf(current).Secrets ?? []).map(fileOf);
+  const mounts = deployedIn(current.Labels).toSorted((a, b) => b.target.length - a.target.length);
+  const staying = deployedIn(spec.Labels).filter(({ kind }) => kind === 'files' || kind === 'empty');
+  const fresh = [...gets.keys()].filter((file) => !had.has(file));
+  return [...had.keys()].flatMap((file) => {
+    const former = mounts.find(({ target }) => below(target, file) !== undefined);
+    const path = former && below(former.target, file);
+    const same = staying.filter(({ name }) => name === former?.name);
+    if (
+      !former ||
+      !path ||
+      same.length === 0 ||
+      gets.has(file) ||
+      same.some(({ target }) => gets.has(`${target}/${path}`))
+    )
+      return [];
+    const added = fresh.flatMap((one) => below(former.target, one) || []);
+    return [{ source: former.name, path, key: posix.join(former.name, path), added, isSecret: secrets.includes(file) }];
+  });
+}

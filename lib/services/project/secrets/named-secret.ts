@@ -1,0 +1,101 @@
+/** What a name means to `secrets set`, and whether a service gets its new value. */
+
+import { posix } from 'node:path';
+import { sourceOf } from '../../compose/build/read-recipe.ts';
+import { versionedName } from '../../compose/objects.ts';
+import { isTemplate } from '../../compose/swarm/templates.ts';
+import { fieldAt, itemsOf, servicesOf, textOf, textsIn } from '../../compose/values/tree.ts';
+import { readKnown } from '../../swarm/manager.ts';
+import { withSession } from '../../swarm/session.ts';
+import { refused, type SecretsProject } from './choose-files.ts';
+import { variablesOf } from './differences.ts';
+import { unreadInWords, unreadVariables } from './readers.ts';
+import type { StackStore } from './store.ts';
+import { keyOf, type StoredFiles } from './stored-files.ts';
+
+/** A name can mean both. Then neither may keep a leaked value. */
+export interface Named {
+  readonly variables: readonly string[];
+  /** The key of a file whose whole content is the secret. */
+  readonly file?: string | undefined;
+}
+
+/** @throws OperateError `SecretsRefused` for a secret that the store can't change; as `withSession` */
+export async function findNamed(
+  name: string,
+  project: SecretsProject,
+  store: StackStore & { readonly files: StoredFiles },
+): Promise<Named> {
+  const { bundle, folder, used } = project;
+  const existing = [...store.files.values()].some((file) => variablesOf(file).has(name)) ? [name] : [];
+  const key = keyOf(folder, name.replaceAll('\\', '/'));
+  const entry = fieldAt(bundle?.shown, 'secrets', name);
+  const [path, variable] = ['file', 'environment'].map((field) => textOf(fieldAt(entry, field)));
+  if (path !== undefined) return { variables: existing, file: keyOf(folder, path) };
+  if (variable !== undefined) return { variables: [...new Set([variable, ...existing])] };
+  if (store.files.has(key) || used.some((one) => one.key === key)) return { variables: existing, file: key };
+  if (entry !== undefined && existing.length === 0) {
+    const remedy = 'Give it `file` or `environment` in the Compose file, or change it where it comes from.';
+    throw refused(`the secret ${name} doesn't come from the store`, remedy);
+  }
+  const file = bundle === undefined ? await runningFile(name, store, existing.length > 0) : undefined;
+  return { variables: file === undefined ? [name] : existing, file };
+}
+
+/** Without Compose files, the Swarm tells: the name of a secret there has a hash of its content. */
+async function runningFile(
+  name: string,
+  { files, operator, stack }: StackStore & { readonly files: StoredFiles },
+  isVariable: boolean,
+): Promise<string | undefined> {
+  const whole = [...files].filter(([, { hasVariables }]) => !hasVariables);
+  const isAlike = whole.some(([key]) => posix.parse(key).name === name);
+  if (whole.length === 0 || (isVariable && !isAlike)) return undefined;
+  const { secrets } = await withSession(operator, readKnown);
+  const found = whole.filter(([, { content }]) => secrets.includes(versionedName(stack, name, 'secrets', content)));
+  if (found.length === 1) return found[0]?.[0];
+  if (!isAlike && !secrets.some((one) => one.replace(/_[\da-f]{8}$/, '') === `${stack}_${name}`)) return undefined;
+  throw refused(
+    `without the Compose file, it is unknown which file the secret ${name} is`,
+    `Add -f, or name one of ${whole.map(([key]) => key).join(', ')}. For a variable, add \`--in .env\`.`,
+  );
+}
+
+/** @param project with the new value @throws OperateError `SecretsRefused` if Swarm would replace a part of the value */
+export function refuseTemplate(name: string, value: string, { bundle }: SecretsProject): void {
+  const environments = (bundle ? servicesOf(bundle.tree) : []).flatMap(
+    ([, { fields }]) => fields.get('environment') ?? [],
+  );
+  // Other braces are escaped, unless the same text has a template of its own.
+  const isInTemplate =
+    /\{\{.*\}\}/s.test(value) && environments.flatMap(textsIn).some(({ text }) => text.includes(value));
+  if (!isTemplate(value) && !isInTemplate) return;
+  throw refused(
+    `Swarm would take the {{…}} in the value of ${name} for a template, and replace it`,
+    'Nothing has changed. Choose another value, or use a file of `secrets`. For a template, use `everswarm secrets edit`.',
+  );
+}
+
+/** @returns the warning if no service gets this variable of a stored file, or the file as a whole */
+export function whyUnread(project: SecretsProject, key: string, variable?: string): string | undefined {
+  const { bundle, folder, used, touched } = project;
+  if (bundle === undefined || bundle.problems.all.length > 0) return undefined;
+  if (variable === undefined) {
+    const sent = servicesOf(bundle.shown).flatMap(([, { fields }]) =>
+      ['secrets', 'configs'].flatMap((section) =>
+        itemsOf(fields.get(section)).flatMap(
+          (one) => textOf(fieldAt(bundle.shown, section, sourceOf(one), 'file')) ?? [],
+        ),
+      ),
+    );
+    const ofBuilds = [...(bundle.results.builds?.values() ?? [])].flatMap(({ recipe }) => recipe.secrets);
+    const paths = [...sent, ...ofBuilds.flatMap((one) => ('file' in one ? one.file : []))];
+    if (paths.some((path) => keyOf(folder, path) === key)) return undefined;
+    return `no service gets ${key}. Add its secret to the \`secrets\` of a service`;
+  }
+  const file = used.find((one) => one.key === key);
+  const isRead = file
+    ? !unreadVariables(file, { ...project, bundle }).includes(variable)
+    : [...touched].some((path) => keyOf(folder, path) === key);
+  return isRead ? undefined : unreadInWords(file ?? { key, uses: new Set() }, [variable]);
+}

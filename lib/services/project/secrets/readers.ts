@@ -1,0 +1,59 @@
+/** Finds the variables of a file that reach no service and no build. */
+
+import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { Bundle } from '../../compose/bundle.ts';
+import type { LocalSecrets } from '../../compose/secret-source.ts';
+import { fieldAt, fieldsOf, textsIn } from '../../compose/values/tree.ts';
+import { variablesOf } from './differences.ts';
+
+export interface ReadSecrets {
+  readonly bundle: Bundle;
+  readonly folder: string;
+  /** All files from which the bundle has secrets. */
+  readonly used: readonly LocalSecrets[];
+}
+
+/** That includes a line of an `env_file` which `environment` or a later file overrides. */
+export function unreadVariables({ path, uses: ways, file }: LocalSecrets, read: ReadSecrets): readonly string[] {
+  const { tree, cargo, results } = read.bundle;
+  const uses = results.uses ?? [];
+  const isWhole =
+    file !== undefined && [...cargo.values()].some((content) => Buffer.compare(content, file.content) === 0);
+  if (isWhole || ways.has('secret')) return [];
+  const references = [...uses, ...textsIn(tree).flatMap((text) => text.uses ?? [])].filter(
+    (use) => !use.file || use.isBare,
+  );
+  const ofLines = read.used
+    .flatMap((one) => [...variablesOf(one.file).values()])
+    .flatMap((typed) => typed.match(/(?<=\$\{?)\w+/g) ?? []);
+  // A value from an `env_file` has the place of that entry.
+  const passed = uses
+    .filter((use) => use.path[0] === 'env_file' && resolve(read.folder, use.name) === path)
+    .flatMap(({ service, place }) =>
+      [...fieldsOf(fieldAt(tree, 'services', service, 'environment'))].filter(([, value]) =>
+        isDeepStrictEqual(value.place, place),
+      ),
+    );
+  const reached = new Set([
+    ...(ways.has('variables') ? references.map(({ name }) => name) : []),
+    ...ofLines,
+    ...passed.map(([name]) => name),
+  ]);
+  return [...variablesOf(file).keys()].filter((name) => !reached.has(name) && !name.startsWith('COMPOSE_'));
+}
+
+export function unreadInWords({ key, uses }: Pick<LocalSecrets, 'key' | 'uses'>, names: readonly string[]): string {
+  const [these, it] = names.length === 1 ? ['this variable', 'it'] : ['these variables', 'them'];
+  const found = `no service gets ${these} of ${key}: ${names.join(', ')}`;
+  return uses.has('env_file')
+    ? `${found}. \`environment\` or another env_file sets ${it}, and counts more`
+    : `${found}. If your app needs ${it}, or reads ${key} itself, add \`env_file: ${key}\` to its service`;
+}
+
+export function unreadNotes(files: readonly LocalSecrets[], read: ReadSecrets): readonly string[] {
+  return files.flatMap((one) => {
+    const names = unreadVariables(one, read);
+    return names.length === 0 ? [] : [unreadInWords(one, names)];
+  });
+}

@@ -1,0 +1,22 @@
+import type { PlannedStack } from '../model/planned.ts';
+import type { Deployment } from '../model/tools.ts';
+import { noteOwners } from '../swarm/manager.ts';
+import { onMachine, unlessRefused } from '../swarm/session.ts';
+import { outlineOf, wishOf } from '../swarm/specs/mounts.ts';
+
+/** Tells the homes who owns the new disks. It must come before the services, whose labels ask for them. */
+export async function giveDisks({ operator, person }: Deployment, planned: PlannedStack): Promise<void> {
+  const disks = planned.plan.changes.flatMap(({ spec = {}, watch: { newDisks = [], owner } = {} }) =>
+    newDisks.flatMap((volume) => (owner ? [{ volume, owner, home: wishOf(outlineOf(spec), volume)?.home }] : [])),
+  );
+  if (disks.length === 0) return;
+  const facts = planned.volumes ?? (await planned.readVolumes?.());
+  for (const [home, own] of Map.groupBy(disks, (disk) => disk.home)) {
+    const owners = Object.fromEntries(own.map(({ volume, owner }) => [volume, owner]));
+    const machine = facts?.homes.find(({ logicalId }) => logicalId === home)?.instanceId;
+    const noting = machine && onMachine(operator, machine, (session) => noteOwners(session, owners).then(() => true));
+    if (noting && (await noting.catch(unlessRefused))) continue;
+    const found = `${home} did not answer, so ${Object.keys(owners).join(' and ')} may belong to root`;
+    person.tell({ kind: 'warnings', warnings: [`${found}. See \`everswarm docs mounts\``] });
+  }
+}

@@ -1,0 +1,86 @@
+/** What a volume does to the folder that the image has at its path. */
+
+import { deployedIn } from '../../compose/mounts/labels.ts';
+import { normal } from '../../compose/mounts/paths.ts';
+import { containerOf, MOUNTS, mountsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { imageIn } from '../../swarm/look.ts';
+import { mountOf, outlineOf } from '../../swarm/specs/mounts.ts';
+import type { ChangeRule } from '../adjust-specs.ts';
+import type { Default } from '../defaults.ts';
+import { getsImage } from '../updates/check-images.ts';
+
+const kindAt = ({ Labels }: ServiceSpec, path: string) =>
+  deployedIn(Labels).find(({ target }) => target === path)?.kind;
+
+/** Docker gives an empty volume the owner of the image's folder, unless it copies nothing. */
+function withoutCopy(spec: ServiceSpec, paths: readonly string[]): ServiceSpec {
+  const mounts = mountsOf(spec).map((mount) =>
+    paths.includes(mount.Target ?? '') ? withValue(mount, ['VolumeOptions', 'NoCopy'], true) : mount,
+  );
+  return paths.length === 0 ? spec : withValue(spec, MOUNTS, mounts);
+}
+
+/** A new disk belongs to the user of its service. `giveDisks` tells its home. */
+export const diskOwners: Default = {
+  waitsFor: 'tasks',
+  keep({ spec, current }) {
+    const paths = mountsOf(current).flatMap((one) => (one.Source && one.VolumeOptions?.NoCopy && one.Target) || []);
+    return withoutCopy(
+      spec,
+      paths.filter((path) => kindAt(spec, path) === 'volume'),
+    );
+  },
+  add({ name, spec, current = {} }, { image }, { tree }) {
+    const user = containerOf(spec).User ?? '';
+    const owner = image?.owners?.[user];
+    // The copy step opens its folder itself.
+    const added = outlineOf(spec).mounts.filter(
+      ({ volume, target, isReadOnly }) =>
+        !isReadOnly && !mountOf(outlineOf(current), volume) && kindAt(spec, target) !== 'writable',
+    );
+    if (tree === undefined || added.length === 0 || /^(0|root|)(:|$)/.test(owner ?? user)) return {};
+    // Under Compose, too, a named volume gets the owner of the image's folder.
+    const closed = added.filter(({ target, kind }) => {
+      const isClosed = image?.folders?.[target]?.isClosed ?? (owner === undefined || kind !== 'disk');
+      return isClosed && kindAt(spec, target) !== undefined;
+    });
+    const empty = closed.filter(
+      ({ target, kind }) =>
+        kind === 'disk' && kindAt(spec, target) === 'volume' && image?.folders?.[target]?.digest === null,
+    );
+    const notes = closed
+      .filter((mount) => !empty.includes(mount))
+      .map(
+        ({ target }) =>
+          `${name} runs as ${user || owner}, but a new volume at ${target} belongs to the image's owner of that ` +
+          "folder, or to root; if it can't write there, see `everswarm docs mounts`",
+      );
+    return {
+      spec: withoutCopy(
+        spec,
+        empty.map(({ target }) => target),
+      ),
+      owner,
+      notes,
+    };
+  },
+};
+
+/** Docker fills a volume only once, so the files of later images never arrive. */
+export const warnOfHiddenFiles: ChangeRule = (service, { image, tasks }) => {
+  const { name, spec, current = {} } = service;
+  const before = imageIn(tasks)?.folders;
+  if (before === undefined || !getsImage(service)) return {};
+  const hiding = outlineOf(spec).mounts.filter(({ volume, target }) => {
+    const digest = image?.folders?.[normal(target)]?.digest;
+    // A mounted folder hides the image's files under Compose, too, and gets those of the project.
+    const isOld = mountOf(outlineOf(current), volume)?.target === target && kindAt(spec, target) === undefined;
+    return isOld && digest && digest !== before[normal(target)]?.digest;
+  });
+  const warnings = hiding.map(
+    ({ volume, target }) =>
+      `the new image of ${name} has other files at ${target}, but ${volume} hides them, and keeps its own. ` +
+      'To get them, let the image have them in another folder, and copy them at each start',
+  );
+  return { warnings };
+};

@@ -1,0 +1,74 @@
+import { RELEASE_LABEL } from '../../../base/names.ts';
+import { MOUNT_LABEL_PREFIX, markedIn, type PathMark } from '../../compose/mounts/labels.ts';
+import { below } from '../../compose/mounts/paths.ts';
+import { type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { runsOnce } from '../../swarm/specs/condition.ts';
+import { isScheduled } from '../../swarm/specs/job-template.ts';
+import type { PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Default } from '../defaults.ts';
+import { risksOf } from './at-risk.ts';
+
+/** The key of a left-out mount ends with a slash. So does that of a `skip` for a copied folder, whose key is taken. */
+function withMark(given: ServiceSpec, mark: PathMark, paths: readonly string[]): ServiceSpec {
+  return paths.reduce((spec, path) => {
+    const key = MOUNT_LABEL_PREFIX + path;
+    const isPlain = mark === 'skip' && (spec.Labels?.[key] ?? mark) === mark;
+    return withValue(spec, ['Labels', isPlain ? key : `${key}/`], mark);
+  }, given);
+}
+
+function withLabels(
+  { name, spec }: PlannedService,
+  { results }: Surroundings,
+  counts: (path: string, mark: PathMark) => boolean,
+): { readonly spec: ServiceSpec } {
+  if (runsOnce(spec) || isScheduled(spec)) return { spec };
+  const skipped = results?.storage?.get(name)?.skipped ?? [];
+  const leftOut = (results?.leftOut ?? []).flatMap(({ service, target }) => (service === name ? [target] : []));
+  const marked = withMark(
+    spec,
+    'skip',
+    skipped.filter((path) => counts(path, 'skip')),
+  );
+  return {
+    spec: withMark(
+      marked,
+      'image',
+      leftOut.filter((path) => counts(path, 'image')),
+    ),
+  };
+}
+
+/**
+ * `doctor`, `restart`, `scale` and `remove` have no files. So labels tell them of the `skip` lines, and of the mounts
+ * that are left out. Alone, a new label is worth a write only for data.
+ */
+export const pathLabels: Default = {
+  waitsFor: 'tasks',
+  keep(service, around) {
+    const { Labels } = service.current;
+    const { spec } = withLabels(service, around, (path, mark) => markedIn(Labels, mark).includes(path));
+    // A task keeps what it has written, also if the files drop the mount.
+    return withMark(spec, 'image', markedIn(Labels, 'image'));
+  },
+  add(service, { asked }, around) {
+    const isInherited = ([key, value]: readonly [string, string]): boolean =>
+      key.startsWith(MOUNT_LABEL_PREFIX) && value === 'image' && asked.Labels?.[key] !== value;
+    const inherited = Object.entries(service.spec.Labels ?? {}).filter(isInherited);
+    const spec = inherited.reduce((own, [key]) => withValue(own, ['Labels', key], undefined), service.spec);
+    return withLabels({ ...service, spec }, around, () => true);
+  },
+  meanwhile(service, { tasks }, around) {
+    const places = risksOf(service.current ?? {}, tasks).flatMap(({ parts, file }) => [
+      ...parts,
+      ...(file ? [file] : []),
+    ]);
+    // Each write runs the release step, which an unchanged file must not do.
+    const mayWrite = (mark: PathMark): boolean => mark === 'skip' || service.spec.Labels?.[RELEASE_LABEL] === undefined;
+    return withLabels(
+      service,
+      around,
+      (path, mark) => mayWrite(mark) && places.some((one) => below(path, one) !== undefined),
+    );
+  },
+};

@@ -1,0 +1,126 @@
+/** Warns of a new value that a database ignores, because its image reads the variable only at the first start. */
+
+import { posix } from 'node:path';
+import { keepsDataIn } from '../../docker/programs.ts';
+import { containerOf, fileOf, imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
+import type { Adjustment } from '../adjust-specs.ts';
+
+interface Names {
+  /** Until now. */
+  readonly user: string;
+  readonly newUser: string;
+  readonly newDatabase: string;
+  readonly mysql: string;
+}
+
+interface FirstStart {
+  readonly server: string;
+  /** Of its variables. The first one counts more. */
+  readonly prefixes: readonly string[];
+  readonly usualUser: string;
+  /** By the rest of a variable's name: the command that makes its change, and what to type there. */
+  readonly commands: Readonly<Record<string, (names: Names) => readonly [string, string?]>>;
+}
+
+const NEW = "IDENTIFIED BY 'NEW_PASSWORD'";
+
+/** Source: the pages of these images on Docker Hub. */
+const FIRST_STARTS: readonly FirstStart[] = [
+  {
+    server: 'postgres',
+    prefixes: ['POSTGRES_'],
+    usualUser: 'postgres',
+    commands: {
+      PASSWORD: ({ user }) => [`psql -U ${user} -d postgres -c "\\password"`],
+      USER: ({ user, newUser }) => [`createuser -U ${user} --superuser --pwprompt ${newUser}`],
+      DB: ({ user, newDatabase }) => [`createdb -U ${user} ${newDatabase}`],
+    },
+  },
+  {
+    server: 'mysqld',
+    prefixes: ['MARIADB_', 'MYSQL_'],
+    usualUser: 'USER',
+    commands: {
+      ROOT_PASSWORD: ({ mysql }) => [mysql, `ALTER USER IF EXISTS 'root'@'%' ${NEW}, 'root'@'localhost' ${NEW};`],
+      PASSWORD: ({ mysql, user }) => [mysql, `ALTER USER '${user}'@'%' ${NEW};`],
+      USER: ({ mysql, user, newUser }) => [mysql, `RENAME USER '${user}'@'%' TO '${newUser}'@'%';`],
+      DATABASE: ({ mysql, user, newDatabase: name }) => [
+        mysql,
+        `CREATE DATABASE \`${name}\`; GRANT ALL ON \`${name}\`.* TO '${user}'@'%';`,
+      ],
+    },
+  },
+  {
+    server: 'mongod',
+    prefixes: ['MONGO_INITDB_ROOT_'],
+    usualUser: 'USER',
+    commands: {
+      PASSWORD: ({ user }) => [`mongosh -u ${user} admin`, `db.changeUserPassword('${user}', passwordPrompt())`],
+      USERNAME: ({ user, newUser }) => [
+        `mongosh -u ${user} admin`,
+        `db.createUser({ user: '${newUser}', pwd: passwordPrompt(), roles: ['root'] })`,
+      ],
+    },
+  },
+  {
+    server: 'rabbitmq-server',
+    prefixes: ['RABBITMQ_DEFAULT_'],
+    usualUser: 'guest',
+    commands: {
+      PASS: ({ user }) => ['sh', `rabbitmqctl change_password ${user} NEW_PASSWORD`],
+      USER: ({ newUser }) => [
+        'sh',
+        `rabbitmqctl add_user ${newUser} PASSWORD && rabbitmqctl set_permissions ${newUser} '.*' '.*' '.*'`,
+      ],
+    },
+  },
+];
+
+/** An app may have the same variables by `env_file`, so the data tells which service is the database. */
+export const checkFirstStart: Adjustment = ({ name, spec, current }) => {
+  if (current === undefined) return {};
+  const kept = mountsOf(spec)
+    .filter(({ Source, ReadOnly }) => Source && !ReadOnly && mountsOf(current).some((one) => one.Source === Source))
+    .map(({ Target }) => Target ?? '');
+  const { Command, Args } = containerOf(spec);
+  const service = { image: imageOf(spec), command: [Command ?? [], Args ?? []].flat().join(' ') || undefined };
+  const row = FIRST_STARTS.find(({ server }) => kept.some((folder) => keepsDataIn(server, folder, service)));
+  if (row === undefined) return {};
+  const warnings = Object.entries(row.commands).flatMap(([ending, commandOf]) => {
+    const [old, fresh] = [settingOf(current, row, ending), settingOf(spec, row, ending)];
+    if (fresh === undefined || old?.value === fresh.value) return [];
+    const [command, input] = commandOf(namesOf(row, current, spec));
+    const effect = ending.includes('PASS') ? 'the old password stays valid, and any other fails' : 'nothing changes';
+    // The content of a secret can't be compared with a value.
+    const gets = old !== undefined && old.isFile !== fresh.isFile ? 'may get' : 'gets';
+    const found = `${name} ${gets} another ${fresh.variable}, but reads it only at its first start. So ${effect}`;
+    const there = input === undefined ? '' : `\nand there: ${input}`;
+    return [`${found}. To change it in the database:\neverswarm exec ${spec.Name} ${command}${there}`];
+  });
+  return { warnings };
+};
+
+/** For `NAME_FILE`, the value is the name of the secret, which changes with its content. */
+function settingOf(spec: ServiceSpec, { prefixes }: FirstStart, ending: string) {
+  for (const variable of prefixes.map((prefix) => `${prefix}${ending}`)) {
+    const [value, file] = [variableOf(spec, variable), variableOf(spec, `${variable}_FILE`)];
+    if (value) return { variable, value, isFile: false };
+    const secret = containerOf(spec).Secrets?.find((one) => posix.resolve('/run/secrets', fileOf(one)) === file);
+    if (file) return { variable, value: secret?.SecretName ?? file, isFile: true };
+  }
+  return undefined;
+}
+
+function namesOf(row: FirstStart, current: ServiceSpec, spec: ServiceSpec): Names {
+  const wordIn = (own: ServiceSpec, ...endings: readonly [string, string]): string | undefined => {
+    const found = endings.map((ending) => settingOf(own, row, ending)).find(Boolean);
+    // A shell or SQL could read more into other names.
+    return found && (!found.isFile && /^\w[\w.-]*$/.test(found.value) ? found.value : endings[0]);
+  };
+  return {
+    user: wordIn(current, 'USER', 'USERNAME') ?? row.usualUser,
+    newUser: wordIn(spec, 'USER', 'USERNAME') ?? row.usualUser,
+    newDatabase: wordIn(spec, 'DATABASE', 'DB') ?? 'DATABASE',
+    mysql: `${/mariadb/.test(imageOf(spec)) ? 'mariadb' : 'mysql'} -u root -p`,
+  };
+}

@@ -1,0 +1,48 @@
+import { posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { hasPublicName, hasSecretName, isSecret } from '../../compose/leaks/secret-values.ts';
+import { containerOf, fileOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { recordedUse } from '../../project/secrets/swarm-record.ts';
+import type { Known } from '../../swarm/answers.ts';
+import type { Adjustment } from '../adjust-specs.ts';
+import { recordOf } from './keep-values.ts';
+
+/** People replace a secret because it has leaked. So a rollback says which ones it brings back. */
+export const checkFormerSecrets: Adjustment = ({ name, spec, current }, { stack, tree, known, options }) => {
+  if (tree !== undefined || options.isByHand || current === undefined) return {};
+  return { warnings: formerSecretWarnings(name, { former: spec, newer: current }, { stack, known }) };
+};
+
+/** For a service that returns from the newer spec to the former one. */
+export function formerSecretWarnings(
+  service: string,
+  specs: { readonly former: ServiceSpec; readonly newer: ServiceSpec },
+  { stack, known }: { readonly stack: string; readonly known: Known | undefined },
+): readonly string[] {
+  const [former, newer] = [containerOf(specs.former), containerOf(specs.newer)];
+  // People store secrets under any name.
+  const isStored = known !== undefined && recordedUse(known, stack) !== undefined;
+  const variables = (former.Env ?? [])
+    .filter((one) => !newer.Env?.includes(one))
+    .map((one) => one.split(/=(.*)/s))
+    .flatMap(([name = '', value]) =>
+      value && (isSecret(name, value) || (isStored && !hasPublicName(name))) ? name : [],
+    );
+  const files = (former.Secrets ?? [])
+    .filter(({ SecretName }) => !newer.Secrets?.some((one) => one.SecretName === SecretName))
+    .map((one) => posix.resolve('/run/secrets', fileOf(one)));
+  const isSameCommand = isDeepStrictEqual(
+    [former.Command ?? [], former.Args ?? []],
+    [newer.Command ?? [], newer.Args ?? []],
+  );
+  const used = [...(recordOf(specs.former)?.keys() ?? [])].filter(
+    (name) => hasSecretName(name) && !variables.includes(name),
+  );
+  const command = isSameCommand || used.length === 0 ? [] : [`its command, which may have ${used.join(' or ')}`];
+  const all = [...variables, ...files, ...command];
+  if (all.length === 0) return [];
+  return [
+    `the rollback gives ${service} the former value of ${all.join(', ')}. ` +
+      `If you have replaced a leaked secret, it is in use again until the next \`everswarm deploy ${stack}\``,
+  ];
+}

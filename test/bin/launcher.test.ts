@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { folderAt } from '../../lib/cli/init/folder.ts';
+import { cdkFiles, layoutOf } from '../../lib/cli/init/project-files.ts';
+import { run } from '../support/command.ts';
+
+for (const hasPackages of [true, false]) {
+  test(`one command works in a fresh clone of an app ${hasPackages ? 'with' : 'without'} a package.json`, async (t) => {
+    const work = folderAt(mkdtempSync(join(tmpdir(), 'everswarm-clone-')));
+    t.after(() => rmSync(work.path, { recursive: true, force: true }));
+    const [project, clone] = [folderAt(join(work.path, 'shop')), join(work.path, 'my clone')];
+    const env = { npm_config_offline: 'true', npm_config_cache: join(work.path, 'cache'), NODE_ENV: 'production' };
+    async function succeed(cwd: string, program: string, ...words: string[]) {
+      const ended = await run(program, words, { cwd, env });
+      assert.equal(ended.code, 0, ended.stderr);
+      return ended;
+    }
+    /** Gives the project a small package in Everswarm's place, and pulls that into the clone. */
+    async function update(version: number): Promise<void> {
+      const layout = layoutOf(project.read);
+      const copy = `.everswarm/everswarm-${version}.tgz`;
+      const source = `file:${copy.slice(layout.home.length)}`;
+      for (const { path, after } of cdkFiles(project.read, layout, { source, versions: {} })) {
+        project.write(path, after.replace(/"aws-cdk": "",?/, ''));
+      }
+      work.write('package/package.json', '{ "name": "everswarm", "version": "0.1.0" }');
+      work.write('package/dist/bin/everswarm.js', `console.log('${version}', ...process.argv.slice(2))`);
+      await succeed(work.path, 'tar', 'czf', join(project.path, copy), 'package');
+      await succeed(join(project.path, layout.home), 'npm', 'install', '--package-lock-only', '--no-audit');
+      cpSync(project.path, clone, { recursive: true });
+    }
+    const deploy = () => succeed(clone, process.execPath, '.everswarm/run.mjs', 'deploy', '--yes');
+
+    if (hasPackages) project.write('package.json', '{ "name": "shop" }');
+    await update(1);
+    assert.equal((await deploy()).stdout, '1 deploy --yes\n');
+    assert.equal((await deploy()).stderr, '', 'it installs only once');
+    if (!hasPackages) return;
+    await update(2);
+    assert.equal((await deploy()).stdout, '2 deploy --yes\n');
+  });
+}

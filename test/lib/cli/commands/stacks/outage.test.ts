@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import {
+  CONTAINER,
+  type Healthcheck,
+  type ServiceSpec,
+  withValue,
+} from '../../../../../lib/services/docker/service-spec.ts';
+import { CREATED_AT, planned, serviceSpec, write } from '../../../services/samples.ts';
+import { addressedService, createDeployWorld } from '../../deploy-world.ts';
+import { task } from '../../services-world.ts';
+import { createSwarmInTime } from './swarm-in-time.ts';
+
+/** Updates a service that ran. The new version answers with 503 for 80 s. */
+async function update(check: Healthcheck | undefined) {
+  const services = [addressedService('web', { 'everswarm.host': 'shop.example.com' })];
+  const tasks = [task('web', 'running', { isOutdated: false, container: 'c1' })];
+  const spec: ServiceSpec = serviceSpec('web', { image: 'nginx:2' });
+  const writes = [write('w', withValue(spec, [...CONTAINER, 'Healthcheck'], check), serviceSpec('web'))];
+  const it = await createDeployWorld({
+    plan: () => planned(writes, { services, facts: { tasks } }),
+    state: () => ({ services, tasks }),
+    docker: () => ({ exitCode: 0, stdout: `${CREATED_AT} com.docker.swarm.task.id=a no such table\n` }),
+  });
+  it.web.answer = () => ({ status: it.clock.monotonic() < 80_000 ? 503 : 200, server: undefined });
+  const { exit, notes } = await it.deploy();
+  assert.match(notes.join('\n'), /│ no such table/);
+  assert.match(notes.join('\n'), /everswarm rollback shop/);
+  return exit;
+}
+
+describe('a release that takes the site down', () => {
+  const Test = ['CMD', 'true'];
+
+  it('fails with the log and the way back, if its health check has passed', async () => {
+    assert.equal(await update({ Test }), 1);
+  });
+
+  it('says the same and waits, if it may still be starting', async () => {
+    assert.deepEqual([await update(undefined), await update({ Test, StartPeriod: 120e9 })], [0, 0]);
+  });
+});
+
+describe('a migration that has an earlier run', () => {
+  it('pauses its update at its end, so that Swarm never repeats it, and neither does an unchanged file', async () => {
+    const it = await createSwarmInTime('services:\n  migrate: { image: nginx, restart: "no" }\n', {
+      migrate: { 1: 'complete' },
+    });
+    await it.deploy();
+    assert.deepEqual((await it.deploy()).after, {});
+    it.giveImage('migrate', 'nginx:2');
+    assert.doesNotMatch((await it.deploy()).text, /update_config/);
+    assert.equal(it.stored.get('migrate')?.spec.UpdateConfig?.FailureAction, 'pause');
+    it.updates.set('migrate', { State: 'paused', Message: 'early termination of a task' });
+    const { exit, after } = await it.deploy();
+    assert.deepEqual([exit, after], [0, {}]);
+  });
+});

@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import fc from 'fast-check';
+import { IGNORED, onLaptop, TRACKED, web } from './laptop.ts';
+
+const Dockerfile = { content: 'FROM busybox\nWORKDIR /app\nCOPY . .' };
+const files = { Dockerfile, 'faces/default.png': TRACKED };
+const FACES = './faces:/app/faces';
+const ADDRESS = 'deploy: { labels: { everswarm.host: example.com } }';
+
+describe('the writable folder of a new service', () => {
+  it('gets a disk under any name, and stays so', async () => {
+    const property = fc.asyncProperty(
+      fc.stringMatching(/^q[a-z]{5}$/),
+      fc.constantFrom('build: .', 'user: "1"'),
+      async (name, field) => {
+        const [compose, own] = [web(`./${name}:/app/${name}`, field), { Dockerfile, [`${name}/a.${name}`]: TRACKED }];
+        const { kind, text, running } = await onLaptop(compose, { files: own });
+        assert.deepEqual([kind, (await onLaptop(compose, { files: own, running })).text], ['writable', text]);
+      },
+    );
+    await fc.assert(property, { numRuns: 4, seed: 1 });
+  });
+
+  it('gets none, and no warning, with code, as settings, or in a service that runs', async () => {
+    const all = [
+      await onLaptop(web(FACES), { files: { ...files, 'faces/main.py': TRACKED } }),
+      await onLaptop(web('./faces:/etc/faces'), { files }),
+      await onLaptop(web(`${FACES}:ro`), { files }),
+      await onLaptop(web(FACES, 'build: .'), { files, running: [{ name: 'shop_web', labels: {}, mounts: [] }] }),
+    ];
+    assert.deepEqual(
+      all.map(({ kind, warnings }) => kind + warnings),
+      ['files', 'files', 'files', 'none'],
+    );
+  });
+
+  const obstacles = [
+    ['deploy: { replicas: 2 }', {}, /cost web its replicas/],
+    [ADDRESS, {}, /cost web its updates/],
+    ['', { 'faces/mine.png': IGNORED }, /not in Git/],
+    ['', { 'faces/film': { ...TRACKED, content: new Uint8Array(4 << 20) } }, /too large/],
+  ] as const;
+  for (const [field, more, words] of obstacles) {
+    it(`still deploys without one, and warns: ${words.source}`, async () => {
+      const { kind, warnings } = await onLaptop(web(FACES, `build: ., ${field}`), { files: { ...files, ...more } });
+      assert.deepEqual([kind, words.test(warnings)], ['none', true]);
+    });
+  }
+
+  it('gets one in spite of an address if its volume is shared', async () => {
+    const shared = 'volumes: { folder.faces: { labels: { everswarm.data: shared } } }';
+    assert.equal((await onLaptop(web(FACES, ADDRESS) + shared, { files })).kind, 'writable');
+  });
+
+  it('is shared with a backup service, but not with a server', async () => {
+    const beside = (target: string, field = '') =>
+      onLaptop(`${web('.:/app', `build: ., ${field}`)}  other: { image: a, volumes: ["./data/x:${target}"] }`, {
+        files,
+      });
+    assert.equal((await beside('/to-save')).file.services.web.volumes[0].source, 'folder.data.x');
+    assert.equal((await beside('/var/lib/x')).file.services.web.volumes, undefined);
+    assert.match((await beside('/to-save', ADDRESS)).warnings, /don't see what web writes/);
+  });
+});
