@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { proposeRollback } from '../../../operate/change/rollback.ts';
 import { STACK_NAME } from '../../../services/project/read-stack.ts';
-import { maskStored } from '../../../services/project/secrets/mask-files.ts';
+import { maskStored } from '../../../services/project/secrets/mask-stored.ts';
 import { rollback as rollbackStack } from '../../../services/rollback.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';

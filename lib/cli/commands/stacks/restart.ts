@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { changeRunning, type Wish } from '../../../services/change-running.ts';
 import { openDeployment } from '../../../services/model/tools.ts';
-import { maskStored } from '../../../services/project/secrets/mask-files.ts';
+import { maskStored } from '../../../services/project/secrets/mask-stored.ts';
 import { readServices, type ServiceState, type ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf, type TypedArguments } from '../../command.ts';
