@@ -24,7 +24,10 @@ export function findTopic(first: string, second?: string): Topic {
   if (anchor === undefined) return findWord(name);
   const page = readPage(name) ?? otherName(name)?.page;
   // People type `roll back` for `roll-back`.
-  const found = otherName(`${name}#${anchor}`) ?? (page && sectionNear(page, anchor)) ?? topicOf(`${name}-${anchor}`);
+  const found =
+    otherName(`${name}#${anchor}`) ??
+    (page && (sectionNear(page, anchor) ?? otherName(anchor))) ??
+    topicOf(`${name}-${anchor}`);
   if (found !== undefined) return found;
   if (page === undefined) throw unknown('no page', name, suggest(name, pageNames()), 'everswarm docs');
   const meant = suggest(

@@ -22,7 +22,7 @@ const EVERYDAY_WORDS: Names = {
   'images#private-images': 'registry registries',
   mounts: 'mount',
   volumes: 'volume disks database databases postgres',
-  'data#an-app-with-uploads': 'uploads',
+  'volumes#an-app-with-uploads': 'uploads',
   backups: 'backup back-up restore snapshots',
   addresses: 'address domain domains dns https ssl tls ingress',
   proxies: 'proxy nginx caddy',
@@ -47,7 +47,7 @@ const EVERYDAY_WORDS: Names = {
 
 /**
  * Scripts, alarms and bookmarks still have these. When you merge a page, add its name; its sections need no entry if they
- * keep their headings. When you rename a heading, add `page#section`.
+ * keep their headings. When you rename a heading, add its anchor, or `page#section` if other pages have that, too.
  */
 const FORMER_NAMES: Names = {
   services: 'deploy releases#what-a-deployment-does',
@@ -65,12 +65,25 @@ const FORMER_NAMES: Names = {
   'images#arm-or-x86': 'images#processors',
   'images#what-stays': 'images#disk-space',
   'mounts#data-in-a-folder': 'mounts#data',
-  'mount-rules#files': 'mounts#limits',
-  'mount-rules#what-a-mount-becomes': 'mounts#a-mount-stays-what-it-is',
-  volumes: 'volumes#deploy-a-volume volumes#see-your-volumes',
+  'limits#mounted-files': 'mounts#limits',
+  'data-rules#what-a-mount-becomes': 'mounts#a-mount-stays-what-it-is',
+  'data-rules': 'data-checks mount-rules volume-rules',
+  'data-rules#a-running-service-keeps-its-disk': 'a-service-keeps-its-disk',
+  'data-rules#a-stack-knows-its-project': 'two-stacks',
+  'data-rules#what-counts-as-data': 'data-checks#data-without-a-disk',
+  'data-rules#which-volumes-without-a-name-get-a-disk':
+    'data-checks#volumes-without-a-name mount-rules#volumes-without-a-name',
+  'data-rules#services-with-a-disk': 'volume-rules#labels',
+  'simulation#the-simulation-of-deployments': 'data-checks#how-it-is-tested',
+  limits: 'known-limits',
+  'limits#jobs': 'reliability#jobs',
+  'limits#services': 'services-and-their-data',
+  'security#root-on-a-worker': 'a-machine-that-lies',
+  'reliability#when-a-person-is-needed': 'what-is-not-covered',
+  volumes: 'data volumes#deploy-a-volume volumes#see-your-volumes',
   'volumes#local-volumes': 'volumes#give-a-local-volume-a-disk',
-  'volume-rules#limits': 'volumes#limits',
-  'volume-rules#backups': 'backups#what-you-should-know backups#machines-outside-the-swarm',
+  'limits#disks': 'volumes#limits volume-rules#limits',
+  'data-rules#backups': 'backups#what-you-should-know backups#machines-outside-the-swarm',
   'backups#restore-a-database': 'volumes#restore-a-volume',
   'backups#restore-the-swarm': 'backups#bring-the-swarm-back',
   addresses: 'services#give-a-service-an-address',

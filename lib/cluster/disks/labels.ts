@@ -1,6 +1,6 @@
 import { DISK_LABEL_PREFIX } from '../../base/names.ts';
 
-/** Limits of lasting volumes. `docs/reference/volume-rules.md` states them. */
+/** Limits of lasting volumes. `docs/reference/limits.md` states them. */
 export const DISK_LIMITS = {
   defaultGiB: 10,
   /** Source: EC2 API Reference, CreateVolume. */

@@ -25,7 +25,7 @@ export function diskFindings({ cluster, overview }: DoctorFacts): readonly Findi
   }
   // Without a quorum, another check says more.
   if (!local.isComplete && cluster.swarm.kind === 'quorum') {
-    findings.push({ severity: 'warning', what: UNKNOWN_LOCAL_DATA, remedy: 'See `everswarm docs volume-rules`.' });
+    findings.push({ severity: 'warning', what: UNKNOWN_LOCAL_DATA, remedy: 'See `everswarm docs limits disks`.' });
   }
   const unused = unusedInWords(volumes, spareDisks);
   if (unused !== undefined) {

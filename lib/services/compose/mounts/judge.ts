@@ -43,7 +43,7 @@ const VOLUME: Verdict = { kind: 'volume', sent: [] };
 const EMPTY: Verdict = { kind: 'empty', sent: [] };
 
 /**
- * The user's line counts most, then what runs, then the evidence. docs/reference/mount-rules.md has a table.
+ * The user's line counts most, then what runs, then the evidence. docs/reference/data-rules.md has a table.
  * Wherever it can, it uses what each clone of a project has: the Compose files, and what Git tracks.
  */
 export function judge(evidence: Evidence): Verdict {

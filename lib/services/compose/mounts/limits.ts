@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 
 const MB = 1024 * 1024;
 
-/** For the mounted files of one stack. docs/reference/mount-rules.md states them. */
+/** For the mounted files of one stack. docs/reference/limits.md states them. */
 export const FILE_LIMITS = {
   /** Each one is a mount, and Docker asks for all names of a service in one URL. */
   count: 500,

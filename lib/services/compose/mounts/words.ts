@@ -60,7 +60,7 @@ export function noDiskWarnings({ service, source, target, isReadOnly, obstacle }
   if (obstacle === undefined || isReadOnly) return [];
   return [
     `${source.name} gets no disk, because ${obstacle}. So a crash loses what ${service} writes to ${target}. ` +
-      `To keep it, add the line ${answerLine(source.name, 'writable')}, and see \`everswarm docs data\` for updates ` +
+      `To keep it, add the line ${answerLine(source.name, 'writable')}, and see \`everswarm docs uploads\` for updates ` +
       'and replicas. If it writes nothing there, mount it with `:ro`',
   ];
 }

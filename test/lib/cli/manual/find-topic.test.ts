@@ -59,6 +59,13 @@ describe('the words after `everswarm docs`', () => {
     }
   });
 
+  it('find a merged page, and its sections under their old headings', () => {
+    assert.equal(placeOf('docs/dev/data-checks.md'), 'data-rules');
+    assert.equal(placeOf('data', 'data-without-a-disk'), 'mounts#data-without-a-disk');
+    assert.equal(placeOf('volume-rules', 'limits'), 'limits#disks');
+    assert.equal(placeOf('reliability', 'known-limits'), 'limits');
+  });
+
   it('find a section without its page, on its former page, and in two words', () => {
     assert.equal(placeOf('back-up-now'), 'backups#back-up-now');
     assert.equal(placeOf('services', 'env_file'), 'compose-files#env_file');
