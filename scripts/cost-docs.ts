@@ -32,9 +32,8 @@ export function costDocument(): string {
       '`everswarm cluster plan -f swarm.yaml` shows what a change costs.',
     '## Item by item',
     itemTable(standard),
-    'A manager has two volumes: the one that it keeps when its machine is replaced, and the root volume of ' +
-      'its image.',
-    'The controller is idle in this table. Its function runs once a minute. Repairs and rollouts add cents. ' +
+
+    'The controller is idle in this table. Repairs and rollouts add cents. ' +
       'With [jobs](../apps/jobs.md) or [replicas that follow CPU](../apps/replicas.md), it waits for further answers of the machines. ' +
       `Each second that this adds to a run costs ${dollars(second)} a month, before the free allowance.`,
     `**Busy machines cost more.** ${standard.cpuCredits.map(creditWords).join(' ')} For a steady load, choose a type ` +
@@ -48,7 +47,7 @@ export function costDocument(): string {
       '`everswarm cost --disk 50G` counts one. A disk costs the same without a service, also after `cdk destroy`.',
     'Each AWS account has free allowances for metrics, alarms, dashboards, logs and functions. The first cluster ' +
       'exceeds them only by five alarms. After they are used up, another cluster pays up to ' +
-      `${dollars(controller.monthWithoutAllowances - controller.month)} more. See the [runbook](../runbook.md#what-the-alarms-cost).`,
+      `${dollars(controller.monthWithoutAllowances - controller.month)} more.`,
     '## How to spend less',
     listOf(savings()),
     '## What is not included',
@@ -64,9 +63,6 @@ export function costDocument(): string {
       Object.entries(UNITS).map(([name, what]) => [`\`${name}\``, what, `$${UNIT_PRICES[name as UnitName]}`]),
       1,
     ),
-    'AWS lists its prices for [machines](https://aws.amazon.com/ec2/pricing/on-demand/), ' +
-      '[volumes](https://aws.amazon.com/ebs/pricing/), [addresses](https://aws.amazon.com/vpc/pricing/) and ' +
-      '[load balancers](https://aws.amazon.com/elasticloadbalancing/pricing/).',
   ]);
 }
 
@@ -83,7 +79,7 @@ const UNITS: Readonly<Record<UnitName, string>> = {
 
 const NOT_INCLUDED = [
   "GuardDuty and a second CloudTrail trail, if your account has them. They charge for the controller's calls to AWS.",
-  'CPU credits of the types t3, t3a and t4g.',
+
   'Data transfer: to the internet, and between availability zones.',
   REQUESTS,
   'What you add for your services, such as NAT gateways, or secrets for [registries](../apps/images.md).',
@@ -91,8 +87,7 @@ const NOT_INCLUDED = [
   'The [images that `deploy` builds](../apps/images.md#what-stays) cost $0.10 a month for each GB in ECR, until you delete them.',
   '[Logs of containers](../apps/logs.md) in CloudWatch, and [events](../reference/events.md) that you send elsewhere.',
   'Snapshots of deleted volumes. When you remove a manager or delete a disk, a last snapshot is kept.',
-  'Settings of [the construct](../reference/construct.md). For example, machines in private subnets have no public addresses, but ' +
-    'their VPC endpoints cost more than that.',
+  'The VPC endpoints of [private subnets](../reference/construct.md#your-own-network).',
 ];
 
 function savings(): readonly string[] {
@@ -105,7 +100,7 @@ function savings(): readonly string[] {
     `**Let the managers run the services.** Without workers, the cluster costs ${costOf(withoutWorkers)}.`,
     '**Have only [as many workers as the services need](workers.md)**: `size: { min: 1, max: 5 }`.',
     `**Stop the workers at night** with \`everswarm scale workers=0\`. The two cost ${anHour} an hour.`,
-    '**Commit to a year.** Savings Plans of AWS make the machines cheaper, and need no change of the cluster.',
+    '**Commit to a year,** with a Savings Plan of AWS.',
     `**Use smaller volumes.** With 20 GiB and \`ami: amazon-linux-2023\`, the cluster costs ${costOf(small)}. New ` +
       'machines then start more slowly, because they install Docker first.',
     `**Test with one manager.** Alone it costs ${costOf((yaml) => withoutWorkers(oneManager(yaml)))}. While it is ` +

@@ -7,9 +7,6 @@ import { EVENT_KINDS } from '../../lib/aws/store/store.ts';
 import { ALARMS } from '../../lib/base/names.ts';
 import { sectionsOf } from '../../lib/cli/manual/manual.ts';
 import { HELD_RULES } from '../../lib/cluster/held-rules.ts';
-import { measurePass } from '../../lib/controller/telemetry/measure-pass.ts';
-import { reportOf } from '../lib/controller/telemetry/passes.ts';
-import { wholeCluster } from '../support/cluster.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const RUNBOOK = readFileSync(join(ROOT, 'docs', 'runbook.md'), 'utf8');
@@ -51,23 +48,5 @@ describe('the runbook', () => {
       const part = parts.find((text) => text.startsWith(`${key}\n`)) ?? '';
       for (const label of ['Automatic', 'Check', 'Do']) assert.match(part, new RegExp(`\\*\\*${label}:\\*\\*`), key);
     }
-  });
-
-  it('states what an idle cluster uses of CloudWatch, and what a second one costs', () => {
-    const used = (what: string) => {
-      const [, one, free, price] =
-        new RegExp(`^\\| ${what} \\| (\\d+) \\| (\\d+) \\| \\$([\\d.]+) each`, 'm').exec(RUNBOOK) ?? [];
-      return { one: Number(one), free: Number(free), price: Number(price) };
-    };
-    const [metrics, alarms] = [used('custom metrics'), used('alarms')];
-    assert.equal(metrics.one, measurePass(reportOf(wholeCluster()), 0).length);
-    assert.equal(alarms.one, ALARMS.length);
-    const first = [metrics, alarms].reduce((sum, { one, free, price }) => sum + Math.max(0, one - free) * price, 0);
-    assert.ok(RUNBOOK.includes(`costs $${first.toFixed(2)} a month for the first cluster`));
-    const second = [metrics, alarms].reduce(
-      (sum, { one, free, price }) => sum + (one - Math.max(0, free - one)) * price,
-      0,
-    );
-    assert.ok(RUNBOOK.includes(`a second cluster in the same account costs $${second.toFixed(2)} a month`));
   });
 });

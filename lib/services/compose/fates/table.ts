@@ -62,7 +62,7 @@ export const FATES: readonly Row[] = [
     'security_opt',
     '`no-new-privileges`, `label=disable`, `unconfined` for seccomp and AppArmor. Others get a note',
   ),
-  service.leftOut('pull_policy', 'each deployment takes the image that its registry has then', {
+  service.leftOut('pull_policy', 'each deployment asks the registry; `build` and `never` only force a build', {
     usual: /^(always|missing|if_not_present|build)$/,
   }),
   service.leftOut('pull_refresh_after', 'each deployment takes the image that its registry has then'),
