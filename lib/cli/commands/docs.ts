@@ -1,3 +1,4 @@
+import { CliError } from '../cli-error.ts';
 import type { CommandDefinition } from '../command.ts';
 import type { CommandContext } from '../command-context.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -5,11 +6,15 @@ import { findTopic, type Topic } from '../manual/find-topic.ts';
 import { linksOf } from '../manual/links.ts';
 import { type Folder, pageFiles, readPage, sectionsOf } from '../manual/manual.ts';
 import { renderMarkdown } from '../manual/render.ts';
-import { wrapList } from '../terminal/layout.ts';
+import { type Match, searchManual } from '../manual/search.ts';
+import { wrapAfterLead, wrapList } from '../terminal/layout.ts';
 import { print } from '../terminal/output.ts';
 
 /** Longer lines are hard to read. */
 const MAX_COLUMNS = 100;
+
+/** More would not fit on a screen. */
+const MOST_MATCHES = 8;
 
 /** The pages for developers open, but the list leaves them out. */
 const LISTED: readonly (readonly [Folder, string])[] = [
@@ -22,24 +27,54 @@ const LISTED: readonly (readonly [Folder, string])[] = [
 export const docs: CommandDefinition = {
   detail: [
     'It needs no AWS account and no network: the pages are those of the installed version. ' +
-      'A section needs only its own name. A long text opens in the pager (PAGER, or less).',
+      'A section needs only its own name. Other words are searched in the text. A long text opens in the pager (PAGER, or less).',
   ],
   operands: [
-    { syntax: '[page]', what: 'a page, a word such as rollback or cron, an alarm, a held rule or an event' },
-    { syntax: '[section]', what: 'a section of the page' },
+    {
+      syntax: '[page]',
+      what: 'a page, a word such as rollback or cron, an alarm, a held rule, an event, or a word to search',
+    },
+    { syntax: '[section...]', what: 'a section of the page, or further words' },
   ],
   examples: [
     { line: 'docs', what: 'list the pages' },
     { line: 'docs rollback', what: 'how to roll back' },
     { line: 'docs quorum-lost', what: 'what to do about the alarm quorum-lost' },
     { line: 'docs backups restore-a-database', what: 'one section of a page' },
+    { line: 'docs cloudflare', what: 'list the sections with this word' },
   ],
-  async run(context, { operands: [page, section] }) {
+  async run(context, { operands: [page, ...rest] }) {
     if (page === undefined) listPages(context);
-    else await show(context, findTopic(page, section));
+    else await showOrSearch(context, page, rest);
     return EXIT.done;
   },
 };
+
+async function showOrSearch(context: CommandContext, first: string, rest: readonly string[]): Promise<void> {
+  let topic: Topic;
+  try {
+    topic = findTopic(first, rest.length === 0 ? undefined : rest.join('-'));
+  } catch (error) {
+    const matches = error instanceof CliError ? searchManual([first, ...rest]) : [];
+    if (matches.length === 0) throw error;
+    return listMatches(context, matches);
+  }
+  await show(context, topic);
+}
+
+function listMatches(context: CommandContext, matches: readonly Match[]): void {
+  const linesOf = ({ command, excerpt }: Match): readonly string[] => [
+    context.paint('strong', command),
+    ...wrapAfterLead('  ', excerpt, columnsOf(context)),
+  ];
+  const more = matches.length - MOST_MATCHES;
+  const hint = more > 0 ? ['', `… and ${more} more. Add a word, or list all with \`-o yaml\`.`] : [];
+  print(context, { data: { matches }, lines: () => [...matches.slice(0, MOST_MATCHES).flatMap(linesOf), ...hint] });
+}
+
+function columnsOf({ terminal: { columns } }: CommandContext): number | undefined {
+  return columns === undefined ? undefined : Math.min(columns, MAX_COLUMNS);
+}
 
 function listPages(context: CommandContext): void {
   const pages = pageFiles().map(({ name, folder }) => ({
@@ -59,7 +94,7 @@ function listPages(context: CommandContext): void {
 
 async function show(context: CommandContext, { page, section }: Topic): Promise<void> {
   const { terminal, paint, world } = context;
-  const columns = terminal.columns === undefined ? undefined : Math.min(terminal.columns, MAX_COLUMNS);
+  const columns = columnsOf(context);
   const lines = (): readonly string[] => {
     const links = linksOf(page, section, new Set(sectionsOf(section.text).map(({ anchor }) => anchor)));
     const items = links.map(({ text, target }) => ({ lead: target, text }));

@@ -86,7 +86,7 @@ function pageNames(): readonly string[] {
 /** The words after `everswarm docs` that show a section. */
 export function topicWords(page: string, anchor: string | undefined): string {
   if (anchor === undefined) return page;
-  return page === RUNBOOK ? anchor : `${page} ${anchor}`;
+  return page === RUNBOOK && !pageNames().includes(anchor) ? anchor : `${page} ${anchor}`;
 }
 
 function sectionIn({ sections }: Page, name: string): Section | undefined {

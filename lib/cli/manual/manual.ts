@@ -10,6 +10,8 @@ export interface Section {
   readonly title: string;
   /** In Markdown, with the heading. */
   readonly text: string;
+  /** From the heading to its first subsection, without the heading. */
+  readonly ownText: string;
 }
 
 export interface Page extends PageFile {
@@ -73,11 +75,17 @@ export function readPage(name: string): Page | undefined {
 export function sectionsOf(markdown: string): Page['sections'] {
   const lines = markdown.split('\n');
   const headings = [...headingsIn(lines)];
-  const [first, ...rest] = headings.map(({ line, level, title }) => {
+  const [first, ...rest] = headings.map(({ line, level, title }, index) => {
     const next = headings.find((other) => other.line > line && other.level <= level);
-    return { anchor: anchorOf(title), title, text: lines.slice(line, next?.line).join('\n').trimEnd() };
+    const text = lines.slice(line, next?.line).join('\n').trimEnd();
+    return {
+      anchor: anchorOf(title),
+      title,
+      text,
+      ownText: lines.slice(line + 1, headings[index + 1]?.line).join('\n'),
+    };
   });
-  return [first ?? { anchor: '', title: '', text: markdown }, ...rest];
+  return [first ?? { anchor: '', title: '', text: markdown, ownText: markdown }, ...rest];
 }
 
 function* headingsIn(lines: readonly string[]): Iterable<{ line: number; level: number; title: string }> {

@@ -5,7 +5,7 @@ type Names = Readonly<Record<string, string>>;
 const EVERYDAY_WORDS: Names = {
   'getting-started': 'start tutorial quickstart',
   concepts: 'glossary swarm cdk',
-  'services#restart-a-service': 'restart',
+  'services#restart-a-service': 'restart stop',
   'services#open-a-shell-or-run-a-command': 'exec shell ssh psql',
   'services#run-a-command-once': 'run',
   releases: 'release',
@@ -36,7 +36,7 @@ const EVERYDAY_WORDS: Names = {
   top: 'cpu memory',
   roles: 'role s3 sqs ses iam',
   cost: 'costs price pricing',
-  notifications: 'alerts slack',
+  notifications: 'alerts slack mail email e-mail',
   rollouts: 'machines instance-type resize',
   updates: 'upgrade',
   'cluster#remove-a-cluster': 'destroy uninstall leftovers',

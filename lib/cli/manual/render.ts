@@ -60,7 +60,7 @@ function inline(text: string, paint: Paint): string {
     .replaceAll(/\*\*(.+?)\*\*/g, bold);
 }
 
-function plainText(text: string): string {
+export function plainText(text: string): string {
   return withoutLinks(text).replaceAll('**', '');
 }
 

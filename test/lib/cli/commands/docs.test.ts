@@ -43,6 +43,18 @@ describe('everswarm docs', () => {
     assert.match(await said('../package.json'), /there is no page/);
   });
 
+  it('searches the text for words that name no section', async () => {
+    const cli = await createCliWorld();
+    const { exit, out } = await cli.run('docs', 'Cloudflare', 'strict');
+    assert.equal(exit, 0);
+    assert.match(
+      out.join('\n'),
+      /^everswarm docs addresses your-domain\n {2}Behind Cloudflare's proxy, .*"Full \(strict\)"\.$/m,
+    );
+    assert.match((await cli.run('docs', 'replica')).out.at(-1) ?? '', /^… and \d+ more\./);
+    assert.equal((await cli.run('docs', 'restore', 'a', 'database')).out[0], 'Restore a database');
+  });
+
   it('turns links into commands, and keeps a narrow terminal narrow', async () => {
     const { out } = await (await createCliWorld(undefined, { columns: 60 })).run('docs', 'quorum-lost');
     assert.match(out.join('\n'), /^ {2}everswarm docs held-autolock +unlock key$/m);

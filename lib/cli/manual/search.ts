@@ -1,0 +1,62 @@
+import { topicWords } from './find-topic.ts';
+import { type Page, pageFiles, readPage, type Section } from './manual.ts';
+import { plainText } from './render.ts';
+
+/** A section that has all the words. */
+export interface Match {
+  readonly page: string;
+  readonly section: string;
+  readonly title: string;
+  /** The command that prints the section. */
+  readonly command: string;
+  /** The sentence or row with most of the words. */
+  readonly excerpt: string;
+}
+
+/** A shorter section ranks as if it had so many sentences. */
+const FEW_PARTS = 10;
+/** The end of a sentence, or the beginning of a paragraph, an item or a row. */
+const BREAK = /(?<=\D[.?](?:\*\*)?)\s+|\n\s*(?:\n|- |\d+\. |(?=\|))/;
+
+/**
+ * Finds the sections in which each of the words begins a word, so `stop` also finds "stopped". The pages for users come
+ * first, and among them the sections with the words in their heading, or most often for their length.
+ */
+export function searchManual(typed: readonly string[]): readonly Match[] {
+  const words = typed.flatMap((one) => one.split(/\s+/)).filter((word) => word !== '');
+  if (words.length === 0) return [];
+  const patterns = words.map((word) => new RegExp(`(?<![a-z\\d])${word.replaceAll(/\W/g, '\\$&')}`, 'gi'));
+  const countsIn = (text: string) => patterns.map((pattern) => text.match(pattern)?.length ?? 0);
+  const sum = (counts: readonly number[]) => counts.reduce((all, one) => all + one, 0);
+  const kindsIn = (text: string) => countsIn(text).filter((count) => count > 0).length;
+
+  const found = pageFiles()
+    .flatMap(({ name }) => readPage(name) ?? [])
+    .flatMap((page) => page.sections.map((section) => ({ page, section, parts: partsOf(section) })))
+    .filter(({ section, parts }) => kindsIn([section.title, ...parts].join(' ')) === words.length)
+    .map(({ page, section, parts }) => ({
+      isForDevelopers: page.folder === 'dev',
+      score: sum(countsIn(section.title)) + sum(countsIn(parts.join(' '))) / Math.max(parts.length, FEW_PARTS),
+      match: matchOf(page, section, parts.toSorted((a, b) => kindsIn(b) - kindsIn(a))[0] ?? ''),
+    }));
+  return found
+    .toSorted((a, b) => Number(a.isForDevelopers) - Number(b.isForDevelopers) || b.score - a.score)
+    .map(({ match }) => match);
+}
+
+function matchOf(page: Page, section: Section, excerpt: string): Match {
+  const { anchor, title } = section;
+  const command = `everswarm docs ${topicWords(page.name, section === page.sections[0] ? undefined : anchor)}`;
+  return { page: page.name, section: anchor, title, command, excerpt };
+}
+
+/** The sentences, rows and lines of code before the first subsection, as a terminal shows them. */
+function partsOf({ ownText }: Section): readonly string[] {
+  return ownText
+    .replaceAll(/<!--.*?-->|^\[[^\]]+\]: \S+$|^\|[-:| ]+$/gm, '')
+    .split(/^\s*```.*$/m)
+    .flatMap((block, index) => block.split(index % 2 === 1 ? '\n' : BREAK))
+    .map((part) => plainText(part.replaceAll(/\s+/g, ' ')).trim())
+    .map((part) => part.replaceAll(/^(\||-|\d+\.) | \|$/g, '').replaceAll(' | ', ': '))
+    .filter((part) => part !== '');
+}
