@@ -56,8 +56,7 @@ export function costDocument(): string {
     `These are AWS's list prices of ${date} in ${region}, in US dollars without tax. In another Region, set your own. ` +
       'For example, in eu-central-1:',
     "```sh\nexport EVERSWARM_PRICES='t4g.small=0.0192 gp3=0.0952'\neverswarm cost\n```",
-    '`everswarm cost --price t4g.small=0.0192` does this for one command. You can set the price of any instance type, ' +
-      'for an hour, and these:',
+    '`--price` does this for one command. You can set the price of any instance type, ' + 'for an hour, and these:',
     table(
       ['name', 'price of', `in ${region}`],
       Object.entries(UNITS).map(([name, what]) => [`\`${name}\``, what, `$${UNIT_PRICES[name as UnitName]}`]),
