@@ -53,6 +53,8 @@ const ABOUT: readonly string[] = [
   '## Results',
   'Results go to standard output, progress and errors to standard error. `-o json` and `-o yaml` print the same data ' +
     'for programs. Times are in ISO 8601, except `takenAt`, `chosenAt` and `changedAt`: these are milliseconds since 1970.',
+  'A `warning:` is a risk, a `note:` is something to do, and an `info:` asks for nothing. A terminal shows the ' +
+    'present step in one line, unless `CI` is set.',
   'On a narrow terminal, tables lose columns. `NO_COLOR` turns colours off, and `FORCE_COLOR` turns them on. ' +
     'You can delete `~/.cache/everswarm`.',
   '## What it costs',

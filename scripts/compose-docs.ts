@@ -32,7 +32,7 @@ export function composeDocument(): string {
     'Each field of the [Compose specification](https://docs.docker.com/reference/compose-file/) has one of three fates:',
     [
       '- **It works**, perhaps translated. `everswarm config` shows the result.',
-      '- **It is left out**, and a note says what follows. A value that asks for nothing, such as `false`, gets no note.',
+      '- **It is left out**, and `deploy` says what follows, unless the value asks for nothing, such as `false`.',
       '- **It is refused** before any change, with the remedy. So is a name that Compose does not know.',
     ].join('\n'),
     'A field has the fate of its parent, unless it is listed. See also [how the files are read](compose-files.md).',

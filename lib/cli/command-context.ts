@@ -9,6 +9,7 @@ import type { LocalDocker } from '../services/model/local-docker.ts';
 import type { RequestPage } from '../services/model/page.ts';
 import type { ClusterAccess } from '../services/model/tools.ts';
 import type { Account } from './init/account/account.ts';
+import type { Live } from './terminal/live-line.ts';
 import type { MaskedTerminal } from './terminal/masked.ts';
 import type { OwnStreams } from './terminal/own-streams.ts';
 import type { Paint } from './terminal/style.ts';
@@ -79,6 +80,9 @@ export interface CommandContext {
   readonly terminal: MaskedTerminal;
   /** What `terminal`, `print` and errors hide. It stays empty unless the command changes a stack. */
   readonly mask: Mask;
+  readonly live: Live;
+  /** A person watches, and has not asked for `--verbose`. Then only results and trouble stay on the screen. */
+  readonly isBrief: boolean;
   readonly format: Format;
   /** Colours results, if standard output may have colours. */
   readonly paint: Paint;

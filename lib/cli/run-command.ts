@@ -10,6 +10,7 @@ import { explain } from './explain.ts';
 import { projectCluster } from './init/cdk-settings.ts';
 import { rightsFor, withPolicyNames } from './needed-policy.ts';
 import { wrapAfterLead } from './terminal/layout.ts';
+import type { Live } from './terminal/live-line.ts';
 import { masked } from './terminal/masked.ts';
 import { painter } from './terminal/style.ts';
 import { FORMATS } from './terminal/terminal.ts';
@@ -20,11 +21,14 @@ const GLOBALS = z.object({
   region: z.string().optional(),
   profile: z.string().optional(),
   yes: z.boolean().default(false),
+  verbose: z.boolean().default(false),
 });
+
+type LiveWorld = CliWorld & { readonly live: Live };
 
 /** Runs the command that the parser has chosen, prints its error, and returns its exit code. */
 export async function runCommand(
-  world: CliWorld,
+  world: LiveWorld,
   command: CommandDefinition & Pick<CommandTitle, 'name'>,
   typed: TypedArguments,
 ): Promise<number> {
@@ -45,13 +49,22 @@ export async function runCommand(
   }
 }
 
-function contextOf(world: CliWorld, given: TypedArguments, mask: Mask): CommandContext {
-  const { output, yes, ...place } = optionsOf(given, GLOBALS);
+function contextOf({ live, ...world }: LiveWorld, given: TypedArguments, mask: Mask): CommandContext {
+  const { output, yes, verbose, ...place } = optionsOf(given, GLOBALS);
   let connection: Promise<Connection> | undefined;
   return {
     world,
     terminal: masked(world.terminal, mask, output),
     mask,
+    live: {
+      isOn: live.isOn,
+      step: (text) => live.step(mask.hide(text)),
+      elapsed: () => live.elapsed(),
+      aside: (work) => live.aside(work),
+      end: (ifBlank) => live.end(ifBlank),
+    },
+    // `deploy | tee` writes a log.
+    isBrief: live.isOn && !verbose && (world.terminal.columns !== undefined || output !== 'table'),
     format: output,
     paint: painter(world.terminal.color && output === 'table'),
     yes,
@@ -65,7 +78,7 @@ function contextOf(world: CliWorld, given: TypedArguments, mask: Mask): CommandC
 
 async function placeOf(
   world: CliWorld,
-  { cluster, region, profile }: Omit<z.output<typeof GLOBALS>, 'output' | 'yes'>,
+  { cluster, region, profile }: Omit<z.output<typeof GLOBALS>, 'output' | 'yes' | 'verbose'>,
 ): Promise<ClusterLocation> {
   const isNamed = cluster !== undefined || (world.variables['EVERSWARM_CLUSTER'] ?? '') !== '';
   return { cluster: isNamed ? cluster : await projectCluster(world.readFile), region, profile };

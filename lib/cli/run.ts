@@ -10,8 +10,10 @@ import { CommanderError } from 'commander';
 import type { CliWorld } from './command-context.ts';
 import { commandsFor } from './commands.ts';
 import { EXIT } from './exit-codes.ts';
+import { withLiveLine } from './live-world.ts';
 import { separateWords, withFullName } from './own-words.ts';
 import { createProgram, GLOBAL_OPTIONS } from './program.ts';
+import { type Live, LiveLine } from './terminal/live-line.ts';
 import { textOnly } from './terminal/terminal.ts';
 
 /**
@@ -20,6 +22,15 @@ import { textOnly } from './terminal/terminal.ts';
  * @param typed the arguments after the program's name
  */
 export async function runCli(given: CliWorld, typed: readonly string[]): Promise<number> {
+  const live = new LiveLine(given.terminal, given.clock);
+  try {
+    return await parseAndRun(withLiveLine(given, live), live, typed);
+  } finally {
+    live.end();
+  }
+}
+
+async function parseAndRun(given: CliWorld, live: Live, typed: readonly string[]): Promise<number> {
   const world = { ...given, terminal: textOnly(given.terminal) };
   let exit: number = EXIT.done;
   const words = withFullName(typed, GLOBAL_OPTIONS);
@@ -31,7 +42,7 @@ export async function runCli(given: CliWorld, typed: readonly string[]): Promise
     async chosen({ name, load }, command) {
       const { runCommand } = await import('./run-command.ts');
       const given = { operands: command.args, options: command.optsWithGlobals() };
-      exit = await runCommand(world, { ...(await load()), name }, given);
+      exit = await runCommand({ ...world, live }, { ...(await load()), name }, given);
     },
   });
   try {

@@ -3,6 +3,7 @@
 import { ADDRESS_LABELS } from '../base/names.ts';
 import { OperateError } from '../operate/errors.ts';
 import { reachedFrom } from './compose/order/needs.ts';
+import { REMARKS } from './compose/remarks.ts';
 import { imageOf, nameOf, type ServiceSpec, shortName, withValue } from './docker/service-spec.ts';
 import { FORCE_UPDATE, modeOf, REPLICAS, replicasOf, withNamedNetworks } from './docker/spec-parts.ts';
 import type { DeployOptions } from './model/options.ts';
@@ -130,7 +131,7 @@ async function planWishes(
     const spec = withNamedNetworks(write.current.Spec, networks);
     const obstacle = obstacleOf(spec, wish, conditions.get(short(spec)));
     if (obstacle !== undefined && !isWholeStack) throw refused(`${name} ${obstacle.found}`, obstacle.remedy);
-    if (obstacle !== undefined) notes.push(`${short(spec)} ${obstacle.found}, so it stays as it is`);
+    if (obstacle !== undefined) notes.push(`${short(spec)} ${obstacle.found}, ${REMARKS.stays}`);
     return obstacle === undefined ? [{ ...write, refusal: undefined, body: withWish(spec, wish, options) }] : [];
   });
   const { plan, problems } = await planOf({ stack, tree: undefined, notes }, { ...answer, writes }, options);

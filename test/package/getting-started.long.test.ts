@@ -132,7 +132,9 @@ describe('a reader of "Getting started", with the installed package', { skip: aw
     },
     () => assert.equal(instances().length, 1),
     (said) => {
-      assert.ok(said[0]?.includes(/^https:\S+ → \S+$/m.exec(PAGE)?.[0] ?? assert.fail()), said[0]);
+      const [, release = '', url] = /^(✓ Release .* after ).*: (https:\S+)$/m.exec(PAGE) ?? assert.fail();
+      const end = said[0]?.split('\n').find((line) => line.startsWith(release));
+      assert.ok(end?.endsWith(`: ${url}`), said[0]);
       assert.ok(said.at(-1)?.includes(ENTRY), said.at(-1));
     },
     (said) => {

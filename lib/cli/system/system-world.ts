@@ -96,6 +96,7 @@ function systemTerminal(): Terminal {
     out: (line) => void stdout.write(`${line}\n`),
     note: (line) => void stderr.write(`${line}\n`),
     write: (text) => void stdout.write(text),
+    status: isWatched(stderr) ? statusLine(stderr) : undefined,
     // Some terminals report a size of 0, e.g. under `script`. Their size is unknown, too.
     get columns() {
       return stdout.columns || undefined;
@@ -124,6 +125,26 @@ function systemTerminal(): Terminal {
       }
     },
   };
+}
+
+/** Some CI services give their jobs a terminal, but keep its output as a log. */
+function isWatched({ isTTY, columns }: WriteStream): boolean {
+  const { CI = '', TERM } = process.env;
+  return isTTY === true && columns > 0 && TERM !== 'dumb' && ['', '0', 'false'].includes(CI);
+}
+
+const ERASE = '\r\u001b[K';
+/** A line that the terminal has wrapped, e.g. for its wide characters, could not be erased. */
+const [NO_WRAP, WRAP] = ['\u001b[?7l', '\u001b[?7h'];
+
+function statusLine(stream: WriteStream): Terminal['status'] {
+  let isDrawn = false;
+  const draw = (line: string | undefined): void => {
+    stream.write((isDrawn ? ERASE : '') + (line === undefined ? '' : NO_WRAP + line + WRAP));
+    isDrawn = line !== undefined;
+  };
+  process.once('exit', () => draw(undefined));
+  return draw;
 }
 
 /** Source: https://no-color.org and https://force-color.org */

@@ -1,5 +1,7 @@
 import { stringify } from 'yaml';
 import type { Mask } from '../../base/text/mask.ts';
+import { isRemark } from '../../services/compose/remarks.ts';
+import { wrapAfterLead } from './layout.ts';
 import { plainData } from './plain.ts';
 import { painter } from './style.ts';
 import type { Format, Terminal } from './terminal.ts';
@@ -17,12 +19,28 @@ export function print(
   for (const line of linesOf(format, () => plainData(data, mask?.hide), lines)) terminal.out(line);
 }
 
-export function printWarnings({ terminal }: { readonly terminal: Terminal }, warnings: readonly string[]): void {
-  for (const warning of warnings) {
-    const [first, ...further] = warning.split('\n');
-    terminal.note(`${painter(terminal.noteColor)('busy', 'warning:')} ${first}`);
-    for (const line of further) terminal.note(`  ${line}`);
-  }
+interface Reader {
+  readonly terminal: Terminal;
+  readonly mask?: Mask;
+}
+
+/** A note means that there is something to do. What only informs says so, and comes first. */
+export function printNotes(reader: Reader, notes: readonly string[]): void {
+  const info = painter(reader.terminal.noteColor)('faint', 'info:');
+  for (const note of notes) if (isRemark(note)) printAfter(reader, info, note);
+  for (const note of notes) if (!isRemark(note)) printAfter(reader, 'note:', note);
+}
+
+/** A warning means a risk. */
+export function printWarnings(reader: Reader, warnings: readonly string[]): void {
+  for (const warning of warnings) printAfter(reader, painter(reader.terminal.noteColor)('busy', 'warning:'), warning);
+}
+
+/** Further lines are there to be copied, so they are not wrapped. */
+function printAfter({ terminal, mask }: Reader, label: string, text: string): void {
+  const [first = '', ...further] = (mask?.hide(text) ?? text).split('\n');
+  for (const line of wrapAfterLead(`${label} `, first, terminal.noteColumns)) terminal.note(line);
+  for (const line of further) terminal.note(`  ${line}`);
 }
 
 function linesOf(format: Format, data: () => unknown, lines: Result['lines']): readonly string[] {

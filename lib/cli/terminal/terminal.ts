@@ -24,6 +24,8 @@ export interface Terminal {
   readonly noteColor: boolean;
   /** Writes raw text to standard output. Only `screen.ts` uses it. */
   write(text: string): void;
+  /** Replaces or removes the unfinished last line of standard error. Only `live-line.ts` uses it. A log lacks it. */
+  readonly status?: ((line: string | undefined) => void) | undefined;
   /** `false` if `ask` will get no answer. */
   readonly mayAsk?: boolean | undefined;
   /**

@@ -15,3 +15,9 @@ export function durationOf(text: string): number | undefined {
   const length = UNITS[unit];
   return number === undefined || length === undefined ? undefined : Number(number) * length;
 }
+
+/** `45 s`, `2 min 5 s`. */
+export function stopwatch(milliseconds: number): string {
+  const seconds = Math.round(milliseconds / 1_000);
+  return seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
+}

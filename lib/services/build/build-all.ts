@@ -35,12 +35,13 @@ export async function buildAll(
   // The plan of the stack needs the digests, so it comes later.
   person.tell({ kind: 'builds', builds: jobs.map(announcementOf) });
   for (const { build } of jobs) {
-    for (const note of build.notes) person.tell(`note: ${note}`);
+    person.tell({ kind: 'notes', notes: build.notes });
     if (unsupportedCaches(build, builder).length === 0) continue;
     person.tell(`note: services.${build.owner}.build.cache_to is left out: it needs \`docker buildx create --use\``);
   }
   if (await repository.ensure()) {
-    person.tell(`note: created ${repository.uri}; its images stay until you delete them, also after \`cdk destroy\``);
+    const text = `created ${repository.uri}; its images stay until you delete them, also after \`cdk destroy\``;
+    person.tell({ kind: 'progress', text, state: 'over' });
   }
   const began = (job: Job) => {
     const [services, start] = [servicesOf(job).join(', '), clock.monotonic()];
@@ -48,8 +49,7 @@ export async function buildAll(
     return ({ isUnchanged }: { readonly isUnchanged: boolean }): void => {
       const seconds = Math.round((clock.monotonic() - start) / 1000);
       const text = isUnchanged ? 'the image is unchanged' : `built and pushed after ${seconds} s`;
-      person.tell({ kind: 'build', services, text });
-      person.tell('');
+      person.tell({ kind: 'build', services, text, isDone: true });
     };
   };
   return await runJobs(jobs, { ...order, docker, builder, repository, environment: variables, began });
@@ -59,7 +59,7 @@ function announcementOf(job: Job) {
   const why = job.needs.length === 0 ? 'other images need it' : job.needs.find((need) => need.why)?.why;
   return {
     services: servicesOf(job).join(', '),
-    origin: `${originOf(job)}${why === undefined ? '' : `, because ${why}`}`,
+    origin: `from ${originOf(job)}${why === undefined ? '' : `, because ${why}`}`,
   };
 }
 
@@ -69,5 +69,5 @@ export function originOf({ build: { recipe, folder }, platforms }: Job): string 
   const url = recipe.context.replace(/(?<=:\/\/)[^/]*@/, '');
   const local = path === '' ? 'this folder' : path.replace(/^(?=\w[^:]|\w$)/, './');
   const target = platforms.length === 0 ? '' : ` for ${inWords(platforms)}`;
-  return `from ${isRemote(recipe.context) ? url : local}${target}`;
+  return `${isRemote(recipe.context) ? url : local}${target}`;
 }

@@ -1,6 +1,7 @@
 import type { ServiceBuild } from '../compose/build/recipe.ts';
 import type { Bundle } from '../compose/bundle.ts';
 import { assertNoProblems, type Problem } from '../compose/problems.ts';
+import { REMARKS, ROUTINE } from '../compose/remarks.ts';
 import type { Builds } from '../compose/results.ts';
 import { NOT_BUILT } from '../docker/stand-in.ts';
 import type { Deployment, Tools } from '../model/tools.ts';
@@ -62,7 +63,7 @@ async function build(deployment: Deployment, begun: BegunBuild): Promise<Bundle>
     const standIn = `${repository?.uri ?? bundle.stack}:${NOT_BUILT}`;
     const known = new Map(needs.map(({ service, running }) => [service, running ?? standIn]));
     const names = [...built].join(', ');
-    const unknown = `a dry run builds nothing; these get a new image if their sources have changed: ${names}`;
+    const unknown = `${REMARKS.notBuilt}; these get a new image if their sources have changed: ${names}`;
     return { ...withImages(bundle, known), notes: [...notes, unknown], warnings };
   }
   looks.expect(containersOf(survey.answer.facts.tasks).map(({ machine }) => machine));
@@ -113,7 +114,8 @@ function runningImages(bundle: Bundle, needs: readonly Need[]): ReadonlyMap<stri
 function withSources(lines: Bundle['lines'], jobs: readonly Job[]): Bundle['lines'] {
   const all = new Map(lines);
   for (const job of jobs) {
-    for (const { service } of job.needs) all.set(service, [`built ${originOf(job)}`, ...(all.get(service) ?? [])]);
+    for (const { service } of job.needs)
+      all.set(service, [`${ROUTINE.built} ${originOf(job)}`, ...(all.get(service) ?? [])]);
   }
   return all;
 }

@@ -2,6 +2,7 @@ import { ADDRESS_LABELS } from '../../base/names.ts';
 import { shortList } from '../../base/text/few.ts';
 import { addressLabelsOf } from './checks/address-labels.ts';
 import { LOOPBACK, type PublishedPort, portsOf, splitAddress } from './ports.ts';
+import { REMARKS } from './remarks.ts';
 import type { Translation } from './translation.ts';
 import { type Fields, fieldsOf, itemsOf, listTree, mapServices, type Tree, textOf, withFields } from './values/tree.ts';
 
@@ -77,7 +78,7 @@ function closedNote(stack: string, loopback: ReadonlyMap<string, readonly Publis
   const all = [...loopback].flatMap(([service, ports]) => ports.map((port) => ({ ...port, service })));
   if (all.length === 0) return [];
   const names = shortList([...new Set(all.map(({ service, target }) => `${service}:${target}`))]);
-  const note = `\`deploy\` opens no new port that is meant for 127.0.0.1 (${names}). Other services still reach it by name`;
+  const note = `\`deploy\` opens no new port that is meant for 127.0.0.1 (${names}). ${REMARKS.loopback}`;
   const example = all.find(({ protocol }) => protocol === 'tcp');
   if (example === undefined) return [note];
   const { service, target, published = target } = example;

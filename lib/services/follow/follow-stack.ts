@@ -125,9 +125,13 @@ export async function followStack(
       // The caller reports a failure, with its causes.
       if (progress.kind === 'failed') continue;
       const line = progressLine(service, progress, stack);
-      if (told.get(service.id) !== line) person.tell(line);
-      told.set(service.id, line);
       const name = shortName(service.name, stack);
+      if (told.get(service.id) !== line) {
+        const state = progress.kind === 'running' ? 'over' : undefined;
+        // Replicas without room are a result.
+        person.tell(state && service.surplus ? line : { kind: 'progress', text: line, subject: name, state });
+      }
+      told.set(service.id, line);
       await tellSlowStart(person, service, { name, limit: watches?.get(name)?.startLimit, now, told, examine });
       const isDown = progress.kind === 'waiting' && service.running === 0 && !service.runsOnce;
       await options.watchOutage?.(service, isDown ? (progress.reason ?? 'no task is ready') : undefined);
@@ -146,8 +150,8 @@ export async function followStack(
     else runningSince = undefined;
     const missing = Math.max(0, ...all.map((one) => one.missing));
     if (runningSince !== undefined && missing === 0) {
-      if (changed && only === undefined)
-        person.tell(`${stack} runs after ${Math.round((runningSince - began) / 1000)} s.`);
+      const text = `${stack} runs after ${Math.round((runningSince - began) / 1000)} s.`;
+      if (changed && only === undefined) person.tell({ kind: 'progress', text, state: 'over' });
       return result('running');
     }
     const kind = end();

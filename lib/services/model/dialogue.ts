@@ -5,7 +5,7 @@ import type { StackPlan } from './stack-plan.ts';
 
 /** How a deployment talks to the person who runs it. It knows no terminal, no colours and no exit codes. */
 export interface Dialogue {
-  /** A text is one line of progress. */
+  /** A text is one line that stays on the screen. */
   tell(message: string | Message): void;
   /** Returns only if the person agrees. */
   confirm(question: string): Promise<void>;
@@ -19,13 +19,25 @@ export interface Dialogue {
 export type Message =
   /** A longer text after a lead such as `note: `, and the lines of a program that it quotes. */
   | { readonly kind: 'text'; readonly lead: string; readonly text: string; readonly quoted?: readonly string[] }
+  | { readonly kind: 'notes'; readonly notes: readonly string[] }
   | { readonly kind: 'warnings'; readonly warnings: readonly string[] }
   | { readonly kind: 'builds'; readonly builds: readonly { readonly services: string; readonly origin: string }[] }
-  | { readonly kind: 'build'; readonly services: string; readonly text: string }
+  | { readonly kind: 'build'; readonly services: string; readonly text: string; readonly isDone?: true }
+  | Progress
   | ShownPlan
   | { readonly kind: 'offers'; readonly offers: readonly DataOffer[] }
   | { readonly kind: 'failures'; readonly failures: readonly Explanation[] }
   | ({ readonly kind: 'whatRuns' } & WhatRuns);
+
+/** A line for a log. A terminal shows it only until there is a newer one, so it must not be needed afterwards. */
+export interface Progress {
+  readonly kind: 'progress';
+  readonly text: string;
+  /** The service that it is about. */
+  readonly subject?: string;
+  /** `queued`: the subject waits for another one. `over`: nothing is left to wait for. @default it is under way */
+  readonly state?: 'queued' | 'over' | undefined;
+}
 
 /** Times are milliseconds since the epoch. */
 export interface ShownPlan {
@@ -34,6 +46,8 @@ export interface ShownPlan {
   readonly cluster: string;
   readonly region: string;
   readonly release: Pick<NextRelease, 'isTooLarge'> | undefined;
+  /** The last deployment has printed the same notes that ask for nothing. @default false */
+  readonly hasOldRemarks?: boolean;
   /** For a rollback: the release under way that it stops, in words. */
   readonly stops?: string | undefined;
   /** For a rollback: the number of the release to which it returns. */

@@ -38,6 +38,8 @@ export interface StackChange {
   readonly differences: readonly Difference[];
   /** What the adjustments say about a service. */
   readonly lines: readonly string[];
+  /** Those of `lines` that come from the files alone, whether they have changed or not. @default none */
+  readonly fileLines?: readonly string[];
   /** A hash of the service's spec that this replaces, without a number that the controller sets. */
   readonly base: string | undefined;
   /** `Adjusted.bounds` */

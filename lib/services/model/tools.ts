@@ -65,7 +65,7 @@ export async function openDeployment(tools: Tools): Promise<Deployment & AsyncDi
 }
 
 export function waitingFor({ person }: Pick<Tools, 'person'>): (reason: string) => void {
-  return (reason) => person.tell(`Waiting for the Swarm: ${reason}`);
+  return (reason) => person.tell({ kind: 'progress', text: `Waiting for the Swarm: ${reason}` });
 }
 
 /** As the AWS SDK has them. */

@@ -83,6 +83,7 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
           bounds,
           watch: { newDisks, ...(owner && { owner }), startLimit, needsSecondLook },
           lines: [...translated, ...lines],
+          ...(translated.length > 0 && { fileLines: translated }),
         };
       });
     })

@@ -1,15 +1,17 @@
 import { loadMemory } from '../../operate/situation.ts';
 import type { Bundle } from '../compose/bundle.ts';
 import { wantAddresses } from '../compose/checks/address-labels.ts';
+import { shortHash } from '../compose/mounts/paths.ts';
 import { endingServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { printCompose } from '../compose/print-compose.ts';
+import { isRemark } from '../compose/remarks.ts';
 import { readVolumeFacts } from '../disks/read-facts.ts';
 import { isDue } from '../model/data-return.ts';
 import type { ShownPlan } from '../model/dialogue.ts';
 import type { DeployOptions } from '../model/options.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { Ingress, PlannedDeployment } from '../model/planned.ts';
-import { type PlanOptions, writtenServices } from '../model/stack-plan.ts';
+import { type PlanOptions, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import type { Deployment } from '../model/tools.ts';
 import type { VolumeFacts } from '../model/volume-facts.ts';
 import { hasVolumes } from '../project/check-volume-labels.ts';
@@ -65,6 +67,7 @@ export async function plan(
         migrations: writtenServices(plan).flatMap(({ name }) => (ending.has(name) ? [`${plan.stack}_${name}`] : [])),
         runs: [...past.intent.runs, ...accepted, ...comingRuns(plan, id, wishes)],
         text: printCompose(bundle.tree) + JSON.stringify(kept),
+        ...remarksOf(deployment, plan),
         hasNews: past.intent.hasNews || accepted.length > 0,
       },
     );
@@ -86,19 +89,28 @@ async function planWithWarnings({ session }: Deployment, bundle: Bundle, options
 
 /** Shows a plan. If it changes anything, this returns only when the person agrees. */
 export async function ask(
-  { person, operator, region }: Deployment,
+  deployment: Deployment,
   question: string,
   shown: Omit<ShownPlan, 'kind' | 'cluster' | 'region'>,
 ): Promise<void> {
-  person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown });
+  const { person, operator, region } = deployment;
+  const last = shown.plan.before.kept.find(({ about }) => about?.files !== undefined);
+  // After a failure, a remark may be its cause.
+  const hasOldRemarks = last?.end === 'good' && last.about?.remarks === remarksOf(deployment, shown.plan).remarks;
+  person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, hasOldRemarks });
   if (shown.plan.changes.length > 0 || shown.stops !== undefined || isDue(shown.data)) await person.confirm(question);
+}
+
+function remarksOf({ mask }: Deployment, { notes }: StackPlan): { readonly remarks?: string } {
+  const text = notes.filter(isRemark).join('\n');
+  return text === '' ? {} : { remarks: shortHash(mask?.hide(text) ?? text) };
 }
 
 /** Shows the plan of a dry run. */
 export function showOnly({ person, operator, region }: Deployment, { plan, release }: PlannedDeployment): Outcome {
   person.tell({ kind: 'plan', cluster: operator.cluster, region, plan, release });
   if (plan.before.kept[0]?.isOpen)
-    person.tell(`note: a release of ${plan.stack} has not ended, so the plan may change`);
+    person.tell(`info: a release of ${plan.stack} has not ended, so the plan may change`);
   person.tell('This was a dry run. Nothing has changed.');
   return { kind: 'written', plan, ingress: undefined, services: [] };
 }

@@ -124,7 +124,7 @@ export async function unlockAfter(
   let outcome: Outcome;
   try {
     outcome = await steps.running;
-    const note = `note: the former secrets and configs of ${stack} stay until its next release`;
+    const note = `info: the former secrets and configs of ${stack} stay until its next release`;
     if (outcome.kind === 'running') await orNote(own, note, () => removeUnused(own.session, stack));
   } catch (error) {
     // The first error says more than one that follows from it.
@@ -165,7 +165,7 @@ async function logEnd(
   } catch (error) {
     // The rollback and the verdict matter more than this event.
     if (!isAwsError(error)) throw error;
-    person.tell(`note: the event log lacks the end of release ${about.number}: ${errorMessage(error)}`);
+    person.tell(`info: the event log lacks the end of release ${about.number}: ${errorMessage(error)}`);
   }
 }
 

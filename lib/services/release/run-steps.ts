@@ -69,6 +69,7 @@ async function runStep(
 ): Promise<void> {
   const { clock, person, containers } = deployment;
   const tell = (text: string): void => person.tell(`${service}: ${text}`);
+  const tellWait = (why: string): void => person.tell({ kind: 'progress', text: `${service}: ${why}` });
   const tellEnding = (): void => tell(`ending ${line}`);
   const began = clock.monotonic();
   tell(`running ${line}`);
@@ -80,10 +81,10 @@ async function runStep(
   // Only a task that exists asks the controller for its disks.
   const waits = (reason: string): void => {
     waitedAt = clock.monotonic();
-    if (disks.length === 0 || !reason.includes('no suitable node')) tell(reason);
+    if (disks.length === 0 || !reason.includes('no suitable node')) tellWait(reason);
     else if (watching === undefined) {
-      tell(`waiting for the disk of ${disks.join(' and ')}`);
-      const watch = { findRoom, clock, signal: ended.signal, tell };
+      tellWait(`waiting for the disk of ${disks.join(' and ')}`);
+      const watch = { findRoom, clock, signal: ended.signal, tell: tellWait };
       watching = watchFirstDisks({ name: service, disks }, watch).then(
         (why) => {
           if (why !== undefined) ended.abort();

@@ -34,7 +34,8 @@ export async function takeSnapshots(
     }
   };
   await Promise.all(volumes.map(take));
-  for (const volume of volumes) if (taken.has(volume)) person.tell(`${volume}: took the snapshot ${taken.get(volume)}`);
+  for (const volume of volumes.filter((one) => taken.has(one)))
+    person.tell({ kind: 'progress', text: `${volume}: took the snapshot ${taken.get(volume)}` });
   for (const volume of required.filter((one) => refused.has(one))) {
     const found = `${volume} needs a snapshot before files are deleted from it: ${refused.get(volume)}`;
     throw new OperateError('StackRefused', found, 'No service was changed. Run the command again.');

@@ -120,7 +120,7 @@ class OrderedStart {
     if (look === undefined) return true;
     const { tasks = [] } = look.stack.find((service) => shortName(service.name, plan.stack) === name) ?? {};
     const isRunning = tasks.some(({ wanted, state }) => !wanted && (state === 'running' || state === 'starting'));
-    if (isRunning) this.#tell(`${name}: waiting until its former run has ended, or its machine is gone`);
+    if (isRunning) this.#tell(name, `waiting until its former run has ended, or its machine is gone`);
     return isRunning;
   }
 
@@ -150,12 +150,13 @@ class OrderedStart {
       const open = (this.#order.needs.get(name) ?? []).filter(
         (need) => awaited.includes(need.service) && need.until !== 'started' && !this.#met.has(need),
       );
-      if (open.length > 0 && !blocked.includes(name)) this.#tell(`${name}: waiting until ${needsInWords(open)}`);
+      if (open.length > 0 && !blocked.includes(name)) this.#tell(name, `waiting until ${needsInWords(open)}`);
     }
   }
 
-  #tell(line: string): void {
-    if (!this.#told.has(line)) this.#person.tell(line);
-    this.#told.add(line);
+  #tell(subject: string, wait: string): void {
+    const text = `${subject}: ${wait}`;
+    if (!this.#told.has(text)) this.#person.tell({ kind: 'progress', text, subject, state: 'queued' });
+    this.#told.add(text);
   }
 }

@@ -67,6 +67,8 @@ export const ABOUT = z.object({
   order: ORDER.optional(),
   /** For a deployment: a hash of its id and its files. */
   files: z.string().optional(),
+  /** For a deployment: a hash of the notes that ask for nothing, so that a terminal shows them only once. */
+  remarks: z.string().optional(),
   /** Its own, and the earlier ones that no command has seen end. */
   firstStarts: z.array(FIRST_START).optional(),
   /** Its own, and those of the versions that ran before it. */

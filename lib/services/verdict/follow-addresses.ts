@@ -76,7 +76,6 @@ export async function followAddresses(
   const interrupted = once(signal, 'abort').then(() => undefined);
   const pause = POLL_MS * Math.ceil((LISTS + services.length) / CALLS_PER_POLL);
   const look = looker(world, operator, options);
-  const note = (lead: string, text: string): void => person.tell({ kind: 'text', lead, text });
   const told = new Map<string, string>();
   let last: readonly FollowedAddress[] | undefined;
   let hopedAt = clock.monotonic() - began;
@@ -89,7 +88,7 @@ export async function followAddresses(
     if (last === undefined && now.some(({ state }) => state === 'opening')) await startPass(operator);
     last = now;
     for (const { service, reason = '', answers } of now) {
-      if (!answers && told.get(service) !== reason) note('', `${service}: ${reason}`);
+      if (!answers && told.get(service) !== reason) person.tell({ kind: 'progress', text: `${service}: ${reason}` });
       told.set(service, reason);
     }
     const elapsed = clock.monotonic() - began;
@@ -98,9 +97,10 @@ export async function followAddresses(
       sawTasksAt = elapsed;
     }
     if (now.every(({ answers }) => answers)) {
+      const text = `${stack} answers after ${Math.round(elapsed / 1000)} s.`;
       const unchecked = now.filter(({ isChecked }) => !isChecked).flatMap(({ urls }) => urls);
-      if (unchecked.length > 0) note('note: ', notChecked(unchecked, ingress));
-      else if (changed) person.tell(`${stack} answers after ${Math.round(elapsed / 1000)} s.`);
+      if (unchecked.length > 0) person.tell({ kind: 'text', lead: 'note: ', text: notChecked(unchecked, ingress) });
+      else if (changed) person.tell({ kind: 'progress', text, state: 'over' });
       return { kind: 'answering', addresses: now };
     }
     if (looks.some(({ isBroken }) => isBroken)) return { kind: 'failed', addresses: now };

@@ -1,4 +1,5 @@
 import { OperateError } from '../../operate/errors.ts';
+import { REMARKS } from '../compose/remarks.ts';
 import { shortName } from '../docker/service-spec.ts';
 import { whyDeaf } from '../follow/diagnosis.ts';
 import { examineTask, explainServices, type Trouble } from '../follow/explain-tasks.ts';
@@ -112,7 +113,7 @@ function lastNotes(services: readonly ServiceState[], stack: string): readonly s
   const watched = namesOf(({ update }) => update?.state === 'updating' && update.rollsBack).join(', ');
   const unfinished = namesOf((service) => service.runsOnce && runInWords(service) === 'running');
   return [
-    ...(watched === '' ? [] : [`Swarm watches ${watched} for some more seconds, and rolls back if a task fails`]),
+    ...(watched === '' ? [] : [`Swarm watches ${watched} ${REMARKS.watched}`]),
     ...unfinished.map((name) => `${name} still runs, and nothing will restart it; a server needs restart: always`),
   ];
 }

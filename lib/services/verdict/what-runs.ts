@@ -23,9 +23,11 @@ export async function tellWhatRuns(
     services = read?.services ?? services;
     const returning = services.filter((service) => read !== undefined && isReturning(service, since, read.at));
     if (returning.length === 0 || clock.monotonic() - began > limit) break;
-    if (told.size === 0) person.tell('');
+    if (told.size === 0) person.tell({ kind: 'progress', text: '', state: 'over' });
     for (const { name } of returning) {
-      if (!told.has(name)) person.tell(`${shortName(name, stack)}: waiting for the previous version`);
+      const subject = shortName(name, stack);
+      if (!told.has(name))
+        person.tell({ kind: 'progress', text: `${subject}: waiting for the previous version`, subject });
       told.add(name);
     }
     await sleepUntilAborted(clock, POLL_MS, signal);

@@ -40,6 +40,7 @@ export async function createServicesWorld(
   answers: Answers,
   options: {
     readonly columns?: number;
+    readonly isWatched?: boolean;
     readonly serviceLogs?: ServiceLogReader;
     readonly containers?: Partial<Containers>;
     readonly cluster?: TestCluster;

@@ -24,6 +24,8 @@ export async function createCliWorld(
     readonly columns?: number;
     readonly rows?: number;
     readonly color?: boolean;
+    /** A person watches, so there is a live line. */
+    readonly isWatched?: boolean;
     /** Runs documents on the machines. */
     readonly run?: Operator['run'];
     /** Reads containers' logs from CloudWatch. */
@@ -60,6 +62,12 @@ export async function createCliWorld(
     answer: () => undefined,
     dns: new Map(),
   };
+  const live: { shown: string | undefined; readonly all: string[] } = { shown: undefined, all: [] };
+  const status = (line: string | undefined): void => {
+    live.shown = line;
+    if (line !== undefined) live.all.push(line);
+  };
+  const onFreeLine = (line: string): string => (live.shown ?? '') + line;
   const interruption = new AbortController();
   let said: { out: string[]; notes: string[]; written: string };
   const begin = () => {
@@ -68,8 +76,9 @@ export async function createCliWorld(
   begin();
   const world: CliWorld = {
     terminal: {
-      out: (line) => void said.out.push(line),
-      note: (line) => void said.notes.push(line),
+      out: (line) => void said.out.push(onFreeLine(line)),
+      note: (line) => void said.notes.push(onFreeLine(line)),
+      status: options.isWatched ? status : undefined,
       write: (text) => {
         said.written += text;
       },
@@ -79,7 +88,7 @@ export async function createCliWorld(
       color: options.color ?? false,
       noteColor: options.color ?? false,
       ask: async (question) => {
-        said.notes.push(question);
+        said.notes.push(onFreeLine(question));
         return answers.shift();
       },
     },
@@ -137,6 +146,8 @@ export async function createCliWorld(
     executed,
     /** What the pager has shown. */
     paged,
+    /** The live line now, and each that was drawn. */
+    live,
     alarms,
     table,
     web,

@@ -9,6 +9,8 @@ import { shellQuote } from '../../../lib/base/templates.ts';
 const QUESTION = /^(?:(?<label>[^[\n]+) \[[^\]\n]*\]:|.*(?:\[y\/n\]|\(y\/n\)\??)) $/i;
 /** How many characters a failure shows. Progress bars write many more. */
 const LAST = 8_000;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: they erase the live line
+const ERASED = /(?<![^\n])[^\n]*\r\u001b\[K/g;
 const CTRL_C = '\u0003';
 
 export interface Typing {
@@ -28,7 +30,7 @@ export async function type(command: string, lab: LabAccess, typing: Typing): Pro
   const [program, ...args] = programIn(lab, ['script', '--quiet', '--return', '--command', line, '/dev/null']);
   const child = spawn(program, args, { cwd, signal, env: { ...env, ...labVariables(lab), SHELL: '/bin/sh' } });
   let [raw, answered, isInterrupted] = ['', 0, false];
-  const said = (from = 0) => stripVTControlCharacters(raw.slice(from)).replaceAll('\r', '');
+  const said = (from = 0) => stripVTControlCharacters(raw.slice(from).replace(ERASED, '')).replaceAll('\r', '');
   const read = (part: string): void => {
     raw += part;
     if (!isInterrupted && hasSeenEnough?.(said())) {

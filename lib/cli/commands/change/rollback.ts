@@ -8,7 +8,7 @@ import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { timeoutOf } from '../../option-values.ts';
 import { volumeNamed } from '../services/project.ts';
-import { SKIP_OPTION } from '../stacks/compose-files.ts';
+import { SKIP_OPTION, VERBOSE_OPTION } from '../stacks/compose-files.ts';
 import { toolsOf } from '../stacks/dialogue.ts';
 import { printOutcome } from '../stacks/outcome.ts';
 import { applyProposal, FOLLOW, FOLLOW_OPTIONS } from './carry-out.ts';
@@ -43,6 +43,7 @@ export const rollback: CommandDefinition = {
     SKIP_OPTION,
     { flags: '--no-wait', what: "don't wait until the stack runs" },
     { flags: '--timeout <time>', what: 'how long to wait, e.g. 90s, 30m or 2h [30m]' },
+    VERBOSE_OPTION,
   ],
   changes: true,
   examples: [

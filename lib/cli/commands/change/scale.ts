@@ -8,7 +8,7 @@ import { type CommandDefinition, optionsOf, type TypedArguments } from '../../co
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { printWarnings } from '../../terminal/output.ts';
-import { SKIP_OPTION } from '../stacks/compose-files.ts';
+import { SKIP_OPTION, VERBOSE_OPTION } from '../stacks/compose-files.ts';
 import { changeServices } from '../stacks/restart.ts';
 import { applyProposal, FOLLOW, FOLLOW_OPTIONS } from './carry-out.ts';
 
@@ -25,6 +25,7 @@ export const scale: CommandDefinition = {
     SKIP_OPTION,
     { flags: '--no-wait', what: "don't wait until the tasks or machines run" },
     { flags: '--timeout <time>', what: 'how long to wait, e.g. 90s, 30m or 2h [10m; for machines 30m]' },
+    VERBOSE_OPTION,
   ],
   changes: true,
   examples: [

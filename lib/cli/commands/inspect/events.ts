@@ -68,11 +68,12 @@ export const events: CommandDefinition = {
 };
 
 async function followEvents(
-  { world }: CommandContext,
+  { world, live }: CommandContext,
   store: Parameters<typeof newEventReader>[0],
   { shown, tell }: { readonly shown: readonly EventRecord[]; tell(events: readonly EventRecord[]): void },
 ): Promise<void> {
   const signal = world.interruption();
+  live.end('No events yet. Ctrl-C ends the wait.');
   const fresh = newEventReader(store, shown.at(-1)?.at ?? world.clock.now());
   const before = new Set(shown.map((event) => JSON.stringify(event)));
   while (!signal.aborted) {

@@ -34,7 +34,8 @@ export const edit: CommandDefinition = {
     }
     let { content } = file;
     for (;;) {
-      content = await editPrivately({ name: basename(key), content }, context.world.variables);
+      const copy = { name: basename(key), content };
+      content = await context.live.aside(() => editPrivately(copy, context.world.variables));
       const mistake = content.length === 0 ? 'it is empty' : file.hasVariables ? mistakeIn(content) : undefined;
       if (mistake === undefined || Buffer.compare(content, file.content) === 0) break;
       if (!context.terminal.mayAsk) throw refused(`${key}: ${mistake}`, 'Nothing has changed.');

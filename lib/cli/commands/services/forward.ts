@@ -97,6 +97,7 @@ export async function forwardPorts(context: CommandContext, { service, ports, op
       lines: () => listening.map(({ local, remote }) => `127.0.0.1:${local} → ${service}:${remote}`),
     });
     context.terminal.note('Only this computer can connect. Ctrl-C ends it.');
+    context.live.end();
     await stopped;
   } finally {
     for (const one of listening) one[Symbol.dispose]();

@@ -16,7 +16,7 @@ export function keyOf({ at, task, text }: LogLine): string {
 
 /** Calls `printNew` again and again until Ctrl-C. After a lost manager, it connects to another one. */
 export async function keepPrinting(
-  { world, terminal }: CommandContext,
+  { world, terminal, live }: CommandContext,
   session: ManagerSession,
   printNew: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
@@ -29,6 +29,7 @@ export async function keepPrinting(
   };
   while (!signal.aborted) {
     await Promise.race([printNew(signal).catch(reconnect), interrupted]);
+    live.end('No lines yet. Ctrl-C ends the wait.');
     await sleepUntilAborted(world.clock, POLL_MS, signal);
   }
 }

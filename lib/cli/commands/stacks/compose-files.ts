@@ -28,6 +28,11 @@ export const STACK_OPERAND = {
   what: "the stack's name [`name` in the Compose file, or the name of its folder]",
 } as const;
 
+export const VERBOSE_OPTION = {
+  flags: '--verbose',
+  what: 'print the whole plan and each step, as without a terminal',
+} as const;
+
 export const SKIP_OPTION = {
   flags: '--skip <volume>',
   what: 'let a service continue without the data of this volume; a disk stays',

@@ -11,7 +11,7 @@ import { SecretFiles } from '../../../services/project/secrets/local-secrets.ts'
 import { withLocalSecrets } from '../../../services/project/secrets/with-source.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { print, printWarnings } from '../../terminal/output.ts';
+import { print, printNotes, printWarnings } from '../../terminal/output.ts';
 import { COMPOSE_OPTIONS, composeFiles, STACK_OPERAND } from './compose-files.ts';
 
 const OFFLINE = 'this command reads only the files of this computer, and never the stored secrets of a stack';
@@ -34,15 +34,16 @@ export const config: CommandDefinition = {
     const files = await composeFiles(context.world, given);
     const seen = new SecretFiles(files);
     const bundle = await bundleStack(withLocalSecrets(files, seen));
-    if ((await seen.needed(bundle)).length > 0) context.terminal.note(`note: ${OFFLINE}`);
+    // The store may have what is missing here.
+    const lacks = bundle.problems.all.length > 0 || bundle.results.uses?.some(({ gives }) => gives === 'unset');
+    if (lacks && (await seen.needed(bundle)).length > 0) printNotes(context, [OFFLINE]);
     assertNoProblems(bundle.problems);
     const unnamed = forecast(bundle.results.unnamed);
     const moving = servicesOf(bundle.tree).flatMap(([name, service]) => {
       const image = movingImage(name, service, bundle);
       return image === undefined ? [] : [movingNote(name, image, bundle.results)];
     });
-    for (const note of [...bundle.notes, ...unnamed.notes, ...moving, ...repeatNotes(bundle.results.order)])
-      context.terminal.note(`note: ${note}`);
+    printNotes(context, [...bundle.notes, ...unnamed.notes, ...moving, ...repeatNotes(bundle.results.order)]);
     const databases = (bundle.results.leftOut ?? []).flatMap(databaseWarnings);
     printWarnings(context, [
       ...bundle.warnings,

@@ -6,7 +6,7 @@ import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { timeoutOf } from '../../option-values.ts';
-import { COMPOSE_OPTIONS, composeFiles, SKIP_OPTION, STACK_OPERAND } from './compose-files.ts';
+import { COMPOSE_OPTIONS, composeFiles, SKIP_OPTION, STACK_OPERAND, VERBOSE_OPTION } from './compose-files.ts';
 import { toolsOf } from './dialogue.ts';
 import { printOutcome } from './outcome.ts';
 
@@ -50,6 +50,7 @@ export const deploy: CommandDefinition = {
     { flags: '--no-wait', what: "don't wait until the services run and answer, only for what others need" },
     { flags: '--timeout <time>', what: 'how long to wait, e.g. 90s, 30m or 2h; it also ends a release step [10m]' },
     { flags: '--rollback', what: 'if this release fails, return to what ran before it' },
+    { ...VERBOSE_OPTION, what: "print Docker's output, the whole plan and each step, as without a terminal" },
   ],
   changes: true,
   examples: [

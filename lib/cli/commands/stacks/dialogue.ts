@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { counted } from '../../../base/text/words.ts';
+import { isRemark } from '../../../services/compose/remarks.ts';
 import type { Dialogue, Message, ShownPlan } from '../../../services/model/dialogue.ts';
 import type { BuildCall, LocalDocker } from '../../../services/model/local-docker.ts';
 import type { Tools } from '../../../services/model/tools.ts';
@@ -8,12 +9,13 @@ import { inspectLocal } from '../../system/inspect-local.ts';
 import { ownPrices } from '../../system/own-prices.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
-import { printWarnings } from '../../terminal/output.ts';
+import { printNotes, printWarnings } from '../../terminal/output.ts';
 import { painter } from '../../terminal/style.ts';
 import { clockTime } from '../../terminal/times.ts';
 import { failureLines, quotedLines, whatRunsLines } from '../../views/services/failure-view.ts';
 import { dataReturnLines, offerLines } from '../../views/services/restore-view.ts';
 import { stackPlanLines, stackPlanNotes } from '../../views/services/stack-plan-view.ts';
+import { BriefProgress } from './brief.ts';
 
 /** After Ctrl-C, a release needs one more answer of its manager to free the lock. */
 const ENDING_MS = 5_000;
@@ -22,16 +24,22 @@ const ENDING_MS = 5_000;
 export function toolsOf(context: CommandContext): Tools {
   const { world, connect, mask } = context;
   const { clock, variables, requestPage } = world;
+  const brief = context.isBrief ? new BriefProgress(context) : undefined;
   const person: Dialogue = {
-    tell: (message) => context.terminal.together(() => show(context, message)),
-    confirm: (question) => confirm(context, question),
+    tell(message) {
+      if (!brief?.takes(message)) context.terminal.together(() => show(context, message));
+    },
+    async confirm(question) {
+      await confirm(context, question);
+      context.live.step('starting the release');
+    },
     interruption: (grace = ENDING_MS) => world.interruption(grace),
   };
   return {
     person,
     clock,
     mask,
-    docker: maskedDocker(context),
+    docker: maskedDocker(context, brief),
     variables,
     requestPage,
     connect,
@@ -41,8 +49,11 @@ export function toolsOf(context: CommandContext): Tools {
   };
 }
 
-/** Docker draws its progress on a terminal by itself, unless the build gets a secret. */
-function maskedDocker({ world: { docker, variables }, terminal, mask }: CommandContext): LocalDocker {
+/** With `--verbose`, Docker draws its progress on a terminal by itself, unless the build gets a secret. */
+function maskedDocker(
+  { world: { docker, variables }, terminal, mask }: CommandContext,
+  brief?: BriefProgress,
+): LocalDocker {
   const getsSecret = ({ words, input, variables: own }: BuildCall): boolean => {
     const inherited = words.map((word) => variables[word.replace('--build-arg=', '')]);
     const text = [...words, input, ...Object.values(own), ...inherited].join('\n');
@@ -51,6 +62,7 @@ function maskedDocker({ world: { docker, variables }, terminal, mask }: CommandC
   return {
     ask: (words) => docker.ask(words),
     build(call, ...rest) {
+      if (brief !== undefined) return brief.build(call, (own) => docker.build(own, ...rest));
       const isMasked = !mask.isEmpty && (terminal.noteColumns === undefined || getsSecret(call));
       return docker.build(isMasked ? { ...call, show: terminal.note } : call, ...rest);
     },
@@ -60,13 +72,14 @@ function maskedDocker({ world: { docker, variables }, terminal, mask }: CommandC
 function show(context: CommandContext, message: string | Message): void {
   if (typeof message === 'string') context.terminal.note(message);
   else if (message.kind === 'plan') showPlan(context, message);
+  else if (message.kind === 'notes') printNotes(context, message.notes);
   else if (message.kind === 'warnings') printWarnings(context, message.warnings);
   else for (const line of linesOf(context, message)) context.terminal.note(line);
 }
 
 function linesOf(
-  { terminal: { noteColor, noteColumns: columns }, yes, world }: CommandContext,
-  message: Exclude<Message, { readonly kind: 'plan' | 'warnings' }>,
+  { terminal: { noteColor, noteColumns: columns }, yes, world, isBrief }: CommandContext,
+  message: Exclude<Message, { readonly kind: 'plan' | 'notes' | 'warnings' }>,
 ): readonly string[] {
   const paint = painter(noteColor);
   switch (message.kind) {
@@ -81,8 +94,12 @@ function linesOf(
       );
       return [`Building ${counted(builds.length, 'image')}.${promise}`, '', ...rows, ''];
     }
-    case 'build':
-      return [`${paint('strong', message.services)}: ${message.text}`];
+    case 'build': {
+      const line = `${paint('strong', message.services)}: ${message.text}`;
+      return isBrief ? [`${paint('good', '✓')} ${line}`] : [line, ...(message.isDone ? [''] : [])];
+    }
+    case 'progress':
+      return [message.text];
     case 'offers':
       return offerLines(message.offers, world.clock.now(), columns);
     case 'failures':
@@ -94,29 +111,30 @@ function linesOf(
 
 function showPlan(context: CommandContext, shown: ShownPlan): void {
   const { plan, cluster, region, release, stops, to, until, earlierUntil } = shown;
-  const { terminal, paint, format, world } = context;
+  const { terminal, paint, format, world, isBrief } = context;
   const now = world.clock.now();
   const former =
     until === undefined
       ? ''
       : `, as it ran until ${clockTime(until, now)}${to === undefined ? '' : ` (release ${to})`}`;
-  const title = `${paint('strong', plan.stack)} on ${cluster} in ${region}${former}`;
+  const place = isBrief && cluster === plan.stack ? '' : ` on ${cluster}`;
+  const title = `${paint('strong', plan.stack)}${place} in ${region}${former}`;
   if (format === 'table') {
-    for (const line of stackPlanLines(plan, title, { paint, columns: terminal.columns, now })) terminal.out(line);
+    const look = { paint, columns: terminal.columns, now, isBrief, hide: context.mask.hide };
+    for (const line of stackPlanLines(plan, title, look)) terminal.out(line);
   }
   // With `-o json`, the person must still see which data the question is about.
   for (const line of dataReturnLines(shown.data, { paint, columns: terminal.columns, now }))
     format === 'table' ? terminal.out(line) : terminal.note(line);
-  for (const one of stackPlanNotes(plan)) terminal.note(`note: ${one}`);
+  const isNews = (note: string): boolean => !(isBrief && shown.hasOldRemarks && isRemark(note));
+  printNotes(context, stackPlanNotes(plan).filter(isNews));
   printWarnings(context, [
     ...plan.warnings,
     ...(stops === undefined ? [] : [`${stops} is under way; this stops its command`]),
+    ...(release?.isTooLarge
+      ? [`the specs of ${plan.stack} are too large to keep, so \`everswarm rollback\` can't return to them`]
+      : []),
   ]);
-  if (release?.isTooLarge) {
-    terminal.note(
-      `note: the specs of ${plan.stack} are too large to keep, so \`everswarm rollback\` can't return to them`,
-    );
-  }
   for (const line of offerLines(shown.offers ?? [], now, terminal.noteColumns)) terminal.note(line);
   if (earlierUntil === undefined) return;
   const command = `everswarm rollback ${plan.stack} --earlier`;

@@ -5,8 +5,8 @@ import { type Outcome, undoneInWords } from '../../../services/model/outcome.ts'
 import { releaseSteps } from '../../../services/plan/release-steps.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
-import { wrapAfterLead } from '../../terminal/layout.ts';
-import { print } from '../../terminal/output.ts';
+import { print, printNotes } from '../../terminal/output.ts';
+import { stopwatch } from '../../terminal/times.ts';
 import { urlLines } from '../../views/services/address-view.ts';
 import { offerLines } from '../../views/services/restore-view.ts';
 import { noteHosts } from './dns-notes.ts';
@@ -15,10 +15,11 @@ import { noteHosts } from './dns-notes.ts';
 export async function printOutcome(context: CommandContext, outcome: Outcome): Promise<ExitCode> {
   const { terminal } = context;
   const { plan, notes = [], addresses = [], ingress, wayBack, error, undone } = outcome;
-  const noted = notes.flatMap((note) => wrapAfterLead('note: ', context.mask.hide(note), terminal.noteColumns));
-  for (const line of noted) terminal.note(line);
+  printNotes(context, notes);
   const answering = addresses.filter(({ answers }) => answers);
-  print(context, { data: dataOf(outcome, context), lines: () => urlLines(answering, context.paint) });
+  const lines = () =>
+    context.isBrief && error === undefined ? endLines(outcome, context) : urlLines(answering, context.paint);
+  print(context, { data: dataOf(outcome, context), lines });
   if (wayBack) {
     const lines = ['To return the whole stack to its previous deployment:', `  everswarm rollback ${plan.stack}`, ''];
     for (const line of lines) terminal.note(line);
@@ -31,6 +32,29 @@ export async function printOutcome(context: CommandContext, outcome: Outcome): P
   if (error !== undefined) throw error;
   if (ingress !== undefined) await noteHosts(context, addresses, ingress);
   return EXIT.done;
+}
+
+/** The release, the time of the whole command, and the addresses. */
+function endLines({ kind, plan, release, until, addresses = [] }: Outcome, { live, paint }: CommandContext) {
+  const time = stopwatch(live.elapsed());
+  if (kind === 'written') {
+    return release === undefined
+      ? []
+      : [`Release ${release} has begun after ${time}. See \`everswarm ps ${plan.stack}\`.`];
+  }
+  const present = plan.before.kept[0]?.about?.number;
+  // `restart` and `scale` check only their own services.
+  const state = plan.isReturn && until === undefined ? 'done' : 'live';
+  const result =
+    release === undefined
+      ? `${present === undefined ? plan.stack : `Release ${present}`} is unchanged, checked in ${time}`
+      : `Release ${release} is ${state} after ${time}`;
+  const answering = addresses.filter(({ answers }) => answers);
+  const [url, ...others] = answering.flatMap(({ urls }) => urls);
+  const line = `${paint('good', '✓')} ${result}`;
+  if (url === undefined) return [`${line}.`];
+  if (others.length === 0) return [`${line}: ${paint('strong', url)}`];
+  return [`${line}:`, ...urlLines(answering, paint).map((one) => `  ${one}`)];
 }
 
 /** The fields of `-o json`. They have no values of variables. */

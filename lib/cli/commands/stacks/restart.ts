@@ -10,7 +10,7 @@ import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { timeoutOf } from '../../option-values.ts';
 import { chooseServices } from '../services/choose-service.ts';
 import { ownStack, ownStacks } from '../services/project.ts';
-import { SKIP_OPTION } from './compose-files.ts';
+import { SKIP_OPTION, VERBOSE_OPTION } from './compose-files.ts';
 import { toolsOf } from './dialogue.ts';
 import { printOutcome } from './outcome.ts';
 
@@ -33,6 +33,7 @@ export const restart: CommandDefinition = {
     SKIP_OPTION,
     { flags: '--no-wait', what: "don't wait until the new tasks run" },
     { flags: '--timeout <time>', what: 'how long to wait, e.g. 90s, 30m or 2h [10m]' },
+    VERBOSE_OPTION,
   ],
   changes: true,
   examples: [

@@ -10,6 +10,7 @@ import { isScheduled } from '../../../services/swarm/specs/job-template.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import type { Tone } from '../../terminal/style.ts';
 import type { PreviewLook } from '../preview-view.ts';
+import { differenceInWords, inBrief, isUsualNetwork, newLines } from './brief-plan.ts';
 import { timetableLines } from './jobs-view.ts';
 
 const VERBS: Readonly<Record<StackChange['verb'], { readonly sign: string; readonly tone: Tone }>> = {
@@ -22,12 +23,13 @@ const VERBS: Readonly<Record<StackChange['verb'], { readonly sign: string; reado
 export function stackPlanLines(
   plan: StackPlan,
   title: string,
-  look: PreviewLook & { readonly now: number },
+  look: PreviewLook & { readonly now: number; readonly isBrief: boolean; hide(text: string): string },
 ): readonly string[] {
   const { unchanged } = plan;
   // The lines of its service say what happens to a mounted file.
   const own = plan.changes.filter(({ spec }) => spec?.Labels?.[FILE_LABEL] === undefined);
-  const changes = own.length > 0 ? own : plan.changes;
+  const news = look.isBrief ? own.filter((change) => !isUsualNetwork(change)) : own;
+  const changes = [news, own].find((some) => some.length > 0) ?? plan.changes;
   if (changes.length === 0) return [`${title}: nothing to change`];
   const jobs = plannedJobs(plan, look.now);
   const names = changes.map((change) => labelOf(change));
@@ -38,24 +40,27 @@ export function stackPlanLines(
     const below = ' '.repeat(width + 6);
     const step = plan.isReturn ? undefined : releaseStepOf(change);
     const job = change.kind === 'service' ? jobs.get(change.name) : undefined;
+    const isShort = look.isBrief && change.kind === 'service' && change.verb !== 'remove';
     const texts = [
-      ...textsOf(change, plan),
+      ...(isShort ? [inBrief(change, plan, look.hide)] : textsOf(change, plan)),
       ...(job === undefined ? [] : timetableLines(job)),
-      ...change.lines,
+      ...(isShort ? newLines(change) : change.lines),
       ...(step === undefined ? [] : [`first runs ${step.line}`]),
       ...[step && stepPassage(step, plan).way].filter((way) => way !== undefined),
     ];
     return texts.flatMap((text, at) => wrapAfterLead(at === 0 ? lead : below, text, look.columns));
   });
+  if (look.isBrief) return ['', title, ...lines, ...snapshotLines(plan, look), ''];
+  const snapshots = plan.snapshots === undefined ? [] : ['', ...snapshotLines(plan, look)];
   const rest = unchanged.length === 0 ? [] : ['', `  unchanged: ${unchanged.join(', ')}`];
-  return [title, '', ...lines, ...rest, ...snapshotLines(plan, look), ''];
+  return [title, '', ...lines, ...rest, ...snapshots, ''];
 }
 
 function snapshotLines({ snapshots }: StackPlan, { columns }: PreviewLook): readonly string[] {
   if (snapshots === undefined) return [];
   const { volumes, before, days } = snapshots;
   const text = `of ${volumes.join(', ')}, before ${before}; kept for ${counted(days, 'day')}`;
-  return ['', ...wrapAfterLead(`  ${volumes.length === 1 ? 'a snapshot' : 'snapshots'} `, text, columns)];
+  return wrapAfterLead(`  ${volumes.length === 1 ? 'a snapshot' : 'snapshots'} `, text, columns);
 }
 
 function wasJob(name: string, { before, stack }: StackPlan): boolean {
@@ -65,12 +70,7 @@ function wasJob(name: string, { before, stack }: StackPlan): boolean {
 function textsOf({ kind, verb, name, spec, differences }: StackChange, plan: StackPlan): readonly string[] {
   if (verb === 'remove')
     return [wasJob(name, plan) ? 'is removed; a run that has begun continues' : 'stops, and is removed'];
-  if (verb === 'change') {
-    return differences.map(({ what, from, to }) => {
-      if (from !== undefined) return `${what} ${from} → ${to}`;
-      return to === undefined ? `${what} changed` : `${what} ${to}`;
-    });
-  }
+  if (verb === 'change') return differences.map(differenceInWords);
   if (kind !== 'service') return ['new'];
   return [`new: ${withoutDigest(imageOf(spec))}`];
 }

@@ -1,3 +1,4 @@
+import { REMARKS } from '../remarks.ts';
 import type { Builds } from '../results.ts';
 import type { Project, Translation } from '../translation.ts';
 import {
@@ -74,7 +75,7 @@ function readBuild(owner: string, tree: Fields, project: Project): ServiceBuild 
   const isAlways = ['build', 'never'].includes(textOf(fieldAt(service, 'pull_policy')) ?? '');
   const notes = [...BUILD_FATES].flatMap(([name, fate]) =>
     fate.kind === 'left out' && reader.field(name) !== undefined
-      ? [`services.${owner}.build.${name} is left out, so ${fate.follows}`]
+      ? [`services.${owner}.build.${name} is ${REMARKS.leftOut} ${fate.follows}`]
       : [],
   );
   const { build, problems } = reader;

@@ -3,6 +3,7 @@ import { suggest } from '../../../base/text/suggest.ts';
 import type { Problem } from '../problems.ts';
 import { LAYERS } from '../read/merge.ts';
 import { isOurs } from '../read/without-extensions.ts';
+import { REMARKS } from '../remarks.ts';
 import type { Translation } from '../translation.ts';
 import { type Fields, isNothing, type Tree, type TreePath } from '../values/tree.ts';
 import { asksNothing, type Fate } from './fate.ts';
@@ -114,5 +115,5 @@ export const leaveOutFields: Translation = {
 /** `web, db: \`pid\` is left out, so …` */
 export function leftOutNote(owners: readonly string[], names: readonly string[], follows: string): string {
   const what = names.map((name) => `\`${name}\``).join(' and ');
-  return `${shortList(owners)}: ${what} ${names.length === 1 ? 'is' : 'are'} left out, so ${follows}`;
+  return `${shortList(owners)}: ${what} ${names.length === 1 ? 'is' : 'are'} ${REMARKS.leftOut} ${follows}`;
 }

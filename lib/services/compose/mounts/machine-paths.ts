@@ -19,19 +19,29 @@ export function timeZoneNote(services: readonly string[]): string {
   );
 }
 
-/** Where a path of the machine differs from one of a laptop. */
-export function machineNote({ service, source: { path, name }, isReadOnly }: Bind): string | undefined {
-  // What the socket lacks depends on the program: proxies/proxies.ts
-  if (path.endsWith('/docker.sock')) return undefined;
-  if (path === TIME_ZONE_FILE) {
-    const remedy = `to leave the mount out, add the line ${answerLine(name, 'skip')}`;
-    return `${service} can't start on a machine without ${path}, such as Amazon Linux; ${remedy}`;
+/** Where paths of the machine differ from those of a laptop. Services with the same mount share a sentence. */
+export function machineWords(fated: readonly (Bind & { readonly fate: { readonly kind: string } })[]) {
+  const [notes, warnings]: [string[], string[]] = [[], []];
+  const mounts = fated.filter(({ fate }) => fate.kind === 'machine');
+  for (const same of Map.groupBy(mounts, ({ source, isReadOnly }) => `${isReadOnly} ${source.name}`).values()) {
+    const [first] = same;
+    if (first === undefined) continue;
+    const { path, name } = first.source;
+    // What the socket lacks depends on the program: proxies/proxies.ts
+    if (path.endsWith('/docker.sock') || OF_THE_SYSTEM.some((pattern) => pattern.test(path))) continue;
+    const services = [...new Set(same.map(({ service }) => service))];
+    const who = shortList(services);
+    const [starts, writes] = services.length === 1 ? ['starts', 'it writes'] : ['start', 'they write'];
+    const found = `${who} ${starts} only on a machine that has ${path}`;
+    if (path === TIME_ZONE_FILE) {
+      const remedy = `to leave the mount out, add the line ${answerLine(name, 'skip')}`;
+      notes.push(`${who} can't start on a machine without ${path}, such as Amazon Linux; ${remedy}`);
+    } else if (first.isReadOnly) {
+      notes.push(`${found}; to send this computer's files, add the line ${answerLine(name, 'files')}`);
+    } else {
+      const remedy = `for a lasting volume that starts empty, add the line ${answerLine(name, 'volume')}`;
+      warnings.push(`${found}, and what ${writes} there is lost with that machine; ${remedy}`);
+    }
   }
-  if (OF_THE_SYSTEM.some((pattern) => pattern.test(path))) return undefined;
-  const [loss, answer] = isReadOnly
-    ? (['', 'files'] as const)
-    : ([', and what it writes there is lost with that machine', 'volume'] as const);
-  const instead = answer === 'files' ? "to send this computer's files" : 'for a lasting volume that starts empty';
-  const line = answerLine(name, answer);
-  return `${service} starts only on a machine that has ${path}${loss}; ${instead}, add the line ${line}`;
+  return { notes, warnings };
 }

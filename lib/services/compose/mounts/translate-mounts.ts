@@ -11,6 +11,7 @@ import { type Gathered, gatherMounts, sentOf } from './gather.ts';
 import type { Refusal } from './judge.ts';
 import { isLasting } from './labels.ts';
 import { beyondLimits, beyondPacked, FILE_LIMITS } from './limits.ts';
+import { machineWords } from './machine-paths.ts';
 import { below } from './paths.ts';
 import { rewrite, withDeclarations } from './rewrite.ts';
 import { apartWarnings, lineOf, noDiskWarnings, notesOf } from './words.ts';
@@ -49,7 +50,10 @@ export const translateMounts: Required<Translation<Gathered>> = {
         ...unused.map(([name, { key }]) => `the line \`${key}\` has no effect, because no service mounts ${name}`),
       ],
       problems: [...facts.answers.problems, ...refusalsOf(fated, facts)],
-      warnings: fated.flatMap((one) => [...apartWarnings(one, project.stack), ...noDiskWarnings(one)]),
+      warnings: [
+        ...machineWords(fated).warnings,
+        ...fated.flatMap((one) => [...apartWarnings(one, project.stack), ...noDiskWarnings(one)]),
+      ],
       wasRefused: fated.some(({ entry }) => mountOf(entry).type === 'bind' && !mountOf(entry).source.startsWith('/')),
       leaks: mountLeaks(fated, facts.project),
       allows: [...facts.answers.sent, ...copied.map(({ source }) => source.name)],

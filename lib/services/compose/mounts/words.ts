@@ -1,5 +1,6 @@
 import { shortList } from '../../../base/text/few.ts';
 import { counted } from '../../../base/text/words.ts';
+import { REMARKS } from '../remarks.ts';
 import { type Fields, fieldAt, textOf } from '../values/tree.ts';
 import { isPrivate } from './as-objects.ts';
 import { answerLine } from './evidence/answers.ts';
@@ -7,7 +8,7 @@ import { type Arrival, type Fated, isInImage } from './fates.ts';
 import { hintOf, isPlaceholder, mayBeHandWritten } from './hints.ts';
 import { isLasting } from './labels.ts';
 import { sizeInWords } from './limits.ts';
-import { machineNote, timeZoneNote } from './machine-paths.ts';
+import { machineWords, timeZoneNote } from './machine-paths.ts';
 import { volumeKeyOf } from './paths.ts';
 import type { Rewritten } from './rewrite.ts';
 
@@ -35,11 +36,11 @@ export function notesOf(all: ReadonlyMap<string, Rewritten>): readonly string[] 
   const names = [...new Set(writable.map(({ source }) => source.name))];
   const zoned = fated.filter(({ fate }) => fate.kind === 'skipped' && fate.why === 'not on machines');
   return [
-    ...fated.flatMap((one) => (one.fate.kind === 'machine' ? (machineNote(one) ?? []) : [])),
+    ...machineWords(fated).notes,
     ...(zoned.length === 0 ? [] : [timeZoneNote(zoned.map(({ service }) => service))]),
     ...leftOutNotes(all),
     ...fated.flatMap((one) => ('sent' in one.fate ? arrivalNotes(one, one.fate) : [])),
-    ...(names.length === 0 ? [] : [`containers can't change the files from ${shortList(names)}`]),
+    ...(names.length === 0 ? [] : [`${REMARKS.readOnly} ${shortList(names)}`]),
     ...[...all].flatMap(([name, one]) => ownerNotes(name, one)),
     ...[...all.values()].flatMap(({ files }) => files.flatMap(({ name, content }) => lineEndNote(name, content))),
   ];
@@ -60,7 +61,8 @@ export function noDiskWarnings({ service, source, target, isReadOnly, obstacle }
   if (obstacle === undefined || isReadOnly) return [];
   return [
     `${source.name} gets no disk, because ${obstacle}. So a crash loses what ${service} writes to ${target}. ` +
-      `To keep it, add the line ${answerLine(source.name, 'writable')}, and see \`everswarm docs uploads\` for updates ` +
+      `To keep it, add the line ${answerLine(source.name, 'writable')}, ` +
+      `and see \`everswarm docs uploads\` for updates ` +
       'and replicas. If it writes nothing there, mount it with `:ro`',
   ];
 }
@@ -73,7 +75,7 @@ function leftOutNotes(all: ReadonlyMap<string, Rewritten>): readonly string[] {
     const also = dropped.length === 0 ? '' : `, with the volume at ${shortList(dropped)}`;
     const isShared = new Set(services).size > 1 && same.some(({ isReadOnly }) => !isReadOnly);
     const apart = isShared ? '; none of them sees what another one writes there' : '';
-    return `${shortList(services)}: the mount ${mount} is left out${also}, because the image is built from these sources${apart}`;
+    return `${shortList(services)}: the mount ${mount} is left out${also}, ${REMARKS.inImage}${apart}`;
   });
 }
 
@@ -97,7 +99,7 @@ function arrivalNotes(
       `only the files that Git tracks are sent from ${name}, not ${list}${isLasting(kind) ? '' : `; ${toSend}`}`,
     );
   }
-  if (kind === 'both' && !isReadOnly) notes.push(`containers can add files to ${name}, but not change those from Git`);
+  if (kind === 'both' && !isReadOnly) notes.push(`containers can add files to ${name}, ${REMARKS.onlyAdds}`);
   if (survey.kind === 'missing') notes.push(`${name} does not exist, so containers see an empty folder there`);
   return notes;
 }

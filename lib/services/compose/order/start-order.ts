@@ -1,4 +1,5 @@
 import type { Problem } from '../problems.ts';
+import { ROUTINE } from '../remarks.ts';
 import type { StartOrder } from '../results.ts';
 import type { ServiceLine, Translation } from '../translation.ts';
 import { type Fields, fieldAt, servicesOf, textOf } from '../values/tree.ts';
@@ -36,8 +37,8 @@ export const startOrder: Translation<readonly string[]> = {
     ];
     for (const [name, service] of services) {
       const own = needs.get(name) ?? [];
-      const waits = jobs.has(name) ? 'its deployment waits' : 'waits';
-      if (own.length > 0) lines.push({ service: name, line: `${waits} until ${needsInWords(own)}` });
+      const waits = jobs.has(name) ? `its deployment ${ROUTINE.waits}` : ROUTINE.waits;
+      if (own.length > 0) lines.push({ service: name, line: `${waits} ${needsInWords(own)}` });
       if (jobs.has(name)) continue;
       const awaited = all.flatMap((need) => (need.service === name ? [need.until] : []));
       const wish = onceOf(service, awaited);

@@ -1,4 +1,5 @@
 import type { Problem } from '../problems.ts';
+import { REMARKS } from '../remarks.ts';
 import type { Translation } from '../translation.ts';
 import {
   type Fields,
@@ -48,7 +49,7 @@ export const limits: Translation = {
         const other = textOf(fieldAt(changed, 'deploy', ...path));
         if (other === undefined) changed = withPath(changed, ['deploy', ...path], moved);
         else if (other !== textOf(moved)) {
-          notes.push(`${name}: \`${field}\` is left out, so deploy.${path.join('.')} counts: ${other}`);
+          notes.push(`${name}: \`${field}\` is ${REMARKS.leftOut} deploy.${path.join('.')} counts: ${other}`);
         }
       }
       return changed;

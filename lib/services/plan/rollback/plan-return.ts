@@ -1,4 +1,5 @@
 import { OperateError } from '../../../operate/errors.ts';
+import { REMARKS } from '../../compose/remarks.ts';
 import {
   containerOf,
   hostPortsOf,
@@ -85,9 +86,7 @@ export async function planReturn(session: ManagerSession, target: Target, option
   const held = own.filter((write) => !writes.includes(write) && differs(write, write.body)).map(nameIn);
   const untouched = once.map(({ spec }) => short(spec));
   // A restore removes some of them, and its plan says so.
-  const notes = (options.restored?.length ? [] : untouched).map(
-    (name) => `${name} runs only once, so it stays as it is`,
-  );
+  const notes = (options.restored?.length ? [] : untouched).map((name) => `${name} runs only once, ${REMARKS.stays}`);
   const { plan, problems } = await planOf({ stack, tree: undefined, notes }, { ...answer, writes }, options);
   const written = plan.changes.flatMap(({ verb, spec }) => (verb === 'remove' || spec === undefined ? [] : [spec]));
   const reasons = [

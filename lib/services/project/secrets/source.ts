@@ -41,7 +41,8 @@ export async function withSecrets<T>(
       return await (await read(local)).withMistakesFirst(() => Promise.reject(error));
     } catch (first) {
       if (first !== error && (await lacksFiles())) {
-        tools.person.tell(`note: can't tell whether ${stack} has stored secrets: ${errorMessage(error)}`);
+        const warning = `can't tell whether ${stack} has stored secrets: ${errorMessage(error)}`;
+        tools.person.tell({ kind: 'warnings', warnings: [warning] });
       }
       throw first;
     }
@@ -54,7 +55,7 @@ export async function withSecrets<T>(
     } catch (error) {
       // Without a plan, nothing else says that a change of the local files won't help.
       const source = `the store of ${owner.stack} (\`everswarm secrets list ${owner.stack}\`)`;
-      if (error instanceof SpecError) tools.person.tell(`note: secrets come from ${source}`);
+      if (error instanceof SpecError) tools.person.tell(`info: secrets come from ${source}`);
       throw error instanceof RecordedUseError ? hasOwnSecrets(stack) : error;
     }
   };

@@ -6,6 +6,7 @@ import { shortList } from '../../../base/text/few.ts';
 import type { BuildSecret, ServiceBuild } from '../../compose/build/recipe.ts';
 import type { Bundle } from '../../compose/bundle.ts';
 import type { JudgedLeak } from '../../compose/leaks/leak.ts';
+import { REMARKS } from '../../compose/remarks.ts';
 import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
 import type { Variables } from '../../compose/variables/use.ts';
 import type { ComposeFiles } from '../../model/options.ts';
@@ -70,7 +71,7 @@ export async function withStoredSecrets(files: ComposeFiles, of: string, newest:
       const ofVariables = all.flatMap(({ path, uses }) => (uses.has('variables') && storedAt(path)) || []);
       const source = `the store of ${of}, version ${newest.version} by ${newest.by}`;
       const notes = [
-        `secrets come from ${source}: ${used.map(([key]) => key).join(', ') || 'no file'}`,
+        `${REMARKS.stored} ${source}: ${used.map(([key]) => key).join(', ') || 'no file'}`,
         ...(await Promise.all(used.map(([key, file]) => differenceNotes(disk, folder, [key, file])))).flat(),
         ...overriddenNotes(ofVariables, files.environment),
         ...unreadNotes(

@@ -67,7 +67,7 @@ export function watcherOf(
   let renewedAt = began;
   return {
     tell(line) {
-      if (!told.has(line)) person.tell(line);
+      if (!told.has(line)) person.tell({ kind: 'progress', text: line });
       told.add(line);
     },
     async pause(milliseconds) {

@@ -1,4 +1,5 @@
 import { ONCE_LABEL } from '../../compose/order/once.ts';
+import { RUNS_ONCE } from '../../compose/remarks.ts';
 import { fieldAt, isNothing } from '../../compose/values/tree.ts';
 import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
@@ -36,7 +37,7 @@ export const runOnce: Adjustment = ({ name, spec, current, entry }, { results })
   const retries = hasPolicy ? 0 : wish.retries;
   const policy: RestartPolicy =
     retries === 0 ? { Condition: 'none' } : { Condition: 'on-failure', MaxAttempts: retries };
-  const line = retries === 0 ? 'runs once' : `runs once, with up to ${retries + 1} tries`;
+  const line = retries === 0 ? RUNS_ONCE : `runs once, with up to ${retries + 1} tries`;
   const server = 'nothing restarts it, not even on a new machine; a server needs restart: always';
   return {
     spec: asOnce(hasPolicy ? spec : withValue(spec, POLICY, policy)),

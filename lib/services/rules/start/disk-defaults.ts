@@ -1,5 +1,6 @@
 import { age } from '../../../base/text/words.ts';
 import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
+import { ROUTINE } from '../../compose/remarks.ts';
 import { containerOf, HOSTNAME, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import {
   checkOf,
@@ -82,7 +83,7 @@ function addTimeAndHostName({ name, spec, current }: PlannedService, change: Cha
   const startLimit = askedLimit(spec, change);
   const timed = rollsBack ? own : withStartPeriod(own, image);
   const isLonger = startLimit !== undefined && timed !== own && checkOf(current).StartPeriod !== LONG_START;
-  const lines = isLonger ? ['a start may take 30 minutes before its health check counts'] : [];
+  const lines = isLonger ? [ROUTINE.longStart] : [];
   if (containerOf(timed).Hostname || (current !== undefined && servesDisk(current)))
     return { spec: timed, startLimit, lines };
   // In the machine's network, the name would lead to no address, and Java, for one, fails without it.
@@ -92,6 +93,6 @@ function addTimeAndHostName({ name, spec, current }: PlannedService, change: Cha
   return {
     spec: withValue(timed, HOSTNAME, hostname),
     startLimit,
-    lines: [...lines, `keeps the host name ${hostname}`],
+    lines: [...lines, `${ROUTINE.keepsName} ${hostname}`],
   };
 }

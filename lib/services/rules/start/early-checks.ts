@@ -1,4 +1,5 @@
 import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
+import { ROUTINE } from '../../compose/remarks.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
 import {
   checkOf,
@@ -64,7 +65,6 @@ function addEarlyChecks(
   if (!(isKnown && isLate && isHarmless && knowsPace(engine?.version))) return { spec: own };
   return {
     spec: withStart(own, periodOf(own, image), EARLY),
-    lines:
-      checkOf(current).StartInterval === EARLY ? [] : [`its health check runs every ${EARLY / 1e9} s while it starts`],
+    lines: checkOf(current).StartInterval === EARLY ? [] : [`${ROUTINE.checksEarly} ${EARLY / 1e9} s while it starts`],
   };
 }

@@ -1,5 +1,6 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { endingServices } from '../../compose/order/start-order.ts';
+import { ROUTINE } from '../../compose/remarks.ts';
 import { hostPortsOf, type Mount, mountsOf, portsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import { hasCheck, staysUp } from '../../swarm/specs/check-settings.ts';
@@ -67,9 +68,9 @@ function addSafeUpdates(service: PlannedService, surroundings: Surroundings, sit
     ...(rollsBack && startsFirst ? [[RETURN_ORDER, 'start-first'] as const] : []),
   ]);
   const lines = [
-    ...(order.startsFirst ? ['an update starts the new task first'] : []),
+    ...(order.startsFirst ? [ROUTINE.startsFirst] : []),
     ...(order.lines ?? []),
-    ...(acting === ordered ? [] : ['a failed update rolls back']),
+    ...(acting === ordered ? [] : [ROUTINE.rollsBack]),
   ];
   return { spec: safe, lines, notes: [...(order.notes ?? []), ...notes] };
 }

@@ -107,7 +107,7 @@ async function deploy(compose: string, { secret, name, source, fate, format, col
       }),
     },
     {
-      ...(columns && { columns }),
+      ...(columns && { columns, isWatched: true }),
       containers: {
         examine: async () => containerFacts({ healthChecks: [{ exitCode: 1, output: told() }] }),
         async runOnce(_, streams) {
@@ -129,6 +129,7 @@ async function deploy(compose: string, { secret, name, source, fate, format, col
   const places = {
     out,
     notes,
+    live: world.live.all,
     history,
     commands: world.commands,
     events: await world.store.events(100),

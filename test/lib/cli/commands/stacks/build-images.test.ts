@@ -98,7 +98,7 @@ describe('`deploy` with `build`', () => {
     const { exit, said, images, pushes } = await deploy('a: { build: . }, b: { build: . }', situation, '--dry-run');
     assert.deepEqual([exit, pushes], [0, []], said);
     assert.deepEqual(images, { a: built('a'), b: `${URI}:not-built-yet` });
-    assert.match(said, /^note: a dry run builds nothing.*: a, b This was a dry run/);
+    assert.match(said, /^info: a dry run builds nothing.*: a, b This was a dry run/);
   });
 
   it("builds equal sources once, for the machines' processor, and plans with the digest", async () => {

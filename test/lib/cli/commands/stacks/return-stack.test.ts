@@ -63,7 +63,7 @@ describe('everswarm rollback with the name of a stack', () => {
     assert.match(notes[1] ?? '', /^warning: the rollback gives web the former value of KEY, \/run\/secrets/);
     assert.deepEqual(
       [notes[0], notes[2]],
-      ['note: migrate runs only once, so it stays as it is', 'Return shop to this deployment? [y/N] '],
+      ['info: migrate runs only once, so it stays as it is', 'Return shop to this deployment? [y/N] '],
     );
     const { ids, specs } = it.managers.requests.find(({ action }) => action === 'apply') ?? assert.fail();
     assert.deepEqual(ids, ['added', 'web', 'old']);

@@ -178,12 +178,18 @@ describe('a folder that was not listed to its end', () => {
 });
 
 describe('a path of the machine', () => {
-  it('stays as it is, with a note where a cluster differs', async () => {
+  it('stays as it is, with a warning where data ends with the machine', async () => {
     const mounts = ['/etc/localtime:/etc/localtime:ro', '/var/run/docker.sock:/d.sock', '/srv/data:/data'];
-    const { file, notes } = await onLaptop(web(mounts.join(', ')));
+    const { file, notes, warnings } = await onLaptop(web(mounts.join(', ')));
     assert.deepEqual(file.services.web, { image: 'nginx', volumes: mounts });
-    assert.equal(notes.length, 1);
-    assert.match(notes.join('\n'), /lost with that machine.*`x-everswarm \/srv\/data: volume`/);
+    assert.deepEqual(notes, []);
+    assert.match(warnings, /^web starts .* lost with that machine.*`x-everswarm \/srv\/data: volume`$/);
+  });
+
+  it('gets one warning for all services that write to it', async () => {
+    const service = '{ image: nginx, volumes: [/srv/data:/data] }';
+    const { warnings } = await onLaptop(`services: { a: ${service}, b: ${service} }`);
+    assert.match(warnings, /^a, b start only on .* they write there is lost[^\n]*$/);
   });
 
   it('is left out if it is /etc/timezone, unless the stack runs with it or a line asks for it', async () => {

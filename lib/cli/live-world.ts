@@ -1,0 +1,42 @@
+import type { CliWorld } from './command-context.ts';
+import type { LiveLine } from './terminal/live-line.ts';
+import type { OwnStreams } from './terminal/own-streams.ts';
+
+/** Makes all that writes to the terminal share it with the live line. So no command needs to care about that. */
+export function withLiveLine(world: CliWorld, live: LiveLine): CliWorld {
+  if (!live.isOn) return world;
+  const { docker } = world;
+  return {
+    ...world,
+    terminal: live.terminal,
+    execute: (file, words) => live.aside(() => world.execute(file, words)),
+    page: (lines) => live.aside(() => world.page(lines)),
+    // A program that feeds the pipe may ask for a password.
+    readInput: (isWanted) => live.aside(() => world.readInput(isWanted)),
+    ownStreams: (mayHaveTerminal) => untilUsed(world.ownStreams(mayHaveTerminal), live),
+    docker: {
+      ask: (words) => docker.ask(words),
+      build: (call, ...rest) =>
+        call.show === undefined ? live.aside(() => docker.build(call, ...rest)) : docker.build(call, ...rest),
+    },
+    connect: (place) => live.connecting(() => world.connect(place)),
+    openAccount: (place) => live.connecting(() => world.openAccount(place)),
+    openRegion: (place) => live.connecting(() => world.openRegion(place)),
+  };
+}
+
+/** The line stays until the command in the container has the keyboard, or writes. */
+function untilUsed(streams: OwnStreams, live: LiveLine): OwnStreams {
+  async function* read(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
+    if (streams.isTerminal) live.end();
+    yield* input;
+  }
+  return {
+    ...streams,
+    input: streams.input && read(streams.input),
+    write(to, bytes) {
+      live.end();
+      return streams.write(to, bytes);
+    },
+  };
+}

@@ -1,0 +1,51 @@
+/** The words of the short plan in a terminal. `--verbose`, a log and `-o json` have the whole one. */
+
+import { isRoutine, RUNS_ONCE } from '../../../services/compose/remarks.ts';
+import { imageOf } from '../../../services/docker/service-spec.ts';
+import { type Difference, withoutDigest } from '../../../services/docker/spec-parts.ts';
+import { isBuiltFor } from '../../../services/docker/stand-in.ts';
+import type { StackChange, StackPlan } from '../../../services/model/stack-plan.ts';
+import { NEWER_BUILD } from '../../../services/swarm/specs/compare-specs.ts';
+import { runsOnce } from '../../../services/swarm/specs/condition.ts';
+
+/** Each stack gets this one. */
+export function isUsualNetwork({ kind, verb, name }: StackChange): boolean {
+  return kind === 'network' && verb === 'add' && name === 'default';
+}
+
+export function differenceInWords({ what, from, to }: Difference): string {
+  if (from !== undefined) return `${what} ${from} → ${to}`;
+  return to === undefined ? `${what} changed` : `${what} ${to}`;
+}
+
+/** One line about a new or changed service. @param hide masks a name while it is whole */
+export function inBrief(change: StackChange, { stack }: StackPlan, hide: (text: string) => string): string {
+  const { verb, name, spec = {}, differences, lines } = change;
+  const isBuilt = (image: string): boolean => isBuiltFor(image, `${stack}_${name}`);
+  const nameOf = (image: string): string =>
+    isBuilt(image) ? 'your build' : withoutDigest(hide(image)).replace(REGISTRY, '');
+  if (verb === 'add') return [nameOf(imageOf(spec)), ...lines.filter((line) => line === RUNS_ONCE)].join(', ');
+  const imageChange = (from: string, to: string): string => {
+    // Only the digest differs, and `to` is a phrase.
+    if (to.includes(' ')) return isBuilt(from) ? (to === NEWER_BUILD ? 'new build' : to) : `${nameOf(from)} → ${to}`;
+    const hasMoved = REGISTRY.exec(from)?.[0] !== REGISTRY.exec(to)?.[0] && !isBuilt(from) && !isBuilt(to);
+    return hasMoved ? `${from} → ${to}` : `${nameOf(from)} → ${nameOf(to)}`;
+  };
+  const parts = differences.map((one) => {
+    if (one.what === 'image') return imageChange(one.from ?? '', one.to ?? '');
+    return one.what === 'tasks' && runsOnce(spec) ? 'runs again' : differenceInWords(one);
+  });
+  return parts.join(', ');
+}
+
+/** The lines of a service that say something about this change. */
+export function newLines({ verb, differences, lines, fileLines = [] }: StackChange): readonly string[] {
+  const isEveryday = verb === 'change' && differences.every(({ what }) => EVERYDAY.test(what));
+  return lines.filter((line) => !isRoutine(line) && line !== RUNS_ONCE && !(isEveryday && fileLines.includes(line)));
+}
+
+/** Such a difference leaves the mounts and the start of a service as they were. */
+const EVERYDAY = /^(image|tasks|replicas|variable .*)$/;
+
+/** As Docker reads a name: its first part is a registry if it has a dot or a port. */
+const REGISTRY = /^[^/]*[.:][^/]*\//;
