@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { presentTargets } from '../../../lab/region/balancer/target-states.ts';
+import { ADDRESS_LABELS } from '../../../lib/base/names.ts';
 import { declareManagers } from '../changes.ts';
 import { run, runScenario } from '../planted/scenario.ts';
 import { specOf, withHomes } from '../spec.ts';
-import { MINUTE, scenarioOf } from '../stories/story.ts';
+import { MINUTE, scenarioOf, viaLeader } from '../stories/story.ts';
 import { isManager } from '../victims.ts';
 import type { World } from '../world.ts';
 import { acceptOutage, allowOutage, declareType, failMachines, onlyManagerOf } from './people.ts';
@@ -25,6 +27,28 @@ describe('the only manager', () => {
   for (const story of OUTAGE_STORIES) {
     it(story.name, async () => assert.deepEqual(await scenarioOf(story)(1, {}), []));
   }
+
+  it('ends while the load balancer still lists it, and its address leads to the new machine', () =>
+    play(
+      async (world) => {
+        const shop = { name: 'shop', replicas: 1, labels: { [ADDRESS_LABELS.host]: '*' }, ports: [{ target: 80 }] };
+        void world.fleet.swarm.createService(viaLeader(world), shop);
+        await run(world, 2 * MINUTE);
+        const old = onlyManagerOf(world) ?? assert.fail();
+        const { groups } = world.region.internals.balancer;
+        const targets = () => [...groups].flatMap((group) => presentTargets(world.region.internals.balancer, group));
+        await acceptOutage(world);
+        for (let left = 300; left > 0 && world.truth.instance(old.id)?.state === 'running'; left--)
+          await run(world, 1_000);
+        assert.deepEqual([world.truth.instance(old.id)?.state, targets().length], ['shutting-down', 1]);
+        await run(world, 4 * MINUTE);
+        assert.deepEqual(
+          [typesOf(world), targets().map(({ drainsUntil }) => drainsUntil)],
+          ['t4g.small,t4g.small', [undefined]],
+        );
+      },
+      { ...ONE, ingress: {} },
+    ));
 
   it('gets no third new machine if the last good configuration fails too', () => play(bothFail));
 

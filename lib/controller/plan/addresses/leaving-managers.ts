@@ -17,10 +17,11 @@ const MAY_PASS: readonly Symptom[] = ['unreachable', 'engine-down'];
  * Lets a manager that is replaced or removed work until the load balancer no longer lists it: after its deregistration it
  * can still get requests for a minute. The work continues all the same two minutes after the deregistration. It waits
  * longer for the deregistration itself, but only while all managers are healthy, so that it blocks no repair.
+ * The only manager doesn't wait: no other one takes its requests, so each second would only add to its outage.
  */
 export function requestsFirst(cluster: Cluster, plan: Plan): Plan {
   const { balancer } = cluster.observation;
-  if (balancer === undefined) return plan;
+  if (balancer === undefined || cluster.allManagers.length === 1) return plan;
   const isKnown = whyUnseen(cluster) === undefined;
   const targets = balancer.seen ? balancer.value.routes.flatMap((route) => route.targets) : [];
   // An earlier pass may have created the group with the manager in it, although AWS doesn't list it yet.
