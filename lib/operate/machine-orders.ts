@@ -1,5 +1,6 @@
 import type { Cluster } from '../cluster/cluster.ts';
 import { changesProcessor, isOnlyManager, nextHash } from '../cluster/groups/only-manager.ts';
+import { nameOf } from '../cluster/machine.ts';
 import type { MachineOrder } from '../cluster/records.ts';
 import { wake } from './change/proposal.ts';
 import { OperateError, refuseUnreadable } from './errors.ts';
@@ -9,13 +10,15 @@ import { orderWarnings } from './overview/data-notes.ts';
 import type { MachineOverview } from './overview/machine-overview.ts';
 import { overviewOf } from './overview/overview.ts';
 import { pauseWarning } from './pause.ts';
-import { loadMemory, readSituation } from './situation.ts';
+import { loadMemory, readSituation, type Situation } from './situation.ts';
 
 /** A checked order about one machine that is not in force yet. */
 export interface OrderProposal {
   readonly machine: MachineOverview;
   readonly instanceId: string;
   readonly what: MachineOrder['what'];
+  /** The cluster before the order. */
+  readonly situation: Situation;
   /** Reasons against the order, or for a delay. */
   readonly warnings: readonly string[];
   /** Set for the replacement of the only manager. The order then accepts the outage, so the person must know of it. */
@@ -24,6 +27,7 @@ export interface OrderProposal {
 
 /** What replaces the only manager. */
 export interface ProposedOutage {
+  readonly logicalId: string;
   readonly hash: string;
   readonly instanceType: string;
   readonly isOtherProcessor: boolean;
@@ -43,15 +47,15 @@ export interface ProposedOutage {
  */
 export async function proposeReplacement(operator: Operator, name: string): Promise<OrderProposal> {
   const proposal = await propose(operator, name, 'replace');
-  const { overview } = proposal;
-  const outage = outageOf(proposal.cluster, proposal.instanceId);
+  const { overview, situation } = proposal;
+  const outage = outageOf(situation.cluster, proposal.instanceId);
   const unhealthy = overview.groups
     .filter(({ flavor }) => flavor === 'swarm-manager')
     .flatMap(({ machines }) => machines)
     .filter(({ condition, instanceId }) => condition !== 'healthy' && instanceId !== proposal.instanceId);
   const names = unhealthy.map(({ logicalId }) => logicalId).join(', ');
   const waits = unhealthy.length === 0 ? [] : [`the replacement waits until these managers are healthy: ${names}`];
-  const problem = proposal.cluster.unbuildable?.get(proposal.machine.group ?? '');
+  const problem = situation.cluster.unbuildable?.get(proposal.machine.group ?? '');
   if (problem !== undefined) waits.push(`the replacement waits, because ${problem}`);
   return { ...proposal, warnings: [...proposal.warnings, ...waits], ...(outage && { outage }) };
 }
@@ -64,6 +68,7 @@ function outageOf(cluster: Cluster, instanceId: string): ProposedOutage | undefi
   const next = (group.pause && cluster.lastGoodGroups.get(group.name)?.spec) ?? group.spec;
   const { good } = group.rollout;
   return {
+    logicalId: nameOf(machine),
     hash,
     instanceType: next.instanceType,
     isOtherProcessor: changesProcessor(cluster, machine),
@@ -156,5 +161,5 @@ async function propose(operator: Operator, name: string, what: MachineOrder['wha
   }
   const paused = overview.pause === undefined ? [] : [pauseWarning(overview.pause)];
   const warnings = [...paused, ...orderWarnings(situation.cluster, instanceId, what)];
-  return { machine, instanceId, what, overview, warnings, cluster: situation.cluster };
+  return { machine, instanceId, what, overview, warnings, situation };
 }

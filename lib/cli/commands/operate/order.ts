@@ -8,6 +8,7 @@ import {
   proposeReplacement,
   withdrawOrder,
 } from '../../../operate/machine-orders.ts';
+import { brokenServices } from '../../../operate/outage-progress.ts';
 import { type CommandDefinition, optionsOf, type TypedArguments } from '../../command.ts';
 import type { CommandContext, Connection } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
@@ -15,6 +16,7 @@ import { confirm } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
 import { REASON, REASON_OPTION } from '../change/rollout.ts';
+import { followOutage } from './follow-outage.ts';
 
 const NODE = {
   syntax: '<node>',
@@ -54,7 +56,8 @@ export const replace: CommandDefinition = {
   detail: [
     'The controller follows the rules of a rollout. It drains the machine first.',
     'It replaces a manager only while all others are healthy. The new machine keeps the address and the volume.',
-    'Replacing the only manager is an outage of some minutes. The command asks whether you accept it.',
+    'Replacing the only manager is an outage. The command asks whether you accept it. In a terminal, it then waits ' +
+      'until the services are back.',
   ],
   operands: [NODE],
   options: [REASON_OPTION, UNDO_OPTION],
@@ -98,7 +101,10 @@ async function order(context: CommandContext, given: TypedArguments, verb: Verb)
     for (const line of wrapAfterLead('note: ', warning, terminal.noteColumns)) terminal.note(line);
   }
   await confirm(context, verb.question(proposal));
+  const isFollowed = outage !== undefined && terminal.columns !== undefined && context.format === 'table';
+  const broken = isFollowed ? await brokenServices(operator, proposal.situation) : [];
   const inForce = await giveOrder(operator, proposal, reason);
+  if (isFollowed) return followOutage(context, operator, { ...outage, instanceId: proposal.instanceId, broken });
   print(context, {
     data: inForce,
     lines: () => wrapAfterLead('', `${paint('strong', inForce.instanceId)} ${verb.ordered}`, terminal.columns),
@@ -116,6 +122,7 @@ function outageNotes({ isNew, hasWayBack, pausedGroup }: ProposedOutage): readon
     `the new machine gets ${isNew ? 'the new' : 'the same'} configuration, and keeps the address and the volumes. ` +
       `The controller first checks that it can launch, and takes a snapshot. ${failure}`,
     ...(pausedGroup === undefined ? [] : [`the rollout is paused, so it gets the last good configuration. ${resume}`]),
+    ...(isNew || pausedGroup !== undefined ? [] : ['if you have changed swarm.yaml, run `npx cdk deploy` first.']),
   ];
 }
 

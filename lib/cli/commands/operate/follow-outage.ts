@@ -1,0 +1,45 @@
+import { sleepUntilAborted } from '../../../base/clock.ts';
+import type { Operator } from '../../../operate/operator.ts';
+import { type OrderedOutage, readOutageProgress } from '../../../operate/outage-progress.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { EXIT, type ExitCode } from '../../exit-codes.ts';
+import { note } from '../volumes/follow-orders.ts';
+
+const POLL_INTERVAL_MS = 2_000;
+/** Enough for a new machine that fails, and for the one with the last good configuration. */
+const TIMEOUT_MS = 45 * 60_000;
+
+/** Prints the steps of the only manager's replacement until its services work again. Ctrl-C stops only the waiting. */
+export async function followOutage(
+  context: CommandContext,
+  operator: Operator,
+  ordered: OrderedOutage,
+): Promise<ExitCode> {
+  const { clock } = context.world;
+  const signal = context.world.interruption();
+  const began = clock.monotonic();
+  const told = new Set<string>();
+  let downAt: number | undefined;
+  while (!signal.aborted && clock.monotonic() - began < TIMEOUT_MS) {
+    const progress = await readOutageProgress(operator, ordered);
+    if (progress.kind === 'stuck') {
+      note(context, `Not done: ${progress.why}. See \`everswarm status\`.`);
+      return EXIT.notWhole;
+    }
+    if (progress.kind === 'back') {
+      const { instanceId, urls, failure } = progress;
+      const seconds = Math.round((clock.monotonic() - (downAt ?? began)) / 1000);
+      const where = urls.length === 0 ? '.' : `: ${urls.join(' ')}`;
+      note(context, `The services are back on ${instanceId}, after a pause of ${seconds} s${where}`);
+      if (failure === undefined) return EXIT.done;
+      note(context, `The new configuration is not in effect: ${failure}.`);
+      return EXIT.failed;
+    }
+    if (progress.isDown) downAt ??= clock.monotonic();
+    if (!told.has(progress.step)) note(context, progress.step);
+    told.add(progress.step);
+    await sleepUntilAborted(clock, POLL_INTERVAL_MS, signal);
+  }
+  note(context, 'Stopped waiting. The controller continues; see `everswarm status`.');
+  return signal.aborted ? EXIT.interrupted : EXIT.notWhole;
+}

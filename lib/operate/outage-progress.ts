@@ -1,0 +1,86 @@
+import { shortList } from '../base/text/few.ts';
+import { consentFor } from '../cluster/groups/only-manager.ts';
+import type { HeldRule } from '../cluster/held-rules.ts';
+import { hasBegun } from '../cluster/operations.ts';
+import type { ProposedOutage } from './machine-orders.ts';
+import type { Operator } from './operator.ts';
+import { overviewOf } from './overview/overview.ts';
+import type { ServiceOverview, ServicesOverview } from './services/services-overview.ts';
+import { withList } from './services/with-services.ts';
+import { readSituation, type Situation } from './situation.ts';
+
+/** The ordered replacement of the only manager. */
+export interface OrderedOutage extends Pick<ProposedOutage, 'hash' | 'logicalId'> {
+  /** The machine that ends. */
+  readonly instanceId: string;
+  /** The services that didn't work before the order. Nobody waits for them. */
+  readonly broken: readonly string[];
+}
+
+export type OutageProgress =
+  /** `step` says what happens now. */
+  | { readonly kind: 'working'; readonly step: string; readonly isDown: boolean }
+  /** Waiting doesn't help. */
+  | { readonly kind: 'stuck'; readonly why: string }
+  /** `failure`: why the machine has the last good configuration instead of the ordered one. */
+  | { readonly kind: 'back'; readonly instanceId: string; readonly urls: readonly string[]; readonly failure?: string };
+
+const lacksSomething = ({ condition }: ServiceOverview) => ['down', 'failing', 'starting'].includes(condition);
+
+/** The services that don't work, if a manager lists them. If none does, that manager may be their only trouble. */
+export async function brokenServices(operator: Operator, situation: Situation): Promise<readonly string[]> {
+  const { total, list } = await servicesIn(operator, situation);
+  return total === undefined ? [] : list.filter(lacksSomething).map(({ name }) => name);
+}
+
+async function servicesIn(operator: Operator, situation: Situation): Promise<ServicesOverview> {
+  return overviewOf(await withList(operator, situation)).services;
+}
+
+/** Says how far the replacement is. It asks only a new machine, and only once that runs. */
+export async function readOutageProgress(operator: Operator, ordered: OrderedOutage): Promise<OutageProgress> {
+  const { cluster, status } = await readSituation(operator, { ask: false });
+  const { instanceId, logicalId } = ordered;
+  const machine = cluster.atLogicalIds.find((one) => one.logicalId === logicalId);
+  const isOld = machine?.instance.id === instanceId;
+  const needsPerson: HeldRule = isOld ? 'outage-checks' : 'outage-failed';
+  const hold = status?.held.find(({ rule }) => rule === needsPerson);
+  if (hold !== undefined) return { kind: 'stuck', why: hold.reason };
+  if (cluster.records.pause !== undefined) {
+    return { kind: 'stuck', why: `${cluster.records.pause.by} paused the controller` };
+  }
+  if (machine === undefined) return down('launching the new machine');
+  if (!isOld) {
+    const starting = down(`starting ${machine.instance.id}`);
+    return machine.instance.state === 'running' ? ((await askNewMachine(operator, ordered)) ?? starting) : starting;
+  }
+  if (machine.instance.state !== 'running') return down(`terminating ${instanceId}`);
+  if (consentFor(cluster, machine) === undefined) {
+    return { kind: 'stuck', why: 'the order was withdrawn, or the configuration has changed since' };
+  }
+  if (hasBegun(cluster, instanceId, 'rolling')) return down('stopping the services');
+  return { kind: 'working', step: 'checking that the new machine can launch, and taking a snapshot', isDown: false };
+}
+
+/** @returns `undefined` until its Swarm works */
+async function askNewMachine(operator: Operator, ordered: OrderedOutage): Promise<OutageProgress | undefined> {
+  const situation = await readSituation(operator, { ask: true });
+  const { machine, health } = situation.cluster.managers.find((one) => one.logicalId === ordered.logicalId) ?? {};
+  if (machine === undefined || machine.instance.id === ordered.instanceId || health?.kind !== 'healthy')
+    return undefined;
+  const { total, list } = await servicesIn(operator, situation);
+  // A drained node gets no tasks, so a global service wants none yet.
+  const isDrained = situation.cluster.nodesOf(machine).some(({ drainedByUs }) => drainedByUs);
+  if (total === undefined || isDrained) return undefined;
+  const awaited = list.filter(({ name, isJob }) => !isJob && !ordered.broken.includes(name));
+  const missing = awaited.filter(lacksSomething).map(({ name }) => name);
+  if (missing.length > 0) return down(`waiting for ${shortList(missing.toSorted())}`);
+  const { instance, group } = machine;
+  const failure = group.pause?.reason ?? 'see `everswarm cluster events`';
+  const urls = awaited.flatMap((one) => one.urls);
+  return { kind: 'back', instanceId: instance.id, urls, ...(instance.configHash !== ordered.hash && { failure }) };
+}
+
+function down(step: string): OutageProgress {
+  return { kind: 'working', step, isDown: true };
+}
