@@ -1,6 +1,7 @@
 import { counted } from '../../base/text/words.ts';
+import { AWAITS_CONSENT } from '../../cluster/held-rules.ts';
 import { type ImageChange, imageInWords } from '../../operate/change/refresh.ts';
-import type { ChangePreview, PreviewStep, StepKind } from '../../operate/preview/change-preview.ts';
+import type { AwaitedOutage, ChangePreview, PreviewStep, StepKind } from '../../operate/preview/change-preview.ts';
 import { wrapAfterLead, wrapList } from '../terminal/layout.ts';
 import type { Paint, Tone } from '../terminal/style.ts';
 import { dataLines } from './services/data-view.ts';
@@ -23,9 +24,20 @@ interface Item {
   readonly text: string;
 }
 
-/** Formats a plan: the changed fields, all steps, the next pass, and what the controller refuses, then an empty line. */
-export function previewLines(preview: ChangePreview, { paint, columns }: PreviewLook): readonly string[] {
-  const { changes, steps, next, held, waiting, refused } = preview;
+/**
+ * Formats a plan: the changed fields, all steps, the next pass, and what the controller refuses, then an empty line.
+ * @param look `first`: what puts the change in force, as the start of a sentence
+ */
+export function previewLines(
+  preview: ChangePreview,
+  look: PreviewLook & { readonly first?: string },
+): readonly string[] {
+  const { paint, columns } = look;
+  const { changes, steps, next, waiting, outage } = preview;
+  // The outage has a block of its own, which says all of this once.
+  const held = preview.held.filter(({ rule }) => outage === undefined || !AWAITS_CONSENT.includes(rule));
+  const refused = preview.refused.filter(({ code }) => outage === undefined || code !== 'no-majority');
+  const pauses = preview.pauses?.filter(({ home }) => home !== outage?.logicalId);
   const block = (title: string, items: readonly Item[]): readonly string[] =>
     items.length === 0 ? [] : ['', paint('strong', title), ...wrapList(items, columns)];
   const blocks = [
@@ -49,7 +61,8 @@ export function previewLines(preview: ChangePreview, { paint, columns }: Preview
       'Waiting for',
       waiting.map(({ what, subject }) => ({ lead: subject, text: what })),
     ),
-    ...dataLines(preview, { paint, columns }),
+    ...dataLines({ ...preview, pauses: pauses?.length ? pauses : undefined }, look),
+    ...(outage === undefined ? [] : outageLines(outage, look)),
     ...(refused.length === 0 ? [] : ['', paint('bad', 'Refused')]),
     ...refused.flatMap(({ what, why, remedy }) => [
       ...wrapAfterLead('  ', `${what}: ${why}.`, columns),
@@ -57,6 +70,19 @@ export function previewLines(preview: ChangePreview, { paint, columns }: Preview
     ]),
   ];
   return blocks.length === 0 ? [] : [...blocks.slice(1), ''];
+}
+
+function outageLines(
+  { logicalId, why, window }: AwaitedOutage,
+  { paint, columns, first }: PreviewLook & { readonly first?: string },
+): readonly string[] {
+  const command = `\`everswarm machine replace ${logicalId}\``;
+  const sentences = [
+    `${logicalId}: ${why}. It is the only manager, so its services and all addresses stop while it is replaced.`,
+    first === undefined ? `Run ${command}.` : `${first}, then run ${command}.`,
+    ...(window === undefined ? [] : [`Without that command, the controller replaces it in the window, ${window}.`]),
+  ];
+  return ['', paint('busy', 'Needs a new machine'), ...sentences.flatMap((one) => wrapAfterLead('  ', one, columns))];
 }
 
 /** The images that change, with their names and ages. Empty if none does. */
@@ -90,10 +116,11 @@ export function summaryOf(preview: ChangePreview): string {
   return `${counts.charAt(0).toUpperCase()}${counts.slice(1)}`;
 }
 
-function countsOf({ launched, replaced, ended, inPlace }: ChangePreview): string {
+function countsOf({ launched, replaced, ended, inPlace, outage }: ChangePreview): string {
   const parts = [
     { number: launched, word: 'to launch' },
     { number: replaced, word: 'to replace' },
+    { number: outage === undefined ? 0 : 1, word: 'to replace with an outage' },
     { number: ended, word: 'to terminate' },
     { number: inPlace, word: 'to change in place' },
   ].filter(({ number }) => number > 0);

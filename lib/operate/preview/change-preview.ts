@@ -22,12 +22,23 @@ export interface ChangePreview {
   readonly inPlace: number;
   /** Declared changes that the controller would not make. */
   readonly refused: readonly Refusal[];
+  /** The replacement among `refused` that only waits for consent. Missing if there is none. */
+  readonly outage?: AwaitedOutage | undefined;
   /** Missing if the steps cost no local data. */
   readonly atRisk?: DataAtRisk | undefined;
   /** The homes among the replaced machines. Missing if there are none. */
   readonly pauses?: readonly HomePause[] | undefined;
   /** Missing if no refresh concerns a volume. */
   readonly refreshes?: readonly NextRefresh[] | undefined;
+}
+
+/** The only manager needs a new machine. */
+export interface AwaitedOutage {
+  readonly logicalId: string;
+  /** A clause. */
+  readonly why: string;
+  /** When the controller replaces it by itself, e.g. `Sun 03:00-06:00 UTC`; `undefined`: never. */
+  readonly window: string | undefined;
 }
 
 /** Local volumes whose services will begin empty. */

@@ -10,7 +10,7 @@ import { dataAtRisk, homePauses, homeRefusals, machinesToDrain, nextRefreshes } 
 import { forecast } from './forecast/forecast.ts';
 import { modelOf } from './forecast/model-of.ts';
 import { nextActions } from './next-actions.ts';
-import { blockingRefusals, changeRefusals, finalRefusals } from './refusals.ts';
+import { awaitedOutage, blockingRefusals, changeRefusals, finalRefusals } from './refusals.ts';
 import { stepsOf } from './steps.ts';
 
 export interface PreviewInput {
@@ -46,6 +46,7 @@ export function previewChange({
   const { actions, held, waiting } = impossible.length > 0 ? NOTHING : plan(cluster);
   const future = blocked.length > 0 ? undefined : forecast(modelOf(cluster, before));
   const steps = future === undefined ? [] : stepsOf(cluster, future, changes);
+  const outage = future && awaitedOutage(cluster, future);
   return {
     changes,
     steps,
@@ -54,6 +55,7 @@ export function previewChange({
     waiting,
     ...countsOf(steps),
     refused: [...blocked, ...impossible, ...(future === undefined ? [] : finalRefusals(cluster, future))],
+    ...(outage && { outage }),
     ...aboutVolumes(cluster),
   };
 }

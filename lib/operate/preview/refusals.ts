@@ -1,6 +1,10 @@
 import type { Cluster } from '../../cluster/cluster.ts';
+import { isOnlyManager } from '../../cluster/groups/only-manager.ts';
 import { AWAITS_CONSENT } from '../../cluster/held-rules.ts';
-import type { FieldChange, Refusal } from './change-preview.ts';
+import { nameOf } from '../../cluster/machine.ts';
+import { whyOutageIsDue } from '../../controller/plan/rollout/only-manager.ts';
+import { windowText } from '../../spec/settings/disks.ts';
+import type { AwaitedOutage, FieldChange, Refusal } from './change-preview.ts';
 import type { Forecast } from './forecast/forecast.ts';
 
 /** Changes that the controller can't make: they need other AWS resources, or another Swarm. */
@@ -54,4 +58,13 @@ export function finalRefusals({ name }: Cluster, { held, ends }: Forecast): read
   const why = 'the controller would change machines without end, which is a bug';
   const remedy = 'Do not apply this spec. Please report the output of `everswarm cluster plan -o json`.';
   return [...refused, { code: 'endless', what: `all other changes of ${name}`, why, remedy }];
+}
+
+/** The replacement of the only manager, if that still waits for consent when everything else is done. */
+export function awaitedOutage(cluster: Cluster, { held }: Forecast): AwaitedOutage | undefined {
+  const hold = held.find(({ rule }) => AWAITS_CONSENT.includes(rule));
+  const machine = cluster.atLogicalIds.find(({ declared, group }) => declared && isOnlyManager(group.spec));
+  if (hold === undefined || machine === undefined) return undefined;
+  const window = hold.rule === 'window' ? windowText(cluster.committed.spec) : undefined;
+  return { logicalId: nameOf(machine), why: whyOutageIsDue(cluster, machine), window };
 }

@@ -45,7 +45,7 @@ export async function applyProposal(
   }
   if (format === 'table') {
     const title = `${paint('strong', operator.cluster)} in ${region}: version ${before.version} → ${before.version + 1}`;
-    const lines = previewLines(preview, { paint, columns: terminal.columns });
+    const lines = previewLines(preview, { paint, columns: terminal.columns, first: 'Apply this change' });
     const newer = imageLines(images, { now: operator.clock.now(), paint, columns: terminal.columns });
     const cost = costChangeLines(proposal, { own: ownPrices(context.world), region, columns: terminal.columns });
     for (const line of [title, '', ...newer, ...lines, `${summaryOf(preview)}.`, ...cost]) terminal.out(line);

@@ -49,7 +49,11 @@ export const plan: CommandDefinition = {
         return [
           `${title}${plannedFor}`,
           '',
-          ...previewLines(preview, { paint, columns: terminal.columns }),
+          ...previewLines(preview, {
+            paint,
+            columns: terminal.columns,
+            ...(changed && { first: 'Run `npx cdk deploy`' }),
+          }),
           `${summaryOf(preview)}.`,
           ...costChangeLines(proposal, { own: ownPrices(context.world), region, columns: terminal.columns }),
           ...refreshes,

@@ -17,14 +17,19 @@ import { attachmentOf } from '../../../cluster/state-volumes/attachment.ts';
 import { windowText } from '../../../spec/settings/disks.ts';
 import type { Draft } from '../draft.ts';
 
+/** Why this only manager needs a new machine, as a clause. */
+export function whyOutageIsDue(cluster: Cluster, machine: Machine): string {
+  const isOutdated = machine.instance.configHash !== nextHash(cluster, machine.group);
+  return isOutdated ? 'a new configuration waits' : whyReplaced(cluster, machine);
+}
+
 /** True if nothing allows the end of this only manager. Then this says what it waits for. */
 export function holdWithoutConsent(cluster: Cluster, draft: Draft, machine: Machine): boolean {
   const { group, instance } = machine;
   if (consentFor(cluster, machine) !== undefined) return false;
   const order = cluster.records.orders?.get(instance.id);
-  const isOutdated = instance.configHash !== nextHash(cluster, group);
-  const why = isOutdated ? 'a new configuration waits' : whyReplaced(cluster, machine);
-  const command = `run "everswarm replace ${nameOf(machine)}"`;
+  const why = whyOutageIsDue(cluster, machine);
+  const command = `run "everswarm machine replace ${nameOf(machine)}"`;
   const obstacle = allowsOutage(group.spec) ? whyNotInWindow(cluster, machine) : undefined;
   if (allowsOutage(group.spec) && obstacle === undefined) {
     const when = `the controller replaces the only manager in the window, ${windowText(cluster.committed.spec)}`;
@@ -49,7 +54,7 @@ export function prepareOutage(cluster: Cluster, draft: Draft, machine: Machine):
   const outage = checkedOutage(cluster, machine);
   if (outage === undefined) check(cluster, draft, machine, consent);
   else if (outage.problem !== undefined) {
-    const undo = consent === 'order' ? `, or run "everswarm replace ${nameOf(machine)} --undo"` : '';
+    const undo = consent === 'order' ? `, or run "everswarm machine replace ${nameOf(machine)} --undo"` : '';
     const reason = `not replacing the only manager: ${outage.problem}; fix that${undo}`;
     draft.hold('outage-checks', machine.group.name, reason, checksEnd(outage));
   }

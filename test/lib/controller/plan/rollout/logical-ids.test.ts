@@ -184,7 +184,10 @@ describe('outdated managers are replaced', () => {
 
   it('never if the others are no majority, and the reason says what to do', () => {
     for (const [managers, what] of [
-      [MANAGER_IPS.slice(0, 1), /^a new configuration waits; .* an outage; .* "everswarm replace 10\.42\.0\.10"$/],
+      [
+        MANAGER_IPS.slice(0, 1),
+        /^a new configuration waits; .* an outage; .* "everswarm machine replace 10\.42\.0\.10"$/,
+      ],
       [MANAGER_IPS.slice(0, 2), /^replacing one of two managers /],
     ] as const) {
       const cluster = rolled(managers);
