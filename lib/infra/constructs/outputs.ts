@@ -83,6 +83,8 @@ export function addOutputs(scope: Construct, swarm: SelfHealingSwarm): void {
     output('YourMachine', 'Whether the last deployment has reached the only manager', deployment.onlyManagerNote);
   }
   if (!hasSwarm(spec)) return;
+  // The CDK prints the outputs in the order of the alphabet, so this one comes last.
+  output('YourNextCommand', 'Deploys the Compose file of the current folder', everswarm('deploy'));
   const manager = `--target "$(${findManager(spec, region)})"`;
   output(
     'ManagerShell',

@@ -32,11 +32,13 @@ function hasPublicAddress(spec: ClusterSpec, network: SwarmNetwork, logicalId: s
   return subnet !== undefined && network.isPublic(subnet);
 }
 
-/** Describes the zones whose failure would end the quorum; `undefined` if there are none. */
+/** Describes the zones whose failure would end the quorum; `undefined` if there are none, or if that is plain. */
 function zoneRisk(spec: ClusterSpec): string | undefined {
   if (!hasSwarm(spec)) return undefined;
   const { name, group } = managerGroup(spec);
   const managers = group.allocation.kind === 'logicalIds' ? group.allocation.logicalIds : [];
+  // Who declares one manager has chosen the risk.
+  if (managers.length === 1) return undefined;
   const majority = Math.floor(managers.length / 2) + 1;
   const byZone = Map.groupBy(managers, (logicalId) => zoneOf(spec.network, logicalId));
   const fatal = [...byZone.values()].filter((inZone) => managers.length - inZone.length < majority);

@@ -17,12 +17,12 @@ groups:
     .map((message) => String(message.entry.data));
 }
 
-test('three managers in three zones cause no warning', () => {
+test('one manager, and three in three zones, cause no warning', () => {
+  assert.deepEqual(warningsFor(['10.42.0.10']), []);
   assert.deepEqual(warningsFor(['10.42.0.10', '10.42.1.10', '10.42.2.10']), []);
 });
 
 for (const [name, logicalIds, zone] of [
-  ['one manager', ['10.42.0.10'], '10.42.0.10'],
   ['two of three in a zone', ['10.42.0.10', '10.42.1.10', '10.42.1.11'], '10.42.1.10, 10.42.1.11'],
   [
     'three of five in a zone',

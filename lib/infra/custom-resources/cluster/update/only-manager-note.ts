@@ -28,7 +28,8 @@ export async function onlyManagerNote(
   const { launches, rollouts } = records;
   const present = launches.get(slotOfLogicalId(logicalId))?.request;
   const hash = image && configHash(group, image, name);
-  if (present === undefined || present.tags[TAG.configHash] === hash) return 'This deployment needs no new machine.';
+  if (present === undefined || present.tags[TAG.configHash] === hash)
+    return 'The machine has the declared configuration.';
   const waits = `NOT IN EFFECT YET: this deployment needs a new machine at ${logicalId}, which is an outage.`;
   const status = '`everswarm status` shows whether it still waits.';
   const pause = rollouts.get(name)?.pause;

@@ -15,7 +15,7 @@ it('a deployment says when its change has not reached the only manager, and what
   const launch = cluster.records.launches.get(ADDRESS) ?? assert.fail();
   const tags = { [TAG.configHash]: instanceOf(cluster, instanceId(1)).configHash ?? assert.fail() };
   cluster.records.launches.set(ADDRESS, { ...launch, request: { ...launch.request, instanceType: 't4g.small', tags } });
-  assert.equal(await noteOf(cluster), 'This deployment needs no new machine.');
+  assert.equal(await noteOf(cluster), 'The machine has the declared configuration.');
   changeGroup(cluster, 'managers', { instanceType: 't4g.large' });
   assert.match((await noteOf(cluster)) ?? '', /^NOT IN EFFECT YET.* To accept that, run .*replace 10\.42\.0\.10/);
   const { update } = cluster.committed.spec.groups['managers'] ?? assert.fail();
