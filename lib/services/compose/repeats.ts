@@ -9,7 +9,7 @@ import type { StartOrder } from './results.ts';
 import type { Translation } from './translation.ts';
 import { type Fields, fieldAt, servicesOf, textOf, textsOf } from './values/tree.ts';
 
-const REPEATS = 'Swarm repeats it whenever it ends; to run it once, add restart: "no"';
+const REPEATS = 'Swarm repeats it whenever it ends; add restart: always, or restart: "no" to run it once';
 
 /** Names the services that may end for good on a laptop, and that Swarm starts again. Their policy would be a guess. */
 export const repeats: Translation<ReadonlyMap<string, Built>> = {
@@ -25,6 +25,8 @@ export const repeats: Translation<ReadonlyMap<string, Built>> = {
       const isDecided =
         order.once.has(name) ||
         order.servers.has(name) ||
+        // Nobody runs a migration twice at once.
+        Number(textOf(fieldAt(service, 'deploy', 'replicas') ?? service.fields.get('scale'))) > 1 ||
         ['restart_policy', 'mode'].some((field) => fieldAt(service, 'deploy', field) !== undefined) ||
         [JOB_LABELS.schedule, REPLICA_LABELS.range].some((one) =>
           labelsIn(fieldAt(service, 'deploy', 'labels')).has(one),

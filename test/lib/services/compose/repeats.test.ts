@@ -23,7 +23,10 @@ describe('a service that may end on a laptop, and that Swarm repeats', () => {
       'build: ., command: seed',
       'image: mysql, command: mysql',
     ]) {
-      assert.match(await notesOf(fields), /^a: Swarm repeats it whenever it ends; .* add restart: "no"$/);
+      assert.match(
+        await notesOf(fields),
+        /^a: Swarm repeats it whenever it ends; add restart: always, or restart: "no" to/,
+      );
     }
     const shared = 'services: { a: &a { image: a, healthcheck: { test: ready } }, b: *a, c: { <<: *a, ports: [80] } }';
     assert.match(await allOf(shared), /^a, b: Swarm repeats.*$/);
@@ -36,6 +39,8 @@ describe('a service that may end on a laptop, and that Swarm repeats', () => {
       'build: ., restart: "no"',
       'build: ., command: serve, restart: always',
       'image: a, expose: [80]',
+      'image: a, deploy: { replicas: 2 }',
+      'image: a, scale: 2',
       'image: rabbitmq:4',
       'image: a, healthcheck: { test: ready }',
       'image: a, environment: [API=http://a:80]',

@@ -41,7 +41,7 @@ describe('the order in Compose files', () => {
     ]);
     assert.deepEqual(lines.get('web'), [
       'waits until cache runs, and db is healthy, and job is done',
-      'Swarm repeats it whenever it ends; to run it once, add restart: "no"',
+      'Swarm repeats it whenever it ends; add restart: always, or restart: "no" to run it once',
     ]);
     assert.deepEqual([...unchecked], ['db']);
   });
