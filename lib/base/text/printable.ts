@@ -1,7 +1,12 @@
 import { stripVTControlCharacters } from 'node:util';
 
-/** Unicode's category "other" (control, direction, private, unassigned, half a character), and its line separators. */
-const UNPRINTABLE = /[\p{C}\p{Zl}\p{Zp}]/gu;
+/** What needs a joiner behind it: an emoji, or a letter or mark of a script such as Arabic or Devanagari. */
+const JOINS = /[\p{Extended_Pictographic}\p{Emoji_Modifier}\p{Lo}\p{M}]/u.source;
+/**
+ * Unicode's category "other" (control, direction, private, unassigned, half a character), and its line separators. A joiner
+ * counts only where it shapes nothing, such as in a Latin name.
+ */
+const UNPRINTABLE = new RegExp(`(?!(?<=${JOINS})[\\u200c\\u200d])[\\p{C}\\p{Zl}\\p{Zp}]`, 'gu');
 const LINES = /(?:\r\n?|\n)/;
 
 /** Most text matches this fast check and needs no change. */

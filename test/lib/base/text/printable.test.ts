@@ -14,10 +14,19 @@ function isHarmful(character: string): boolean {
   return isControl || isDirection || isLineEnd || code === 0xfeff || between(0xd800, 0xdfff);
 }
 
+/** One joiner may follow a character beyond ASCII. */
+const withoutJoiners = (text: string) => text.replace(/([\u00a9-\u200b\u2010-\u{10ffff}])[\u200c\u200d]/gu, '$1');
+
 describe('text by others', () => {
   it('keeps normal text', () => {
     const texts = ['i-0123 is down: "no answer"', 'größer, 更大, أكبر', '3 GiB → 5 GiB ✓ 👍', 'a\tb\nc'];
     for (const text of texts) assert.equal(printable(text), text);
+  });
+
+  it('keeps the joiners of emoji and of Persian and Hindi words, but none in a Latin name', () => {
+    for (const text of ['👩🏽\u200d💻', '🏳\ufe0f\u200d🌈', 'می\u200cخواهم', 'क्\u200dष'])
+      assert.equal(printable(text), text);
+    assert.equal(printable('ad\u200dmin \u200cé\u200c 👩\u200d\u200d💻'), 'ad�min �é� 👩\u200d�💻');
   });
 
   it('loses escape sequences, and shows other invisible characters as �', () => {
@@ -32,12 +41,12 @@ describe('text by others', () => {
       fc.property(fc.oneof(hostileText, fc.string({ unit: 'binary' })), (text) => {
         const clean = printable(text);
         assert.deepEqual(
-          [...clean].filter((one) => isHarmful(one) && one !== '\n' && one !== '\t'),
+          [...withoutJoiners(clean)].filter((one) => isHarmful(one) && one !== '\n' && one !== '\t'),
           [],
         );
         assert.equal(printable(clean), clean);
         const line = printableLine(text);
-        assert.deepEqual([...line].filter(isHarmful), []);
+        assert.deepEqual([...withoutJoiners(line)].filter(isHarmful), []);
         assert.equal(printableLine(line), line);
       }),
       { numRuns: 2_000 },
