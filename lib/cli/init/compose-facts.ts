@@ -23,7 +23,9 @@ export interface ServiceFacts {
   readonly ports: readonly Port[];
   /** TCP ports in the container that a load balancer can reach. */
   readonly published: readonly number[];
-  /** The other TCP ports that the files name. */
+  /** Those that the files keep to the loopback. The label `everswarm.host` opens one for the load balancer. */
+  readonly loopback: readonly number[];
+  /** The TCP ports that the files name, except `published`. */
   readonly inner: readonly number[];
   /** Its `ports` have further entries, such as ranges or UDP. */
   readonly hasOtherPorts: boolean;
@@ -51,6 +53,11 @@ export async function readServiceFacts(project: Fields, files: LocalFiles): Prom
   return serviceFacts(project, await proxyFiles.gather?.(project, files, {}, ''));
 }
 
+/** Whether the load balancer reaches this port once the service has an address. */
+export function isReachable({ published, loopback }: ServiceFacts, port: number): boolean {
+  return published.includes(port) || loopback.includes(port);
+}
+
 /** @param found the settings of the proxies. @default none is recognised */
 export function serviceFacts(
   project: Fields,
@@ -66,6 +73,10 @@ export function serviceFacts(
     const host = addressLabelsOf(tree).get(ADDRESS_LABELS.host);
     return {
       ...{ name, tree, ports, published, proxy, routes },
+      loopback: entries
+        .filter(isLoopback)
+        .flatMap(singlePort)
+        .flatMap(({ protocol, target }) => (protocol === 'tcp' ? [target] : [])),
       settings: [...(found.get(name)?.texts.values() ?? [])].join('\n').replace(/#.*/g, ''),
       image: textOf(fieldAt(tree, 'image')) ?? '',
       isBuilt: tree.fields.has('build'),
@@ -78,10 +89,12 @@ export function serviceFacts(
   });
 }
 
+const isLoopback = (entry: Tree): boolean => LOOPBACK.test(splitAddress(entry).address);
+
 /** @returns nothing for a range, and for what Docker can't read */
 function singlePort(entry: Tree): readonly Port[] {
   const [port, ...others] = portsOf(entry) ?? [];
   if (port === undefined || others.some(({ target }) => target !== port.target)) return [];
-  const isOpen = port.mode !== 'host' && !LOOPBACK.test(splitAddress(entry).address);
+  const isOpen = port.mode !== 'host' && !isLoopback(entry);
   return [{ target: port.target, outside: port.published, protocol: port.protocol, reach: isOpen ? 'open' : 'local' }];
 }

@@ -5,7 +5,7 @@ import { readCompose } from '../../services/compose/read/read-compose.ts';
 import { isNothing, type Tree } from '../../services/compose/values/tree.ts';
 import { SpecError } from '../../spec/error.ts';
 import { isObject } from '../../spec/read/is-object.ts';
-import type { ServiceFacts } from './compose-facts.ts';
+import { isReachable, type ServiceFacts } from './compose-facts.ts';
 import { lineEndOf } from './lines.ts';
 import { scalar } from './spec-file.ts';
 import { type Addition, insertYaml } from './yaml-insert.ts';
@@ -45,6 +45,9 @@ interface Edit {
   add(before: unknown): unknown;
 }
 
+/** With the number alone, `docker compose` would open the port to the network of its computer. */
+const portEntry = (port: number | string): string => `127.0.0.1::${port}`;
+
 function editsFor({ service, host, port }: Address): readonly Edit[] {
   const label = (name: string, value: string): Edit => ({
     path: ['deploy', 'labels'],
@@ -53,12 +56,12 @@ function editsFor({ service, host, port }: Address): readonly Edit[] {
   });
   const publish: Edit = {
     path: ['ports'],
-    addition: { item: `"${port}"` },
-    add: (before) => [...(Array.isArray(before) ? before : []), `${port}`],
+    addition: { item: `"${portEntry(port)}"` },
+    add: (before) => [...(Array.isArray(before) ? before : []), portEntry(port)],
   };
   const isOnlyPort = !service.hasOtherPorts && [...service.published, ...service.inner].every((one) => one === port);
   return [
-    ...(service.published.includes(port) ? [] : [publish]),
+    ...(isReachable(service, port) ? [] : [publish]),
     label(ADDRESS_LABELS.host, host),
     ...(isOnlyPort ? [] : [label(ADDRESS_LABELS.port, `${port}`)]),
   ];
@@ -89,7 +92,7 @@ export function linesToAdd({ service, host, port }: Pick<Address, 'host'> & Part
   const isPublished = edits?.every(({ addition }) => addition.field !== undefined);
   return [
     `  ${service?.name ?? '<service>'}:`,
-    ...(isPublished ? [] : [`    ports: ["${port ?? '<port>'}"] # in the container`]),
+    ...(isPublished ? [] : [`    ports: ["${portEntry(port ?? '<port>')}"] # in the container`]),
     '    deploy:',
     '      labels:',
     ...labels.map((label) => `        ${label}`),

@@ -70,6 +70,8 @@ function eachOnce(entries: readonly Entry[]): readonly Tree[] {
 function openNote(service: string, entry: Entry): readonly string[] {
   const [port] = entry.ports;
   if (port === undefined || EVERY_ADDRESS.test(entry.address)) return [];
+  // No program on the host can count on a port that Docker chooses. So the entry is only there for the address.
+  if (isLoopback(entry) && port.published === undefined) return [];
   const why = isLoopback(entry) ? 'the load balancer needs it' : "a Swarm can't publish on one address";
   return [`${service}: port ${port.published ?? port.target} is meant for ${entry.address}, but is ${OPEN_TO}: ${why}`];
 }

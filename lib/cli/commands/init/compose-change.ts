@@ -1,5 +1,5 @@
 import { isAbsolute, relative, resolve } from 'node:path';
-import type { ServiceFacts } from '../../init/compose-facts.ts';
+import { isReachable, type ServiceFacts } from '../../init/compose-facts.ts';
 import { type Address, linesToAdd, withAddress, withName } from '../../init/compose-file.ts';
 import type { Folder } from '../../init/folder.ts';
 import type { FileChange } from '../../init/project-files.ts';
@@ -41,5 +41,5 @@ export async function composeChanges(
 async function works(project: ComposeProject, texts: Map<string, string>, address: Address): Promise<boolean> {
   const before = new Map(project.services.map(({ name, host }) => [name, host]));
   const [only, ...others] = (await project.servicesWith(texts)).filter(({ name, host }) => host !== before.get(name));
-  return only?.name === address.service.name && only.published.includes(address.port) && others.length === 0;
+  return only?.name === address.service.name && isReachable(only, address.port) && others.length === 0;
 }

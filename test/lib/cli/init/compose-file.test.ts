@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import { serviceFacts } from '../../../../lib/cli/init/compose-facts.ts';
+import { isReachable, serviceFacts } from '../../../../lib/cli/init/compose-facts.ts';
 import { withAddress, withName } from '../../../../lib/cli/init/compose-file.ts';
 import { readCompose } from '../../../../lib/services/compose/read/read-compose.ts';
 import { sampled } from '../../../support/sample.ts';
@@ -31,7 +31,8 @@ describe('the address in a Compose file', () => {
     'a last value of several lines': `services:\n  web:\n    ports: [80]\n    command: |\n      a\n      b«${DEPLOY}»\n`,
     'several ports':
       'services:\n  web:\n    ports: [80, 443]\n    deploy: { labels: {«everswarm.host: a.org, everswarm.port: "80"»} }\n',
-    'a port that is not published': `services:\n  web:\n    expose: [80]«\n    ports:\n      - "80"${DEPLOY}»\n`,
+    'a port that is not published': `services:\n  web:\n    expose: [80]«\n    ports:\n      - "127.0.0.1::80"${DEPLOY}»\n`,
+    'a port for the loopback': `services:\n  web:\n    ports: ["127.0.0.1:80:80"]«${DEPLOY}»\n`,
     'merged fields': `x-a: &a { ports: [80] }\nservices:\n  web:\n    <<: *a«${DEPLOY}»\n  b: *a\n`,
   })) {
     it(`is added to ${what}`, () => {
@@ -68,7 +69,7 @@ describe('the address in a Compose file', () => {
         const text = isWindows ? plain.replaceAll('\n', '\r\n') : plain;
         const changed = withName(labelled(text, '*') ?? '', 'shop') ?? '';
         const [service] = servicesIn(changed);
-        assert.deepEqual([service?.host, service?.published.includes(80)], ['*', true], changed);
+        assert.deepEqual([service?.host, service && isReachable(service, 80)], ['*', true], changed);
         assert.equal(
           [...changed].reduce((at, one) => at + Number(one === text[at]), 0),
           text.length,
