@@ -310,3 +310,6 @@ export function backupTarget(cluster: string, group: string): string {
 export function alarmName(cluster: string, key: AlarmKey | '*'): string {
   return `everswarm-${cluster}-${key}`;
 }
+
+/** The profile of a Compose file that is always active here. `docker compose` leaves its services out. */
+export const EVERSWARM_PROFILE = 'everswarm';

@@ -100,7 +100,7 @@ export function linesToAdd({ service, host, port }: Pick<Address, 'host'> & Part
 }
 
 /** What the text says, without its layout; `undefined` if `deploy` can't read it. */
-function composeData(text: string): unknown {
+export function composeData(text: string): unknown {
   const dataOf = (tree: Tree): unknown => {
     if (tree.kind === 'text') return isNothing(tree) ? null : tree.text;
     if (tree.kind === 'list') return tree.items.map(dataOf);
@@ -114,7 +114,7 @@ function composeData(text: string): unknown {
   }
 }
 
-function changeAt(value: unknown, [name, ...rest]: readonly string[], change: Edit['add']): unknown {
+export function changeAt(value: unknown, [name, ...rest]: readonly string[], change: Edit['add']): unknown {
   if (name === undefined) return change(value);
   const fields = isObject(value) ? value : {};
   return { ...fields, [name]: changeAt(fields[name], rest, change) };

@@ -17,6 +17,8 @@ export interface SpecChoices {
     readonly proof?: Proof | undefined;
     readonly apex: boolean;
   };
+  /** The folder of a flavor for the managers. */
+  readonly flavor?: string;
   readonly email?: string | undefined;
   readonly processor: Processor;
   /** 1, or 3 and more. The first three are managers. */
@@ -28,7 +30,7 @@ const MANAGERS = ['10.42.0.10', '10.42.1.10', '10.42.2.10'];
 const OUTAGE = `    update: { outage: window } # a new machine may stop the services for some minutes, ${DEFAULT_WINDOW}`;
 
 /** A short `swarm.yaml`, with the network and the names of groups that a clone has. */
-export function specFile({ name, ingress, email, processor, machines }: SpecChoices): string {
+export function specFile({ name, ingress, flavor, email, processor, machines }: SpecChoices): string {
   const instanceType = `    instanceType: ${PROCESSORS[processor]}`;
   const workers = machines - MANAGERS.length;
   return [
@@ -40,8 +42,8 @@ export function specFile({ name, ingress, email, processor, machines }: SpecChoi
     'network: { cidr: 10.42.0.0/16 }',
     'groups:',
     '  managers: # they run services, too',
-    '    flavor: swarm-manager',
-    `    allocation: { logicalIds: [${MANAGERS.slice(0, machines).join(', ')}] }${machines === 1 ? growth() : ''}`,
+    `    flavor: ${flavor === undefined ? 'swarm-manager' : `[swarm-manager, ${flavor}]`}`,
+    `    allocation: { logicalIds: [${MANAGERS.slice(0, machines).join(', ')}] }${machines === 1 && flavor === undefined ? growth() : ''}`,
     instanceType,
     ...(machines === 1 ? [OUTAGE] : []),
     ...(workers > 0

@@ -7,6 +7,7 @@ import { INGRESS_FIELDS } from '../../../spec/settings/ingress.ts';
 import { CliError } from '../../cli-error.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { webPorts } from '../../init/address/web-port.ts';
+import { CADDY } from '../../init/caddy.ts';
 import type { ServiceFacts } from '../../init/compose-facts.ts';
 import { linesToAdd } from '../../init/compose-file.ts';
 import type { Proof } from '../../init/spec-file.ts';
@@ -46,11 +47,18 @@ export function askDomain(
 
 const LATER = 'later';
 
+/** What a month costs, in words. */
+export interface HttpsPrices {
+  readonly balancer: string;
+  /** The whole cluster. */
+  readonly caddy: string;
+}
+
 export async function askProof(
   ask: Ask,
-  { given, zoneOf }: Pick<Setting, 'given' | 'zoneOf'>,
-  domain: string | undefined,
-): Promise<Proof | undefined> {
+  { given, zoneOf, whyNoCaddy }: Pick<Setting, 'given' | 'zoneOf' | 'whyNoCaddy'>,
+  { domain, prices }: { readonly domain: string | undefined; readonly prices: HttpsPrices },
+): Promise<Proof | typeof CADDY | undefined> {
   const flag = given.certificate === undefined ? '--zone' : '--certificate';
   if (given.zone !== undefined && given.certificate !== undefined) {
     const remedy = 'Use --zone if the DNS of the domain is in Route 53, or --certificate if it is elsewhere.';
@@ -62,16 +70,20 @@ export async function askProof(
     throw new CliError(EXIT.usage, `${flag} is for a domain`, 'Add --domain, such as --domain shop.example.com.');
   }
   const found = typed === undefined ? await zoneOf(domain) : undefined;
-  return await ask<Proof | undefined>({
+  const obstacle = (given.machines ?? '1') === '1' ? whyNoCaddy : 'Caddy is for one machine';
+  const caddy = `anywhere, and Caddy gets the certificate: one machine without a load balancer, ${prices.caddy}`;
+  return await ask<Proof | typeof CADDY | undefined>({
     flag,
     given: typed,
     label: 'Zone or certificate',
     text: `Where is the DNS of ${domain}?`,
+    hint: `${obstacle === undefined ? `Except with ${CADDY}, a` : 'A'} load balancer serves the domain: ${prices.balancer}.`,
     choices: [
       found === undefined
         ? { lead: 'Z0123…', text: 'in Route 53, in this zone: aws route53 list-hosted-zones' }
         : { lead: found, text: 'in Route 53, in this zone of your account' },
       { lead: 'arn:aws:acm:…', text: 'elsewhere, and this is its certificate: everswarm docs addresses' },
+      ...(obstacle === undefined ? [{ lead: CADDY, text: caddy }] : []),
       { lead: LATER, text: 'HTTP only, until you write one of them into swarm.yaml' },
     ],
     fallback: found ?? LATER,
@@ -80,7 +92,9 @@ export async function askProof(
       if (zone !== undefined) return { zone };
       if (INGRESS_FIELDS.certificate.safeParse(answer).success) return { certificate: answer };
       if (answer === LATER) return undefined;
-      return new Refusal(`the ID of a zone such as Z0123456789ABC, the ARN of a certificate, or ${LATER}`);
+      if (answer === CADDY && obstacle === undefined) return CADDY;
+      const because = answer === CADDY ? `, because ${obstacle}. See \`everswarm docs one-machine\`` : '';
+      return new Refusal(`the ID of a zone such as Z0123456789ABC, the ARN of a certificate, or ${LATER}${because}`);
     },
   });
 }

@@ -1,7 +1,9 @@
 import { isAbsolute, relative, resolve } from 'node:path';
+import { withCaddy } from '../../init/caddy.ts';
 import { isReachable, type ServiceFacts } from '../../init/compose-facts.ts';
 import { type Address, linesToAdd, withAddress, withName } from '../../init/compose-file.ts';
 import type { Folder } from '../../init/folder.ts';
+import { InitError } from '../../init/init-error.ts';
 import type { FileChange } from '../../init/project-files.ts';
 import type { ComposeProject } from './compose-project.ts';
 import type { Answers } from './questions.ts';
@@ -15,13 +17,17 @@ export function fileOf({ tree }: ServiceFacts, folder: string): string {
 export async function composeChanges(
   project: ComposeProject,
   folder: Folder,
-  { address, stack }: Answers,
+  { address, stack, hasCaddy }: Answers,
 ): Promise<{ readonly changes: readonly FileChange[]; readonly notes: readonly string[] }> {
   const { path, text } = project;
   const named = stack === undefined ? text : withName(text, stack);
   const notes = named === undefined && project.services.length > 0 ? [`Add \`name: ${stack}\` to ${path}.`] : [];
   const texts = new Map([[path, named ?? text]]);
-  if (address !== undefined) {
+  if (hasCaddy) {
+    const served = withCaddy(named ?? text, address?.service);
+    if (served === undefined) throw new InitError(`can't add Caddy to ${path}`, 'See `everswarm docs one-machine`.');
+    texts.set(path, served);
+  } else if (address !== undefined) {
     const { name } = address.service;
     const file = fileOf(address.service, folder.path);
     // Other projects may include that file, too.

@@ -24,6 +24,7 @@ import { print } from '../../terminal/output.ts';
 import { readDeclared } from '../change/read-spec-file.ts';
 import { declaredHosts } from './address-questions.ts';
 import { agreedChanges } from './agree.ts';
+import { caddyFiles, obstacleToCaddy } from './caddy-choice.ts';
 import { composeChanges } from './compose-change.ts';
 import { openProject } from './compose-project.ts';
 import { interview } from './interview.ts';
@@ -45,6 +46,10 @@ export const init: CommandDefinition = {
   examples: [
     { line: 'init', what: 'answer the questions' },
     { line: 'init --yes --machines 1', what: 'the cheapest cluster, without a domain' },
+    {
+      line: 'init --domain shop.example.com --certificate caddy',
+      what: 'HTTPS on one machine, without a load balancer',
+    },
     { line: 'init --domain shop.example.com --zone Z0123456789ABC', what: 'answer two of the questions' },
   ],
   async run(context, typed) {
@@ -69,14 +74,16 @@ async function setUp(context: CommandContext, named: string | undefined, given: 
     : undefined;
   const zoneOf = async (domain: string) => (typeof opened === 'object' ? await opened.zoneOf(domain) : undefined);
   const beside = dirname(resolve(folder.path, compose.path));
-  const setting = { given, zoneOf, compose, folder: beside, root: folder.path, prices };
+  const places = { folder, compose, specFile };
+  const whyNoCaddy = obstacleToCaddy(places);
+  const setting = { given, zoneOf, compose, folder: beside, root: folder.path, prices, whyNoCaddy };
   const former = folder.read(specFile);
   const ask = interview(context);
   const answers =
     former === undefined
       ? await askAll(ask, setting)
       : await askRest(ask, setting, await readDeclared(context, resolve(folder.path, specFile)));
-  const { spec } = answers;
+  const { spec, address, hasCaddy } = answers;
   const account =
     typeof opened === 'object'
       ? { region: opened.region, findings: await opened.check(spec, answers.openDomain) }
@@ -87,6 +94,7 @@ async function setUp(context: CommandContext, named: string | undefined, given: 
   const wanted: readonly FileChange[] = [
     { path: specFile, before: former, after: withSchemaLine(answers.text ?? former ?? '', home) },
     ...labelled.changes,
+    ...(hasCaddy && address ? caddyFiles(places, address) : []),
     ...cdkFiles(folder.read, layout, { source, versions: cdkVersions() }),
     ...ignoreFiles(folder.read, compose.secretLines),
   ].filter(({ before, after }) => before !== after);
@@ -106,16 +114,17 @@ async function setUp(context: CommandContext, named: string | undefined, given: 
   const unused = SPEC_OPTIONS.filter((name) => former !== undefined && given[name] !== undefined);
   const isBuilt = services.some((one) => one.isBuilt);
   const dropped = isBuilt ? droppedNotes(agreed, compose.secretLines, folder.has) : [];
+  const isServed = hasCaddy === true && !skipped.includes(compose.path);
+  const isLabelled = services.some(({ name, host }) => name === address?.service.name && host !== undefined);
   const kept = `${specFile} exists, and counts instead of ${unused.map((name) => `--${name}`).join(', ')}. Edit it.`;
   return {
     ...{ spec, account, prices, skipped, folder: named },
     created: [...pathsOf(true), ...(copy !== undefined && hasPackages && source !== layout.source ? [copy.path] : [])],
     changed: pathsOf(false),
     notes: [...(unused.length > 0 ? [kept] : []), ...compose.notes, ...answers.notes, ...labelled.notes, ...dropped],
-    host: declaredHosts(services).find((host) => host !== ''),
-    address: services.some(({ name, host }) => name === answers.address?.service.name && host !== undefined)
-      ? answers.address
-      : undefined,
+    host: isServed ? address?.host : declaredHosts(services).find((host) => host !== ''),
+    address: isServed || isLabelled ? address : undefined,
+    hasCaddy: isServed,
     composeOptions: compose.options,
     installs: installations.filter((one) => !automatic.includes(one)).map(({ command }) => command),
   };

@@ -41,7 +41,10 @@ export const INIT_OPTIONS: readonly OptionDefinition[] = [
     flags: '--zone <id>',
     what: "the domain's zone, if its DNS is in Route 53 [the one in your account, or later: HTTP only]",
   },
-  { flags: '--certificate <arn>', what: "the domain's certificate in ACM, if its DNS is elsewhere" },
+  {
+    flags: '--certificate <arn>',
+    what: "the domain's certificate in ACM, if its DNS is elsewhere; or caddy: one machine without a load balancer",
+  },
   { flags: '--service <name>', what: 'the service that gets the address, or none [the web server; none in doubt]' },
   { flags: '--port <number>', what: "that service's HTTP port in the container [from the Compose file]" },
   { flags: '--host <name>', what: "that service's host name, one level below the domain [the domain]" },

@@ -6,9 +6,13 @@ import { NAME, NAME_ALLOWED } from '../../../spec/read/fields.ts';
 import { DEFAULT_WINDOW } from '../../../spec/settings/disks.ts';
 import { EMAIL } from '../../../spec/settings/notify.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
+import { CliError } from '../../cli-error.ts';
+import { EXIT } from '../../exit-codes.ts';
+import { CADDY, FLAVOR } from '../../init/caddy.ts';
 import type { Address } from '../../init/compose-file.ts';
 import { PROCESSORS, type Processor, type SpecChoices, specFile } from '../../init/spec-file.ts';
 import { askAddress, askDomain, askProof, declaredHosts } from './address-questions.ts';
+import { specWithFlavor } from './caddy-choice.ts';
 import type { ComposeProject } from './compose-project.ts';
 import { type Ask, NONE, Refusal } from './interview.ts';
 import type { InitOptions } from './options.ts';
@@ -25,6 +29,8 @@ export interface Setting {
   /** The folder that `init` prepares. */
   readonly root: string;
   readonly prices: OwnPrices;
+  /** A clause; `undefined`: the project can get Caddy. */
+  readonly whyNoCaddy: string | undefined;
   /** Finds the domain's zone in Route 53. */
   zoneOf(domain: string): Promise<string | undefined>;
 }
@@ -34,6 +40,8 @@ export interface Answers {
   /** Of a new `swarm.yaml`. */
   readonly text: string | undefined;
   readonly address: Address | undefined;
+  /** Caddy serves the address, and there is no load balancer. @default false */
+  readonly hasCaddy?: boolean;
   /** For a Compose file without `name`. */
   readonly stack: string | undefined;
   /** A domain that has neither a zone nor a certificate yet. */
@@ -42,9 +50,6 @@ export interface Answers {
 }
 
 export const monthly = (dollars: number): string => `$${Math.round(dollars).toLocaleString('en-US')} a month`;
-
-/** The disk of examples/one-machine. */
-const CERTIFICATES_GIB = 1;
 
 /** The questions for a project without a `swarm.yaml`. */
 export async function askAll(ask: Ask, setting: Setting): Promise<Answers> {
@@ -58,33 +63,33 @@ export async function askAll(ask: Ask, setting: Setting): Promise<Answers> {
     fallback: clusterName(compose.name?.includes('$') === false ? compose.name : basename(setting.folder)),
     read: (answer) => (NAME.test(answer) ? answer : new Refusal(NAME_ALLOWED)),
   });
-  const cost = (choices: Partial<SpecChoices>, disks: readonly number[] = []) =>
-    estimateCost(parseSpec(specFile({ name, processor: 'arm64', machines: 1, ...choices })), prices, disks);
+  const cost = (choices: Partial<SpecChoices>) =>
+    estimateCost(parseSpec(specFile({ name, processor: usualProcessor(setting), machines: 1, ...choices })), prices);
   const balancer = monthly(cost({ ingress: { apex: false } }).balancer.month);
-  const without = (processor: Processor): string =>
-    `The example one-machine has HTTPS without one, for ${monthly(cost({ processor }, [CERTIFICATES_GIB]).month)} ` +
-    'in all: `everswarm docs one-machine`.';
   const domain = await askDomain(ask, given, services);
-  const proof = await askProof(ask, setting, domain);
-  const hint = `An address needs a load balancer: ${balancer}. ${without('arm64')}`;
+  const https = await askProof(ask, setting, { domain, prices: { balancer, caddy: monthly(cost({}).month) } });
+  const [hasCaddy, proof] = https === CADDY ? [true, undefined] : [false, https];
   const { address, notes: advice } = await askAddress(ask, setting, {
     domain,
     host: domain,
-    hint,
+    hint: domain === undefined ? `An address needs a load balancer: ${balancer}.` : undefined,
     hasIngress: domain !== undefined,
   });
+  if (hasCaddy && address === undefined) {
+    throw new CliError(EXIT.usage, 'Caddy needs a service that gets its requests', 'Name one with --service.');
+  }
   const hosts = [...declaredHosts(services), ...(address === undefined ? [] : [address.host])];
   const apex = domain !== undefined && hosts.includes(domain);
   const ingress = domain === undefined && hosts.length === 0 ? {} : { ingress: { domain, proof, apex } };
   const email = await askEmail(ask, given);
   const processor = await askProcessor(ask, setting, (one) => cost({ processor: one }).groups[0]?.month ?? 0);
-  const machines = await askMachines(ask, given, (count) => cost({ ...ingress, processor, machines: count }).month);
-  const text = specFile({ name, ...ingress, email, processor, machines });
-  const isOpen = domain !== undefined && proof === undefined;
+  const price = (machines: number) => cost({ ...ingress, processor, machines }).month;
+  const machines = hasCaddy ? 1 : await askMachines(ask, given, price);
+  const text = specFile({ name, ...(hasCaddy ? { flavor: FLAVOR } : ingress), email, processor, machines });
+  const isOpen = domain !== undefined && https === undefined;
   const notes = isOpen
     ? [`${domain} has no HTTPS yet. Write its zone into swarm.yaml: \`everswarm docs addresses\`.`]
     : [];
-  if (machines === 1 && 'ingress' in ingress) notes.push(`The load balancer costs ${balancer}. ${without(processor)}`);
   if (machines === 1) notes.push(OUTAGE_NOTE);
   const stack = await askStack(
     ask,
@@ -92,9 +97,10 @@ export async function askAll(ask: Ask, setting: Setting): Promise<Answers> {
     name,
   );
   return {
-    spec: parseSpec(text),
+    spec: await specWithFlavor(text),
     text,
     address,
+    hasCaddy,
     stack,
     notes: [...notes, ...advice],
     ...(isOpen ? { openDomain: domain } : {}),
@@ -162,20 +168,28 @@ const OTHER_NAMES: Readonly<Record<Processor, RegExp>> = {
   amd64: /^(amd64|x86|x86[_-]64|x64|intel)$/i,
 };
 
-function askProcessor(ask: Ask, { given, compose }: Setting, price: (one: Processor) => number): Promise<Processor> {
-  const own: Processor = process.arch === 'arm64' ? 'arm64' : 'amd64';
+const ALL = ['arm64', 'amd64'] as const;
+const OWN: Processor = process.arch === 'arm64' ? 'arm64' : 'amd64';
+const processorIn = (answer = '') => ALL.find((one) => OTHER_NAMES[one].test(answer));
+
+/** The one of the option, or else the default. */
+function usualProcessor({ given, compose: { deployed } }: Setting): Processor {
+  const fastest = deployed.some(({ isBuilt }) => isBuilt) ? OWN : 'arm64';
+  return processorIn(given.processor) ?? (deployed.some(({ needsAmd64 }) => needsAmd64) ? 'amd64' : fastest);
+}
+
+function askProcessor(ask: Ask, setting: Setting, price: (one: Processor) => number): Promise<Processor> {
+  const { given, compose } = setting;
   const hasBuilds = compose.deployed.some(({ isBuilt }) => isBuilt);
-  const usual = hasBuilds ? own : 'arm64';
-  const all = ['arm64', 'amd64'] as const;
   return ask({
     flag: '--processor',
     given: given.processor,
     label: 'Processor',
     text: 'Which processor do the machines have?',
-    hint: `All your images must exist for it.${hasBuilds ? ` This computer builds fastest for ${own}.` : ''}`,
-    choices: all.map((one) => ({ lead: one, text: `${monthly(price(one))} for each machine (${PROCESSORS[one]})` })),
-    fallback: compose.deployed.some(({ needsAmd64 }) => needsAmd64) ? 'amd64' : usual,
-    read: (answer) => all.find((one) => OTHER_NAMES[one].test(answer)) ?? new Refusal(all.join(' or ')),
+    hint: `All your images must exist for it.${hasBuilds ? ` This computer builds fastest for ${OWN}.` : ''}`,
+    choices: ALL.map((one) => ({ lead: one, text: `${monthly(price(one))} for each machine (${PROCESSORS[one]})` })),
+    fallback: usualProcessor(setting),
+    read: (answer) => processorIn(answer) ?? new Refusal(ALL.join(' or ')),
   });
 }
 

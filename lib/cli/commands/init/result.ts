@@ -25,6 +25,8 @@ export interface Outcome {
   readonly host: string | undefined;
   /** The one that this run has written. */
   readonly address: Address | undefined;
+  /** Caddy serves `host`, and there is no load balancer. */
+  readonly hasCaddy: boolean;
   /** As the user named it. */
   readonly folder: string | undefined;
   /** The words that `deploy` needs, such as `-f`. */
@@ -88,13 +90,15 @@ function monthOf({ spec, prices }: Outcome): number | undefined {
 }
 
 function nextSteps(outcome: Outcome, month: number | undefined): readonly { command: string; what: string }[] {
-  const { spec, folder, composeOptions, installs, host } = outcome;
+  const { spec, folder, composeOptions, installs, host, hasCaddy } = outcome;
   const machines = Object.values(spec.groups).reduce(
     (sum, { allocation }) => sum + (allocation.kind === 'size' ? allocation.size : allocation.logicalIds.length),
     0,
   );
   const price = month === undefined ? '' : `, about ${monthly(month)}`;
-  const scheme = spec.ingress !== undefined && secureIngress(spec.ingress) !== undefined ? 'https' : 'http';
+  const scheme = hasCaddy || (spec.ingress !== undefined && secureIngress(spec.ingress)) ? 'https' : 'http';
+  const record = hasCaddy ? `. Then give ${host} an A record with its output PublicAddress` : '';
+  const cluster = `the cluster ${spec.cluster}: ${counted(machines, 'machine')}${price}`;
   const address = host === EVERY_HOST ? ', and their address' : `, at ${scheme}://${host}/`;
   return [
     ...(folder === undefined ? [] : [{ command: `cd ${word(folder)}`, what: '' }]),
@@ -102,7 +106,7 @@ function nextSteps(outcome: Outcome, month: number | undefined): readonly { comm
     ...(isBootstrapped(outcome.account)
       ? []
       : [{ command: 'npx cdk bootstrap', what: 'once for each account and Region' }]),
-    { command: 'npx cdk deploy', what: `the cluster ${spec.cluster}: ${counted(machines, 'machine')}${price}` },
+    { command: 'npx cdk deploy', what: `${cluster}. It asks after a very long table of permissions${record}` },
     {
       command: ['everswarm deploy', ...composeOptions.map(word)].join(' '),
       what: `your services${host === undefined ? '' : address}`,

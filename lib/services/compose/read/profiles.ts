@@ -1,3 +1,4 @@
+import { EVERSWARM_PROFILE } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import type { LocalFiles } from '../local-files.ts';
 import { splitMount } from '../values/mount-entry.ts';
@@ -31,7 +32,9 @@ export function withProfiles(
   const profilesOf = (service: Fields): readonly string[] => textsOf(service.fields.get('profiles'));
   const isActive = ([, service]: readonly [string, Fields]): boolean => {
     const own = profilesOf(service);
-    return own.length === 0 || chosen.includes('*') || own.some((profile) => chosen.includes(profile));
+    return (
+      own.length === 0 || chosen.includes('*') || own.some((one) => one === EVERSWARM_PROFILE || chosen.includes(one))
+    );
   };
   const [active, inactive] = [all.filter(isActive), new Map(all.filter((one) => !isActive(one)))];
   const declared = new Set(all.flatMap(([, service]) => profilesOf(service)));

@@ -3,10 +3,12 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { after, describe, it } from 'node:test';
+import { parse } from 'yaml';
 import { readIfPresent } from '../../../../../lib/base/read-if-present.ts';
 import { runCli } from '../../../../../lib/cli/run.ts';
 import { CANCELLED } from '../../../../../lib/cli/terminal/terminal.ts';
 import { estimateCost } from '../../../../../lib/spec/cost/estimate.ts';
+import { readSpec } from '../../../../../lib/spec/flavors/read-spec.ts';
 import { parseSpec } from '../../../../../lib/spec/parse.ts';
 import type { ClusterSpec } from '../../../../../lib/spec/spec.ts';
 import { createCliWorld } from '../../world.ts';
@@ -135,7 +137,7 @@ describe('init reads the project as deploy does', () => {
     const text = `services:\n${routed('api', 'PathPrefix(`/api`)')}${routed('shop', 'Host(`a.org`)')}`;
     const { init, read } = await project({ 'compose.yaml': text });
     assert.match((await init('--yes')).said, /shop with its port 3000.*routes to api get no address/s);
-    assert.equal(read('compose.yaml'), `name: myshop\n${text}    ports:\n      - "3000"\n${LABEL}`);
+    assert.equal(read('compose.yaml'), `name: myshop\n${text}    ports:\n      - "127.0.0.1::3000"\n${LABEL}`);
   });
 
   it('makes nothing public in doubt, but prints the lines, or asks', async () => {
@@ -205,18 +207,48 @@ describe('init', () => {
     assert.match(said, /\n {2}everswarm deploy +your services, at https:\/\/shop\.example\.com\/$/);
   });
 
-  it('names the example without a load balancer beside its price', async () => {
-    const both = /\$27 a month\. The example one-machine has HTTPS without one, for \$22 a month in all/;
-    const said = async (...words: readonly string[]) => (await (await project()).init(...words)).said;
-    const asked = async () => {
-      const { cli, init } = await project();
-      cli.answers.push('web', CANCELLED);
-      return (await init('--name=a', '--domain=none')).said;
-    };
-    assert.match(await asked(), both);
-    assert.match(await said('--yes', '--processor=arm64', '--machines=1'), both);
-    assert.match(await said('--yes', '--processor=amd64', '--machines=1'), /for \$25 a month in all/);
-    assert.doesNotMatch(await said('--yes'), /one-machine/);
+  it('writes HTTPS without a load balancer as the example has it, at the price that it has offered', async () => {
+    const own =
+      'name: a\nservices:\n  web: { image: shop, platform: linux/amd64, expose: [3000], networks: [front] }\n';
+    const { cli, init, read, folder, all } = await project({ 'compose.yaml': `${own}networks: { front: {} }\n` });
+    cli.answers.push('caddy', '', '', '', 'y');
+    const { exit, said } = await init('--name=a', '--domain=shop.example.com');
+    assert.equal(exit, 0, said);
+    assert.match(
+      said,
+      /without a load balancer, \$25 a month\n.*1 machine, about \$25 a month.*an A record.*https:\/\/shop/s,
+    );
+    const example = (path: string) =>
+      readFileSync(join(import.meta.dirname, '../../../../../examples/one-machine', path), 'utf8');
+    const [written, { services, volumes }] = [parse(read('compose.yaml')), parse(example('compose.yaml'))];
+    assert.deepEqual(written.services, {
+      ...parse(own).services,
+      caddy: { ...services.caddy, profiles: ['everswarm'], networks: ['front'] },
+    });
+    assert.deepEqual(written.volumes, volumes);
+    assert.equal(read('flavors/web-ports/flavor.yaml'), example('flavors/web-ports/flavor.yaml'));
+    assert.match(read('caddy/Caddyfile'), /^shop\.example\.com \{\n\treverse_proxy web:3000 /m);
+    const { ingress, groups } = await readSpec(join(folder, 'swarm.yaml'));
+    assert.deepEqual([ingress, groups['managers']?.flavors?.length], [undefined, 1]);
+    assert.match((await cli.run('config', '-f', join(folder, 'compose.yaml'))).out.join('\n'), /image: caddy:2/);
+    const first = all();
+    await init('--yes');
+    assert.deepEqual(all(), first);
+  });
+
+  it('refuses Caddy where it does not fit, and writes nothing', async () => {
+    for (const [files, option, why] of [
+      [{ 'compose.yaml': COMPOSE }, '--machines=3', /Caddy is for one machine/],
+      [{ 'compose.yaml': COMPOSE }, '--service=none', /Caddy needs a service/],
+      [{ 'compose.yaml': COMPOSE.replace('8080', '80') }, '--yes', /web publishes port 80/],
+      [{ 'compose.yaml': `${COMPOSE}volumes: { certificates: {} }` }, '--yes', /can't be added to compose\.yaml/],
+      [{ 'compose.yaml': COMPOSE, 'caddy/Caddyfile': '' }, '--yes', /Caddyfile exists already/],
+    ] as const) {
+      const { init, all } = await project(files);
+      const { exit, said } = await init('--yes', '--domain=a.org', '--certificate=caddy', option);
+      assert.match(said, why);
+      assert.deepEqual([exit, all()], [2, files]);
+    }
   });
 
   it('changes nothing at its second run, and says which options it has not used', async () => {

@@ -1,0 +1,48 @@
+import { dirname, join } from 'node:path';
+import { readSpec } from '../../../spec/flavors/read-spec.ts';
+import type { ClusterSpec } from '../../../spec/spec.ts';
+import { CADDYFILE, caddyfile, FLAVOR_FILE, FLAVOR_TEXT, whyNoCaddy, withCaddy } from '../../init/caddy.ts';
+import type { Address } from '../../init/compose-file.ts';
+import type { Folder } from '../../init/folder.ts';
+import type { FileChange } from '../../init/project-files.ts';
+import type { ComposeProject } from './compose-project.ts';
+
+export interface Places {
+  readonly folder: Folder;
+  readonly compose: ComposeProject;
+  readonly specFile: string;
+}
+
+function pathsOf({ compose, specFile }: Places): readonly [string, string] {
+  return [join(dirname(compose.path), CADDYFILE), join(dirname(specFile), FLAVOR_FILE)];
+}
+
+/** Why `init` can't add Caddy to this project, as a clause; `undefined`: it can. */
+export function obstacleToCaddy(places: Places): string | undefined {
+  const { folder, compose } = places;
+  const taken = pathsOf(places).find(folder.has);
+  const fits = withCaddy(compose.text) !== undefined;
+  return (
+    whyNoCaddy(compose.services) ??
+    (taken && `${taken} exists already`) ??
+    (fits ? undefined : `Caddy and its volume can't be added to ${compose.path}`)
+  );
+}
+
+/** The new files beside the Compose file and the spec. */
+export function caddyFiles(places: Places, address: Address): readonly FileChange[] {
+  const [own, flavor] = pathsOf(places);
+  return [
+    { path: own, before: undefined, after: caddyfile(address) },
+    { path: flavor, before: undefined, after: FLAVOR_TEXT },
+  ];
+}
+
+/** Reads a spec whose flavor is not written yet. */
+export function specWithFlavor(text: string): Promise<ClusterSpec> {
+  const files = new Map([
+    ['swarm.yaml', Buffer.from(text)],
+    [join(FLAVOR_FILE), Buffer.from(FLAVOR_TEXT)],
+  ]);
+  return readSpec('swarm.yaml', { read: async (path) => files.get(path), fetch });
+}

@@ -1,0 +1,82 @@
+import { isDeepStrictEqual } from 'node:util';
+import { EVERSWARM_PROFILE } from '../../base/names.ts';
+import { asFields } from '../../services/compose/read/merge.ts';
+import { fieldsOf } from '../../services/compose/values/tree.ts';
+import type { ServiceFacts } from './compose-facts.ts';
+import { type Address, changeAt, composeData } from './compose-file.ts';
+import { scalar } from './spec-file.ts';
+import { insertYaml } from './yaml-insert.ts';
+
+/* HTTPS without a load balancer, as in examples/one-machine. That example says why Caddy needs each field. */
+
+export const CADDY = 'caddy';
+const VOLUME = 'certificates';
+
+/** Beside the Compose file. */
+export const CADDYFILE = 'caddy/Caddyfile';
+/** Beside the spec file. */
+export const FLAVOR = './flavors/web-ports';
+export const FLAVOR_FILE = `${FLAVOR}/flavor.yaml`;
+export const FLAVOR_TEXT =
+  '# The internet reaches these ports on every machine of the cluster.\nports: { 0.0.0.0/0: [80, 443] }\n';
+
+export function caddyfile({ service, host, port }: Address): string {
+  return [
+    '# Caddy gets the certificate, renews it, and redirects HTTP to HTTPS.',
+    `${host} {`,
+    `\treverse_proxy ${service.name}:${port} {`,
+    '\t\tlb_try_duration 10s # a request waits while the service changes its task',
+    '\t}',
+    '}\n',
+  ].join('\n');
+}
+
+/** Why Caddy doesn't fit to these services, as a clause; `undefined`: it does. */
+export function whyNoCaddy(services: readonly ServiceFacts[]): string | undefined {
+  return services.flatMap(({ name, host, ports }) => {
+    if (name === CADDY) return [`a service is called ${CADDY} already`];
+    if (host !== undefined) return [`${name} has an address on the load balancer`];
+    const taken = ports.find(({ outside }) => outside === 80 || outside === 443);
+    return taken === undefined ? [] : [`${name} publishes port ${taken.outside}, which Caddy needs`];
+  })[0];
+}
+
+/** Each is a path in the Compose file, and one of its fields. */
+function fieldsFor(behind: ServiceFacts | undefined): readonly (readonly [readonly string[], string])[] {
+  const given = behind?.tree.fields.get('networks');
+  const networks = [...fieldsOf(given && asFields(given)).keys()].map(scalar);
+  const [own, check, deploy] = [
+    ['services', CADDY],
+    ['services', CADDY, 'healthcheck'],
+    ['services', CADDY, 'deploy'],
+  ];
+  const port = (number: number) => `{ target: ${number}, published: ${number}, mode: host }`;
+  return [
+    [own, 'image: caddy:2'],
+    [own, `profiles: [${EVERSWARM_PROFILE}] # \`everswarm deploy\` starts it, and \`docker compose\` doesn't`],
+    [own, `ports: [${port(80)}, ${port(443)}]`],
+    [own, `volumes: ["./caddy:/etc/caddy:ro", "${VOLUME}:/data"]`],
+    ...(networks.length === 0 ? [] : [[own, `networks: [${networks.join(', ')}]`] as const]),
+    [check, 'test: wget -q -O /dev/null http://127.0.0.1:2019/metrics'],
+    [check, 'interval: 2s'],
+    [check, 'start_period: 1m'],
+    [deploy, 'labels: { everswarm.release: caddy validate --config /etc/caddy/Caddyfile }'],
+    [deploy, 'update_config: { failure_action: rollback }'],
+    [['volumes', VOLUME], 'labels: { everswarm.size: 1G }'],
+  ];
+}
+
+/**
+ * Adds Caddy and its volume, and keeps all else in the text.
+ * @param behind the service that gets its requests @returns `undefined` if that would change anything else
+ */
+export function withCaddy(text: string, behind?: ServiceFacts): string | undefined {
+  let changed: string | undefined = text;
+  let expected = composeData(text);
+  if (Object.hasOwn(Object(Object(expected).volumes), VOLUME)) return undefined;
+  for (const [path, field] of fieldsFor(behind)) {
+    changed &&= insertYaml(changed, path, { field });
+    expected = changeAt(expected, path, (before) => ({ ...Object(before), ...Object(composeData(field)) }));
+  }
+  return changed !== undefined && isDeepStrictEqual(composeData(changed), expected) ? changed : undefined;
+}
