@@ -13,7 +13,7 @@ import { readSituation, type Situation } from './situation.ts';
 export interface OrderedOutage extends Pick<ProposedOutage, 'hash' | 'logicalId'> {
   /** The machine that ends. */
   readonly instanceId: string;
-  /** The services that didn't work before the order. Nobody waits for them. */
+  /** The services that didn't work before the order. They need not come back. */
   readonly broken: readonly string[];
 }
 

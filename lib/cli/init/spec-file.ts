@@ -32,6 +32,8 @@ const OUTAGE = `    update: { outage: window } # a new machine may stop the serv
 /** A short `swarm.yaml`, with the network and the names of groups that a clone has. */
 export function specFile({ name, ingress, flavor, email, processor, machines }: SpecChoices): string {
   const instanceType = `    instanceType: ${PROCESSORS[processor]}`;
+  // With Caddy, more managers are not enough.
+  const advice = machines === 1 && flavor === undefined ? growth() : '';
   const workers = machines - MANAGERS.length;
   return [
     '# After a change, run `npx cdk deploy`. `everswarm docs swarm-yaml` explains all fields.',
@@ -43,7 +45,7 @@ export function specFile({ name, ingress, flavor, email, processor, machines }: 
     'groups:',
     '  managers: # they run services, too',
     `    flavor: ${flavor === undefined ? 'swarm-manager' : `[swarm-manager, ${flavor}]`}`,
-    `    allocation: { logicalIds: [${MANAGERS.slice(0, machines).join(', ')}] }${machines === 1 && flavor === undefined ? growth() : ''}`,
+    `    allocation: { logicalIds: [${MANAGERS.slice(0, machines).join(', ')}] }${advice}`,
     instanceType,
     ...(machines === 1 ? [OUTAGE] : []),
     ...(workers > 0

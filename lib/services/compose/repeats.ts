@@ -25,7 +25,7 @@ export const repeats: Translation<ReadonlyMap<string, Built>> = {
       const isDecided =
         order.once.has(name) ||
         order.servers.has(name) ||
-        // Nobody runs a migration twice at once.
+        // A migration has only one replica.
         Number(textOf(fieldAt(service, 'deploy', 'replicas') ?? service.fields.get('scale'))) > 1 ||
         ['restart_policy', 'mode'].some((field) => fieldAt(service, 'deploy', field) !== undefined) ||
         [JOB_LABELS.schedule, REPLICA_LABELS.range].some((one) =>

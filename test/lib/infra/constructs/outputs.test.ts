@@ -17,6 +17,11 @@ test('the output Status is a command that exists', async () => {
   assert.match(stdout, /everswarm status.*--cluster/s);
 });
 
+test('the last output that the CDK prints is the next command', () => {
+  const last = Object.keys(template['Outputs']).sort().at(-1) ?? '';
+  assert.match(render(template['Outputs'][last].Value), /^everswarm deploy --cluster demo --region /);
+});
+
 test("the outputs for managers open no machine that has only a manager's tags", async () => {
   const aws = 'aws() { case $2 in describe-instances) echo "$*" >&2; echo i-1 ;; *) echo "$*" ;; esac; }';
   for (const name of ['ManagerShell', 'Docker']) {

@@ -26,6 +26,11 @@ describe('a port for the loopback', () => {
     assert.deepEqual(others, []);
   });
 
+  it('is opened for an address, without a note if Docker chooses its number', async () => {
+    const fields = 'ports: ["127.0.0.1::80"], deploy: { labels: { everswarm.host: a.org } }';
+    assert.deepEqual([(await webOf(fields)).ports, await notesOf(fields)], [['80'], []]);
+  });
+
   it('stays closed beside the ports of a second file', async () => {
     const others = { 'production.yaml': 'services: { web: { ports: ["8080:80"] } }\n' };
     const { services } = await configOf(fileWith('ports: ["127.0.0.1:5432:5432"]'), {
