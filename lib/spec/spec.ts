@@ -84,7 +84,7 @@ export interface NetworkSpec {
 export interface OverlaySpec {
   /** CIDR block, outside the VPC. */
   readonly cidr: string;
-  /** Prefix length of each overlay network. */
+  /** Prefix length of each overlay network. A new Swarm takes 22 for 24, if `cidr` is a /12 or larger. */
   readonly subnetMask: number;
 }
 

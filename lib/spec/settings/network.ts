@@ -18,6 +18,14 @@ export function defaultOverlay(vpc: string): OverlaySpec {
   return { cidr: isUpper ? '10.0.0.0/9' : formatCidr(UPPER_HALF), subnetMask: 24 };
 }
 
+/**
+ * The prefix length of the networks of a new Swarm. The default of 24 has too few IP addresses for 500 replicas. It
+ * stays in the spec, because a deployed cluster must keep its `overlay`. A block below /12 would have too few networks.
+ */
+export function newSwarmMask({ cidr, subnetMask }: OverlaySpec): number {
+  return subnetMask === 24 && (parseCidr(cidr)?.prefix ?? 32) <= 12 ? 22 : subnetMask;
+}
+
 const UPPER_HALF = { base: 0x0a800000, prefix: 9 };
 
 /** Index of the zone whose subnet contains the address; `undefined` if none does. */

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { SpecError } from '../../../lib/spec/error.ts';
 import { deserializeSpec, serializeSpec } from '../../../lib/spec/json.ts';
 import { parseSpec } from '../../../lib/spec/parse.ts';
-import { defaultOverlay } from '../../../lib/spec/settings/network.ts';
+import { defaultOverlay, newSwarmMask } from '../../../lib/spec/settings/network.ts';
 import type { GroupSpec } from '../../../lib/spec/spec.ts';
 import { altered, ENGINE } from './samples.ts';
 
@@ -70,6 +70,12 @@ test('`sysctls` takes numbers and text', () => {
   refused(() => managers('sysctls: { kernel.hostname: web }'), /a machine's hostname is its instance id/);
   refused(() => managers('sysctls: { max_map_count: 1 }'), /e\.g\. vm\.max_map_count/);
   refused(() => managers('sysctls: { vm.overcommit_memory: true }'), /a number, or text on one line/);
+});
+
+test('a new Swarm gets larger networks than the default says, unless its block is small', () => {
+  const maskOf = (cidr: string, subnetMask: number) => newSwarmMask({ cidr, subnetMask });
+  assert.deepEqual([maskOf('10.128.0.0/9', 24), maskOf('10.16.0.0/12', 24), maskOf('10.9.0.0/16', 24)], [22, 22, 24]);
+  assert.deepEqual([maskOf('10.128.0.0/9', 20), maskOf('10.128.0.0/9', 26)], [20, 26]);
 });
 
 test("the overlay networks get the half of 10.0.0.0/8 in which the VPC isn't, or declared addresses", () => {

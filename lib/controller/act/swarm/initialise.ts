@@ -1,3 +1,4 @@
+import { newSwarmMask } from '../../../spec/settings/network.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, failed } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
@@ -17,6 +18,7 @@ export async function initSwarm(action: ActionOf<'initSwarm'>, context: ActConte
   }
   // Recorded first: if the answer is lost, a silent manager no longer proves that there is no Swarm.
   await context.store.put(context.lease, 'genesis', { ...genesis, begunOn: action.instanceId });
-  const { cidr, subnetMask } = context.committed.spec.network.overlay;
-  return await runScriptOn('swarm-init', action.instanceId, { pool: cidr, mask: String(subnetMask) }, context);
+  const { overlay } = context.committed.spec.network;
+  const parameters = { pool: overlay.cidr, mask: String(newSwarmMask(overlay)) };
+  return await runScriptOn('swarm-init', action.instanceId, parameters, context);
 }

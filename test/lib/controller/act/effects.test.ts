@@ -247,6 +247,7 @@ describe('initialising the Swarm', () => {
     assert.equal(await act(record('swarm-2')), 'OtherSwarm');
     assert.equal(await act(init('a')), 'RefusedForSafety');
     assert.equal(it.orders.length, 1);
+    assert.equal(it.orders[0]?.parameters['mask'], '22');
   });
 
   it('is not forgotten if the same manager is chosen again by an older plan', async () => {
