@@ -284,6 +284,8 @@ def known(request):
     return {
         **names,
         "networks": networks,
+        "use": network_use(read_engine, services),
+        "subnetMask": read_engine("/swarm").get("SubnetSize") or 24,
         "ports": ports,
         "addressed": [without_task(one) for one in addressed],
         "services": [outline(one) for one in services],

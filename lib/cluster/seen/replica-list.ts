@@ -1,4 +1,5 @@
 import type { ReplicaFacts } from '../replicas/labels.ts';
+import type { NetworkUse } from '../services/network-use.ts';
 
 /** The services with a label for replicas, as one manager lists them (the document `replicas`). */
 export interface ReplicaList {
@@ -32,6 +33,8 @@ export interface FollowingService extends ReplicaFacts {
   readonly deployedFor: number | undefined;
   /** The tasks that should run, at most one for each slot. */
   readonly tasks: readonly PlacedTask[];
+  /** The overlay networks in which each of its tasks takes an IP address. */
+  readonly networks: readonly NetworkUse[];
 }
 
 export interface PlacedTask {

@@ -1,6 +1,7 @@
 import type { Cluster } from '../cluster.ts';
 import type { ListedService } from '../seen/service-list.ts';
 import type { TroubleKind } from '../swarm-events.ts';
+import { NO_IP_ADDRESS } from './network-use.ts';
 
 /** What is wrong with a service right now. It may still pass by itself. */
 export interface Symptom {
@@ -54,7 +55,8 @@ export function symptomOf(service: ListedService, address: boolean | undefined):
   if (isLooping && (running >= wanted || !isResting(service))) return crashesOf(service);
   if (running < wanted) {
     const failed = lastEnd === undefined || service.isStarting ? '' : ` (the last one failed: ${endInWords(lastEnd)})`;
-    const cause = unplaced > 0 ? ` (no machine is suitable for ${unplaced})` : failed;
+    const other = unplaced > 0 ? ` (no machine is suitable for ${unplaced})` : failed;
+    const cause = service.lacksIpAddress ? ` (${NO_IP_ADDRESS})` : other;
     return { kind: 'tasks', why: `${running} of ${wanted} ${wanted === 1 ? 'task runs' : 'tasks run'}${cause}` };
   }
   return address === true ? { kind: 'address', why: 'its address has no healthy target' } : undefined;

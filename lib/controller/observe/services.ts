@@ -51,6 +51,7 @@ function serviceOf(line: string): ListedService {
     isStarting: flags.includes('s'),
     isWatched: !flags.includes('q'),
     ...(flags.includes('a') && { repeats: true }),
+    ...(flags.includes('n') && { lacksIpAddress: true }),
     ...(flags.includes('r') && { follows: 'load' }),
     ...(flags.includes('j') && { follows: 'clock' }),
   };

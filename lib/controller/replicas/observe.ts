@@ -3,6 +3,7 @@ import type { CommandRunner } from '../../aws/ssm/run-command.ts';
 import { REPLICA_LIMITS } from '../../cluster/replicas/labels.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import { type FollowingService, type ReplicaList, UPDATE_STATES } from '../../cluster/seen/replica-list.ts';
+import { NETWORK_USE } from '../../cluster/services/network-use.ts';
 import { askForList, parseListReport } from '../observe/reports/list-report.ts';
 import { json } from '../observe/reports/report-fields.ts';
 import type { UsageReport } from '../observe/reports/usage-report.ts';
@@ -47,6 +48,7 @@ const SERVICE = z.strictObject({
   update: z.enum(UPDATE_STATES),
   deployed: amount.nullable(),
   tasks: z.array(z.tuple([amount, id.nullable(), z.enum(['running', 'starting', 'unplaced']), amount])),
+  networks: z.array(NETWORK_USE).default([]),
 });
 
 /** Reads the report of the document `replicas`. @returns `undefined` for any other text */

@@ -6,6 +6,7 @@ import type { EventRecord } from '../../aws/store/store.ts';
 import { checkInvokePermission } from '../../aws/wake.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { MachineProbe, Sighting } from '../../cluster/seen/observation.ts';
+import type { NetworkUse } from '../../cluster/services/network-use.ts';
 import { domainFor, domainsOf } from '../../spec/settings/ingress.ts';
 import type { ClusterSpec, IngressDeployment } from '../../spec/spec.ts';
 import type { CertificateSeen } from '../addresses/certificate.ts';
@@ -39,6 +40,8 @@ export interface DoctorFacts {
   readonly data: CheckResult;
   /** `undefined` if no manager has listed the services. */
   readonly roleUsers?: readonly RoleUser[] | undefined;
+  /** `undefined` if no manager has counted their IP addresses. */
+  readonly networks?: readonly NetworkUse[] | undefined;
   /** The pinned images. */
   readonly images: Sighting<readonly ImageSeen[]>;
   /** `undefined`: the load balancer has none, or this computer can't reach it. */
@@ -51,8 +54,8 @@ export interface DoctorFacts {
   readonly declared: ClusterSpec | undefined;
 }
 
-/** The check `data`, and what the same list of services says about roles. */
-export type ServicesChecked = CheckResult & Pick<DoctorFacts, 'roleUsers'>;
+/** The check `data`, and what the same manager says about roles and networks. */
+export type ServicesChecked = CheckResult & Pick<DoctorFacts, 'roleUsers' | 'networks'>;
 
 /** How many events to search for workers that somebody promoted. */
 const SEARCHED = 1_000;
@@ -117,7 +120,7 @@ export async function gatherFacts(
     .filter(({ id, state, group }) => state === 'running' && group !== undefined && !asked.has(id))
     .map(({ id }) => id);
   const outcomes = [...asked, ...(others.length === 0 ? [] : await operator.probe(others))];
-  const { roleUsers, ...data } = await options.checkData(operator, cluster);
+  const { roleUsers, networks, ...data } = await options.checkData(operator, cluster);
   return {
     overview,
     cluster,
@@ -131,6 +134,7 @@ export async function gatherFacts(
     listeners: await seeListeners(operator, cluster.committed.spec),
     data,
     roleUsers,
+    networks,
     images,
     certificate,
     otherCertificates,

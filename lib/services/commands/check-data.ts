@@ -13,7 +13,8 @@ import { databaseIn, databaseInWords } from '../rules/shared/databases.ts';
 import { lacksStartPeriod, servesDisk, shortStartInWords, startLimitOf } from '../rules/start/disk-defaults.ts';
 import type { Advice } from '../rules/verdicts.ts';
 import { imageIn, looker, lookIntoTasks, type TaskSeen } from '../swarm/look.ts';
-import { onAnyManager } from '../swarm/session.ts';
+import { readKnown } from '../swarm/manager.ts';
+import { type ManagerSession, onAnyManager } from '../swarm/session.ts';
 import { outlineOf, type VolumeMount } from '../swarm/specs/mounts.ts';
 import { readUsers, type VolumeUser } from '../swarm/volume-users.ts';
 import { roleUsersOf } from './role-users.ts';
@@ -28,13 +29,19 @@ const isShared = (mount: VolumeMount): boolean => mount.isShared && !mount.isRea
 
 /** The check `data` of `doctor`. It looks into the tasks of all services, and doesn't wait for a manager. */
 export async function checkData(operator: Operator, cluster: Cluster): Promise<ServicesChecked> {
-  const users =
-    cluster.swarm.kind === 'quorum' ? await onAnyManager(operator, runningManagers(cluster), readUsers) : undefined;
-  if (users === undefined) return { check: 'data', said: 'no manager lists the services', looked: false, findings: [] };
+  const read = async (session: ManagerSession) => ({
+    users: await readUsers(session),
+    known: await readKnown(session),
+  });
+  const listed =
+    cluster.swarm.kind === 'quorum' ? await onAnyManager(operator, runningManagers(cluster), read) : undefined;
+  if (listed === undefined)
+    return { check: 'data', said: 'no manager lists the services', looked: false, findings: [] };
+  const { users, known } = listed;
   const wanted = users.map((user) => [user.name, { ...user, volumes: user.mounts.filter(isShared) }] as const);
   const seen = await lookIntoTasks(looker(operator), new Map(wanted));
   const data = judgeData(users.map(({ name, service }) => ({ spec: service.Spec, tasks: seen.get(name) ?? [] })));
-  return { ...data, roleUsers: roleUsersOf(users) };
+  return { ...data, roleUsers: roleUsersOf(users), networks: known.use };
 }
 
 /** Names the data that the next crash or repair would lose, as `deploy` does before it ends a task. */

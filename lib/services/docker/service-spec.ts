@@ -120,7 +120,7 @@ export const OBJECT_SPEC = fields({
   Name: TEXT,
   Labels: LABELS,
   Driver: z.union([TEXT, DRIVER]),
-  IPAM: fields({ Config: list(fields({ Subnet: TEXT })) }),
+  IPAM: fields({ Config: list(fields({ Subnet: TEXT, IPRange: TEXT })) }),
 });
 export type ObjectSpec = z.output<typeof OBJECT_SPEC>;
 

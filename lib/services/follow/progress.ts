@@ -109,7 +109,8 @@ function serverProgress(service: ServiceState, when: When): Progress {
   if (isWhole && update?.state === 'updating' && hasOnlyNewTasks(service))
     return { kind: 'waiting', reason: 'Swarm watches the new version (update_config.monitor)' };
   const starting = tasks.some(isLeftOver) ? 'waiting for the new version' : undefined;
-  return { kind: 'waiting', reason: (unplaced && room?.why) ?? unplaced?.error ?? reason ?? starting };
+  const stuck = unplaced ?? tasks.find(({ wanted, state, error }) => wanted && state === 'new' && error !== undefined);
+  return { kind: 'waiting', reason: (unplaced && room?.why) ?? stuck?.error ?? reason ?? starting };
 }
 
 /** A database imports only into an empty folder. So its next task would call half of the data healthy. */

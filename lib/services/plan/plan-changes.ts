@@ -18,6 +18,7 @@ import { scalingOf, withoutScaledNumber } from '../swarm/specs/scaling-of.ts';
 import { isSharing } from '../swarm/specs/sharing.ts';
 import { changedNetworks } from './checks/changed-networks.ts';
 import { withIssuers } from './checks/check-issuers.ts';
+import { overfullNetworks } from './checks/check-network-use.ts';
 import { missingImage, unresolvedNotes } from './checks/missing-images.ts';
 import { withDiskFacts } from './disk-facts.ts';
 import { notesOf } from './docker-notes.ts';
@@ -98,6 +99,9 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
   const rolledBack = services
     .filter(({ UpdateStatus }) => UpdateStatus?.State?.startsWith('rollback'))
     .filter((one) => situation.compare(one.Spec, wanted.get(short(nameOf(one))) ?? one.Spec).length === 0);
+  const overfull = options.approved === undefined ? overfullNetworks(changes, answer) : [];
+  // Nothing may stop a rollback.
+  const isRollback = tree === undefined && !options.isByHand;
   const plan: StackPlan = {
     stack,
     changes,
@@ -111,6 +115,7 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
     ],
     warnings: [
       ...withIssuers(source.warnings ?? [], source.results?.issuers ?? [], options.cluster),
+      ...(isRollback ? overfull.map(({ path: [, name], found }) => `${name} ${found}`) : []),
       ...(tree === undefined ? [] : changedNetworks(stack, tree, answer.known)),
       ...new Set([...all, ...removals].flatMap(({ warnings = [] }) => warnings)),
     ],
@@ -129,6 +134,7 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
     managers: facts.nodes.flatMap(({ role, isReady, hostname }) => (role === 'manager' && isReady ? [hostname] : [])),
   };
   const problems = exchange.map((name) => below(['services', name], EXCHANGE));
+  if (!isRollback) problems.push(...overfull);
   for (const { name, problems: own = [] } of removals)
     problems.push(...own.map((one) => below(['services', name], one)));
   for (const [id, service] of adjusted) {

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { RUN_LABEL, STACK_LABEL } from '../../base/names.ts';
+import { NETWORK_USE } from '../../cluster/services/network-use.ts';
 import { IMAGE_SEEN, SEEN_PATH } from '../compose/mounts/evidence/image.ts';
 import { MOUNT, OBJECT_SPEC, SERVICE, SERVICE_SPEC } from '../docker/service-spec.ts';
 import { ABOUT, type About } from './about.ts';
@@ -17,6 +18,10 @@ const LISTED = z.object({
   secrets: z.array(z.string()),
   configs: z.array(z.string()),
   networks: z.array(z.object({ id: z.string(), name: z.string(), settings: NETWORK_SETTINGS.optional() })),
+  /** `undefined` in a cluster of an earlier version. */
+  use: z.array(NETWORK_USE).optional(),
+  /** The prefix length of a new network without a subnet of its own. It comes with `use`. */
+  subnetMask: z.number().optional(),
   ports: z.array(z.object({ service: z.string(), published: z.number(), protocol: z.string(), mode: z.string() })),
   /** Services with the label `everswarm.host`, without their `TaskTemplate`. */
   addressed: z.array(SERVICE),

@@ -3,6 +3,7 @@ import { suggest } from '../../base/text/suggest.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import { problemText, type ReplicaWish } from '../../cluster/replicas/labels.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
+import { NO_IP_ADDRESS } from '../../cluster/services/network-use.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { type Deployed, deployedIn } from '../compose/mounts/labels.ts';
 import { type Marks, readMarks } from '../compose/read/origin.ts';
@@ -119,7 +120,10 @@ export async function readServices(session: ManagerSession, stack?: string): Pro
   const { clock, services, tasks } = await readState(session, stack);
   const read = services.map((service) => {
     const own = tasks.filter((task) => task.service === service.ID);
-    return serviceState(service, own);
+    return serviceState(
+      service,
+      own.map((task) => withCause(task, clock)),
+    );
   });
   const addressed = services.flatMap((service) => addressedServiceOf(service) ?? []);
   read.sort((a, b) => compareText(a.name, b.name));
@@ -212,6 +216,14 @@ function completed(spec: ServiceSpec, tasks: readonly TaskState[]): number {
   if (isRestarted(spec)) return 0;
   const newest = new Map(tasks.toReversed().map((task) => [task.slot, task]));
   return [...newest.values()].filter(({ wanted, state }) => !wanted && state === 'complete').length;
+}
+
+/** Milliseconds. Swarm gives a task its IP addresses at once, if there are any. */
+const ALLOCATED_MS = 15_000;
+
+function withCause(task: Task, now: number): Task {
+  const stays = task.state === 'new' && now - Date.parse(task.createdAt) > ALLOCATED_MS;
+  return stays && !task.error ? { ...task, error: NO_IP_ADDRESS } : task;
 }
 
 function taskState(task: Task): TaskState {

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from engine_report import print_list, read_answer, send_request
+    from templates.programs.network_use import network_use, networks_of
 
 SCALING = ("everswarm.replicas", "everswarm.cpu")
 OBSTACLES = ("everswarm.schedule", "everswarm.job", "everswarm.disk.")
@@ -50,7 +51,7 @@ def describe_task(task: Any) -> list[Any]:
     return [task["Slot"], task.get("NodeID") or None, state, min(OLDEST, age_of(task["UpdatedAt"]))]
 
 
-def describe(service: Any, tasks: list[Any]) -> dict[str, Any]:
+def describe(service: Any, tasks: list[Any], networks: list[Any]) -> dict[str, Any]:
     spec = service["Spec"]
     mode = "replicated" if "Replicated" in spec["Mode"] else "global" if "Global" in spec["Mode"] else "job"
     newest = {task.get("Slot"): task for task in sorted(tasks, key=lambda one: int(one["Version"]["Index"]))}
@@ -67,6 +68,7 @@ def describe(service: Any, tasks: list[Any]) -> dict[str, Any]:
         "update": (service.get("UpdateStatus") or {}).get("State") or "none",
         "deployed": age_of(service["UpdatedAt"]) if was_updated(service) else None,
         "tasks": sorted(map(describe_task, newest.values())) if mode == "replicated" else [],
+        "networks": networks_of(spec, networks),
     }
 
 
@@ -83,7 +85,8 @@ def report_replicas() -> None:
     tasks = collections.defaultdict(list)
     for task in read_answer(send_request(f"/tasks?filters={wanted}"), deadline) or []:
         tasks[task.get("ServiceID")].append(task)
-    print_list("replicas", [describe(one, tasks[one["ID"]]) for one in services], MOST_SERVICES)
+    networks = network_use(lambda path: read_answer(send_request(path), deadline) or [], listed)
+    print_list("replicas", [describe(one, tasks[one["ID"]], networks) for one in services], MOST_SERVICES)
 
 
 try:

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { before, describe, it } from 'node:test';
 import { documentScript } from '../../../lib/aws/ssm/documents/documents.ts';
 import type { ListedService } from '../../../lib/cluster/seen/service-list.ts';
+import { symptomOf } from '../../../lib/cluster/services/symptoms.ts';
 import { parseServiceReport } from '../../../lib/controller/observe/services.ts';
 import { StubMachine } from '../../lib/aws/machine.ts';
 import { ME } from '../../lib/aws/ssm/documents/manager-machine.ts';
@@ -84,6 +85,8 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
     { tasks: [runs({ node: 'dead', desired: 'shutdown' }), waits(30)] },
     { running: 0, unplaced: 1, isStarting: false },
   ],
+  'gets-no-ip-address': [{ tasks: [waits(30, { state: 'new' })] }, { lacksIpAddress: true, isStarting: false }],
+  'has-a-task-that-was-just-created': [{ tasks: [waits(2, { state: 'new' })] }, { isStarting: true }],
   'was-moved-by-a-drain': [
     { tasks: [{ state: 'shutdown', node: 'drained', ages: [900, 25] }, waits(30)] },
     { running: 0, isStarting: true, failures: [] },
@@ -163,6 +166,14 @@ describe("a manager's list of services", () => {
       'has-seeded-again',
       'works-in-rounds',
     ]);
+  });
+
+  it('names the cause only for a task that has stayed new', () => {
+    const told = services.filter((one) => symptomOf(one, false)?.why.includes('Swarm has no IP address'));
+    assert.deepEqual(
+      told.map(({ name }) => name),
+      ['gets-no-ip-address'],
+    );
   });
 
   for (const [name, [, expected]] of Object.entries(CASES)) {

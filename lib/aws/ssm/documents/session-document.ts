@@ -31,6 +31,7 @@ export const SESSION_FACTS: DocumentFacts = {
 const CHANGES: readonly (readonly [now: string | RegExp, then: string])[] = [
   ['serve_forever, args=[0.01],', 'serve_forever,'],
   ['ask_once(SESSION, ask_engine, ', 'ask_engine('],
+  [/ *"use": network_use.*\n.*"subnetMask".*\n/, ''],
   [/ *"entrypoint": .*\n/, ''],
   [/def look_closely.*?(?=ACTIONS = )/s, ''],
   [/look_closely,\n.*note_owners/, 'lambda request: look(request, inspector(ask_engine), [DOCKER, *configuration()])'],

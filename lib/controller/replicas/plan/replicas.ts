@@ -3,6 +3,7 @@ import { problemText, type ReplicaWish, readReplicaLabels } from '../../../clust
 import type { Quiet, ScaledService, ScalingRecord, Why } from '../../../cluster/replicas/records.ts';
 import type { FollowingService, ReplicaList } from '../../../cluster/seen/replica-list.ts';
 import { canonicalJson } from '../../../spec/canonical-json.ts';
+import { IpAddresses } from './ip-addresses.ts';
 import { type Figures, figuresOf, isWarm, type Readings } from './readings.ts';
 import { largestStep, usedPercent, wantedReplicas } from './rule.ts';
 
@@ -28,6 +29,7 @@ const NEWS = { points: 5, after: 15 * 60_000 };
 export function planReplicas(before: ScalingRecord | undefined, readings: Readings): ReplicaPlan {
   const known = new Map(before?.services.map((one) => [one.id, one]));
   const { list, now } = readings;
+  const addresses = new IpAddresses();
   const planned = list.services.flatMap((service) => {
     const old = known.get(service.id);
     const { id, name, replicas, version } = service;
@@ -35,7 +37,7 @@ export function planReplicas(before: ScalingRecord | undefined, readings: Readin
     // Somebody else has changed the number, and gets five minutes of it.
     const decision = decide(service, settled?.replicas === replicas ? settled : undefined, readings);
     if (decision === undefined) return [];
-    const { to, ...verdict } = decision;
+    const { to, ...verdict } = withAddresses(decision, service, addresses);
     const { used, wish } = verdict;
     const asked = to === undefined ? undefined : wish && { at: now, from: replicas, to, used, target: wish.target };
     const entry: ScaledService = { id, name, at: now, replicas, ...verdict, asked, last: settled?.last };
@@ -91,6 +93,16 @@ function decide(service: FollowingService, old: ScaledService | undefined, readi
   const quiet = quietAfter(earlier, { at: now, wanted, covered: figures.covered }, replicas);
   const [to, shrinksAt] = [highestOf(quiet), quiet.since + QUIET_FOR];
   return { ...seen, quiet, ...(now >= shrinksAt ? { why: SCALING, to } : { why: { kind: 'quiet', to, shrinksAt } }) };
+}
+
+/** A service grows only as far as its networks keep their reserve. */
+function withAddresses(decision: Decision, { replicas, networks }: FollowingService, addresses: IpAddresses): Decision {
+  const { to = replicas, ...verdict } = decision;
+  if (to <= replicas) return decision;
+  const { tasks, full } = addresses.take(networks, to - replicas);
+  if (tasks > 0) return { ...verdict, to: replicas + tasks };
+  const problem = `the network ${full} has no IP addresses for more tasks. See \`everswarm docs ip-addresses\``;
+  return { ...verdict, why: { kind: 'refused', problem } };
 }
 
 /** Any write to a service ends its update or resumes a paused one, and overwrites the spec that Swarm rolls back to. */

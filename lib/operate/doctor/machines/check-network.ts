@@ -1,19 +1,42 @@
 import { isNetworkRule } from '../../../cluster/held-rules.ts';
+import {
+  capacityOf,
+  type NetworkUse,
+  neededIn,
+  needInWords,
+  remedyFor,
+  takenIn,
+} from '../../../cluster/services/network-use.ts';
 import type { DoctorFacts } from '../facts.ts';
-import type { CheckResult } from '../finding.ts';
+import type { CheckResult, Finding } from '../finding.ts';
 
-/** Reports machines whose tasks don't reach others, as the controller's last pass found them. */
-export function checkNetwork({ overview }: DoctorFacts): CheckResult {
+/** Reports machines whose tasks did not reach others in the controller's last pass, and networks that fill up. */
+export function checkNetwork({ overview, networks = [] }: DoctorFacts): CheckResult {
   const held = overview.held.filter(({ rule }) => isNetworkRule(rule));
-  return {
-    check: 'network',
-    said: 'tasks reach those on other machines, and find services by name',
-    looked: overview.lastPass !== undefined,
-    findings: held.map(({ rule, subject, reason }) => ({
+  const unreached = held.map(
+    ({ rule, subject, reason }): Finding => ({
       check: 'network',
       severity: 'warning',
       what: `${subject}: ${reason}`,
       remedy: `See \`everswarm docs held-${rule}\`.`,
-    })),
+    }),
+  );
+  return {
+    check: 'network',
+    said: 'tasks reach those on other machines, and find services by name',
+    looked: overview.lastPass !== undefined,
+    findings: [...unreached, ...networks.flatMap(judgeUse)],
   };
+}
+
+/** The share of a network's IP addresses from which `doctor` warns. It includes the reserve. */
+const NEARLY_FULL = 0.8;
+
+function judgeUse(network: NetworkUse): readonly Finding[] {
+  const [needed, capacity] = [neededIn(network), capacityOf(network)];
+  if (needed <= capacity * NEARLY_FULL) return [];
+  const isFull = takenIn(network) >= capacity;
+  const short = needed > capacity ? 'Updates and repairs may have to wait' : 'Soon no service can grow in it';
+  const what = `the Swarm needs ${needInWords(network)}. ${isFull ? 'No new task can start in it' : short}`;
+  return [{ check: 'network', severity: isFull ? 'error' : 'warning', what, remedy: `Use ${remedyFor(network)}.` }];
 }

@@ -66,7 +66,7 @@ export class SessionMachine implements AsyncDisposable {
   /** The paths of all requests that reached it. */
   readonly paths: string[] = [];
   /** What the engine lists, by path. @default nothing */
-  readonly lists = new Map<string, object>();
+  readonly lists = new Map<string, object>([['/swarm', { SubnetSize: 24 }]]);
   /** Systems Manager delivers each command twice. */
   isTwice = false;
   document = clusterDocument('demo', 'session');

@@ -10,10 +10,10 @@ import { formerDocument } from '../../../../lib/aws/ssm/documents/documents.ts';
 import { planStack } from '../../../../lib/services/plan/plan-stack.ts';
 import { StackWriter } from '../../../../lib/services/release/stack-writer.ts';
 import { agreeWith } from '../../../../lib/services/swarm/encryption.ts';
-import { removeUnused, runDocker } from '../../../../lib/services/swarm/manager.ts';
+import { readKnown, removeUnused, runDocker } from '../../../../lib/services/swarm/manager.ts';
 import { withSession } from '../../../../lib/services/swarm/session.ts';
 import { DB, deploy } from '../rules/disks/samples.ts';
-import { bundleOf } from '../samples.ts';
+import { bundleOf, serviceSpec } from '../samples.ts';
 import { SessionMachine } from './session-machine.ts';
 
 const PASSWORD = 'hunter2-hunter2';
@@ -87,6 +87,17 @@ describe('a session with a manager', () => {
       for (const stored of [...Object.values(parameters), output]) assert.ok(!shows(stored), stored);
     }
     assert.ok(!(await manager.machine.read('calls')).includes('hunter2'), 'no process shows it either');
+  });
+
+  it('counts the IP addresses of the networks', async () => {
+    await using manager = await SessionMachine.create();
+    const IPAM = { Config: [{ Subnet: '10.128.0.0/22' }] };
+    const Spec = { ...serviceSpec('web', { replicas: 7 }), EndpointSpec: { Ports: [{ TargetPort: 80 }] } };
+    manager.lists.set('/swarm', { SubnetSize: 22 }).set('/nodes', [{}, {}]).set('/services', [{ Spec }]);
+    manager.lists.set('/networks', [{ Id: 'n1', Name: 'ingress', Driver: 'overlay', Ingress: true, IPAM }]);
+    manager.lists.set('/networks/host', { Id: 'n2' }).set('/networks/bridge', { Id: 'n3' });
+    const { use: [ingress] = [], subnetMask } = await withSession(manager.operator, readKnown);
+    assert.deepEqual([subnetMask, ingress?.machines, ingress?.services, ingress?.tasks], [22, 2, 1, 7]);
   });
 
   it('asks the registry about an image once in each session', async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { progressOf } from '../../../../lib/services/follow/progress.ts';
 import type { ManagerSession } from '../../../../lib/services/swarm/session.ts';
 import { readServices } from '../../../../lib/services/swarm/stack-state.ts';
 import { CREATED_AT, service } from '../samples.ts';
@@ -27,6 +28,16 @@ describe('the services of a Swarm', () => {
     const tasks = [task('web', 'running', 'running'), task('web', 'running', 'shutdown')];
     const [web] = await read([service('web', { replicas: 2 })], tasks);
     assert.deepEqual([web?.running, web?.desired, web?.mode], [1, 2, 'replicated']);
+  });
+
+  it('give a task that stays new its cause, which a deployment tells', async () => {
+    const reasonAt = async (createdAt: number) => {
+      const waiting = task('web', 'new', 'running', { createdAt: new Date(createdAt).toISOString() });
+      const [web = assert.fail()] = await read([service('web')], [waiting]);
+      return JSON.stringify(progressOf(web, { since: createdAt, now: 1 }));
+    };
+    assert.match(await reasonAt(-20_000), /"waiting".*Swarm has no IP address for a task/);
+    assert.equal(await reasonAt(-2_000), '{"kind":"waiting"}');
   });
 
   it('have one task on each machine if they are global', async () => {

@@ -24,6 +24,16 @@ const service = (ID: string, more: object = {}) => ({
   ...{ ID, Version: { Index: 7 }, CreatedAt: LONG_AGO, UpdatedAt: LONG_AGO, Spec: specOf(ID), ...more },
 });
 
+const network = (Name: string, Driver: string, Config: readonly object[] | null) => ({
+  ...{ Id: `${Name}-id`, Name, Driver, Ingress: Name === 'ingress', IPAM: { Config } },
+});
+const NETWORKS = [
+  network('ingress', 'overlay', [{ Subnet: '10.128.0.0/24' }]),
+  network('back', 'overlay', [{ Subnet: '10.9.0.0/16', IPRange: '10.9.1.0/25' }]),
+  network('bridge', 'bridge', [{ Subnet: '172.17.0.0/16' }]),
+  network('unallocated', '', null),
+];
+
 /** A manager whose engine has these services. It refuses to write those named `raced` and `broken`. */
 async function manager(services: readonly { readonly ID: string }[], tasks: readonly object[] = []) {
   const made = await StubMachine.create();
@@ -33,7 +43,8 @@ async function manager(services: readonly { readonly ID: string }[], tasks: read
     const { url = '' } = request;
     const [, kind, id] = url.split(/[/?]/);
     const answer = (status: number, body: unknown) => response.writeHead(status).end(JSON.stringify(body));
-    const found = kind === 'tasks' ? tasks : id === undefined ? services : services.find(({ ID }) => ID === id);
+    const lists: Record<string, unknown> = { services, tasks, networks: NETWORKS, nodes: [{}, {}, {}] };
+    const found = id === undefined || kind === 'tasks' ? lists[kind ?? ''] : services.find(({ ID }) => ID === id);
     if (request.method === 'GET') return answer(found ? 200 : 404, found ?? { message: 'not found' });
     if (id === 'raced') return answer(500, { message: 'rpc error: code = Unknown desc = update out of sequence' });
     if (id === 'broken') return answer(503, { message: 'no\nleader' });
@@ -83,6 +94,29 @@ describe('the document replicas', { concurrency: true }, () => {
     assert.deepEqual(
       tasks.map(({ nodeId, state }) => `${nodeId} ${state}`),
       ['a running', 'undefined unplaced', 'b starting'],
+    );
+  });
+
+  it('counts all services and declared tasks in the networks of a service', async () => {
+    const joined = (id: string, Mode: object, networks: readonly string[], PublishMode?: string) => {
+      const TaskTemplate = { Networks: networks.map((name) => ({ Target: `${name}-id` })) };
+      const EndpointSpec = PublishMode && { Ports: [{ PublishMode }] };
+      return service(id, { Spec: { ...specOf(id, 0, id === 'web' ? LABELS : {}), Mode, TaskTemplate, EndpointSpec } });
+    };
+    await using engine = await manager([
+      joined('web', { Replicated: { Replicas: 100 } }, ['back', 'bridge'], 'ingress'),
+      joined('agent', { Global: {} }, ['back'], 'host'),
+      joined('batch', { ReplicatedJob: { MaxConcurrent: 20 } }, ['back', 'unallocated']),
+      joined('other', { Replicated: { Replicas: 7 } }, [], 'ingress'),
+    ]);
+    const listed = await listReplicas(engine.runner, ME);
+    assert.ok(listed.seen);
+    assert.deepEqual(
+      listed.value.services[0]?.networks.map(({ id, ...counts }) => counts),
+      [
+        { name: 'ingress', isIngress: true, blocks: ['10.128.0.0/24'], machines: 3, services: 2, tasks: 107 },
+        { name: 'back', isIngress: false, blocks: ['10.9.1.0/25'], machines: 3, services: 3, tasks: 123 },
+      ],
     );
   });
 

@@ -7,6 +7,7 @@ import { SCALING } from '../../../../../lib/cluster/replicas/records.ts';
 import type { FollowingService } from '../../../../../lib/cluster/seen/replica-list.ts';
 import type { Readings } from '../../../../../lib/controller/replicas/plan/readings.ts';
 import { machinesToAsk, planReplicas } from '../../../../../lib/controller/replicas/plan/replicas.ts';
+import { networkUse } from '../../../../support/network-use.ts';
 import { claim, MINUTE, readingsOf, reportOf, times, type Use } from './scene.ts';
 
 /** The new number, or why there is none. */
@@ -44,6 +45,28 @@ describe('one reading of the replicas', () => {
       [15, 12, 'steady', 'steady', 'steady', 'quiet 9', 'quiet 5'],
     );
     assert.deepEqual(planReplicas(undefined, sharing(3, 2)).orders, [{ id: 'web1', version: 7, replicas: 3 }]);
+  });
+
+  it('grows only as far as each network keeps its reserve, and says which one is full', () => {
+    const networks = (tasks: number) => [networkUse({ id: 'a', name: 'shop_default' }), networkUse({ tasks })];
+    assert.deepEqual(
+      [10, 162, 165, 400].map((tasks) => decided(times(10, 90), { networks: networks(tasks) })),
+      [15, 13, 'refused', 'refused'],
+    );
+    const { services } = planReplicas(undefined, readingsOf(times(10, 90), { networks: networks(165) }));
+    assert.match(JSON.stringify(services[0]?.why), /the network ingress has no IP addresses for more tasks/);
+    assert.equal(decided(times(25, 60), { networks: networks(400) }), 20, 'it still shrinks');
+  });
+
+  it('gives the last IP addresses to only one of two services', () => {
+    const readings = readingsOf(times(10, 90), { networks: [networkUse({ tasks: 158 })] });
+    const [web = assert.fail()] = readings.list.services;
+    const list = { services: [web, { ...web, id: 'web2' }, { ...web, id: 'web3' }], total: 3 };
+    const { orders } = planReplicas(undefined, { ...readings, list });
+    assert.deepEqual(
+      orders.map(({ replicas }) => replicas),
+      [15, 12],
+    );
   });
 
   it('takes no slow start for load', () => {

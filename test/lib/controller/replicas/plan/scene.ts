@@ -20,7 +20,7 @@ export function readingsOf(uses: readonly Use[], change: Partial<FollowingServic
   const service: FollowingService = {
     ...{ id: 'web1', name: 'web', version: 7, mode: 'replicated', replicas: uses.length, reserved: 1000, limit: 0 },
     labels: { 'everswarm.replicas': '2-20', 'everswarm.cpu': '60%' },
-    ...{ update: 'none', deployedFor: undefined, tasks, ...change },
+    ...{ update: 'none', deployedFor: undefined, tasks, networks: [], ...change },
   };
   const claimsOf = (machine: number) =>
     uses.flatMap((use, index) => {

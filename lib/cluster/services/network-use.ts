@@ -1,0 +1,75 @@
+/**
+ * The IP addresses of overlay networks. In a full network, Swarm leaves new tasks in the state `new`, also those that
+ * replace the tasks of a dead machine. So `deploy`, `scale` and the controller let nothing grow into the reserve.
+ * Source: moby/swarmkit, manager/allocator/network.go
+ */
+
+import * as z from 'zod';
+import { counted } from '../../base/text/words.ts';
+import { parseCidr, sizeOf } from '../../spec/settings/cidr.ts';
+import { count, type Stored } from '../stored.ts';
+
+/** An overlay network, as `templates/programs/network_use.py` counts it. */
+export type NetworkUse = Stored<typeof NETWORK_USE>;
+export const NETWORK_USE = z.object({
+  id: z.string(),
+  name: z.string(),
+  isIngress: z.boolean(),
+  /** Such as `10.128.0.0/24`. At least one is IPv4. */
+  blocks: z.array(z.string()),
+  /** All nodes of the Swarm. */
+  machines: count,
+  services: count,
+  /** Those that its services declare. */
+  tasks: count,
+});
+
+/** The cause of a task that stays `new`. Swarm gives none. */
+export const NO_IP_ADDRESS = 'Swarm has no IP address for a task; `everswarm doctor` names full networks';
+
+/** Each IPv4 block loses its first address, its last one, and one for the gateway. */
+export function capacityOf({ blocks }: NetworkUse): number {
+  const sizes = blocks.flatMap((block) => parseCidr(block) ?? []).map(sizeOf);
+  return sizes.reduce((sum, size) => sum + Math.max(0, size - 3), 0);
+}
+
+/** Every machine joins the ingress network. It joins another one only for a task. */
+function machinesIn({ isIngress, machines, tasks }: NetworkUse): number {
+  return isIngress ? machines : Math.min(machines, tasks);
+}
+
+export function takenIn(network: NetworkUse): number {
+  return network.services + network.tasks + machinesIn(network);
+}
+
+/**
+ * With the reserve. A dead machine and its tasks keep their IP addresses until its node is removed, and an update may
+ * start new tasks first. The reserve lets half of all machines and tasks have a successor at once.
+ */
+export function neededIn(network: NetworkUse): number {
+  return takenIn(network) + Math.ceil((network.tasks + machinesIn(network)) / 2);
+}
+
+/** How many of these further tasks fit beside the reserve. */
+export function fittingTasks(network: NetworkUse, wanted: number): number {
+  const capacity = capacityOf(network);
+  let more = Math.min(wanted, capacity);
+  while (more > 0 && neededIn({ ...network, tasks: network.tasks + more }) > capacity) more--;
+  return more;
+}
+
+/** E.g. `259 of the 253 IP addresses of the network ingress: 1 service, 170 tasks, 2 machines, and 86 in reserve …` */
+export function needInWords(network: NetworkUse): string {
+  const { name, services, tasks } = network;
+  const users = [counted(services, 'service'), counted(tasks, 'task'), counted(machinesIn(network), 'machine')];
+  return (
+    `${neededIn(network)} of the ${capacityOf(network)} IP addresses of the network ${name} ` +
+    `(${users.join(', ')}, and ${neededIn(network) - takenIn(network)} in reserve for updates and repairs)`
+  );
+}
+
+/** Fits after "Use". */
+export function remedyFor({ isIngress }: NetworkUse): string {
+  const other = isIngress ? 'fewer services that publish a port' : 'a new network with a larger `subnet`';
+  return `fewer replicas, or ${other} (\`everswarm docs ip-addresses\`)`;
+}

@@ -1,0 +1,19 @@
+import { fittingTasks, type NetworkUse } from '../../../cluster/services/network-use.ts';
+
+/** The IP addresses that one check has left, so that two services don't both grow into the last ones. */
+export class IpAddresses {
+  /** Tasks that this check has added, by the id of their network. */
+  readonly #added = new Map<string, number>();
+
+  /**
+   * Takes IP addresses in all these networks, for as many of the further tasks as fit.
+   * @returns their number, and the network that limits it
+   */
+  take(networks: readonly NetworkUse[], wanted: number): { readonly tasks: number; readonly full: string | undefined } {
+    const added = (id: string): number => this.#added.get(id) ?? 0;
+    const fitting = networks.map((one) => fittingTasks({ ...one, tasks: one.tasks + added(one.id) }, wanted));
+    const tasks = Math.min(wanted, ...fitting);
+    for (const { id } of networks) this.#added.set(id, added(id) + tasks);
+    return { tasks, full: tasks < wanted ? networks[fitting.indexOf(tasks)]?.name : undefined };
+  }
+}

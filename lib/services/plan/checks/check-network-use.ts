@@ -1,0 +1,50 @@
+import {
+  capacityOf,
+  type NetworkUse,
+  neededIn,
+  needInWords,
+  remedyFor,
+} from '../../../cluster/services/network-use.ts';
+import { networksOf, portsOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { replicasOf } from '../../docker/spec-parts.ts';
+import type { ServiceProblem, StackChange } from '../../model/stack-plan.ts';
+import type { PlanAnswer } from '../../swarm/answers.ts';
+
+/**
+ * Reports each network in which the changes need more IP addresses than today, and more than it has. The problem belongs
+ * to the service that grows most. A cluster of an earlier version doesn't count them.
+ */
+export function overfullNetworks(changes: readonly StackChange[], answer: PlanAnswer): readonly ServiceProblem[] {
+  const { use, subnetMask } = answer.known;
+  if (use === undefined) return [];
+  const created = changes.flatMap(({ id, kind, verb, spec }): readonly NetworkUse[] => {
+    if (kind !== 'network' || verb !== 'add') return [];
+    const declared = spec?.IPAM?.Config?.flatMap(({ IPRange, Subnet }) => IPRange || Subnet || []) ?? [];
+    const blocks = declared.some((block) => !block.includes(':')) ? declared : [`0.0.0.0/${subnetMask}`];
+    const machines = answer.facts.nodes.length;
+    return [{ id, name: spec?.Name ?? '', isIngress: false, blocks, machines, services: 0, tasks: 0 }];
+  });
+  const present = new Map(answer.writes.map(({ id, current }) => [id, current?.Spec]));
+  const services = changes.filter(({ kind }) => kind === 'service');
+  return [...use, ...created].flatMap((network) => {
+    const steps = services.map(({ id, name, verb, spec }) => {
+      const [from, to] = [shareOf(present.get(id), network), shareOf(verb === 'remove' ? undefined : spec, network)];
+      return { name, services: to.services - from.services, tasks: to.tasks - from.tasks };
+    });
+    const total = (what: 'services' | 'tasks') => steps.reduce((sum, step) => sum + step[what], network[what]);
+    const after = { ...network, services: total('services'), tasks: total('tasks') };
+    const [most] = steps.toSorted((a, b) => b.tasks + b.services - a.tasks - a.services);
+    if (most === undefined || neededIn(after) <= Math.max(neededIn(network), capacityOf(network))) return [];
+    const found = `doesn't fit: the Swarm would need ${needInWords(after)}`;
+    return [{ path: ['services', most.name], found, remedy: remedyFor(network) }];
+  });
+}
+
+/** What a service adds to the counts of a network, as in `templates/programs/network_use.py`. */
+function shareOf(spec: ServiceSpec | undefined, { id, name, isIngress, machines }: NetworkUse) {
+  const isPublished = portsOf(spec).some(({ PublishMode }) => PublishMode !== 'host');
+  const joins = (isIngress && isPublished) || networksOf(spec).some(({ Target }) => Target === id || Target === name);
+  if (spec === undefined || !joins) return { services: 0, tasks: 0 };
+  const job = spec.Mode?.ReplicatedJob;
+  return { services: 1, tasks: replicasOf(spec) ?? (job ? (job.MaxConcurrent ?? 1) : machines) };
+}
