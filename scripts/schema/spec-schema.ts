@@ -18,7 +18,8 @@ import { either, exactlyOne, listOf, mapping, type Schema, schemaOf, section } f
 
 const OVERLAY = section(OVERLAY_FIELDS, {
   cidr: 'The block of all overlay networks. The default is the half of 10.0.0.0/8 that the VPC leaves free.',
-  subnetMask: 'The size of each overlay network: 24 by default. A new Swarm takes 22 for it, in a block of /12 or larger.',
+  subnetMask:
+    'The size of each overlay network: 24 by default. A new Swarm takes 22 for it, in a block of /12 or larger.',
 });
 
 const NETWORK = section(
