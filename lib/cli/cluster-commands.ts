@@ -92,7 +92,7 @@ export const CLUSTER_COMMANDS: readonly (CommandEntry | CommandTitle)[] = [
   },
   {
     name: 'cluster leftovers',
-    summary: 'list what a removed cluster has left, with prices, or delete it',
+    summary: 'list or delete what a removed cluster has left, or unused images',
     load: async () => (await import('./commands/operate/leftovers.ts')).leftovers,
   },
   {

@@ -98,6 +98,8 @@ export type OperateErrorCode =
   /** The machines can't pull built images. */
   | 'NoRepository'
   | 'BuildFailed'
+  /** Something that may need built images can't be read. */
+  | 'UnknownUse'
   /** The token of a service's role can't be read. */
   | 'NoToken'
   /** The person has pressed Ctrl-C. The message says what is in force. */

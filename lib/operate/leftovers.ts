@@ -44,7 +44,7 @@ export async function onlyRemovedCluster(aws: RegionAccess): Promise<string> {
 /** Finds all that a removed cluster has left in the Region. @throws OperateError `ClusterExists`; AWS's errors */
 export async function findLeftovers(aws: RegionAccess, cluster: string): Promise<Leftovers> {
   const refuse = (why: string): never => {
-    const remedy = '`npx cdk destroy` removes it. Then this command lists what stays.';
+    const remedy = '`npx cdk destroy` removes it. Then this command lists what stays. For unused images, add --images.';
     throw new OperateError('ClusterExists', `the cluster "${cluster}" still exists in ${aws.region}${why}`, remedy);
   };
   if ((await readCluster(aws.ssm, cluster)) !== undefined) refuse('');

@@ -1,10 +1,16 @@
 import { createHash, randomUUID } from 'node:crypto';
+import type { Clock } from '../../../lib/base/clock.ts';
 import type { ServiceRequest, ServiceResponse } from '../service.ts';
 
 interface Manifest {
   readonly type: string;
   readonly bytes: Uint8Array;
+  readonly digest: string;
+  readonly pushedAt: number;
+  pulledAt?: number;
 }
+
+const DAY = 24 * 3_600_000;
 
 /**
  * The images of a repository in memory, with the part of the registry protocol that Docker needs to push and pull them.
@@ -16,26 +22,41 @@ export class ImageStore {
   readonly #manifests = new Map<string, Manifest>();
   readonly #uploads = new Map<string, Uint8Array>();
 
+  readonly #clock: Clock;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
   get isEmpty(): boolean {
     return this.#manifests.size === 0;
   }
 
-  /** Each manifest, with the bytes of the layers that it names. */
-  images(): readonly { readonly digest: string; readonly bytes: number }[] {
-    return [...this.#manifests]
-      .filter(([reference]) => reference.startsWith('sha256:'))
-      .map(([digest, manifest]) => {
-        const parts =
-          Buffer.from(manifest.bytes)
-            .toString()
-            .match(/sha256:\w{64}/g) ?? [];
-        return { digest, bytes: parts.reduce((sum, part) => sum + (this.#blobs.get(part)?.byteLength ?? 0), 0) };
-      });
+  /** Each manifest, with its tags and the size of the layers that it names. */
+  images(): readonly (Manifest & { readonly tags: readonly string[]; readonly size: number })[] {
+    const references = Map.groupBy(this.#manifests, ([, manifest]) => manifest);
+    return [...references].map(([manifest, entries]) => ({
+      ...manifest,
+      tags: entries.flatMap(([reference]) => (reference === manifest.digest ? [] : [reference])),
+      size: namedIn(manifest).reduce((sum, part) => sum + (this.#blobs.get(part)?.byteLength ?? 0), 0),
+    }));
   }
 
-  manifest(reference: string): (Manifest & { readonly digest: string }) | undefined {
-    const manifest = this.#manifests.get(reference);
-    return manifest && { ...manifest, digest: digestOf(manifest.bytes) };
+  /** ECR promises to record only one pull a day. Source: the SDK's text for `lastRecordedPullTime` */
+  pull(reference: string): Manifest | undefined {
+    const [manifest, now] = [this.#manifests.get(reference), this.#clock.now()];
+    if (manifest !== undefined && now >= (manifest.pulledAt ?? 0) + DAY) manifest.pulledAt = now;
+    return manifest;
+  }
+
+  /** Deletes a manifest with its tags. @returns ECR's code if it refuses */
+  delete(digest: string): 'ImageNotFound' | 'ImageReferencedByManifestList' | undefined {
+    if (!this.#manifests.has(digest)) return 'ImageNotFound';
+    const indexes = [...this.#manifests.values()].filter(({ type }) => /index|list/.test(type));
+    if (indexes.some((index) => namedIn(index).includes(digest))) return 'ImageReferencedByManifestList';
+    for (const [reference, manifest] of this.#manifests)
+      if (manifest.digest === digest) this.#manifests.delete(reference);
+    return undefined;
   }
 
   blob(digest: string): Uint8Array | undefined {
@@ -47,13 +68,14 @@ export class ImageStore {
       /^\/v2\/(.+)\/(manifests|blobs\/uploads|blobs)\/(.*)$/.exec(path) ?? [];
     const isRead = method === 'GET' || method === 'HEAD';
     if (kind === 'manifests' && isRead) {
-      const manifest = this.#manifests.get(name);
+      const manifest = this.pull(name);
       if (manifest === undefined) return refusal(404, 'MANIFEST_UNKNOWN', 'Requested image not found');
       return found(manifest.bytes, manifest.type);
     }
     if (kind === 'manifests' && method === 'PUT') {
-      const manifest = { type: headers['content-type'] ?? '', bytes };
       const digest = digestOf(bytes);
+      const fresh = { type: headers['content-type'] ?? '', bytes, digest, pushedAt: this.#clock.now() };
+      const manifest = this.#manifests.get(digest) ?? fresh;
       for (const reference of [name, digest]) this.#manifests.set(reference, manifest);
       return answer(201, { 'docker-content-digest': digest, location: `/v2/${repository}/manifests/${digest}` });
     }
@@ -91,6 +113,14 @@ export function refusal(
 
 export function answer(status: number, headers: Readonly<Record<string, string>> = {}): ServiceResponse {
   return { status, headers: { 'docker-distribution-api-version': 'registry/2.0', ...headers }, body: '' };
+}
+
+function namedIn({ bytes }: Manifest): readonly string[] {
+  return (
+    Buffer.from(bytes)
+      .toString()
+      .match(/sha256:\w{64}/g) ?? []
+  );
 }
 
 function found(bytes: Uint8Array, type: string): ServiceResponse {

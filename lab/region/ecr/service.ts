@@ -28,6 +28,15 @@ const Create = z.strictObject({
 
 const ImageId = z.object({ imageTag: z.string().optional(), imageDigest: z.string().optional() });
 const GetImages = Named.extend({ imageIds: z.array(ImageId).min(1).max(100) }).strict();
+const Digests = z
+  .array(z.strictObject({ imageDigest: z.string() }))
+  .min(1)
+  .max(100);
+const DeleteImages = Named.extend({ imageIds: Digests }).strict();
+const ListImages = z.union([
+  DeleteImages,
+  Named.extend({ maxResults: z.int().min(1).max(1000).default(100), nextToken: z.string().default('0') }).strict(),
+]);
 
 export interface EcrParts {
   readonly credentials: CredentialBook;
@@ -65,7 +74,7 @@ export function createEcrService(context: RegionContext, parts: EcrParts): EcrSe
       arn: `arn:aws:ecr:${context.region}:${context.account}:repository/${name}`,
       createdAt: context.clock.now(),
       mutability: imageTagMutability,
-      images: new ImageStore(),
+      images: new ImageStore(context.clock),
       policy: undefined,
       lifecycle: undefined,
     };
@@ -99,13 +108,32 @@ export function createEcrService(context: RegionContext, parts: EcrParts): EcrSe
       },
       DescribeImages(input) {
         const images = find(input).images.images();
-        return { imageDetails: images.map(({ digest, bytes }) => ({ imageDigest: digest, imageSizeInBytes: bytes })) };
+        const asked = parseInput(ListImages, input, 'InvalidParameterException');
+        if ('imageIds' in asked) {
+          const found = images.filter(({ digest }) => asked.imageIds.some(({ imageDigest }) => imageDigest === digest));
+          if (found.length === asked.imageIds.length) return { imageDetails: found.map(detailOf) };
+          throw new ServiceError('ImageNotFoundException', 'The image requested does not exist in the repository');
+        }
+        const [from, to] = [Number(asked.nextToken), Number(asked.nextToken) + asked.maxResults];
+        return {
+          imageDetails: images.slice(from, to).map(detailOf),
+          ...(to < images.length && { nextToken: `${to}` }),
+        };
+      },
+      BatchDeleteImage(input) {
+        const { images } = find(input);
+        const { imageIds } = parseInput(DeleteImages, input, 'InvalidParameterException');
+        const tried = imageIds.map((imageId) => ({ imageId, failureCode: images.delete(imageId.imageDigest) }));
+        return {
+          imageIds: tried.flatMap(({ imageId, failureCode }) => (failureCode ? [] : [imageId])),
+          failures: tried.flatMap((one) => (one.failureCode ? [{ ...one, failureReason: one.failureCode }] : [])),
+        };
       },
       BatchGetImage(input) {
         const { name: repositoryName, images } = find(input);
         const asked = parseInput(GetImages, input, 'InvalidParameterException').imageIds.map((imageId) => ({
           imageId,
-          found: images.manifest(imageId.imageDigest ?? imageId.imageTag ?? ''),
+          found: images.pull(imageId.imageDigest ?? imageId.imageTag ?? ''),
         }));
         const failure = { failureCode: 'ImageNotFound', failureReason: 'Requested image not found' };
         return {
@@ -123,6 +151,11 @@ export function createEcrService(context: RegionContext, parts: EcrParts): EcrSe
         if (layer === undefined) throw new ServiceError('LayersNotFoundException', `${layerDigest} does not exist`);
         // ECR signs a URL of S3. This one needs no server.
         return { layerDigest, downloadUrl: `data:;base64,${Buffer.from(layer).toString('base64')}` };
+      },
+      GetRepositoryPolicy(input) {
+        const { name: repositoryName, policy: policyText } = find(input);
+        if (policyText !== undefined) return { repositoryName, policyText };
+        throw new ServiceError('RepositoryPolicyNotFoundException', `'${repositoryName}' has no policy`);
       },
       SetRepositoryPolicy(input) {
         find(input).policy = parseInput(Named.extend({ policyText: z.string() }), input).policyText;
@@ -148,6 +181,17 @@ export function createEcrService(context: RegionContext, parts: EcrParts): EcrSe
   const images = (name: string) => repositories.get(name)?.images;
   const registry = new Registry(context, { tokens, permits: parts.permits, images });
   return { ...service, tokens, registry, createRepository: (repositoryName) => void create({ repositoryName }) };
+}
+
+function detailOf({ digest, tags, size, type, pushedAt, pulledAt }: ReturnType<ImageStore['images']>[number]) {
+  return {
+    imageDigest: digest,
+    ...(tags.length > 0 && { imageTags: tags }),
+    imageSizeInBytes: size,
+    imageManifestMediaType: type,
+    imagePushedAt: pushedAt / 1000,
+    ...(pulledAt !== undefined && { lastRecordedPullTime: pulledAt / 1000 }),
+  };
 }
 
 function hostOf({ account, region }: RegionContext): string {

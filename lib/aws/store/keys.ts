@@ -13,6 +13,7 @@ import type { EventRecord } from './store.ts';
  * | other `STATE#…`                    | the records: see `record-kinds.ts`                                |
  * | `SPEC#<version>`                   | every version of the spec                                         |
  * | `SECRETS#<stack>`                  | that a stack uses stored secrets: see `../stack-secrets.ts`       |
+ * | `IMAGES`                           | which built images were in use: `../leftovers/image-notes.ts`     |
  * | `STATUS`                           | the result of the last pass                                       |
  * | `UNSENT#<hash>`                    | an event that EventBridge has not got yet; also with `expiresAt`  |
  * | `UNSENT-SERVICE#<hash>`            | the same about services; former controllers don't read it         |
@@ -23,6 +24,7 @@ export const SK = {
   lease: 'LEASE',
   head: 'STATE#SPEC',
   status: 'STATUS',
+  images: 'IMAGES',
 } as const;
 
 export const PREFIX = {

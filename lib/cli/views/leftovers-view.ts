@@ -61,7 +61,7 @@ export function leftoverLines(list: LeftoverList, columns: number | undefined): 
   ];
 }
 
-function size(bytes: number): string {
+export function size(bytes: number): string {
   const power = Math.min(3, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
   return `${Number((bytes / 1024 ** power).toFixed(1))} ${['B', 'KiB', 'MiB', 'GiB'][power]}`;
 }

@@ -13,28 +13,33 @@ import { NO_TERMINAL, NOT_CONFIRMED } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print, printWarnings } from '../../terminal/output.ts';
 import { leftoverLines, leftoverList } from '../../views/leftovers-view.ts';
+import { listOrDeleteImages } from './leftover-images.ts';
 
-const OPTIONS = z.object({ delete: z.boolean().default(false) });
+const OPTIONS = z.object({ delete: z.boolean().default(false), images: z.boolean().default(false) });
 
 export const leftovers: CommandDefinition = {
   detail: [
     'Run it after `npx cdk destroy`, as an administrator. It refuses while the cluster exists.',
     "It deletes only after you have typed the cluster's name in a terminal, and it never deletes a bucket.",
+    'With --images, it is for a cluster that runs. It notes which built images are in use, and asks before it deletes.',
   ],
   options: [
     { flags: '--delete', what: 'delete all of it for good, with the data and the backups' },
-    { flags: '-y, --yes', what: 'does not replace the typed name', isHabit: true },
+    { flags: '--images', what: 'only the built images that no service, release or backup needs' },
+    { flags: '-y, --yes', what: "for --images: don't ask. It never replaces the typed name" },
   ],
   examples: [
     { line: 'cluster leftovers --cluster shop', what: 'list what the removed cluster shop has left' },
     { line: 'cluster leftovers --cluster shop --delete', what: 'delete it' },
+    { line: 'cluster leftovers --images --delete', what: 'delete the unused images of a cluster that runs' },
   ],
   run: listOrDelete,
 };
 
 async function listOrDelete(context: CommandContext, given: TypedArguments): Promise<ExitCode> {
   const { world, terminal } = context;
-  const [deletes, own] = [optionsOf(given, OPTIONS).delete, ownPrices(world)];
+  const [{ delete: deletes, images }, own] = [optionsOf(given, OPTIONS), ownPrices(world)];
+  if (images) return await listOrDeleteImages(context, deletes);
   const place = await context.place();
   const named = place.cluster ?? (world.variables['EVERSWARM_CLUSTER'] || undefined);
   // EC2's filters would take a `*` for any text.

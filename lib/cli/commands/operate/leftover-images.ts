@@ -1,0 +1,119 @@
+import type { BuiltImage } from '../../../aws/leftovers/built-images.ts';
+import { counted } from '../../../base/text/words.ts';
+import { logDecision } from '../../../operate/operator.ts';
+import { REASONS, type Reason } from '../../../services/commands/images/judge-images.ts';
+import {
+  deleteImages,
+  type ImageAccess,
+  type ImagePlan,
+  planImages,
+} from '../../../services/commands/images/unused-images.ts';
+import { dollars } from '../../../spec/cost/dollars.ts';
+import { GIB, priceOfStored } from '../../../spec/cost/stored-items.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { EXIT, type ExitCode } from '../../exit-codes.ts';
+import { ownPrices } from '../../system/own-prices.ts';
+import { confirm } from '../../terminal/confirm.ts';
+import { table, wrapAfterLead } from '../../terminal/layout.ts';
+import { print } from '../../terminal/output.ts';
+import { size } from '../../views/leftovers-view.ts';
+
+/** `cluster leftovers --images` */
+export async function listOrDeleteImages(context: CommandContext, deletes: boolean): Promise<ExitCode> {
+  const { world, terminal } = context;
+  const [place, { operator }] = [await context.place(), await context.connect()];
+  const access: ImageAccess = {
+    aws: await world.openRegion(place),
+    operator,
+    operatorOf: async (cluster) => (await world.connect({ ...place, cluster })).operator,
+  };
+  const plan = await planImages(access);
+  const { repository, clusters, unused, staying, holding } = plan;
+  const images = plan.images.map(({ digest, tags, pushedAt, bytes }) => {
+    return { digest, tags, pushedAt, bytes, stays: staying.get(digest) };
+  });
+  const data = { repository, clusters, images, backups: holding.map(({ id }) => id), deleted: [], failed: [] };
+  const lines = planLines(plan, context);
+  if (!deletes || unused.length === 0) {
+    const next = unused.length === 0 ? 'There is nothing to delete now.' : 'To delete the unused ones, add --delete.';
+    print(context, { data, lines: () => [...lines, next] });
+    return EXIT.done;
+  }
+  // Whoever confirms must see the plan, also if a program reads the output.
+  for (const line of lines) (context.format === 'table' ? terminal.out : terminal.note)(line);
+  await confirm(context, `Delete ${counted(unused.length, 'image')} from ${repository} for good?`);
+  const { deleted, failed } = await deleteAll(context, access, plan);
+  const spared = unused.length - deleted.length - failed.length;
+  const said = [
+    `Deleted ${counted(deleted.length, 'image')}.`,
+    ...(spared > 0 ? [`Kept ${spared} that may be needed after all.`] : []),
+    ...(failed.length > 0 ? [`ECR kept ${failed.length}: fix the cause, and repeat the command.`] : []),
+  ];
+  print(context, { data: { ...data, deleted, failed }, lines: () => [said.join(' ')] });
+  return failed.length === 0 ? EXIT.done : EXIT.failed;
+}
+
+/** Progress is told after so many images. */
+const STEP = 1000;
+
+async function deleteAll({ terminal }: CommandContext, access: ImageAccess, plan: ImagePlan) {
+  const deleted: string[] = [];
+  const failed: { readonly digest: string; readonly error: string }[] = [];
+  terminal.note('checking the images again');
+  try {
+    for await (const batch of deleteImages(access, plan)) {
+      for (const { digest, error } of batch) {
+        if (error !== undefined) {
+          failed.push({ digest, error });
+          terminal.note(`can't delete ${digest}: ${error}`);
+        } else if (deleted.push(digest) % STEP === 0) {
+          terminal.note(`deleted ${deleted.length} of ${plan.unused.length}`);
+        }
+      }
+    }
+  } finally {
+    const reason = `deleted ${counted(deleted.length, 'unused image')}`;
+    if (deleted.length > 0)
+      await logDecision(access.operator, { name: 'delete-images', subject: plan.repository, reason });
+  }
+  return { deleted, failed };
+}
+
+const WHY: Readonly<Record<Reason, string>> = {
+  used: 'stay: a service, a task, a job or a release names them',
+  tagged: 'stay: they have a tag, as the last build of each service has',
+  recent: 'stay: pushed or pulled in the last day',
+  backup: 'stay: a backup of the Swarm may need them',
+};
+
+const dayOf = (at: number): string => new Date(at).toISOString().slice(0, 10);
+
+function planLines(plan: ImagePlan, { world, terminal }: CommandContext): string[] {
+  const { repository, clusters, images, staying, unused, holding } = plan;
+  const say = (text: string) => wrapAfterLead('', text, terminal.columns);
+  const row = (some: readonly BuiltImage[], what: string) => {
+    const bytes = some.reduce((sum, image) => sum + image.bytes, 0);
+    const month = priceOfStored([['images', bytes / GIB]], ownPrices(world));
+    return some.length === 0 ? [] : [[`${some.length}`, size(bytes), dollars(month), what]];
+  };
+  const days = unused.map(({ pushedAt }) => dayOf(pushedAt)).sort();
+  const byReason = Map.groupBy(images, ({ digest }) => staying.get(digest));
+  const rows = [
+    ...REASONS.flatMap((reason) => row(byReason.get(reason) ?? [], WHY[reason])),
+    ...row(unused, `unused, pushed from ${days[0]} to ${days.at(-1)}`),
+  ];
+  const [oldest] = holding;
+  const backups =
+    oldest &&
+    `${counted(holding.length, 'backup')} may need images; the oldest is ${oldest.id} of ${dayOf(oldest.takenAt)}. ` +
+      'Each run notes the images in use, and later backups keep only these and newer ones. ' +
+      "So repeat this when today's backups have expired: see `everswarm rescue backups`.";
+  return [
+    `${repository} has ${counted(images.length, 'image')}.`,
+    ...table(['IMAGES', 'AT MOST', 'A MONTH', ''], rows, '  '),
+    ...(backups ? say(backups) : []),
+    ...say(
+      `Checked for ${clusters.join(', ')}. If anything else needs an image, such as a cluster in another Region, tag it.`,
+    ),
+  ];
+}

@@ -1,0 +1,68 @@
+import { gunzipSync } from 'node:zlib';
+import { describeSnapshots, readSnapshots, snapshotFacts } from '../../../aws/ec2/state-volume-snapshots.ts';
+import { errorMessage } from '../../../aws/errors.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { OF_RECOVERY } from '../../../cluster/unreadable.ts';
+import { OperateError, refuseUnreadable, refuseWithoutSwarm } from '../../../operate/errors.ts';
+import type { Operator } from '../../../operate/operator.ts';
+import { readSituation } from '../../../operate/situation.ts';
+import { declaredLogicalIds, managerGroup } from '../../../spec/groups/groups.ts';
+import type { Kept } from '../../swarm/answers.ts';
+import { readPrevious, readState } from '../../swarm/manager.ts';
+import { withSession } from '../../swarm/session.ts';
+import type { ImageUse, SwarmBackup } from './judge-images.ts';
+
+export function unknownUse(found: string, remedy: string): OperateError {
+  return new OperateError('UnknownUse', `can't tell which images are needed: ${found}`, remedy);
+}
+
+/** Reads all that a Swarm may pull. @throws OperateError unless it has read all; SessionError, AWS's errors */
+export async function readUse(operator: Operator): Promise<ImageUse> {
+  const { cluster } = await readSituation(operator, { ask: true });
+  refuseWithoutSwarm(cluster);
+  refuseUnreadable(cluster.records, OF_RECOVERY);
+  const { name, swarm, records, committed } = cluster;
+  const repeat = 'Repeat this when `everswarm status` says that the cluster is whole.';
+  if (records.recovery !== undefined) throw unknownUse(`a recovery of ${name} is under way`, repeat);
+  if (swarm.kind !== 'quorum') throw unknownUse(`the managers of ${name} have no quorum`, repeat);
+  // A recovery may begin with the older state of the missing one.
+  if (swarm.agreeingManagers.length < swarm.voters.length) throw unknownUse(`a manager of ${name} is down`, repeat);
+  const managers = new Set<string | undefined>(swarm.agreeingManagers.map(({ instanceId }) => instanceId));
+  const volumes = cluster.volumes.flatMap((one) => (one.logicalId && managers.has(one.attachedTo) ? [one.id] : []));
+  const { state, kept } = await withSession(operator, async (session) => {
+    // A release records an image before it takes it from a service. So in this order, none slips through.
+    const state = await readState(session);
+    return { state, kept: (await readPrevious(session, undefined, true)).kept };
+  });
+  if (state.clock === 0) throw unknownUse(`the managers of ${name} tell no time`, 'Run `npx cdk deploy` first.');
+  // Any field may name an image, such as a variable of a service that starts containers itself.
+  const texts = [JSON.stringify([state, committed.spec]), ...kept.map(textOf)];
+  const digests = new Set(texts.flatMap((text) => text.match(/sha256:[0-9a-f]{64}/g) ?? []));
+  return { at: state.clock, digests, volumes, backups: await readBackups(operator, cluster, volumes) };
+}
+
+function textOf({ name, stack, data }: Kept): string {
+  try {
+    return JSON.stringify(JSON.parse(gunzipSync(Buffer.from(data, 'base64')).toString('utf8')));
+  } catch (error) {
+    const remedy = `If no rollback needs it, run \`everswarm docker config rm ${name}\`.`;
+    throw unknownUse(`the release ${name} of ${stack} is unreadable (${errorMessage(error)})`, remedy);
+  }
+}
+
+/** Also those that a restore takes only later: the unfinished, those without tags, and those of a former manager. */
+async function readBackups(
+  { aws: { ec2 } }: Operator,
+  { name, committed: { spec } }: Cluster,
+  volumes: readonly string[],
+): Promise<readonly SwarmBackup[]> {
+  const outside = declaredLogicalIds(spec).filter(({ group }) => group !== managerGroup(spec).name);
+  const all = await readSnapshots(ec2, name);
+  const tagged = all.filter(({ logicalId }) => outside.every((one) => one.logicalId !== logicalId));
+  // The copy of a snapshot has a later time than its data, and a volume that no check knows.
+  const Values = [...new Set([...volumes, ...tagged.flatMap(({ volumeId }) => volumeId ?? [])])];
+  const others = Values.length === 0 ? [] : await describeSnapshots(ec2, [{ Name: 'volume-id', Values }]);
+  const found = [...tagged, ...others.flatMap((one) => snapshotFacts(one) ?? [])];
+  const byId = new Map(found.filter(({ state }) => state !== 'error').map((one) => [one.id, one]));
+  return [...byId.values()].map(({ id, volumeId, takenAt }) => ({ id, volumeId, takenAt }));
+}

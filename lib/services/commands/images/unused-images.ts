@@ -1,0 +1,116 @@
+/** Finds and deletes the built images that nothing needs. `judge-images.ts` has the rules. */
+
+import { listClusters } from '../../../aws/cluster-directory.ts';
+import { errorCode } from '../../../aws/errors.ts';
+import { BATCH, type BuiltImage, builtImages, IncompleteAnswerError } from '../../../aws/leftovers/built-images.ts';
+import { readImageNotes, writeImageNotes } from '../../../aws/leftovers/image-notes.ts';
+import type { RegionAccess } from '../../../aws/leftovers/leftover.ts';
+import { OperateError } from '../../../operate/errors.ts';
+import type { Operator } from '../../../operate/operator.ts';
+import { loadMemory } from '../../../operate/situation.ts';
+import { ecrRegistryOf, OWN_ECR } from '../../../spec/settings/registries.ts';
+import { type ImageFacts, type ImageUse, judgeImages, type Verdict, withCheck } from './judge-images.ts';
+import { readUse, unknownUse } from './read-use.ts';
+
+export interface ImageAccess {
+  readonly aws: RegionAccess;
+  /** Of the cluster that has built the images. */
+  readonly operator: Operator;
+  operatorOf(cluster: string): Promise<Operator>;
+}
+
+export interface ImagePlan extends Verdict, Pick<ImageFacts, 'images' | 'parts'> {
+  readonly repository: string;
+  /** The clusters whose needs count. */
+  readonly clusters: readonly string[];
+  readonly unused: readonly BuiltImage[];
+}
+
+/**
+ * Judges all images, and notes those in use for the backups that follow.
+ * @throws OperateError if a source is incomplete; SessionError, AWS's errors
+ */
+export async function planImages(access: ImageAccess): Promise<ImagePlan> {
+  const { aws, operator } = access;
+  const entries = await listClusters(aws.ssm);
+  const own = entries.find(({ cluster }) => cluster === operator.cluster);
+  if (own === undefined) throw unknownUse(`${aws.region} lists no cluster ${operator.cluster}`, 'Repeat the command.');
+  const users = [operator];
+  for (const { cluster } of entries.filter((entry) => entry !== own)) {
+    const other = await access.operatorOf(cluster);
+    if (await mayPull(other, aws.region)) users.push(other);
+  }
+  const content = await readRepository(access);
+  const facts = { ...content, use: together(await Promise.all(users.map(readUse))) };
+  const notes = withCheck(await readImageNotes(aws, own), facts);
+  await writeImageNotes(aws, own, notes);
+  const verdict = judgeImages({ ...facts, notes });
+  const unused = content.images.filter(({ digest }) => !verdict.staying.has(digest));
+  return { ...content, ...verdict, clusters: users.map(({ cluster }) => cluster), unused };
+}
+
+/** Machines pull from another cluster's repository only if their spec declares the registry. */
+async function mayPull(other: Operator, region: string): Promise<boolean> {
+  const { registries } = (await loadMemory(other)).committed.spec;
+  return registries.some(({ host }) => host === OWN_ECR || ecrRegistryOf(host)?.region === region);
+}
+
+function together(all: readonly ImageUse[]): ImageUse {
+  return {
+    at: Math.min(...all.map(({ at }) => at)),
+    digests: new Set(all.flatMap(({ digests }) => [...digests])),
+    volumes: all.flatMap(({ volumes }) => volumes),
+    backups: all.flatMap(({ backups }) => backups),
+  };
+}
+
+async function readRepository({ aws, operator }: ImageAccess) {
+  const repository = builtImages(aws, operator.cluster);
+  const { name } = repository;
+  try {
+    if (await repository.hasPolicy()) {
+      const remedy = `If none does, run \`aws ecr delete-repository-policy --repository-name ${name}\`.`;
+      throw unknownUse(`${name} has a policy, so other accounts may use them`, remedy);
+    }
+    const images = await repository.list();
+    const parts = await repository.partsOf(images.flatMap(({ digest, isIndex }) => (isIndex ? [digest] : [])));
+    return { repository: name, images, parts };
+  } catch (error) {
+    if (error instanceof IncompleteAnswerError) throw unknownUse(error.message, 'Repeat the command.');
+    if (errorCode(error) !== 'RepositoryNotFoundException') throw error;
+    const found = `${operator.cluster} has no built images`;
+    throw new OperateError('NoRepository', found, '`everswarm deploy` creates the repository with its first build.');
+  }
+}
+
+export interface ImageRemoval {
+  readonly digest: string;
+  /** Why ECR has refused. @default it is deleted */
+  readonly error: string | undefined;
+}
+
+/**
+ * Deletes the images that a person has confirmed, if a new plan still finds them unused. It yields each batch.
+ * @throws as `planImages`, before anything is deleted; AWS's errors
+ */
+export async function* deleteImages(access: ImageAccess, confirmed: ImagePlan): AsyncGenerator<ImageRemoval[]> {
+  const agreed = new Set(confirmed.unused.map(({ digest }) => digest));
+  const { unused, parts } = await planImages(access);
+  const repository = builtImages(access.aws, access.operator.cluster);
+  const open = new Map(unused.filter(({ digest }) => agreed.has(digest)).map((image) => [image.digest, image]));
+  const indexes = new Map(parts);
+  for (;;) {
+    // A part goes only after each index that lists it.
+    const listed = new Set([...indexes.values()].flat());
+    const batch = [...open.values()].filter(({ digest }) => !listed.has(digest)).slice(0, BATCH);
+    if (batch.length === 0) return;
+    // Thousands of images take minutes. Meanwhile, a build can give one of them again.
+    const now = await repository.list(batch.map(({ digest }) => digest));
+    const idle = now.filter((one) => one.tags.length === 0 && one.touchedAt === open.get(one.digest)?.touchedAt);
+    for (const { digest } of batch) open.delete(digest);
+    if (idle.length === 0) continue;
+    const refused = await repository.remove(idle.map(({ digest }) => digest));
+    for (const { digest } of idle) if (!refused.has(digest)) indexes.delete(digest);
+    yield idle.map(({ digest }) => ({ digest, error: refused.get(digest) }));
+  }
+}
