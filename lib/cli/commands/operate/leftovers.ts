@@ -20,14 +20,14 @@ const OPTIONS = z.object({ delete: z.boolean().default(false), images: z.boolean
 export const leftovers: CommandDefinition = {
   detail: [
     'Run it after `npx cdk destroy`, as an administrator. It refuses while the cluster exists.',
-    "It deletes only after you have typed the cluster's name in a terminal, and it never deletes a bucket.",
-    'With --images, it is for a cluster that runs. It notes which built images are in use, and asks before it deletes.',
+    "It deletes only after you have typed the cluster's name in a terminal, also with --yes, and it never deletes a bucket.",
+    'With --images, it is for a cluster that runs. It notes which built images are in use, and asks only yes or no.',
   ],
   options: [
     { flags: '--delete', what: 'delete all of it for good, with the data and the backups' },
     { flags: '--images', what: 'only the built images that no service, release or backup needs' },
-    { flags: '-y, --yes', what: "for --images: don't ask. It never replaces the typed name" },
   ],
+  changes: true,
   examples: [
     { line: 'cluster leftovers --cluster shop', what: 'list what the removed cluster shop has left' },
     { line: 'cluster leftovers --cluster shop --delete', what: 'delete it' },

@@ -55,7 +55,7 @@ export function judgeImages({ images, parts, use, notes }: ImageFacts): Verdict 
     Math.max(byDigest.get(digest)?.touchedAt ?? 0, ...(parts.get(digest) ?? []).map(touchedAt));
   const backups = use.backups.map((backup) => ({ backup, since: checkBefore(backup, notes)?.at }));
   const holding = new Set<SwarmBackup>();
-  // Nobody can read a backup without restoring it. But it can only name what was in use at the check before it, or what
+  // Only a restore can read a backup. But it can only name what was in use at the check before it, or what
   // somebody has pushed or pulled since then.
   const isInBackup = ({ digest, pushedAt }: BuiltImage): boolean => {
     const [firstPush = pushedAt, lastUse = 0] = notes.used[keyOf(digest)] ?? [];
