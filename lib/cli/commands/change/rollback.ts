@@ -7,7 +7,7 @@ import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { timeoutOf } from '../../option-values.ts';
-import { volumeNamed } from '../services/project.ts';
+import { stackToChange, volumeNamed } from '../services/project.ts';
 import { SKIP_OPTION, VERBOSE_OPTION } from '../stacks/compose-files.ts';
 import { toolsOf } from '../stacks/dialogue.ts';
 import { printOutcome } from '../stacks/outcome.ts';
@@ -33,7 +33,9 @@ export const rollback: CommandDefinition = {
     'With --restore, a volume returns to its snapshot from before the undone releases. ' +
       "That needs an operator's rights, and loses the newer writes. The newer disk is kept.",
   ],
-  operands: [{ syntax: '<target>', what: 'a stack; a number means `everswarm cluster rollback`' }],
+  operands: [
+    { syntax: '[target]', what: 'a stack; a number means `everswarm cluster rollback` [that of your project]' },
+  ],
   options: [
     { flags: '--earlier', what: 'skip the deployment that ran before a failed one' },
     { flags: '--to <release>', what: 'a number from `everswarm releases`' },
@@ -47,21 +49,22 @@ export const rollback: CommandDefinition = {
   ],
   changes: true,
   examples: [
-    { line: 'rollback shop', what: 'return the stack shop to its previous deployment' },
-    { line: 'rollback shop --to 7', what: 'return it to its release 7' },
+    { line: 'rollback', what: "return your project's stack to its previous deployment" },
+    { line: 'rollback shop --to 7', what: 'return the stack shop to its release 7' },
     { line: 'rollback shop --restore shop_data', what: 'return its code and the data of shop_data together' },
   ],
   async run(context, given) {
     const { earlier, to, stack, skip, restore, backup, ...follow } = optionsOf(given, OPTIONS);
     if (backup.length > 0 && restore.length === 0)
       throw new CliError(EXIT.usage, '--backup is only for --restore', 'Name its volume with --restore.');
-    const [text = ''] = given.operands;
-    if (STACK_NAME.test(text) && (stack || !/^\d+$/.test(text))) {
+    const [typed] = given.operands;
+    const text = typed ?? (await stackToChange(context));
+    if (STACK_NAME.test(text) && (stack || typed === undefined || !/^\d+$/.test(text))) {
       if (earlier && to !== undefined)
         throw new CliError(EXIT.usage, '--earlier and --to both choose a release', 'Use one of them.');
       const times = { waits: follow.wait, timeout: timeoutOf(follow.timeout) };
       const volumes: string[] = [];
-      for (const typed of restore) volumes.push(await volumeNamed(context, typed));
+      for (const name of restore) volumes.push(await volumeNamed(context, name));
       const options = {
         stack: text,
         earlier,

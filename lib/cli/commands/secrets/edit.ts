@@ -10,7 +10,7 @@ import { editPrivately } from '../../system/edit-privately.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { print } from '../../terminal/output.ts';
 import { COMPOSE_OPTIONS } from '../stacks/compose-files.ts';
-import { carryOut, keyIn, openStore, projectOf, STACK, usualKey, withFile } from './shared.ts';
+import { carryOut, keyIn, openStore, projectOf, STACK, usualKey, withFile, withStack } from './shared.ts';
 
 export const edit: CommandDefinition = {
   detail: [
@@ -21,7 +21,8 @@ export const edit: CommandDefinition = {
   options: [COMPOSE_OPTIONS[0]],
   changes: true,
   examples: [{ line: 'secrets edit shop', what: 'change several variables at once' }],
-  async run(context, given) {
+  async run(context, typed) {
+    const given = await withStack(context, typed);
     const store = await openStore(context, given);
     const [stored, name] = [filesOf(store.newest), given.operands[1]];
     const key = name === undefined ? usualKey(stored) : keyIn(stored, name);

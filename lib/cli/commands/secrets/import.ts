@@ -12,7 +12,7 @@ import { NOT_CONFIRMED } from '../../terminal/confirm.ts';
 import { printWarnings } from '../../terminal/output.ts';
 import { CANCELLED } from '../../terminal/terminal.ts';
 import { COMPOSE_OPTIONS } from '../stacks/compose-files.ts';
-import { carryOut, openStore, projectOf, STACK } from './shared.ts';
+import { carryOut, openStore, projectOf, STACK, withStack } from './shared.ts';
 
 const OPTIONS = z.object({ as: z.string().min(1).optional() });
 
@@ -33,8 +33,9 @@ export const importCommand: CommandDefinition = {
     { line: 'secrets import shop .env db_password.txt', what: 'store two files' },
     { line: 'secrets import staging .env.staging --as .env', what: 'give staging a .env of its own' },
   ],
-  async run(context, given) {
-    const { as } = optionsOf(given, OPTIONS);
+  async run(context, typed) {
+    const { as } = optionsOf(typed, OPTIONS);
+    const given = await withStack(context, typed);
     const store = await openStore(context, given);
     const [project, stored] = [await projectOf(context, given), filesOf(store.newest)];
     const names = given.operands.slice(1);

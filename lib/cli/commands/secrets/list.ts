@@ -7,7 +7,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { table, wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
 import { clockTime } from '../../terminal/times.ts';
-import { keyIn, noSecrets, openStore, STACK, usualKey } from './shared.ts';
+import { keyIn, noSecrets, openStore, STACK, usualKey, withStack } from './shared.ts';
 
 const MOST_VERSIONS = 10;
 
@@ -16,7 +16,7 @@ export const list: CommandDefinition = {
   operands: [STACK],
   examples: [{ line: 'secrets list shop', what: 'see what is stored, and who changed it' }],
   async run(context, given) {
-    const store = await openStore(context, given);
+    const store = await openStore(context, await withStack(context, given));
     const { stack, record, newest } = store;
     const history = newest === undefined ? [] : await readHistory(store, newest, MOST_VERSIONS + 1);
     const versions = history.slice(0, MOST_VERSIONS).map(({ version, by, at, files }, index) => ({
@@ -68,10 +68,11 @@ export const exportCommand: CommandDefinition = {
   detail: ['It writes to a file or a pipe, and never to a terminal.'],
   operands: [STACK, { syntax: '[file]', what: 'a stored file [.env]' }],
   examples: [{ line: 'secrets export shop .env', what: 'with `> .env`: get the file back before you leave the store' }],
-  async run(context, given) {
+  async run(context, typed) {
     if (context.terminal.columns !== undefined) {
       throw new CliError(EXIT.usage, 'this would show secrets on your screen', 'Add `> FILE`, or a pipe.');
     }
+    const given = await withStack(context, typed);
     const { stack, newest } = await openStore(context, given);
     const [files, name] = [filesOf(newest), given.operands[1]];
     if (files.size === 0) throw noSecrets(stack);

@@ -9,7 +9,7 @@ import { type CommandDefinition, optionsOf } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { fileWith, IN, IN_OPTION } from './set.ts';
-import { carryOut, keyIn, noSecrets, type OpenStore, openStore, STACK, withFile } from './shared.ts';
+import { carryOut, keyIn, noSecrets, type OpenStore, openStore, STACK, withFile, withStack } from './shared.ts';
 
 const OPTIONS = IN.extend({ all: z.boolean().default(false) });
 
@@ -25,11 +25,16 @@ export const remove: CommandDefinition = {
     { line: 'secrets remove shop OLD_KEY', what: 'remove one variable' },
     { line: 'secrets remove shop --all', what: 'return to the files of your computer' },
   ],
-  async run(context, given) {
-    const { all, in: chosen } = optionsOf(given, OPTIONS);
+  async run(context, typed) {
+    const { all, in: chosen } = optionsOf(typed, OPTIONS);
+    const given = all || typed.operands.length > 0 ? await withStack(context, typed, !all) : typed;
     const names = [...new Set(given.operands.slice(1))];
     if (all === names.length > 0)
-      throw new CliError(EXIT.usage, 'say what to remove', 'Name variables or files, or add only --all.');
+      throw new CliError(
+        EXIT.usage,
+        'say what to remove',
+        'Name variables or files, as in `everswarm secrets remove shop password`, or add only --all.',
+      );
     const store = await openStore(context, given);
     if (all) return await leave(context, store);
     const stored = filesOf(store.newest);
@@ -85,7 +90,7 @@ export const rollback: CommandDefinition = {
   examples: [{ line: 'secrets rollback shop', what: 'undo the last change' }],
   async run(context, given) {
     const { to } = optionsOf(given, TO);
-    const store = await openStore(context, given);
+    const store = await openStore(context, await withStack(context, given));
     const { stack, newest } = store;
     if (newest === undefined) throw noSecrets(stack);
     const number = to ?? newest.version - 1;

@@ -16,7 +16,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { NOT_CONFIRMED } from '../../terminal/confirm.ts';
 import { CANCELLED } from '../../terminal/terminal.ts';
 import { COMPOSE_OPTIONS } from '../stacks/compose-files.ts';
-import { carryOut, keyIn, type OpenStore, openStore, projectOf, STACK, usualKey } from './shared.ts';
+import { carryOut, keyIn, type OpenStore, openStore, projectOf, STACK, usualKey, withStack } from './shared.ts';
 
 export const IN_OPTION = {
   flags: '--in <file>',
@@ -31,16 +31,22 @@ export const set: CommandDefinition = {
     'For a secret with `file`, it replaces the content. Such a file with several lines keeps its last line end.',
   ],
   // Further words reach `run`, because the parser's error could quote a value.
-  operands: [STACK, { syntax: '<name...>', what: 'one variable, secret of the Compose file, or stored file' }],
+  operands: [STACK, { syntax: '[name...]', what: 'one variable, secret of the Compose file, or stored file' }],
   options: [IN_OPTION, ...COMPOSE_OPTIONS],
   changes: true,
   examples: [
-    { line: 'secrets set shop STRIPE_KEY', what: 'type or paste a new key' },
+    { line: 'secrets set STRIPE_KEY', what: "type or paste a new key for your project's stack" },
     { line: 'secrets set shop db_password', what: 'change /run/secrets/db_password' },
   ],
-  async run(context, given) {
-    const [, name = '', ...more] = given.operands;
-    if (more.length > 0 || name.includes('=')) throw oneName();
+  async run(context, typed) {
+    const { operands } = typed;
+    if (operands.length === 0 || operands.length > 2 || operands.at(-1)?.includes('=')) throw oneName();
+    const given = await withStack(context, typed, true);
+    const [stack, name] = given.operands;
+    if (name === undefined) {
+      const remedy = 'Name both, as in `everswarm secrets set shop password`.';
+      throw new CliError(EXIT.usage, `${stack} can be a stack or a variable`, remedy);
+    }
     const store = await openStore(context, given);
     const [stored, chosen] = [filesOf(store.newest), optionsOf(given, IN).in];
     const { file, variables }: Named =

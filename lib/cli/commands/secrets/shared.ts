@@ -26,10 +26,32 @@ import { EXIT } from '../../exit-codes.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print, printWarnings } from '../../terminal/output.ts';
+import { stackToChange } from '../services/project.ts';
 import { composeFiles, localDisk } from '../stacks/compose-files.ts';
 import { NoComposeFileError } from '../stacks/find-compose-files.ts';
 
-export const STACK = { syntax: '<stack>', what: 'e.g. shop' } as const;
+export const STACK = { syntax: '[stack]', what: 'e.g. shop [that of your project]' } as const;
+
+/**
+ * Puts the project's stack before the operands, unless they begin with a stack. A first word that can be a stack is one,
+ * except where the command would then lack a name. Even there, a plain word such as `staging` is not taken for a name.
+ * @param needsName whether the command needs a word after the stack
+ * @throws CliError `usage`
+ */
+export async function withStack(
+  context: CommandContext,
+  given: TypedArguments,
+  needsName = false,
+): Promise<TypedArguments> {
+  const [first, ...others] = given.operands;
+  const isName = needsName ? others.length === 0 && /[^a-z\d-]/.test(first ?? '') : /^-$|[./\\]/.test(first ?? '');
+  if (first !== undefined && !isName) return given;
+  const isChosen = ['file', 'envFile'].some((option) => [given.options[option] ?? []].flat().length > 0);
+  const files = isChosen ? await composeFiles(context.world, { ...given, operands: [] }) : undefined;
+  const stack = await stackToChange(context, { files, mayBeNew: true });
+  if (first === stack) throw new CliError(EXIT.usage, `${stack} is the stack`, 'Add the name of a variable or a file.');
+  return { ...given, operands: [stack, ...given.operands] };
+}
 
 export type OpenStore = StackStore & Stored;
 

@@ -7,8 +7,10 @@ import { createComposeProblems } from '../../../services/compose/problems.ts';
 import { compareMarks, type Marks } from '../../../services/compose/read/origin.ts';
 import { parseFiles, STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
 import { readVariables } from '../../../services/compose/read/project.ts';
-import { nameOfStack } from '../../../services/compose/read/stack-name.ts';
+import { isNamedByFolder, nameOfStack } from '../../../services/compose/read/stack-name.ts';
 import { fieldAt } from '../../../services/compose/values/tree.ts';
+import type { ComposeFiles } from '../../../services/model/options.ts';
+import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import { withSession } from '../../../services/swarm/session.ts';
 import { readServices, type ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { SpecError } from '../../../spec/error.ts';
@@ -19,18 +21,22 @@ import { localDisk } from '../stacks/compose-files.ts';
 import { findComposeFiles } from '../stacks/find-compose-files.ts';
 
 /** The Compose files of this directory. `undefined` without any, and if they can't be read: `deploy` says why. */
-async function projectHere(world: CliWorld) {
+async function projectHere(world: CliWorld, chosen?: Pick<ComposeFiles, 'paths' | 'envFiles'>) {
   const disk = localDisk(world);
   // The input may be meant for a container.
   const local = { ...disk, read: async (path: string) => (path === STANDARD_INPUT ? undefined : disk.read(path)) };
   try {
-    const { paths } = await findComposeFiles({ ...local, environment: world.variables, envFiles: [] });
+    const { paths, envFiles = [] } = chosen ?? {
+      envFiles: [],
+      ...(await findComposeFiles({ ...local, environment: world.variables, envFiles: [] })),
+    };
     const files = await parseFiles(paths, local.read);
     const unheard = { ...local, folder: resolve(paths[0], '..'), problems: createComposeProblems(), notes: [] };
-    const stack = nameOfStack(files, { ...unheard, variables: await readVariables([], world.variables, unheard) });
+    const variables = await readVariables(envFiles, world.variables, unheard);
+    const stack = nameOfStack(files, { ...unheard, variables });
     const mayHave = (service: string) =>
       files.some((one) => fieldAt(one, 'services', service) ?? fieldAt(one, 'include'));
-    return { stack, folder: unheard.folder, mayHave };
+    return { stack, folder: unheard.folder, mayHave, isNamed: !isNamedByFolder(files, variables) };
   } catch (error) {
     if (error instanceof CliError || error instanceof SpecError) return undefined;
     throw error;
@@ -38,8 +44,11 @@ async function projectHere(world: CliWorld) {
 }
 
 /** The stacks that were deployed from this directory's project, and the one that `deploy` would change. */
-export async function ownStacks(world: CliWorld, { projects }: ServicesRead): Promise<readonly string[]> {
-  const project = await projectHere(world);
+export async function ownStacks(world: CliWorld, read: ServicesRead): Promise<readonly string[]> {
+  return await stacksOf(await projectHere(world), world, read);
+}
+
+async function stacksOf(project: Awaited<ReturnType<typeof projectHere>>, world: CliWorld, { projects }: ServicesRead) {
   const own = await world.marksOf?.(project?.folder ?? resolve());
   const verdicts = (marks: readonly Marks[]) => marks.flatMap((one) => (own ? compareMarks(one, own) : []));
   return [...projects].flatMap(([stack, marks]) => {
@@ -58,6 +67,31 @@ export async function ownStack(world: CliWorld, read: ServicesRead): Promise<str
   const found = own.length > 1 ? 'several stacks come from this project' : 'no stack comes from this directory';
   const stacks = (own.length > 1 ? own : [...read.projects.keys()]).join(', ') || 'none';
   throw new CliError(EXIT.usage, found, `Name a service or a stack. The stacks are: ${stacks}.`);
+}
+
+/**
+ * The stack of a command that changes one, and names none. It is stricter than `ownStack`: the stack that `deploy` would
+ * create counts as one more if the files name it, or if the command can come before a deployment.
+ * @param files @default those of this directory
+ * @throws CliError `usage`
+ */
+export async function stackToChange(
+  { world, connect }: CommandContext,
+  { files, mayBeNew = false }: { readonly files?: ComposeFiles | undefined; readonly mayBeNew?: boolean } = {},
+): Promise<string> {
+  const project = await projectHere(world, files);
+  if (project === undefined || !STACK_NAME.test(project.stack)) {
+    throw new CliError(EXIT.usage, 'no Compose file here says which stack you mean', 'Name the stack, e.g. shop.');
+  }
+  const read = await withSession((await connect()).operator, readServices);
+  const own = await stacksOf(project, world, read);
+  const counts = own.length === 0 || mayBeNew || project.isNamed;
+  const [only = '', ...others] = new Set([...own, ...(counts ? [project.stack] : [])]);
+  if (others.length > 0) {
+    throw new CliError(EXIT.usage, 'this project has several stacks', `Name one: ${[only, ...others].join(', ')}.`);
+  }
+  if (own.length > 0 || !read.projects.has(only)) return only;
+  throw new CliError(EXIT.usage, `the stack ${only} came from another project`, 'Name the stack that you mean.');
 }
 
 /** The full name of this project's service if several stacks have one with this name; otherwise the name as it is. */

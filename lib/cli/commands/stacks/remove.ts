@@ -19,6 +19,7 @@ import { ownPrices } from '../../system/own-prices.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print, printWarnings } from '../../terminal/output.ts';
+import { stackToChange } from '../services/project.ts';
 
 const OPTIONS = z.object({ deleteDisposable: z.boolean().default(false) });
 
@@ -28,7 +29,7 @@ export const remove: CommandDefinition = {
     'Its question names the data without a disk, which is lost.',
     'Its releases are removed, too. So are the runs of its jobs, also those that are under way.',
   ],
-  operands: [{ syntax: '<stack>', what: 'e.g. shop' }],
+  operands: [{ syntax: '[stack]', what: 'e.g. shop; --yes needs it [that of your project]' }],
   options: [
     {
       flags: '--delete-disposable',
@@ -39,7 +40,10 @@ export const remove: CommandDefinition = {
   changes: true,
   examples: [{ line: 'remove shop', what: 'stop all services of this stack' }],
   async run(context, given) {
-    const stack = given.operands[0] ?? '';
+    if (context.yes && given.operands.length === 0) {
+      throw new CliError(EXIT.usage, '--yes needs the name of the stack', 'Name it: `everswarm remove shop --yes`.');
+    }
+    const stack = given.operands[0] ?? (await stackToChange(context));
     const { operator, secrets, containers } = await context.connect();
     const { deleteDisposable } = optionsOf(given, OPTIONS);
     const { names, runs, disks, doomed } = await withSession(operator, async (session) => {

@@ -58,7 +58,7 @@ describe('everswarm secrets', () => {
     assert.match(await world.says(1, 'secrets import shop bad.env'), /line 1 has a space/);
     assert.match(await world.says(1, 'secrets import shop large'), /The largest is large/);
     assert.match(await world.says(1, 'secrets import shop - --as .env'), /standard input is empty/);
-    assert.match(await world.says(2, 'secrets import .env'), /not the name of a stack/);
+    assert.match(await world.says(2, 'secrets import marked+ .env'), /not the name of a stack/);
   });
 
   it('sets a value from standard input or a question, and never from an argument', async () => {

@@ -86,3 +86,20 @@ describe('everswarm secrets set', () => {
     assert.match((await world.deployed()).replaceAll('\\', ''), /"\{\{\.Task\.Slot\}\}"[\s\S]*x\{\{"\{\{"\}\}y\}\}/);
   });
 });
+
+describe("secrets in a project's folder", () => {
+  it('need no stack, also before the first deployment, and a word that can be a stack stays one', async () => {
+    const { says, use } = await createSecretsWorld();
+    use({ 'compose.yaml': 'name: blog\nservices: { web: { image: a, env_file: .env } }', '.env': 'A=1\nB=2\n' });
+    assert.match(await says(0, 'secrets import .env'), /blog gets these files/);
+    await says(0, 'secrets set NEW_KEY', 'three');
+    await says(0, 'secrets remove A --yes');
+    assert.match(await says(0, 'secrets list'), /^blog has 1 stored file\s+\.env +B, NEW_KEY/);
+    assert.match(await says(1, 'secrets remove B NEW_KEY --yes'), /B has no stored secrets/);
+    assert.match(await says(1, 'secrets export staging'), /staging has no stored secrets/);
+    for (const line of ['secrets set staging', 'secrets remove staging', 'secrets set KEY=marked-1'])
+      await says(2, line);
+    await says(0, 'secrets rollback --yes');
+    assert.match(await says(0, 'secrets export'), /^A=1/);
+  });
+});

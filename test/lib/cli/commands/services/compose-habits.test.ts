@@ -156,7 +156,7 @@ describe("in a project's folder", () => {
   ];
 
   /** @param stacks the project of each stack. Each one has the services web and db. */
-  async function folderWith(stacks: Readonly<Record<string, object>>) {
+  async function folderWith(stacks: Readonly<Record<string, object>>, compose = COMPOSE) {
     const services = Object.entries(stacks).flatMap(([stack, marks]) =>
       ['web', 'db'].map((name) => {
         const Labels = { [STACK_LABEL]: stack, [PROJECT_LABEL]: JSON.stringify(marks) };
@@ -179,7 +179,7 @@ describe("in a project's folder", () => {
       },
       { containers: { execute: async ({ service: name }) => executed.push(name) - 1 } },
     );
-    for (const path of ['compose.yaml', `${process.cwd()}/compose.yaml`]) cli.files.set(path, COMPOSE);
+    for (const path of ['compose.yaml', `${process.cwd()}/compose.yaml`]) cli.files.set(path, compose);
     Object.assign(cli.world, { marksOf: async () => HERE });
     const said = async (line: string) => {
       const { out, notes } = await cli.runFor(20_000, ...line.split(' '));
@@ -216,5 +216,22 @@ describe("in a project's folder", () => {
   it('the stack of another project with the same name does not count', async () => {
     const { said } = await folderWith({ shop: OTHER });
     assert.match(await said('restart -y'), /no stack comes from this directory/);
+    for (const line of CHANGES) assert.match(await said(line), /the stack shop came from another project/, line);
+  });
+
+  const CHANGES = ['rollback -y', 'remove', 'secrets list', 'secrets set KEY', 'secrets import .env'];
+
+  it('`rollback` and `remove` take its only stack, but `remove --yes` needs the name', async () => {
+    const { said } = await folderWith({ prod: HERE, blog: OTHER }, COMPOSE.replace('name: shop', ''));
+    assert.match(await said('rollback -y'), /^error: prod has no /);
+    assert.match(await said('remove'), /Remove prod from demo/);
+    assert.match(await said('remove --yes'), /^error: --yes needs the name of the stack/);
+  });
+
+  it('no change guesses among several stacks, also if one is yet to be deployed', async () => {
+    const several = await folderWith({ shop: HERE, staging: HERE });
+    for (const line of CHANGES) assert.match(await several.said(line), /Name one: shop, staging\./, line);
+    const { said } = await folderWith({ staging: HERE });
+    for (const line of CHANGES) assert.match(await said(line), /Name one: staging, shop\./, line);
   });
 });
