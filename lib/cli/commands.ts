@@ -74,7 +74,7 @@ export const TITLES: readonly (CommandEntry | CommandTitle)[] = [
   },
   {
     name: 'status',
-    summary: 'show services in trouble, and the state of the machines',
+    summary: 'show whether your app runs, and the state of the machines',
     load: async () => (await import('./commands/inspect/status.ts')).status,
   },
   {

@@ -85,6 +85,7 @@ export async function logDecision(
     readonly reason: string;
     readonly notice?: Notice;
     readonly correlationId?: string | undefined;
+    readonly release?: EventRecord['release'];
   },
 ): Promise<void> {
   const { kind = 'action', reason, ...rest } = decision;

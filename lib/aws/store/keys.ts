@@ -17,7 +17,7 @@ import type { EventRecord } from './store.ts';
  * | `STATUS`                           | the result of the last pass                                       |
  * | `UNSENT#<hash>`                    | an event that EventBridge has not got yet; also with `expiresAt`  |
  * | `UNSENT-SERVICE#<hash>`            | the same about services; former controllers don't read it         |
- * | `STACK#<stack>`                    | the newest event about a stack's deployment; with `expiresAt`     |
+ * | `STACK#<stack>`                    | the newest event about a stack's deployment or removal            |
  * | `EVENT#<time>#<fence>#<n>#<id>`    | the event log; `expiresAt` (seconds) is the table's TTL attribute |
  */
 export const SK = {

@@ -117,6 +117,8 @@ export const EVENT = z.object({
   fence: count.optional(),
   /** The id of the invocation's event or request. Finds the function's log lines. For `deploy`: the release's id. */
   correlationId: z.string().optional(),
+  /** For a `deploy` that has not failed. `isByHand`: it is a `restart` or a `scale`. */
+  release: z.object({ number: count, commit: cleanText.optional(), isByHand: z.boolean().optional() }).optional(),
   /** Set if EventBridge gets the event, too. */
   notice: NOTICE.optional(),
 });
@@ -278,7 +280,7 @@ export interface Store {
   unsent(): Promise<readonly LoggedNotice[]>;
   /** @param ids of the notices */
   removeUnsent(ids: readonly string[]): Promise<void>;
-  /** For each stack, the last event about its deployment or removal. Kept as long as other events. */
+  /** For each stack, the last event about its deployment or removal. Without a `release`, it expires. */
   stackEvents(): Promise<readonly EventRecord[]>;
   /** Newest first. */
   events(limit: number, since?: number): Promise<readonly EventRecord[]>;

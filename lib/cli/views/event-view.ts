@@ -1,6 +1,6 @@
 import type { EventRecord } from '../../aws/store/store.ts';
 import { age, counted } from '../../base/text/words.ts';
-import type { FoldedEvent } from '../../operate/events/fold-events.ts';
+import { countedTitle, type FoldedEvent } from '../../operate/events/fold-events.ts';
 import { type EventTone, toneOf } from '../../operate/events/in-words.ts';
 import { wrapAfterLead } from '../terminal/layout.ts';
 import { type Paint, type Tone, truncateLine } from '../terminal/style.ts';
@@ -36,14 +36,14 @@ const MARKS: Readonly<Record<EventTone, readonly [sign: string, tone: Tone]>> = 
 
 /** Trouble is red as a whole. Other lines have only a coloured sign. */
 export function foldedLines(event: FoldedEvent, { paint, columns, now }: Look): readonly string[] {
-  const { at, since, title, reason, steps } = event;
+  const { at, since, reason, steps } = event;
   const [sign, tone] = MARKS[event.tone];
   const lead = `${paint('faint', clockTime(at, now))}  ${paint(tone, sign)} `;
   const isCounted = steps.length > 1 && tone === 'good';
   const count = isCounted
     ? ` (${counted(steps.length, 'step')}${at - since < 1000 ? '' : ` in ${age(at - since)}`})`
     : '';
-  const lines = wrapAfterLead(lead, `${title}${reason === '' ? '' : `: ${reason}`}${count}`, columns);
+  const lines = wrapAfterLead(lead, `${countedTitle(event)}${reason === '' ? '' : `: ${reason}`}${count}`, columns);
   if (tone !== 'bad') return lines;
   return lines.map((line) => (line.startsWith(lead) ? lead + paint(tone, line.slice(lead.length)) : paint(tone, line)));
 }

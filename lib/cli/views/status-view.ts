@@ -5,11 +5,11 @@ import type { MachineOverview } from '../../operate/overview/machine-overview.ts
 import type { Note } from '../../operate/overview/notes.ts';
 import { type ClusterOverview, type GroupOverview, SILENT_AFTER_MS } from '../../operate/overview/overview.ts';
 import { sizeInWords, unplacedInWords } from '../../operate/overview/size-in-words.ts';
-import { alarmInWords } from '../../operate/services/in-words.ts';
+import { verdictOnServices } from '../../operate/services/in-words.ts';
 import { alignBothEnds, wrapAfterLead } from '../terminal/layout.ts';
 import type { Paint, Tone } from '../terminal/style.ts';
 import { coloured, machineTable, noteLines } from './machine-rows.ts';
-import { serviceStatusLines } from './services/service-status-view.ts';
+import { appLines, serviceStatusLines } from './services/service-status-view.ts';
 import { volumeStatusLines } from './services/volumes-view.ts';
 
 export interface StatusLook {
@@ -25,11 +25,14 @@ const SHOWN = 20;
 
 export function statusLines(overview: ClusterOverview, look: StatusLook): readonly string[] {
   const { paint, columns } = look;
-  const services = serviceStatusLines(overview.services, { ...look, now: overview.at });
+  const timed = { ...look, now: overview.at };
+  const services = [...appLines(overview.apps, timed), ...serviceStatusLines(overview.services, timed)];
+  const cluster = [...clusterLines(overview, look), ''];
+  // The app comes first, unless the cluster's state explains it.
+  const isCalm = overview.quorum.state === 'quorum' && overview.mode === 'active';
   return [
-    ...headLines(overview, look),
-    '',
-    ...(services.length === 0 ? [] : [...services, '']),
+    ...titleLines(overview, look),
+    ...(services.length === 0 ? cluster : isCalm ? ['', ...services, '', ...cluster] : [...cluster, ...services, '']),
     ...machineLines(overview, look),
     ...publicLines(overview, look),
     ...ingressLines(overview, look),
@@ -46,18 +49,25 @@ export function statusLines(overview: ClusterOverview, look: StatusLook): readon
   ];
 }
 
-function headLines(overview: ClusterOverview, { paint, columns, region }: StatusLook): readonly string[] {
+function titleLines(overview: ClusterOverview, { paint, columns, region }: StatusLook): readonly string[] {
   const { cluster, spec, at, quorum, whole, asked } = overview;
-  const alarm = alarmInWords(overview.services);
+  const verdict = verdictOnServices(overview.services);
   const machines = whole
-    ? paint(alarm === undefined ? 'good' : 'plain', asked ? 'whole' : 'whole at the last pass')
+    ? paint(
+        verdict === undefined || verdict.tone === 'good' ? 'good' : 'plain',
+        asked ? 'whole' : 'whole at the last pass',
+      )
     : paint(quorum.state === 'lost' || quorum.state === 'split' ? 'bad' : 'busy', 'not whole');
-  const state = alarm ? `${paint(alarm.isBad ? 'bad' : 'busy', alarm.text)}, cluster ${machines}` : machines;
+  const state = verdict ? `${paint(verdict.tone, verdict.text)}, cluster ${machines}` : machines;
   const title = `${paint('strong', cluster)} in ${region}: ${state}`;
-  const version = paint('faint', `version ${spec.version}, ${age(at - spec.committedAt)} old`);
+  const version = paint('faint', `spec ${spec.version}, ${age(at - spec.committedAt)} old`);
+  return alignBothEnds(title, version, columns);
+}
+
+function clusterLines(overview: ClusterOverview, { paint, columns }: StatusLook): readonly string[] {
+  const { quorum } = overview;
   const leads = quorum.leader === undefined ? '' : `; ${quorum.leader} leads`;
   return [
-    ...alignBothEnds(title, version, columns),
     ...coloured(paint, quorumTone(overview), wrapAfterLead('', `${quorum.words}${leads}`, columns)),
     ...strangerBanners(overview).flatMap((text) => coloured(paint, 'bad', wrapAfterLead('', text, columns))),
     ...bannersOf(overview).flatMap((text) => coloured(paint, 'busy', wrapAfterLead('', text, columns))),

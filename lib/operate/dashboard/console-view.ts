@@ -5,7 +5,7 @@ import type { IngressOverview } from '../addresses/ingress-overview.ts';
 import { isReady, volumesInWords } from '../disks/in-words.ts';
 import type { ClusterOverview } from '../overview/overview.ts';
 import { sizeInWords } from '../overview/size-in-words.ts';
-import { alarmInWords, isInTrouble, servicesInWords } from '../services/in-words.ts';
+import { isInTrouble, servicesInWords, verdictOnServices } from '../services/in-words.ts';
 import type { LastReport } from './last-report.ts';
 import {
   addressLines,
@@ -21,7 +21,7 @@ import {
 } from './lines.ts';
 import { type ZoneColumn, zoneColumns } from './map.ts';
 import { type OrderButton, orderButtons } from './order-button.ts';
-import { type ServiceTable, serviceTable } from './service-rows.ts';
+import { type AppRow, appRows, type ServiceTable, serviceTable } from './service-rows.ts';
 import { SIGNS, type Tone } from './tones.ts';
 import { REASON_FIELD, type Viewer } from './widget-event.ts';
 
@@ -36,9 +36,10 @@ export interface ConsoleView {
   readonly theme: Viewer['theme'];
   readonly cluster: string;
   readonly notice: (Notice & { readonly sign: string }) | undefined;
-  /** About services, if some don't work. It comes before the headline about the machines. */
-  readonly alarm: (Notice & { readonly sign: string }) | undefined;
+  /** About services, unless their state is unclear. It comes before the headline about the machines. */
+  readonly verdict: (Notice & { readonly sign: string }) | undefined;
   readonly headline: Notice & { readonly sign: string };
+  readonly apps: readonly AppRow[];
   readonly facts: readonly { readonly label: string; readonly text: string; readonly tone: Tone | 'plain' }[];
   readonly buttons: readonly OrderButton[];
   /** The name of the input for a pause's reason; `undefined` if there is no Pause button. */
@@ -77,7 +78,8 @@ export function consoleView(
     theme: viewer.theme,
     cluster,
     notice: notice === undefined ? undefined : { ...notice, sign: SIGNS[notice.tone] },
-    alarm: alarmOf(overview),
+    verdict: verdictOf(overview),
+    apps: appRows(overview),
     headline: { ...headline, sign: SIGNS[headline.tone] },
     facts: [...serviceFacts(overview), ...factsOf(overview)],
     buttons: orderButtons(place),
@@ -95,17 +97,16 @@ export function consoleView(
   };
 }
 
-function alarmOf({ services }: ClusterOverview): ConsoleView['alarm'] {
-  const alarm = alarmInWords(services);
-  const tone = alarm?.isBad === true ? 'bad' : 'busy';
-  return alarm && { tone, sign: SIGNS[tone], text: alarm.text };
+function verdictOf({ services }: ClusterOverview): ConsoleView['verdict'] {
+  const { tone, text = '' } = verdictOnServices(services) ?? {};
+  return tone && { tone, sign: SIGNS[tone], text: text.charAt(0).toUpperCase() + text.slice(1) };
 }
 
 function serviceFacts(overview: ClusterOverview): ConsoleView['facts'] {
   const text = servicesInWords(overview.services);
   const isDoubtful = overview.services.total === undefined || overview.services.list.some(isInTrouble);
-  // With an alarm, the headline has the colour.
-  const tone = alarmOf(overview) ? 'plain' : isDoubtful ? 'unsure' : 'good';
+  // With a verdict, the headline has the colour.
+  const tone = verdictOf(overview) ? 'plain' : isDoubtful ? 'unsure' : 'good';
   return text === undefined ? [] : [{ label: 'services', text, tone }];
 }
 
@@ -145,11 +146,15 @@ function volumesTone(volumes: ClusterOverview['volumes']): Tone {
 }
 
 function factsOf({ quorum, groups, ingress, volumes, spec, lastPass, at }: ClusterOverview): ConsoleView['facts'] {
-  const isSafe = quorum.margin !== undefined && (quorum.margin > 0 || quorum.voters === 1);
+  const isSafe = quorum.margin !== undefined && quorum.margin > 0;
   // Each routine replacement of a manager uses up the margin.
   const quorumTone = UNSETTLED[quorum.state] ?? (isSafe ? 'good' : quorum.state === 'quorum' ? 'unsure' : 'bad');
+  // One manager is a choice. It is no fault, but not good either.
+  const isAlone = quorum.state === 'quorum' && quorum.voters === 1;
   return [
-    ...(quorum.state === 'absent' ? [] : [{ label: 'quorum', text: quorum.words, tone: quorumTone }]),
+    ...(quorum.state === 'absent'
+      ? []
+      : [{ label: 'quorum', text: quorum.words, tone: isAlone ? ('plain' as const) : quorumTone }]),
     ...groups.map(({ name, declared, healthy, size }) => ({
       label: name,
       text: `${healthy} of ${declared} healthy${size === undefined ? '' : `, ${sizeInWords(size, at)}`}`,

@@ -4,7 +4,7 @@ import { ACTIONS } from '../../controller/plan/action-table.ts';
 import { isAnswering, problemInWords } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
 import { fullInWords, overdueInWords, unusedInWords } from '../disks/in-words.ts';
-import { foldEvents } from '../events/fold-events.ts';
+import { countedTitle, foldEvents } from '../events/fold-events.ts';
 import { type EventTone, isActionKind, placeOf, toneOf } from '../events/in-words.ts';
 import type { ClusterOverview } from '../overview/overview.ts';
 import { SIGNS } from './tones.ts';
@@ -102,8 +102,9 @@ export function rolloutLines({ groups }: ClusterOverview): readonly Line[] {
 export function eventLines(events: readonly EventRecord[], viewer: Viewer): readonly Line[] {
   return foldEvents(events)
     .slice(0, EVENTS)
-    .map(({ at, tone, title, reason, steps }) => {
-      const folded = line(tone, timeOf(at, viewer), title, '', reason);
+    .map((event) => {
+      const { at, tone, reason, steps } = event;
+      const folded = line(tone, timeOf(at, viewer), countedTitle(event), '', reason);
       if (steps.length < 2) return folded;
       const shown = steps.slice(-FOLDED).map((step) => eventLine(step, viewer));
       const count = counted(steps.length, 'step');

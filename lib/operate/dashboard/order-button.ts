@@ -35,7 +35,7 @@ export function orderButtons({ cluster, mode, endpoint }: OrderPlace): readonly 
   const look = button('reconcile', 'Reconcile now', `Start a pass of the controller of cluster ${cluster} now?`);
   const pause = button(
     'pause',
-    'Pause',
+    'Pause repairs',
     `Pause the controller of cluster ${cluster}? It repairs nothing until it is resumed.`,
   );
   const resume = button('resume', 'Resume', `Resume the controller of cluster ${cluster}?`, true);

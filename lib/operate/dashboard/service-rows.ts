@@ -1,6 +1,13 @@
 import type { VolumeOverview } from '../disks/volume-overview.ts';
 import type { ClusterOverview } from '../overview/overview.ts';
-import { deploymentInWords, isInTrouble, newsInWords } from '../services/in-words.ts';
+import {
+  backupInWords,
+  deploymentInWords,
+  isInTrouble,
+  nameOfApp,
+  newsInWords,
+  releaseInWords,
+} from '../services/in-words.ts';
 import type { ServiceCondition, ServiceOverview } from '../services/services-overview.ts';
 import { SIGNS, type Tone } from './tones.ts';
 
@@ -40,6 +47,24 @@ const TONES: Readonly<Record<ServiceCondition, ServiceRow['tone']>> = {
   scheduled: 'off',
   stopped: 'off',
 };
+
+export interface AppRow {
+  readonly name: string;
+  readonly addresses: readonly string[];
+  readonly release: string | undefined;
+  readonly backup: string | undefined;
+  readonly backupTone: 'bad' | 'plain';
+}
+
+export function appRows({ apps, at }: ClusterOverview): readonly AppRow[] {
+  return apps.slice(0, ROWS).map((app) => ({
+    name: nameOfApp(app, apps),
+    addresses: firstOf(app.urls),
+    release: releaseInWords(app, at),
+    backup: backupInWords(app, at),
+    backupTone: app.backup?.isOverdue ? 'bad' : 'plain',
+  }));
+}
 
 /** @returns `undefined` if no service is known */
 export function serviceTable({ services, volumes, at }: ClusterOverview): ServiceTable | undefined {

@@ -1,10 +1,11 @@
 /**
  * The log has an event for each step of the controller. People want one line for each piece of work: a volume, an
  * address, or the machines. So the steps on one topic fold into a line, until the cluster is whole. Trouble, and what a
- * person did, always has a line of its own.
+ * person did, always has a line of its own. The same trouble has only one, where it came last.
  */
 import type { EventRecord } from '../../aws/store/store.ts';
 import { shortList } from '../../base/text/few.ts';
+import { age } from '../../base/text/words.ts';
 import { isVolumeSubject } from '../../cluster/disks/disks.ts';
 import type { ActionKind } from '../../controller/plan/action.ts';
 import { ACTIONS } from '../../controller/plan/action-table.ts';
@@ -22,6 +23,8 @@ export interface FoldedEvent {
   readonly reason: string;
   /** The events that it stands for, the oldest first. Empty if it is a single event, shown in full. */
   readonly steps: readonly EventRecord[];
+  /** How often the same trouble came. @default once */
+  readonly times?: number;
 }
 
 const MACHINES = 'machines';
@@ -51,14 +54,35 @@ export function foldEvents(events: readonly EventRecord[]): readonly FoldedEvent
     events.flatMap((one) => (one.name === 'deploy' && one.kind !== 'action' ? [one.correlationId] : [])),
   );
   const episodes: EventRecord[][] = [[]];
+  const repeats = repeatsIn(events);
   for (const event of events.toReversed()) {
     const { kind, name, correlationId } = event;
+    if (REPEATING.has(kind) && !repeats.has(event)) continue;
     // The failure of a release replaces the event about its writes.
     if (kind === 'action' && name === 'deploy' && correlationId !== undefined && failed.has(correlationId)) continue;
     episodes.at(-1)?.push(event);
     if (event.kind === 'whole') episodes.push([]);
   }
-  return episodes.flatMap(foldEpisode).reverse();
+  return episodes.flatMap((episode) => foldEpisode(episode, repeats)).reverse();
+}
+
+/** For the other kinds, the order tells what is true now, or a person has acted. */
+const REPEATING: ReadonlySet<EventRecord['kind']> = new Set(['error', 'warning', 'action-failed']);
+
+type Repeats = ReadonlyMap<EventRecord | undefined, readonly EventRecord[]>;
+
+/** The events that say the same, by the newest of them. @param events newest first */
+function repeatsIn(events: readonly EventRecord[]): Repeats {
+  const troubles = events.filter(({ kind }) => REPEATING.has(kind));
+  const same = Map.groupBy(troubles, ({ kind, name, subject, reason }) =>
+    JSON.stringify([kind, name, subject, reason]),
+  );
+  return new Map([...same.values()].map((all) => [all[0], all]));
+}
+
+/** The title, and how often it came: `error Throttled shop (9 times in 2 min)`. */
+export function countedTitle({ title, times, at, since }: FoldedEvent): string {
+  return times === undefined ? title : `${title} (${times} times in ${age(at - since)})`;
 }
 
 interface Work {
@@ -68,7 +92,7 @@ interface Work {
 }
 
 /** @param events oldest first. Only the last one can be `whole`. */
-function foldEpisode(events: readonly EventRecord[]): readonly FoldedEvent[] {
+function foldEpisode(events: readonly EventRecord[], repeats: Repeats): readonly FoldedEvent[] {
   const isOver = events.at(-1)?.kind === 'whole';
   const [all, open] = [[] as Work[], new Map<string, Work>()];
   const single = new Set<EventRecord>();
@@ -93,7 +117,7 @@ function foldEpisode(events: readonly EventRecord[]): readonly FoldedEvent[] {
   }
   const endingWith = Map.groupBy(all.filter(isShown), ({ steps }) => steps.at(-1));
   return events.flatMap((event) => [
-    ...(single.has(event) ? [singleLine(event)] : []),
+    ...(single.has(event) ? [singleLine(event, repeats.get(event))] : []),
     ...(endingWith.get(event) ?? []).map((work) => workLine(work, isOver)),
   ]);
 }
@@ -123,11 +147,13 @@ function isShown({ steps }: Work): boolean {
   return steps.some(isChange);
 }
 
-function singleLine(event: EventRecord): FoldedEvent {
+/** @param same it and its repeats, newest first */
+function singleLine(event: EventRecord, same: readonly EventRecord[] = []): FoldedEvent {
   // The result of an action may be empty. Then its reason ends with a colon.
   const said = event.reason.replace(/:\s*$/, '').replace(/^no longer whole: /, '');
   const reason = event.kind === 'whole' ? 'every machine is healthy' : said;
-  return { at: event.at, since: event.at, tone: toneOf(event), title: titleOf(event), reason, steps: [] };
+  const line = { at: event.at, since: same.at(-1)?.at ?? event.at, tone: toneOf(event), title: titleOf(event), reason };
+  return { ...line, steps: [], ...(same.length > 1 && { times: same.length }) };
 }
 
 function workLine({ topic, first, steps }: Work, isOver: boolean): FoldedEvent {

@@ -37,7 +37,7 @@ export function toneOf({ kind, name }: EventRecord): EventTone {
 }
 
 /** What one event says, without its reason: `shop_web is down`. */
-export function titleOf({ kind, name, subject: slot, notice }: EventRecord): string {
+export function titleOf({ kind, name, subject: slot, notice, release }: EventRecord): string {
   const subject = placeOf(slot);
   const isSeveral = (notice?.services?.length ?? 0) > 1;
   switch (kind) {
@@ -59,6 +59,7 @@ export function titleOf({ kind, name, subject: slot, notice }: EventRecord): str
     case 'action':
     case 'spec':
     case 'woken':
+      if (release?.isByHand) return `change ${subject}`;
       return isActionKind(name) ? wordsFor(name, subject) : `${name} ${subject}`;
   }
 }

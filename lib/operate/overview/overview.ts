@@ -13,6 +13,7 @@ import { type RolloutStatus, statusOf } from '../change/rollout.ts';
 import { type SpareDisk, spareDisks, type VolumeOverview, volumeOverviews } from '../disks/volume-overview.ts';
 import type { NextAction } from '../preview/change-preview.ts';
 import { nextActions } from '../preview/next-actions.ts';
+import { type AppOverview, appOverviews } from '../services/apps.ts';
 import { type ServicesOverview, servicesOverview } from '../services/services-overview.ts';
 import { isWhole, type Situation } from '../situation.ts';
 import { localDataNotes } from './data-notes.ts';
@@ -39,6 +40,7 @@ export interface ClusterOverview {
   readonly quorum: QuorumOverview;
   /** They don't count for `whole`. */
   readonly services: ServicesOverview;
+  readonly apps: readonly AppOverview[];
   /** Managers first, then by name. */
   readonly groups: readonly GroupOverview[];
   /** Machines of the cluster that the spec no longer declares. */
@@ -115,6 +117,7 @@ export function overviewOf(situation: Situation): ClusterOverview {
     .filter(({ id, state }) => state !== 'terminated' && !shown.has(id))
     .map((instance) => read(undefined, instance.logicalId, instance));
   const ingress = ingressOverview(committed.deployment.ingress, cluster.observation.balancer, cluster.serviceAddresses);
+  const [services, volumes] = [servicesOverview(situation, ingress), volumeOverviews(cluster, notes)];
   return {
     cluster: spec.cluster,
     at: cluster.now,
@@ -125,13 +128,14 @@ export function overviewOf(situation: Situation): ClusterOverview {
     pause: records.pause,
     recovery: records.recovery,
     quorum: quorumOf(situation),
-    services: servicesOverview(situation, ingress),
+    services,
+    apps: appOverviews(services.list, situation.stacks ?? [], volumes),
     groups: [...groups.filter(isOfManagers), ...groups.filter((group) => !isOfManagers(group))],
     others,
     strangers: (strangersOf(cluster) ?? []).map(strangerSeen),
     ...(committed.deployment.publicAddresses && { publicAddresses: committed.deployment.publicAddresses }),
     ingress,
-    volumes: volumeOverviews(cluster, notes),
+    volumes,
     spareDisks: spareDisks(cluster),
     unplaced: cluster.lastLoads?.unplaced ?? [],
     elsewhere: notes.elsewhere(),

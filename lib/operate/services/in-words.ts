@@ -1,4 +1,5 @@
 import { age, counted } from '../../base/text/words.ts';
+import type { AppOverview } from './apps.ts';
 import type { FailedDeployment, ServiceOverview, ServicesOverview } from './services-overview.ts';
 
 export function isInTrouble({ condition }: ServiceOverview): boolean {
@@ -19,6 +20,19 @@ export function alarmInWords({
   if (bad.length > 0) return { text: bad.join(', '), isBad: true };
   const starting = watched.filter(({ condition }) => condition === 'starting').length;
   return starting === 0 ? undefined : { text: `${counted(starting, 'service')} starting`, isBad: false };
+}
+
+const RUNNING: ReadonlySet<ServiceOverview['condition']> = new Set(['healthy', 'scheduled', 'done']);
+
+/** The alarm, or `all services run`. `undefined` if neither is certain, e.g. for a service that is stopped. */
+export function verdictOnServices(
+  services: ServicesOverview,
+): { readonly text: string; readonly tone: 'good' | 'busy' | 'bad' } | undefined {
+  const { list, total } = services;
+  const alarm = alarmInWords(services);
+  if (alarm !== undefined) return { text: alarm.text, tone: alarm.isBad ? 'bad' : 'busy' };
+  const runs = list.length > 0 && list.length === total && list.every(({ condition }) => RUNNING.has(condition));
+  return runs ? { text: 'all services run', tone: 'good' } : undefined;
 }
 
 /** E.g. `4 healthy, 1 in trouble, 2 done`. @returns `undefined` if there are no services, or no manager was asked */
@@ -43,4 +57,20 @@ export function newsInWords({ condition, why, since, isWatched }: ServiceOvervie
   if (why === undefined) return undefined;
   const long = since === undefined ? '' : ` for ${age(now - since)}`;
   return `${condition}${long}: ${why}${isWatched ? '' : '; its label opts out of messages'}`;
+}
+
+/** What stands for the services without a known stack. */
+export function nameOfApp({ stack }: AppOverview, all: readonly AppOverview[]): string {
+  return stack ?? (all.length === 1 ? 'app' : 'others');
+}
+
+/** E.g. `4 (7451f1e), 2 h ago`. */
+export function releaseInWords({ release }: AppOverview, now: number): string | undefined {
+  return release && `${release.number}${release.commit ? ` (${release.commit})` : ''}, ${age(now - release.at)} ago`;
+}
+
+/** E.g. `5 h ago`. */
+export function backupInWords({ backup }: AppOverview, now: number): string | undefined {
+  if (backup === undefined) return undefined;
+  return `${backup.at === undefined ? 'none' : `${age(now - backup.at)} ago`}${backup.isOverdue ? ', overdue' : ''}`;
 }

@@ -5,6 +5,7 @@ import type { Mask } from '../../base/text/mask.ts';
 import type { Operator } from '../../operate/operator.ts';
 import type { OwnPrices } from '../../spec/cost/prices.ts';
 import type { ProjectOptions } from '../compose/read/project.ts';
+import type { About } from '../swarm/about.ts';
 import { Looks } from '../swarm/look.ts';
 import { withListener } from '../swarm/manager.ts';
 import { type ManagerSession, openSession } from '../swarm/session.ts';
@@ -49,8 +50,8 @@ export interface ClusterAccess {
 export interface Deployment extends Tools, ClusterAccess {
   readonly session: ManagerSession;
   readonly looks: Looks;
-  /** The id of its release, while that has the stack's lock. */
-  readonly releaseId?: string | undefined;
+  /** Its release, while that has the stack's lock. */
+  readonly about?: About | undefined;
 }
 
 /** Connects to the cluster, and opens a session on a manager. @throws as `withSession` */

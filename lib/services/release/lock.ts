@@ -14,6 +14,7 @@ import type { StackPlan } from '../model/stack-plan.ts';
 import type { Deployment } from '../model/tools.ts';
 import { ask } from '../plan/plan-deployment.ts';
 import { writeMarks } from '../plan/record/first-starts.ts';
+import { inEvent } from '../swarm/about.ts';
 import type { Kept } from '../swarm/answers.ts';
 import { beginRelease, endRelease, readPrevious, removeUnused, underLock } from '../swarm/manager.ts';
 import { mayPass, withAnyManager } from '../swarm/session.ts';
@@ -96,7 +97,7 @@ export function holderInWords(stack: string, newest: Kept | undefined): string {
  */
 export function locked(deployment: Deployment, { plan: { stack, before }, release }: Lockable): Deployment {
   const session = underLock(deployment.session, { stack, name: (release ?? before.kept[0])?.name ?? '' });
-  return { ...deployment, session, releaseId: release?.about.id };
+  return { ...deployment, session, about: release?.about };
 }
 
 /**
@@ -159,6 +160,7 @@ async function logEnd(
     subject: stack,
     reason: `release ${about.number} ${result}`,
     correlationId: about.id,
+    ...(verb === undefined && { release: inEvent(about) }),
   };
   try {
     await logDecision(operator, { ...event, kind: verb === undefined ? 'action' : 'action-failed' });

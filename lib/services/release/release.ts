@@ -17,7 +17,7 @@ import type { Ingress, PlannedDeployment } from '../model/planned.ts';
 import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import { type Deployment, waitingFor } from '../model/tools.ts';
 import { isCopyStep } from '../rules/disks/copy-steps.ts';
-import { type KeptOrder, needsIn } from '../swarm/about.ts';
+import { inEvent, type KeptOrder, needsIn } from '../swarm/about.ts';
 import { removeLocalNetworks } from '../swarm/leftovers.ts';
 import type { TaskState } from '../swarm/stack-state.ts';
 import { giveDisks } from './give-disks.ts';
@@ -206,8 +206,9 @@ async function awaitWrites(
   throw new OperateError('Interrupted', `you interrupted the change of ${stack}. ${inForce(applied)}`, remedy);
 }
 
-async function record({ operator, releaseId }: Deployment, { plan, ingress }: Planned, reason: string): Promise<void> {
-  await logDecision(operator, { name: 'deploy', subject: plan.stack, reason, correlationId: releaseId });
+async function record({ operator, about }: Deployment, { plan, ingress }: Planned, reason: string): Promise<void> {
+  const release = about && { correlationId: about.id, release: inEvent(about) };
+  await logDecision(operator, { name: 'deploy', subject: plan.stack, reason, ...release });
   await wakeFor(operator, plan, ingress);
 }
 

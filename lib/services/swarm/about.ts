@@ -89,3 +89,8 @@ export const ABOUT = z.object({
   sent: z.record(z.string(), z.array(z.string())).optional(),
 });
 export type About = z.output<typeof ABOUT>;
+
+/** What the event log says about a release, for `status` and the dashboard. */
+export function inEvent({ number, commit, isByHand }: About) {
+  return { number, ...(commit && { commit }), ...(isByHand && { isByHand }) };
+}

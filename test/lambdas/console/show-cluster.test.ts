@@ -74,9 +74,9 @@ test('the widget has a Resume button after Pause, and a Pause button after Resum
   const paused = await show(operator);
   assert.match(paused, /Paused by ana@laptop.*the audit/);
   assert.match(paused, />Resume</);
-  assert.doesNotMatch(paused, />Pause</);
+  assert.doesNotMatch(paused, />Pause repairs</);
   await carryOut(operator, { order: 'resume' });
-  assert.match(await show(operator), />Pause</);
+  assert.match(await show(operator), />Pause repairs</);
 });
 
 test('Replace orders the replacement of the shown instance, and is refused if that is gone', async () => {

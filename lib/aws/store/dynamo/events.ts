@@ -53,9 +53,9 @@ export function dynamoEvents(
     throw new StoreBusyError('events', ATTEMPTS);
   }
 
-  const item = (event: EventRecord, sk: string, lifetime: number): Item => {
-    const expiresAt = Math.floor(event.at / 1000) + lifetime;
-    return readableItem(readEvent, { pk: table.pk, sk }, { ...writeEvent(event), [EXPIRES_AT]: expiresAt });
+  const item = (event: EventRecord, sk: string, lifetime: number | undefined): Item => {
+    const expiry = lifetime === undefined ? {} : { [EXPIRES_AT]: Math.floor(event.at / 1000) + lifetime };
+    return readableItem(readEvent, { pk: table.pk, sk }, { ...writeEvent(event), ...expiry });
   };
 
   function itemsOf(events: readonly EventRecord[]): readonly Item[] {
@@ -68,7 +68,10 @@ export function dynamoEvents(
     return [
       ...entries,
       ...[...unsent].map(([key, event]) => item(event, key, UNSENT_LIFETIME)),
-      ...[...stacks].map(([stack, event]) => item(event, `${PREFIX.stack}${stack}`, EVENT_LIFETIME)),
+      // A release may run for longer than its events are kept.
+      ...[...stacks].map(([stack, one]) =>
+        item(one, `${PREFIX.stack}${stack}`, one.release ? undefined : EVENT_LIFETIME),
+      ),
     ];
   }
 

@@ -84,7 +84,7 @@ async function followEvents(
 
 /** Prints a piece of work again only when its line says something new, e.g. that it is done. @param shown oldest first */
 function newsPrinter(context: CommandContext, shown: readonly EventRecord[]): (fresh: readonly EventRecord[]) => void {
-  const keyOf = ({ since, title, reason }: FoldedEvent): string => JSON.stringify([since, title, reason]);
+  const keyOf = ({ since, title, reason, times }: FoldedEvent): string => JSON.stringify([since, title, reason, times]);
   let log = shown.toReversed();
   return (fresh) => {
     const printed = new Set(foldEvents(log).map(keyOf));

@@ -29,7 +29,7 @@ export const status: CommandDefinition = {
   options: [
     { flags: '-w, --watch', what: 'keep refreshing until interrupted, and show the latest events' },
     ASK_OPTION,
-    { flags: '-a, --all', what: 'list every service in trouble, and every machine of a large group' },
+    { flags: '-a, --all', what: 'list every stack, every service in trouble, and every machine' },
   ],
   examples: [
     { line: 'status', what: 'show the only cluster of this account and Region' },

@@ -1,4 +1,14 @@
-import { deploymentInWords, isInTrouble, newsInWords, servicesInWords } from '../../../operate/services/in-words.ts';
+import { shortList } from '../../../base/text/few.ts';
+import type { AppOverview } from '../../../operate/services/apps.ts';
+import {
+  backupInWords,
+  deploymentInWords,
+  isInTrouble,
+  nameOfApp,
+  newsInWords,
+  releaseInWords,
+  servicesInWords,
+} from '../../../operate/services/in-words.ts';
 import type { ServiceOverview, ServicesOverview } from '../../../operate/services/services-overview.ts';
 import { wrapAfterLead, wrapList } from '../../terminal/layout.ts';
 import type { Paint, Tone } from '../../terminal/style.ts';
@@ -12,6 +22,25 @@ interface Look {
 
 /** The most services to name, so that the machines stay on the screen. */
 const NAMED = 6;
+
+/** Each stack with its addresses, and below them its release and its last backup. */
+export function appLines(apps: readonly AppOverview[], { paint, columns, all, now }: Look): readonly string[] {
+  const named = all || apps.length <= NAMED / 2 + 1 ? apps : apps.slice(0, NAMED / 2);
+  const width = Math.max('services'.length, ...named.map((app) => nameOfApp(app, apps).length));
+  const lines = named.flatMap((app) => {
+    const [release, backup] = [releaseInWords(app, now), backupInWords(app, now)];
+    const facts = [
+      ...(release === undefined ? [] : [`release ${release}`]),
+      ...(backup === undefined ? [] : [`last backup ${paint(app.backup?.isOverdue ? 'bad' : 'plain', backup)}`]),
+    ];
+    const lead = `${paint('strong', nameOfApp(app, apps).padEnd(width))}  `;
+    return [shortList(app.urls), facts.join('; ')]
+      .filter((text) => text !== '')
+      .flatMap((text, row) => wrapAfterLead(row === 0 ? lead : ' '.repeat(width + 2), text, columns));
+  });
+  const left = apps.length - named.length;
+  return left === 0 ? lines : [...lines, paint('faint', `… and ${left} more stacks (--all shows them)`)];
+}
 
 /** One line about all services, then those with news, the worst first. Empty if there are no services. */
 export function serviceStatusLines(services: ServicesOverview, look: Look): readonly string[] {

@@ -21,7 +21,7 @@ const WIDTH = 24;
 const MAP_HEIGHT = 20;
 const GRAPH = { width: 6, height: 6 };
 
-/** A CloudWatch dashboard with graphs of the app, then the services and the map, then graphs of the controller. */
+/** A CloudWatch dashboard with the app, its services and the map, then graphs of the app and of the controller. */
 export class SwarmDashboard extends Construct {
   /** Contains the Region, because dashboard names are unique per account. */
   readonly dashboardName: string;
@@ -33,7 +33,6 @@ export class SwarmDashboard extends Construct {
     new cloudwatch.Dashboard(this, 'Resource', {
       dashboardName: this.dashboardName,
       widgets: [
-        appGraphs(cluster, props.balancer),
         [
           new cloudwatch.CustomWidget({
             functionArn: widgetFunctionArn,
@@ -46,6 +45,7 @@ export class SwarmDashboard extends Construct {
             updateOnTimeRangeChange: false,
           }),
         ],
+        appGraphs(cluster, props.balancer),
         graphs(cluster, reconcile),
       ],
     });

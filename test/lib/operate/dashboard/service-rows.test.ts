@@ -22,7 +22,7 @@ describe("the widget's services", () => {
     }
     const services = [LISTED.done('shop_migrate'), LISTED.healthy('shop_web'), LISTED.healthy('shop_db')];
     const { view, html } = await drawn(cluster, { services });
-    assert.equal(view.alarm?.text, '1 service in trouble', 'the load balancer lacks the address');
+    assert.equal(view.verdict?.text, '1 service in trouble', 'the load balancer lacks the address');
     const cells = [
       ['✕', 'shop_web', '2 of 2', 'http://shop.example.com/', ''],
       ['', "failing: its address doesn't answer yet→everswarm logs shop_web"],
@@ -48,6 +48,6 @@ describe("the widget's services", () => {
     const cluster = wholeCluster();
     cluster.records.watch = { services: [reported('web')] };
     const { view } = await drawn(cluster, { ask: false });
-    assert.deepEqual([view.alarm?.text, view.services?.rows[0]?.tasks], ['1 service in trouble', 'unknown']);
+    assert.deepEqual([view.verdict?.text, view.services?.rows[0]?.tasks], ['1 service in trouble', 'unknown']);
   });
 });

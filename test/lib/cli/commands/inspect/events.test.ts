@@ -44,6 +44,15 @@ describe('everswarm events', () => {
     assert.deepEqual(namesIn(out), ['b', 'c', 'd', 'e']);
   });
 
+  it('shows the same trouble once, where it came last, but each thing that a person did', async () => {
+    const it = await logged([]);
+    const error = (at: number, name: string): EventRecord => ({ ...event(at, name), kind: 'error' });
+    const at = (minutes: number) => it.clock.now() - minutes * 60_000;
+    await it.store.log([event(at(9), 'a'), error(at(8), 'X'), event(at(7), 'a'), error(at(6), 'Y'), error(at(5), 'X')]);
+    const titles = (await it.run('events')).out.map((line) => /^\S+ +\S (.*): a test$/.exec(line)?.[1]);
+    assert.deepEqual(titles, ['a demo', 'a demo', 'error Y demo', 'error X demo (2 times in 3 min)']);
+  });
+
   const step = (at: number, name: string): EventRecord => ({ ...event(at, name), subject: 'volume db' });
 
   it('folds steps into one line, which counts once for --limit; --all and -o json have each', async () => {

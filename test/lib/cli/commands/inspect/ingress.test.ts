@@ -116,7 +116,7 @@ describe('everswarm status', () => {
     const it = await withServices([WEB, addressed('shop_new', { host: 'new.example.com' })]);
     it.services.push('shop_web replicated 1 1 0 0 5 - - -', 'shop_new replicated 1 1 0 0 5 - - -');
     const { out } = await it.run('status');
-    assert.deepEqual(out.slice(4, 6), [
+    assert.deepEqual(out.slice(3, 5), [
       'services  1 starting, 1 healthy',
       "  … shop_new  starting: its address doesn't answer yet",
     ]);

@@ -28,7 +28,7 @@ describe('everswarm status', () => {
     const it = await createCliWorld(undefined, { columns: 80 });
     const { exit, out } = await it.run('status');
     assert.equal(exit, 0);
-    assert.match(out[0] ?? '', /^demo in eu-west-1: whole +version 1, \d+ min old$/);
+    assert.match(out[0] ?? '', /^demo in eu-west-1: whole +spec 1, \d+ min old$/);
     assert.equal(out[1], '3 of 3 managers, one may fail; 10.42.0.10 leads');
     assert.match(lineWith(out, M1), /10\.42\.0\.10 +i-\w+ +1a +leader +ready +current +30 min/);
     assert.match(lineWith(out, W1), /1a +worker +ready +current/);

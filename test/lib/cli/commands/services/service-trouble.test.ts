@@ -3,12 +3,17 @@ import { describe, it } from 'node:test';
 import { widthOf } from '../../../../../lib/cli/terminal/style.ts';
 import type { RunOutcome } from '../../../../../lib/cluster/jobs/records.ts';
 import type { WatchedService } from '../../../../../lib/cluster/services/records.ts';
+import { addressed } from '../../../../support/balancer.ts';
 import { NOW, type TestCluster, terminate } from '../../../../support/cluster.ts';
+import { withIngress } from '../../../../support/ingress.ts';
+import { report } from '../../../../support/services.ts';
+import { serving } from '../../../controller/plan/disks/with-disk.ts';
 import { M1, M2, M3 } from '../../../controller/plan/planned.ts';
 import { healthyCluster, reportStatus } from '../../../operate/doctor/findings.ts';
 import { LISTED, reported } from '../../../operate/listed-services.ts';
 import { createCliWorld } from '../../world.ts';
 
+const HOUR = 3_600_000;
 const CRASHES = 'its tasks fail again and again (exit code 1)';
 
 async function clusterWith(
@@ -30,13 +35,31 @@ describe('everswarm status with services', () => {
     const it = await clusterWith([LISTED.healthy('web'), LISTED.done('migrate'), LISTED.stopped('old')]);
     const { out } = await it.run('status');
     assert.equal(titleOf(out), 'demo in eu-west-1: whole');
-    assert.deepEqual(out.slice(2, 5), ['', 'services  1 healthy, 1 done, 1 stopped', '']);
+    assert.deepEqual(out.slice(1, 4), ['', 'services  1 healthy, 1 done, 1 stopped', '']);
+  });
+
+  it('begins with each app: its address, its release and its last backup', async () => {
+    const cluster = withIngress(serving());
+    report(cluster, [], { addressed: [addressed('shop_eu_web', { host: 'eu.example.com' })] });
+    cluster.records.backupCheck = { at: NOW, volumes: { 'volume:shop_data': { since: 0, newest: NOW - 5 * HOUR } } };
+    const it = await clusterWith(['shop_db', 'shop_eu_web'].map(LISTED.healthy), [], { cluster });
+    const event = { at: NOW - 2 * HOUR, kind: 'action', name: 'deploy', reason: '', fence: undefined } as const;
+    await it.store.log([
+      { ...event, subject: 'shop', release: { number: 4, commit: '7451f1e' } },
+      { ...event, subject: 'shop_eu', release: { number: 9 } },
+      { ...event, subject: 'gone', release: { number: 1 } },
+    ]);
+    assert.deepEqual((await it.run('status')).out.slice(2, 5), [
+      'shop      release 4 (7451f1e), 2 h ago; last backup 5 h ago',
+      'shop_eu   http://eu.example.com/',
+      '          release 9, 2 h ago',
+    ]);
   });
 
   it('counts a job as scheduled, and leaves out its runs', async () => {
     const job = 'report replicated 0 0 0 0 3600 qj - -';
     const { out } = await (await clusterWith([job, LISTED.crashing('report-202601020130', 'qj')])).run('status');
-    assert.deepEqual(out.slice(2, 5), ['', 'services  1 scheduled', '']);
+    assert.deepEqual(out.slice(1, 4), ['', 'services  1 scheduled', '']);
   });
 
   it('shows a job in trouble until a run succeeds, also without a manager, and exits with 0', async () => {
@@ -50,12 +73,12 @@ describe('everswarm status with services', () => {
     };
     const { exit, out } = await statusAfter(['running', 'failed', 'failed', 'succeeded']);
     assert.deepEqual([exit, titleOf(out)], [0, 'demo in eu-west-1: 1 service in trouble, cluster whole']);
-    assert.deepEqual(out.slice(4, 6), [
+    assert.deepEqual(out.slice(3, 5), [
       '  ✗ report  failing: its last 2 runs failed (exit code 3)',
       '  → Run `everswarm logs report`.',
     ]);
     assert.match((await statusAfter(['missed'], '--no-ask')).out.join('\n'), /✗ report .*its last run was missed/);
-    assert.equal((await statusAfter(['succeeded', 'failed'])).out[3], 'services  1 scheduled');
+    assert.equal((await statusAfter(['succeeded', 'failed'])).out[2], 'services  1 scheduled');
   });
 
   it('shows a failed deployment until the next one, unless its stack is long gone, and exits with 0', async () => {
@@ -65,14 +88,14 @@ describe('everswarm status with services', () => {
     await it.store.log(['shop', 'gone'].map((subject) => ({ ...failed, subject })));
     const { exit, out } = await it.run('status');
     assert.deepEqual([exit, titleOf(out)], [0, 'demo in eu-west-1: 1 failed deployment, cluster whole']);
-    assert.deepEqual(out.slice(4, 7), [
+    assert.deepEqual(out.slice(3, 6), [
       'deployments  1 failed',
       '  ✗ shop  2 h ago, release 4 failed',
       '  → Run `everswarm releases shop`.',
     ]);
     assert.match((await it.run('doctor')).out.join('\n'), /shop: 2 h ago, release 4 failed/);
     await it.store.log([{ ...failed, subject: 'shop', kind: 'action' }]);
-    assert.equal(titleOf((await it.run('status')).out), 'demo in eu-west-1: whole');
+    assert.equal(titleOf((await it.run('status')).out), 'demo in eu-west-1: all services run, cluster whole');
   });
 
   it('shows those in trouble first, also before the controller has seen them, and exits with 0', async () => {
@@ -80,7 +103,7 @@ describe('everswarm status with services', () => {
     const it = await clusterWith(listed, [reported('web'), reported('db'), reported('removed')]);
     const { exit, out } = await it.run('status');
     assert.deepEqual([exit, titleOf(out)], [0, 'demo in eu-west-1: 2 services in trouble, cluster whole']);
-    assert.deepEqual(out.slice(3, 10), [
+    assert.deepEqual(out.slice(2, 9), [
       'services  2 in trouble, 1 starting, 1 recovering',
       `  ✗ web  down for 12 min: ${CRASHES}`,
       `  ✗ api  failing: ${CRASHES}`,
@@ -112,7 +135,7 @@ describe('everswarm status with services', () => {
   it('names a service that opts out of messages, but not in the first line', async () => {
     const { out } = await (await clusterWith([LISTED.crashing('preview', 'q')])).run('status');
     assert.equal(titleOf(out), 'demo in eu-west-1: whole');
-    assert.equal(out[4], `  ✗ preview  failing: ${CRASHES}; its label opts out of messages`);
+    assert.equal(out[3], `  ✗ preview  failing: ${CRASHES}; its label opts out of messages`);
   });
 
   it("shows the controller's verdict if no manager is asked, or none has a quorum", async () => {

@@ -71,15 +71,15 @@ test('no AWS service can invoke the console’s functions, and the widget knows 
 test('the dashboard’s name has cluster and Region, and its map is redrawn only on refresh', () => {
   const { name, widgets } = dashboard();
   assert.match(name, /^everswarm-demo-\$\{AWS::Region\}$/);
-  const [, map, ...graphs] = widgets;
+  const [map, , ...graphs] = widgets;
   assert.deepEqual([map?.type, map?.width], ['custom', 24]);
   assert.match(map?.properties.endpoint ?? '', /^\$\{SwarmConsoleLookFunction\w+\.Arn\}$/);
   assert.deepEqual(map?.properties.updateOn, { refresh: true, resize: false, timeRange: false });
   assert.ok(graphs.every(({ type }) => type === 'metric'));
 });
 
-test('graphs of the app come first, and only a load balancer gets those of requests', () => {
-  const [cpu] = dashboard().widgets;
+test('graphs of the app follow the map, and only a load balancer gets those of requests', () => {
+  const [, cpu] = dashboard().widgets;
   assert.deepEqual([cpu?.type, cpu?.width], ['explorer', 24]);
   assert.match(JSON.stringify(cpu), /"CPUUtilization".*"labels":\[\{"key":"everswarm:cluster","value":"demo"\}\]/);
   const groups = 'groups: { managers: { flavor: swarm-manager, allocation: { logicalIds: [10.42.0.10] } } }';
@@ -87,9 +87,9 @@ test('graphs of the app come first, and only a load balancer gets those of reque
   const { widgets } = dashboard(templateOf({ spec }));
   assert.deepEqual(
     widgets.slice(0, 5).map(({ type }) => type),
-    ['metric', 'metric', 'metric', 'explorer', 'custom'],
+    ['custom', 'metric', 'metric', 'metric', 'explorer'],
   );
-  const read = widgets.slice(0, 3).flatMap(({ properties }) => properties.metrics ?? []);
+  const read = widgets.slice(1, 4).flatMap(({ properties }) => properties.metrics ?? []);
   assert.deepEqual(
     [...new Set(read.map(([, metric]) => metric))],
     [

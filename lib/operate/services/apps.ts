@@ -1,0 +1,46 @@
+import type { EventRecord } from '../../aws/store/store.ts';
+import { compareText } from '../../base/text/text-order.ts';
+import type { VolumeOverview } from '../disks/volume-overview.ts';
+import type { ServiceOverview } from './services-overview.ts';
+
+/** A stack, as its team sees it. Times are milliseconds since the epoch. */
+export interface AppOverview {
+  /** `undefined` for the services whose stack the event log doesn't know. */
+  readonly stack: string | undefined;
+  readonly urls: readonly string[];
+  /** `undefined` if the last one has failed, or an earlier version of Everswarm made it. */
+  readonly release: (NonNullable<EventRecord['release']> & { readonly at: number }) | undefined;
+  /** Of the disk whose last backup is the oldest. `undefined`: it has no disk. */
+  readonly backup: { readonly at: number | undefined; readonly isOverdue: boolean } | undefined;
+}
+
+/**
+ * The stacks with an address and a disk come first, so that previews don't hide production.
+ * @param events `Store.stackEvents`
+ */
+export function appOverviews(
+  services: readonly ServiceOverview[],
+  events: readonly EventRecord[],
+  volumes: readonly VolumeOverview[],
+): readonly AppOverview[] {
+  // `shop_eu_web` belongs to `shop_eu`, and not to `shop`.
+  const deployed = events.filter(({ name }) => name === 'deploy').sort((a, b) => b.subject.length - a.subject.length);
+  const byStack = Map.groupBy(services, ({ name }) => deployed.find(({ subject }) => name.startsWith(`${subject}_`)));
+  return [...byStack]
+    .map(([event, own]): AppOverview => {
+      const disks = volumes.filter(({ name }) => own.some((service) => service.volumes.includes(name)));
+      const times = disks.flatMap(({ backedUpAt }) => backedUpAt ?? []);
+      const at = times.length < disks.length ? undefined : Math.min(...times);
+      return {
+        stack: event?.subject,
+        urls: [...new Set(own.flatMap(({ urls }) => urls))],
+        release: event?.release && { ...event.release, at: event.at },
+        backup: disks.length === 0 ? undefined : { at, isOverdue: disks.some((disk) => disk.isBackupOverdue) },
+      };
+    })
+    .filter(({ urls, release, backup }) => urls.length > 0 || release !== undefined || backup !== undefined)
+    .sort((a, b) => rankOf(a) - rankOf(b) || compareText(a.stack ?? '', b.stack ?? ''));
+}
+
+const rankOf = ({ stack, urls, backup }: AppOverview): number =>
+  stack === undefined ? 3 : Number(urls.length === 0) + Number(backup === undefined);
