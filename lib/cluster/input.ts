@@ -50,6 +50,8 @@ export const LOADS_NOTED = z.object({
   unreserved: z.array(z.string()),
   /** Groups that would shrink if their machines had no local data. A reason includes its remedy. @default none */
   kept: z.array(z.object({ group: z.string(), reason: z.string() })).optional(),
+  /** True if a manager's report had no space for all services, so that no group shrinks. @default false */
+  isCut: z.boolean().optional(),
 });
 
 /** A group as an earlier spec version declared it. */

@@ -4,7 +4,7 @@ import { CONTROLLER_DOCUMENTS } from '../../base/names.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 import { isNotFound } from '../errors.ts';
 import { deployedDocuments } from './documents/deployed-documents.ts';
-import { AGES, clusterDocument, formerDocument } from './documents/documents.ts';
+import { clusterDocument } from './documents/documents.ts';
 
 /**
  * Names the parts of the stack that don't exist and without which the controller can't repair the cluster: launch
@@ -19,13 +19,17 @@ export async function missingParts(
   const templates = Object.entries(deployment.launchTemplates).map(async ([group, { id }]) =>
     (await hasTemplate(id, ec2)) ? [] : [`the launch template ${id} of ${group}`],
   );
-  const own = await deployedDocuments(ssm);
+  // The controller may be older than this program, and then needs the documents of its own version.
+  const own = new Set([...(await deployedDocuments(ssm))].map(withoutHash));
   const documents = CONTROLLER_DOCUMENTS.flatMap((key) => {
     const { name } = clusterDocument(cluster, key);
-    const hasFormer = () => AGES.some((age) => own.has(formerDocument(cluster, key, age).name));
-    return own.has(name) || hasFormer() ? [] : [`the SSM document ${name}`];
+    return own.has(withoutHash(name)) ? [] : [`the SSM document ${name}`];
   });
   return [...(await Promise.all(templates)).flat(), ...documents];
+}
+
+function withoutHash(name: string): string {
+  return name.replace(/-[0-9a-f]+$/, '');
 }
 
 async function hasTemplate(id: string, ec2: EC2Client): Promise<boolean> {

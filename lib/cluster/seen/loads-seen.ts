@@ -10,8 +10,9 @@ export interface LoadReport {
     readonly nodeId: string;
     readonly resources: ResourcesSeen;
   }[];
+  /** The global ones, and those with tasks. */
   readonly services: readonly ServiceLoad[];
-  /** True if services or tasks are missing, because the report had no space. */
+  /** True if the report had no space for all services. Global ones and those with unplaced tasks come first. */
   readonly isCut: boolean;
 }
 

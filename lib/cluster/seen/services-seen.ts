@@ -7,6 +7,8 @@ export interface ServicesSeen {
   /** How many services are being updated, with or without a label. */
   readonly updating: number;
   readonly services: readonly SwarmService[];
+  /** True if the report had no space for all of `services`. @default false */
+  readonly lacksSome?: boolean | undefined;
   /** The services with the label `everswarm.host`. @default none */
   readonly addressed?: readonly AddressedService[] | undefined;
   /** True if `addressed` may lack some: the leader could not list them all, or the report had no space. @default false */

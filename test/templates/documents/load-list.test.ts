@@ -3,31 +3,29 @@ import { describe, it } from 'node:test';
 import { documentScript } from '../../../lib/aws/ssm/documents/documents.ts';
 import { parseLoadReport } from '../../../lib/controller/observe/reports/load-report.ts';
 import { StubMachine } from '../../lib/aws/machine.ts';
-import { ME } from '../../lib/aws/ssm/documents/manager-machine.ts';
+import { idOf, ME } from '../../lib/aws/ssm/documents/manager-machine.ts';
 
 const GIB = 2 ** 30;
 
 interface Shown {
-  readonly nodes: string;
   readonly tasks: readonly object[];
-  readonly services: string;
+  readonly services: readonly object[];
 }
 
-async function manager({ nodes, tasks, services }: Shown): Promise<StubMachine> {
+async function manager({ tasks, services }: Shown): Promise<StubMachine> {
   const made = await StubMachine.create();
-  await made.put('nodes', nodes);
+  // A machine's memory is rounded down, and a task's up.
+  const node = { ID: 'n1', Description: { Resources: { NanoCPUs: 2e9, MemoryBytes: 4 * GIB + 1 } } };
+  await made.put('nodes', JSON.stringify([node]));
   await made.put('tasks', JSON.stringify(tasks));
-  await made.put('services', services);
+  await made.put('services', JSON.stringify(services));
   await made.put('unit', 'active');
   await made.stub('systemctl', 'cat unit');
   await made.stub(
-    'docker',
-    'case "$1 $2" in "node ls") echo n1 ;; "node inspect") cat nodes ;; "service ls") echo s1 ;; *) cat services ;; esac',
-  );
-  await made.stub(
     'curl',
     `case "$*" in
-      */api/token*) echo token ;; */instance-id*) echo ${ME} ;; */_ping*) echo -n OK ;; */tasks*) cat tasks ;;
+      */api/token*) echo token ;; */instance-id*) echo ${ME} ;; */_ping*) echo -n OK ;;
+      */tasks*) cat tasks ;; */nodes*) cat nodes ;; */services*) cat services ;;
     esac`,
   );
   return made;
@@ -51,43 +49,54 @@ const task = (ServiceID: string, NodeID?: string, Status: object = { State: 'run
   Status: { Timestamp: '2026-01-05T10:00:00Z', ...Status },
 });
 
+const service = (ID: string, Spec: object = {}) => ({
+  ID,
+  Spec: { Name: `shop_${ID.slice(-5)}`, Mode: { Replicated: {} }, TaskTemplate: {}, ...Spec },
+});
+
 const PENDING = { State: 'pending', Message: 'pending task scheduling' };
 const REFUSAL = 'no suitable node (insufficient resources on 1 node)';
 
 describe("a manager's list of loads", () => {
   it('has what machines have, what services reserve, and tasks without a place', async () => {
-    const service = {
-      ...{ id: 's1', name: 'web', replicated: true, global: false },
-      ...{ cpus: 250_000_000, memory: GIB - 1, constraints: ['node.labels.zone==a'], most: 2 },
-      platforms: [{ Architecture: 'amd64', OS: 'linux' }],
-      ports: [
-        { Protocol: 'tcp', TargetPort: 80, PublishedPort: 8080, PublishMode: 'host' },
-        { Protocol: 'tcp', TargetPort: 80, PublishedPort: 80, PublishMode: 'ingress' },
-      ],
-    };
-    const agent = {
-      id: 's2',
-      name: 'agent',
-      replicated: false,
-      global: true,
-      constraints: null,
-      most: 0,
-      ports: null,
-      platforms: [{ OS: 'linux' }],
-    };
+    const web = service('s1', {
+      Name: 'web',
+      TaskTemplate: {
+        Resources: { Reservations: { NanoCPUs: 250_000_000, MemoryBytes: GIB - 1 } },
+        Placement: {
+          Constraints: ['node.labels.zone==a'],
+          MaxReplicas: 2,
+          Platforms: [{ Architecture: 'amd64', OS: 'linux' }],
+        },
+      },
+      EndpointSpec: {
+        Ports: [
+          { Protocol: 'tcp', TargetPort: 80, PublishedPort: 8080, PublishMode: 'host' },
+          { Protocol: 'tcp', TargetPort: 80, PublishedPort: 80, PublishMode: 'ingress' },
+        ],
+      },
+    });
+    const agent = service('s2', {
+      Name: 'agent',
+      Mode: { Global: {} },
+      TaskTemplate: { Placement: { Platforms: [{ OS: 'linux' }] } },
+    });
     await using made = await manager({
-      // A machine's memory is rounded down, and a task's up.
-      nodes: `node n1 2000000000 ${4 * GIB + 1}\n`,
       tasks: [
         ...[task('s1', 'n1'), task('s1', 'n1'), task('s2', 'n1')],
         ...[task('s1', undefined, PENDING), task('s1', undefined, { ...PENDING, Err: REFUSAL })],
         task('s1', 'n1', { State: 'complete', Message: 'finished' }),
       ],
-      services: `service ${JSON.stringify(service)}\nservice ${JSON.stringify(agent)}\n`,
+      services: [agent, web, service('stopped')],
     });
     assert.deepEqual(await loadsOf(made), {
       machines: [{ nodeId: 'n1', resources: { cpus: 2000, memoryMiB: 4096 } }],
       services: [
+        {
+          ...{ id: 's2', name: 'agent', mode: 'global', reserved: { cpus: 0, memoryMiB: 0 } },
+          ...{ constraints: [], mostPerNode: undefined, hostPorts: [], architectures: [] },
+          tasks: [{ nodeId: 'n1', count: 1 }],
+        },
         {
           ...{ id: 's1', name: 'web', mode: 'replicated', reserved: { cpus: 250, memoryMiB: 1024 } },
           ...{
@@ -102,18 +111,31 @@ describe("a manager's list of loads", () => {
             { nodeId: 'n1', count: 2 },
           ],
         },
-        {
-          ...{ id: 's2', name: 'agent', mode: 'global', reserved: { cpus: 0, memoryMiB: 0 } },
-          ...{ constraints: [], mostPerNode: undefined, hostPorts: [], architectures: [] },
-          tasks: [{ nodeId: 'n1', count: 1 }],
-        },
       ],
       isCut: false,
     });
   });
 
   it('is empty in a Swarm without services', async () => {
-    await using made = await manager({ nodes: `node n1 1 1\n`, tasks: [], services: '' });
+    await using made = await manager({ tasks: [], services: [] });
     assert.deepEqual((await loadsOf(made)).services, []);
   });
+
+  for (const [count, isCut] of [
+    [300, false],
+    [900, true],
+  ] as const) {
+    it(`${isCut ? 'is marked as cut' : 'is whole'} with ${count} services, and begins with those whose tasks wait`, async () => {
+      const ids = Array.from({ length: count }, (_, at) => idOf(100 + at));
+      const nodesOf = (id: string) => [...id.slice(-3)].map((digit) => idOf(Number.parseInt(digit, 36) % 20));
+      const tasks = ids.flatMap((id) => nodesOf(id).map((node) => task(id, node)));
+      const last = idOf(99 + count);
+      await using made = await manager({
+        tasks: [...tasks, task(last, undefined, { ...PENDING, Err: REFUSAL })],
+        services: ids.map((id) => service(id)),
+      });
+      const loads = await loadsOf(made);
+      assert.deepEqual([loads.isCut, loads.services.length < count, loads.services[0]?.id], [isCut, isCut, last]);
+    });
+  }
 });

@@ -1,20 +1,26 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { gzipSync } from 'node:zlib';
 import { documentScript } from '../../../lib/aws/ssm/documents/documents.ts';
 import { parseProbeReport } from '../../../lib/controller/observe/reports/probe-report.ts';
-import { StubMachine } from '../../lib/aws/machine.ts';
+import { servicesOf as parseServices } from '../../../lib/controller/observe/reports/service-lines.ts';
+import type { StubMachine } from '../../lib/aws/machine.ts';
+import { idOf, manager } from '../../lib/aws/ssm/documents/manager-machine.ts';
 
-const NODE =
-  '{"id":"n1","version":9,"hostname":"i-0000000a","role":"manager","availability":"active","state":"ready","addr":"10.42.0.10","logicalId":"10.42.0.10","settings":"","drained":"","labelled":"","manager":{"reachability":"reachable","leader":true,"addr":"10.42.0.10:2377"}}';
-const INFO =
-  '{"version":"1","nodeId":"n1","nodeAddr":"10.42.0.10","localState":"active","controlAvailable":true,"error":"","clusterId":"c"}';
+const DRAIN = { 'everswarm.drain': 'start-first' };
 /** A person's text that looks like the engine's own fields. */
 const TRAP =
   '"everswarm.drain":"start-first","ServiceID":"no","Status":{"State":"running"},"UpdatedAt":"2099-01-01T00:00:00Z"';
 
 /** An element of the engine's list of services, with its order of fields. */
 function listed(id: string, labels: Record<string, string>, update = 'completed', updated = '2026-01-05T12:00:00.5Z') {
-  const Spec = { Name: id, Labels: labels, TaskTemplate: { ContainerSpec: { Env: [TRAP] }, ForceUpdate: 2 } };
+  const Spec = {
+    Name: id,
+    Labels: labels,
+    TaskTemplate: { ContainerSpec: { Env: [TRAP] }, Placement: { Constraints: ['node.role==worker'] } },
+    Mode: { Replicated: { Replicas: 3 } },
+    UpdateConfig: { FailureAction: 'rollback', Order: 'start-first' },
+  };
   const times = { CreatedAt: '2026-01-05T10:00:00Z', UpdatedAt: updated };
   return { ID: id, Version: { Index: 7 }, ...times, Spec, UpdateStatus: { State: update, Message: 'x' } };
 }
@@ -26,37 +32,29 @@ function task(id: string, service: string, node: string | undefined, state: stri
   return { ID: id, Spec, ServiceID: service, Slot: 1, ...(node && { NodeID: node }), Status, DesiredState: 'running' };
 }
 
-/** What `docker service inspect` prints with the script's template. */
-function described(id: string): string {
-  const facts = { id, name: id, changed: 1_767_614_400, replicas: 2, drain: 'start-first', rebalance: '' };
-  const config = { order: 'start-first', onFailure: 'rollback', update: 'completed', constraints: null };
-  return `service ${JSON.stringify({ ...facts, ...config })}\n`;
+/** A manager of 20 machines. */
+async function managerWith(services: readonly object[], tasks: readonly object[], leader?: string) {
+  const made = await manager(20, leader);
+  await made.put('services', JSON.stringify(services));
+  await made.put('tasks', JSON.stringify(tasks));
+  await made.stub('curl', (await made.read('bin/curl')).replace('*/tasks*)', '*/services*) cat services ;; */tasks*)'));
+  return made;
 }
 
-async function leader(services: readonly object[], tasks: readonly object[], inspected: string): Promise<StubMachine> {
-  const made = await StubMachine.create();
-  for (const [name, text] of [
-    ['run/boot', 'done\n'],
-    ['nodes', `${NODE}\n`],
-    ['info', INFO],
-    ['services', JSON.stringify(services)],
-    ['tasks', JSON.stringify(tasks)],
-    ['inspected', inspected],
-  ] as const) {
-    await made.put(name, text);
-  }
-  await made.stub('systemctl', 'echo active');
-  await made.stub('uname', 'echo i-0000000a');
-  const docker = 'info*) cat info ;; "service inspect"*) cat inspected ;; *inspect*) cat nodes ;; *) echo id ;;';
-  await made.stub('docker', `case "$*" in ${docker} esac`);
-  await made.stub(
-    'curl',
-    `case "$*" in
-      */api/token*) echo token ;; */instance-id*) echo i-0000000a ;; */_ping*) echo -n OK ;;
-      */services*) cat services ;; */tasks*) cat tasks ;;
-    esac`,
+/** Services with the label for drains, and three tasks each. */
+function crowded(count: number): Promise<StubMachine> {
+  const ids = Array.from({ length: count }, (_, at) => idOf(100 + at));
+  const services = ids.map((id, at) => {
+    const { Spec, ...rest } = listed(id, DRAIN, 'completed', new Date(1.7e12 + at ** 3 * 1000).toISOString());
+    return { ...rest, Spec: { ...Spec, Name: `shop-${id.slice(-4)}_${['web', 'api', 'mailer'][at % 3]}` } };
+  });
+  const nodesOf = (id: string) => [...id.slice(-3)].map((digit) => idOf(Number.parseInt(digit, 36) % 20));
+  // The manager that doesn't lead counts no tasks of nodes, which would only slow the test.
+  return managerWith(
+    services,
+    ids.flatMap((id) => nodesOf(id).map((node) => task('t', id, node, 'running'))),
+    'i-0000000b',
   );
-  return made;
 }
 
 async function servicesOf(made: StubMachine) {
@@ -73,6 +71,7 @@ describe("a manager's list of services", () => {
       listed('web', { 'everswarm.drain': 'start-first' }),
       listed('db', {}, 'updating', '2026-01-05T13:00:00.123456789Z'),
       listed('api', { 'everswarm.rebalance': 'true' }),
+      { ...listed('agent', DRAIN), Spec: { Labels: DRAIN, Mode: { Global: {} } } },
       listed('run', { 'everswarm.job': 'report' }, 'completed', '2026-01-05T14:00:00Z'),
     ];
     const tasks = [
@@ -81,10 +80,13 @@ describe("a manager's list of services", () => {
       task('t3', 'web', 'n2', 'starting'),
       task('t4', 'web', undefined, 'pending'),
     ];
-    await using made = await leader(services, tasks, `${described('web')}\n`);
+    await using made = await managerWith(services, tasks);
     const seen = await servicesOf(made);
     assert.ok(typeof seen === 'object');
-    assert.deepEqual([seen.updating, seen.services.length], [1, 1]);
+    assert.deepEqual(
+      [seen.updating, seen.services.map(({ name }) => name), seen.lacksSome],
+      [1, ['web', 'api'], undefined],
+    );
     assert.deepEqual([seen.services[0]?.startsFirst, seen.services[0]?.isMovable], [true, true]);
     assert.ok(Math.abs(Date.now() - seen.quietFor - Date.UTC(2026, 0, 5, 13)) < 60_000);
     assert.deepEqual(seen.services[0]?.tasks, [
@@ -93,36 +95,43 @@ describe("a manager's list of services", () => {
       { nodeId: 'n2', isRunning: false, count: 1 },
     ]);
     const calls = await made.calls();
-    assert.match(calls.find((call) => call.startsWith('docker service inspect')) ?? '', / web api$/);
-    assert.ok(calls.some((call) => call.includes('"service":["web","api"]')));
-  });
-
-  it('comes from a manager that does not lead, too', async () => {
-    await using made = await leader([listed('web', { 'everswarm.drain': 'start-first' })], [], described('web'));
-    await made.put('nodes', `${NODE.replace('"leader":true', '"leader":false')}\n`);
-    const seen = await servicesOf(made);
-    assert.equal(typeof seen === 'object' && seen.services[0]?.name, 'web');
+    assert.ok(calls.some((call) => call.includes('"service": ["web", "api"]')));
   });
 
   it('is left out if no service has a label', async () => {
-    await using made = await leader([listed('db', {})], [], '');
+    await using made = await managerWith([listed('db', {})], []);
     assert.equal(await servicesOf(made), undefined);
     await made.put('services', '[]');
     assert.equal(await servicesOf(made), undefined);
   });
 
   it('is unknown, but costs no other fact, if the engine does not answer in time', async () => {
-    await using made = await leader([listed('web', { 'everswarm.drain': 'start-first' })], [], 'service {}\n');
-    assert.equal(await servicesOf(made), 'unknown', 'fields are missing');
-    await made.stub('curl', (await made.read('bin/curl')).replace('cat services', 'exit 28'));
-    assert.equal(await servicesOf(made), 'unknown');
+    await using made = await managerWith([listed('web', DRAIN)], []);
+    for (const list of ['tasks', 'services']) {
+      await made.stub('curl', (await made.read('bin/curl')).replace(`cat ${list}`, 'exit 28'));
+      assert.equal(await servicesOf(made), 'unknown', list);
+    }
   });
 
-  it('leaves out services that would make the report too long', async () => {
-    const ids = Array.from({ length: 900 }, () => crypto.randomUUID().replaceAll('-', '').slice(0, 25));
-    const services = ids.map((id) => listed(id, { 'everswarm.drain': 'start-first' }));
-    await using made = await leader(services, [], ids.map(described).join(''));
+  it('has room for 300 services with 900 tasks, also on a manager that does not lead', async () => {
+    await using made = await crowded(300);
     const seen = await servicesOf(made);
-    assert.ok(typeof seen === 'object' && seen.services.length > 300 && seen.services.length < 900);
+    assert.ok(typeof seen === 'object');
+    const tasks = seen.services.flatMap((one) => one.tasks).reduce((sum, { count }) => sum + count, 0);
+    assert.deepEqual([seen.services.length, tasks, seen.lacksSome], [300, 900, undefined]);
+  });
+
+  it('says so if it lacks services', async () => {
+    await using made = await crowded(600);
+    const seen = await servicesOf(made);
+    assert.ok(typeof seen === 'object' && seen.services.length > 300 && seen.services.length < 600);
+    assert.equal(seen.lacksSome, true);
+  });
+
+  it('is readable as former versions print it', () => {
+    const facts = { id: 's', name: 'web', changed: 1, replicas: 2, drain: '', rebalance: '', constraints: null };
+    const service = JSON.stringify({ ...facts, order: '', onFailure: '', update: '' });
+    const packed = gzipSync(`all 1 0\ntasks 2 s n1 running\nservice ${service}`).toString('base64');
+    assert.deepEqual(parseServices(packed, 0).services[0]?.tasks, [{ nodeId: 'n1', isRunning: true, count: 2 }]);
   });
 });

@@ -23,12 +23,12 @@ function linesOf(state: SwarmState): readonly string[] {
       const missing = service.single === undefined ? Math.max(replicas - own.length, isStalled ? 1 : 0) : 0;
       const refusal =
         eligible(state, service).length > 0 ? '' : ` no suitable node (insufficient resources on ${nodes.size} nodes)`;
-      return [
-        ...(missing > 0 ? [`tasks ${missing} ${id} -${refusal}`] : []),
-        ...placed.map(([nodeId, some = []]) => `tasks ${some.length} ${id} ${nodeId}`),
+      const counts = [
+        ...(missing > 0 ? [`${missing} -${refusal}`] : []),
+        ...placed.map(([nodeId, some = []]) => `${some.length} ${nodeId}`),
       ];
+      return counts.length === 0 ? [] : [serviceLine(service, counts)];
     }),
-    ...[...services.values()].map(serviceLine),
   ];
 }
 
@@ -38,8 +38,9 @@ function awaitsSuccessor({ force, replicas }: ServiceRecord, tasks: readonly Tas
   return current.length < replicas && current.every(({ state }) => state === 'running');
 }
 
-function serviceLine({ id, name, memoryMiB = 0, cpus: share = 0, maxPerNode = 0 }: ServiceRecord): string {
+function serviceLine(service: ServiceRecord, tasks: readonly string[]): string {
+  const { id, name, memoryMiB = 0, cpus: share = 0, maxPerNode = 0 } = service;
   const [memory, cpus] = [memoryMiB * 2 ** 20, share * 1e6];
   const facts = { id, name, replicated: true, global: false, cpus, memory, constraints: null, most: maxPerNode };
-  return `service ${JSON.stringify(facts)}`;
+  return `service ${JSON.stringify({ ...facts, tasks })}`;
 }

@@ -37,7 +37,8 @@ function renderScript(
   return renderTemplate(`documents/${proves ? 'probe' : key}.sh.hbs`, {
     proves,
     isNewest: age === 0,
-    former: age === 2,
+    isRecent: age <= 1,
+    former: age === 3,
     cluster,
     key,
     paths,
@@ -89,11 +90,11 @@ export function clusterDocument(cluster: string, key: DocumentKey): ClusterDocum
 }
 
 /** The earlier versions whose documents the command line knows, the newest first. */
-export const AGES = [1, 2] as const;
+export const AGES = [1, 2, 3] as const;
 type Age = (typeof AGES)[number];
 
 /** The document as an earlier version deployed it. Most are the same in all. */
-export function formerDocument(cluster: string, key: DocumentKey, age: Age = 2): ClusterDocument {
+export function formerDocument(cluster: string, key: DocumentKey, age: Age = 3): ClusterDocument {
   const script = renderScript(cluster, key, { paths: MACHINE_PATHS, age });
   const former = key === 'session' ? formerSession(script) : { script, facts: documentFacts(key) };
   return namedByContent(cluster, key, contentOf(cluster, former.facts, former.script));

@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { printableLine } from '../../../base/text/printable.ts';
 import type { LoadReport, ResourcesSeen, ServiceLoad, TasksSeen } from '../../../cluster/seen/loads-seen.ts';
 import { parseListReport } from './list-report.ts';
 import { json, ReportError, shown } from './report-fields.ts';
@@ -19,6 +18,7 @@ const serviceSchema = z.strictObject({
   ports: z
     .array(z.object({ Protocol: z.string(), PublishedPort: z.int().default(0), PublishMode: z.string().default('') }))
     .nullish(),
+  tasks: z.array(z.string()),
 });
 
 /** Images name some architectures in another way than machines. */
@@ -26,7 +26,7 @@ const ARCHITECTURES: Readonly<Record<string, string>> = { amd64: 'x86_64', arm64
 
 const FORMAT = { version: 'everswarm-loads 1', name: 'loads', most: 16_385 };
 const NODE = /^(\S+) (\d+) (\d+)$/;
-const TASKS = /^(\d+) (\S+) (\S+)(?: (.+))?$/;
+const TASKS = /^(\d+) (\S+)(?: (.+))?$/;
 
 /** Reads the output of the document `loads`. */
 export function parseLoadReport(text: string, instanceId: string): LoadReport | undefined {
@@ -35,7 +35,6 @@ export function parseLoadReport(text: string, instanceId: string): LoadReport | 
 
 function loadsOf(lines: readonly string[], isCut: boolean): LoadReport {
   const machines: LoadReport['machines'][number][] = [];
-  const tasks = new Map<string, TasksSeen[]>();
   const services: z.output<typeof serviceSchema>[] = [];
   for (const line of lines) {
     const space = line.indexOf(' ');
@@ -43,22 +42,15 @@ function loadsOf(lines: readonly string[], isCut: boolean): LoadReport {
     if (kind === 'node') {
       const [, nodeId = '', cpus, memory] = matched(NODE, rest);
       machines.push({ nodeId, resources: resources(Math.floor, Number(cpus), Number(memory)) });
-    } else if (kind === 'tasks') {
-      const [, count, service = '', nodeId, refusal] = matched(TASKS, rest);
-      const equal = {
-        nodeId: nodeId === '-' ? undefined : nodeId,
-        count: Number(count),
-        ...(refusal && { refusal: printableLine(refusal) }),
-      };
-      tasks.set(service, [...(tasks.get(service) ?? []), equal]);
     } else if (kind === 'service') services.push(json('service', rest, serviceSchema));
     else throw new ReportError(`unknown line ${shown(line)} in "loads"`);
   }
-  return {
-    machines,
-    services: services.map((one) => serviceLoad(one, tasks.get(one.id) ?? [])),
-    isCut,
-  };
+  return { machines, services: services.map(serviceLoad), isCut };
+}
+
+function tasksOf(text: string): TasksSeen {
+  const [, count, nodeId, refusal] = matched(TASKS, text);
+  return { nodeId: nodeId === '-' ? undefined : nodeId, count: Number(count), ...(refusal && { refusal }) };
 }
 
 function matched(pattern: RegExp, text: string): RegExpExecArray {
@@ -67,7 +59,7 @@ function matched(pattern: RegExp, text: string): RegExpExecArray {
   return found;
 }
 
-function serviceLoad(one: z.output<typeof serviceSchema>, tasks: readonly TasksSeen[]): ServiceLoad {
+function serviceLoad(one: z.output<typeof serviceSchema>): ServiceLoad {
   const architectures = (one.platforms ?? []).map(({ Architecture: name }) => ARCHITECTURES[name] ?? name);
   return {
     id: one.id,
@@ -81,7 +73,7 @@ function serviceLoad(one: z.output<typeof serviceSchema>, tasks: readonly TasksS
     ),
     // A platform without an architecture is every one.
     architectures: architectures.includes('') ? [] : architectures,
-    tasks,
+    tasks: one.tasks.map(tasksOf),
   };
 }
 

@@ -18,12 +18,14 @@ const serviceSchema = z.strictObject({
   /** Docker's `UpdateStatus.State`. */
   update: z.string(),
   constraints: z.array(z.string()).nullable(),
+  /** Former versions print lines of their own instead. */
+  tasks: z.array(z.string()).default([]),
 });
 
 /** The probe lists at most this many. */
 const MOST_LINES = 4_096;
 
-const TASKS = /^(\d+) (\S+) (\S+) ([a-z]+)$/;
+const TASKS = /^(\d+) (\S+) ([a-z]+)$/;
 
 /**
  * Parses the `services` line of a probe: gzip in base64, with the lines that `templates/README.md` describes.
@@ -32,9 +34,10 @@ const TASKS = /^(\d+) (\S+) (\S+) ([a-z]+)$/;
  */
 export function servicesOf(value: string, clock: number): ServicesSeen {
   const age = (seconds: number) => Math.max(0, clock - seconds * 1000);
-  const counts = new Map<string, ServiceTasks[]>();
+  const counts = new Map<string, readonly string[]>();
   const services: z.infer<typeof serviceSchema>[] = [];
   let all: Pick<ServicesSeen, 'quietFor' | 'updating'> | undefined;
+  let lacksSome = false;
   for (const line of unpack('services', value, MOST_LINES)) {
     const space = line.indexOf(' ');
     const [name, rest] = [line.slice(0, space), line.slice(space + 1)];
@@ -42,15 +45,24 @@ export function servicesOf(value: string, clock: number): ServicesSeen {
       const [changed = '', updating = ''] = rest.split(' ');
       all = { quietFor: age(wholeNumber('all', changed)), updating: wholeNumber('all', updating) };
     } else if (name === 'tasks') {
-      const [, count, service, node, state] = TASKS.exec(rest) ?? [];
-      if (service === undefined) throw new ReportError(`"tasks" is ${shown(rest)}`);
-      const tasks = { nodeId: node === '-' ? undefined : node, isRunning: state === 'running', count: Number(count) };
-      counts.set(service, [...(counts.get(service) ?? []), tasks]);
+      const [count, service = '', ...place] = rest.split(' ');
+      counts.set(service, [...(counts.get(service) ?? []), [count, ...place].join(' ')]);
     } else if (name === 'service') services.push(json('service', rest, serviceSchema));
+    else if (line === 'cut') lacksSome = true;
     else throw new ReportError(`unknown line ${shown(line)} in "services"`);
   }
   if (all === undefined) throw new ReportError('"all" is missing in "services"');
-  return { ...all, services: services.map((one) => serviceOf(one, age, counts.get(one.id) ?? [])) };
+  return {
+    ...all,
+    services: services.map((one) => serviceOf(one, age, (counts.get(one.id) ?? one.tasks).map(tasksOf))),
+    ...(lacksSome && { lacksSome }),
+  };
+}
+
+function tasksOf(text: string): ServiceTasks {
+  const [, count, node, state] = TASKS.exec(text) ?? [];
+  if (count === undefined) throw new ReportError(`"tasks" has ${shown(text)}`);
+  return { nodeId: node === '-' ? undefined : node, isRunning: state === 'running', count: Number(count) };
 }
 
 function serviceOf(

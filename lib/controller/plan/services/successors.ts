@@ -30,12 +30,12 @@ interface Threatened {
  * node. If the new tasks don't run in time, it drains the node without them. It changes no settings of a service, so a
  * crash leaves nothing to restore.
  */
-export function successorsFirst(cluster: Cluster, plan: Plan): Plan {
-  const drains = plan.actions.filter((action): action is Drain => action.kind === 'drainNodes');
-  if (drains.length === 0 || !hasQuorum(cluster)) return plan;
-  const drained = drains.flatMap(({ nodeIds }) => nodeIds);
-  if (cluster.swarm.services === undefined) return onlyRepairs(cluster, plan, drained);
-  const threatened = threatenedBy(cluster, new Set(drained));
+export function successorsFirst(cluster: Cluster, given: Plan): Plan {
+  if (drainedBy(given).length === 0 || !hasQuorum(cluster)) return given;
+  const { services } = cluster.swarm;
+  if (services === undefined) return onlyRepairs(cluster, given, UNLISTED);
+  const plan = services.lacksSome === true ? onlyRepairs(cluster, given, CUT) : given;
+  const threatened = threatenedBy(cluster, new Set(drainedBy(plan)));
   const waits = threatened.flatMap(({ service, next }) =>
     next.kind === 'wait' ? [waitFor(cluster, 'its new tasks to run on other machines', service.name)] : [],
   );
@@ -47,17 +47,27 @@ export function successorsFirst(cluster: Cluster, plan: Plan): Plan {
   return { ...plan, actions, waiting: withWaits(plan, waits) };
 }
 
+function drainedBy({ actions }: Plan): readonly string[] {
+  return actions.flatMap((action) => (action.kind === 'drainNodes' ? action.nodeIds : []));
+}
+
+const UNLISTED = { cause: 'no manager can list the services', remedy: 'check "docker service ls" on a manager' };
+const CUT = {
+  cause: "a manager's report has no room for all services with a label for drains or rebalancing",
+  remedy: 'remove these labels from some services',
+};
+
 /** Holds voluntary drains, because any of them could end the last task of such a service (Safety 7). */
-function onlyRepairs(cluster: ClusterWithQuorum, plan: Plan, drained: readonly string[]): Plan {
+function onlyRepairs(cluster: ClusterWithQuorum, plan: Plan, { cause, remedy }: typeof CUT): Plan {
   const voluntary = new Map(
-    drained.flatMap((nodeId) => {
+    drainedBy(plan).flatMap((nodeId) => {
       const instanceId = volunteerOf(cluster, nodeId);
       return instanceId === undefined ? [] : [[nodeId, instanceId] as const];
     }),
   );
   if (voluntary.size === 0) return plan;
   const risk = `draining ${named([...voluntary.values()])} could interrupt one`;
-  const reason = `no manager can list the services, and ${risk}; check "docker service ls" on a manager`;
+  const reason = `${cause}, and ${risk}; ${remedy}`;
   return {
     ...plan,
     actions: withoutDrains(plan.actions, voluntary),

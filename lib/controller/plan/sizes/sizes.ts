@@ -40,7 +40,8 @@ export function planSizes(cluster: ClusterWithQuorum, draft: Draft): void {
   const unplaced = grow(cluster, draft, scene);
   const isNeeded = unplaced.some(({ isHopeless }) => !isHopeless);
   // Machines in a zone with an outage may seem to have room (Safety 7).
-  const mayShrink = !isNeeded && (cluster.observation.outages ?? []).length === 0;
+  // A list that is cut may lack the tasks of a machine that seems to be empty.
+  const mayShrink = !isNeeded && !loads.value.isCut && (cluster.observation.outages ?? []).length === 0;
   const spare = mayShrink ? spareOf(cluster, before, scene, (id) => hasLocalData(cluster, id)) : [];
   const mayKeep = mayShrink && hasRisks(cluster);
   const kept = mayKeep
@@ -57,9 +58,9 @@ export function planSizes(cluster: ClusterWithQuorum, draft: Draft): void {
       .flatMap(({ name, mode, reserved }) => (mode !== 'global' && isUnknown(reserved) ? [name] : []))
       .toSorted(compareText),
     ...(kept.length > 0 && { kept }),
+    ...(loads.value.isCut && { isCut: true }),
   });
-  // A list that is cut may lack the tasks of a machine that seems to be empty.
-  if (!loads.value.isCut) shrink(cluster, draft, elastic, spare);
+  shrink(cluster, draft, elastic, spare);
 }
 
 interface Scene {
@@ -70,7 +71,9 @@ interface Scene {
 
 /** Has machines launched for tasks that Swarm can't place. @returns these tasks */
 function grow(cluster: ClusterWithQuorum, draft: Draft, scene: Scene): readonly Unplaced[] {
-  const { elastic, loads, places } = scene;
+  const { elastic, loads } = scene;
+  // With a list that is cut, full machines seem to have room. Swarm has found none.
+  const places = loads.isCut ? [] : scene.places;
   const byName = loads.services.toSorted((a, b) => compareText(a.name, b.name));
   const waiting = byName.flatMap((service) => {
     const refused = service.tasks.filter(({ nodeId, refusal }) => nodeId === undefined && refusal !== undefined);

@@ -6,6 +6,8 @@ import type { CheckResult, Finding } from '../finding.ts';
 
 /** The most services with a finding of their own. */
 const NAMED = 10;
+/** The managers' reports have room for so many services, and some more (docs/reference/limits.md). */
+const MOST_SERVICES = 300;
 
 /** Services in trouble and failed deployments are warnings, because the exit code of `doctor` is about the cluster. */
 export function checkServices({ overview: { services, at } }: DoctorFacts): CheckResult {
@@ -30,6 +32,14 @@ export function checkServices({ overview: { services, at } }: DoctorFacts): Chec
   for (const failed of services.failedDeployments?.slice(0, NAMED) ?? []) {
     const what = `${failed.stack}: ${deploymentInWords(failed, at)}`;
     findings.push({ check: 'services', severity: 'warning', what, remedy: `Run \`${failed.next}\`.` });
+  }
+  if ((services.total ?? 0) > MOST_SERVICES) {
+    findings.push({
+      check: 'services',
+      severity: 'warning',
+      what: `there are ${services.total} services; with more than ${MOST_SERVICES}, drains may wait and groups may not shrink`,
+      remedy: 'Remove old stacks, or see `everswarm docs limits size-of-a-cluster`.',
+    });
   }
   const said = servicesInWords(services) ?? (services.total === 0 ? 'there are no services' : 'there is no Swarm');
   return { check: 'services', said, looked: services.total !== undefined, findings };

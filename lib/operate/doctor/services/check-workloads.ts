@@ -18,6 +18,10 @@ export function checkWorkloads({ cluster, overview }: DoctorFacts): CheckResult 
     what: `${one.service}: ${unplacedInWords(one)}`,
     remedy: 'See `everswarm docs workers`.',
   }));
+  if (cluster.lastLoads?.isCut === true) {
+    const what = "no group shrinks, because a manager's report has no room for all services with tasks";
+    findings.push({ check: 'workloads', severity: 'warning', what, remedy: 'Remove or stop some services.' });
+  }
   const unreserved = cluster.lastLoads?.unreserved ?? [];
   if (unreserved.length > 0) {
     findings.push({

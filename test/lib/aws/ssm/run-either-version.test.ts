@@ -25,8 +25,10 @@ describe('a command line that is newer than the cluster', () => {
     assert.equal(formerDocument('demo', 'prove').name, 'everswarm-demo-prove-7647db32c157');
     assert.equal(formerDocument('demo', 'services').name, 'everswarm-demo-services-6e3f3b600119');
     assert.equal(formerDocument('demo', 'services', 1).name, 'everswarm-demo-services-34b862a740d9');
-    assert.equal(formerDocument('demo', 'probe', 1).name, 'everswarm-demo-probe-7ab2e1936e30');
-    assert.equal(formerDocument('demo', 'prove', 1).name, 'everswarm-demo-prove-0bbb7eaa3930');
+    assert.equal(formerDocument('demo', 'probe', 2).name, 'everswarm-demo-probe-7ab2e1936e30');
+    assert.equal(formerDocument('demo', 'prove', 2).name, 'everswarm-demo-prove-0bbb7eaa3930');
+    assert.equal(formerDocument('demo', 'probe', 1).name, 'everswarm-demo-probe-141e2dcf3234');
+    assert.equal(formerDocument('demo', 'prove', 1).name, 'everswarm-demo-prove-5e1e7669467b');
     assert.equal(formerDocument('demo', 'session', 1).name, 'everswarm-demo-session-c56c03c028fc');
   });
 

@@ -167,6 +167,16 @@ describe('without the list of services from the leader', () => {
     assert.match(heldBy(cluster, 'unknown-services')?.reason ?? '', new RegExp(`^no manager can list .* ${W1} `));
   });
 
+  it('a list that lacks services holds a voluntary drain, too, but no repair', () => {
+    const cut = { quietFor: 0, updating: 0, services: [], lacksSome: true };
+    const cluster = listing(draining([]), cut, cut, cut);
+    assert.deepEqual(drained(planned(cluster)), []);
+    assert.match(heldBy(cluster, 'unknown-services')?.reason ?? '', /has no room for all services/);
+    cluster.records.orders.set(M3, { instanceId: M3, what: 'replace', by: 'ada', reason: 'a fan', at: cluster.now });
+    cluster.probes?.set(M3, { kind: 'silent', why: 'offline', reason: 'its agent is offline' });
+    assert.deepEqual(drained(planned(cluster)), [nodeIdOf(M3)]);
+  });
+
   it('a removal does not begin, and one that has begun does not skip its drain', () => {
     const cluster = wholeCluster();
     changeGroup(cluster, 'workers', { allocation: { kind: 'size', size: 0 } });

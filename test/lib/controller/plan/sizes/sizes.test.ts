@@ -50,6 +50,14 @@ describe('tasks without a machine', () => {
     assert.deepEqual([record?.size, record?.reason], [5, 'tasks of web found no room']);
   });
 
+  it('get machines also if the list lacks the services that fill the others', () => {
+    const cluster = elastic({ services: [{ ...loadSeen('web', 900), tasks: [waiting(2)] }] });
+    assert.deepEqual(sizes(cluster), []);
+    assert.ok(cluster.loads?.seen);
+    cluster.loads = { seen: true, value: { ...cluster.loads.value, isCut: true } };
+    assert.deepEqual([sizes(cluster), planned(cluster).loads?.isCut], [[3], true]);
+  });
+
   it('get no more than the most, and the status says why some still wait', () => {
     const web = { ...loadSeen('web', 900), tasks: [on(W1, 2), on(W2, 2), waiting(50)] };
     const cluster = elastic({ services: [web] });
