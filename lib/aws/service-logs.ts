@@ -1,4 +1,9 @@
-import { CloudWatchLogsClient, GetLogEventsCommand, paginateDescribeLogStreams } from '@aws-sdk/client-cloudwatch-logs';
+import {
+  CloudWatchLogsClient,
+  GetLogEventsCommand,
+  type LogStream,
+  paginateDescribeLogStreams,
+} from '@aws-sdk/client-cloudwatch-logs';
 import { dueOfRun, runPrefix } from '../spec/jobs/run-name.ts';
 import { type AwsOptions, clientOptions } from './clients.ts';
 
@@ -26,7 +31,13 @@ export interface ServiceLogRequest {
   readonly except: ReadonlySet<string>;
 }
 
-export type ServiceLogReader = (request: ServiceLogRequest) => Promise<readonly ServiceLogLine[]>;
+export interface ServiceLogs {
+  readonly lines: readonly ServiceLogLine[];
+  /** True if older containers are left out, because there are more than `most`. */
+  readonly isCut: boolean;
+}
+
+export type ServiceLogReader = (request: ServiceLogRequest) => Promise<ServiceLogs>;
 
 /** At most so many containers, because a service that crashes has a new one every few seconds. */
 const MOST_STREAMS = 100;
@@ -49,34 +60,48 @@ export function createServiceLogReader(given: AwsOptions): ServiceLogReader {
  * Reads what the containers of a service wrote, from the newest containers. It needs no machine. A stream is named
  * `<container>/<instance id>`, and a container's name begins with its service and a dot, which no service name contains.
  */
-export async function readServiceLogs(
-  client: CloudWatchLogsClient,
-  request: ServiceLogRequest,
-): Promise<readonly ServiceLogLine[]> {
+export async function readServiceLogs(client: CloudWatchLogsClient, request: ServiceLogRequest): Promise<ServiceLogs> {
   const { logGroup: logGroupName, from, limit, isJob, most = MOST_STREAMS } = request;
   const lines: ServiceLogLine[] = [];
-  for (const name of await (isJob ? streamsOfRuns : streamsOfTasks)(client, request, most)) {
+  const names = await (isJob ? streamsOfRuns : streamsOfTasks)(client, request, most + 1);
+  for (const name of names.slice(0, most)) {
     lines.push(...(await newestLines(client, { logGroupName, name, from, limit })));
   }
-  return lines;
+  return { lines, isCut: names.length > most };
 }
 
+/**
+ * CloudWatch never deletes a stream. It lists either all streams that a service ever had, or those of all services by
+ * time, of which jobs may add thousands a day. So this reads a page of each list in turn, until one has the answer.
+ */
 async function streamsOfTasks(
   client: CloudWatchLogsClient,
   { logGroup: logGroupName, service, from, except }: ServiceLogRequest,
   most: number,
 ): Promise<readonly string[]> {
-  const streams: { readonly name: string; readonly last: number }[] = [];
-  const pages = paginateDescribeLogStreams({ client }, { logGroupName, logStreamNamePrefix: `${service}.` });
-  for await (const page of pages) {
-    for (const { logStreamName: name = '', lastEventTimestamp: last = Number.MAX_VALUE } of page.logStreams ?? []) {
-      if (last >= from - HOUR && !except.has(name)) streams.push({ name, last });
+  const prefix = `${service}.`;
+  const lastOf = ({ lastEventTimestamp: last = Number.MAX_VALUE }: LogStream) => last;
+  const isRecent = (stream: LogStream) => lastOf(stream) >= from - HOUR;
+  const lists = [{ logStreamNamePrefix: prefix }, { orderBy: 'LastEventTime', descending: true } as const].map(
+    (order) => ({
+      isByTime: 'orderBy' in order,
+      pages: paginateDescribeLogStreams({ client }, { logGroupName, ...order }),
+      found: new Map<string, number>(),
+    }),
+  );
+  for (;;) {
+    for (const { isByTime, pages, found } of lists) {
+      const { logStreams = [], nextToken } = (await pages.next()).value ?? {};
+      for (const stream of logStreams.filter(isRecent)) {
+        const { logStreamName: name = '' } = stream;
+        if (name.startsWith(prefix) && !except.has(name)) found.set(name, lastOf(stream));
+      }
+      const hasNewest = isByTime && (found.size >= most || !logStreams.every(isRecent));
+      if (!hasNewest && nextToken !== undefined) continue;
+      const newestFirst = [...found].sort(([, a], [, b]) => b - a);
+      return newestFirst.slice(0, most).map(([name]) => name);
     }
   }
-  return streams
-    .toSorted((a, b) => b.last - a.last)
-    .slice(0, most)
-    .map(({ name }) => name);
 }
 
 /** A job can add 1,440 streams a day. But the name of a run ends with its time, so the newest ones come first. */

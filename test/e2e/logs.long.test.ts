@@ -47,7 +47,9 @@ describe('`logs: cloudwatch` on real engines', { skip: await unfitHost() }, () =
     return succeed(MANAGER, `docker service create ${options} busybox:latest sh -c '${command}'`);
   };
   const read = (service: string) =>
-    readServiceLogs(client, { logGroup: LOG_GROUP, service, from: 0, limit: 10_000, except: new Set() });
+    readServiceLogs(client, { logGroup: LOG_GROUP, service, from: 0, limit: 10_000, except: new Set() }).then(
+      ({ lines }) => lines,
+    );
 
   async function until<T>(look: () => Promise<T | undefined>): Promise<T> {
     for (let tries = 0; tries < 120; tries += 1) {

@@ -46,6 +46,7 @@ const inputs = {
   streams: z.strictObject({
     ...group,
     logStreamNamePrefix: z.string().min(1).optional(),
+    orderBy: z.enum(['LogStreamName', 'LastEventTime']).default('LogStreamName'),
     descending: z.boolean().default(false),
     limit: z.number().int().min(1).max(50).default(50),
     nextToken: z.string().optional(),
@@ -159,22 +160,25 @@ export function createLogsService(context: RegionContext): LogsService {
         };
       },
       DescribeLogStreams(input) {
-        const {
-          logGroupName,
-          logStreamNamePrefix = '',
-          descending,
-          limit,
-          nextToken,
-        } = parseInput(inputs.streams, input);
+        const { logGroupName, logStreamNamePrefix: prefix, orderBy, ...page } = parseInput(inputs.streams, input);
+        if (orderBy === 'LastEventTime' && prefix !== undefined) {
+          throw new ServiceError(
+            'InvalidParameterException',
+            'Cannot order by LastEventTime with a logStreamNamePrefix.',
+          );
+        }
         const { streams, lines } = mustFind(logGroupName);
-        const isNext = (name: string) => nextToken === undefined || (descending ? name < nextToken : name > nextToken);
-        const names = [...streams].filter((name) => name.startsWith(logStreamNamePrefix) && isNext(name)).sort();
-        if (descending) names.reverse();
-        const page = names.slice(0, limit).map((logStreamName) => {
-          const times = lines.filter(({ stream }) => stream === logStreamName).map(({ at }) => at);
-          return { logStreamName, ...(times.length > 0 ? { lastEventTimestamp: Math.max(...times) } : {}) };
-        });
-        return { logStreams: page, ...(names.length > limit ? { nextToken: page.at(-1)?.logStreamName } : {}) };
+        const last = new Map<string, number>();
+        for (const { stream, at } of lines) last.set(stream, Math.max(at, last.get(stream) ?? 0));
+        const names = [...streams].filter((name) => name.startsWith(prefix ?? '')).sort();
+        if (orderBy === 'LastEventTime') names.sort((a, b) => (last.get(a) ?? 0) - (last.get(b) ?? 0));
+        if (page.descending) names.reverse();
+        const from = names.indexOf(page.nextToken ?? '') + 1;
+        const shown = names.slice(from, from + page.limit);
+        return {
+          logStreams: shown.map((logStreamName) => ({ logStreamName, lastEventTimestamp: last.get(logStreamName) })),
+          ...(from + page.limit < names.length ? { nextToken: shown.at(-1) } : {}),
+        };
       },
       /** Returns the newest lines first, and older ones for `nextBackwardToken`. The lab has no forward tokens. */
       GetLogEvents(input) {

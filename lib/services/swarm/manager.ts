@@ -207,6 +207,14 @@ export interface DockerOutcome {
 /** The most seconds that a Docker command may take. The SSM document allows a little more. */
 export const MOST_SECONDS = 120;
 
+/** Of each output, a manager returns only the last bytes: `MOST_OUTPUT` in templates/programs/session.py. */
+const MOST_OUTPUT = 4_000_000;
+export const OUTPUT_CUT = 'a manager returns only the last 4 MB';
+
+export function lacksBeginning({ stdout, stderr }: DockerOutcome): boolean {
+  return [stdout, stderr].some((text) => Buffer.byteLength(text) >= MOST_OUTPUT);
+}
+
 const DOCKER = z.object({ exitCode: z.number().nullable(), stdout: z.string(), stderr: z.string() });
 
 /**

@@ -1,5 +1,5 @@
 import { compareText } from '../../base/text/text-order.ts';
-import { runDocker } from './manager.ts';
+import { lacksBeginning, runDocker } from './manager.ts';
 import type { ManagerSession } from './session.ts';
 import { readServices, type ServiceState } from './stack-state.ts';
 
@@ -11,6 +11,15 @@ export interface LogLine {
   /** The container's log stream in CloudWatch, e.g. `shop_web.2.k8mvgmdocx1rpz0iqsn5wvq1s/i-0abc`. */
   readonly stream: string;
   readonly text: string;
+}
+
+interface LogsRead {
+  readonly lines: readonly LogLine[];
+  readonly problem: string | undefined;
+  /** True if Docker took too long, so that lines of any time may be missing. */
+  readonly isCut: boolean;
+  /** True if lines are missing, because there were too many for one answer. */
+  readonly isTooLong: boolean;
 }
 
 /** `docker service logs` prints this before the text of each line, with `--timestamps`. */
@@ -25,23 +34,23 @@ const TASK_TIMES = { seconds: 5, waitSeconds: 30 };
  * @param from only lines at or after this time, as in `LogLine.at`, or a duration such as `10m`
  * @param tail at most so many of the newest lines of each task
  * @param seconds how long Docker may take. @default as long as any command
- * @returns `isCut`: Docker took too long, so lines of any time may be missing
  */
 export async function readServiceLogs(
   session: ManagerSession,
   service: Pick<ServiceState, 'name' | 'stack' | 'hasTerminal'>,
   { from, tail, seconds }: { readonly from?: string | undefined; readonly tail?: number; readonly seconds?: number },
-): Promise<{ readonly lines: readonly LogLine[]; readonly problem: string | undefined; readonly isCut: boolean }> {
+): Promise<LogsRead> {
   const since = from === undefined ? [] : ['--since', from];
   const most = tail === undefined ? [] : ['--tail', `${tail}`];
   // Docker refuses to name the tasks in the output of a terminal.
   const form = service.hasTerminal ? ['--raw', '--details'] : ['--no-trunc'];
   const words = ['service', 'logs', '--timestamps', ...form, ...since, ...most, service.name];
-  const { exitCode, stdout, stderr } = await runDocker(session, words, { ...(seconds !== undefined && { seconds }) });
+  const ended = await runDocker(session, words, { ...(seconds !== undefined && { seconds }) });
+  const { exitCode, stdout, stderr } = ended;
   const printed = `${stdout}\n${stderr}`.split('\n');
   const lines = service.hasTerminal ? await rawLines(session, service, printed) : printed.flatMap(namedLine);
   const problem = exitCode === 0 ? undefined : stderr.trim().split('\n').at(-1) || 'the command took too long';
-  return { lines: byTime(lines), problem, isCut: exitCode === undefined };
+  return { lines: byTime(lines), problem, isCut: exitCode === undefined, isTooLong: lacksBeginning(ended) };
 }
 
 function namedLine(line: string): readonly LogLine[] {

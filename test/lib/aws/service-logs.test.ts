@@ -33,7 +33,8 @@ test('the logs of a service are the newest lines of each of its containers', asy
   ] as const) {
     cloudWatch.store.write(logGroup, stream, text, at);
   }
-  const lines = await readServiceLogs(client, { ...range, except: new Set(['web.4.ddd/i-4']) });
+  const { lines, isCut } = await readServiceLogs(client, { ...range, except: new Set(['web.4.ddd/i-4']) });
+  assert.equal(isCut, false);
   assert.deepEqual(lines, [
     { at: NOW, stream: 'web.2.bbb/i-2', text: 'three' },
     { at: NOW - 2, stream: 'web.1.aaa/i-1', text: 'one' },
@@ -45,8 +46,41 @@ test('a service that crashed all day has the logs of its newest 100 containers',
   for (let number = 1; number <= 120; number += 1) {
     cloudWatch.store.write(logGroup, `web.1.${number}/i-1`, `${number}`, NOW - 1000 + number);
   }
-  const texts = (await readServiceLogs(client, range)).map(({ text }) => Number(text));
+  const { lines, isCut } = await readServiceLogs(client, range);
+  assert.equal(isCut, true);
+  const texts = lines.map(({ text }) => Number(text));
   assert.deepEqual([texts.length, Math.min(...texts), Math.max(...texts)], [100, 21, 120]);
+});
+
+/** Reads the logs of a service that has two containers now. @returns how many pages of streams that takes */
+async function pagesForTwoContainers(): Promise<number> {
+  for (const slot of [1, 2]) cloudWatch.store.write(logGroup, `web.${slot}.zzz/i-1`, `${slot}`, NOW - 3_600_000 - slot);
+  let pages = 0;
+  client.middlewareStack.add(
+    (next, { commandName }) =>
+      (request) => {
+        if (commandName === 'DescribeLogStreamsCommand') pages += 1;
+        return next(request);
+      },
+    { step: 'initialize' },
+  );
+  const { lines } = await readServiceLogs(client, range);
+  assert.deepEqual(
+    lines.map(({ text }) => text),
+    ['1', '2'],
+  );
+  return pages;
+}
+
+test('the containers of past deployments cost no requests', async () => {
+  for (let old = 0; old < 1_000; old += 1) cloudWatch.store.write(logGroup, `web.1.${old}/i-1`, 'old', NOW - 2 * DAY);
+  assert.equal(await pagesForTwoContainers(), 2);
+});
+
+test('neither do the new containers of other services', async () => {
+  for (let run = 0; run < 1_000; run += 1) cloudWatch.store.write(logGroup, `job-${run}.1.a/i-1`, 'other', NOW);
+  for (let old = 0; old < 60; old += 1) cloudWatch.store.write(logGroup, `web.1.${old}/i-1`, 'old', NOW - 2 * DAY);
+  assert.equal(await pagesForTwoContainers(), 3);
 });
 
 test('the logs of a job are those of its newest runs', async () => {
@@ -56,7 +90,7 @@ test('the logs of a job are those of its newest runs', async () => {
   for (const other of ['web', 'web-2nd', 'web-mailer'])
     cloudWatch.store.write(logGroup, `${other}.1.a/i-1`, other, NOW);
   const textsOf = async (more: object) =>
-    (await readServiceLogs(client, { ...range, isJob: true, ...more })).map(({ text }) => text);
+    (await readServiceLogs(client, { ...range, isJob: true, ...more })).lines.map(({ text }) => text);
   assert.deepEqual(await textsOf({ most: 3 }), ['0', '1', '2']);
   assert.deepEqual(await textsOf({ from: NOW - 60_000 }), ['0', '1']);
   assert.equal((await textsOf({})).at(-1), '99');

@@ -36,7 +36,7 @@ export async function createCliWorld(
 ) {
   const it = await createOperateWorld(cluster);
   const operator = { ...it.operator, run: options.run ?? it.operator.run };
-  const { serviceLogs = async () => [] } = options;
+  const { serviceLogs = async () => ({ lines: [], isCut: false }) } = options;
   const unreachable = async () => assert.fail('no container was expected');
   const containers = { execute: unreachable, runOnce: unreachable, examine: unreachable, ...options.containers };
   const input = { text: '' };

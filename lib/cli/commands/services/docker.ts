@@ -1,6 +1,6 @@
 import { mayScale, notesAfter } from '../../../services/commands/replicas/by-hand.ts';
 import { readStack } from '../../../services/follow/follow-stack.ts';
-import { MOST_SECONDS, runDocker } from '../../../services/swarm/manager.ts';
+import { lacksBeginning, MOST_SECONDS, OUTPUT_CUT, runDocker } from '../../../services/swarm/manager.ts';
 import { withSession } from '../../../services/swarm/session.ts';
 import { CliError } from '../../cli-error.ts';
 import type { CommandDefinition } from '../../command.ts';
@@ -25,7 +25,8 @@ export const docker: CommandDefinition = {
     const { exitCode, stdout, stderr, notes } = await withSession(operator, async (session) => {
       const ended = await runDocker(session, given.operands, { input });
       const read = ended.exitCode === 0 && mayScale(given.operands) ? await readStack(session, undefined) : undefined;
-      return { ...ended, notes: notesAfter(given.operands, read?.services ?? []) };
+      const cut = lacksBeginning(ended) ? [`the output lacks its beginning, because ${OUTPUT_CUT}`] : [];
+      return { ...ended, notes: [...cut, ...notesAfter(given.operands, read?.services ?? [])] };
     });
     for (const line of linesOf(stderr)) context.terminal.note(line);
     print(context, { data: { exitCode, stdout, stderr }, lines: () => linesOf(stdout) });

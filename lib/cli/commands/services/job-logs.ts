@@ -6,7 +6,7 @@ import type { ManagerSession } from '../../../services/swarm/session.ts';
 import { readServices, type ServiceState } from '../../../services/swarm/stack-state.ts';
 import type { CommandContext, Connection } from '../../command-context.ts';
 import { print } from '../../terminal/output.ts';
-import { formatted, keepPrinting, keyOf } from './log-lines.ts';
+import { formatted, keepPrinting, keyOf, noteCuts } from './log-lines.ts';
 
 export interface JobLogs {
   readonly job: string;
@@ -33,8 +33,9 @@ export async function printJobLogs(
   const { lines: known, unread } = await readRunLogs(session, runs, { from, tail: limit });
   const range = duration === undefined ? { from: 0, most: KEPT_RUNS } : { from: world.clock.now() - duration };
   const kept = await readKeptLogs(operator, serviceLogs, { service: job, isJob: true, ...range, limit, known });
-  const lines = byTime([...kept, ...known]);
+  const lines = byTime([...kept.lines, ...known]);
   print(context, { data: lines, lines: () => lines.map((line) => formatted(line, context)) });
+  noteCuts(context, { lines, limit, cut: kept.isCut ? [job] : [] });
   for (const [run, problem] of unread) terminal.note(`note: Docker can't read all lines of ${run}: ${problem}`);
   for (const { name, tasks } of runs) {
     const [{ state, error = '' } = {}] = tasks;

@@ -1,10 +1,16 @@
 import { once } from 'node:events';
 import { sleepUntilAborted } from '../../../base/clock.ts';
+import { shortList } from '../../../base/text/few.ts';
+import { counted } from '../../../base/text/words.ts';
+import { OUTPUT_CUT } from '../../../services/swarm/manager.ts';
 import type { LogLine } from '../../../services/swarm/service-logs.ts';
 import { type ManagerSession, SessionError } from '../../../services/swarm/session.ts';
 import type { CommandContext } from '../../command-context.ts';
 
 const POLL_MS = 2_000;
+/** The largest `--limit`. */
+export const MAX_LINES = 10_000;
+const SEARCH = 'CloudWatch has all: see `everswarm docs logs search-logs`';
 
 export function formatted({ at, task, text }: LogLine, { paint }: Pick<CommandContext, 'paint'>): string {
   return `${paint('faint', at.slice(0, 19).replace('T', ' '))} ${paint('strong', task)} ${text}`;
@@ -12,6 +18,30 @@ export function formatted({ at, task, text }: LogLine, { paint }: Pick<CommandCo
 
 export function keyOf({ at, task, text }: LogLine): string {
   return `${at} ${task} ${text}`;
+}
+
+interface Shown {
+  readonly lines: readonly LogLine[];
+  /** Of each task. */
+  readonly limit: number;
+  /** The services whose older containers are left out. */
+  readonly cut: readonly string[];
+}
+
+/** Says which lines are missing. */
+export function noteCuts({ terminal }: Pick<CommandContext, 'terminal'>, { lines, limit, cut }: Shown): void {
+  const full = [...Map.groupBy(lines, ({ stream }) => stream).values()].filter(({ length }) => length >= limit);
+  if (full.length > 0) {
+    const remedy = limit < MAX_LINES ? ` \`--limit ${MAX_LINES}\` shows more.` : '';
+    terminal.note(
+      `note: ${counted(full.length, 'task')} may have more than the ${counted(limit, 'line')} shown.${remedy}`,
+    );
+  }
+  if (cut.length > 0) terminal.note(`note: the older containers of ${shortList(cut)} are left out. ${SEARCH}.`);
+}
+
+export function noteTooLong({ terminal }: Pick<CommandContext, 'terminal'>, service: string): void {
+  terminal.note(`note: lines of ${service} are missing, because ${OUTPUT_CUT}.`);
 }
 
 /** Calls `printNew` again and again until Ctrl-C. After a lost manager, it connects to another one. */

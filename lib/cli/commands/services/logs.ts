@@ -14,7 +14,7 @@ import { print, printWarnings } from '../../terminal/output.ts';
 import { durationOf } from '../../terminal/times.ts';
 import { chooseServices } from './choose-service.ts';
 import { printJobLogs } from './job-logs.ts';
-import { formatted, keepPrinting, keyOf } from './log-lines.ts';
+import { formatted, keepPrinting, keyOf, MAX_LINES, noteCuts, noteTooLong } from './log-lines.ts';
 import { fullName, ownStack } from './project.ts';
 
 const OPTIONS = z.object({
@@ -24,8 +24,6 @@ const OPTIONS = z.object({
   tail: z.string().optional(),
 });
 
-/** The largest `--limit`. */
-const MAX_LINES = 10_000;
 /** Docker needs less than a second for the newest lines. If a manager dies, this is how soon another one is asked. */
 const FOLLOW_SECONDS = 10;
 
@@ -75,21 +73,27 @@ export const logs: CommandDefinition = {
       const range = { from, tail: limit, ...(chosen.length > 1 && { seconds: FOLLOW_SECONDS }) };
       const [known, problems] = [new Map<string, readonly LogLine[]>(), new Set<string>()];
       for (const service of writersOf(chosen, read)) {
-        const { lines, problem } = await readServiceLogs(session, service, range);
+        const { lines, problem, isTooLong } = await readServiceLogs(session, service, range);
+        if (isTooLong) noteTooLong(context, service.name);
         known.set(service.name, lines);
         if (problem !== undefined) problems.add(chosen.length > 1 ? `${service.name}: ${problem}` : problem);
       }
       const lines = [...known.values()].flat();
+      const cut: string[] = [];
       for (const { name, jobLabels } of duration === undefined ? [] : chosen) {
         const asked = {
           service: name,
           ...(jobLabels && { isJob: true }),
           from: context.world.clock.now() - (duration ?? 0),
         };
-        lines.push(...(await readKeptLogs(operator, serviceLogs, { ...asked, limit, known: lines })));
+        const kept = await readKeptLogs(operator, serviceLogs, { ...asked, limit, known: lines });
+        // A spread into `push` would overflow the stack.
+        for (const line of kept.lines) lines.push(line);
+        if (kept.isCut) cut.push(name);
       }
       const sorted = byTime(lines);
       print(context, { data: sorted, lines: () => sorted.map((line) => formatted(line, context)) });
+      noteCuts(context, { lines, limit, cut });
       if (problems.size > 0 && !(follow && chosen.length > 1)) {
         throw new CliError(EXIT.failed, [...problems].join('; '), 'See `everswarm services`.');
       }
@@ -134,8 +138,10 @@ async function followLogs(context: CommandContext, session: ManagerSession, foll
     let isStale = chosen.some(({ jobLabels }) => jobLabels !== undefined);
     for (const service of writersOf(chosen, read).filter(({ name }) => !ended.has(name))) {
       const { from, seen = new Set<string>() } = places.get(service.name) ?? {};
-      const { lines, isCut, problem } = await readServiceLogs(session, service, { from, seconds: FOLLOW_SECONDS });
+      const range = { from, seconds: FOLLOW_SECONDS };
+      const { lines, isCut, problem, isTooLong } = await readServiceLogs(session, service, range);
       if (signal.aborted) return;
+      if (isTooLong) noteTooLong(context, service.name);
       // A new version of the service may have got a terminal.
       isStale ||= problem !== undefined && !isCut;
       for (const line of lines) if (!seen.has(keyOf(line))) context.terminal.out(formatted(line, context));

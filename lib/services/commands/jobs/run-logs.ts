@@ -1,3 +1,4 @@
+import { OUTPUT_CUT } from '../../swarm/manager.ts';
 import { byTime, type LogLine, readServiceLogs } from '../../swarm/service-logs.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import type { ServiceState } from '../../swarm/stack-state.ts';
@@ -20,6 +21,7 @@ export async function readRunLogs(
     const read = await readServiceLogs(session, run, { ...range, seconds: SECONDS });
     lines.push(...read.lines);
     if (read.problem !== undefined) unread.set(run.name, read.problem);
+    else if (read.isTooLong) unread.set(run.name, OUTPUT_CUT);
   }
   return { lines: byTime(lines), unread };
 }

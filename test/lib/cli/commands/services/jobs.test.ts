@@ -180,7 +180,7 @@ describe('a job in other commands', () => {
     };
     const serviceLogs = async (request: ServiceLogRequest) => {
       asked.push(request);
-      return [{ at: DUE - DAY, stream: 'shop_report-202601010130.1.abc/i-0b', text: 'old' }];
+      return { lines: [{ at: DUE - DAY, stream: 'shop_report-202601010130.1.abc/i-0b', text: 'old' }], isCut: true };
     };
     const { services, tasks } = withRun('complete');
     const silent = 'report-202601010130';
@@ -196,6 +196,7 @@ describe('a job in other commands', () => {
     );
     assert.deepEqual([exit, out.map((one) => one.split(' ').at(-1))], [0, ['old', 'new']]);
     assert.match(notes.join(), /can't read all lines of shop_report-202601010130/);
+    assert.match(notes.join(), /the older containers of shop_report are left out/);
     assert.deepEqual([asked[0]?.service, asked[0]?.isJob], ['shop_report', true]);
   });
 

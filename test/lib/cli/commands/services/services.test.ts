@@ -104,6 +104,26 @@ describe('everswarm logs', () => {
     assert.equal((await it.run('logs', 'web', '--since', 'yesterday')).exit, 2);
   });
 
+  it('says so if a task has as many lines as the limit allows', async () => {
+    const stdout = [line(1, 1, 'a'), line(2, 2, 'b'), line(3, 1, 'c')].join('\n');
+    const it = await createServicesWorld({ docker: () => ({ exitCode: 0, stdout }) });
+    const notes = async (limit: string) => (await it.run('logs', 'web', '-n', limit)).notes.join();
+    assert.match(await notes('2'), /1 task may have more than the 2 lines shown/);
+    assert.doesNotMatch(await notes('3'), /shown/);
+  });
+
+  it('says so if a manager has returned only the end of the lines', async () => {
+    const stdout = `${'x'.repeat(4_000_000)}\n${line(1, 1, 'a')}`.slice(-4_000_000);
+    const { out, notes } = await (await createServicesWorld({ docker: () => ({ exitCode: 0, stdout }) })).run(
+      'logs',
+      'web',
+    );
+    assert.deepEqual(
+      [out.length, notes.join()],
+      [1, 'note: lines of shop_web are missing, because a manager returns only the last 4 MB.'],
+    );
+  });
+
   it('keeps a line that ends with a carriage return', async () => {
     const it = await createServicesWorld({ docker: () => ({ exitCode: 0, stdout: `${line(1, 1, 'a\r')}\n` }) });
     assert.deepEqual((await it.run('logs', 'web')).out, ['2026-01-02 03:04:01 shop_web.1@i-0a a']);
@@ -133,7 +153,8 @@ describe('everswarm logs', () => {
     const asked: ServiceLogRequest[] = [];
     const serviceLogs: ServiceLogReader = async (request) => {
       asked.push(request);
-      return [{ at: Date.parse('2026-01-02T03:04:02.5Z'), stream: 'shop_web.2.abcde/i-0b', text: 'b' }];
+      const lines = [{ at: Date.parse('2026-01-02T03:04:02.5Z'), stream: 'shop_web.2.abcde/i-0b', text: 'b' }];
+      return { lines, isCut: true };
     };
     const docker = () => ({ exitCode: 0, stdout: `${line(1, 1, 'a')}\n${line(3, 1, 'c')}\n` });
     const it = await createServicesWorld({ docker }, { serviceLogs });
@@ -158,6 +179,7 @@ describe('everswarm logs', () => {
     const except = new Set(['shop_web.1.abcdefghijklmnopqrstuvwxy/i-0a']);
     const from = it.clock.now() - 2 * 86_400_000;
     assert.deepEqual(asked, [{ logGroup: 'demo-logs', service: 'shop_web', from, limit: 100, except }]);
+    assert.match((await it.run('logs', 'web', '--since', '2d')).notes.join(), /older containers of shop_web are left/);
   });
 
   it('prints each new line once with --follow, and soon asks another manager if one is lost', async () => {
