@@ -46,7 +46,7 @@ export function costDocument(): string {
       `the [snapshots of releases](../apps/backups.md#before-a-release) add ${dollars(releases?.month ?? 0)}. ` +
       '`everswarm cost --disk 50G` counts one. A disk costs the same without a service, also after `cdk destroy`.',
     'Each AWS account has free allowances for metrics, alarms, dashboards, logs and functions. The first cluster ' +
-      'exceeds them only by five alarms. After they are used up, another cluster pays up to ' +
+      'exceeds them only by six alarms. After they are used up, another cluster pays up to ' +
       `${dollars(controller.monthWithoutAllowances - controller.month)} more.`,
     '## How to spend less',
     listOf(savings()),

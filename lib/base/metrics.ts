@@ -71,6 +71,8 @@ export const METRIC = {
   strangers: 'Strangers',
   /** Disks of managers and of services' volumes that are almost full. Count, in each pass. */
   fullDisks: 'FullDisks',
+  /** Workers with an almost full disk. Count, in each pass that checks the network. */
+  fullWorkers: 'FullWorkers',
   /** Volumes whose services wait for the disk. Count, in each pass. */
   waitingVolumes: 'WaitingVolumes',
   /** Groups that miss a newer AMI, because their refresh would cost local data. Count, in each pass. */

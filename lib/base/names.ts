@@ -293,6 +293,7 @@ export const ALARMS = [
   'backups-old',
   'volume-waiting',
   'disk-full',
+  'worker-full',
   'refresh-held',
   'managers-silent',
 ] as const;

@@ -1,5 +1,6 @@
 import type { Cluster } from '../cluster.ts';
 import { isLive } from '../groups/groups.ts';
+import type { NetworkSeen } from '../seen/observation.ts';
 import type { Disk } from './disks.ts';
 
 /** A disk is almost full from this share of its file system on. */
@@ -23,7 +24,7 @@ export function isAlmostFull(disk: Pick<Disk, 'link'>): boolean {
   return (percentUsed(disk) ?? 0) >= ALMOST_FULL_PERCENT;
 }
 
-/** A manager's root disk holds only the system and its logs. Without room there, its SSM agent can't run a command. */
+/** Without room on its root disk, a machine's SSM agent can't run a command. */
 const LEAST_ROOT_BYTES = 2 ** 30;
 
 export interface FullManagerDisk {
@@ -47,5 +48,22 @@ export function fullManagerDisks(cluster: Cluster): readonly FullManagerDisk[] {
       full.push({ logicalId, instanceId, kind: 'root', freeBytes: rootFreeBytes });
     }
     return full;
+  });
+}
+
+/**
+ * The workers with an almost full disk. Each speaks only for itself, and only an alarm of the workers follows. So one that
+ * lies can't hide the alarm about a manager or a volume (Safety 17).
+ * @param spaceOf what a machine has reported, if anything
+ */
+export function fullWorkers(
+  cluster: Cluster,
+  spaceOf: (instanceId: string) => NetworkSeen['space'],
+): readonly string[] {
+  return cluster.machines.flatMap(({ group, instance }) => {
+    if (group.spec.flavor !== 'swarm-worker' || !isLive(instance)) return [];
+    const { usedBytes, freeBytes, rootFreeBytes = Number.POSITIVE_INFINITY } = spaceOf(instance.id) ?? {};
+    const isFull = (percentOf(usedBytes, freeBytes) ?? 0) >= ALMOST_FULL_PERCENT || rootFreeBytes < LEAST_ROOT_BYTES;
+    return isFull ? [instance.id] : [];
   });
 }

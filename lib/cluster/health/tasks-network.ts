@@ -3,7 +3,7 @@ import { isLive } from '../groups/groups.ts';
 import { isBeingRemoved } from '../groups/in-service.ts';
 import type { NetworkSeen } from '../seen/observation.ts';
 
-/** Machines with tasks, if there are at least two. Their tasks may need each other. */
+/** Machines with tasks, which may need each other. A single one counts only if it is a worker, whose disk may be full. */
 export function machinesWithTasks(cluster: Cluster): readonly string[] {
   if (!hasQuorum(cluster)) return [];
   const { swarm, instancesById } = cluster;
@@ -12,7 +12,7 @@ export function machinesWithTasks(cluster: Cluster): readonly string[] {
     // Unknown is not zero: in a large Swarm, the leader counts no tasks.
     return instance !== undefined && isLive(instance) && state === 'ready' && tasks !== 0 ? [instance.id] : [];
   });
-  return ids.length < 2 ? [] : [...new Set(ids)].sort();
+  return ids.length < 2 && ids.every((id) => cluster.trustedManagers.has(id)) ? [] : [...new Set(ids)].sort();
 }
 
 /** False if this pass has not asked the machines, although their tasks may need each other. */

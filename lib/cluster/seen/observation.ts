@@ -48,6 +48,8 @@ export interface NetworkSeen {
   readonly hopelessEntries: number;
   /** `undefined` if its tasks find services by name. */
   readonly wrongNames: { /** Milliseconds. */ readonly lastFor: number; readonly what: string } | undefined;
+  /** Of its disks, as in a probe. @default unknown */
+  readonly space?: Pick<MachineProbe, 'usedBytes' | 'freeBytes' | 'rootFreeBytes'> | undefined;
 }
 
 /** `unknown`: EC2 can't describe the instance now, because its zone has an outage, or names a state that is new to us. */

@@ -3,7 +3,7 @@ import { METRIC, type Measurement, type MetricName } from '../../base/metrics.ts
 import { overdueBackups, overdueDiskBackups } from '../../cluster/backups.ts';
 import { type Cluster, hasQuorum } from '../../cluster/cluster.ts';
 import { disksOf, volumeSubject } from '../../cluster/disks/disks.ts';
-import { fullManagerDisks, isAlmostFull } from '../../cluster/disks/fullness.ts';
+import { fullManagerDisks, fullWorkers, isAlmostFull } from '../../cluster/disks/fullness.ts';
 import { volumeUseOf } from '../../cluster/disks/volume-use.ts';
 import type { Group } from '../../cluster/groups/groups.ts';
 import { countInService } from '../../cluster/groups/in-service.ts';
@@ -54,6 +54,7 @@ function measureExceptions(report: PassReport, throttles: number): readonly Meas
     [METRIC.strangers, confirmedStrangers(status).size],
     [METRIC.overdueBackups, overdueBackups(cluster).length + overdueDiskBackups(cluster).length],
     [METRIC.fullDisks, countFullDisks(cluster)],
+    [METRIC.fullWorkers, fullWorkers(cluster, (id) => cluster.observation.network?.get(id)?.space).length],
     [METRIC.waitingVolumes, countWaitingVolumes(cluster, status)],
     [METRIC.heldRefreshes, countHeldRefreshes(cluster)],
   ]);

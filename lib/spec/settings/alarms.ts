@@ -24,6 +24,8 @@ export function alarmsOf(spec: ClusterSpec): readonly AlarmKey[] {
 function pointlessAlarms(spec: ClusterSpec): readonly AlarmKey[] {
   const hasBackups = declaredBackups(spec).length > 0 || diskBackupOf(spec) !== undefined;
   const backups: readonly AlarmKey[] = hasBackups ? [] : ['backups-old'];
-  if (!hasSwarm(spec)) return [...backups, ...OF_A_SWARM];
-  return machineCount(managerGroup(spec).group) < 3 ? [...backups, 'quorum-at-risk'] : backups;
+  const hasWorkers = Object.values(spec.groups).some(({ flavor }) => flavor === 'swarm-worker');
+  const unused: readonly AlarmKey[] = hasWorkers ? backups : [...backups, 'worker-full'];
+  if (!hasSwarm(spec)) return [...unused, ...OF_A_SWARM];
+  return machineCount(managerGroup(spec).group) < 3 ? [...unused, 'quorum-at-risk'] : unused;
 }

@@ -131,6 +131,20 @@ describe('alarms', () => {
       for (const key of keys) await cluster.untilOk(key, 15);
     });
 
+    it('report an almost full worker, and leave the alarm about managers free', async () => {
+      const { swarm, machines } = cluster.fleet;
+      const [via = ''] = swarm.leaders();
+      await cluster.untilSettled(swarm.createService(via, { name: 'web', replicas: 5 }));
+      const { hostname = '' } = swarm.nodes().find(({ role, state }) => role === 'worker' && state === 'ready') ?? {};
+      const { root } = machines.get(hostname) ?? assert.fail();
+      root.usedBytes = (root.sizeGiB - 0.5) * 2 ** 30;
+      await untilAlarm('worker-full', 3);
+      assert.deepEqual(cluster.alarming(), ['worker-full']);
+      root.usedBytes = undefined;
+      await cluster.untilOk('worker-full', 15);
+      await cluster.untilSettled(swarm.removeService(via, 'web'));
+    });
+
     it('report almost full disks of services and managers, and a service whose disk EC2 does not attach', async () => {
       const { fleet, store } = cluster;
       await cluster.untilSettled(createWithDisks(fleet, 'shop_db', '10.42.0.10', ['shop_data']));

@@ -18,6 +18,7 @@ import { observeAddresses } from '../../../lib/controller/observe/addresses.ts';
 import { BalancerMemory } from '../../../lib/controller/observe/balancer/memory.ts';
 import { observeInfrastructure } from '../../../lib/controller/observe/ec2/infrastructure.ts';
 import { LoadsReader } from '../../../lib/controller/observe/loads.ts';
+import { observeNetwork } from '../../../lib/controller/observe/network.ts';
 import { probeMachines } from '../../../lib/controller/observe/probe.ts';
 import { listServices } from '../../../lib/controller/observe/services.ts';
 
@@ -68,6 +69,7 @@ export function assembleReconciler(parts: ControllerParts, owner: string) {
     },
     probe: (instanceIds) => probeMachines({ runner, instanceIds }),
     listAddresses: (instanceIds, signal) => observeAddresses(runner, instanceIds, signal),
+    askAboutNetwork: (via, instanceIds, signal) => observeNetwork({ runner, via, instanceIds, signal }),
     askAboutLoads: (via, types, signal) => loads.read(via, types, signal),
     observeBalancer: (ingress, look) => access.observe(ingress, look),
     perform: (action, context) =>

@@ -5,7 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { documentScript } from '../../../lib/aws/ssm/documents/documents.ts';
 import { parseLookups, parseNetworkReport } from '../../../lib/controller/observe/reports/network-report.ts';
+import { ME, manager } from '../../lib/aws/ssm/documents/manager-machine.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../../templates/programs/network.py', import.meta.url));
 
@@ -158,6 +160,15 @@ print(json.dumps(written))`;
 describe('the report about the network', () => {
   const report = (...lines: readonly string[]) =>
     parseNetworkReport(['everswarm-network 1', 'instance i-0000000a', ...lines, 'end', ''].join('\n'), 'i-0000000a');
+
+  it('has the space of the disks, as the script prints it', async () => {
+    await using made = await manager(3);
+    await made.stub('python3', `printf 'forwarding 0 0\\nnames ok 0\\n'`);
+    await made.stub('df', `echo Title; case "$*" in *used*) echo 90 ;; *' /') echo 7 ;; *) echo 10 ;; esac`);
+    const script = documentScript('demo', 'network', made.paths).replace('{{ step }}', 'check');
+    const { stdout } = await made.run(script);
+    assert.deepEqual(parseNetworkReport(stdout, ME)?.space, { usedBytes: 90, freeBytes: 10, rootFreeBytes: 7 });
+  });
 
   it('gives what is wrong', () => {
     assert.deepEqual(report('forwarding 2 1', 'names wrong 42 1 of 2 tasks of web.front are missing'), {

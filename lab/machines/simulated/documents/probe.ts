@@ -60,6 +60,12 @@ export async function probe({ world, machine, key, text }: Script): Promise<Outc
   return { exitCode: 0, stdout: `${lines.join('\n')}\n`, stderr: '' };
 }
 
+/** The line `space` of the document `network`. */
+export function spaceLine({ engine, root }: Machine): string {
+  const disk = engine?.disk ?? root;
+  return `space ${usedBytes(disk)} ${freeBytes(disk)} ${freeBytes(root)}`;
+}
+
 function usedBytes(disk: Disk): number {
   return disk.usedBytes ?? Math.ceil(disk.sizeGiB * 2 ** 30 * 0.15);
 }

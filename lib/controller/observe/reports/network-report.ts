@@ -17,15 +17,26 @@ export function parseLookups(text: string, instanceId: string): string | undefin
 
 export function parseNetworkReport(text: string, instanceId: string): NetworkSeen | undefined {
   return unlessRefused(() => {
-    const facts = read(text, instanceId, ['forwarding', 'names']);
+    const facts = read(text, instanceId, ['forwarding', 'names', 'space']);
+    const space = facts.optional('space');
     const [known = '', unknown = '', ...rest] = facts.required('forwarding').split(' ');
     if (rest.length > 0) throw new ReportError(`"forwarding" is ${shown(facts.required('forwarding'))}`);
     return {
       lostEntries: wholeNumber('forwarding', known),
       hopelessEntries: wholeNumber('forwarding', unknown),
       wrongNames: wrongNames(facts.required('names')),
+      ...(space !== undefined && { space: spaceOf(space) }),
     };
   });
+}
+
+function spaceOf(value: string): NetworkSeen['space'] {
+  const [used = '', free = '', rootFree = ''] = value.split(' ');
+  return {
+    usedBytes: wholeNumber('space', used),
+    freeBytes: wholeNumber('space', free),
+    rootFreeBytes: wholeNumber('space', rootFree),
+  };
 }
 
 const PATTERN = new RegExp(LOOKUPS);

@@ -161,6 +161,14 @@ export function alarmConditions({ spec, controller }: AlarmConditionsProps): rea
       ...SENT_WITHIN_5_MINUTES,
     },
     {
+      key: 'worker-full',
+      what: 'the disk of a worker is almost full, so its tasks will soon fail',
+      metric: metric(METRIC.fullWorkers, MAXIMUM),
+      ...SENT_WITHIN_5_MINUTES,
+      // The controller doesn't ask workers while it repairs a machine.
+      evaluationPeriods: 10,
+    },
+    {
       key: 'refresh-held',
       what: 'its machines miss a newer AMI, because a refresh would end the only copy of a local volume',
       metric: metric(METRIC.heldRefreshes, MAXIMUM),

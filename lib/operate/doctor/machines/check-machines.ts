@@ -1,6 +1,6 @@
 import { shortList } from '../../../base/text/few.ts';
 import { age, counted, inWords } from '../../../base/text/words.ts';
-import { fullManagerDisks } from '../../../cluster/disks/fullness.ts';
+import { fullManagerDisks, fullWorkers } from '../../../cluster/disks/fullness.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { MachineProbe } from '../../../cluster/seen/observation.ts';
 import { bytesInWords } from '../../disks/in-words.ts';
@@ -159,7 +159,13 @@ export function checkEngines({ answers, cluster }: DoctorFacts): CheckResult {
         : ['volume', `Run \`docker system prune --all\` on ${instanceId}, or see \`everswarm docs disk-full\`.`];
     add('error', `the ${disk} of manager ${logicalId} is almost full: ${bytesInWords(freeBytes)} left`, remedy);
   }
+  const workers = fullWorkers(cluster, (id) => answers.find(({ instanceId }) => instanceId === id));
+  if (workers.length > 0) {
+    const which = named(answers.filter(({ instanceId }) => workers.includes(instanceId)));
+    add('warning', `a disk is almost full on ${which}`, 'See `everswarm docs worker-full`.');
+  }
   const full = answers
+    .filter(({ instanceId }) => !workers.includes(instanceId))
     .filter(({ freeBytes }) => freeBytes !== undefined && freeBytes < FREE)
     .filter(({ instanceId }) => !ofManagers.some((one) => one.instanceId === instanceId && one.kind === 'volume'));
   if (full.length > 0)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { widthOf } from '../../../../lib/cli/terminal/style.ts';
-import { instanceId, MINUTE, NOW, nodeIdOf, type TestCluster } from '../../../support/cluster.ts';
+import { instanceId, MINUTE, NOW, nodeIdOf, planInput, type TestCluster } from '../../../support/cluster.ts';
 import { createCliWorld } from '../../cli/world.ts';
 import {
   changeDisk,
@@ -15,10 +15,10 @@ import {
   serving,
   wishing,
 } from '../../controller/plan/disks/with-disk.ts';
-import { M1 } from '../../controller/plan/planned.ts';
+import { M1, W1, W2 } from '../../controller/plan/planned.ts';
 import { figuresOf, reportOf } from '../../controller/telemetry/passes.ts';
 import { drawn } from '../dashboard/drawn.ts';
-import { findings } from '../doctor/findings.ts';
+import { change, findings } from '../doctor/findings.ts';
 
 const GIB = 2 ** 30;
 const HOUR = 60 * MINUTE;
@@ -90,6 +90,23 @@ describe('status, volumes, doctor, the dashboard and the metrics', () => {
         'the root disk of manager 10.42.0.10 is almost full: 512 MiB left',
       ],
     );
+  });
+
+  it('count full workers apart, so that none can hide the alarm about a manager', async () => {
+    const cluster = backedUp(1);
+    const space = { usedBytes: 27 * GIB, freeBytes: 3 * GIB, rootFreeBytes: 3 * GIB };
+    const figuresWith = (...spaces: readonly (readonly [string, typeof space])[]) => {
+      const input = planInput(cluster);
+      const fine = { lostEntries: 0, hopelessEntries: 0, wrongNames: undefined };
+      const network = new Map(spaces.map(([id, one]) => [id, { ...fine, space: one }]));
+      const pass = reportOf(cluster, {}, { ...input, observation: { ...input.observation, network } });
+      const { FullWorkers, FullDisks } = figuresOf(pass);
+      return [FullWorkers, FullDisks, pass.plan.actions, pass.plan.held];
+    };
+    assert.deepEqual(figuresWith([W1, space], [W2, { ...space, freeBytes: 4 * GIB }]), [1, undefined, [], []]);
+    assert.deepEqual(figuresWith([M1, space]), [undefined, undefined, [], []]);
+    change(cluster, W1, space);
+    assert.ok((await findings(cluster)).some(({ what }) => what === `a disk is almost full on ${W1}`));
   });
 
   it('believe no other machine about the disk', async () => {

@@ -24,7 +24,7 @@ describe('everswarm cost', () => {
     assert.match(text, /^ {2}t4g\.small +3 +\$12\.26 +\$36\.79$/m);
     assert.match(text, /^ {2}backups, about 4\.2 GiB +3 +\$0\.21 +\$0\.63$/m);
     assert.match(text, /^ {2}alarm +10 +\$0\.10 +free$/m);
-    assert.match(text, /^ {2}another alarm +5 +\$0\.10 +\$0\.50$/m);
+    assert.match(text, /^ {2}another alarm +6 +\$0\.10 +\$0\.60$/m);
     assert.match(text, /^total +\$100\.\d\d$/m);
   });
 

@@ -172,6 +172,12 @@ describe('everswarm doctor with services', () => {
     assert.equal(out[2], 'services     - skipped  unknown: no leader can list them');
   });
 
+  it('warns of more services than the reports are sure to have room for', async () => {
+    const listed = Array.from({ length: 301 }, (_, number) => LISTED.starting(`shop_${number}`));
+    const { out } = await (await clusterWith(listed, [])).run('doctor');
+    assert.match(out.join(' '), /there are 301 services; with more than 300/);
+  });
+
   it('names those in trouble first, and exits with 0', async () => {
     const it = await clusterWith([LISTED.crashing('web'), LISTED.starting('new')], [reported('web')]);
     const { exit, out } = await it.run('doctor');

@@ -116,10 +116,12 @@ describe('lost forwarding entries', () => {
     );
   });
 
-  it('are looked for when the cluster is quiet and two machines have tasks', () => {
+  it('are looked for when the cluster is quiet and a worker or two machines have tasks', () => {
     const cluster = wholeCluster();
-    relist(cluster, (node) => ({ ...node, tasks: node.hostname === W1 ? 1 : 0 }));
+    relist(cluster, (node) => ({ ...node, tasks: node.hostname === M1 ? 1 : 0 }));
     assert.deepEqual(plannedWith(cluster, undefined).askAboutNetwork, undefined);
+    relist(cluster, (node) => ({ ...node, tasks: node.hostname === W1 ? 1 : 0 }));
+    assert.deepEqual(plannedWith(cluster, undefined).askAboutNetwork, [W1]);
     relist(cluster, (node) => ({ ...node, tasks: [W1, W2].includes(node.hostname) ? 1 : 0 }));
     assert.deepEqual(plannedWith(cluster, undefined).askAboutNetwork, [W1, W2]);
   });

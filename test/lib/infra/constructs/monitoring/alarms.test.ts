@@ -94,7 +94,7 @@ test('the topic accepts the cluster’s alarms, and refuses plain HTTP', () => {
   });
 });
 
-test('a Swarm with one manager has no alarm for a quorum at risk', () => {
+test('a Swarm with one manager has no alarm for a quorum at risk, or for workers', () => {
   const spec = declared(`
 cluster: demo
 network: { cidr: 10.42.0.0/16 }
@@ -102,8 +102,8 @@ groups:
   managers: { flavor: swarm-manager, allocation: { logicalIds: [10.42.0.10] } }
 `);
   const found = alarmsIn(templateOf({ spec })).map(({ Properties }) => Properties['AlarmName']);
-  assert.equal(found.length, ALARMS.length - 1);
-  assert.ok(!found.includes(alarmName('demo', 'quorum-at-risk')));
+  assert.equal(found.length, ALARMS.length - 2);
+  for (const key of ['quorum-at-risk', 'worker-full'] as const) assert.ok(!found.includes(alarmName('demo', key)));
 });
 
 test('a given topic and runbook replace the default ones', () => {
