@@ -125,7 +125,7 @@ describe("a manager's list of loads", () => {
     [300, false],
     [900, true],
   ] as const) {
-    it(`${isCut ? 'is marked as cut' : 'is whole'} with ${count} services, and begins with those whose tasks wait`, async () => {
+    it(`${isCut ? 'is marked as cut' : 'is whole'} with ${count} services, and unplaced ones come first`, async () => {
       const ids = Array.from({ length: count }, (_, at) => idOf(100 + at));
       const nodesOf = (id: string) => [...id.slice(-3)].map((digit) => idOf(Number.parseInt(digit, 36) % 20));
       const tasks = ids.flatMap((id) => nodesOf(id).map((node) => task(id, node)));
