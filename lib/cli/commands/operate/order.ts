@@ -14,7 +14,7 @@ import type { CommandContext, Connection } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
-import { print } from '../../terminal/output.ts';
+import { print, printNotes, printWarnings } from '../../terminal/output.ts';
 import { REASON, REASON_OPTION } from '../change/rollout.ts';
 import { followOutage } from './follow-outage.ts';
 
@@ -97,9 +97,8 @@ async function order(context: CommandContext, given: TypedArguments, verb: Verb)
     const { refuseOtherProcessor } = await import('../../../services/build/other-processor.ts');
     await refuseOtherProcessor(connection, outage.instanceType);
   }
-  for (const warning of [...proposal.warnings, ...(outage === undefined ? [] : outageNotes(outage))]) {
-    for (const line of wrapAfterLead('note: ', warning, terminal.noteColumns)) terminal.note(line);
-  }
+  printWarnings(context, [...proposal.warnings, ...(outage === undefined ? [] : [OUTAGE])]);
+  printNotes(context, outage === undefined ? [] : outageNotes(outage));
   await confirm(context, verb.question(proposal));
   const isFollowed = outage !== undefined && terminal.columns !== undefined && context.format === 'table';
   const broken = isFollowed ? await brokenServices(operator, proposal.situation) : [];
@@ -112,13 +111,14 @@ async function order(context: CommandContext, given: TypedArguments, verb: Verb)
   return EXIT.done;
 }
 
+const OUTAGE = 'this is the only manager, so this is an outage: its services and all addresses stop for some minutes.';
+
 function outageNotes({ isNew, hasWayBack, pausedGroup }: ProposedOutage): readonly string[] {
   const failure = hasWayBack
     ? 'If the new machine fails, the last good configuration comes back.'
     : 'If the new machine fails, there is no other configuration to return to.';
   const resume = `For the declared one, first run \`everswarm cluster rollout resume ${pausedGroup}\`.`;
   return [
-    'this is the only manager, so this is an outage: its services and all addresses stop for some minutes.',
     `the new machine gets ${isNew ? 'the new' : 'the same'} configuration, and keeps the address and the volumes. ` +
       `The controller first checks that it can launch, and takes a snapshot. ${failure}`,
     ...(pausedGroup === undefined ? [] : [`the rollout is paused, so it gets the last good configuration. ${resume}`]),

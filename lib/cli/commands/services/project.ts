@@ -135,6 +135,6 @@ export async function volumeNamed({ world, connect, terminal }: CommandContext, 
       `Choose one: ${found.join(', ')}.`,
     );
   }
-  if (found[0] !== undefined) terminal.note(`note: ${name} is ${found[0]}`);
+  if (found[0] !== undefined) terminal.note(`info: ${name} is ${found[0]}`);
   return found[0] ?? name;
 }

@@ -12,6 +12,6 @@ export async function maskStored({ connect, mask, person }: Tools, stack: string
     const record = await readRecord(store);
     if (record?.isUsed) maskFiles(mask, filesOf((await readStored(store, record)).newest).values());
   } catch (error) {
-    person.tell(`note: quotes from tasks may show stored secrets: ${errorMessage(error)}`);
+    person.tell({ kind: 'warnings', warnings: [`quotes from tasks may show stored secrets: ${errorMessage(error)}`] });
   }
 }

@@ -41,7 +41,10 @@ describe('orders about one machine', () => {
     const cluster = wholeCluster();
     relist(cluster, (node) => (node.hostname === M3 ? down(node) : node));
     const it = await createCliWorld(cluster);
-    assert.match((await it.run('replace', M2, '-y')).notes[0] ?? '', /^note: the replacement waits .*: 10\.42\.2\.10$/);
+    assert.match(
+      (await it.run('replace', M2, '-y')).notes[0] ?? '',
+      /^warning: the replacement waits .*: 10\.42\.2\.10$/,
+    );
     assert.deepEqual((await it.run('replace', M3, '-y')).notes, [], 'only the machine itself is unhealthy');
   });
 
@@ -79,7 +82,7 @@ describe('a pause', () => {
     assert.equal((await it.store.load()).records.pause?.reason, 'disk exchange');
     assert.equal(await it.lastEvent(), 'action pause demo: disk exchange (by ana@laptop)');
     const replaced = await it.run('replace', M2, '-y');
-    assert.match(replaced.notes[0] ?? '', /^note: ana@laptop paused the controller: disk exchange\. /);
+    assert.match(replaced.notes[0] ?? '', /^warning: ana@laptop paused the controller: disk exchange\. /);
     const scaled = await it.run('scale', 'workers=3', '-y');
     assert.deepEqual([scaled.exit, scaled.notes.length], [0, 2], 'the command does not wait');
     assert.match((await it.run('resume', '-y')).out[0] ?? '', /^Resumed .*\. ana@laptop had paused it: disk exchange/);

@@ -37,7 +37,7 @@ describe('local data', () => {
       assert.doesNotMatch(textOf(await it.run(verb, W2)), /local data/);
       const said = await it.run(verb, W1, '--yes');
       assert.equal(said.exit, 0);
-      assert.match(textOf(said), /note: local data is at risk: the volume shop_data .* volumes keep shop_data/);
+      assert.match(textOf(said), /warning: local data is at risk: the volume shop_data .* volumes keep shop_data/);
     }
   });
 
@@ -95,7 +95,7 @@ describe('a home', () => {
   it('pauses its services in a rollout and in `replace`', async () => {
     const it = await withEarlier({ instanceType: 't4g.large' });
     assert.match(textOf(await it.run('rollback', '2')), /pause while their home is replaced 10\.42\.0\.10 shop_db/);
-    assert.match(textOf(await it.run('replace', HOME)), /note: this pauses shop_db until the new machine runs/);
+    assert.match(textOf(await it.run('replace', HOME)), /warning: this pauses shop_db until the new machine runs/);
   });
 
   it('has its next refresh in `plan`', async () => {
