@@ -165,6 +165,7 @@ function serviceLines(service: ServiceState, now: number, { terminal, paint }: C
     age(now - changedAt),
     own === image ? '' : own,
   ];
+  const waits = new Set(current.flatMap(({ state: is, error }) => (['new', 'pending'].includes(is) && error) || []));
   const header = ['TASK', 'STATE', 'MACHINE', 'SINCE', ''];
   return [
     `${paint('strong', name)}: ${state}, ${image}${ports.length === 0 ? '' : `, ports ${ports.join(', ')}`}`,
@@ -173,6 +174,7 @@ function serviceLines(service: ServiceState, now: number, { terminal, paint }: C
       : wrapAfterLead('', `update ${update.state}: ${update.message}`, terminal.columns)),
     '',
     ...fitTable(header, current.map(row), terminal.columns, [4, 3], '  '),
+    ...[...waits].flatMap((why) => wrapAfterLead('  waiting: ', why, terminal.columns)),
     ...(former.length === 0 ? [] : ['', 'Former tasks that failed']),
     ...former.flatMap(({ changedAt, address, error = '' }) =>
       wrapAfterLead(`  ${age(now - changedAt)}  ${address ?? ''}  `, error, terminal.columns),

@@ -40,6 +40,14 @@ describe('everswarm services', () => {
     ]);
   });
 
+  it('says once why tasks wait', async () => {
+    const stuck = task('api', 'new', { desired: 'running' });
+    const it = await createServicesWorld({ state: () => ({ ...TWO, tasks: [stuck, { ...stuck, slot: 2 }] }) });
+    await it.clock.advance(60_000);
+    const { out } = await it.run('services', 'api');
+    assert.equal(out.filter((line) => line.startsWith('  waiting: Swarm has no IP address')).length, 1);
+  });
+
   it('asks the machine of a killed task whether it lacked memory', async () => {
     const killed = task('web', 'failed', { exitCode: 137, container: 'c'.repeat(64) });
     const shown = async (isOutOfMemory: boolean) => {
