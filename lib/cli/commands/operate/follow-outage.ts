@@ -9,7 +9,7 @@ const POLL_INTERVAL_MS = 2_000;
 /** Enough for a new machine that fails, and for the one with the last good configuration. */
 const TIMEOUT_MS = 45 * 60_000;
 
-/** Prints the steps of the only manager's replacement until its services work again. Ctrl-C stops only the waiting. */
+/** Shows the steps of the only manager's replacement until its services work again. Ctrl-C stops only the waiting. */
 export async function followOutage(
   context: CommandContext,
   operator: Operator,
@@ -36,7 +36,8 @@ export async function followOutage(
       return EXIT.failed;
     }
     if (progress.isDown) downAt ??= clock.monotonic();
-    if (!told.has(progress.step)) note(context, progress.step);
+    if (context.live.isOn) context.live.step(progress.step);
+    else if (!told.has(progress.step)) note(context, progress.step);
     told.add(progress.step);
     await sleepUntilAborted(clock, POLL_INTERVAL_MS, signal);
   }
