@@ -83,7 +83,7 @@ async function runBenchmark(directory: string): Promise<void> {
   const create = async (stack: string, services: number) => {
     await mkdir(join(directory, stack), { recursive: true });
     await writeFile(join(directory, stack, 'compose.yaml'), composeFile(services));
-    await progress.during(`deploying ${services} services`, deploy(stack));
+    await progress.during(`deploying ${stack}`, deploy(stack));
   };
   const results = new Map<string, readonly number[]>();
   await create('small', 1);
@@ -94,8 +94,8 @@ async function runBenchmark(directory: string): Promise<void> {
       ['the list of loads', () => loads(stage)],
       ['status', () => everswarm('.', 'status')],
       ['an unchanged deploy of one service', () => deploy('small')],
-      ['an unchanged deploy of all others', () => deploy('large')],
       ["a worker's repair", () => repair(stage), 2],
+      ['an unchanged deploy of all others', () => deploy('large'), 1],
     ] as const) {
       const seconds = await secondsOf(work, rounds);
       progress.say(`${what} at ${size} services: ${seconds.toFixed(2)} s`);

@@ -100,6 +100,26 @@ describe('a session with a manager', () => {
     assert.deepEqual([subnetMask, ingress?.machines, ingress?.services, ingress?.tasks], [22, 2, 1, 7]);
   });
 
+  it('asks for the credentials of a registry once in each plan, and keeps none', async () => {
+    await using manager = await SessionMachine.create();
+    await manager.machine.stub(
+      'docker-credential-everswarm',
+      'read -r host; echo "for $host"; [ "$host" = a.example ]',
+    );
+    const bundle = await shopBundle();
+    await withSession(manager.operator, async (session) => {
+      const { notes } = await planStack(session, bundle, { prune: false });
+      const answers = notes.join().match(/\d for [\w.:/]+/g);
+      assert.deepEqual(new Set(answers), new Set(['0 for a.example', '1 for https://b.example/v1/']));
+      assert.equal((await callsOf(manager, 'credential')).length, 2);
+      const files = await readdir(join(manager.machine.paths.run, 'sessions'), { recursive: true });
+      assert.deepEqual(
+        files.filter((file) => file.includes('credentials')),
+        [],
+      );
+    });
+  });
+
   it('asks the registry about an image once in each session', async () => {
     await using manager = await SessionMachine.create();
     const bundle = await shopBundle();
