@@ -19,7 +19,7 @@ export interface OrderedOutage extends Pick<ProposedOutage, 'hash' | 'logicalId'
 
 export type OutageProgress =
   /** `step` says what happens now. */
-  | { readonly kind: 'working'; readonly step: string; readonly isDown: boolean }
+  | { readonly kind: 'working'; readonly step: string }
   /** Waiting doesn't help. */
   | { readonly kind: 'stuck'; readonly why: string }
   /** `failure`: why the machine has the last good configuration instead of the ordered one. */
@@ -49,17 +49,17 @@ export async function readOutageProgress(operator: Operator, ordered: OrderedOut
   if (cluster.records.pause !== undefined) {
     return { kind: 'stuck', why: `${cluster.records.pause.by} paused the controller` };
   }
-  if (machine === undefined) return down('launching the new machine');
+  if (machine === undefined) return working('launching the new machine');
   if (!isOld) {
-    const starting = down(`starting ${machine.instance.id}`);
+    const starting = working(`starting ${machine.instance.id}`);
     return machine.instance.state === 'running' ? ((await askNewMachine(operator, ordered)) ?? starting) : starting;
   }
-  if (machine.instance.state !== 'running') return down(`terminating ${instanceId}`);
+  if (machine.instance.state !== 'running') return working(`terminating ${instanceId}`);
   if (consentFor(cluster, machine) === undefined) {
     return { kind: 'stuck', why: 'the order was withdrawn, or the configuration has changed since' };
   }
-  if (hasBegun(cluster, instanceId, 'rolling')) return down('stopping the services');
-  return { kind: 'working', step: 'checking that the new machine can launch, and taking a snapshot', isDown: false };
+  if (hasBegun(cluster, instanceId, 'rolling')) return working('stopping the services');
+  return working('checking that the new machine can launch, and taking a snapshot');
 }
 
 /** @returns `undefined` until its Swarm works */
@@ -74,13 +74,13 @@ async function askNewMachine(operator: Operator, ordered: OrderedOutage): Promis
   if (total === undefined || isDrained) return undefined;
   const awaited = list.filter(({ name, isJob }) => !isJob && !ordered.broken.includes(name));
   const missing = awaited.filter(lacksSomething).map(({ name }) => name);
-  if (missing.length > 0) return down(`waiting for ${shortList(missing.toSorted())}`);
+  if (missing.length > 0) return working(`waiting for ${shortList(missing.toSorted())}`);
   const { instance, group } = machine;
   const failure = group.pause?.reason ?? 'see `everswarm cluster events`';
   const urls = awaited.flatMap((one) => one.urls);
   return { kind: 'back', instanceId: instance.id, urls, ...(instance.configHash !== ordered.hash && { failure }) };
 }
 
-function down(step: string): OutageProgress {
-  return { kind: 'working', step, isDown: true };
+function working(step: string): OutageProgress {
+  return { kind: 'working', step };
 }

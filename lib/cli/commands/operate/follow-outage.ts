@@ -19,7 +19,6 @@ export async function followOutage(
   const signal = context.world.interruption();
   const began = clock.monotonic();
   const told = new Set<string>();
-  let downAt: number | undefined;
   while (!signal.aborted && clock.monotonic() - began < TIMEOUT_MS) {
     const progress = await readOutageProgress(operator, ordered);
     if (progress.kind === 'stuck') {
@@ -28,14 +27,13 @@ export async function followOutage(
     }
     if (progress.kind === 'back') {
       const { instanceId, urls, failure } = progress;
-      const seconds = Math.round((clock.monotonic() - (downAt ?? began)) / 1000);
+      const seconds = Math.round((clock.monotonic() - began) / 1000);
       const where = urls.length === 0 ? '.' : `: ${urls.join(' ')}`;
-      note(context, `The services are back on ${instanceId}, after a pause of ${seconds} s${where}`);
+      note(context, `The services are back on ${instanceId}, ${seconds} s after the order${where}`);
       if (failure === undefined) return EXIT.done;
       note(context, `The new configuration is not in effect: ${failure}.`);
       return EXIT.failed;
     }
-    if (progress.isDown) downAt ??= clock.monotonic();
     if (context.live.isOn) context.live.step(progress.step);
     else if (!told.has(progress.step)) note(context, progress.step);
     told.add(progress.step);

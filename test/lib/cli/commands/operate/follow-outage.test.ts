@@ -50,7 +50,7 @@ describe('in a terminal, the replacement of the only manager', () => {
         'launching the new machine',
         `starting ${NEW}`,
         'waiting for shop_web',
-        `The services are back on ${NEW}, after a pause of 30 s.`,
+        `The services are back on ${NEW}, 40 s after the order.`,
       ],
     });
   });
