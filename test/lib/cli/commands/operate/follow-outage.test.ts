@@ -17,7 +17,7 @@ async function replace(...happenings: readonly ((cli: TestCli) => unknown)[]) {
   cli.services.push(line('shop_web', 1), line('shop_broken', 0));
   for (const [at, happen] of happenings.entries()) void cli.clock.sleep((at + 1) * 10_000 - 1).then(() => happen(cli));
   const { exit, notes } = await cli.runFor(120_000, 'machine', 'replace', ONLY, '-y');
-  return { exit, said: notes.filter((one) => !/^(note:| )/.test(one)) };
+  return { exit, said: notes.filter((one) => !/^(note:|warning:| )/.test(one)) };
 }
 
 const ends = ({ cluster, services }: TestCli) => {
