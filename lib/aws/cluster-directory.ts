@@ -1,5 +1,5 @@
 import { GetParameterCommand, paginateGetParametersByPath, type SSMClient } from '@aws-sdk/client-ssm';
-import { z } from 'zod';
+import * as z from 'zod';
 import { CLUSTERS_PATH, clusterParameterName, repositoryParameterName } from '../base/names.ts';
 import { isNotFound, isUnauthorized } from './errors.ts';
 import { readParameter } from './ssm/read-parameter.ts';

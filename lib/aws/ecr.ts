@@ -7,7 +7,7 @@ import {
   GetDownloadUrlForLayerCommand,
   type ImageIdentifier,
 } from '@aws-sdk/client-ecr';
-import { z } from 'zod';
+import * as z from 'zod';
 import { TAG } from '../base/names.ts';
 import { CALL_LIMITS } from './calls/call-limits.ts';
 import { type AwsOptions, clientOptions } from './clients.ts';

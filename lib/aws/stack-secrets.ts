@@ -1,6 +1,6 @@
 import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { type DynamoDBDocumentClient, GetCommand, PutCommand } from '@aws-sdk/lib-dynamodb';
-import { z } from 'zod';
+import * as z from 'zod';
 import { stackSecretName, TAG } from '../base/names.ts';
 import { CALL_LIMITS } from './calls/call-limits.ts';
 import { type AwsOptions, clientOptions } from './clients.ts';

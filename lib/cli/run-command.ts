@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { PolicyPlace } from '../base/team-policies.ts';
 import { Mask } from '../base/text/mask.ts';
 import { SpecError } from '../spec/error.ts';

@@ -55,5 +55,7 @@ describe('the sources that a command loads', () => {
     const sources = await sourcesOf(['config', 'shop']);
     assert.notDeepEqual(matching(sources, COMPOSE), []);
     assert.deepEqual(matching(sources, SDK), []);
+    // `import { z }` would bring all of zod. Write `import * as z`.
+    assert.deepEqual(matching(sources, /zod\/v4\/locales\/(?!en\.js)/), []);
   });
 });

@@ -4,7 +4,7 @@ import {
   type StackEvent,
   type StackSummary,
 } from '@aws-sdk/client-cloudformation';
-import { z } from 'zod';
+import * as z from 'zod';
 import { clusterParameterName, clusterStackName, TAG } from '../../base/names.ts';
 import { tagOf } from '../calls/aws-fields.ts';
 import { allOf, type RegionAccess } from './leftover.ts';

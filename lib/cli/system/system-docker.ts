@@ -5,7 +5,7 @@ import { homedir, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { RegistryLogin } from '../../aws/ecr.ts';
 import { readIfPresent } from '../../base/read-if-present.ts';
 import type { Variables } from '../../services/compose/variables/use.ts';

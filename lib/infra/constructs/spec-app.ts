@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { App } from 'aws-cdk-lib';
-import { z } from 'zod';
+import * as z from 'zod';
 import { BootScriptError } from '../../aws/boot/boot.ts';
 import { checkBootScripts } from '../../aws/boot/boot-problems.ts';
 import { packageRoot } from '../../base/package-root.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { ImageRepository } from '../../aws/ecr.ts';
 import { OperateError } from '../../operate/errors.ts';
 import type { Variables } from '../compose/variables/use.ts';

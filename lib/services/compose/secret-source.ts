@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { SecretUse } from './local-files.ts';
 
 /** Where the secrets of a deployment come from. */

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 
 type Fields<Values> = { readonly [Name in keyof Values]?: Values[Name] | null };
 

@@ -1,6 +1,6 @@
 /** The long answers of a manager. `manager.ts` says which action gives which. */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { RUN_LABEL, STACK_LABEL } from '../../base/names.ts';
 import { NETWORK_USE } from '../../cluster/services/network-use.ts';
 import { IMAGE_SEEN, SEEN_PATH } from '../compose/mounts/evidence/image.ts';

@@ -3,7 +3,7 @@
  * Each function throws as `ManagerSession.ask` does.
  */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { ADDRESS_LABELS } from '../../base/names.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { SIGNS } from '../compose/mounts/evidence/signs.ts';

@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { CommandOutcome } from '../../aws/ssm/run-command.ts';
 import { askForPolicy } from '../../base/team-policies.ts';
 import { OperateError } from '../../operate/errors.ts';

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { z } from 'zod';
+import type * as z from 'zod';
 import { OperateError, refuseWithoutSwarm } from '../../operate/errors.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { runningManagers, runningSwarmMachines } from '../../operate/running-managers.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { parsed, SessionEndedError } from './session-end.ts';
 
 const REQUEST = z.object({

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { proposeSpec } from '../../../operate/change/proposal.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { ASK_OPTION } from '../inspect/status.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { EventRecord } from '../../../aws/store/store.ts';
 import { assertCommittable, commitProposal, type Proposal } from '../../../operate/change/proposal.ts';
 import type { RefreshProposal } from '../../../operate/change/refresh.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { type Estimate, estimateCost } from '../../../spec/cost/estimate.ts';
 import { type OwnPrices, PRICE_LIST, UnknownPriceError } from '../../../spec/cost/prices.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { type Proposal, propose, proposeSpec } from '../../../operate/change/proposal.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { readSituation } from '../../../operate/situation.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { proposeRollback } from '../../../operate/change/rollback.ts';
 import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import { maskStored } from '../../../services/project/secrets/mask-stored.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { OptionDefinition } from '../../command.ts';
 import { PROCESSORS } from '../../init/spec-file.ts';
 import { COMPOSE_OPTIONS } from '../stacks/compose-files.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { counted } from '../../../base/text/words.ts';
 import { runChecks } from '../../../operate/doctor/doctor.ts';
 import { gatherFacts } from '../../../operate/doctor/facts.ts';

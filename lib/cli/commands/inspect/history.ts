@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { history as versions } from '../../../operate/change/rollback.ts';
 import { changesOf } from '../../../operate/preview/changes.ts';
 import { loadMemory } from '../../../operate/situation.ts';

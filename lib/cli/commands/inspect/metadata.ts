@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { suggest } from '../../../base/text/suggest.ts';
 import { loadMemory } from '../../../operate/situation.ts';
 import { metadataOf } from '../../../spec/flavors/metadata.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { EventRecord } from '../../../aws/store/store.ts';
 import { foldEvents } from '../../../operate/events/fold-events.ts';
 import type { Operator } from '../../../operate/operator.ts';

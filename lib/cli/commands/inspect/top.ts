@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { OperateError } from '../../../operate/errors.ts';
 import { readUsage } from '../../../services/commands/usage/read-usage.ts';
 import type { UsageOverview } from '../../../services/commands/usage/usage-overview.ts';

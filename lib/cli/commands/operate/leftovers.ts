@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Leftover, RegionAccess } from '../../../aws/leftovers/leftover.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import { counted } from '../../../base/text/words.ts';

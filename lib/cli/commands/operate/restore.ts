@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { age } from '../../../base/text/words.ts';
 import { proposeRestore, type RestoreProposal, requestRestore } from '../../../operate/backups/restore.ts';
 import { untouchedInWords } from '../../../operate/disks/in-words.ts';

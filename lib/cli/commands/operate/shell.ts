@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { findMachine } from '../../../operate/find-machine.ts';
 import type { MachineOverview } from '../../../operate/overview/machine-overview.ts';
 import { type ClusterOverview, overviewOf } from '../../../operate/overview/overview.ts';

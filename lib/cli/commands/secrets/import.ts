@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { chooseFiles } from '../../../services/project/secrets/choose-files.ts';
 import { losesValues } from '../../../services/project/secrets/differences.ts';
 import { ignoredFiles } from '../../../services/project/secrets/ignored-files.ts';

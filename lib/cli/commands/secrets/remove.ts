@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { stackSecretName } from '../../../base/names.ts';
 import { variablesOf } from '../../../services/project/secrets/differences.ts';
 import { filesOf, readVersion } from '../../../services/project/secrets/store.ts';

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { z } from 'zod';
+import * as z from 'zod';
 import { STACK_LABEL } from '../../../base/names.ts';
 import { hasVariables, refused } from '../../../services/project/secrets/choose-files.ts';
 import { changesBetween, variablesOf } from '../../../services/project/secrets/differences.ts';

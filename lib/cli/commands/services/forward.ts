@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
-import { z } from 'zod';
+import * as z from 'zod';
 import { errorMessage } from '../../../aws/errors.ts';
 import { openTunnel, type Tunnel } from '../../../services/swarm/terminal/tunnel.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { ContainerCommand } from '../../../services/swarm/terminal/in-container.ts';
 import type { OperatorStreams } from '../../../services/swarm/terminal/streams.ts';
 import { CliError } from '../../cli-error.ts';

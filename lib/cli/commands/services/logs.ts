@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { isUnderWay, runsOf } from '../../../services/commands/jobs/runs.ts';
 import { readStack } from '../../../services/follow/follow-stack.ts';
 import { readKeptLogs } from '../../../services/swarm/cloudwatch-logs.ts';

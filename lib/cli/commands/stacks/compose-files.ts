@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
 import type { ComposeFiles } from '../../../services/model/options.ts';
 import { CliError } from '../../cli-error.ts';

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { deploy as deployStack } from '../../../services/deploy.ts';
 import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import { CliError } from '../../cli-error.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { counted } from '../../../base/text/words.ts';
 import { logDecision, type Operator } from '../../../operate/operator.ts';
 import { endingData } from '../../../services/commands/check-data.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { changeRunning, type Wish } from '../../../services/change-running.ts';
 import { openDeployment } from '../../../services/model/tools.ts';
 import { maskStored } from '../../../services/project/secrets/mask-stored.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { z } from 'zod';
+import * as z from 'zod';
 import { giveDiskOrders, openOrder } from '../../../operate/disks/disk-orders.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { age } from '../../../base/text/words.ts';
 import { ordersToWithdraw, withdrawDiskOrders } from '../../../operate/disks/disk-orders.ts';
 import type { Operator } from '../../../operate/operator.ts';

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { readDiskSituation, refuseUnknown } from '../../../operate/disks/disk-situation.ts';
 import { readHousehold } from '../../../services/disks/orders/choose-home.ts';
 import { proposeMove } from '../../../services/disks/orders/propose-move.ts';

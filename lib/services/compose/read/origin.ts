@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** What tells a project from another one. It has no address, because that of a remote can contain a password. */
 const MARKS = z.object({

@@ -6,7 +6,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import path, { type PlatformPath } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { OperateError } from '../../../operate/errors.ts';
 import { FILE_FACTS, type StoredFile } from '../../compose/secret-source.ts';
 

@@ -1,6 +1,6 @@
 /** No running service loses a value because a variable is unset or empty. */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { VARIABLES_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { formatPath } from '../../../spec/read/problems.ts';

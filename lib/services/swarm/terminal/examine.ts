@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Operator } from '../../../operate/operator.ts';
 import { openTerminal } from './open-terminal.ts';
 import { refusal } from './streams.ts';

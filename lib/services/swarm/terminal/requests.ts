@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { openManager } from './open-manager.ts';

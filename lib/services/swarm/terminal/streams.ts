@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { errorMessage } from '../../../aws/errors.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { Credit } from './credit.ts';

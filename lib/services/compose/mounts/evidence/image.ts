@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import * as z from 'zod';
 import { printableLine } from '../../../../base/text/printable.ts';
 import { below } from '../paths.ts';
 import { isCode } from './signs.ts';
