@@ -1,9 +1,9 @@
 /** `restart` and `scale`. They change the specs that run, with the steps and rules of `rollback.ts`. */
 
 import { ADDRESS_LABELS } from '../base/names.ts';
+import { REMARKS } from '../base/text/remarks.ts';
 import { OperateError } from '../operate/errors.ts';
 import { reachedFrom } from './compose/order/needs.ts';
-import { REMARKS } from './compose/remarks.ts';
 import { imageOf, nameOf, type ServiceSpec, shortName, withValue } from './docker/service-spec.ts';
 import { FORCE_UPDATE, modeOf, REPLICAS, replicasOf, withNamedNetworks } from './docker/spec-parts.ts';
 import type { DeployOptions } from './model/options.ts';

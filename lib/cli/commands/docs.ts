@@ -27,7 +27,8 @@ const LISTED: readonly (readonly [Folder, string])[] = [
 export const docs: CommandDefinition = {
   detail: [
     'It needs no AWS account and no network: the pages are those of the installed version. ' +
-      'A section needs only its own name. Other words are searched in the text. A long text opens in the pager (PAGER, or less).',
+      'A section needs only its own name. Other words are searched in the text. ' +
+      'A long text opens in the pager (PAGER, or less).',
   ],
   operands: [
     {

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import type { Mask } from '../../base/text/mask.ts';
-import { isRemark } from '../../services/compose/remarks.ts';
+import { isRemark } from '../../base/text/remarks.ts';
 import { wrapAfterLead } from './layout.ts';
 import { plainData } from './plain.ts';
 import { painter } from './style.ts';

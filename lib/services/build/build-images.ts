@@ -1,7 +1,7 @@
+import { REMARKS, ROUTINE } from '../../base/text/remarks.ts';
 import type { ServiceBuild } from '../compose/build/recipe.ts';
 import type { Bundle } from '../compose/bundle.ts';
 import { assertNoProblems, type Problem } from '../compose/problems.ts';
-import { REMARKS, ROUTINE } from '../compose/remarks.ts';
 import type { Builds } from '../compose/results.ts';
 import { NOT_BUILT } from '../docker/stand-in.ts';
 import type { Deployment, Tools } from '../model/tools.ts';

@@ -1,8 +1,8 @@
 import { ADDRESS_LABELS } from '../../base/names.ts';
 import { shortList } from '../../base/text/few.ts';
+import { REMARKS } from '../../base/text/remarks.ts';
 import { addressLabelsOf } from './checks/address-labels.ts';
 import { LOOPBACK, type PublishedPort, portsOf, splitAddress } from './ports.ts';
-import { REMARKS } from './remarks.ts';
 import type { Translation } from './translation.ts';
 import { type Fields, fieldsOf, itemsOf, listTree, mapServices, type Tree, textOf, withFields } from './values/tree.ts';
 

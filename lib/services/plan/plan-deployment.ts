@@ -1,10 +1,10 @@
+import { isRemark } from '../../base/text/remarks.ts';
 import { loadMemory } from '../../operate/situation.ts';
 import type { Bundle } from '../compose/bundle.ts';
 import { wantAddresses } from '../compose/checks/address-labels.ts';
 import { shortHash } from '../compose/mounts/paths.ts';
 import { endingServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { printCompose } from '../compose/print-compose.ts';
-import { isRemark } from '../compose/remarks.ts';
 import { readVolumeFacts } from '../disks/read-facts.ts';
 import { isDue } from '../model/data-return.ts';
 import type { ShownPlan } from '../model/dialogue.ts';

@@ -1,5 +1,5 @@
+import { REMARKS } from '../../base/text/remarks.ts';
 import { OperateError } from '../../operate/errors.ts';
-import { REMARKS } from '../compose/remarks.ts';
 import { shortName } from '../docker/service-spec.ts';
 import { whyDeaf } from '../follow/diagnosis.ts';
 import { examineTask, explainServices, type Trouble } from '../follow/explain-tasks.ts';

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
+import { isRemark } from '../../../base/text/remarks.ts';
 import { counted } from '../../../base/text/words.ts';
-import { isRemark } from '../../../services/compose/remarks.ts';
 import type { Dialogue, Message, ShownPlan } from '../../../services/model/dialogue.ts';
 import type { BuildCall, LocalDocker } from '../../../services/model/local-docker.ts';
 import type { Tools } from '../../../services/model/tools.ts';

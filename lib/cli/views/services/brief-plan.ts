@@ -1,6 +1,6 @@
 /** The words of the short plan in a terminal. `--verbose`, a log and `-o json` have the whole one. */
 
-import { isRoutine, RUNS_ONCE } from '../../../services/compose/remarks.ts';
+import { isRoutine, RUNS_ONCE } from '../../../base/text/remarks.ts';
 import { imageOf } from '../../../services/docker/service-spec.ts';
 import { type Difference, withoutDigest } from '../../../services/docker/spec-parts.ts';
 import { isBuiltFor } from '../../../services/docker/stand-in.ts';

@@ -1,4 +1,4 @@
-import { REMARKS } from '../remarks.ts';
+import { REMARKS } from '../../../base/text/remarks.ts';
 import type { Builds } from '../results.ts';
 import type { Project, Translation } from '../translation.ts';
 import {

@@ -1,9 +1,9 @@
 import { shortList } from '../../../base/text/few.ts';
+import { REMARKS } from '../../../base/text/remarks.ts';
 import { suggest } from '../../../base/text/suggest.ts';
 import type { Problem } from '../problems.ts';
 import { LAYERS } from '../read/merge.ts';
 import { isOurs } from '../read/without-extensions.ts';
-import { REMARKS } from '../remarks.ts';
 import type { Translation } from '../translation.ts';
 import { type Fields, isNothing, type Tree, type TreePath } from '../values/tree.ts';
 import { asksNothing, type Fate } from './fate.ts';

@@ -1,6 +1,6 @@
 import { shortList } from '../../../base/text/few.ts';
+import { REMARKS } from '../../../base/text/remarks.ts';
 import { counted } from '../../../base/text/words.ts';
-import { REMARKS } from '../remarks.ts';
 import { type Fields, fieldAt, textOf } from '../values/tree.ts';
 import { isPrivate } from './as-objects.ts';
 import { answerLine } from './evidence/answers.ts';

@@ -1,5 +1,5 @@
+import { ROUTINE } from '../../../base/text/remarks.ts';
 import type { Problem } from '../problems.ts';
-import { ROUTINE } from '../remarks.ts';
 import type { StartOrder } from '../results.ts';
 import type { ServiceLine, Translation } from '../translation.ts';
 import { type Fields, fieldAt, servicesOf, textOf } from '../values/tree.ts';

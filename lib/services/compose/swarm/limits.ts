@@ -1,5 +1,5 @@
+import { REMARKS } from '../../../base/text/remarks.ts';
 import type { Problem } from '../problems.ts';
-import { REMARKS } from '../remarks.ts';
 import type { Translation } from '../translation.ts';
 import {
   type Fields,

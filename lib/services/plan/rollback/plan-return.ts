@@ -1,5 +1,5 @@
+import { REMARKS } from '../../../base/text/remarks.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import { REMARKS } from '../../compose/remarks.ts';
 import {
   containerOf,
   hostPortsOf,

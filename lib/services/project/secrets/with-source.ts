@@ -3,10 +3,10 @@
 import { isUtf8 } from 'node:buffer';
 import { resolve } from 'node:path';
 import { shortList } from '../../../base/text/few.ts';
+import { REMARKS } from '../../../base/text/remarks.ts';
 import type { BuildSecret, ServiceBuild } from '../../compose/build/recipe.ts';
 import type { Bundle } from '../../compose/bundle.ts';
 import type { JudgedLeak } from '../../compose/leaks/leak.ts';
-import { REMARKS } from '../../compose/remarks.ts';
 import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
 import type { Variables } from '../../compose/variables/use.ts';
 import type { ComposeFiles } from '../../model/options.ts';

@@ -1,5 +1,5 @@
+import { RUNS_ONCE } from '../../../base/text/remarks.ts';
 import { ONCE_LABEL } from '../../compose/order/once.ts';
-import { RUNS_ONCE } from '../../compose/remarks.ts';
 import { fieldAt, isNothing } from '../../compose/values/tree.ts';
 import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';

@@ -1,6 +1,6 @@
+import { ROUTINE } from '../../../base/text/remarks.ts';
 import { age } from '../../../base/text/words.ts';
 import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
-import { ROUTINE } from '../../compose/remarks.ts';
 import { containerOf, HOSTNAME, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import {
   checkOf,

@@ -1,5 +1,5 @@
+import { ROUTINE } from '../../../base/text/remarks.ts';
 import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
-import { ROUTINE } from '../../compose/remarks.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
 import {
   checkOf,

@@ -1,6 +1,6 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
+import { ROUTINE } from '../../../base/text/remarks.ts';
 import { endingServices } from '../../compose/order/start-order.ts';
-import { ROUTINE } from '../../compose/remarks.ts';
 import { hostPortsOf, type Mount, mountsOf, portsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import { hasCheck, staysUp } from '../../swarm/specs/check-settings.ts';

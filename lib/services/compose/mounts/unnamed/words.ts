@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { shortList } from '../../../../base/text/few.ts';
-import { REMARKS } from '../../remarks.ts';
+import { REMARKS } from '../../../../base/text/remarks.ts';
 import type { LeftOut } from '../../results.ts';
 import type { UnnamedPath } from './find-data.ts';
 import { unnamedLine } from './names.ts';
