@@ -174,3 +174,8 @@ export function hasServed({ services, tasks = [] }: StackNow, name: string): boo
   const { ID } = services.find(({ Spec }) => Spec.Name === name) ?? {};
   return tasks.some(({ service, state, desired }) => service === ID && state === 'running' && desired === 'running');
 }
+
+/** Whether a change leaves the address, the mounts and the start of a service as they were. */
+export function isEveryday({ verb, differences }: StackChange): boolean {
+  return verb === 'change' && differences.every(({ what }) => /^(image|tasks|replicas|variable .*)$/.test(what));
+}

@@ -14,7 +14,7 @@ import { roomFinder } from '../follow/room.ts';
 import type { DeployOptions } from '../model/options.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { Ingress, PlannedDeployment } from '../model/planned.ts';
-import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import { isEveryday, type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import { type Deployment, waitingFor } from '../model/tools.ts';
 import { isCopyStep } from '../rules/disks/copy-steps.ts';
 import { inEvent, type KeptOrder, needsIn } from '../swarm/about.ts';
@@ -220,7 +220,9 @@ async function wakeFor(
 ): Promise<void> {
   const labels = changes.flatMap(({ spec }) => Object.keys(spec?.Labels ?? {}));
   const isWanted = (label: string): boolean => label.startsWith(DISK_LABEL_PREFIX) || label === JOB_LABELS.schedule;
-  if (ingress !== undefined || labels.some(isWanted)) await startPass(operator);
+  // A needless pass would take the processor from the new tasks.
+  const mayMoveAddress = ingress !== undefined && !changes.every(isEveryday);
+  if (mayMoveAddress || labels.some(isWanted)) await startPass(operator);
 }
 
 /** A change that has been written. */

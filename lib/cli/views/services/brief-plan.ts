@@ -4,7 +4,7 @@ import { isRoutine, RUNS_ONCE } from '../../../base/text/remarks.ts';
 import { imageOf } from '../../../services/docker/service-spec.ts';
 import { type Difference, withoutDigest } from '../../../services/docker/spec-parts.ts';
 import { isBuiltFor } from '../../../services/docker/stand-in.ts';
-import type { StackChange, StackPlan } from '../../../services/model/stack-plan.ts';
+import { isEveryday, type StackChange, type StackPlan } from '../../../services/model/stack-plan.ts';
 import { NEWER_BUILD } from '../../../services/swarm/specs/compare-specs.ts';
 import { runsOnce } from '../../../services/swarm/specs/condition.ts';
 
@@ -39,13 +39,10 @@ export function inBrief(change: StackChange, { stack }: StackPlan, hide: (text: 
 }
 
 /** The lines of a service that say something about this change. */
-export function newLines({ verb, differences, lines, fileLines = [] }: StackChange): readonly string[] {
-  const isEveryday = verb === 'change' && differences.every(({ what }) => EVERYDAY.test(what));
-  return lines.filter((line) => !isRoutine(line) && line !== RUNS_ONCE && !(isEveryday && fileLines.includes(line)));
+export function newLines(change: StackChange): readonly string[] {
+  const old = isEveryday(change) ? (change.fileLines ?? []) : [];
+  return change.lines.filter((line) => !isRoutine(line) && line !== RUNS_ONCE && !old.includes(line));
 }
-
-/** Such a difference leaves the mounts and the start of a service as they were. */
-const EVERYDAY = /^(image|tasks|replicas|variable .*)$/;
 
 /** As Docker reads a name: its first part is a registry if it has a dot or a port. */
 const REGISTRY = /^[^/]*[.:][^/]*\//;

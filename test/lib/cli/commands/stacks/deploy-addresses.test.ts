@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import { route } from '../../../../support/balancer.ts';
 import { INGRESS } from '../../../../support/ingress.ts';
-import { NOTHING_KNOWN, planned } from '../../../services/samples.ts';
+import { NOTHING_KNOWN, planned, serviceSpec, write } from '../../../services/samples.ts';
 import {
   addressedService,
   compose,
@@ -36,6 +37,18 @@ describe('everswarm deploy with an address', () => {
       'shop answers after 15 s.',
     ]);
     assert.equal(it.invoked(), 2);
+  });
+
+  it('lets the controller sleep if only an image changes', async () => {
+    const invokedFor = async (former: ServiceSpec) => {
+      const it = await createWorld({ plan: () => planned([write('w', serviceSpec('web'), former)]) });
+      const { exit, notes } = await it.deploy();
+      assert.equal(exit, 0, notes.join('\n'));
+      return it.invoked();
+    };
+    const former = serviceSpec('web', { image: 'nginx:0' });
+    assert.equal(await invokedFor(former), 0);
+    assert.equal(await invokedFor({ ...former, Labels: { ...former.Labels, 'everswarm.host': 'old.example.com' } }), 1);
   });
 
   it('says how to try a host that has no DNS record', async () => {
