@@ -15,6 +15,8 @@ interface Surroundings extends LabAccess {
   /** The folder with the user's files. */
   readonly cwd: string;
   readonly env?: Readonly<Record<string, string>>;
+  /** @default the launcher of this clone, which first checks whether a source has changed */
+  readonly main?: string;
   /** Standard input. It stays open until this ends. By default, it is /dev/null. */
   readonly input?: Readable;
   /** Called with all of standard output so far. */
@@ -27,8 +29,8 @@ interface Surroundings extends LabAccess {
 
 /** Runs `everswarm` against a lab as a person does. */
 export function runEverswarm(words: readonly string[], around: Surroundings): Promise<Ended> {
-  const { cwd, env = {}, input, onOutput, onNotes, signal } = around;
-  const [program, ...args] = programIn(around, [process.execPath, PROGRAM, ...words]);
+  const { cwd, env = {}, input, onOutput, onNotes, signal, main = PROGRAM } = around;
+  const [program, ...args] = programIn(around, [process.execPath, main, ...words]);
   const variables = { ...process.env, ...labVariables(around), ...env };
   const options = { cwd, signal, killSignal: 'SIGKILL', env: variables } as const;
   const child =

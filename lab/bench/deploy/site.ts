@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { cachedCommandLine } from '../../../lib/infra/bundles/command-line.ts';
 import { runEverswarm } from '../../cli/run-everswarm.ts';
 import { deployedStage } from '../../demo/deployed-stage.ts';
 import type { Progress } from '../../demo/progress.ts';
@@ -14,6 +15,7 @@ import { ensureDockerClient } from '../../machines/image/docker-client.ts';
 import { findEngine } from '../../machines/real/engine.ts';
 import { DEFAULT_CACHE_DIRECTORY } from '../../machines/real/fleet.ts';
 
+const ROOT = join(import.meta.dirname, '../../..');
 const SPEC = `
 cluster: fast
 network: { cidr: 10.77.0.0/16 }
@@ -82,11 +84,13 @@ export class Site {
     this.#setting.stage.close();
   }
 
-  /** From the start of the program. */
+  /** From the start of the program. As in the installed package, that is a bundle with a cache of its compiled code. */
   async withEverswarm(): Promise<{ readonly seconds: number; readonly output: string }> {
-    const { stage, folder, env } = this.#setting;
+    const { stage, folder } = this.#setting;
+    const main = join(cachedCommandLine(ROOT), 'main.js');
+    const env = { ...this.#setting.env, NODE_COMPILE_CACHE: join(folder, '..', 'compiled') };
     return await this.#timed(async () => {
-      const ended = await runEverswarm(['deploy', '--yes'], { ...stage.lab.state, cwd: folder, env });
+      const ended = await runEverswarm(['deploy', '--yes'], { ...stage.lab.state, cwd: folder, env, main });
       if (ended.code !== 0) throw new Error(ended.stdout + ended.stderr);
       return { output: ended.stdout + ended.stderr };
     });
