@@ -7,6 +7,7 @@ import calendar
 import contextlib
 import functools
 import hashlib
+import itertools
 import os
 import re
 import stat
@@ -17,6 +18,7 @@ Seen = dict[str, Any]
 # A path below the top of the walk, the same on the machine, and its status.
 File = tuple[str, str, os.stat_result]
 
+# For the digest of an image's folder. The search for data has no such limit.
 MOST_WALKED = 50_000
 MOST_FOLDERS = 30
 # A folder with more files has no digest. One with few has an entry for each.
@@ -28,13 +30,12 @@ INDEX_SECONDS = 3
 
 def walk(top: Optional[str], wants: Callable[[str], bool] = bool) -> Iterator[File]:
     """Lists the files with content, the upper levels first. It follows no link, and enters no other mount."""
-    queue, count = [""] if top else [], 0
+    queue = [""] if top else []
     for folder in queue:
         with contextlib.suppress(OSError), os.scandir(f"{top}{folder}") as listed:
             device = os.stat(f"{top}").st_dev
             for one in listed:
-                count += 1
-                if count > MOST_WALKED or not wants(folder + "/"):
+                if not wants(folder + "/"):
                     break
                 with contextlib.suppress(FileNotFoundError):
                     status = one.stat(follow_symlinks=False)
@@ -145,7 +146,8 @@ def written_below(root: str, container: Seen, skipped: list[str], signs: Seen) -
         databases = [
             one for one in files if re.search(signs["database"], one[0]) or bytes_at(one[1], 15) == b"SQLite format 3"
         ]
-        is_early = all(one[2].st_mtime < started + EARLY_SECONDS for one in files)
+        # An import with `tar` sets an old mtime.
+        is_early = all(max(one[2].st_mtime, one[2].st_ctime) < started + EARLY_SECONDS for one in files)
         is_small = len(files) <= (MANY if is_early else 1) and sum(one[2].st_size for one in files) <= MOST_HASHED
         return {
             "file": min(databases or files)[0], "folder": folder, "isDatabase": bool(databases), "isEarly": is_early,
@@ -164,7 +166,8 @@ def image_folders(image: list[str], paths: list[str]) -> Seen:
     found = {}
     for path in paths:
         tops = places(image, path)
-        files = {file[0]: file for top in reversed(tops) for file in walk(top) if "/.git" not in file[0]}
+        listed = (file for top in reversed(tops) for file in itertools.islice(walk(top), MOST_WALKED))
+        files = {file[0]: file for file in listed if "/.git" not in file[0]}
         if tops:
             status = os.stat(tops[0])
             digest = digest_of(sorted(files.values())[:4 * MANY], 1 << 18) if files else None

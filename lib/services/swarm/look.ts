@@ -160,15 +160,11 @@ export function imageIn(tasks: readonly TaskSeen[]): ImageSeen | undefined {
   return tasks.find(({ container }) => container !== undefined)?.container?.image;
 }
 
-/** Replicas write alike. */
-const MOST_TASKS = 10;
-
 /** The containers that a service has now. One that waits for its first health check counts as `starting`. */
 export function containersOf(tasks: readonly TaskPlace[]): readonly { machine: string; id: string }[] {
   return tasks
     .filter(({ state, desired }) => desired === 'running' && (state === 'running' || state === 'starting'))
-    .flatMap(({ machine, container }) => (machine && container ? [{ machine, id: container }] : []))
-    .slice(0, MOST_TASKS);
+    .flatMap(({ machine, container }) => (machine && container ? [{ machine, id: container }] : []));
 }
 
 interface Wanted {
@@ -202,8 +198,8 @@ export async function lookIntoTasks(
   const all = await Promise.all(
     [...wanted].map(async ([key, one]) => {
       const places = containersOf(one.tasks);
-      const seen = await Promise.all(places.map(({ id }) => withoutTracked(containers.get(id), one.digestInProject)));
-      const open = seen.map((own, at) => withoutRemade(own, seen.toSpliced(at, 1)));
+      const seen = places.map(({ id }) => containers.get(id));
+      const open = await withoutTracked(withoutRemade(seen), one.digestInProject);
       return { key, ...one, places, open, former: open.some(mayBeRemade) ? formerQuestions(one) : [] };
     }),
   );
@@ -212,8 +208,8 @@ export async function lookIntoTasks(
   return new Map(
     all.map(({ key, places, open, former, volumes = [], guarded: { roots } = UNGUARDED }) => {
       const others = former.map(({ container }) => ended?.containers.get(container.id));
-      const tasks = places.map(({ machine }, at) => taskSeen(machine, withoutRemade(open[at], others), volumes));
-      return [key, tasks.map((task) => ({ ...task, roots }))];
+      const left = withoutRemade(open, others);
+      return [key, places.map(({ machine }, at) => ({ ...taskSeen(machine, left[at], volumes), roots }))];
     }),
   );
 }

@@ -6,6 +6,7 @@ type Seen = ContainerSeen | undefined;
 
 const filesOf = (seen: Seen): readonly MountedFile[] => Object.values(seen?.mounted ?? {}).flat();
 const isFromStart = ({ isEarly, digest }: MountedFile): boolean => isEarly && digest !== null;
+const keyOf = ({ file, digest }: MountedFile): string => JSON.stringify([file, digest]);
 
 function without(seen: Seen, isExcused: (one: MountedFile) => boolean): Seen {
   if (seen?.mounted === undefined) return seen;
@@ -19,22 +20,21 @@ export function mayBeRemade(seen: Seen): boolean {
 }
 
 /** Leaves out what another task has written at its start, too. A generated key has other bytes each time. */
-export function withoutRemade(seen: Seen, others: readonly Seen[]): Seen {
-  const again = others.flatMap(filesOf).filter(isFromStart);
-  return without(
-    seen,
-    (one) => one.isEarly && again.some(({ file, digest }) => file === one.file && digest === one.digest),
-  );
+export function withoutRemade(tasks: readonly Seen[], former: readonly Seen[] = []): readonly Seen[] {
+  // A file below two mounted paths is listed twice.
+  const keys = [...tasks, ...former].flatMap((seen) => [...new Set(filesOf(seen).filter(isFromStart).map(keyOf))]);
+  const writers = Map.groupBy(keys, (key) => key);
+  return tasks.map((seen) => without(seen, (one) => one.isEarly && (writers.get(keyOf(one))?.length ?? 0) > 1));
 }
 
 /** Leaves out what Git has with the same bytes. */
 export async function withoutTracked(
-  seen: Seen,
+  tasks: readonly Seen[],
   digestAt?: (path: string) => Promise<string | undefined>,
-): Promise<Seen> {
-  const tracked = new Set<MountedFile>();
-  for (const one of filesOf(seen)) {
-    if (one.digest !== null && one.digest === (await digestAt?.(one.file))) tracked.add(one);
+): Promise<readonly Seen[]> {
+  const tracked = new Map<string, string | undefined>();
+  for (const { file, digest } of tasks.flatMap(filesOf)) {
+    if (digest !== null && !tracked.has(file)) tracked.set(file, await digestAt?.(file));
   }
-  return without(seen, (one) => tracked.has(one));
+  return tasks.map((seen) => without(seen, ({ file, digest }) => digest === tracked.get(file)));
 }

@@ -39,7 +39,8 @@ const COMPILED = [
 export const SIGNS = {
   /** It sees only the part below the mounted path. A folder ends with a slash. */
   excused: [
-    `/(?!\\.tmp/)[._]*(${CACHES})_*/|/framework/views/`,
+    // Strapi keeps its database in `.tmp`, and AdonisJS in `tmp`.
+    `/(?!\\.tmp/|tmp/([^/]*\\.sqlite3?)?$)[._]*(${CACHES})_*/|/framework/views/`,
     '[._]log([._-][\\d.-]+)?(\\.gz)?$|\\.(pid|lock|te?mp|swp|cache)$',
     '/(celerybeat-schedule[^/]*|nohup\\.out|cache\\.[\\w-]+|\\.\\w*cache|\\.\\w+_history|\\.coverage)$',
     `^(?:(?!${FOR_DATA}).)*?(${COMPILED})`,

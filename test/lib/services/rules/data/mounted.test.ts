@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
+import { describe, it, mock } from 'node:test';
 import { PROJECT_LABEL, STACK_LABEL } from '../../../../../lib/base/names.ts';
 import { disposableVolumes } from '../../../../../lib/services/commands/disposable-volumes.ts';
 import { STEP_WORDS } from '../../../../../lib/services/compose/mounts/writable/script.ts';
@@ -86,6 +86,26 @@ describe('what a task has written below a mounted path', async () => {
 
   it('gets a warning that an earlier cluster sees less', async () => {
     assert.match((await plan([web(NEXT)], { running, results })).warnings, /npx cdk deploy/);
+  });
+
+  it('is found in the last of 500 replicas, among files that each start writes', async () => {
+    const tasks = Array.from({ length: 500 }, (_, at) => ({
+      state: 'running',
+      desired: 'running',
+      machine: 'i-1',
+      container: `${at}`,
+    }));
+    const map = mounted('/app/map.xml', { isEarly: true, digest: 'a' });
+    const containers = new Map(tasks.map((task) => [task.container, inApp(map)]));
+    containers.set('499', inApp(map, mounted('/app/qzx/17')));
+    const digestInProject = mock.fn(async () => undefined);
+    const wanted = { tasks, guarded: guardedIn(spec), digestInProject };
+    const seen = await lookIntoTasks(async () => ({ images: new Map(), containers }), new Map([['web', wanted]]));
+    assert.deepEqual(
+      risksOf(spec, seen.get('web') ?? []).map(({ file }) => file),
+      ['/app/qzx/17'],
+    );
+    assert.ok(digestInProject.mock.callCount() <= 1, 'Git is asked about a path at most once');
   });
 
   const early = { isEarly: true, digest: 'a' };
