@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import Handlebars from 'handlebars';
 import { packageRoot } from './package-root.ts';
 import { withUnixLineEnds } from './text/line-ends.ts';
+import { shellQuote } from './text/shell-words.ts';
 
 /**
  * Renders a file of `templates/`. A name without a value is an error, not an empty string.
@@ -36,14 +37,6 @@ export class TemplateError extends Error {
     super(`template ${name}: ${found}`, { cause });
     this.name = 'TemplateError';
   }
-}
-
-/** Quotes a value for POSIX shells: in single quotes, with each single quote inside written as `'\''`. */
-export function shellQuote(value: string): string {
-  if (value.includes('\0')) {
-    throw new TypeError("a value for a shell script contains a NUL byte, which shells can't handle. Remove it.");
-  }
-  return `'${value.replaceAll("'", "'\\''")}'`;
 }
 
 const compiled = new Map<string, HandlebarsTemplateDelegate>();

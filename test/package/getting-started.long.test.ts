@@ -11,7 +11,7 @@ import { type Clients, createClients, destroyClients } from '../../lab/cloudform
 import { LAB_REGION, type Lab, startLab } from '../../lab/lab.ts';
 import { run } from '../../lab/machines/real/run.ts';
 import { defaultStateDirectory, type LabState, readState } from '../../lab/state.ts';
-import { shellQuote } from '../../lib/base/templates.ts';
+import { shellQuote } from '../../lib/base/text/shell-words.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { belongingTo } from '../support/tagged.ts';
 import { type BaseImage, baseImagesOf, importImages } from './getting-started/base-images.ts';

@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { shellQuote } from '../../../lib/base/templates.ts';
+import { shellQuote } from '../../../lib/base/text/shell-words.ts';
 import { attempt } from '../real/run.ts';
 import { DOCKER_SUITES, type DockerRelease, EXCLUDED_PATHS, SUITE } from './recipe.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { shellQuote } from '../../../lib/base/templates.ts';
+import { shellQuote } from '../../../lib/base/text/shell-words.ts';
 import { ensureDockerClient } from '../image/docker-client.ts';
 import { isNamespaceOf, NETNS_DIRECTORY, vpcNamespace } from './names.ts';
 import { processesIn, procFile } from './processes.ts';

@@ -6,7 +6,8 @@ import {
   SETTINGS_LABEL,
   serviceRolePath,
 } from '../../base/names.ts';
-import { renderTemplate, shellQuote } from '../../base/templates.ts';
+import { renderTemplate } from '../../base/templates.ts';
+import { shellQuote } from '../../base/text/shell-words.ts';
 import type { StateVolumeHistory } from '../../cluster/launches/launch-record.ts';
 import { renderFlavors, type Software } from '../../spec/flavors/render-flavors.ts';
 import { declaredGroup } from '../../spec/groups/groups.ts';

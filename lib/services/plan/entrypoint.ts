@@ -1,4 +1,4 @@
-import { shellQuote } from '../../base/templates.ts';
+import { shellQuote } from '../../base/text/shell-words.ts';
 
 /** How a release step gets through the entrypoint of its service. */
 export interface Passage {

@@ -7,7 +7,8 @@ import { describe, it } from 'node:test';
 import { build } from 'esbuild';
 import fc from 'fast-check';
 import { documentScript } from '../../../lib/aws/ssm/documents/documents.ts';
-import { renderTemplate, shellQuote, TemplateError } from '../../../lib/base/templates.ts';
+import { renderTemplate, TemplateError } from '../../../lib/base/templates.ts';
+import { shellQuote } from '../../../lib/base/text/shell-words.ts';
 
 describe('templates', () => {
   it('quotes any text for a shell', () => {

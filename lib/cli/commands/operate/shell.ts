@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { shellWord } from '../../../base/text/shell-words.ts';
 import { findMachine } from '../../../operate/find-machine.ts';
 import type { MachineOverview } from '../../../operate/overview/machine-overview.ts';
 import { type ClusterOverview, overviewOf } from '../../../operate/overview/overview.ts';
@@ -36,7 +37,7 @@ export const shell: CommandDefinition = {
     }
     const words = sessionWords({ instanceId, region, profile, command });
     if (isPrinted) {
-      print(context, { data: { command: words }, lines: () => [words.map(quoted).join(' ')] });
+      print(context, { data: { command: words }, lines: () => [words.map(shellWord).join(' ')] });
       return EXIT.done;
     }
     const [file = 'aws', ...rest] = words;
@@ -70,19 +71,14 @@ function sessionWords(options: {
           '--document-name',
           'AWS-StartInteractiveCommand',
           '--parameters',
-          JSON.stringify({ command: [command.map(quoted).join(' ')] }),
+          JSON.stringify({ command: [command.map(shellWord).join(' ')] }),
         ];
   return ['aws', 'ssm', 'start-session', ...where, '--target', instanceId, ...what];
 }
 
-/** Quotes a word for a POSIX shell. */
-function quoted(word: string): string {
-  return /^[0-9A-Za-z_./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}
-
 function codeOf(code: number | undefined, words: readonly string[]): ExitCode {
   if (code === undefined) {
-    const remedy = `Install it with its Session Manager plugin, or run elsewhere: ${words.map(quoted).join(' ')}`;
+    const remedy = `Install it with its Session Manager plugin, or run elsewhere: ${words.map(shellWord).join(' ')}`;
     throw new CliError(EXIT.failed, "can't find the AWS CLI (aws)", remedy);
   }
   if (code === 0) return EXIT.done;

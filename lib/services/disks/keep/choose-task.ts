@@ -1,7 +1,8 @@
+import { shellWord } from '../../../base/text/shell-words.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { mountsOf } from '../../docker/service-spec.ts';
-import { givenUpBy, quoted, risksOf } from '../../rules/data/at-risk.ts';
+import { givenUpBy, risksOf } from '../../rules/data/at-risk.ts';
 import { containersOf, type Look, lookIntoTasks } from '../../swarm/look.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
 
@@ -44,7 +45,7 @@ export async function taskWithData(user: VolumeUser, volumes: ReadonlyMap<string
   if (having.length < 2 || [...volumes.values()].every((one) => skip.includes(one))) return having[0] ?? containers[0];
   const [first, ...others] = having.map(({ id }) => tasks.find(({ container }) => container === id)?.slot);
   const exec = (slot: unknown): string => `everswarm exec --task ${slot} ${name} tar`;
-  const merges = others.map((slot) => `\`${exec(slot)} c ${paths.map(quoted).join(' ')} | ${exec(first)} x -C /\``);
+  const merges = others.map((slot) => `\`${exec(slot)} c ${paths.map(shellWord).join(' ')} | ${exec(first)} x -C /\``);
   throw new OperateError(
     'UnfitDisk',
     `${having.length} replicas of ${name} have data of their own, and the disk gets only that of task ${first}`,

@@ -2,6 +2,7 @@
 
 import { join, posix, resolve } from 'node:path';
 import { shortList } from '../../../base/text/few.ts';
+import { shellWord } from '../../../base/text/shell-words.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Bundle } from '../../compose/bundle.ts';
 import { looksSecret } from '../../compose/mounts/hints.ts';
@@ -65,7 +66,7 @@ export async function keepIgnoredFiles(
     }
   }
   const store = (keys: Iterable<string>) =>
-    `\`everswarm secrets import ${plan.stack} ${[...keys].map(asWord).join(' ')}\``;
+    `\`everswarm secrets import ${plan.stack} ${[...keys].map(shellWord).join(' ')}\``;
   if (lost.size === 0)
     return [...doubtful].map(
       (key) => `this computer lacks ${key}, so its services lose it. To keep it, run ${store([key])} where it is`,
@@ -75,14 +76,12 @@ export async function keepIgnoredFiles(
     'SecretsRefused',
     `${plan.stack} would lose ${shortList([...lost])}, which Git ignores and this computer lacks`,
     `No service has changed. To keep ${it}, run ${store(lost)} on a computer that has ${it}. ` +
-      `To remove ${it} on purpose, add \`${[...lost].map((key) => `--skip ${asWord(key)}`).join(' ')}\`.`,
+      `To remove ${it} on purpose, add \`${[...lost].map((key) => `--skip ${shellWord(key)}`).join(' ')}\`.`,
   );
 }
 
 const kindOf = (path: string): string => posix.extname(path);
 const isKey = (path: string): boolean => looksSecret(path, new Uint8Array());
-const asWord = (path: string): string => (/^[\w./@+-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`);
-
 /** What leaves a folder that the service still mounts. */
 function removedFiles(current: ServiceSpec, spec: ServiceSpec) {
   const [had, gets] = [splitFiles(current).files, splitFiles(spec).files];

@@ -1,4 +1,5 @@
 import { VOLUME_LABELS } from '../../../base/names.ts';
+import { shellWord } from '../../../base/text/shell-words.ts';
 import { compareText } from '../../../base/text/text-order.ts';
 import { hasCodeAt } from '../../compose/mounts/evidence/image.ts';
 import { isForUploads, isScratch } from '../../compose/mounts/evidence/signs.ts';
@@ -125,11 +126,6 @@ export function risksInWords(risks: readonly Risk[]): string {
   return risks.map(riskInWords).join(', and ');
 }
 
-/** A word for a shell. */
-export function quoted(word: string): string {
-  return /^[\w./:@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}
-
 /** The lines that give up this data, and no other. @param name without the stack's */
 export function skipLines(name: string, risks: readonly Risk[]): string {
   return risks.flatMap(({ parts }) => parts.map((part) => unnamedLine(name, part, 'skip'))).join(' and ');
@@ -137,7 +133,7 @@ export function skipLines(name: string, risks: readonly Risk[]): string {
 
 /** The command that gives all these folders disks. They go together, because it ends the task. */
 export function rescueCommand(spec: ServiceSpec, risks: readonly Pick<Risk, 'path'>[]): string {
-  return `\`everswarm volumes keep ${risks.map(({ path }) => quoted(`${nameOf({ Spec: spec })}:${path}`)).join(' ')}\``;
+  return `\`everswarm volumes keep ${risks.map(({ path }) => shellWord(`${nameOf({ Spec: spec })}:${path}`)).join(' ')}\``;
 }
 
 /** The host name that a task has now, if a volume has a folder of that name and the next task would have another. */

@@ -1,5 +1,6 @@
 import { shortList } from '../../../base/text/few.ts';
 import { printableLine } from '../../../base/text/printable.ts';
+import { shellWord } from '../../../base/text/shell-words.ts';
 import { mayBeLost } from '../../compose/mounts/unnamed/unnamed-volumes.ts';
 import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
@@ -10,16 +11,7 @@ import { fittingHomes, whyNoHome } from '../disks/fit.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
 import { volumeFor } from '../unnamed/mounts.ts';
 import { type Advice, refusedUnlessSkipped, together, warnOf } from '../verdicts.ts';
-import {
-  givenUpBy,
-  hostNameInUse,
-  quoted,
-  type Risk,
-  rescueCommand,
-  risksInWords,
-  risksOf,
-  skipLines,
-} from './at-risk.ts';
+import { givenUpBy, hostNameInUse, type Risk, rescueCommand, risksInWords, risksOf, skipLines } from './at-risk.ts';
 
 /** A service that runs. `spec` is `undefined` if the deployment removes it. */
 export interface Running {
@@ -93,7 +85,7 @@ export function wayToKeep(spec: ServiceSpec, risks: readonly Risk[], facts: Volu
     const effect = `moves the data to a disk${whySeveral(spec) ? ', and leaves one replica' : ''}`;
     return { command: rescueCommand(spec, risks), effect };
   }
-  const paths = risks.map(({ path }) => quoted(path)).join(' ');
+  const paths = risks.map(({ path }) => shellWord(path)).join(' ');
   const each = whySeveral(spec) ? ' (`--task` chooses each task)' : '';
   return {
     command: `\`everswarm exec ${spec.Name} tar c ${paths} > saved.tar\``,

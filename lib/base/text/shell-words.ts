@@ -1,0 +1,12 @@
+/** Quotes a value for POSIX shells: in single quotes, with each single quote inside written as `'\''`. */
+export function shellQuote(value: string): string {
+  if (value.includes('\0')) {
+    throw new TypeError("a value for a shell script contains a NUL byte, which shells can't handle. Remove it.");
+  }
+  return `'${value.replaceAll("'", "'\\''")}'`;
+}
+
+/** A word of a command that a person reads. It gets quotes only if it needs them. */
+export function shellWord(word: string): string {
+  return /^[\w./:=@%+,-]+$/.test(word) ? word : shellQuote(word);
+}
