@@ -72,11 +72,13 @@ export async function collectOutcomes(
 }
 
 /** The seconds that a machine has for a script that runs. */
-function limitOf({ order, punctual }: CollectOptions, id = ''): number {
+function limitOf({ order, punctual, clock, started }: CollectOptions, id = ''): number {
   const { instanceIds, alone, waitSeconds, majoritySeconds = waitSeconds } = order;
-  if (alone?.has(id) !== true) return waitSeconds;
-  const asked = instanceIds.filter((one) => alone.has(one));
-  return asked.filter((one) => punctual.has(one)).length * 2 > asked.length ? waitSeconds : majoritySeconds;
+  if (clock.monotonic() < started + waitSeconds * 1000) return waitSeconds;
+  const peers = instanceIds.filter((one) => alone?.has(one) === alone?.has(id));
+  const late = peers.filter((one) => !punctual.has(one)).length;
+  // One worker must not make the controller wait longer (Safety 17).
+  return late * 2 >= peers.length && (late > 1 || alone?.has(id)) ? majoritySeconds : waitSeconds;
 }
 
 /** AWS publishes no time for a command. So the polls begin shortly before the quickest one had its result. */

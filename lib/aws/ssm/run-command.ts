@@ -27,7 +27,10 @@ export interface CommandRequest {
    * @default the document's
    */
   readonly waitSeconds?: number | undefined;
-  /** The longer limit for the scripts of `alone`, if no majority of them has finished in time. @default `waitSeconds` */
+  /**
+   * The longer limit for scripts if no majority has finished in time. The machines of `alone` count apart from the others.
+   * @default `waitSeconds`
+   */
   readonly majoritySeconds?: number | undefined;
   /** A person waits for the result, so it is polled more often at first. @default false */
   readonly isUrgent?: boolean | undefined;

@@ -15,10 +15,10 @@ interface ProbeOptions {
 }
 
 /**
- * A manager's script allows its lists 13 s, which is more than the controller waits for other machines. A repair must
- * follow the question within 20 s.
+ * A manager's script allows its lists 13 s, which is more than the controller waits for a few late machines. A repair
+ * must follow the question within 20 s.
  */
-const SLOWEST_MANAGER = 16;
+const SLOWEST_MAJORITY = 16;
 
 /**
  * Asks machines for their state and their view of the Swarm. Each id gets an outcome: a machine that can't be asked is
@@ -52,7 +52,7 @@ async function ask(
     document,
     instanceIds,
     alone: witnesses,
-    majoritySeconds: SLOWEST_MANAGER,
+    majoritySeconds: SLOWEST_MAJORITY,
     parameters: {},
     signal,
   });

@@ -69,6 +69,24 @@ describe('run command', () => {
     assert.ok(seconds >= 12 && seconds < 13, String(seconds));
   });
 
+  for (const [who, late, kind] of [
+    ['most managers', ['m1', 'm2'], 'finished'],
+    ['most other machines', ['w1', 'w2'], 'finished'],
+    ['one machine of each kind', ['m1', 'w1'], 'timeout'],
+  ] as const) {
+    it(`ends with "${kind}" for late scripts on ${who}`, async () => {
+      const instanceIds = ['m1', 'm2', 'm3', 'w1', 'w2'];
+      const script = (id: string) => (look: number) =>
+        late.some((one) => one === id) && look < 16 ? ({ Status: 'InProgress' } as const) : success('');
+      const { ssm } = manager(Object.fromEntries(instanceIds.map((id) => [id, script(id)])));
+      const { outcomes } = await run(ssm, { instanceIds, alone: new Set(['m1', 'm2', 'm3']), majoritySeconds: 16 });
+      assert.deepEqual(
+        late.map((id) => outcomes.get(id)?.kind),
+        [kind, kind],
+      );
+    });
+  }
+
   it('waits for a script without a start time, also after it has seen one with a start time', async () => {
     const started = { Status: 'InProgress', ExecutionStartDateTime: '2026-12-23T12:00:00Z' } as const;
     const { ssm } = manager({
