@@ -19,8 +19,8 @@ import { planNodeRemoval } from '../swarm/membership.ts';
  */
 export function removeFormerManagers(cluster: ClusterWithQuorum, draft: Draft): void {
   const { formerIds, swarm } = cluster;
-  const isOpen = (logicalId: string) =>
-    machineAt(cluster, logicalId) !== undefined || swarm.nodes.some((node) => isMemberOf(node, logicalId));
+  const hasNode = (logicalId: string) => swarm.nodes.some((node) => isMemberOf(node, logicalId));
+  const isOpen = (logicalId: string) => machineAt(cluster, logicalId) !== undefined || hasNode(logicalId);
   for (const logicalId of formerIds) if (!isOpen(logicalId)) markVolumes(cluster, draft, logicalId);
   const homes = formerIds.filter((logicalId) => isOpen(logicalId) && servesDisks(cluster, logicalId));
   for (const logicalId of homes) {
@@ -31,9 +31,14 @@ export function removeFormerManagers(cluster: ClusterWithQuorum, draft: Draft): 
   const isLeader = (logicalId: string) => leadsAt(swarm, logicalId);
   // A dead member goes first, because it still counts for the quorum.
   const dead = new Set(open.filter((logicalId) => isDeadMember(cluster, logicalId)));
+  // Then a machine outside the Swarm: it needs no drain, for which the others may wait long.
+  const canEnd = (logicalId: string) => !hasNode(logicalId) && retirementRefusal(cluster, logicalId) === undefined;
   const [next] = [...open].sort(
     (a, b) =>
-      Number(dead.has(b)) - Number(dead.has(a)) || Number(isLeader(a)) - Number(isLeader(b)) || compareText(b, a),
+      Number(dead.has(b)) - Number(dead.has(a)) ||
+      Number(canEnd(b)) - Number(canEnd(a)) ||
+      Number(isLeader(a)) - Number(isLeader(b)) ||
+      compareText(b, a),
   );
   if (next === undefined) return;
   // Removing a dead voter helps the quorum, so it needs none of the checks below.

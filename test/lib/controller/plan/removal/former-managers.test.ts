@@ -25,6 +25,12 @@ describe('managers that are no longer declared', () => {
     assert.deepEqual(kinds(actions), ['beginOperation', 'drainNodes']);
   });
 
+  it('begin with a machine outside the Swarm, which needs no drain', () => {
+    const cluster = shrunk();
+    relist(cluster, (node) => (node.hostname === M4 ? undefined : node));
+    assert.deepEqual(ofKind(planned(cluster).actions, 'terminate')[0]?.instanceIds, [M4]);
+  });
+
   it('are drained, demoted and removed by the leader, in this order', () => {
     const cluster = shrunk();
     inOperation(cluster, M5, 'leaving');
