@@ -24,7 +24,8 @@ const MUCH_LONGER = 60_000;
 export function loopOf({ failures }: ListedService, least = 3): readonly number[] {
   const [newest = 0] = failures;
   const loop = failures.filter((age) => age - newest <= LOOP_WITHIN);
-  const pace = Math.max(0, ...loop.slice(1).map((age, index) => age - (loop[index] ?? age)));
+  // The mean, because one gap may be a time without a leader, in which no task starts.
+  const pace = ((loop.at(-1) ?? 0) - newest) / Math.max(1, loop.length - 1);
   return loop.length >= least && newest <= pace * 1.5 + OVERDUE ? loop : [];
 }
 

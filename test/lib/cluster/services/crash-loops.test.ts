@@ -69,7 +69,11 @@ describe('the verdict on a service whose tasks fail', () => {
       const { failures, ...others } = failing([...every(15).slice(0, 16), 407, 437])(minute);
       return { ...others, failures: failures.map((age, index) => age + (index === 1 ? (minute % 2) * 1000 : 0)) };
     };
-    assert.equal(when(20, imprecise).at(-1), '12 back');
+    assert.equal(when(20, imprecise).at(-1), '11 back');
+  });
+
+  it('ends within five minutes although the last gap of its loop was long', () => {
+    assert.deepEqual(when(20, failing([...every(45).slice(0, 6), 418])), ['3 down', '11 back']);
   });
 
   it('names a slow crash loop with two failures in the event of another service', () => {
