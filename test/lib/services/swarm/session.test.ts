@@ -100,24 +100,28 @@ describe('a session with a manager', () => {
     assert.deepEqual([subnetMask, ingress?.machines, ingress?.services, ingress?.tasks], [22, 2, 1, 7]);
   });
 
-  it('asks for the credentials of a registry once in each plan, and keeps none', async () => {
+  it('asks for the credentials of a registry again only if they failed or are old, and keeps none after the session', async () => {
     await using manager = await SessionMachine.create();
     await manager.machine.stub(
       'docker-credential-everswarm',
       'read -r host; echo "for $host"; [ "$host" = a.example ]',
     );
+    const sessions = join(manager.machine.paths.run, 'sessions');
+    const kept = async () =>
+      (await readdir(sessions, { recursive: true })).filter((file) => file.includes('credentials'));
     const bundle = await shopBundle();
     await withSession(manager.operator, async (session) => {
       const { notes } = await planStack(session, bundle, { prune: false });
       const answers = notes.join().match(/\d for [\w.:/]+/g);
       assert.deepEqual(new Set(answers), new Set(['0 for a.example', '1 for https://b.example/v1/']));
       assert.equal((await callsOf(manager, 'credential')).length, 2);
-      const files = await readdir(join(manager.machine.paths.run, 'sessions'), { recursive: true });
-      assert.deepEqual(
-        files.filter((file) => file.includes('credentials')),
-        [],
-      );
+      await planStack(session, bundle, { prune: false });
+      assert.equal((await callsOf(manager, 'credential')).length, 3);
+      for (const file of await kept()) await utimes(join(sessions, file), 0, 0);
+      await planStack(session, bundle, { prune: false });
+      assert.equal((await callsOf(manager, 'credential')).length, 5);
     });
+    assert.deepEqual(await kept(), []);
   });
 
   it('asks the registry about an image once in each session', async () => {
