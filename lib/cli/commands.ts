@@ -153,5 +153,6 @@ export function allCommands(): Promise<readonly (CommandEntry & CommandDefinitio
 }
 
 async function withDefinition(entry: CommandEntry): Promise<CommandEntry & CommandDefinition> {
+  await import('./zod-settings.ts');
   return { ...entry, ...(await entry.load()) };
 }

@@ -40,7 +40,7 @@ export interface Operator {
   /** Runs one of the cluster's documents on machines. */
   readonly run: CommandRunner['run'];
   /** Reads EC2 and Systems Manager, without asking the machines. */
-  observe(): Promise<Observation>;
+  observe(options?: { readonly withHints: boolean }): Promise<Observation>;
   /** Reads the load balancer. @param services ids of those whose targets matter. @default all */
   observeBalancer(ingress: IngressDeployment, services?: readonly string[]): Promise<Sighting<BalancerSeen>>;
   /** Asks machines. @param witnesses machines that also list the nodes of the Swarm. @default none */
@@ -68,7 +68,7 @@ export function createOperator(options: {
     reconcileFunction,
     specFormat: entry.specFormat,
     run: (order) => runner.run(order),
-    observe: () => observeInfrastructure({ ec2, ssm, clock, cluster }),
+    observe: (more) => observeInfrastructure({ ec2, ssm, clock, cluster, ...more }),
     observeBalancer: balancerObserver({ client: aws.balancer, clock, cluster }),
     probe: (instanceIds, witnesses) => probeMachines({ runner, instanceIds, witnesses }),
     listAddresses: (instanceIds) => observeAddresses(runner, instanceIds),

@@ -74,7 +74,7 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
 
 /** Reads only what says which machines the cluster has. @throws OperateError */
 export async function readMachines(operator: Operator): Promise<Cluster> {
-  const [memory, observation] = await Promise.all([loadMemory(operator), operator.observe()]);
+  const [memory, observation] = await Promise.all([loadMemory(operator), operator.observe({ withHints: false })]);
   return new Cluster({ ...memory, lastGoodGroups: new Map(), observation, now: operator.clock.now() });
 }
 

@@ -45,10 +45,13 @@ export async function observeInfrastructure(options: {
   readonly ssm: SSMClient;
   readonly clock: Clock;
   readonly cluster: string;
+  /** `false` leaves the agents and the status checks unseen, which saves a round of calls. @default true */
+  readonly withHints?: boolean;
 }): Promise<Observation> {
-  const { ec2, ssm, clock, cluster } = options;
+  const { ec2, ssm, clock, cluster, withHints = true } = options;
   const at = clock.now();
-  const hint = <T>(call: string, read: () => Promise<T>) => sight(clock, call, read());
+  const hint = <T>(call: string, read: () => Promise<T>) =>
+    withHints ? sight(clock, call, read()) : ({ seen: false, reason: `${call} was not needed` } as const);
   const holdings = Promise.all([readInterfaces(ec2, cluster), readEbsVolumes(ec2, cluster)]);
   const reads = readInstances(ec2, cluster)
     .catch(async (failure: unknown) => readAroundOutages(ec2, cluster, { failure, held: (await holdings).flat() }))
