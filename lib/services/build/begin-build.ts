@@ -48,18 +48,18 @@ export class BegunBuild {
     this.repository = tools.connect().then(({ findRepository }) => findRepository?.());
     const isIdle = this.mode === 'none' || options.isDryRun;
     const certain = isIdle ? [] : [...builds.values()].filter((one) => isCertain(one, this.mode));
-    if (certain.length > 0) this.#answers = askDocker(tools.docker);
     // Without a guess, the build waits for the survey, and meets the same error.
     this.#guessed = this.#guess(certain.length === builds.size ? builds : new Map()).catch(() => undefined);
-    this.#early = this.#guessed.then(
-      (jobs) => jobs && this.#run(jobs, this.#requiredImages.promise, this.#stop.signal),
-    );
+    this.#early = this.#guessed.then((jobs) => {
+      if (jobs === undefined && certain.length > 0) void Promise.allSettled([this.#askDocker()]);
+      return jobs && this.#run(jobs, this.#requiredImages.promise, this.#stop.signal);
+    });
     this.#early.catch((error: unknown) => {
       const isCtrlC = error instanceof OperateError && error.code === 'Interrupted' && !this.#stop.signal.aborted;
       if (isCtrlC) this.#interruption = error;
     });
-    // They are awaited only later. Until then, an error must not count as unhandled.
-    void Promise.allSettled([this.repository, this.#answers]);
+    // It is awaited only later. Until then, an error must not count as unhandled.
+    void Promise.allSettled([this.repository]);
   }
 
   /** Runs the jobs of the survey, unless they run already. @throws as `buildAll` */
@@ -89,16 +89,21 @@ export class BegunBuild {
     return this.stop();
   }
 
-  async #run(jobs: readonly Job[], requiredImages: Promise<readonly Need[]>, signal?: AbortSignal): Promise<Images> {
+  #askDocker(): Promise<DockerAnswers> {
     this.#answers ??= askDocker(this.#tools.docker);
-    const [repository, answers] = await Promise.all([this.repository, this.#answers]);
+    return this.#answers;
+  }
+
+  async #run(jobs: readonly Job[], requiredImages: Promise<readonly Need[]>, signal?: AbortSignal): Promise<Images> {
+    const [repository, guessed] = await Promise.all([this.repository, this.#guessed]);
     signal?.throwIfAborted();
     this.#isBuilding = true;
     try {
       return await buildAll(this.#tools, jobs, {
         stack: this.files.bundle.stack,
         repository,
-        answers,
+        answers: () => this.#askDocker(),
+        hasBuilt: guessed !== undefined,
         requiredImages,
         signal,
       });

@@ -4,7 +4,7 @@ import { OperateError } from '../../operate/errors.ts';
 import { isRemote } from '../compose/build/recipe.ts';
 import type { Tools } from '../model/tools.ts';
 import { inWords } from '../rules/updates/check-images.ts';
-import { builderOf, type DockerAnswers } from './builder.ts';
+import { ANY_BUILDER, builderOf, type DockerAnswers } from './builder.ts';
 import { unsupportedCaches } from './buildx-arguments.ts';
 import { type Job, servicesOf } from './jobs.ts';
 import { type BuildContext, checkBuilder, runJobs } from './run-jobs.ts';
@@ -12,14 +12,16 @@ import { type BuildContext, checkBuilder, runJobs } from './run-jobs.ts';
 interface Order extends Pick<BuildContext, 'stack' | 'signal' | 'requiredImages'> {
   /** `undefined` if an earlier version deployed the cluster's stack. */
   readonly repository: ImageRepository | undefined;
-  readonly answers: DockerAnswers;
+  answers(): Promise<DockerAnswers>;
+  /** This computer's engine has just shown the last build of these services. */
+  readonly hasBuilt: boolean;
 }
 
 /** Says what it builds, and runs the jobs. @returns and @throws as `runJobs`; OperateError `NoRepository`, `NoBuilder` */
 export async function buildAll(
   tools: Tools,
   jobs: readonly Job[],
-  { repository, answers, ...order }: Order,
+  { repository, answers, hasBuilt, ...order }: Order,
 ): Promise<ReadonlyMap<string, string>> {
   const { person, docker, clock, variables } = tools;
   const names = [...new Set(jobs.flatMap(servicesOf))].join(', ');
@@ -30,7 +32,11 @@ export async function buildAll(
       'Run `npx cdk deploy` first. It lets the machines pull the images, and replaces none of them for that.';
     throw new OperateError('NoRepository', found, remedy);
   }
-  const builder = builderOf(answers, names);
+  const askBuilder = async () => builderOf(await answers(), names);
+  // The questions cost as much as a small build. So an everyday build asks them only to explain its failure.
+  const isPlain = jobs.every(({ build, platforms }) => platforms.length < 2 && build.recipe.cacheTo.length === 0);
+  const builder = hasBuilt && isPlain ? ANY_BUILDER : await askBuilder();
+  order.signal?.throwIfAborted();
   checkBuilder(jobs, builder);
   // The plan of the stack needs the digests, so it comes later.
   person.tell({ kind: 'builds', builds: jobs.map(announcementOf) });
@@ -52,7 +58,7 @@ export async function buildAll(
       person.tell({ kind: 'build', services, text, isDone: true });
     };
   };
-  return await runJobs(jobs, { ...order, docker, builder, repository, environment: variables, began });
+  return await runJobs(jobs, { ...order, docker, builder, askBuilder, repository, environment: variables, began });
 }
 
 function announcementOf(job: Job) {

@@ -10,6 +10,9 @@ export interface Builder {
   readonly isClassic: boolean;
 }
 
+/** What each builder can do. */
+export const ANY_BUILDER: Builder = { platforms: [], isClassic: true };
+
 const OR_NOT = 'To deploy without a build, use --no-build.';
 /** The first release with `--provenance`. */
 const OLDEST_MINOR = 10;

@@ -13,6 +13,8 @@ export interface BuildContext {
   readonly stack: string;
   readonly docker: LocalDocker;
   readonly builder: Builder;
+  /** All that it can do. @throws OperateError `NoBuilder` */
+  askBuilder(): Promise<Builder>;
   readonly repository: ImageRepository;
   readonly environment: Variables;
   /** Ends the build. */
@@ -64,7 +66,7 @@ export async function runJobs(jobs: readonly Job[], context: BuildContext): Prom
     if (outcome.kind === 'interrupted' || signal?.aborted) {
       throw new OperateError('Interrupted', `you interrupted the build of ${servicesOf(job).join(', ')}`, NO_CHANGE);
     }
-    if (outcome.kind !== 'done') throw failure(job, builder);
+    if (outcome.kind !== 'done') throw failure(job, await context.askBuilder());
     const digest = digestIn(outcome.metadata, job);
     digests.set(job, digest);
     const needs = requiredImages.filter(({ service }) => job.needs.some((need) => need.service === service));
