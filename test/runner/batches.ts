@@ -31,7 +31,7 @@ const ONLY_COMPUTES = [
 /** In the source of a file that starts real machines. */
 const HAS_MACHINES = /\b(unfitHost|canRunRealMachines|sharedCluster|sharedSwarm|deployedCluster)\(/;
 
-const LARGE = /^test\/e2e\/addresses\./;
+const LARGE = /^test\/e2e\/(addresses|full)\./;
 
 /** The longest batches begin first, so that no processor is idle at the end. A run prints its slowest files. */
 const FIRST = [
