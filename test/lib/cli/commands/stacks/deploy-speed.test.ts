@@ -22,6 +22,8 @@ const BUILD_MS = 2_500;
 class Shop {
   /** The platform of the last image that this computer has built. */
   builtBefore: string | undefined;
+  hasBuildx = true;
+  readonly askedDocker: (string | undefined)[] = [];
   container = 'c1';
   /** The task's machine. By default, only the plan knows it. */
   worker = 'i-0000000f';
@@ -84,10 +86,13 @@ class Shop {
     };
     const docker: LocalDocker = {
       ask: async ([first]) => {
+        this.askedDocker.push(first);
         if (first === 'image') return { code: this.builtBefore ? 0 : 1, output: this.builtBefore ?? 'No such image' };
+        if (!this.hasBuildx) return { code: 1, output: 'unknown command' };
         return { code: 0, output: 'github.com/docker/buildx v0.30.1' };
       },
       build: async ({ words: [platform] }, _, signal) => {
+        if (!this.hasBuildx) return { kind: 'failed' };
         this.beforeBuild = longest;
         await cli.clock.sleep(this.buildMs, signal).catch(() => undefined);
         this.builds.push(`${platform} ${signal?.aborted ? 'stopped' : 'done'}`);
@@ -151,6 +156,19 @@ describe('the commands that stand in a row, up to the first write', () => {
 });
 
 describe('a build that has begun before the survey', () => {
+  it('asks nothing about the builder, unless it exports a cache', async () => {
+    const shop = shopWith({ builtBefore: 'linux/arm64' });
+    assert.deepEqual([(await shop.deploy()).exit, shop.askedDocker], [0, ['image']]);
+    await shop.deploy('build: { context: "https://example.com/shop.git", cache_to: [type=gha] }');
+    assert.ok(shop.askedDocker.includes('buildx'));
+  });
+
+  it('names a missing buildx as the cause of its failure', async () => {
+    const { exit, said } = await shopWith({ builtBefore: 'linux/arm64', hasBuildx: false }).deploy();
+    assert.equal(exit, 1);
+    assert.match(said, /`docker buildx version` failed: "unknown command"/);
+  });
+
   it('ends if the survey finds a mistake', async () => {
     const shop = shopWith({ builtBefore: 'linux/arm64', buildMs: 60_000, refusal: 'no such driver' });
     const { exit, said, actions } = await shop.deploy();
