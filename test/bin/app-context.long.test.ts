@@ -10,7 +10,7 @@ test('the context can name another spec file and other zones', async () => {
     spec,
     `cluster: other
 network: { cidr: 10.7.0.0/16, zones: 1 }
-groups: { managers: { flavor: swarm-manager, allocation: { logicalIds: [10.7.0.9] } } }
+groups: { managers: { flavor: swarm-manager, allocation: { logicalIds: [10.7.0.9, 10.7.0.10, 10.7.0.11] } } }
 `,
   );
   const { code, stderr, out } = await synth('other', {
