@@ -27,7 +27,8 @@ const SERVER = 'image: busybox, command: httpd -f -h /etc, stop_signal: SIGKILL'
 const COMPOSE = `
 services:
   busy:
-    { ${SERVER}, ports: ['8001:80'], deploy: { replicas: ${REPLICAS}, placement: { constraints: [node.labels.for==busy] } } }
+    { ${SERVER}, ports: ['8001:80'],
+      deploy: { replicas: ${REPLICAS}, placement: { constraints: [node.labels.for==busy] } } }
   other:
     { ${SERVER}, ports: ['8002:80'], deploy: { placement: { constraints: [node.labels.for==other] } } }
 `;

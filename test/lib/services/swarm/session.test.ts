@@ -100,7 +100,7 @@ describe('a session with a manager', () => {
     assert.deepEqual([subnetMask, ingress?.machines, ingress?.services, ingress?.tasks], [22, 2, 1, 7]);
   });
 
-  it('asks for the credentials of a registry again only if they failed or are old, and keeps none after the session', async () => {
+  it('asks again only for credentials that failed or are old, and keeps none after the session', async () => {
     await using manager = await SessionMachine.create();
     await manager.machine.stub(
       'docker-credential-everswarm',
