@@ -5,6 +5,7 @@ The program gets all arguments but the first. docs/decisions/0038-a-session-agre
 """
 
 import contextlib
+import gc
 import marshal
 import os
 import sys
@@ -32,6 +33,12 @@ def compiled(source: bytes, place: str, directory: str) -> CodeType:
     return code
 
 
+# A request is short. Without this, Python looks for garbage dozens of times while it imports.
+gc.set_threshold(100_000)
+# The program speaks HTTP only on Unix sockets, and `http.client` works without this costly module.
+sys.modules["ssl"] = None  # type: ignore[assignment]
 with open(3, "rb") as given:
     program = compiled(given.read(), sys.argv.pop(1), sys.argv[1])
 exec(program, {"__name__": "__main__"})
+# The operator waits for the exit, at which Python would look through all objects.
+gc.freeze()

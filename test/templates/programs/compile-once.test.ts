@@ -10,7 +10,7 @@ const keptOn = ({ paths }: StubMachine): string => join(paths.run, 'kept');
 
 /** Runs a program that prints this word. */
 async function print(machine: StubMachine, word: string, before = ''): Promise<string> {
-  const command = `python3 -I '${PROGRAM}' '${keptOn(machine)}' '${machine.paths.run}' 3< <(echo 'print("${word}")')`;
+  const command = `python3 -IS '${PROGRAM}' '${keptOn(machine)}' '${machine.paths.run}' 3< <(echo 'print("${word}")')`;
   const { code, stdout, stderr } = await machine.run(`umask 077\n${before}\n${command}`);
   assert.deepEqual([code, stderr], [0, '']);
   return stdout.trim();
