@@ -32,10 +32,17 @@ export const CI: readonly string[] = [
   'test/lib/aws/{boot,ssm/documents}/**',
   'test/lib/base/templates.test.ts',
   'test/lib/aws/store/dynamo/**',
+  'test/lib/controller/loop/garbled-reports.test.ts',
+  'test/lib/controller/loop/refresh-delays.test.ts',
   'test/lib/controller/plan/reach.test.ts',
   'test/lib/controller/plan/scope.test.ts',
   'test/lib/infra/{constructs,custom-resources}/**',
+  'test/lib/services/swarm/session.test.ts',
   'test/sim/aws-failures.test.ts',
+  'test/sim/by-hand.test.ts',
+  'test/sim/draining.test.ts',
+  'test/sim/shrink.test.ts',
+  'test/sim/timeline.test.ts',
   'test/sim/{adversary,jobs,outages,planted,replicas,stories}/**',
 ];
 

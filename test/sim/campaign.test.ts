@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { runCampaign } from './campaign.ts';
-import { simulate } from './simulate.ts';
 
 /** A sample. `npm test -- --all` runs the seeds up to 400, and `npm run sim` runs any number. */
 const SEEDS = 4;
@@ -12,13 +11,5 @@ describe('the simulation', () => {
     const shown = failures.map(({ seed, violations }) => `npm run sim -- --seed ${seed}: ${violations[0]?.rule}`);
     assert.deepEqual(shown, []);
     assert.equal(seeds, SEEDS);
-  });
-
-  it('gives the same timeline for the same seed, and another one for another seed', async () => {
-    const first = await simulate({ seed: 3 });
-    const second = await simulate({ seed: 3, keepTimeline: true });
-    assert.equal(second.digest, first.digest);
-    assert.ok(second.timeline.length > 50);
-    assert.notEqual((await simulate({ seed: 4 })).digest, first.digest);
   });
 });
