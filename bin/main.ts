@@ -20,4 +20,7 @@ for (const stream of [process.stdout, process.stderr]) {
 }
 
 adoptDefaultRegion(process.env);
-process.exitCode = await runCli(systemWorld(packageVersion()), process.argv.slice(2));
+// The bundle is no module, so it can't `await` here.
+export const ended = runCli(systemWorld(packageVersion()), process.argv.slice(2)).then((code) => {
+  process.exitCode = code;
+});

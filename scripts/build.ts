@@ -1,10 +1,9 @@
 // Builds the package into `dist`: JavaScript and types of `lib`, the bundles of the command line and the functions, and
 // the templates. So its users need neither TypeScript nor a bundler.
 import { spawnSync } from 'node:child_process';
-import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildSync } from 'esbuild';
 import { bundleCommandLine } from '../lib/infra/bundles/command-line.ts';
 import { copyTemplates } from '../lib/infra/bundles/copy-templates.ts';
 import { bundleFunctions } from '../lib/infra/bundles/functions.ts';
@@ -17,7 +16,6 @@ emit();
 bundleFunctions(ROOT, join(DIST, 'functions'));
 bundleCommandLine(ROOT, join(DIST, 'bin'));
 copyTemplates(ROOT, DIST);
-writeCommand(join(DIST, 'bin', 'everswarm.js'));
 
 function emit(): void {
   // Not `.bin/tsc`, which needs a shell on Windows.
@@ -27,11 +25,6 @@ function emit(): void {
   for (const file of readdirSync(DIST, { recursive: true, encoding: 'utf8' })) {
     if (file.endsWith('.d.ts')) nameDeclarations(join(DIST, file));
   }
-}
-
-function writeCommand(outfile: string): void {
-  buildSync({ absWorkingDir: ROOT, entryPoints: [join('bin', 'installed.ts')], outfile, format: 'esm' });
-  chmodSync(outfile, 0o755);
 }
 
 /** Renames `.ts` to `.js` in the imports of declarations. The compiler does this only in JavaScript. */

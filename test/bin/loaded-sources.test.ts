@@ -2,24 +2,27 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, describe, it } from 'node:test';
+import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { cachedCommandLine } from '../../lib/infra/bundles/command-line.ts';
+import { splitCommandLine } from '../../lib/infra/bundles/command-line.ts';
 import { run } from '../support/command.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
-const REPORT_LOADS = `import { registerHooks } from 'node:module';
+const REPORT_LOADS = `import { createRequire, registerHooks } from 'node:module';
+globalThis.require = createRequire(process.execPath);
 registerHooks({ load: (url, context, next) => (console.error('loads', url), next(url, context)) });`;
 
 describe('the sources that a command loads', () => {
   const cwd = mkdtempSync(join(tmpdir(), 'everswarm-loads-'));
   after(() => rmSync(cwd, { recursive: true, force: true }));
   writeFileSync(join(cwd, 'compose.yaml'), 'services: { web: { image: "shop:1" } }\n');
+  const folder = join(cwd, 'chunks');
+  before(() => splitCommandLine(ROOT, folder));
 
-  /** Runs the bundle. Its chunks name each source in a comment. */
+  /** Runs the chunks of which the bundle is made. They name each source in a comment. */
   async function sourcesOf(words: readonly string[], exit = 0): Promise<readonly string[]> {
-    const program = [`--import=data:text/javascript,${REPORT_LOADS}`, join(cachedCommandLine(ROOT), 'main.js')];
+    const program = [`--import=data:text/javascript,${REPORT_LOADS}`, join(folder, 'main.js')];
     // With this endpoint, `connect` ends before it sends a request.
     const { code, stderr } = await run(process.execPath, [...program, ...words], {
       cwd,

@@ -84,11 +84,11 @@ export class Site {
     this.#setting.stage.close();
   }
 
-  /** From the start of the program. As in the installed package, that is a bundle with a cache of its compiled code. */
+  /** From the start of the program. That is the one of the installed package. */
   async withEverswarm(): Promise<{ readonly seconds: number; readonly output: string }> {
     const { stage, folder } = this.#setting;
-    const main = join(cachedCommandLine(ROOT), 'main.js');
-    const env = { ...this.#setting.env, NODE_COMPILE_CACHE: join(folder, '..', 'compiled') };
+    const main = join(cachedCommandLine(ROOT), 'everswarm.js');
+    const env = { ...this.#setting.env, XDG_CACHE_HOME: join(folder, '..', 'cache') };
     return await this.#timed(async () => {
       const ended = await runEverswarm(['deploy', '--yes'], { ...stage.lab.state, cwd: folder, env, main });
       if (ended.code !== 0) throw new Error(ended.stdout + ended.stderr);

@@ -1,20 +1,46 @@
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundle } from './bundle.ts';
 import { cachedBuild } from './cached-build.ts';
 
 /**
- * Bundles the command line into `main.js` and chunks beside it, which start much faster than the sources. Each `import()`
- * begins a chunk. They are not minified, so the stack trace of a bug names our functions.
+ * Bundles the command line into `main.js`, which only `bin/run-bundle.ts` can run, and its launcher into `everswarm.js`.
+ * They are not minified, so the stack trace of a bug names our functions.
  * @param root the repository
  */
 export function bundleCommandLine(root: string, outdir: string): void {
-  bundle({
-    absWorkingDir: root,
-    entryPoints: [join('bin', 'main.ts')],
-    outdir,
-    splitting: true,
-    target: 'node20',
-  });
+  const launcher = join(outdir, 'everswarm.js');
+  const entryPoints = [join('bin', 'installed.ts')];
+  bundle({ absWorkingDir: root, entryPoints, outfile: launcher, target: 'node12.20', banner: {} });
+  chmodSync(launcher, 0o755);
+  const chunks = mkdtempSync(join(outdir, 'chunks-'));
+  try {
+    splitCommandLine(root, chunks);
+    // One function that runs each chunk at its first `import()`.
+    bundle({
+      absWorkingDir: chunks,
+      entryPoints: ['main.js'],
+      outfile: join(outdir, 'main.js'),
+      format: 'iife',
+      globalName: 'program',
+      target: 'node20',
+      supported: { 'dynamic-import': false },
+      define: { 'import.meta.url': 'bundleUrl' },
+      banner: { js: '(function (require, bundleUrl) {"use strict";' },
+      footer: { js: 'return program.ended;})' },
+    });
+  } finally {
+    rmSync(chunks, { recursive: true });
+  }
+}
+
+/**
+ * Writes `main.js`, and a chunk for each `import()` and for what several share. Only in this form does esbuild remove
+ * the unused code behind an `import()`, which is a third of all.
+ */
+export function splitCommandLine(root: string, outdir: string): void {
+  const entryPoints = [join('bin', 'main.ts')];
+  bundle({ absWorkingDir: root, entryPoints, outdir, splitting: true, target: 'node20', banner: {} });
 }
 
 /** Returns the directory with the command line's bundle. Builds it only when the sources have changed. */

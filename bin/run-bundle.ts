@@ -1,0 +1,78 @@
+// Runs the bundle of the command line. docs/decisions/0044-the-command-line-keeps-its-compiled-code.md has the reasons.
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { Script } from 'node:vm';
+import * as zlib from 'node:zlib';
+
+/** To collect the code takes a tenth of a second. After a shorter command, a person would notice that. */
+const LONG_COMMAND_MS = 2_000;
+/** Each command compiles a few functions that no earlier one has called. */
+const WORTHWHILE_GROWTH = 1.01;
+
+/** The file with the compiled code. It begins with a checksum of the source and the code. */
+interface Cache {
+  readonly path: string;
+  checksum(code: Uint8Array): Buffer;
+}
+
+/**
+ * Runs a result of `bundleCommandLine` until its command ends.
+ * @param folder for the compiled code. Only this user may write it. If it can't be used, the command is only slower.
+ */
+export async function runBundle(file: string, folder: string): Promise<void> {
+  const source = readFileSync(file);
+  const cache = cacheOf(file, source, folder);
+  const cachedData = cache && readCode(cache);
+  const script = new Script(source.toString(), { filename: file, ...(cachedData && { cachedData }) });
+  const known = script.cachedDataRejected === false ? (cachedData?.length ?? 0) : 0;
+  process.once('exit', () => {
+    if (cache === undefined || (known > 0 && performance.now() < LONG_COMMAND_MS)) return;
+    const code = script.createCachedData();
+    if (code.length > known * WORTHWHILE_GROWTH) writeCode(cache, code);
+  });
+  await script.runInThisContext()(createRequire(file), pathToFileURL(file).href);
+}
+
+/** @returns `undefined` before Node.js 20.15, which has no checksum */
+function cacheOf(file: string, source: Buffer, folder: string): Cache | undefined {
+  const { crc32 }: Partial<typeof zlib> = zlib;
+  if (crc32 === undefined) return undefined;
+  // A newer build of the same package or clone takes the place of the older one.
+  const name = [process.getuid?.(), process.version, process.arch, crc32(dirname(dirname(file)))].join('-');
+  const ofSource = crc32(source);
+  return { path: join(folder, name), checksum: (code) => Buffer.from(Uint32Array.of(crc32(code, ofSource)).buffer) };
+}
+
+/** V8 compares only the length of the source, and may crash on damaged code. */
+function readCode({ path, checksum }: Cache): Buffer | undefined {
+  return ifPossible(() => {
+    const kept = readFileSync(path);
+    const code = kept.subarray(Uint32Array.BYTES_PER_ELEMENT);
+    return checksum(code).equals(kept.subarray(0, Uint32Array.BYTES_PER_ELEMENT)) ? code : undefined;
+  });
+}
+
+function writeCode({ path, checksum }: Cache, code: Buffer): void {
+  const draft = `${path}.${process.pid}`;
+  ifPossible(() => {
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    try {
+      writeFileSync(draft, Buffer.concat([checksum(code), code]), { mode: 0o600 });
+      renameSync(draft, path);
+    } finally {
+      rmSync(draft, { force: true });
+    }
+  });
+}
+
+/** @returns `undefined` if the file system refuses, e.g. because it is full or read-only */
+function ifPossible<T>(use: () => T): T | undefined {
+  try {
+    return use();
+  } catch (error) {
+    if (error instanceof Error && 'syscall' in error) return undefined;
+    throw error;
+  }
+}
