@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type * as z from 'zod';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { OperateError, refuseWithoutSwarm } from '../../operate/errors.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { runningManagers, runningSwarmMachines } from '../../operate/running-managers.ts';
@@ -81,31 +82,46 @@ export async function withSession<T>(
 ): Promise<T> {
   const session = await openSession(operator, waiting);
   try {
+    await session.connected;
     return await use(session);
   } finally {
     await session[Symbol.asyncDispose]();
   }
 }
 
-/** `withSession` for `await using`. */
+/**
+ * `withSession` for `await using`. It returns when it knows the machines, so the caller can read AWS while a manager
+ * answers. If none does, `connected` and each request fail as `withSession` does.
+ */
 export async function openSession(
   operator: Operator,
   waiting?: (reason: string) => void,
-): Promise<ManagerSession & AsyncDisposable> {
-  let connection = await connect(operator, waiting);
-  let plannedOn: Connection | undefined;
+): Promise<ManagerSession & AsyncDisposable & { readonly connected: Promise<unknown> }> {
+  const cluster = await readMachines(operator);
+  refuseWithoutSwarm(cluster);
+  const connected = connect(operator, cluster, waiting);
+  // Until a request awaits it, an error must not count as unhandled.
+  void Promise.allSettled([connected]);
+  let connection = connected;
+  let plannedOn: Promise<Connection> | undefined;
+  const close = () =>
+    connection.then(
+      (open) => open.close(),
+      () => undefined,
+    );
   return {
-    ask(request, answer, waitSeconds) {
+    connected,
+    async ask(request, answer, waitSeconds) {
       if (request.action === 'plan') plannedOn = connection;
-      return connection.ask(request, answer, waitSeconds);
+      return await (await connection).ask(request, answer, waitSeconds);
     },
-    machines: connection.machines,
+    machines: runningSwarmMachines(cluster),
     hasLostPlan: () => plannedOn !== undefined && plannedOn !== connection,
     async reconnect() {
-      await connection.close();
-      connection = await connect(operator);
+      await close();
+      connection = Promise.resolve(await connect(operator, await readMachines(operator)));
     },
-    [Symbol.asyncDispose]: () => connection.close(),
+    [Symbol.asyncDispose]: close,
   };
 }
 
@@ -168,14 +184,13 @@ export interface Connection extends Pick<ManagerSession, 'ask'> {
   close(): Promise<void>;
 }
 
-async function connect(operator: Operator, waiting?: (reason: string) => void) {
+async function connect(operator: Operator, known: Cluster, waiting?: (reason: string) => void): Promise<Connection> {
   const { clock } = operator;
   const deadline = clock.monotonic() + ELECTION_MS;
   for (let attempt = 0; ; attempt++) {
-    const cluster = await readMachines(operator);
-    refuseWithoutSwarm(cluster);
+    const cluster = attempt === 0 ? known : await readMachines(operator);
     const opened = await open(operator, runningManagers(cluster));
-    if ('ask' in opened) return { ...opened, machines: runningSwarmMachines(cluster) };
+    if ('ask' in opened) return opened;
     const reason = opened.reasons.join('; ') || 'no machine of a manager is running';
     if (clock.monotonic() > deadline) {
       throw new OperateError('NoWorkingManager', `no manager can answer: ${reason}`, 'See `everswarm status`.');

@@ -18,6 +18,16 @@ const CONTAINER = { hostname: 'a', folder: '/', unnamed: {}, own: [], byHostName
 const DATA = { unnamed: { '/data': [{ file: '/data/shop.db', folder: '/data', isDatabase: true }] } };
 const BUILD_MS = 2_500;
 
+async function inVirtualTime<T>({ clock }: Awaited<ReturnType<typeof createServicesWorld>>, running: Promise<T>) {
+  let hasEnded = false;
+  void running.finally(() => {
+    hasEnded = true;
+  });
+  // The program also waits for this computer's files, and for its own modules.
+  while (!(await clock.run(() => hasEnded, 600_000)));
+  return await running;
+}
+
 /** A stack whose task runs on a worker. Each command takes a second of virtual time. Tests change the fields. */
 class Shop {
   /** The platform of the last image that this computer has built. */
@@ -40,6 +50,8 @@ class Shop {
   inRow = 0;
   /** The same, up to the start of the build. */
   beforeBuild: number | undefined;
+  /** The same, up to the first command to the task's machine. */
+  beforeMachine: number | undefined;
 
   #plan({ files }: Request) {
     const { image } = parse(Buffer.from(textAt(Object(files), 'compose.yaml') ?? '', 'base64').toString()).services.web;
@@ -76,6 +88,7 @@ class Shop {
       if (step === 'close') return await cli.managers.run(command);
       const place = longest + 1;
       this.sessions.add(session);
+      if (id === this.worker) this.beforeMachine ??= longest;
       if (step === 'run' && id !== this.worker) manager = id;
       await cli.clock.sleep(1_000);
       longest = Math.max(longest, place);
@@ -113,13 +126,7 @@ class Shop {
     Object.assign(cli.world, { docker, connect });
     cli.files.set('/shop/compose.yaml', `services: { web: { ${web} } }`);
     const running = cli.run('deploy', 'shop', '-f', '/shop/compose.yaml', '--yes', '--no-wait');
-    let hasEnded = false;
-    void running.finally(() => {
-      hasEnded = true;
-    });
-    // The program also waits for this computer's files, and for its own modules.
-    while (!(await cli.clock.run(() => hasEnded, 600_000)));
-    const { exit, notes } = await running;
+    const { exit, notes } = await inVirtualTime(cli, running);
     return { exit, said: notes.join(' ').replace(/\s+/g, ' '), actions: cli.actions(), keys: cli.managers.withKeys() };
   }
 }
@@ -134,10 +141,10 @@ describe('the commands that stand in a row, up to the first write', () => {
     assert.deepEqual(actions.slice(0, 4), ['plan', 'look', 'begin', 'apply']);
   });
 
-  it('are five in a small Swarm, whose machines open beside the plan', async () => {
+  it('are five in a small Swarm, whose machines open beside the manager', async () => {
     const shop = shopWith({ worker: instanceId(3) });
     const { exit, keys } = await shop.deploy('image: "web:2@sha256:2"');
-    assert.deepEqual([exit, shop.inRow, keys], [0, 5, []]);
+    assert.deepEqual([exit, shop.beforeMachine, shop.inRow, keys], [0, 0, 5, []]);
   });
 
   it('are three after a build that has begun before any answer: plan and look at once, lock, write', async () => {
@@ -152,6 +159,17 @@ describe('the commands that stand in a row, up to the first write', () => {
   it('are two more on a computer that has not built before: open and survey', async () => {
     const shop = new Shop();
     assert.deepEqual([(await shop.deploy()).exit, shop.beforeBuild, shop.inRow], [0, 2, 3 + 3]);
+  });
+});
+
+describe('a session that opens beside the other reads', () => {
+  it('fails the deployment with its own reason if no manager answers, and leaves no key', async () => {
+    const cli = await createServicesWorld({});
+    for (const number of [1, 2, 3]) cli.managers.lose(instanceId(number));
+    cli.files.set('/shop/compose.yaml', 'services: { web: { image: "web:2" } }');
+    const { exit, notes } = await inVirtualTime(cli, cli.run('deploy', 'shop', '-f', '/shop/compose.yaml', '--yes'));
+    assert.deepEqual([exit, cli.actions(), cli.managers.withKeys()], [1, [], []]);
+    assert.match(notes.join('\n'), /Waiting for the Swarm: .*no manager can answer: .*not registered/s);
   });
 });
 
