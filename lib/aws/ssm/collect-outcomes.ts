@@ -25,8 +25,8 @@ export interface CollectOptions {
 
 /** Systems Manager lists a command after half a second. Most scripts end soon after that, so later polls are rarer. */
 const POLL_MILLISECONDS = [500, 250, 500, 750, 1000] as const;
-/** After the first poll: often while a short request ends, and then four times a second while a plan does. */
-const URGENT_POLL_MILLISECONDS = [125, 125, 125, 125, 250, 250, 250, 500, 500, 1000] as const;
+/** After the first poll: often for the second in which most requests and plans end. */
+const URGENT_POLL_MILLISECONDS = [125, 125, 125, 125, 125, 125, 125, 125, 250, 500, 500, 1000] as const;
 /** Up to this many instances are polled one by one, which returns their whole output. More are listed together. */
 export const ONE_BY_ONE = 10;
 

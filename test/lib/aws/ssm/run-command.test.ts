@@ -26,7 +26,7 @@ describe('run command', () => {
   it('polls often at first if a person waits, and later once a second', async () => {
     for (const [looks, expected] of [
       [5, 0.75],
-      [12, 4.5],
+      [14, 4.5],
     ] as const) {
       const { ssm } = manager({ 'i-a': (look) => (look < looks ? { Status: 'InProgress' } : success('')) });
       assert.equal((await run(ssm, { instanceIds: ['i-a'], isUrgent: true })).seconds, expected);
