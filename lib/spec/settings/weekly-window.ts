@@ -23,7 +23,8 @@ export function readWindow(text: string): WeeklyWindow | 'form' | 'zone' | 'leng
   const [, name = '', fromHour, fromMinute, toHour, toMinute, zone = 'UTC'] = WINDOW.exec(text) ?? [];
   const day = DAYS.indexOf(name.toLowerCase());
   if (day < 0) return 'form';
-  if (clockOf(zone) === undefined) return 'zone';
+  // The first clock loads the time zones, which takes 50 ms. Each command reads the window, but few need the time.
+  if (zone !== 'UTC' && clockOf(zone) === undefined) return 'zone';
   const from = Number(fromHour) * 60 + Number(fromMinute);
   const minutes = (Number(toHour) * 60 + Number(toMinute) - from + DAY) % DAY;
   return minutes < SHORTEST_WINDOW_MINUTES ? 'length' : { start: day * DAY + from, minutes, zone };
