@@ -8,14 +8,14 @@ import { withLab } from '../with-lab.ts';
 import { Site } from './site.ts';
 
 /**
- * Measures the time until a changed page answers: `npm run bench -- deploy [--rounds 5] [--pace ec2] [--verbose]`.
+ * Measures the time until a changed page answers: `npm run bench -- deploy [--rounds 10] [--pace ec2] [--verbose]`.
  * `everswarm deploy` and Docker take turns with one service. Needs real engines, so root on Linux.
  */
 const NAME = `bench-deploy-${process.pid}`;
 
 const { values } = parseArgs({
   options: {
-    rounds: { type: 'string', default: '5' },
+    rounds: { type: 'string', default: '10' },
     pace: { type: 'string', default: DEFAULT_PACE },
     verbose: { type: 'boolean' },
   },
@@ -34,8 +34,10 @@ async function runBenchmark(directory: string, lab: Lab): Promise<void> {
   const site = await Site.create({ name: NAME, directory, lab, progress });
   const rows: (readonly number[])[] = [];
   for (let round = 1; round <= rounds; round += 1) {
+    // Each new task starts on the other machine, and only one of them must pull. So the order changes in each round.
+    const first = round % 2 === 0 ? await site.withEverswarm() : undefined;
     const docker = await site.withDocker();
-    const own = await site.withEverswarm();
+    const own = first ?? (await site.withEverswarm());
     if (values.verbose) progress.say(own.output.replace(/^/gm, '    '));
     progress.say(`round ${round}: everswarm ${own.seconds.toFixed(1)} s, Docker ${docker.seconds.toFixed(1)} s`);
     rows.push([own.seconds, docker.seconds, docker.seconds - docker.buildSeconds, own.seconds / docker.seconds]);
