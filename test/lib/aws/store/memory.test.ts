@@ -1,5 +1,6 @@
 import { createMemoryStore } from '../../../support/memory-store.ts';
 import { MemoryTable } from '../../../support/memory-table/table.ts';
+import { sampled } from '../../../support/sample.ts';
 import { checker, type MakeStore, storeContract } from './contract.ts';
 import { decisionContract } from './decisions.ts';
 import { leaseContract } from './lease-contract.ts';
@@ -14,7 +15,7 @@ storeContract(check);
 decisionContract(check);
 leaseContract(check);
 thousandMachines('memory', makeStore);
-storeRaces('memory', makeStore, 400);
+storeRaces('memory', makeStore, sampled(400));
 
 const table = new MemoryTable();
 tableContract('memory', 'memory', () => table.client);
