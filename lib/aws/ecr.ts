@@ -1,3 +1,6 @@
+import { get as getPlain, type IncomingMessage } from 'node:http';
+import { get as getSecure } from 'node:https';
+import { text as readText } from 'node:stream/consumers';
 import {
   BatchGetImageCommand,
   CreateRepositoryCommand,
@@ -98,13 +101,21 @@ async function unless(code: string, call: Promise<unknown>): Promise<boolean> {
   }
 }
 
-/** @returns `undefined` if S3 can't be reached, which a network may forbid */
+/**
+ * The first `fetch` of a process would take a tenth of a second to load, while a deployment waits.
+ * @returns `undefined` if S3 can't be reached, which a network may forbid
+ */
 async function download(url: string): Promise<unknown> {
   try {
-    const answer = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_MS) });
-    return answer.ok ? await answer.json() : undefined;
+    const get = url.startsWith('http:') ? getPlain : getSecure;
+    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+      get(url, { signal: AbortSignal.timeout(DOWNLOAD_MS) }, resolve).on('error', reject);
+    });
+    const body = await readText(answer);
+    return answer.statusCode === 200 ? JSON.parse(body) : undefined;
   } catch (error) {
-    if (error instanceof TypeError || error instanceof SyntaxError || error instanceof DOMException) return undefined;
+    // Each error of the URL, the network, TLS or the time limit has a code.
+    if (error instanceof SyntaxError || (error instanceof Error && 'code' in error)) return undefined;
     throw error;
   }
 }
