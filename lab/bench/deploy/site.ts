@@ -9,6 +9,7 @@ import { cachedCommandLine } from '../../../lib/infra/bundles/command-line.ts';
 import { runEverswarm } from '../../cli/run-everswarm.ts';
 import { deployedStage } from '../../demo/deployed-stage.ts';
 import type { Progress } from '../../demo/progress.ts';
+import { waitUntil } from '../../demo/scripted-repair.ts';
 import type { Stage } from '../../demo/stage.ts';
 import { LAB_REGION, type Lab } from '../../lab.ts';
 import { ensureDockerClient } from '../../machines/image/docker-client.ts';
@@ -38,6 +39,8 @@ services:
 const DOCKERFILE = 'FROM busybox\nCOPY index.html /www/\nCMD ["httpd", "-f", "-h", "/www"]\n';
 const REGISTRY = `${LAB_REGION.account}.dkr.ecr.${LAB_REGION.region}.amazonaws.com`;
 const ASK_MS = 50;
+/** The lab's mesh looks for new tasks this often. A round that began in step with it would always meet the same delay. */
+const MESH_MS = 1_000;
 const PATIENCE_MS = 180_000;
 
 interface Setting {
@@ -120,8 +123,17 @@ export class Site {
     });
   }
 
+  /** One that still stops would take the processors from the next round. */
+  async #runningTasks(): Promise<number> {
+    if (this.#versions === 0) return 0;
+    const words = ['docker', 'service', 'ps', '--format', '{{.CurrentState}}', 'shop_web'];
+    return (await this.#setting.stage.engines.onLeader(words)).match(/^Running/gm)?.length ?? 0;
+  }
+
   /** Changes the page and deploys it. @returns when the command has ended, with the seconds until the page answered */
   async #timed<T>(deploy: () => Promise<T>): Promise<T & { readonly seconds: number }> {
+    await waitUntil('the former task has ended', async () => (await this.#runningTasks()) <= 1);
+    await sleep(Math.random() * MESH_MS);
     this.#versions += 1;
     const page = `version ${this.#versions} of ${process.pid}`;
     await writeFile(join(this.#setting.folder, 'index.html'), page);
