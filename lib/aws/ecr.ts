@@ -1,6 +1,3 @@
-import { get as getPlain, type IncomingMessage } from 'node:http';
-import { get as getSecure } from 'node:https';
-import { text as readText } from 'node:stream/consumers';
 import {
   BatchGetImageCommand,
   CreateRepositoryCommand,
@@ -101,21 +98,13 @@ async function unless(code: string, call: Promise<unknown>): Promise<boolean> {
   }
 }
 
-/**
- * The first `fetch` of a process would take a tenth of a second to load, while a deployment waits.
- * @returns `undefined` if S3 can't be reached, which a network may forbid
- */
+/** @returns `undefined` if S3 can't be reached, which a network may forbid */
 async function download(url: string): Promise<unknown> {
   try {
-    const get = url.startsWith('http:') ? getPlain : getSecure;
-    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-      get(url, { signal: AbortSignal.timeout(DOWNLOAD_MS) }, resolve).on('error', reject);
-    });
-    const body = await readText(answer);
-    return answer.statusCode === 200 ? JSON.parse(body) : undefined;
+    const answer = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_MS) });
+    return answer.ok ? await answer.json() : undefined;
   } catch (error) {
-    // Each error of the URL, the network, TLS or the time limit has a code.
-    if (error instanceof SyntaxError || (error instanceof Error && 'code' in error)) return undefined;
+    if (error instanceof TypeError || error instanceof SyntaxError || error instanceof DOMException) return undefined;
     throw error;
   }
 }
