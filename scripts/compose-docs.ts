@@ -1,7 +1,7 @@
 // Generates docs/reference/compose.md from the table in lib/services/compose/fates: node scripts/compose-docs.ts
 import { writeFileSync } from 'node:fs';
 import { compareText } from '../lib/base/text/text-order.ts';
-import type { Fate } from '../lib/services/compose/fates/fate.ts';
+import type { FieldFate } from '../lib/services/compose/fates/fate.ts';
 import { FATES } from '../lib/services/compose/fates/table.ts';
 import { pageOf, table } from './markdown.ts';
 
@@ -57,7 +57,7 @@ const HEADERS = {
 /** What a row has for its two cells. */
 const ROOM = 113;
 
-function partsFor(fields: readonly { readonly name: string; readonly fate: Fate }[]): readonly string[] {
+function partsFor(fields: readonly { readonly name: string; readonly fate: FieldFate }[]): readonly string[] {
   const plain = fields.filter(({ fate }) => inWords(fate) === '').map(({ name }) => `\`${name}\``);
   const tables = Object.entries(HEADERS).flatMap(([kind, header]) => {
     const rows: [names: string, words: string][] = [];
@@ -73,12 +73,12 @@ function partsFor(fields: readonly { readonly name: string; readonly fate: Fate 
 }
 
 /** Whether a parent in the same part of the page says the same. */
-function inherits(path: string, fate: Fate, prefix: string): boolean {
+function inherits(path: string, fate: FieldFate, prefix: string): boolean {
   const same = FATES.filter((row) => inWords(row.fate) === inWords(fate)).flatMap(({ paths }) => paths);
   return same.some((parent) => parent.startsWith(prefix) && path.startsWith(`${parent}.`));
 }
 
-function inWords(fate: Fate): string {
+function inWords(fate: FieldFate): string {
   if (fate.kind === 'works') return fate.how;
   return fate.kind === 'left out' ? fate.follows : fate.remedy;
 }

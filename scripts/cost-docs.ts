@@ -4,7 +4,7 @@ import { costRows, creditWords, dollars, REQUESTS } from '../lib/cli/views/cost-
 import { DISK_LIMITS } from '../lib/cluster/disks/labels.ts';
 import { IDLE } from '../lib/spec/cost/controller-items.ts';
 import { diskPrice } from '../lib/spec/cost/disk-items.ts';
-import { type Estimate, estimateCost } from '../lib/spec/cost/estimate.ts';
+import { type CostEstimate, estimateCost } from '../lib/spec/cost/estimate.ts';
 import { CONTROLLER_PRICES, HOURS_A_MONTH, PRICE_LIST, UNIT_PRICES, type UnitName } from '../lib/spec/cost/prices.ts';
 import { parseSpec } from '../lib/spec/parse.ts';
 import { DEFAULT_BACKUP } from '../lib/spec/settings/backup.ts';
@@ -112,7 +112,7 @@ const withoutWorkers = (yaml: string): string => yaml.replace('size: 2', 'size: 
 const oneManager = (yaml: string): string => yaml.replace(/^ +- 10\.42\.[12]\.10\n/gm, '');
 
 /** The number is in the first column, because a fourth column doesn't fit on a phone. */
-function itemTable(estimate: Estimate): string {
+function itemTable(estimate: CostEstimate): string {
   const rows = costRows(estimate).map(({ isSum, cells: [item = '', number, each = '', month = ''] }) =>
     isSum ? [`**${item}**`, '', `**${month}**`] : [number === '1' ? item : `${number} × ${item}`, each, month],
   );

@@ -1,6 +1,6 @@
 import { errorCode, errorMessage, isAwsError } from '../../lib/aws/errors.ts';
-import type { Notice } from '../../lib/operate/dashboard/console-view.ts';
-import type { Order } from '../../lib/operate/dashboard/widget-event.ts';
+import type { ButtonNotice } from '../../lib/operate/dashboard/console-view.ts';
+import type { DashboardOrder } from '../../lib/operate/dashboard/widget-event.ts';
 import { OperateError } from '../../lib/operate/errors.ts';
 import { replaceNode } from '../../lib/operate/machine-orders.ts';
 import type { Operator } from '../../lib/operate/operator.ts';
@@ -8,7 +8,7 @@ import { pauseController, resumeController } from '../../lib/operate/pause.ts';
 import { reconcileNow, wokenInWords } from '../../lib/operate/reconcile-now.ts';
 
 /** Carries out the order of a pressed button. The notice says what happened, or why the order was refused. */
-export async function carryOut(operator: Operator, order: Order): Promise<Notice> {
+export async function carryOut(operator: Operator, order: DashboardOrder): Promise<ButtonNotice> {
   try {
     return { tone: 'good', text: await perform(operator, order) };
   } catch (error) {
@@ -20,7 +20,7 @@ export async function carryOut(operator: Operator, order: Order): Promise<Notice
   }
 }
 
-async function perform(operator: Operator, order: Order): Promise<string> {
+async function perform(operator: Operator, order: DashboardOrder): Promise<string> {
   switch (order.order) {
     case 'reconcile':
       return wokenInWords(await reconcileNow(operator));

@@ -1,6 +1,6 @@
 import { ObservationError } from '../../lib/aws/calls/observation-error.ts';
 import { errorCode, errorMessage, isAwsError, isUnavailable } from '../../lib/aws/errors.ts';
-import { consoleView, type Notice } from '../../lib/operate/dashboard/console-view.ts';
+import { type ButtonNotice, consoleView } from '../../lib/operate/dashboard/console-view.ts';
 import { type LastReport, lastReport } from '../../lib/operate/dashboard/last-report.ts';
 import { renderConsole, renderProblem } from '../../lib/operate/dashboard/render.ts';
 import type { Viewer } from '../../lib/operate/dashboard/widget-event.ts';
@@ -8,7 +8,7 @@ import { OperateError } from '../../lib/operate/errors.ts';
 import type { Operator } from '../../lib/operate/operator.ts';
 import { overviewOf } from '../../lib/operate/overview/overview.ts';
 import { withServices } from '../../lib/operate/services/with-services.ts';
-import { readSituation, type Situation } from '../../lib/operate/situation.ts';
+import { type ClusterSituation, readSituation } from '../../lib/operate/situation.ts';
 
 /** How long the viewer waits for the machines' answers. */
 const ANSWERS_MS = 15_000;
@@ -20,7 +20,7 @@ export interface Showing {
   readonly viewer: Viewer;
   /** The ARN of the function that carries out orders. */
   readonly endpoint: string;
-  readonly notice?: Notice | undefined;
+  readonly notice?: ButtonNotice | undefined;
 }
 
 /**
@@ -63,7 +63,7 @@ function problemOf(error: unknown): { readonly message: string; readonly remedy:
   return { message, remedy: 'Refresh the widget in a minute.' };
 }
 
-async function situationInTime(operator: Operator): Promise<Situation> {
+async function situationInTime(operator: Operator): Promise<ClusterSituation> {
   const asked = readSituation(operator, { ask: true });
   // After the timeout, a late error must not end the process.
   asked.catch(() => undefined);

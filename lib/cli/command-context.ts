@@ -4,16 +4,16 @@ import type { ServiceLogReader } from '../aws/service-logs.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Mask } from '../base/text/mask.ts';
 import type { RestoredTable } from '../infra/custom-resources/cluster/update/restore-table.ts';
-import type { Marks } from '../services/compose/read/origin.ts';
+import type { OriginMarks } from '../services/compose/read/origin.ts';
 import type { LocalDocker } from '../services/model/local-docker.ts';
 import type { RequestPage } from '../services/model/page.ts';
 import type { ClusterAccess } from '../services/model/tools.ts';
 import type { Account } from './init/account/account.ts';
-import type { Live } from './terminal/live-line.ts';
+import type { LiveProgress } from './terminal/live-line.ts';
 import type { MaskedTerminal } from './terminal/masked.ts';
 import type { OwnStreams } from './terminal/own-streams.ts';
 import type { Paint } from './terminal/style.ts';
-import type { Format, Terminal } from './terminal/terminal.ts';
+import type { OutputFormat, Terminal } from './terminal/terminal.ts';
 
 /** Where to look for the cluster. */
 export interface ClusterLocation {
@@ -22,7 +22,7 @@ export interface ClusterLocation {
   readonly profile: string | undefined;
 }
 
-export interface Connection extends ClusterAccess {
+export interface ClusterConnection extends ClusterAccess {
   /** The alarms of this cluster that are in state ALARM. @throws AWS's errors */
   alarms(): Promise<readonly FiringAlarm[]>;
   /** Restores the controller's deleted table. @throws DeploymentError, AWS's errors */
@@ -42,7 +42,7 @@ export interface CliWorld {
   /** `lib/base/read-if-present.ts` */
   readFile(path: string, folder?: string): Promise<Uint8Array | undefined>;
   /** `lib/cli/system/ask-git.ts`. @default nothing tells one project from another */
-  readonly marksOf?: (folder: string) => Promise<Marks>;
+  readonly marksOf?: (folder: string) => Promise<OriginMarks>;
   /** `lib/cli/system/ask-git.ts`. @default no release names its commit */
   readonly commitOf?: (folder: string) => Promise<string | undefined>;
   /** The variables of the environment. */
@@ -71,7 +71,7 @@ export interface CliWorld {
   /** Reads a Region without looking for a cluster. @throws CliError */
   openRegion(place: Omit<ClusterLocation, 'cluster'>): Promise<RegionAccess>;
   /** @throws OperateError, AWS's errors */
-  connect(place: ClusterLocation): Promise<Connection>;
+  connect(place: ClusterLocation): Promise<ClusterConnection>;
 }
 
 /** What a running command works with. */
@@ -80,15 +80,15 @@ export interface CommandContext {
   readonly terminal: MaskedTerminal;
   /** What `terminal`, `print` and errors hide. It stays empty unless the command changes a stack. */
   readonly mask: Mask;
-  readonly live: Live;
+  readonly live: LiveProgress;
   /** A person watches, and has not asked for `--verbose`. Then only results and trouble stay on the screen. */
   readonly isBrief: boolean;
-  readonly format: Format;
+  readonly format: OutputFormat;
   /** Colours results, if standard output may have colours. */
   readonly paint: Paint;
   /** Change things without asking first. */
   readonly yes: boolean;
   /** What the options and the project say. Without a cluster, EVERSWARM_CLUSTER may name one. */
   place(): Promise<ClusterLocation>;
-  connect(): Promise<Connection>;
+  connect(): Promise<ClusterConnection>;
 }

@@ -31,7 +31,7 @@ export interface CommandDefinition {
   readonly options?: readonly OptionDefinition[];
   /** Whether it changes anything. If so, it asks first and accepts `--yes`. */
   readonly changes?: boolean;
-  readonly examples: readonly Example[];
+  readonly examples: readonly CommandExample[];
   /**
    * The exit code if it fails itself. Set by commands that end with another program's code.
    * @default the code of the error
@@ -63,7 +63,7 @@ export interface OptionDefinition {
   readonly destroys?: boolean;
 }
 
-export interface Example {
+export interface CommandExample {
   /** What is typed after `everswarm`. */
   readonly line: string;
   readonly what: string;

@@ -11,7 +11,7 @@ export const OTHER_ENDPOINT =
   'To use AWS, unset AWS_ENDPOINT_URL. For the lab, run `eval "$(npm run -s lab -- env)"` again.';
 
 /** An error message for people, with what to do about it. */
-export interface Explanation {
+export interface ErrorExplanation {
   readonly exit: ExitCode;
   readonly message: string;
   readonly remedy: string | undefined;
@@ -55,7 +55,7 @@ const EXITS: Readonly<Partial<Record<OperateErrorCode, ExitCode>>> = {
  * @param endpoint the URL that replaces AWS's endpoints, if any
  * @returns `undefined` for a bug of this program; the caller rethrows it
  */
-export function explain(error: unknown, color: boolean, endpoint: string | undefined): Explanation | undefined {
+export function explain(error: unknown, color: boolean, endpoint: string | undefined): ErrorExplanation | undefined {
   if (error instanceof CliError) return { exit: error.exit, message: error.message, remedy: error.remedy };
   if (error instanceof OperateError) {
     return { exit: EXITS[error.code] ?? EXIT.failed, message: error.message, remedy: error.remedy };
@@ -75,7 +75,7 @@ export function explain(error: unknown, color: boolean, endpoint: string | undef
   );
 }
 
-function explainAws(error: unknown, endpoint: string | undefined): Explanation | undefined {
+function explainAws(error: unknown, endpoint: string | undefined): ErrorExplanation | undefined {
   const code = errorCode(error);
   if (NO_CREDENTIALS.has(code)) {
     return aws(
@@ -111,7 +111,7 @@ function explainAws(error: unknown, endpoint: string | undefined): Explanation |
   return undefined;
 }
 
-function aws(message: string, remedy: string): Explanation {
+function aws(message: string, remedy: string): ErrorExplanation {
   return { exit: EXIT.aws, message, remedy };
 }
 
@@ -129,6 +129,6 @@ function isOurs(error: Error): boolean {
   return OURS.has(error.name);
 }
 
-function messageOnly(error: Error): Explanation {
+function messageOnly(error: Error): ErrorExplanation {
   return { exit: EXIT.failed, message: error.message, remedy: undefined };
 }

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import type { Example, KnownCommand, OptionDefinition } from './command.ts';
+import type { CommandExample, KnownCommand, OptionDefinition } from './command.ts';
 import { lastWord, subcommandsOf, TITLES } from './commands.ts';
 import { wrapAfterLead, wrapList } from './terminal/layout.ts';
 import { FORMATS, type Terminal } from './terminal/terminal.ts';
@@ -21,12 +21,12 @@ export const GLOBAL_OPTIONS = [
 export const YES_OPTION = { flags: '-y, --yes', what: 'make the change without asking' } as const;
 
 /** Called with the command that the user typed. */
-export type Chosen = (definition: KnownCommand, command: Command) => Promise<void>;
+export type OnCommandChosen = (definition: KnownCommand, command: Command) => Promise<void>;
 
 /** Builds the commander program. Its `parseAsync` calls `chosen` with the parsed command. */
 export function createProgram(
   definitions: readonly KnownCommand[],
-  options: { readonly version: string; readonly terminal: Terminal; readonly chosen: Chosen },
+  options: { readonly version: string; readonly terminal: Terminal; readonly chosen: OnCommandChosen },
 ): Command {
   const { version, terminal, chosen } = options;
   const columns = terminal.columns ?? 80;
@@ -110,7 +110,7 @@ function optionFrom({ flags, what, choices, repeatable = false, isHabit = false 
   return choices === undefined ? option : option.choices([...choices]);
 }
 
-function exampleHelp(examples: readonly Example[], columns: number): string {
+function exampleHelp(examples: readonly CommandExample[], columns: number): string {
   const items = examples.map(({ line, what }) => ({ lead: `${PROGRAM} ${line}`, text: what }));
   return ['', 'Examples:', ...wrapList(items, columns)].join('\n');
 }

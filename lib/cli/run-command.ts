@@ -4,13 +4,13 @@ import { Mask } from '../base/text/mask.ts';
 import { SpecError } from '../spec/error.ts';
 import { CliError } from './cli-error.ts';
 import { type CommandDefinition, type CommandTitle, optionsOf, type TypedArguments } from './command.ts';
-import type { CliWorld, ClusterLocation, CommandContext, Connection } from './command-context.ts';
+import type { CliWorld, ClusterConnection, ClusterLocation, CommandContext } from './command-context.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 import { explain } from './explain.ts';
 import { projectCluster } from './init/cdk-settings.ts';
 import { rightsFor, withPolicyNames } from './needed-policy.ts';
 import { wrapAfterLead } from './terminal/layout.ts';
-import type { Live } from './terminal/live-line.ts';
+import type { LiveProgress } from './terminal/live-line.ts';
 import { masked } from './terminal/masked.ts';
 import { painter } from './terminal/style.ts';
 import { FORMATS } from './terminal/terminal.ts';
@@ -24,7 +24,7 @@ const GLOBALS = z.object({
   verbose: z.boolean().default(false),
 });
 
-type LiveWorld = CliWorld & { readonly live: Live };
+type LiveWorld = CliWorld & { readonly live: LiveProgress };
 
 /** Runs the command that the parser has chosen, prints its error, and returns its exit code. */
 export async function runCommand(
@@ -33,7 +33,7 @@ export async function runCommand(
   typed: TypedArguments,
 ): Promise<number> {
   let place: PolicyPlace = {};
-  const connect = async (wanted: ClusterLocation): Promise<Connection> => {
+  const connect = async (wanted: ClusterLocation): Promise<ClusterConnection> => {
     const { EVERSWARM_CLUSTER, AWS_REGION } = world.variables;
     place = { cluster: wanted.cluster ?? EVERSWARM_CLUSTER, region: wanted.region ?? AWS_REGION };
     const connection = await world.connect(wanted);
@@ -51,7 +51,7 @@ export async function runCommand(
 
 function contextOf({ live, ...world }: LiveWorld, given: TypedArguments, mask: Mask): CommandContext {
   const { output, yes, verbose, ...place } = optionsOf(given, GLOBALS);
-  let connection: Promise<Connection> | undefined;
+  let connection: Promise<ClusterConnection> | undefined;
   return {
     world,
     terminal: masked(world.terminal, mask, output),

@@ -13,7 +13,7 @@ import { EXIT } from './exit-codes.ts';
 import { withLiveLine } from './live-world.ts';
 import { separateWords, withFullName } from './own-words.ts';
 import { createProgram, GLOBAL_OPTIONS } from './program.ts';
-import { type Live, LiveLine } from './terminal/live-line.ts';
+import { LiveLine, type LiveProgress } from './terminal/live-line.ts';
 import { textOnly } from './terminal/terminal.ts';
 
 /**
@@ -30,7 +30,7 @@ export async function runCli(given: CliWorld, typed: readonly string[]): Promise
   }
 }
 
-async function parseAndRun(given: CliWorld, live: Live, typed: readonly string[]): Promise<number> {
+async function parseAndRun(given: CliWorld, live: LiveProgress, typed: readonly string[]): Promise<number> {
   const world = { ...given, terminal: textOnly(given.terminal) };
   let exit: number = EXIT.done;
   const words = withFullName(typed, GLOBAL_OPTIONS);

@@ -1,10 +1,10 @@
 import type { Cluster } from './cluster.ts';
-import { type Place, placeOf } from './groups/logical-ids.ts';
+import { type LogicalIdState, placeOf } from './groups/logical-ids.ts';
 import { LIMITS } from './limits.ts';
 import type { InstanceSeen } from './seen/observation.ts';
 
 /** Something that AWS has begun at a logical ID and has not finished. */
-export interface Delay {
+export interface AwsDelay {
   /** A clause that fits after "waiting for". */
   readonly what: string;
   /** What to do if it takes too long: a clause for a person. */
@@ -12,11 +12,13 @@ export interface Delay {
 }
 
 /** What a logical ID has to wait for before its machine can be launched or used; `undefined`: nothing. */
-export function delayOf(place: Extract<Place, { readonly kind: 'occupied' | 'vacant' }>): Delay | undefined {
+export function delayOf(
+  place: Extract<LogicalIdState, { readonly kind: 'occupied' | 'vacant' }>,
+): AwsDelay | undefined {
   return place.kind === 'occupied' ? delayOfMachine(place) : delayOfLaunch(place);
 }
 
-function delayOfMachine({ instance, volume }: Extract<Place, { kind: 'occupied' }>): Delay | undefined {
+function delayOfMachine({ instance, volume }: Extract<LogicalIdState, { kind: 'occupied' }>): AwsDelay | undefined {
   if (instance.state === 'pending') return { what: `${instance.id} to start`, remedy: `terminate ${instance.id}` };
   const { id, attachedTo, attachment, state } = volume;
   if (attachedTo === instance.id) {
@@ -35,7 +37,11 @@ function delayOfMachine({ instance, volume }: Extract<Place, { kind: 'occupied' 
   return state === 'available' ? undefined : beingCreated(id);
 }
 
-function delayOfLaunch({ machines, networkInterface, volume }: Extract<Place, { kind: 'vacant' }>): Delay | undefined {
+function delayOfLaunch({
+  machines,
+  networkInterface,
+  volume,
+}: Extract<LogicalIdState, { kind: 'vacant' }>): AwsDelay | undefined {
   const leaving = machines.find(({ state }) => state === 'stopping' || state === 'shutting-down');
   if (leaving !== undefined) return shutDown(leaving.id);
   const { id, status, attachedTo } = networkInterface;
@@ -46,7 +52,7 @@ function delayOfLaunch({ machines, networkInterface, volume }: Extract<Place, { 
   return volume.state === 'creating' ? beingCreated(volume.id) : undefined;
 }
 
-export function shutDown(instanceId: string): Delay {
+export function shutDown(instanceId: string): AwsDelay {
   const remedy = `run "aws ec2 terminate-instances --force --instance-ids ${instanceId}"`;
   return { what: `${instanceId} to shut down`, remedy };
 }
@@ -55,7 +61,7 @@ function detached(volumeId: string, instanceId: string): string {
   return `volume ${volumeId} to be detached from ${instanceId}`;
 }
 
-function beingCreated(volumeId: string): Delay {
+function beingCreated(volumeId: string): AwsDelay {
   return { what: `volume ${volumeId} to be created`, remedy: 'check AWS Health for problems with EBS' };
 }
 

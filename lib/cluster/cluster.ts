@@ -13,7 +13,7 @@ import { withChosenSizes } from './groups/chosen-sizes.ts';
 import { declaredGroups, formerIdsOf, type Group } from './groups/groups.ts';
 import { machinesAtLogicalIds } from './groups/logical-ids.ts';
 import { allManagersOf, type Manager, type ManagerIds, managerIdsOf } from './groups/managers.ts';
-import { type SizedGroup, type Surplus, sizedGroupsOf, surplusOfDropped } from './groups/sized-groups.ts';
+import { type SizedGroup, type SurplusMachine, sizedGroupsOf, surplusOfDropped } from './groups/sized-groups.ts';
 import { type Health, unknownHealth } from './health/health.ts';
 import { healthOfManager } from './health/manager-health.ts';
 import { withStatusChecks } from './health/status-checks.ts';
@@ -194,7 +194,7 @@ export class Cluster implements PlanInput {
   }
 
   /** Surplus machines, and machines of groups that are no longer declared. */
-  get surplus(): readonly Surplus[] {
+  get surplus(): readonly SurplusMachine[] {
     return [...surplusOfDropped(this), ...this.sizedGroups.flatMap(({ leaving }) => leaving)];
   }
 

@@ -23,7 +23,7 @@ const SYMPTOMS = [
   'hanging-shutdown',
 ] as const;
 
-export type Symptom = (typeof SYMPTOMS)[number];
+export type HeldSymptom = (typeof SYMPTOMS)[number];
 
 /** These rest on facts that only some passes of the controller ask for. */
 const NETWORK_RULES = ['names', 'forwarding'] as const;

@@ -30,7 +30,7 @@ export interface Wait {
   readonly since: number;
 }
 
-export type Unplaced = Stored<typeof UNPLACED>;
+export type UnplacedTasks = Stored<typeof UNPLACED>;
 const UNPLACED = z.object({
   service: z.string(),
   count,

@@ -31,7 +31,7 @@ export interface Records {
   /** An operator's command to start a new Swarm from one survivor. */
   readonly recovery: Recovery | undefined;
   /** `undefined`: the Swarm still has its first join tokens. */
-  readonly rotation?: Rotation | undefined;
+  readonly rotation?: TokenRotation | undefined;
   /** If set, the controller only observes. This is not a `mode`, because a pause must not end a removal. */
   readonly pause?: Pause | undefined;
   /** An operator's request to repeat failed launches at once. */
@@ -194,7 +194,7 @@ export const BACKUP_CHECK = z.object({
 export const ANY_SWARM = 'any';
 
 /** When the Swarm's join tokens were last rotated. The record never holds the tokens themselves. */
-export type Rotation = Stored<typeof ROTATION>;
+export type TokenRotation = Stored<typeof ROTATION>;
 export const ROTATION = z.object({
   /** Milliseconds since the epoch. */
   at: time,

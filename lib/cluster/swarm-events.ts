@@ -92,7 +92,7 @@ export interface SwarmEvent {
 }
 
 /** What an entry of the event log needs besides its own fields to become an event for EventBridge. */
-export interface Notice extends Omit<SwarmEventDetail, 'version' | 'cluster' | 'subject' | 'text' | 'time'> {
+export interface EventNotice extends Omit<SwarmEventDetail, 'version' | 'cluster' | 'subject' | 'text' | 'time'> {
   readonly type: SwarmEventType;
 }
 
@@ -100,6 +100,6 @@ export interface Notice extends Omit<SwarmEventDetail, 'version' | 'cluster' | '
 type PausedRollout = { readonly group: string; readonly pause?: { readonly at: number } | undefined };
 
 /** Both the controller and operators pause rollouts. */
-export function rolloutPausedNotice({ group, pause }: PausedRollout): Notice {
+export function rolloutPausedNotice({ group, pause }: PausedRollout): EventNotice {
   return { type: SWARM_EVENT.rolloutPaused, id: `rollout-paused/${group}/${pause?.at ?? 0}`, group };
 }

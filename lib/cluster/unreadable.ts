@@ -12,7 +12,7 @@ export interface UnreadableRecord {
 }
 
 /** The parts of the planner that it can leave out while repairs continue. The names are for people. */
-export type Work =
+export type SkippableWork =
   /** Everything that drains, removes or replaces a machine that works. */
   | 'rollouts'
   | 'rollbacks of the only manager'
@@ -30,14 +30,14 @@ export type Work =
   | 'overlay networks';
 
 /** What the controller leaves alone while it lacks a fact. */
-export interface Holding {
+export interface HeldWork {
   /** `its …`: the one that the record's id names. @default none */
   readonly subject?: 'its slot' | 'its volume' | 'its paused group' | 'all logical IDs';
-  readonly work: readonly Work[];
+  readonly work: readonly SkippableWork[];
 }
 
 /** Leaves only the repair of machines without a logical ID. */
-export const ALL_BUT_WORKERS: Holding = {
+export const ALL_BUT_WORKERS: HeldWork = {
   subject: 'all logical IDs',
   work: ['rollouts', 'rollbacks of the only manager', 'votes', 'disks', 'backups', 'addresses', 'join tokens'],
 };
@@ -46,7 +46,7 @@ export const ALL_BUT_WORKERS: Holding = {
  * What the controller does while a record is unreadable. `discard` deletes it, so it must guard no vote and no data.
  * `stop` holds everything. Why: docs/decisions/0036-side-work-fails-alone.md
  */
-export const IF_UNREADABLE: { readonly [K in RecordKind]: 'discard' | Holding | 'stop' } = {
+export const IF_UNREADABLE: { readonly [K in RecordKind]: 'discard' | HeldWork | 'stop' } = {
   watch: 'discard',
   scaling: 'discard',
   // As after a lost table, no earlier due time runs (Safety 26).

@@ -1,7 +1,7 @@
 import { readCluster } from '../aws/cluster-directory.ts';
 import { errorMessage, isAwsError, isNotFound, isUnauthorized } from '../aws/errors.ts';
 import { leftLogGroups, leftRecords, leftRepository, leftSecrets } from '../aws/leftovers/elsewhere.ts';
-import { type History, listRemovedClusters, readHistory } from '../aws/leftovers/history.ts';
+import { listRemovedClusters, readHistory, type StackHistory } from '../aws/leftovers/history.ts';
 import { leftTables } from '../aws/leftovers/in-dynamodb.ts';
 import { leftAddresses, leftSnapshots, leftVolumes } from '../aws/leftovers/in-ec2.ts';
 import { leftBuckets } from '../aws/leftovers/in-s3.ts';
@@ -9,14 +9,14 @@ import type { Leftover, RegionAccess } from '../aws/leftovers/leftover.ts';
 import { readInstances } from '../controller/observe/ec2/instances.ts';
 import { OperateError } from './errors.ts';
 
-export interface Leftovers {
+export interface ClusterLeftovers {
   /** In the order of their deletion: what leads to others comes after them. */
   readonly found: readonly Leftover[];
   /** The kinds that this person may not read, each with AWS's reason. */
   readonly unread: readonly string[];
 }
 
-type Finder = (aws: RegionAccess, cluster: string, history: History) => Promise<Leftover[]>;
+type Finder = (aws: RegionAccess, cluster: string, history: StackHistory) => Promise<Leftover[]>;
 
 const FINDERS: Readonly<Record<string, Finder>> = {
   snapshots: leftSnapshots,
@@ -42,7 +42,7 @@ export async function onlyRemovedCluster(aws: RegionAccess): Promise<string> {
 }
 
 /** Finds all that a removed cluster has left in the Region. @throws OperateError `ClusterExists`; AWS's errors */
-export async function findLeftovers(aws: RegionAccess, cluster: string): Promise<Leftovers> {
+export async function findLeftovers(aws: RegionAccess, cluster: string): Promise<ClusterLeftovers> {
   const refuse = (why: string): never => {
     const remedy = '`npx cdk destroy` removes it. Then this command lists what stays. For unused images, add --images.';
     throw new OperateError('ClusterExists', `the cluster "${cluster}" still exists in ${aws.region}${why}`, remedy);
@@ -70,7 +70,7 @@ export async function findLeftovers(aws: RegionAccess, cluster: string): Promise
 }
 
 /** What became of a leftover that was to be deleted. */
-export interface Removal {
+export interface LeftoverRemoval {
   readonly leftover: Leftover;
   /** Why AWS has refused. @default it is deleted */
   readonly error?: string;
@@ -85,7 +85,7 @@ export async function* deleteLeftovers(
   aws: RegionAccess,
   cluster: string,
   confirmed: readonly Leftover[],
-): AsyncGenerator<Removal> {
+): AsyncGenerator<LeftoverRemoval> {
   for (const leftover of (await findLeftovers(aws, cluster)).found) {
     if (!confirmed.some(({ kind, id }) => kind === leftover.kind && id === leftover.id)) continue;
     yield leftover.remove === undefined
@@ -94,7 +94,7 @@ export async function* deleteLeftovers(
   }
 }
 
-async function refusalOf(removing: Promise<unknown>): Promise<Pick<Removal, 'error'>> {
+async function refusalOf(removing: Promise<unknown>): Promise<Pick<LeftoverRemoval, 'error'>> {
   try {
     await removing;
     return {};

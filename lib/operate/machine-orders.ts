@@ -10,7 +10,7 @@ import { orderWarnings } from './overview/data-notes.ts';
 import type { MachineOverview } from './overview/machine-overview.ts';
 import { overviewOf } from './overview/overview.ts';
 import { pauseWarning } from './pause.ts';
-import { loadMemory, readSituation, type Situation } from './situation.ts';
+import { type ClusterSituation, loadMemory, readSituation } from './situation.ts';
 
 /** A checked order about one machine that is not in force yet. */
 export interface OrderProposal {
@@ -18,7 +18,7 @@ export interface OrderProposal {
   readonly instanceId: string;
   readonly what: MachineOrder['what'];
   /** The cluster before the order. */
-  readonly situation: Situation;
+  readonly situation: ClusterSituation;
   /** Reasons against the order, or for a delay. */
   readonly warnings: readonly string[];
   /** Set for the replacement of the only manager. The order then accepts the outage, so the person must know of it. */

@@ -1,8 +1,8 @@
 import { askFunction, FunctionFailedError } from '../aws/ask-function.ts';
 import { errorCode, errorMessage, isAwsError, isNotFound } from '../aws/errors.ts';
 import { notifyFunctionName } from '../base/notify-names.ts';
-import { type Problem, RESTORE_STACK } from '../controller/notify/channel.ts';
-import { LISTENERS, type Listener, type Question } from '../controller/notify/questions.ts';
+import { type ChannelProblem, RESTORE_STACK } from '../controller/notify/channel.ts';
+import { LISTENERS, type Listener, type NotifyQuestion } from '../controller/notify/questions.ts';
 import type { ClusterSpec } from '../spec/spec.ts';
 import type { Operator } from './operator.ts';
 
@@ -34,14 +34,14 @@ export async function seeListeners(operator: Asker, { notify }: ClusterSpec): Pr
 
 export interface TestResult extends Pick<Listener, 'kind' | 'to'> {
   /** `undefined`: the channel has accepted the message. */
-  readonly problem: Problem | undefined;
+  readonly problem: ChannelProblem | undefined;
 }
 
 /** EventBridge and a cold start need some seconds, and the function waits for a busy chat for up to 28. */
 const PATIENCE = 45_000;
 const POLL_INTERVAL = 500;
 
-const LOST: Problem = {
+const LOST: ChannelProblem = {
   what: `the message has not passed EventBridge and the function within ${PATIENCE / 1000} s`,
   remedy: `Check that the rule "Trouble" is enabled in EventBridge. ${RESTORE_STACK}`,
 };
@@ -64,6 +64,6 @@ export async function sendTestMessage(operator: Asker): Promise<readonly TestRes
   }
 }
 
-async function ask({ aws, cluster }: Asker, question: Question): Promise<readonly Listener[]> {
+async function ask({ aws, cluster }: Asker, question: NotifyQuestion): Promise<readonly Listener[]> {
   return LISTENERS.parse(await askFunction(aws.lambda, notifyFunctionName(cluster), question));
 }

@@ -17,7 +17,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Mask } from '../base/text/mask.ts';
 import type { BalancerSeen } from '../cluster/seen/balancer-seen.ts';
 import type { Observation, ProbeOutcome, Sighting } from '../cluster/seen/observation.ts';
-import type { Notice } from '../cluster/swarm-events.ts';
+import type { EventNotice } from '../cluster/swarm-events.ts';
 import { type AddressList, observeAddresses } from '../controller/observe/addresses.ts';
 import { BalancerMemory } from '../controller/observe/balancer/memory.ts';
 import { type ReaderParts, readBalancer } from '../controller/observe/balancer/reader.ts';
@@ -83,7 +83,7 @@ export async function logDecision(
     readonly name: string;
     readonly subject: string;
     readonly reason: string;
-    readonly notice?: Notice;
+    readonly notice?: EventNotice;
     readonly correlationId?: string | undefined;
     readonly release?: EventRecord['release'];
   },

@@ -7,7 +7,7 @@ import type { Operator } from './operator.ts';
 import { overviewOf } from './overview/overview.ts';
 import type { ServiceOverview, ServicesOverview } from './services/services-overview.ts';
 import { withList } from './services/with-services.ts';
-import { readSituation, type Situation } from './situation.ts';
+import { type ClusterSituation, readSituation } from './situation.ts';
 
 /** The ordered replacement of the only manager. */
 export interface OrderedOutage extends Pick<ProposedOutage, 'hash' | 'logicalId'> {
@@ -28,12 +28,12 @@ export type OutageProgress =
 const lacksSomething = ({ condition }: ServiceOverview) => ['down', 'failing', 'starting'].includes(condition);
 
 /** The services that don't work, if a manager lists them. If none does, that manager may be their only trouble. */
-export async function brokenServices(operator: Operator, situation: Situation): Promise<readonly string[]> {
+export async function brokenServices(operator: Operator, situation: ClusterSituation): Promise<readonly string[]> {
   const { total, list } = await servicesIn(operator, situation);
   return total === undefined ? [] : list.filter(lacksSomething).map(({ name }) => name);
 }
 
-async function servicesIn(operator: Operator, situation: Situation): Promise<ServicesOverview> {
+async function servicesIn(operator: Operator, situation: ClusterSituation): Promise<ServicesOverview> {
   return overviewOf(await withList(operator, situation)).services;
 }
 

@@ -4,7 +4,7 @@ import { shortList } from '../base/text/few.ts';
 import { wake } from './change/proposal.ts';
 import { logDecision, type Operator } from './operator.ts';
 
-export interface Woken {
+export interface WakeOutcome {
   /** False: the invocation failed, and the next pass starts within a minute. */
   readonly invoked: boolean;
   /** The slots whose failed launches the controller repeats at once. */
@@ -12,7 +12,7 @@ export interface Woken {
 }
 
 /** Starts a pass of the controller, which also repeats failed launches. If a pass is running, another one follows it. */
-export async function reconcileNow(operator: Operator): Promise<Woken> {
+export async function reconcileNow(operator: Operator): Promise<WakeOutcome> {
   const { store, by, cluster } = operator;
   const { records } = await store.load();
   const failed = [...records.launches.values()].filter(
@@ -44,7 +44,7 @@ export async function startPass({ aws, reconcileFunction }: Pick<Operator, 'aws'
 }
 
 /** What happens after the request, as complete sentences. */
-export function wokenInWords({ invoked, retried }: Woken): string {
+export function wokenInWords({ invoked, retried }: WakeOutcome): string {
   const pass = invoked
     ? 'Started a pass of the controller.'
     : "Can't invoke the controller. Its next pass starts by itself within a minute.";

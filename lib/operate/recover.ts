@@ -11,7 +11,7 @@ import { logDecision, type Operator } from './operator.ts';
 import { loadMemory, readSituation } from './situation.ts';
 
 /** A manager whose state a new Swarm could start from. */
-export interface Candidate {
+export interface RecoveryCandidate {
   readonly logicalId: string;
   readonly instanceId: string;
   /** How new the state is; `undefined` if the machine can't tell. */
@@ -24,7 +24,7 @@ export interface RecoveryProposal {
   readonly clusterId: string;
   readonly survivor: string;
   /** The newest state comes first. */
-  readonly candidates: readonly Candidate[];
+  readonly candidates: readonly RecoveryCandidate[];
   /** Managers that lose their machines and their state. */
   readonly givenUp: readonly string[];
   /** Reasons against the recovery. */
@@ -150,9 +150,9 @@ function undeclaredManagers({ instances, volumes, managerIds }: Cluster): readon
   return [...all].filter((logicalId) => !declared.has(logicalId) && existing.has(logicalId));
 }
 
-function candidatesOf(cluster: Cluster, declared: readonly string[]): readonly Candidate[] {
+function candidatesOf(cluster: Cluster, declared: readonly string[]): readonly RecoveryCandidate[] {
   return cluster.instances
-    .flatMap((instance): Candidate[] => {
+    .flatMap((instance): RecoveryCandidate[] => {
       const { id, logicalId } = instance;
       const answer = cluster.answerOf(id);
       if (logicalId === undefined || !declared.includes(logicalId) || !isLive(instance)) return [];
@@ -163,14 +163,18 @@ function candidatesOf(cluster: Cluster, declared: readonly string[]): readonly C
 }
 
 /** Sorts by the Raft log index, because the clock of a machine can be wrong. */
-function byAge(a: Candidate, b: Candidate): number {
+function byAge(a: RecoveryCandidate, b: RecoveryCandidate): number {
   const index = (b.raftAge?.index ?? -1) - (a.raftAge?.index ?? -1);
   return index !== 0 ? index : (b.raftAge?.writtenAt ?? 0) - (a.raftAge?.writtenAt ?? 0);
 }
 
 function warningsOf(
   cluster: Cluster,
-  { candidates, chosen, givenUp }: Pick<RecoveryProposal, 'candidates' | 'givenUp'> & { readonly chosen: Candidate },
+  {
+    candidates,
+    chosen,
+    givenUp,
+  }: Pick<RecoveryProposal, 'candidates' | 'givenUp'> & { readonly chosen: RecoveryCandidate },
 ): readonly string[] {
   const undeclared = undeclaredManagers(cluster);
   const { recovery } = cluster.records;

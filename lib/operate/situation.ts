@@ -16,7 +16,7 @@ import { fromTable } from './lost-table.ts';
 import type { Operator } from './operator.ts';
 
 /** The current state of the cluster. The operator reads it itself, so it doesn't depend on the controller. */
-export interface Situation {
+export interface ClusterSituation {
   readonly cluster: Cluster;
   /** What the controller would do now. */
   readonly plan: Plan;
@@ -38,7 +38,7 @@ const ROUNDS = 3;
  * @param ask whether to ask the machines, which takes a second or two, and longer if one is silent
  * @throws OperateError
  */
-export async function readSituation(operator: Operator, { ask }: { readonly ask: boolean }): Promise<Situation> {
+export async function readSituation(operator: Operator, { ask }: { readonly ask: boolean }): Promise<ClusterSituation> {
   const { store, clock } = operator;
   const [{ committed, records }, status, infrastructure] = await Promise.all([
     loadMemory(operator),
@@ -108,7 +108,7 @@ export async function loadMemory({
  * Whether every declared machine exists and is healthy. If the machines were not asked, the controller's last pass decides,
  * provided that it was about the same spec and that EC2 agrees.
  */
-export function isWhole({ cluster, plan: planned, asked, status }: Situation): boolean {
+export function isWhole({ cluster, plan: planned, asked, status }: ClusterSituation): boolean {
   const idle =
     planned.actions.every(isBookkeeping) &&
     planned.held.every(({ rule }) => rule === 'side-work') &&

@@ -7,9 +7,9 @@ import { reachedFrom } from './compose/order/needs.ts';
 import { imageOf, nameOf, type ServiceSpec, shortName, withValue } from './docker/service-spec.ts';
 import { FORCE_UPDATE, modeOf, REPLICAS, replicasOf, withNamedNetworks } from './docker/spec-parts.ts';
 import type { DeployOptions } from './model/options.ts';
-import type { Outcome } from './model/outcome.ts';
+import type { DeployOutcome } from './model/outcome.ts';
 import type { PlanOptions, StackPlan } from './model/stack-plan.ts';
-import type { Deployment } from './model/tools.ts';
+import type { DeployContext } from './model/tools.ts';
 import { nextRelease } from './plan/next-release.ts';
 import { failureOf, OLD_VERSION } from './plan/plan-answer.ts';
 import { planOf } from './plan/plan-changes.ts';
@@ -19,29 +19,29 @@ import { unfinishedRestore } from './plan/stops.ts';
 import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { releaseFormer } from './release/release.ts';
 import { type KeptOrder, needsIn } from './swarm/about.ts';
-import { networkNames, type Write } from './swarm/answers.ts';
+import { type DockerWrite, networkNames } from './swarm/answers.ts';
 import { askForPlan, readPrevious } from './swarm/manager.ts';
 import { type ManagerSession, withAnyManager } from './swarm/session.ts';
 import { staysUp } from './swarm/specs/check-settings.ts';
-import { type Condition, conditionsOf, isJob, runsOnce } from './swarm/specs/condition.ts';
+import { conditionsOf, isJob, type PriorCondition, runsOnce } from './swarm/specs/condition.ts';
 import { isScheduled } from './swarm/specs/job-template.ts';
 import { scalingOf } from './swarm/specs/scaling-of.ts';
 import { readSpecs } from './swarm/stack-state.ts';
 import { judge } from './verdict/judge-stack.ts';
 
 /** New tasks, or this number of replicas. */
-export type Wish = 'restart' | number;
+export type RestartOrReplicas = 'restart' | number;
 
 export interface RunningChange extends Pick<DeployOptions, 'skip' | 'waits' | 'timeout'> {
   readonly stack: string;
   /** By the full name of a service. */
-  readonly wishes: ReadonlyMap<string, Wish>;
+  readonly wishes: ReadonlyMap<string, RestartOrReplicas>;
   /** Whether it leaves out a service that can't have its wish, such as a job. Otherwise that is an error. */
   readonly isWholeStack: boolean;
 }
 
 /** Restarts or scales services of one stack. Only these count for the verdict. @throws as `deploy` */
-export async function changeRunning(connected: Deployment, change: RunningChange): Promise<Outcome> {
+export async function changeRunning(connected: DeployContext, change: RunningChange): Promise<DeployOutcome> {
   const verb = [...change.wishes.values()].includes('restart') ? 'Restart' : 'Scale';
   const question = `${verb} this on ${connected.operator.cluster}?`;
   const makePlan = () => withAnyManager(connected, () => plan(connected, change));
@@ -51,9 +51,9 @@ export async function changeRunning(connected: Deployment, change: RunningChange
 }
 
 async function carryOut(
-  deployment: Deployment,
+  deployment: DeployContext,
   { plan: approved, given, specs, release, change, order }: Awaited<ReturnType<typeof plan>>,
-): Promise<Outcome> {
+): Promise<DeployOutcome> {
   const planRest = () => planWishes(deployment.session, { ...change, specs }, { ...given, approved });
   const reason = release?.about.changes.join('; ') ?? '';
   const steps = { plan: approved, planRest, order, ingress: given.ingress, reason };
@@ -63,7 +63,7 @@ async function carryOut(
   return await judge(deployment, { ...released, except });
 }
 
-async function plan(deployment: Deployment, asked: RunningChange) {
+async function plan(deployment: DeployContext, asked: RunningChange) {
   const { session, operator, newId } = deployment;
   const { stack } = asked;
   // First, so that a release that changes the specs meanwhile makes this plan stale.
@@ -106,7 +106,7 @@ function withFollowers({ stack, wishes }: RunningChange, specs: readonly Service
     .filter((name) =>
       [...reachedFrom(needs, [shortName(name, stack)])].some((one) => wishes.get(`${stack}_${one}`) === 'restart'),
     );
-  return new Map<string, Wish>([...followers.map((name) => [name, 'restart'] as const), ...wishes]);
+  return new Map<string, RestartOrReplicas>([...followers.map((name) => [name, 'restart'] as const), ...wishes]);
 }
 
 /** Docker plans a file that has only the images, as for a rollback. Then the changed specs take the place of Docker's. */
@@ -123,7 +123,7 @@ async function planWishes(
   const networks = networkNames(answer.known);
   const conditions = conditionsOf(stack, answer.services, answer.facts.tasks);
   const notes: string[] = [];
-  const writes = [...wishes].flatMap(([name, wish]): readonly Write[] => {
+  const writes = [...wishes].flatMap(([name, wish]): readonly DockerWrite[] => {
     const write = answer.writes.find(
       ({ path, current }) => path.startsWith('/services') && current?.Spec.Name === name,
     );
@@ -149,12 +149,12 @@ async function planWishes(
 }
 
 /** For the rest of an approved plan, `tryAgain` knows which services still need their restart. */
-function withWish(spec: ServiceSpec, wish: Wish, { approved }: PlanOptions): ServiceSpec {
+function withWish(spec: ServiceSpec, wish: RestartOrReplicas, { approved }: PlanOptions): ServiceSpec {
   if (wish !== 'restart') return withValue(spec, REPLICAS, wish);
   return approved === undefined ? withValue(spec, FORCE_UPDATE, (spec.TaskTemplate?.ForceUpdate ?? 0) + 1) : spec;
 }
 
-function obstacleOf(spec: ServiceSpec, wish: Wish, condition: Condition | undefined) {
+function obstacleOf(spec: ServiceSpec, wish: RestartOrReplicas, condition: PriorCondition | undefined) {
   const [name, replicas, scaling] = [spec.Name, replicasOf(spec), scalingOf(spec)];
   if (isScheduled(spec)) return { found: 'is a job', remedy: `\`everswarm run ${name}\` runs it now.` };
   if (isJob(spec) || runsOnce(spec) || condition === 'finished') {

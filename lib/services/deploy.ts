@@ -7,9 +7,9 @@
 import { beginBuild } from './build/begin-build.ts';
 import { builderOf } from './build/build-images.ts';
 import type { DeployOptions } from './model/options.ts';
-import type { Outcome } from './model/outcome.ts';
+import type { DeployOutcome } from './model/outcome.ts';
 import type { PlannedDeployment } from './model/planned.ts';
-import { type Deployment, openDeployment, type Tools } from './model/tools.ts';
+import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
 import { plan, showOnly } from './plan/plan-deployment.ts';
 import type { ReadFiles } from './project/read-stack.ts';
 import { recordSource } from './project/secrets/check-source.ts';
@@ -26,11 +26,11 @@ import { judge } from './verdict/judge-stack.ts';
  * @throws SpecError with all mistakes of the files; OperateError if it stops before there is a stack to judge; SessionError,
  * AWS's errors
  */
-export async function deploy(tools: Tools, options: DeployOptions): Promise<Outcome> {
+export async function deploy(tools: DeployTools, options: DeployOptions): Promise<DeployOutcome> {
   return await withProject(tools, options, (files) => deployFiles(tools, files, options));
 }
 
-async function deployFiles(tools: Tools, files: ReadFiles, options: DeployOptions): Promise<Outcome> {
+async function deployFiles(tools: DeployTools, files: ReadFiles, options: DeployOptions): Promise<DeployOutcome> {
   const { isDryRun, timeout, undoes } = options;
   await using images = beginBuild(tools, files, options);
   await using deployment = await openDeployment(tools);
@@ -49,7 +49,11 @@ async function deployFiles(tools: Tools, files: ReadFiles, options: DeployOption
   return await withAdvice(deployment, { ...planned, undoes }, ending);
 }
 
-async function carryOut(deployment: Deployment, planned: PlannedDeployment, options: DeployOptions): Promise<Outcome> {
+async function carryOut(
+  deployment: DeployContext,
+  planned: PlannedDeployment,
+  options: DeployOptions,
+): Promise<DeployOutcome> {
   await recordSource(deployment, planned);
   const released = await release(deployment, planned, options);
   return await judge(deployment, released);

@@ -2,9 +2,9 @@ import { ADDRESS_LABELS } from '../base/names.ts';
 import { OperateError } from '../operate/errors.ts';
 import { isDue } from './model/data-return.ts';
 import type { DeployOptions } from './model/options.ts';
-import type { Outcome } from './model/outcome.ts';
+import type { DeployOutcome } from './model/outcome.ts';
 import type { PlannedDeployment } from './model/planned.ts';
-import { type Deployment, openDeployment, type Tools } from './model/tools.ts';
+import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
 import { nextRelease } from './plan/next-release.ts';
 import { readSurroundings } from './plan/plan-deployment.ts';
 import { servicesIn } from './plan/record/content.ts';
@@ -33,7 +33,7 @@ export interface RollbackOptions extends TargetChoice, Pick<DeployOptions, 'skip
  * Returns a stack to what a good release asked for. It needs no files, and it stops a release that is under way.
  * @throws as `deploy`
  */
-export async function rollback(tools: Tools, options: RollbackOptions): Promise<Outcome> {
+export async function rollback(tools: DeployTools, options: RollbackOptions): Promise<DeployOutcome> {
   await using connected = await openDeployment(tools);
   const data = options.restore?.length ? ', with its data' : '';
   const question = `Return ${options.stack} to this deployment${data}?`;
@@ -46,10 +46,10 @@ export async function rollback(tools: Tools, options: RollbackOptions): Promise<
  * @returns `undefined` if there is nothing to undo, or if that is refused
  */
 export async function undo(
-  connected: Deployment,
+  connected: DeployContext,
   { release: failed, plan: failedPlan }: PlannedDeployment,
   { skip, timeout }: DeployOptions,
-): Promise<Outcome | undefined> {
+): Promise<DeployOutcome | undefined> {
   if (failed === undefined || failed.about.isSame || failed.isTooLarge) return undefined;
   const { person, session } = connected;
   const options = { stack: failed.stack, skip, timeout, waits: true };
@@ -67,7 +67,7 @@ export async function undo(
 }
 
 /** @param failed the plan of this command's own release, which is the newest */
-async function plan(deployment: Deployment, options: RollbackOptions, failed?: PlannedDeployment['plan']) {
+async function plan(deployment: DeployContext, options: RollbackOptions, failed?: PlannedDeployment['plan']) {
   const { session, operator, newId } = deployment;
   const good = await readTarget(session, options);
   const { stack, history, now } = good;
@@ -119,7 +119,11 @@ async function planSparing(...[deployment, target, given]: Parameters<typeof rea
 
 type Planned = Awaited<ReturnType<typeof plan>>;
 
-async function returnAndUnlock(connected: Deployment, planned: Planned, options: RollbackOptions): Promise<Outcome> {
+async function returnAndUnlock(
+  connected: DeployContext,
+  planned: Planned,
+  options: RollbackOptions,
+): Promise<DeployOutcome> {
   const running = carryOut(locked(connected, planned), planned, options);
   const outcome = await unlockAfter(connected, planned, { running });
   const { data, until } = planned.shown;
@@ -128,10 +132,10 @@ async function returnAndUnlock(connected: Deployment, planned: Planned, options:
 }
 
 async function carryOut(
-  deployment: Deployment,
+  deployment: DeployContext,
   planned: Planned,
   { waits, timeout }: RollbackOptions,
-): Promise<Outcome> {
+): Promise<DeployOutcome> {
   const { target, given, shown, order } = planned;
   const { session, person, operator, region } = deployment;
   // The release that this one has stopped may have written more since the plan.

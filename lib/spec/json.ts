@@ -2,7 +2,7 @@ import { SpecError } from './error.ts';
 import { withSoftware } from './flavors/check-flavors.ts';
 import { rangeOf } from './groups/groups.ts';
 import { isObject } from './read/is-object.ts';
-import { createProblems, type Path, type Problems } from './read/problems.ts';
+import { createProblems, type SpecPath, type SpecProblems } from './read/problems.ts';
 import { validate } from './read/validate.ts';
 import { serializeSpec } from './serialize.ts';
 import type { ClusterSpec } from './spec.ts';
@@ -97,7 +97,7 @@ function servingAsStored(spec: ClusterSpec, stored: unknown): ClusterSpec {
   return { ...spec, groups: Object.fromEntries(groups) };
 }
 
-function parseJson(text: string, problems: Problems, source: string): unknown {
+function parseJson(text: string, problems: SpecProblems, source: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
@@ -108,7 +108,7 @@ function parseJson(text: string, problems: Problems, source: string): unknown {
 }
 
 /** Converts stored unions to the short form of `swarm.yaml`. Leaves unexpected values for the validation to refuse. */
-function declaredForm(value: unknown, problems: Problems): unknown {
+function declaredForm(value: unknown, problems: SpecProblems): unknown {
   if (!isObject(value) || !isObject(value['groups'])) return value;
   const groups = Object.entries(value['groups']).map(([name, group]) => {
     if (!isObject(group)) return [name, group];
@@ -126,7 +126,7 @@ function declaredForm(value: unknown, problems: Problems): unknown {
   return { ...value, groups: Object.fromEntries(groups) };
 }
 
-function declaredAllocation(value: Record<string, unknown>, path: Path, problems: Problems): unknown {
+function declaredAllocation(value: Record<string, unknown>, path: SpecPath, problems: SpecProblems): unknown {
   const { kind, range, ...rest } = value;
   if (typeof kind !== 'string' || !['logicalIds', 'size'].includes(kind) || !Object.hasOwn(rest, kind)) {
     problems.add([...path, 'kind'], kind, 'does not match the content of the allocation', 'logicalIds or size');

@@ -1,4 +1,4 @@
-import type { Problems } from './read/problems.ts';
+import type { SpecProblems } from './read/problems.ts';
 import type { ClusterSpec } from './spec.ts';
 
 /**
@@ -25,7 +25,7 @@ export function serializeSpec(spec: ClusterSpec): string {
 }
 
 /** Refuses a spec that doesn't fit into the table. Templates of flavors are a part of it. */
-export function checkSize(spec: ClusterSpec, problems: Problems): void {
+export function checkSize(spec: ClusterSpec, problems: SpecProblems): void {
   const size = serializeSpec(spec).length;
   if (size <= MOST_BYTES) return;
   const found = `the spec and the files of its flavors have ${Math.ceil(size / 1024)} KiB together`;

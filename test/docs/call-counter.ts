@@ -1,7 +1,7 @@
 import { DescribeAlarmsCommand } from '@aws-sdk/client-cloudwatch';
 import { showCluster } from '../../lambdas/console/show-cluster.ts';
 import type { Store } from '../../lib/aws/store/store.ts';
-import type { Connection } from '../../lib/cli/command-context.ts';
+import type { ClusterConnection } from '../../lib/cli/command-context.ts';
 import { runCli } from '../../lib/cli/run.ts';
 import { locateCluster } from '../../lib/operate/locate.ts';
 import { createOperator } from '../../lib/operate/operator.ts';
@@ -41,7 +41,7 @@ groups:
     return { $metadata: {} };
   });
 
-  const connect = async (): Promise<Connection> => {
+  const connect = async (): Promise<ClusterConnection> => {
     const aws = { ...administrator, dynamo };
     const entry = await locateCluster(aws.ssm, undefined);
     const operator = createOperator({ entry, by: 'ada', aws, clock });

@@ -4,7 +4,7 @@ import type { ClusterSpec, Deployment } from '../../spec/spec.ts';
 import { type BootOptions, BootScriptError, renderBoot } from './boot.ts';
 
 /** A spec, and what is known of its deployment. */
-export interface Bootable {
+export interface BootableSpec {
   readonly spec: ClusterSpec;
   readonly deployment: Pick<Deployment, 'logGroup' | 'volumes'>;
 }
@@ -21,7 +21,7 @@ const NEW_VOLUME = { volumeId: 'vol-0' };
  * @returns why one of them can't be rendered; `undefined`: all can
  */
 export function bootProblem(
-  committed: Bootable,
+  committed: BootableSpec,
   group: string,
   volumeOf?: (logicalId: string) => BootVolume,
 ): string | undefined {
@@ -48,7 +48,7 @@ export function launchingGroups({ groups }: ClusterSpec): readonly string[] {
 }
 
 /** The problems that a spec brings. One that `before` has already must not stop the changes of other groups. */
-export function newBootProblems(after: Bootable, before?: Bootable): readonly string[] {
+export function newBootProblems(after: BootableSpec, before?: BootableSpec): readonly string[] {
   return launchingGroups(after.spec).flatMap((group) => {
     const problem = bootProblem(after, group);
     if (problem === undefined) return [];

@@ -9,7 +9,7 @@ import {
 import { renderTemplate } from '../../base/templates.ts';
 import { shellQuote } from '../../base/text/shell-words.ts';
 import type { StateVolumeHistory } from '../../cluster/launches/launch-record.ts';
-import { renderFlavors, type Software } from '../../spec/flavors/render-flavors.ts';
+import { type FlavorSoftware, renderFlavors } from '../../spec/flavors/render-flavors.ts';
 import { declaredGroup } from '../../spec/groups/groups.ts';
 import { settingsHash } from '../../spec/groups/settings-hash.ts';
 import type { ClusterSpec, Deployment, GroupSpec } from '../../spec/spec.ts';
@@ -149,6 +149,6 @@ function proxyEnvironment({ engine: { proxies } }: GroupSpec, vpc: string): stri
 }
 
 /** The files and commands in the form that `templates/programs/software.py` reads. */
-function packed({ files, setup, start, health }: Software): string {
+function packed({ files, setup, start, health }: FlavorSoftware): string {
   return gzipSync(JSON.stringify({ files, setup, start, health }), { level: 9 }).toString('base64');
 }

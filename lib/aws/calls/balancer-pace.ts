@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { Bucket } from './token-bucket.ts';
+import { TokenBucket } from './token-bucket.ts';
 
 /** Numbers of calls to the load balancer's API. @default 0 */
 export interface BalancerCalls {
@@ -20,14 +20,14 @@ const AT_ONCE = 30;
  */
 export class BalancerPace {
   readonly #clock: Clock;
-  readonly #all: Bucket;
-  readonly #registrations = new Bucket(20, 4);
-  readonly #changes = new Bucket(20, 3);
+  readonly #all: TokenBucket;
+  readonly #registrations = new TokenBucket(20, 4);
+  readonly #changes = new TokenBucket(20, 3);
 
   /** @param perSecond this program's share of the 10 calls */
   constructor(clock: Clock, perSecond: number) {
     this.#clock = clock;
-    this.#all = new Bucket(AT_ONCE, perSecond);
+    this.#all = new TokenBucket(AT_ONCE, perSecond);
   }
 
   /** Waits until these calls are within the limits, and counts them. Returns at once when the signal aborts. */

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { Bucket } from './token-bucket.ts';
+import { TokenBucket } from './token-bucket.ts';
 
 /**
  * EC2's rate limits for `RunInstances` in an account and Region, as token buckets: one for the requests, and one for the
@@ -32,8 +32,8 @@ export interface LaunchRateLimiter {
 
 /** Keeps launches within the limits. Counts from full buckets; each invocation has its own. */
 export function createLaunchRateLimiter(clock: Clock): LaunchRateLimiter {
-  const requests = new Bucket(LAUNCH_LIMITS.requests.size, LAUNCH_LIMITS.requests.refill);
-  const instances = new Bucket(LAUNCH_LIMITS.instances.size, LAUNCH_LIMITS.instances.refill);
+  const requests = new TokenBucket(LAUNCH_LIMITS.requests.size, LAUNCH_LIMITS.requests.refill);
+  const instances = new TokenBucket(LAUNCH_LIMITS.instances.size, LAUNCH_LIMITS.instances.refill);
   return {
     async turn(count) {
       const now = clock.monotonic();

@@ -1,5 +1,5 @@
 /** A token bucket as AWS describes it: refilled every second, never above its size. Times are monotonic milliseconds. */
-export class Bucket {
+export class TokenBucket {
   readonly #size: number;
   readonly #refill: number;
   /** Negative while callers wait for tokens. */

@@ -32,7 +32,7 @@ export interface SnapshotSource {
 }
 
 /** Makes a call only check the rights. It then throws `DryRunOperation`. */
-export type Trial = { readonly DryRun?: true };
+export type DryRunOption = { readonly DryRun?: true };
 
 /**
  * Takes a snapshot with the caller's own rights. It has the data of this moment, but may stay pending for hours.
@@ -43,7 +43,7 @@ export async function takeDiskSnapshot(
   ec2: EC2Client,
   source: SnapshotSource,
   purpose: SnapshotPurpose,
-  trial: Trial = {},
+  trial: DryRunOption = {},
 ): Promise<string | undefined> {
   const { cluster, volume, id } = source;
   const { Description, tags } = marksOf(source, purpose);

@@ -117,7 +117,7 @@ async function readOrRefuse<T>(group: string, what: string, read: () => Promise<
 }
 
 /** What EC2 says about an image. */
-export interface ImageSeen {
+export interface AmiSeen {
   readonly id: string;
   readonly name: string | undefined;
   /** Milliseconds since the epoch. */
@@ -129,11 +129,11 @@ export interface ImageSeen {
 }
 
 /** Reads images by their ids. EC2 refuses a request in which one id is unknown, so each has its own. */
-export function seeImages(ids: readonly string[], ec2: EC2Client): Promise<readonly ImageSeen[]> {
+export function seeImages(ids: readonly string[], ec2: EC2Client): Promise<readonly AmiSeen[]> {
   return Promise.all([...new Set(ids)].map((id) => seeImage(id, ec2)));
 }
 
-async function seeImage(id: string, ec2: EC2Client): Promise<ImageSeen> {
+async function seeImage(id: string, ec2: EC2Client): Promise<AmiSeen> {
   let image: Image | undefined;
   try {
     image = await describeImage(id, ec2);

@@ -27,7 +27,7 @@ export interface BuiltImage {
 }
 
 /** ECR's answer lacks something. */
-export class IncompleteAnswerError extends Error {}
+export class IncompleteEcrAnswerError extends Error {}
 
 /** ECR takes so many images in one call. */
 export const BATCH = 100;
@@ -42,7 +42,7 @@ export function builtImages({ ecr: client }: RegionAccess, cluster: string) {
   return {
     name: repositoryName,
 
-    /** @param digests at most `BATCH`. @default all. @throws IncompleteAnswerError */
+    /** @param digests at most `BATCH`. @default all. @throws IncompleteEcrAnswerError */
     async list(digests?: readonly string[]): Promise<readonly BuiltImage[]> {
       const pages = digests
         ? paginateDescribeImages({ client }, { repositoryName, imageIds: idsOf(digests) })
@@ -50,7 +50,7 @@ export function builtImages({ ecr: client }: RegionAccess, cluster: string) {
       return (await allOf(pages, ({ imageDetails }) => imageDetails)).map(imageOf);
     },
 
-    /** The digests of the parts, by index. @throws IncompleteAnswerError */
+    /** The digests of the parts, by index. @throws IncompleteEcrAnswerError */
     async partsOf(indexes: readonly string[]): Promise<ReadonlyMap<string, readonly string[]>> {
       const parts = new Map<string | undefined, readonly string[]>();
       for (let at = 0; at < indexes.length; at += BATCH) {
@@ -110,5 +110,5 @@ function manifestsIn(text: string) {
 }
 
 function lacks(what: string): never {
-  throw new IncompleteAnswerError(`ECR's answer lacks ${what}`);
+  throw new IncompleteEcrAnswerError(`ECR's answer lacks ${what}`);
 }

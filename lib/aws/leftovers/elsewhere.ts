@@ -10,7 +10,7 @@ import { repositoryName as repositoryOf, roleTokenName, stackSecretName, TAG } f
 import { counted } from '../../base/text/words.ts';
 import { GIB } from '../../spec/cost/stored-items.ts';
 import { errorCode, isNotFound } from '../errors.ts';
-import type { History } from './history.ts';
+import type { StackHistory } from './history.ts';
 import { allOf, type Leftover, type RegionAccess } from './leftover.ts';
 
 /* What a cluster leaves in CloudWatch Logs, ECR, Secrets Manager and Route 53. All functions throw AWS's errors. */
@@ -72,7 +72,7 @@ export async function leftSecrets({ secrets: client }: RegionAccess, cluster: st
 }
 
 /** The records that have validated the cluster's certificates. */
-export async function leftRecords(aws: RegionAccess, _cluster: string, { created }: History): Promise<Leftover[]> {
+export async function leftRecords(aws: RegionAccess, _cluster: string, { created }: StackHistory): Promise<Leftover[]> {
   const found = new Map<string, Leftover>();
   for (const { DomainName, HostedZoneId } of created.flatMap((one) => one.DomainValidationOptions ?? [])) {
     for (const { Name: id = '', ResourceRecords: [target] = [] } of await recordsFrom(aws, HostedZoneId, DomainName)) {

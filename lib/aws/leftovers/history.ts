@@ -16,16 +16,16 @@ const PROPERTIES = z.object({
 });
 
 /** A resource that a stack has created with the cluster's tag. */
-export interface Created extends z.output<typeof PROPERTIES> {
+export interface CreatedResource extends z.output<typeof PROPERTIES> {
   readonly type: string;
   readonly id: string;
 }
 
 /** What CloudFormation remembers of a cluster. It forgets a stack 90 days after its deletion. */
-export interface History {
+export interface StackHistory {
   /** A stack that still has the cluster. */
   readonly standing: { readonly name: string; readonly status: string } | undefined;
-  readonly created: readonly Created[];
+  readonly created: readonly CreatedResource[];
 }
 
 const GONE = 'DELETE_COMPLETE';
@@ -35,12 +35,16 @@ const GONE = 'DELETE_COMPLETE';
  * @param logGroups the cluster's. Their names begin with that of their stack, which finds one of the user's own app
  * @throws AWS's errors
  */
-export async function readHistory(aws: RegionAccess, cluster: string, logGroups: readonly string[]): Promise<History> {
+export async function readHistory(
+  aws: RegionAccess,
+  cluster: string,
+  logGroups: readonly string[],
+): Promise<StackHistory> {
   const isOwn = ({ StackName }: StackSummary) => StackName === clusterStackName(cluster);
   const stacks = (await listStacks(aws)).filter(
     (stack) => isOwn(stack) || logGroups.some((name) => name.startsWith(`${stack.StackName}-`)),
   );
-  const created: Created[] = [];
+  const created: CreatedResource[] = [];
   for (const stack of stacks) {
     const { StackId, StackName: name = '', StackStatus: status = '' } = stack;
     if (status !== GONE && isOwn(stack)) return { standing: { name, status }, created };
@@ -55,7 +59,7 @@ export async function readHistory(aws: RegionAccess, cluster: string, logGroups:
   return { standing: undefined, created };
 }
 
-export function idsOf({ created }: History, type: string): readonly string[] {
+export function idsOf({ created }: StackHistory, type: string): readonly string[] {
   return created.filter((one) => one.type === type).map(({ id }) => id);
 }
 

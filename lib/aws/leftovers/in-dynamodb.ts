@@ -11,11 +11,11 @@ import { tagOf } from '../calls/aws-fields.ts';
 import { isNotFound } from '../errors.ts';
 import { protectTable } from '../store/protect-table.ts';
 import { listTableBackups } from '../store/table-backups.ts';
-import { type History, idsOf } from './history.ts';
+import { idsOf, type StackHistory } from './history.ts';
 import type { Leftover, RegionAccess } from './leftover.ts';
 
 /** The table, if the stack has retained it, and the backups of each table that the cluster had. @throws AWS's errors */
-export async function leftTables(aws: RegionAccess, cluster: string, history: History): Promise<Leftover[]> {
+export async function leftTables(aws: RegionAccess, cluster: string, history: StackHistory): Promise<Leftover[]> {
   const found: Leftover[] = [];
   for (const name of await tableNames(aws)) found.push(...(await ownTable(aws, cluster, name)));
   const names = new Set([...found.map(({ id }) => id), ...idsOf(history, 'AWS::DynamoDB::Table')]);

@@ -10,13 +10,13 @@ import {
 import { TAG } from '../../base/names.ts';
 import { CHANGING } from '../../spec/cost/disk-items.ts';
 import { HOURS_A_MONTH } from '../../spec/cost/prices.ts';
-import { type Billed, GIB, volumeBilled } from '../../spec/cost/stored-items.ts';
+import { type BilledUnits, GIB, volumeBilled } from '../../spec/cost/stored-items.ts';
 import { clusterFilter, tagOf } from '../calls/aws-fields.ts';
 import { batchesOf } from '../calls/in-batches.ts';
 import { deleteDisk } from '../ec2/disk-deletion.ts';
 import { describeSnapshots } from '../ec2/state-volume-snapshots.ts';
-import { type History, idsOf } from './history.ts';
-import { allOf, type Fate, type Leftover, type RegionAccess } from './leftover.ts';
+import { idsOf, type StackHistory } from './history.ts';
+import { allOf, type Leftover, type LeftoverFate, type RegionAccess } from './leftover.ts';
 
 /* All functions here throw AWS's errors. */
 
@@ -33,7 +33,7 @@ export async function leftVolumes(aws: RegionAccess, cluster: string): Promise<L
   return (await describeVolumes(aws, clusterFilter(cluster))).map((volume) => {
     const { VolumeId: id = '', Size = 0, VolumeType = 'gp3', Iops = 0 } = volume;
     const user = userOf(volume);
-    const fate: Fate =
+    const fate: LeftoverFate =
       user === undefined ? { remove: () => deleteDisk(aws.ec2, id) } : { stays: `${user.InstanceId} uses it` };
     const kind = tagOf(volume.Tags, TAG.volume) === undefined ? 'volume' : 'disk';
     const billed = volumeBilled(VolumeType, Size, Iops);
@@ -42,7 +42,7 @@ export async function leftVolumes(aws: RegionAccess, cluster: string): Promise<L
 }
 
 /** Those without the tag come first: after an interrupted deletion, the others still lead to them. */
-export async function leftSnapshots(aws: RegionAccess, cluster: string, history: History): Promise<Leftover[]> {
+export async function leftSnapshots(aws: RegionAccess, cluster: string, history: StackHistory): Promise<Leftover[]> {
   const tagged = await describeSnapshots(aws.ec2, clusterFilter(cluster));
   const present = await describeVolumes(aws, clusterFilter(cluster));
   const spared = new Set(present.flatMap((volume) => (userOf(volume) ? [volume.VolumeId] : [])));
@@ -53,14 +53,14 @@ export async function leftSnapshots(aws: RegionAccess, cluster: string, history:
     const content = relatives.map(contentOf).find(Boolean) ?? createdContent(history, VolumeId) ?? VolumeId;
     const bytes = snapshot.FullSnapshotSizeInBytes ?? VolumeSize * GIB;
     // Snapshots of one volume share their blocks, and AWS doesn't say how many.
-    const billed: Billed[] = [['snapshot', (bytes / GIB) * (relatives[0] === snapshot ? 1 : CHANGING)]];
+    const billed: BilledUnits[] = [['snapshot', (bytes / GIB) * (relatives[0] === snapshot ? 1 : CHANGING)]];
     const what = `${content}, ${StartTime?.toISOString().slice(0, 10)}, ${purposeOf(snapshot)}`;
     const fate = spared.has(VolumeId) ? { stays: `its volume ${VolumeId} is in use` } : fateOf(aws, snapshot);
     return { kind: 'snapshot', id, what, bytes, billed, ...fate };
   });
 }
 
-function fateOf({ ec2 }: RegionAccess, { SnapshotId, VolumeId, Tags }: Snapshot): Fate {
+function fateOf({ ec2 }: RegionAccess, { SnapshotId, VolumeId, Tags }: Snapshot): LeftoverFate {
   if (tagOf(Tags, 'aws:backup:source-resource') !== undefined) return { stays: 'only AWS Backup can delete it' };
   if (VolumeId === COPIED) return { stays: 'it is a copy, and its cluster may run in another Region' };
   return { remove: () => ec2.send(new DeleteSnapshotCommand({ SnapshotId })) };
@@ -77,7 +77,7 @@ async function untaggedSnapshots(
     history,
     tagged,
     present,
-  }: { cluster: string; history: History; tagged: readonly Snapshot[]; present: Volume[] },
+  }: { cluster: string; history: StackHistory; tagged: readonly Snapshot[]; present: Volume[] },
 ): Promise<Snapshot[]> {
   const ownerOf = ({ Tags }: Snapshot | Volume) => tagOf(Tags, TAG.cluster);
   const idOf = ({ VolumeId = '' }: Snapshot | Volume) => VolumeId;
@@ -112,7 +112,7 @@ function contentOf({ Tags }: Pick<Volume, 'Tags'>): string | undefined {
   return logicalId === undefined ? tagOf(Tags, TAG.volume) : `${tagOf(Tags, TAG.group) ?? 'machine'} ${logicalId}`;
 }
 
-function createdContent({ created }: History, volumeId: string | undefined): string | undefined {
+function createdContent({ created }: StackHistory, volumeId: string | undefined): string | undefined {
   return contentOf(created.find(({ id }) => id === volumeId) ?? {});
 }
 
@@ -120,7 +120,7 @@ function createdContent({ created }: History, volumeId: string | undefined): str
 export async function leftAddresses({ ec2 }: RegionAccess, cluster: string): Promise<Leftover[]> {
   const { Addresses = [] } = await ec2.send(new DescribeAddressesCommand({ Filters: clusterFilter(cluster) }));
   return Addresses.map(({ AllocationId: id = '', PublicIp: what = '', NetworkInterfaceId: user }) => {
-    const fate: Fate =
+    const fate: LeftoverFate =
       user === undefined
         ? { remove: () => ec2.send(new ReleaseAddressCommand({ AllocationId: id })) }
         : { stays: `${user} uses it` };

@@ -5,14 +5,14 @@ import { GIB } from '../../spec/cost/stored-items.ts';
 import { tagOf } from '../calls/aws-fields.ts';
 import { mapInBatches } from '../calls/in-batches.ts';
 import { errorCode, isUnauthorized } from '../errors.ts';
-import { type History, idsOf } from './history.ts';
+import { idsOf, type StackHistory } from './history.ts';
 import { allOf, type Leftover, type RegionAccess } from './leftover.ts';
 
 /** A page has 1,000 versions. */
 const MOST_PAGES = 20;
 
 /** Names of buckets are global, and a cluster in another Region may have the same name. @throws AWS's errors */
-export async function leftBuckets(aws: RegionAccess, cluster: string, history: History): Promise<Leftover[]> {
+export async function leftBuckets(aws: RegionAccess, cluster: string, history: StackHistory): Promise<Leftover[]> {
   const pages = paginateListBuckets({ client: aws.s3, pageSize: 1000 }, { BucketRegion: aws.region });
   const created = idsOf(history, 'AWS::S3::Bucket');
   const found = await mapInBatches(await allOf(pages, ({ Buckets }) => Buckets), 10, async ({ Name = '' }) => {

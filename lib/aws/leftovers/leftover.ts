@@ -9,7 +9,7 @@ import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { SSMClient } from '@aws-sdk/client-ssm';
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
 import type { Clock } from '../../base/clock.ts';
-import type { Billed } from '../../spec/cost/stored-items.ts';
+import type { BilledUnits } from '../../spec/cost/stored-items.ts';
 
 export type LeftoverKind =
   | 'disk'
@@ -32,11 +32,11 @@ export type Leftover = {
   /** What it holds, in a few words. */
   readonly what: string;
   readonly bytes?: number | undefined;
-  readonly billed: readonly Billed[];
-} & Fate;
+  readonly billed: readonly BilledUnits[];
+} & LeftoverFate;
 
 /** A leftover can be deleted, or it says why it stays. */
-export type Fate =
+export type LeftoverFate =
   | { /** @throws AWS's errors */ remove(): Promise<unknown>; readonly stays?: undefined }
   | { readonly stays: string; readonly remove?: undefined };
 

@@ -1,7 +1,7 @@
 import type { SSMClient } from '@aws-sdk/client-ssm';
 import type { Clock } from '../../base/clock.ts';
 import type { CommandOutcome } from './command-outcome.ts';
-import { type InvocationPoll, pollEach, pollList, type Unfinished } from './poll-invocations.ts';
+import { type InvocationPoll, pollEach, pollList, type UnfinishedInvocation } from './poll-invocations.ts';
 import type { TimedCommand } from './run-command.ts';
 
 /** A command that Systems Manager accepted. */
@@ -87,7 +87,7 @@ function firstUrgentPoll({ milliseconds = POLL_MILLISECONDS[0] }: CollectOptions
 }
 
 /** The outcome of an invocation that has not ended; `undefined` while it still has time. */
-function giveUp(options: CollectOptions, id: string, seen: Unfinished): CommandOutcome | undefined {
+function giveUp(options: CollectOptions, id: string, seen: UnfinishedInvocation): CommandOutcome | undefined {
   const { clock, order, started } = options;
   const { signal, deliverySeconds, waitSeconds } = order;
   if (signal?.aborted)

@@ -10,9 +10,9 @@ import { errorCode, errorMessage, isAwsError, isUnavailable } from '../errors.ts
 import { type CommandOutcome, outcomeOf } from './command-outcome.ts';
 
 /** What one poll showed of a machine's invocation. */
-export type InvocationPoll = { readonly kind: 'ended'; readonly outcome: CommandOutcome } | Unfinished;
+export type InvocationPoll = { readonly kind: 'ended'; readonly outcome: CommandOutcome } | UnfinishedInvocation;
 
-export type Unfinished =
+export type UnfinishedInvocation =
   /** The agent has not taken the command. */
   | { readonly kind: 'waiting' }
   /** The script runs, or the agent is away. Nothing tells which: an agent reports a script's start only after its end. */

@@ -16,7 +16,7 @@ import {
 } from './store.ts';
 
 /** An item as the document client returns it. */
-export type Item = Readonly<Record<string, unknown>>;
+export type TableItem = Readonly<Record<string, unknown>>;
 export interface ItemKey {
   readonly pk: string;
   readonly sk: string;
@@ -70,15 +70,15 @@ const COMMITTED = z.object({
 const DECISIONS = z.object({ decisions: count.default(0) });
 
 /** All readers throw GarbledItemError, which names the item's key. */
-export const readLease = (key: ItemKey, item: Item): LeaseItem => read(LEASE, key, item);
+export const readLease = (key: ItemKey, item: TableItem): LeaseItem => read(LEASE, key, item);
 /** @returns how many decisions of operators are in the item of a rollout */
-export const readDecisions = (key: ItemKey, item: Item): number => read(DECISIONS, key, item).decisions;
-export const readStatus = (key: ItemKey, item: Item): ClusterStatus => read(STATUS, key, item);
-export const readEvent = (key: ItemKey, item: Item): EventRecord => read(EVENT, key, withLater(item));
-export const readNotice = (key: ItemKey, item: Item): LoggedNotice =>
+export const readDecisions = (key: ItemKey, item: TableItem): number => read(DECISIONS, key, item).decisions;
+export const readStatus = (key: ItemKey, item: TableItem): ClusterStatus => read(STATUS, key, item);
+export const readEvent = (key: ItemKey, item: TableItem): EventRecord => read(EVENT, key, withLater(item));
+export const readNotice = (key: ItemKey, item: TableItem): LoggedNotice =>
   read(EVENT.required({ notice: true }), key, withLater(item));
 
-export function readCommitted(key: ItemKey, item: Item): CommittedSpec {
+export function readCommitted(key: ItemKey, item: TableItem): CommittedSpec {
   const { spec, notify, access, images: pins, ...rest } = read(COMMITTED, key, item);
   const images = Object.fromEntries(
     Object.entries(pins).map(([name, pin]) => [name, { ...pin, pinnedAt: pin.pinnedAt ?? rest.committedAt }]),
@@ -93,7 +93,7 @@ export function readCommitted(key: ItemKey, item: Item): CommittedSpec {
 }
 
 /** What a deployment can still use of an item that `readCommitted` refuses. */
-export function readSpecRemains(key: ItemKey, item: Item): Omit<UnreadableSpec, 'found'> {
+export function readSpecRemains(key: ItemKey, item: TableItem): Omit<UnreadableSpec, 'found'> {
   const { version, deployment } = COMMITTED.shape;
   const remains = { version: version.optional().catch(undefined), deployment: deployment.optional().catch(undefined) };
   return read(z.object(remains), key, item);
@@ -103,7 +103,7 @@ export function readSpecRemains(key: ItemKey, item: Item): Omit<UnreadableSpec, 
  * Stores the spec as JSON text: one attribute that people can read, without DynamoDB's limits on depth and numbers.
  * `notify` and the roles stand beside it. A failed update can bring back a controller that refuses a text with them.
  */
-export function writeCommitted(committed: CommittedSpec): Item {
+export function writeCommitted(committed: CommittedSpec): TableItem {
   const { notify, ...spec } = committed.spec;
   return { ...storable({ ...committed, ...splitSpec(spec) }), ...(notify && { notify }) };
 }
@@ -112,13 +112,13 @@ export function writeCommitted(committed: CommittedSpec): Item {
  * Former versions refuse the whole log if one event has a kind or a notice that they don't know. So they get an event about
  * services as a warning, and `readEvent` takes the rest from `later`.
  */
-export function writeEvent(event: EventRecord): Item {
+export function writeEvent(event: EventRecord): TableItem {
   if (event.kind !== 'service') return storable(event);
   const { kind, notice, ...known } = event;
   return storable({ ...known, kind: 'warning', later: { kind, ...(notice && { notice }) } });
 }
 
-function withLater(item: Item): Item {
+function withLater(item: TableItem): TableItem {
   return { ...item, ...Object(item['later']) };
 }
 
@@ -126,7 +126,7 @@ function withLater(item: Item): Item {
  * The one rule for missing values: `undefined` and null both mean absent, in writes and in reads. Earlier versions stored
  * null, and all versions read an absent attribute.
  */
-export function storable(value: object): Item {
+export function storable(value: object): TableItem {
   const present = Object.entries(value).filter(([, part]) => part !== undefined && part !== null);
   return Object.fromEntries(present.map(([name, part]) => [name, storablePart(part)]));
 }
@@ -137,17 +137,17 @@ function storablePart(part: unknown): unknown {
 }
 
 /** @throws GarbledItemError */
-export function read<T extends z.ZodType>(schema: T, key: ItemKey, item: Item): z.output<T> {
+export function read<T extends z.ZodType>(schema: T, key: ItemKey, item: TableItem): z.output<T> {
   const result = z.safeParse(schema, storable(item));
   if (result.success) return result.data;
   const found = result.error.issues.slice(0, 3).map((issue) => `${issue.path.join('.')}: ${issue.message}`);
   throw new GarbledItemError(key, printableLine(found.join('; ')));
 }
 
-export type Reader<T> = (key: ItemKey, item: Item) => T;
+export type ItemReader<T> = (key: ItemKey, item: TableItem) => T;
 
 /** Reads an item that must not make the caller fail. */
-export function tryRead<T>(reader: Reader<T>, key: ItemKey, item: Item): T | GarbledItemError {
+export function tryRead<T>(reader: ItemReader<T>, key: ItemKey, item: TableItem): T | GarbledItemError {
   try {
     return reader(key, item);
   } catch (error) {
@@ -160,7 +160,7 @@ export function tryRead<T>(reader: Reader<T>, key: ItemKey, item: Item): T | Gar
  * The item for a value. Every write passes here, so all items are readable.
  * @throws UnwritableItemError
  */
-export function readableItem(reader: Reader<unknown>, key: ItemKey, value: object): Item {
+export function readableItem(reader: ItemReader<unknown>, key: ItemKey, value: object): TableItem {
   const item = { ...storable(value), ...key };
   const outcome = tryRead(reader, key, item);
   if (outcome instanceof GarbledItemError) throw new UnwritableItemError(outcome);

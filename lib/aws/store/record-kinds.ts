@@ -22,7 +22,7 @@ import {
 } from '../../cluster/records.ts';
 import { SCALING } from '../../cluster/replicas/records.ts';
 import { WATCH } from '../../cluster/services/records.ts';
-import { type Item, type ItemKey, read } from './items.ts';
+import { type ItemKey, read, type TableItem } from './items.ts';
 
 /** How the records of one kind are stored. */
 interface StoredKind<R> {
@@ -110,7 +110,7 @@ export function kindOfKey(sk: string): RecordKind | undefined {
 }
 
 /** @returns `undefined` if an operator has withdrawn it @throws GarbledItemError */
-export function readRecord<K extends RecordKind>(kind: K, key: ItemKey, item: Item): RecordOf<K> | undefined {
+export function readRecord<K extends RecordKind>(kind: K, key: ItemKey, item: TableItem): RecordOf<K> | undefined {
   const { schema }: StoredKind<RecordOf<K>> = KINDS[kind];
   return read(schema, key, item);
 }

@@ -17,7 +17,7 @@ import type {
 } from '../../cluster/records.ts';
 import type { WatchRecord } from '../../cluster/services/records.ts';
 import { count, type Stored, time } from '../../cluster/stored.ts';
-import { JOB_TROUBLES, type Notice, SWARM_EVENT, TROUBLE_KINDS } from '../../cluster/swarm-events.ts';
+import { type EventNotice, JOB_TROUBLES, SWARM_EVENT, TROUBLE_KINDS } from '../../cluster/swarm-events.ts';
 import type { UnreadableRecord } from '../../cluster/unreadable.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 
@@ -27,12 +27,12 @@ export interface Lease {
   readonly fence: number;
 }
 
-export type Acquisition =
+export type LeaseAcquisition =
   /** `wanted` is the number of the newest wake-up. */
   | { readonly acquired: true; readonly lease: Lease; readonly wanted: number }
   | { readonly acquired: false; readonly owner: string; readonly until: number };
 
-export type Release =
+export type LeaseRelease =
   | 'released'
   /** A wake-up came after `seen`, so the holder must make another pass. */
   | 'wanted-again'
@@ -81,8 +81,8 @@ export const EVENT_KINDS = [
 /** Cleans the text of events. They are kept for 30 days, and older versions stored them uncleaned. */
 const cleanText = z.string().transform(printableLine);
 
-/** `Notice` has its own declaration, because its fields are among the package's public types. */
-const NOTICE: z.ZodType<Notice> = z.object({
+/** `EventNotice` has its own declaration, because its fields are among the package's public types. */
+const NOTICE: z.ZodType<EventNotice> = z.object({
   type: z.enum(SWARM_EVENT),
   id: z.string(),
   group: z.string().optional(),
@@ -125,7 +125,7 @@ export const EVENT = z.object({
 
 /** An event that EventBridge gets, too. */
 export interface LoggedNotice extends EventRecord {
-  readonly notice: Notice;
+  readonly notice: EventNotice;
 }
 
 /** A held action. `since` is missing only in statuses of older versions. */
@@ -205,10 +205,10 @@ export type RemovedKind = Exclude<RecordKind, LastingKind>;
 export interface Store {
   /** Counts a wake-up. Needs no lease. */
   wake(): Promise<void>;
-  acquire(owner: string): Promise<Acquisition>;
+  acquire(owner: string): Promise<LeaseAcquisition>;
   /** Extends the lease and returns the newest wake-up. @throws LeaseLostError */
   renew(lease: Lease): Promise<{ readonly wanted: number }>;
-  release(lease: Lease, seen: number): Promise<Release>;
+  release(lease: Lease, seen: number): Promise<LeaseRelease>;
 
   /**
    * Reads the newest spec (`undefined` before the first commit) and the records in one strongly consistent read. Look at

@@ -2,11 +2,11 @@ import { CliError } from '../cli-error.ts';
 import type { CommandDefinition } from '../command.ts';
 import type { CommandContext } from '../command-context.ts';
 import { EXIT } from '../exit-codes.ts';
-import { findTopic, type Topic } from '../manual/find-topic.ts';
+import { findTopic, type ManualTopic } from '../manual/find-topic.ts';
 import { linksOf } from '../manual/links.ts';
-import { type Folder, pageFiles, readPage, sectionsOf } from '../manual/manual.ts';
+import { type ManualFolder, pageFiles, readPage, sectionsOf } from '../manual/manual.ts';
 import { renderMarkdown } from '../manual/render.ts';
-import { type Match, searchManual } from '../manual/search.ts';
+import { type SearchMatch, searchManual } from '../manual/search.ts';
 import { wrapAfterLead, wrapList } from '../terminal/layout.ts';
 import { print } from '../terminal/output.ts';
 
@@ -17,7 +17,7 @@ const MAX_COLUMNS = 100;
 const MOST_MATCHES = 8;
 
 /** The pages for developers open, but the list leaves them out. */
-const LISTED: readonly (readonly [Folder, string])[] = [
+const LISTED: readonly (readonly [ManualFolder, string])[] = [
   ['start', 'Start'],
   ['apps', 'Your apps'],
   ['cluster', 'The cluster'],
@@ -52,7 +52,7 @@ export const docs: CommandDefinition = {
 };
 
 async function showOrSearch(context: CommandContext, first: string, rest: readonly string[]): Promise<void> {
-  let topic: Topic;
+  let topic: ManualTopic;
   try {
     topic = findTopic(first, rest.length === 0 ? undefined : rest.join('-'));
   } catch (error) {
@@ -63,8 +63,8 @@ async function showOrSearch(context: CommandContext, first: string, rest: readon
   await show(context, topic);
 }
 
-function listMatches(context: CommandContext, matches: readonly Match[]): void {
-  const linesOf = ({ command, excerpt }: Match): readonly string[] => [
+function listMatches(context: CommandContext, matches: readonly SearchMatch[]): void {
+  const linesOf = ({ command, excerpt }: SearchMatch): readonly string[] => [
     context.paint('strong', command),
     ...wrapAfterLead('  ', excerpt, columnsOf(context)),
   ];
@@ -93,7 +93,7 @@ function listPages(context: CommandContext): void {
   print(context, { data: pages, lines: () => LISTED.flatMap(linesOf).slice(1) });
 }
 
-async function show(context: CommandContext, { page, section }: Topic): Promise<void> {
+async function show(context: CommandContext, { page, section }: ManualTopic): Promise<void> {
   const { terminal, paint, world } = context;
   const columns = columnsOf(context);
   const lines = (): readonly string[] => {

@@ -3,7 +3,7 @@ import { EVERSWARM_PROFILE } from '../../base/names.ts';
 import { asFields } from '../../services/compose/read/merge.ts';
 import { fieldsOf } from '../../services/compose/values/tree.ts';
 import type { ServiceFacts } from './compose-facts.ts';
-import { type Address, changeAt, composeData } from './compose-file.ts';
+import { changeAt, composeData, type NewAddress } from './compose-file.ts';
 import { scalar } from './spec-file.ts';
 import { insertYaml } from './yaml-insert.ts';
 
@@ -20,7 +20,7 @@ export const FLAVOR_FILE = `${FLAVOR}/flavor.yaml`;
 export const FLAVOR_TEXT =
   '# The internet reaches these ports on every machine of the cluster.\nports: { 0.0.0.0/0: [80, 443] }\n';
 
-export function caddyfile({ service, host, port }: Address): string {
+export function caddyfile({ service, host, port }: NewAddress): string {
   return [
     '# Caddy gets the certificate, renews it, and redirects HTTP to HTTPS.',
     `${host} {`,

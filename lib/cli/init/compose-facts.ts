@@ -5,22 +5,22 @@ import { readNeeds } from '../../services/compose/order/needs.ts';
 import { LOOPBACK, portsOf, splitAddress } from '../../services/compose/ports.ts';
 import { membersOf } from '../../services/compose/proxies/proxies.ts';
 import type { OwnProxy } from '../../services/compose/proxies/recognise.ts';
-import type { Route } from '../../services/compose/proxies/route.ts';
+import type { ProxyRoute } from '../../services/compose/proxies/route.ts';
 import { proxyFiles } from '../../services/compose/proxies/settings-files.ts';
 import type { ProxyFiles } from '../../services/compose/results.ts';
-import { type Fields, fieldAt, itemsOf, type Tree, textOf } from '../../services/compose/values/tree.ts';
+import { fieldAt, itemsOf, type Tree, type TreeFields, textOf } from '../../services/compose/values/tree.ts';
 
 /** The little that `init` must know of a service. It need not be fit for a deployment. */
 export interface ServiceFacts {
   readonly name: string;
   /** As `deploy` reads it. Its place is in the first file that names the service. */
-  readonly tree: Fields;
+  readonly tree: TreeFields;
   readonly image: string;
   readonly isBuilt: boolean;
   readonly needsAmd64: boolean;
   /** Its label `everswarm.host`. */
   readonly host: string | undefined;
-  readonly ports: readonly Port[];
+  readonly ports: readonly ComposePort[];
   /** TCP ports in the container that a load balancer can reach. */
   readonly published: readonly number[];
   /** Those that the files keep to the loopback. The label `everswarm.host` opens one for the load balancer. */
@@ -34,12 +34,12 @@ export interface ServiceFacts {
   /** The files with a proxy's settings, without comments. Empty if only its image has them. */
   readonly settings: string;
   /** What its labels tell a proxy. */
-  readonly routes: readonly Route[];
+  readonly routes: readonly ProxyRoute[];
   /** The services that it depends on. */
   readonly needs: readonly string[];
 }
 
-export interface Port {
+export interface ComposePort {
   /** In the container. */
   readonly target: number;
   readonly outside: number | undefined;
@@ -49,7 +49,7 @@ export interface Port {
 }
 
 /** The services as `deploy` sees them beside the project's proxies. */
-export async function readServiceFacts(project: Fields, files: LocalFiles): Promise<readonly ServiceFacts[]> {
+export async function readServiceFacts(project: TreeFields, files: LocalFiles): Promise<readonly ServiceFacts[]> {
   return serviceFacts(project, await proxyFiles.gather?.(project, files, {}, ''));
 }
 
@@ -60,13 +60,13 @@ export function isReachable({ published, loopback }: ServiceFacts, port: number)
 
 /** @param found the settings of the proxies. @default none is recognised */
 export function serviceFacts(
-  project: Fields,
+  project: TreeFields,
   found: ReadonlyMap<string, ProxyFiles> = new Map(),
 ): readonly ServiceFacts[] {
   return membersOf(project, found).map(({ name, service: tree, own: proxy, routes }) => {
     const [entries, exposed] = [itemsOf(fieldAt(tree, 'ports')), itemsOf(fieldAt(tree, 'expose'))];
     const own = entries.flatMap(singlePort);
-    const ports = [...own, ...exposed.flatMap(singlePort).map((port): Port => ({ ...port, reach: 'exposed' }))];
+    const ports = [...own, ...exposed.flatMap(singlePort).map((port): ComposePort => ({ ...port, reach: 'exposed' }))];
     const tcp = ports.filter(({ protocol }) => protocol === 'tcp');
     const published = [...new Set(tcp.filter(({ reach }) => reach === 'open').map(({ target }) => target))];
     const named = [...tcp.map(({ target }) => target), ...routes.flatMap(({ port }) => port ?? [])];
@@ -92,7 +92,7 @@ export function serviceFacts(
 const isLoopback = (entry: Tree): boolean => LOOPBACK.test(splitAddress(entry).address);
 
 /** @returns nothing for a range, and for what Docker can't read */
-function singlePort(entry: Tree): readonly Port[] {
+function singlePort(entry: Tree): readonly ComposePort[] {
   const [port, ...others] = portsOf(entry) ?? [];
   if (port === undefined || others.some(({ target }) => target !== port.target)) return [];
   const isOpen = port.mode !== 'host' && !isLoopback(entry);

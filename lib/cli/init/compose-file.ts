@@ -8,9 +8,9 @@ import { isObject } from '../../spec/read/is-object.ts';
 import { isReachable, type ServiceFacts } from './compose-facts.ts';
 import { lineEndOf } from './lines.ts';
 import { scalar } from './spec-file.ts';
-import { type Addition, insertYaml } from './yaml-insert.ts';
+import { insertYaml, type YamlAddition } from './yaml-insert.ts';
 
-export interface Address {
+export interface NewAddress {
   readonly service: ServiceFacts;
   readonly host: string;
   /** In the container. */
@@ -40,7 +40,7 @@ export function withName(text: string, name: string): string | undefined {
 interface Edit {
   /** Below the service. */
   readonly path: readonly string[];
-  readonly addition: Addition;
+  readonly addition: YamlAddition;
   /** The same change of the data. */
   add(before: unknown): unknown;
 }
@@ -48,7 +48,7 @@ interface Edit {
 /** With the number alone, `docker compose` would open the port to the network of its computer. */
 const portEntry = (port: number | string): string => `127.0.0.1::${port}`;
 
-function editsFor({ service, host, port }: Address): readonly Edit[] {
+function editsFor({ service, host, port }: NewAddress): readonly Edit[] {
   const label = (name: string, value: string): Edit => ({
     path: ['deploy', 'labels'],
     addition: { field: `${name}: ${scalar(value)}`, item: JSON.stringify(`${name}=${value}`) },
@@ -71,7 +71,7 @@ function editsFor({ service, host, port }: Address): readonly Edit[] {
  * Gives a service its address, and keeps all else in the text.
  * @returns `undefined` if that would change anything else, e.g. because other services share the same fields
  */
-export function withAddress(text: string, address: Address): string | undefined {
+export function withAddress(text: string, address: NewAddress): string | undefined {
   const { name } = address.service;
   let changed: string | undefined = text;
   let expected = composeData(text);
@@ -83,7 +83,7 @@ export function withAddress(text: string, address: Address): string | undefined 
 }
 
 /** What a person must add to a Compose file. Without a service or a port, the lines have a gap for it. */
-export function linesToAdd({ service, host, port }: Pick<Address, 'host'> & Partial<Address>): readonly string[] {
+export function linesToAdd({ service, host, port }: Pick<NewAddress, 'host'> & Partial<NewAddress>): readonly string[] {
   const edits = service && port ? editsFor({ service, host, port }) : undefined;
   const labels = edits?.flatMap(({ addition }) => addition.field ?? []) ?? [
     `${ADDRESS_LABELS.host}: ${scalar(host)}`,

@@ -1,23 +1,23 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { InitError } from './init-error.ts';
-import { COPY_NAME, type Copy } from './own-package.ts';
+import { COPY_NAME, type PackageCopy } from './own-package.ts';
 import { OWN_FOLDER, type ReadText } from './project-files.ts';
 
 /** The folder of a project. Its functions throw InitError. */
-export interface Folder {
+export interface ProjectFolder {
   /** Absolute. */
   readonly path: string;
   readonly read: ReadText;
   has(path: string): boolean;
   write(path: string, content: string | Uint8Array): void;
   /** Writes the copy of Everswarm, and deletes earlier ones. */
-  keep(copy: Copy): void;
+  keep(copy: PackageCopy): void;
 }
 
-export function folderAt(given: string): Folder {
+export function folderAt(given: string): ProjectFolder {
   const root = resolve(given);
-  const write: Folder['write'] = (path, content) =>
+  const write: ProjectFolder['write'] = (path, content) =>
     attempt('write', path, () => {
       mkdirSync(dirname(resolve(root, path)), { recursive: true });
       writeFileSync(resolve(root, path), content);

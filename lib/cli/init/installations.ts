@@ -1,6 +1,6 @@
-import type { Folder } from './folder.ts';
+import type { ProjectFolder } from './folder.ts';
 import { readJson } from './json-text.ts';
-import type { Layout } from './project-files.ts';
+import type { ProjectLayout } from './project-files.ts';
 
 export interface Installation {
   /** From the project's folder: empty, or with a final slash. */
@@ -12,7 +12,11 @@ export interface Installation {
 }
 
 /** Where packages must be installed. @param changed the paths of the files that `init` has written */
-export function installationsOf(folder: Folder, { home }: Layout, changed: readonly string[]): readonly Installation[] {
+export function installationsOf(
+  folder: ProjectFolder,
+  { home }: ProjectLayout,
+  changed: readonly string[],
+): readonly Installation[] {
   const manager = managerOf(folder);
   const root = { home: '', command: `${manager} install`, isNpm: manager === 'npm' };
   if (home === '') return [root];
@@ -29,7 +33,7 @@ const LOCKS = {
   'bun.lockb': 'bun',
 };
 
-function managerOf(folder: Folder): string {
+function managerOf(folder: ProjectFolder): string {
   const declared = /^(npm|pnpm|yarn|bun)@/.exec(`${readJson(folder.read('package.json') ?? '')?.['packageManager']}`);
   // A workspace has its lock file further up.
   const found = ['', '../', '../../'].flatMap((up) => Object.entries(LOCKS).filter(([file]) => folder.has(up + file)));

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { InitError } from './init-error.ts';
 
-export type Variables = Readonly<Record<string, string | undefined>>;
+export type ProcessVariables = Readonly<Record<string, string | undefined>>;
 
 /** `npm run -s` and `npx` pass their own options on in variables. These would hide errors, or choose another folder. */
 const INHERITED = /^npm_config_(loglevel|prefix|local_prefix|global|workspaces?)$/i;
@@ -13,7 +13,7 @@ const INHERITED = /^npm_config_(loglevel|prefix|local_prefix|global|workspaces?)
  * @param line constant words. A shell reads them, because npm is a batch file on Windows
  * @throws InitError with the end of npm's output
  */
-export async function runNpm(line: string, cwd: string, variables: Variables): Promise<void> {
+export async function runNpm(line: string, cwd: string, variables: ProcessVariables): Promise<void> {
   const env = Object.fromEntries(Object.entries(variables).filter(([name]) => !INHERITED.test(name)));
   const child = spawn(`npm ${line} --loglevel=error`, { cwd, env, shell: true, stdio: ['ignore', 'ignore', 'pipe'] });
   const [said, [code]] = await Promise.all([text(child.stderr), once(child, 'close')]);

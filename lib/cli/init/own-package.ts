@@ -6,14 +6,14 @@ import { gzipSync } from 'node:zlib';
 import * as z from 'zod';
 import { packageRoot } from '../../base/package-root.ts';
 import { InitError } from './init-error.ts';
-import { runNpm, type Variables } from './npm.ts';
-import { OWN_FOLDER, type Packages } from './project-files.ts';
+import { type ProcessVariables, runNpm } from './npm.ts';
+import { OWN_FOLDER, type ProjectPackages } from './project-files.ts';
 
 /**
  * The project's copy of Everswarm. With it, colleagues and CI install the same version, and npm never asks its registry
  * for a name that isn't ours.
  */
-export interface Copy {
+export interface PackageCopy {
   /** From the project's folder. It changes with the content, so npm notices an update. */
   readonly path: string;
   readonly content: Uint8Array;
@@ -23,7 +23,7 @@ export const COPY_NAME = /^everswarm-[0-9a-f]{8}\.tgz$/;
 
 const root = (): string => packageRoot() ?? '.';
 
-export function cdkVersions(): Packages['versions'] {
+export function cdkVersions(): ProjectPackages['versions'] {
   const devDependencies = z.object({ 'aws-cdk': z.string(), 'aws-cdk-lib': z.string(), constructs: z.string() });
   const manifest: unknown = JSON.parse(readFileSync(join(root(), 'package.json'), 'utf8'));
   return z.object({ devDependencies }).parse(manifest).devDependencies;
@@ -35,7 +35,7 @@ export function isClone(): boolean {
 }
 
 /** Packs the running Everswarm. @throws InitError */
-export async function ownCopy(variables: Variables): Promise<Copy> {
+export async function ownCopy(variables: ProcessVariables): Promise<PackageCopy> {
   if (!isClone()) {
     const tar = tarOf(root());
     return { path: pathOf(tar), content: gzipSync(tar) };
@@ -50,7 +50,7 @@ export async function ownCopy(variables: Variables): Promise<Copy> {
 }
 
 /** @throws InitError if it is no packed file */
-export function copyOf(file: string): Copy {
+export function copyOf(file: string): PackageCopy {
   const content = file.endsWith('.tgz') && existsSync(file) ? readFileSync(file) : undefined;
   if (content !== undefined) return { path: pathOf(content), content };
   throw new InitError(

@@ -11,7 +11,7 @@ import type { IgnoreLines } from './secret-lines.ts';
 /** Reads a file of the project; `undefined` if there is none. */
 export type ReadText = (path: string) => string | undefined;
 
-export interface FileChange {
+export interface ProjectFileChange {
   /** From the project's folder, with `/`. */
   readonly path: string;
   /** `undefined`: the file is new. */
@@ -22,7 +22,7 @@ export interface FileChange {
 /** For the project's copy of Everswarm. */
 export const OWN_FOLDER = '.everswarm/';
 
-export interface Layout {
+export interface ProjectLayout {
   /** The folder with `package.json` and `node_modules`: empty, or `OWN_FOLDER`. */
   readonly home: string;
   readonly specFile: string;
@@ -35,7 +35,7 @@ export interface Layout {
  * Dockerfile would fail without the packed file, or without Git.
  * @throws InitError for the `cdk.json` of another app
  */
-export function layoutOf(read: ReadText): Layout {
+export function layoutOf(read: ReadText): ProjectLayout {
   const text = read('cdk.json');
   const settings = text === undefined ? undefined : readCdkSettings(text);
   if (text !== undefined && settings === undefined) {
@@ -79,7 +79,7 @@ export function refuseCredentials(source: string): void {
   );
 }
 
-export interface Packages {
+export interface ProjectPackages {
   /** A packed file or a Git address, as `package.json` names it. Never a version: that name on npm is not ours. */
   readonly source: string;
   /** The versions of `aws-cdk`, `aws-cdk-lib` and `constructs` with which this Everswarm was tested. */
@@ -87,8 +87,12 @@ export interface Packages {
 }
 
 /** The files that the CDK needs. @throws InitError */
-export function cdkFiles(read: ReadText, { home }: Layout, packages: Packages): readonly FileChange[] {
-  const change = (path: string, edit: (before: string) => string): FileChange => {
+export function cdkFiles(
+  read: ReadText,
+  { home }: ProjectLayout,
+  packages: ProjectPackages,
+): readonly ProjectFileChange[] {
+  const change = (path: string, edit: (before: string) => string): ProjectFileChange => {
     const before = read(path);
     return { path, before, after: edit(before ?? '') };
   };
@@ -109,7 +113,7 @@ export function cdkFiles(read: ReadText, { home }: Layout, packages: Packages): 
 }
 
 /** The lines that keep the folders of npm and of the CDK, and the secrets, out of Git and of images. */
-export function ignoreFiles(read: ReadText, secrets: IgnoreLines): readonly FileChange[] {
+export function ignoreFiles(read: ReadText, secrets: IgnoreLines): readonly ProjectFileChange[] {
   const inImages = ['node_modules', 'cdk.out', OWN_FOLDER.slice(0, -1)];
   const usual = new Map([
     ['.gitignore', ['node_modules', 'cdk.out', ...exceptionFor(read('.gitignore') ?? '')]],
@@ -126,7 +130,11 @@ export function ignoreFiles(read: ReadText, secrets: IgnoreLines): readonly File
 }
 
 /** Some apps read a file such as `.env` in their image, so people must hear that it is gone. */
-export function droppedNotes(written: readonly FileChange[], secrets: IgnoreLines, has: (path: string) => boolean) {
+export function droppedNotes(
+  written: readonly ProjectFileChange[],
+  secrets: IgnoreLines,
+  has: (path: string) => boolean,
+) {
   return written.flatMap(({ path, before = '', after }) => {
     const added = addedLines(before, after).filter((line) => line !== '.git' && secrets.get(path)?.includes(line));
     const dropped = added.filter((line) => has(posix.join(posix.dirname(path), line)));
@@ -142,7 +150,7 @@ export function droppedNotes(written: readonly FileChange[], secrets: IgnoreLine
 }
 
 /** @param isUpdate whether packages that are there get these versions, too */
-function withPackages(text: string, path: string, wanted: Packages['versions'], isUpdate: boolean): string {
+function withPackages(text: string, path: string, wanted: ProjectPackages['versions'], isUpdate: boolean): string {
   const manifest = readJson(text);
   if (manifest === undefined) throw new InitError(`${path} is not a JSON object`, 'Fix it, and run this again.');
   const section = (name: string) => (isObject(manifest[name]) ? manifest[name] : {});

@@ -9,7 +9,7 @@ import type { LocalFiles } from '../../services/compose/local-files.ts';
 import { ignoreLine } from '../../services/compose/mounts/evidence/ignore-file.ts';
 import { findOrigin } from '../../services/compose/mounts/gather.ts';
 import { below, normal } from '../../services/compose/mounts/paths.ts';
-import type { Fields } from '../../services/compose/values/tree.ts';
+import type { TreeFields } from '../../services/compose/values/tree.ts';
 
 /** By the path of an ignore file, from the project's folder. */
 export type IgnoreLines = ReadonlyMap<string, readonly string[]>;
@@ -22,7 +22,7 @@ const ASKS_GIT = /\bgit\s+(describe|rev-parse|rev-list|log|show|submodule)\b/;
  * or that a line of the Compose file sends.
  * @param root the folder in which `init` writes
  */
-export async function secretLines(tree: Fields, files: LocalFiles, root: string): Promise<IgnoreLines> {
+export async function secretLines(tree: TreeFields, files: LocalFiles, root: string): Promise<IgnoreLines> {
   const origin = await findOrigin(files);
   const { results } = readBuilds.translate(tree, { ...files, stack: '', results: {} }, undefined);
   const project = await findTree(origin, files, [root]);
@@ -51,7 +51,7 @@ export async function secretLines(tree: Fields, files: LocalFiles, root: string)
 }
 
 /** Also those that don't exist yet. A file of `env_file` with only settings belongs into Git. */
-async function privateFiles(tree: Fields, files: LocalFiles): Promise<readonly string[]> {
+async function privateFiles(tree: TreeFields, files: LocalFiles): Promise<readonly string[]> {
   const named = namedFiles(tree, files);
   const others = (await findSecretFiles(named, [], files)).map(({ path }) => path);
   const found: string[] = [];

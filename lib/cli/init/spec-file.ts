@@ -7,14 +7,14 @@ export const PROCESSORS = { arm64: 't4g.small', amd64: 't3.small' } as const;
 export type Processor = keyof typeof PROCESSORS;
 
 /** The domain's DNS is in this zone of Route 53, or elsewhere with this certificate. */
-export type Proof = { readonly zone: string } | { readonly certificate: string };
+export type DomainProof = { readonly zone: string } | { readonly certificate: string };
 
 export interface SpecChoices {
   readonly name: string;
   /** `undefined`: no load balancer. Without `proof` it speaks HTTP only. */
   readonly ingress?: {
     readonly domain?: string | undefined;
-    readonly proof?: Proof | undefined;
+    readonly proof?: DomainProof | undefined;
     readonly apex: boolean;
   };
   /** The folder of a flavor for the managers. */

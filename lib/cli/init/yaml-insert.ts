@@ -2,7 +2,7 @@ import { isMap, isNode, isScalar, isSeq, parseDocument, type YAMLMap, type YAMLS
 import { lineEndOf } from './lines.ts';
 
 /** What is added at a path, as YAML text. */
-export interface Addition {
+export interface YamlAddition {
   /** If the path holds a mapping, e.g. `a: 1`. */
   readonly field?: string;
   /** If it holds a list, e.g. `a=1`. */
@@ -14,7 +14,7 @@ export interface Addition {
  * comments, quotes and line ends stay as they are.
  * @returns `undefined` if the path leads to something else, e.g. an alias
  */
-export function insertYaml(text: string, path: readonly string[], addition: Addition): string | undefined {
+export function insertYaml(text: string, path: readonly string[], addition: YamlAddition): string | undefined {
   let node: unknown = parseDocument(text, { logLevel: 'silent', uniqueKeys: false }).contents;
   let step = 2;
   for (const [depth, name] of path.entries()) {
@@ -38,12 +38,12 @@ export function insertYaml(text: string, path: readonly string[], addition: Addi
   return undefined;
 }
 
-function blockLines(path: readonly string[], { field, item }: Addition, step: number): readonly string[] {
+function blockLines(path: readonly string[], { field, item }: YamlAddition, step: number): readonly string[] {
   const lines = [...path.map((name) => `${name}:`), field ?? `- ${item}`];
   return lines.map((line, depth) => ' '.repeat(depth * step) + line);
 }
 
-function flowText([name, ...rest]: readonly string[], addition: Addition): string {
+function flowText([name, ...rest]: readonly string[], addition: YamlAddition): string {
   if (rest.length > 0) return `${name}: { ${flowText(rest, addition)} }`;
   return addition.field === undefined ? `${name}: [${addition.item}]` : `${name}: { ${addition.field} }`;
 }

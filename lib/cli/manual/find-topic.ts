@@ -1,15 +1,15 @@
 import { suggest } from '../../base/text/suggest.ts';
 import { CliError } from '../cli-error.ts';
 import { EXIT } from '../exit-codes.ts';
-import { type Page, pageFiles, readPage, type Section } from './manual.ts';
+import { type ManualPage, type ManualSection, pageFiles, readPage } from './manual.ts';
 import { OTHER_NAMES } from './other-names.ts';
 
 /** Messages name its sections without the page, so these come before the sections of other pages. */
 const RUNBOOK = 'runbook';
 
-export interface Topic {
-  readonly page: Page;
-  readonly section: Section;
+export interface ManualTopic {
+  readonly page: ManualPage;
+  readonly section: ManualSection;
 }
 
 /**
@@ -17,7 +17,7 @@ export interface Topic {
  * a held rule or of an event is enough. A link such as `docs/runbook.md#held-stuck` works too, in any folder.
  * @throws CliError `usage`
  */
-export function findTopic(first: string, second?: string): Topic {
+export function findTopic(first: string, second?: string): ManualTopic {
   const [path = '', linked] = first.toLowerCase().split('#', 2);
   const name = path.replace(/^(\.?[/\\])?(docs[/\\])?([a-z]+[/\\])?/, '').replace(/\.md$/, '');
   const anchor = (second ?? linked)?.toLowerCase();
@@ -37,7 +37,7 @@ export function findTopic(first: string, second?: string): Topic {
   throw unknown(`no section of ${name}`, anchor, meant && `${page.name} ${meant}`, `everswarm docs ${page.name}`);
 }
 
-function findWord(name: string): Topic {
+function findWord(name: string): ManualTopic {
   const found = topicOf(name);
   if (found !== undefined) return found;
   const anchors = readPage(RUNBOOK)?.sections.map((one) => one.anchor) ?? [];
@@ -51,19 +51,19 @@ function findWord(name: string): Topic {
 }
 
 /** A page comes first, then a section of the runbook, one of `OTHER_NAMES`, and the first section of that name. */
-function topicOf(name: string): Topic | undefined {
+function topicOf(name: string): ManualTopic | undefined {
   const page = readPage(name);
   if (page !== undefined) return { page, section: page.sections[0] };
   return firstSection([RUNBOOK], name) ?? otherName(name) ?? firstSection(pageNames(), name);
 }
 
 /** A section of the page, also one such as `cluster-plan` for `plan`. Else one that has moved to another page. */
-function sectionNear(page: Page, anchor: string): Topic | undefined {
+function sectionNear(page: ManualPage, anchor: string): ManualTopic | undefined {
   const section = sectionIn(page, anchor) ?? page.sections.find((one) => one.anchor.endsWith(`-${anchor}`));
   return section === undefined ? firstSection(pageNames(), anchor) : { page, section };
 }
 
-function firstSection(names: readonly string[], anchor: string): Topic | undefined {
+function firstSection(names: readonly string[], anchor: string): ManualTopic | undefined {
   for (const name of names) {
     const page = readPage(name);
     const section = page && sectionIn(page, anchor);
@@ -72,7 +72,7 @@ function firstSection(names: readonly string[], anchor: string): Topic | undefin
   return undefined;
 }
 
-function otherName(word: string): Topic | undefined {
+function otherName(word: string): ManualTopic | undefined {
   const [name = '', anchor] = OTHER_NAMES.get(word)?.split('#') ?? [];
   if (anchor !== undefined) return firstSection([name], anchor);
   const page = readPage(name);
@@ -89,7 +89,7 @@ export function topicWords(page: string, anchor: string | undefined): string {
   return page === RUNBOOK && !pageNames().includes(anchor) ? anchor : `${page} ${anchor}`;
 }
 
-function sectionIn({ sections }: Page, name: string): Section | undefined {
+function sectionIn({ sections }: ManualPage, name: string): ManualSection | undefined {
   const anchors = [name, `held-${name}`, `event-${name}`];
   return anchors.map((anchor) => sections.find((one) => one.anchor === anchor)).find((found) => found !== undefined);
 }

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { topicWords } from './find-topic.ts';
-import { type PageFile, pageFiles, type Section } from './manual.ts';
+import { type ManualSection, type PageFile, pageFiles } from './manual.ts';
 
-export interface Link {
+export interface ManualLink {
   /** What the page calls it. */
   readonly text: string;
   /** A command, a URL, or the path of a file of the package. */
@@ -11,8 +11,8 @@ export interface Link {
 }
 
 /** Where a section leads to, without its own parts. Each target once. */
-export function linksOf(page: PageFile, { text }: Section, parts: ReadonlySet<string>): readonly Link[] {
-  const found = new Map<string, Link>();
+export function linksOf(page: PageFile, { text }: ManualSection, parts: ReadonlySet<string>): readonly ManualLink[] {
+  const found = new Map<string, ManualLink>();
   for (const [, name = '', href = ''] of text.matchAll(/(?<!!)\[([^[\]]+)\]\(([^)]+)\)/g)) {
     const target = targetOf(page, href, parts);
     if (target !== undefined && !found.has(target)) found.set(target, { text: name.replaceAll('\n', ' '), target });

@@ -4,7 +4,7 @@ import { packageRoot } from '../../base/package-root.ts';
 import { withUnixLineEnds } from '../../base/text/line-ends.ts';
 
 /** A part of a page: from a heading to the next one of the same level or above. */
-export interface Section {
+export interface ManualSection {
   /** As in GitHub's links: `held-stuck` for the heading `held: stuck`. */
   readonly anchor: string;
   readonly title: string;
@@ -14,9 +14,9 @@ export interface Section {
   readonly ownText: string;
 }
 
-export interface Page extends PageFile {
+export interface ManualPage extends PageFile {
   /** The whole page first, then its sections in their order. */
-  readonly sections: readonly [Section, ...Section[]];
+  readonly sections: readonly [ManualSection, ...ManualSection[]];
 }
 
 const ROOT = packageRoot();
@@ -25,7 +25,7 @@ export const MANUAL = ROOT !== undefined && existsSync(join(ROOT, 'docs')) ? joi
 
 /** In the order of reading. */
 const FOLDERS = ['start', 'apps', 'cluster', 'reference', 'dev'] as const;
-export type Folder = (typeof FOLDERS)[number];
+export type ManualFolder = (typeof FOLDERS)[number];
 
 /** The pages directly in `docs` are for look-up, except for these. */
 const FOR_DEVELOPERS: ReadonlySet<string> = new Set(['architecture', 'aws']);
@@ -36,7 +36,7 @@ const FIRST = ['install', 'getting-started', 'concepts', 'services', 'releases',
 export interface PageFile {
   /** The file's name without `.md`. No two pages have the same. */
   readonly name: string;
-  readonly folder: Folder;
+  readonly folder: ManualFolder;
   readonly file: string;
 }
 
@@ -67,12 +67,12 @@ function listPages(): readonly PageFile[] {
 }
 
 /** `undefined` if there is no such page. */
-export function readPage(name: string): Page | undefined {
+export function readPage(name: string): ManualPage | undefined {
   const found = pageFiles().find((page) => page.name === name);
   return found && { ...found, sections: sectionsOf(withUnixLineEnds(readFileSync(found.file, 'utf8'))) };
 }
 
-export function sectionsOf(markdown: string): Page['sections'] {
+export function sectionsOf(markdown: string): ManualPage['sections'] {
   const lines = markdown.split('\n');
   const headings = [...headingsIn(lines)];
   const [first, ...rest] = headings.map(({ line, level, title }, index) => {

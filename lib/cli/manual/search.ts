@@ -1,9 +1,9 @@
 import { topicWords } from './find-topic.ts';
-import { type Page, pageFiles, readPage, type Section } from './manual.ts';
+import { type ManualPage, type ManualSection, pageFiles, readPage } from './manual.ts';
 import { plainText } from './render.ts';
 
 /** A section that has all the words. */
-export interface Match {
+export interface SearchMatch {
   readonly page: string;
   readonly section: string;
   readonly title: string;
@@ -22,7 +22,7 @@ const BREAK = /(?<=\D[.?](?:\*\*)?)\s+|\n\s*(?:\n|- |\d+\. |(?=\|))/;
  * Finds the sections in which each of the words begins a word, so `stop` also finds "stopped". The pages for users come
  * first, and among them the sections with the words in their heading, or most often for their length.
  */
-export function searchManual(typed: readonly string[]): readonly Match[] {
+export function searchManual(typed: readonly string[]): readonly SearchMatch[] {
   const words = typed.flatMap((one) => one.split(/\s+/)).filter((word) => word !== '');
   if (words.length === 0) return [];
   const patterns = words.map((word) => new RegExp(`(?<![a-z\\d])${word.replaceAll(/\W/g, '\\$&')}`, 'gi'));
@@ -44,14 +44,14 @@ export function searchManual(typed: readonly string[]): readonly Match[] {
     .map(({ match }) => match);
 }
 
-function matchOf(page: Page, section: Section, excerpt: string): Match {
+function matchOf(page: ManualPage, section: ManualSection, excerpt: string): SearchMatch {
   const { anchor, title } = section;
   const command = `everswarm docs ${topicWords(page.name, section === page.sections[0] ? undefined : anchor)}`;
   return { page: page.name, section: anchor, title, command, excerpt };
 }
 
 /** The sentences, rows and lines of code before the first subsection, as a terminal shows them. */
-function partsOf({ ownText }: Section): readonly string[] {
+function partsOf({ ownText }: ManualSection): readonly string[] {
   return ownText
     .replaceAll(/<!--.*?-->|^\[[^\]]+\]: \S+$|^\|[-:| ]+$/gm, '')
     .split(/^\s*```.*$/m)

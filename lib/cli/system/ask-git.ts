@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { basename, dirname } from 'node:path';
 import type { GitFacts, LocalEntry } from '../../services/compose/local-files.ts';
 import { shortHash } from '../../services/compose/mounts/paths.ts';
-import { type Marks, repositoryName } from '../../services/compose/read/origin.ts';
+import { type OriginMarks, repositoryName } from '../../services/compose/read/origin.ts';
 
 /** What Git knows about a file or folder. `undefined` without Git, and if Git ignores the whole project. */
 export async function askGit({ kind, realPath }: LocalEntry, project: string): Promise<GitFacts | undefined> {
@@ -30,7 +30,7 @@ export async function askGit({ kind, realPath }: LocalEntry, project: string): P
 }
 
 /** What tells the project in this folder from others. No remote is asked. */
-export async function marksOf(folder: string): Promise<Marks> {
+export async function marksOf(folder: string): Promise<OriginMarks> {
   const lines = async (...words: string[]) => (await run(folder, words))?.split('\n').filter(Boolean) ?? [];
   const [[isShallow, path = ''], remotes, roots, ignored] = await Promise.all([
     lines('rev-parse', '--is-shallow-repository', '--show-prefix'),

@@ -12,7 +12,7 @@ import { locateCluster } from '../../operate/locate.ts';
 import { createOperator } from '../../operate/operator.ts';
 import { containersOf } from '../../services/swarm/terminal/in-container.ts';
 import { CliError } from '../cli-error.ts';
-import type { ClusterLocation, Connection } from '../command-context.ts';
+import type { ClusterConnection, ClusterLocation } from '../command-context.ts';
 import { EXIT } from '../exit-codes.ts';
 import { OTHER_ENDPOINT } from '../explain.ts';
 
@@ -20,7 +20,7 @@ import { OTHER_ENDPOINT } from '../explain.ts';
 const PATIENCE = 10_000;
 
 /** Finds the cluster in AWS. @throws CliError, OperateError, AWS's errors */
-export async function connect({ cluster, region, profile }: ClusterLocation): Promise<Connection> {
+export async function connect({ cluster, region, profile }: ClusterLocation): Promise<ClusterConnection> {
   checkEndpoint();
   const patience = { clock: systemClock, giveUpAt: () => systemClock.monotonic() + PATIENCE };
   const aws = outwaitThrottling(createAwsClients({ region, profile }), patience);

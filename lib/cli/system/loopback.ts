@@ -21,10 +21,10 @@ export function readPortPair(text: string): PortPair {
   throw new CliError(EXIT.usage, `"${text}" is not a port`, remedy);
 }
 
-export interface Listening extends PortPair, Disposable {}
+export interface ListeningPort extends PortPair, Disposable {}
 
 /** Listens where only programs of this computer can connect. @throws CliError */
-export async function listenOnLoopback(pair: PortPair, accept: (socket: Socket) => void): Promise<Listening> {
+export async function listenOnLoopback(pair: PortPair, accept: (socket: Socket) => void): Promise<ListeningPort> {
   const servers: Server[] = [];
   const close = (): void => {
     for (const server of servers) server.close();

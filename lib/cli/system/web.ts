@@ -5,7 +5,7 @@ import { get as getSecurely } from 'node:https';
 import { type PeerCertificate, TLSSocket } from 'node:tls';
 import { printableLine } from '../../base/text/printable.ts';
 import type { CertificateProblem } from '../../operate/addresses/certificate.ts';
-import type { Page, PageAnswer } from '../../services/model/page.ts';
+import type { PageAnswer, ServicePage } from '../../services/model/page.ts';
 
 const CONNECT_MS = 3_000;
 /** The first request to a new task can be slow. */
@@ -13,7 +13,7 @@ const ANSWER_MS = 10_000;
 
 /** Requests a page, and doesn't read it. @returns `undefined` if this computer can't reach the balancer in time */
 export async function requestPage(
-  page: Page,
+  page: ServicePage,
   answerMs = ANSWER_MS,
 ): Promise<PageAnswer | CertificateProblem | undefined> {
   const { balancer, host, path, isSecure = false } = page;
@@ -47,7 +47,7 @@ export async function requestPage(
 }
 
 /** With a cookie, the second request may get another answer. */
-function isLoop({ host, path }: Page, { statusCode = 0, headers }: IncomingMessage): boolean {
+function isLoop({ host, path }: ServicePage, { statusCode = 0, headers }: IncomingMessage): boolean {
   const { location, 'set-cookie': cookies } = headers;
   if (statusCode < 300 || statusCode > 399 || location === undefined || cookies !== undefined) return false;
   const asked = `https://${host}${path}`;

@@ -9,7 +9,7 @@ import { clockTime } from './times.ts';
 const SECOND = 1_000;
 
 /** What a command with `--watch` shows. */
-export interface Watched<Picture> {
+export interface WatchedView<Picture> {
   /** Seconds between two readings. */
   readonly pause: number;
   /** Seconds after which the last line says that a reading takes long. */
@@ -26,7 +26,7 @@ export interface Watched<Picture> {
 /** Reads and draws until it is interrupted. @returns the last picture; `undefined` if it never read one */
 export async function keepDrawing<Picture extends { readonly at: number }>(
   { terminal, world, format, paint }: CommandContext,
-  { pause, patience, instead, read, mayPass, lines }: Watched<Picture>,
+  { pause, patience, instead, read, mayPass, lines }: WatchedView<Picture>,
 ): Promise<Picture | undefined> {
   if (terminal.columns === undefined || format !== 'table') {
     throw new CliError(EXIT.usage, '--watch needs a terminal and the table format', instead);

@@ -13,7 +13,7 @@ const STUCK_MS = 30_000;
 const MARGIN = 18;
 
 /** The last line of a terminal says what a command waits for, with a clock. It leaves no trace. */
-export interface Live {
+export interface LiveProgress {
   /** `false` in a log. Then nothing of this has an effect. */
   readonly isOn: boolean;
   /** Names the present step. */
@@ -26,7 +26,7 @@ export interface Live {
   end(ifBlank?: string): void;
 }
 
-export class LiveLine implements Live {
+export class LiveLine implements LiveProgress {
   readonly isOn: boolean;
   readonly #terminal: Terminal;
   readonly #clock: Clock;

@@ -1,5 +1,5 @@
 import type { Mask } from '../../base/text/mask.ts';
-import { type Format, type Terminal, withOutput } from './terminal.ts';
+import { type OutputFormat, type Terminal, withOutput } from './terminal.ts';
 
 export interface MaskedTerminal extends Terminal {
   /** Masks the lines that `print` writes as one text, because it may wrap a secret. */
@@ -10,7 +10,7 @@ export interface MaskedTerminal extends Terminal {
  * The terminal of every command. It hides the secrets that the command has learned, whichever message has them.
  * @param format `print` masks the values of JSON and YAML, so that their syntax stays valid
  */
-export function masked(terminal: Terminal, mask: Mask, format: Format): MaskedTerminal {
+export function masked(terminal: Terminal, mask: Mask, format: OutputFormat): MaskedTerminal {
   let isHolding = false;
   let held: { readonly to: 'out' | 'note'; readonly lines: string[] } | undefined;
   const flush = (): void => {

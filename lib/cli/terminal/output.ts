@@ -4,17 +4,17 @@ import { isRemark } from '../../base/text/remarks.ts';
 import { wrapAfterLead } from './layout.ts';
 import { plainData } from './plain.ts';
 import { painter } from './style.ts';
-import type { Format, Terminal } from './terminal.ts';
+import type { OutputFormat, Terminal } from './terminal.ts';
 
 /** The result of a command: data for programs, and lines for people. */
-export interface Result {
+export interface CommandResult {
   readonly data: unknown;
   lines(): readonly string[];
 }
 
 export function print(
-  { terminal, format, mask }: { readonly terminal: Terminal; readonly format: Format; readonly mask?: Mask },
-  { data, lines }: Result,
+  { terminal, format, mask }: { readonly terminal: Terminal; readonly format: OutputFormat; readonly mask?: Mask },
+  { data, lines }: CommandResult,
 ): void {
   for (const line of linesOf(format, () => plainData(data, mask?.hide), lines)) terminal.out(line);
 }
@@ -43,7 +43,7 @@ function printAfter({ terminal, mask }: Reader, label: string, text: string): vo
   for (const line of further) terminal.note(`  ${line}`);
 }
 
-function linesOf(format: Format, data: () => unknown, lines: Result['lines']): readonly string[] {
+function linesOf(format: OutputFormat, data: () => unknown, lines: CommandResult['lines']): readonly string[] {
   switch (format) {
     case 'table':
       return lines();

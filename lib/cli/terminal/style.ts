@@ -1,9 +1,9 @@
 import { printable } from '../../base/text/printable.ts';
 
-export type Tone = 'good' | 'busy' | 'bad' | 'faint' | 'strong' | 'plain';
+export type TextTone = 'good' | 'busy' | 'bad' | 'faint' | 'strong' | 'plain';
 
 /** ANSI codes. The basic colours follow the terminal's theme, so they stay readable. */
-const CODES: Readonly<Record<Tone, string | undefined>> = {
+const CODES: Readonly<Record<TextTone, string | undefined>> = {
   good: '32',
   busy: '33',
   bad: '31',
@@ -12,7 +12,7 @@ const CODES: Readonly<Record<Tone, string | undefined>> = {
   plain: undefined,
 };
 
-export type Paint = (tone: Tone, text: string) => string;
+export type Paint = (tone: TextTone, text: string) => string;
 
 /** Returns a function that colours text. Never express anything by colour alone: the words must say it too. */
 export function painter(color: boolean): Paint {

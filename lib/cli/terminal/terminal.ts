@@ -1,7 +1,7 @@
 import { terminalLine } from './style.ts';
 
 export const FORMATS = ['table', 'json', 'yaml'] as const;
-export type Format = (typeof FORMATS)[number];
+export type OutputFormat = (typeof FORMATS)[number];
 
 /** The answer to a question at which the person pressed Ctrl-C or Ctrl-D. An empty answer would choose the default. */
 export const CANCELLED = '\u0003';

@@ -1,7 +1,7 @@
 import type { CpuCredits } from '../../spec/cost/cpu-credits.ts';
 import { costDifference } from '../../spec/cost/difference.ts';
 import { dollars } from '../../spec/cost/dollars.ts';
-import type { Estimate } from '../../spec/cost/estimate.ts';
+import type { CostEstimate } from '../../spec/cost/estimate.ts';
 import { listedInstancePrice } from '../../spec/cost/instance-prices.ts';
 import type { CostItem } from '../../spec/cost/item.ts';
 import { CAPACITY_UNIT, HOURS_A_MONTH, type OwnPrices, PRICE_LIST, UnknownPriceError } from '../../spec/cost/prices.ts';
@@ -27,7 +27,7 @@ export interface CostRow {
 }
 
 /** A row for each group, followed by its items. The load balancer, the controller and the total come last. */
-export function costRows(estimate: Estimate): readonly CostRow[] {
+export function costRows(estimate: CostEstimate): readonly CostRow[] {
   const { groups, balancer, disks, notify, roles, controller, month, atMost } = estimate;
   const sum = (name: string, amount: number) => ({ isSum: true, cells: [name, '', '', dollars(amount)] });
   const row = ({ what, count, each, month: all }: CostItem, free = false) => ({
@@ -60,7 +60,7 @@ export function costRows(estimate: Estimate): readonly CostRow[] {
 }
 
 /** Formats what a cluster costs, and what is not included. */
-export function costLines(cluster: string, estimate: Estimate, own: OwnPrices, look: CostLook): readonly string[] {
+export function costLines(cluster: string, estimate: CostEstimate, own: OwnPrices, look: CostLook): readonly string[] {
   const { paint, columns } = look;
   const rows = costRows(estimate).map(({ isSum, cells: [what = '', ...amounts] }) =>
     isSum ? [what, ...amounts].map((cell) => paint('strong', cell)) : [`  ${what}`, ...amounts],
@@ -106,7 +106,7 @@ export function creditWords({ instanceType, baseline, atMost }: CpuCredits): str
   );
 }
 
-function notesOf({ balancer, disks, controller, cpuCredits, withoutRootVolume }: Estimate): readonly string[] {
+function notesOf({ balancer, disks, controller, cpuCredits, withoutRootVolume }: CostEstimate): readonly string[] {
   const more = dollars(controller.monthWithoutAllowances - controller.month);
   const groups = withoutRootVolume.join(', ');
   return [

@@ -3,10 +3,10 @@ import { age, counted } from '../../base/text/words.ts';
 import { countedTitle, type FoldedEvent } from '../../operate/events/fold-events.ts';
 import { type EventTone, toneOf } from '../../operate/events/in-words.ts';
 import { wrapAfterLead } from '../terminal/layout.ts';
-import { type Paint, type Tone, truncateLine } from '../terminal/style.ts';
+import { type Paint, type TextTone, truncateLine } from '../terminal/style.ts';
 import { clockTime } from '../terminal/times.ts';
 
-const KINDS: Readonly<Record<EventRecord['kind'], { readonly word: string; readonly tone: Tone }>> = {
+const KINDS: Readonly<Record<EventRecord['kind'], { readonly word: string; readonly tone: TextTone }>> = {
   action: { word: 'done', tone: 'plain' },
   'action-failed': { word: 'failed', tone: 'bad' },
   held: { word: 'held', tone: 'busy' },
@@ -26,7 +26,7 @@ interface Look {
   readonly now: number;
 }
 
-const MARKS: Readonly<Record<EventTone, readonly [sign: string, tone: Tone]>> = {
+const MARKS: Readonly<Record<EventTone, readonly [sign: string, tone: TextTone]>> = {
   good: ['✓', 'good'],
   busy: ['…', 'busy'],
   bad: ['✗', 'bad'],

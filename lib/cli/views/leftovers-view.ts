@@ -1,7 +1,7 @@
 import type { LeftoverKind } from '../../aws/leftovers/leftover.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import { counted } from '../../base/text/words.ts';
-import type { Leftovers } from '../../operate/leftovers.ts';
+import type { ClusterLeftovers } from '../../operate/leftovers.ts';
 import { dollars } from '../../spec/cost/dollars.ts';
 import { costItem, sumOf } from '../../spec/cost/item.ts';
 import { type OwnPrices, PRICE_LIST } from '../../spec/cost/prices.ts';
@@ -27,7 +27,7 @@ export type LeftoverList = ReturnType<typeof leftoverList>;
 
 /** What `-o json` prints. `month` is in US dollars. */
 export function leftoverList(
-  { cluster, region, found, unread }: Leftovers & { readonly cluster: string; readonly region: string },
+  { cluster, region, found, unread }: ClusterLeftovers & { readonly cluster: string; readonly region: string },
   own: OwnPrices,
 ) {
   const leftovers = found

@@ -1,8 +1,8 @@
 import { age } from '../../base/text/words.ts';
 import type { MachineOverview } from '../../operate/overview/machine-overview.ts';
-import type { Note } from '../../operate/overview/notes.ts';
+import type { PlanNote } from '../../operate/overview/notes.ts';
 import { fitTable, wrapAfterLead } from '../terminal/layout.ts';
-import type { Paint, Tone } from '../terminal/style.ts';
+import type { Paint, TextTone } from '../terminal/style.ts';
 
 const HEADER = ['ADDRESS', 'INSTANCE', 'ZONE', 'ROLE', 'STATE', 'CONFIG', 'AGE'];
 /** The columns that a narrow terminal loses, in this order. */
@@ -36,7 +36,7 @@ function rowOf(machine: MachineOverview, at: number, paint: Paint): readonly str
 /** Sums up the states of the instance and of the node in one word. */
 export function stateOf({ condition, node, state, keptFree }: MachineOverview): {
   readonly word: string;
-  readonly tone: Tone;
+  readonly tone: TextTone;
 } {
   switch (condition) {
     case 'healthy':
@@ -55,7 +55,7 @@ export function stateOf({ condition, node, state, keptFree }: MachineOverview): 
 
 export function noteLines(
   lead: string,
-  { kind, text }: Note,
+  { kind, text }: PlanNote,
   paint: Paint,
   columns: number | undefined,
 ): readonly string[] {
@@ -67,6 +67,6 @@ export function noteLines(
   );
 }
 
-export function coloured(paint: Paint, tone: Tone, lines: readonly string[]): readonly string[] {
+export function coloured(paint: Paint, tone: TextTone, lines: readonly string[]): readonly string[] {
   return lines.map((line) => paint(tone, line));
 }

@@ -3,7 +3,7 @@ import { AWAITS_CONSENT } from '../../cluster/held-rules.ts';
 import { type ImageChange, imageInWords } from '../../operate/change/refresh.ts';
 import type { AwaitedOutage, ChangePreview, PreviewStep, StepKind } from '../../operate/preview/change-preview.ts';
 import { wrapAfterLead, wrapList } from '../terminal/layout.ts';
-import type { Paint, Tone } from '../terminal/style.ts';
+import type { Paint, TextTone } from '../terminal/style.ts';
 import { dataLines } from './services/data-view.ts';
 
 export interface PreviewLook {
@@ -11,7 +11,7 @@ export interface PreviewLook {
   readonly columns: number | undefined;
 }
 
-const STEPS: Readonly<Record<StepKind, { readonly word: string; readonly tone: Tone }>> = {
+const STEPS: Readonly<Record<StepKind, { readonly word: string; readonly tone: TextTone }>> = {
   launch: { word: '+ launch', tone: 'good' },
   settings: { word: '~ settings', tone: 'busy' },
   'hand-over': { word: '~ hand over', tone: 'busy' },

@@ -2,12 +2,12 @@ import { age, counted } from '../../base/text/words.ts';
 import type { AddressOverview } from '../../operate/addresses/address-overview.ts';
 import { answersInWords, isAnswering, problemInWords } from '../../operate/addresses/in-words.ts';
 import type { MachineOverview } from '../../operate/overview/machine-overview.ts';
-import type { Note } from '../../operate/overview/notes.ts';
+import type { PlanNote } from '../../operate/overview/notes.ts';
 import { type ClusterOverview, type GroupOverview, SILENT_AFTER_MS } from '../../operate/overview/overview.ts';
 import { sizeInWords, unplacedInWords } from '../../operate/overview/size-in-words.ts';
 import { verdictOnServices } from '../../operate/services/in-words.ts';
 import { alignBothEnds, wrapAfterLead } from '../terminal/layout.ts';
-import type { Paint, Tone } from '../terminal/style.ts';
+import type { Paint, TextTone } from '../terminal/style.ts';
 import { coloured, machineTable, noteLines } from './machine-rows.ts';
 import { appLines, serviceStatusLines } from './services/service-status-view.ts';
 import { volumeStatusLines } from './services/volumes-view.ts';
@@ -74,7 +74,7 @@ function clusterLines(overview: ClusterOverview, { paint, columns }: StatusLook)
   ];
 }
 
-function quorumTone({ quorum, asked }: ClusterOverview): Tone {
+function quorumTone({ quorum, asked }: ClusterOverview): TextTone {
   if (quorum.state === 'absent' || (quorum.state === 'unknown' && !asked)) return 'faint';
   if (quorum.state === 'electing' || quorum.state === 'unknown') return 'busy';
   if (quorum.state !== 'quorum') return 'bad';
@@ -200,7 +200,7 @@ function rolloutWords({ phase, outdated, pause }: GroupOverview['rollout']): str
 
 function section(
   title: string,
-  items: readonly { readonly lead: string; readonly note: Note }[],
+  items: readonly { readonly lead: string; readonly note: PlanNote }[],
   paint: Paint,
   columns: number | undefined,
 ): readonly string[] {

@@ -2,11 +2,11 @@ import { shortList } from '../../base/text/few.ts';
 import type { MachineUsage, ServiceUsage, UsageOverview } from '../../services/commands/usage/usage-overview.ts';
 import { dollars } from '../../spec/cost/dollars.ts';
 import { PRICE_LIST } from '../../spec/cost/prices.ts';
-import type { Tone } from '../terminal/style.ts';
+import type { TextTone } from '../terminal/style.ts';
 import { composeSize, NEAR } from './services/usage-table.ts';
 
 export interface TopNote {
-  readonly tone: Tone;
+  readonly tone: TextTone;
   readonly text: string;
 }
 

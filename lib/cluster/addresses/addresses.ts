@@ -4,7 +4,7 @@ import { compareText } from '../../base/text/text-order.ts';
 import type { BalancerSeen, RouteSeen } from '../seen/balancer-seen.ts';
 import type { AddressedService } from '../seen/services-seen.ts';
 import { areSame, conditionsOf } from './conditions.ts';
-import { EVERY_HOST, type Wish, wishOf } from './labels.ts';
+import { type AddressWish, EVERY_HOST, wishOf } from './labels.ts';
 import { lastRuleOf, lastWishOf, routesByService } from './last-address.ts';
 import { isCovered, notCovered } from './secure-hosts.ts';
 import type { AddressProblem, ServiceAddress } from './service-address.ts';
@@ -38,7 +38,7 @@ export function addressesOf(
     return { wish: wish ?? lastWishOf(routes.get(service.id), service.name), problems: [...problems, ...uncovered] };
   });
   const wishes = read.flatMap(({ wish }) => wish ?? []);
-  const owners = new Map<string, Wish>();
+  const owners = new Map<string, AddressWish>();
   for (const wish of wishes) {
     for (const host of wish.hosts) {
       const owner = owners.get(placeOf(host, wish));
@@ -67,10 +67,10 @@ export function addressesOf(
 
 /** Leaves out the hosts that the certificate doesn't cover, unless the service has them already. */
 function secured(
-  wish: Wish | undefined,
+  wish: AddressWish | undefined,
   routes: ReadonlyMap<string, RouteSeen>,
   secureHosts: readonly string[] | undefined,
-): { readonly wish: Wish | undefined; readonly uncovered: readonly AddressProblem[] } {
+): { readonly wish: AddressWish | undefined; readonly uncovered: readonly AddressProblem[] } {
   if (wish === undefined || secureHosts === undefined) return { wish, uncovered: [] };
   const bad = wish.hosts.filter((host) => host !== EVERY_HOST && !isCovered(host, secureHosts));
   const uncovered = bad.map((host) => notCovered(wish, host, secureHosts));
@@ -96,7 +96,7 @@ function limited(
   return { addresses: openFirst.slice(0, room), surplus };
 }
 
-function placeOf(host: string, { path }: Wish): string {
+function placeOf(host: string, { path }: AddressWish): string {
   return `${host}${path}`;
 }
 
@@ -104,14 +104,14 @@ function placeOf(host: string, { path }: Wish): string {
  * Which of two services had the host and path first; the higher number wins. If a cluster loses its domain, all rules end
  * with their listener. Then only the target groups are left, and the service that had no address has none.
  */
-function claimOf(routes: ReadonlyMap<string, RouteSeen>, wish: Wish, host: string): 0 | 1 | 2 {
+function claimOf(routes: ReadonlyMap<string, RouteSeen>, wish: AddressWish, host: string): 0 | 1 | 2 {
   if (hasRule(routes, wish, host)) return 2;
   const route = routes.get(wish.serviceId);
   return route !== undefined && lastRuleOf(route) === undefined ? 1 : 0;
 }
 
 /** True if the load balancer already sends the service the requests for this host and the service's path. */
-function hasRule(routes: ReadonlyMap<string, RouteSeen>, { serviceId, path }: Wish, host: string): boolean {
+function hasRule(routes: ReadonlyMap<string, RouteSeen>, { serviceId, path }: AddressWish, host: string): boolean {
   const rule = lastRuleOf(routes.get(serviceId));
   if (rule === undefined) return false;
   const hosts = rule.hosts.filter((one) => host === EVERY_HOST || one === host);

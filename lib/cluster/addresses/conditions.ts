@@ -4,19 +4,19 @@ import type { ServiceAddress } from './service-address.ts';
 export const MOST_VALUES = 5;
 
 /** What a rule of the load balancer compares requests with. An empty list is no condition. */
-export interface Conditions {
+export interface RuleConditions {
   readonly hosts: readonly string[];
   readonly paths: readonly string[];
 }
 
 /** The conditions of the address's rule. A rule needs at least one. */
-export function conditionsOf({ hosts, path }: Pick<ServiceAddress, 'hosts' | 'path'>): Conditions {
+export function conditionsOf({ hosts, path }: Pick<ServiceAddress, 'hosts' | 'path'>): RuleConditions {
   if (path !== '') return { hosts, paths: [path, `${path}/*`] };
   return { hosts, paths: hosts.length === 0 ? ['/*'] : [] };
 }
 
 /** True if a rule has the same conditions, in any order. */
-export function areSame(one: Conditions, other: Conditions): boolean {
+export function areSame(one: RuleConditions, other: RuleConditions): boolean {
   return hasSame(one.hosts, other.hosts) && hasSame(one.paths, other.paths);
 }
 

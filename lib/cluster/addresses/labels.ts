@@ -17,7 +17,7 @@ const HEALTH_PATH = /^\/[!-~]*$/;
 const LONGEST = 128;
 
 /** What a service's labels ask for, before other services count. */
-export interface Wish extends Omit<ServiceAddress, 'hosts'> {
+export interface AddressWish extends Omit<ServiceAddress, 'hosts'> {
   /** May contain `EVERY_HOST`, but then nothing else. */
   readonly hosts: readonly string[];
 }
@@ -26,7 +26,7 @@ type Report = (place: string, value: string, found: string, remedy: string) => v
 
 /** Reads the labels and ports of a service. @returns `wish`: `undefined` if they give it no address */
 export function wishOf(service: AddressedService): {
-  readonly wish: Wish | undefined;
+  readonly wish: AddressWish | undefined;
   readonly problems: readonly AddressProblem[];
 } {
   const { id: serviceId, name, labels } = service;
@@ -73,7 +73,7 @@ function pathOf(label: string, report: Report): string | undefined {
   return undefined;
 }
 
-function protocolOf(label: string, report: Report): Wish['protocol'] | undefined {
+function protocolOf(label: string, report: Report): AddressWish['protocol'] | undefined {
   const protocol = label.trim().toLowerCase() || 'http';
   if (protocol === 'http' || protocol === 'https') return protocol;
   report(ADDRESS_LABELS.protocol, label, 'is not a protocol that the load balancer speaks', 'http or https');

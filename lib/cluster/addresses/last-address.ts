@@ -1,6 +1,6 @@
 import { compareText } from '../../base/text/text-order.ts';
 import type { BalancerSeen, RouteSeen, RuleSeen } from '../seen/balancer-seen.ts';
-import { EVERY_HOST, type Wish } from './labels.ts';
+import { type AddressWish, EVERY_HOST } from './labels.ts';
 
 /** What the load balancer has for each service, by its id. Of several target groups, the one with requests counts. */
 export function routesByService(seen: BalancerSeen | undefined): ReadonlyMap<string, RouteSeen> {
@@ -20,7 +20,7 @@ export function lastRuleOf(route: RouteSeen | undefined): RuleSeen | undefined {
 const UNKNOWN_PORT = 0;
 
 /** What a service has on the load balancer, as if its labels asked for that; `undefined`: nothing that works. */
-export function lastWishOf(route: RouteSeen | undefined, service: string): Wish | undefined {
+export function lastWishOf(route: RouteSeen | undefined, service: string): AddressWish | undefined {
   const port = route?.unread === undefined ? route && portOf(route) : UNKNOWN_PORT;
   const rule = lastRuleOf(route);
   if (route === undefined || rule === undefined || port === undefined) return undefined;

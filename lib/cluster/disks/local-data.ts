@@ -19,7 +19,7 @@ export interface LocalVolume {
   readonly isAnywhere: boolean;
 }
 
-export interface LocalData {
+export interface LocalVolumeSurvey {
   /** Sorted by name. */
   readonly volumes: readonly LocalVolume[];
   /** False if the managers' list is unknown or cut. That does not mean that there are no further volumes. */
@@ -38,16 +38,16 @@ interface Sign {
   readonly machines: readonly (string | undefined)[];
 }
 
-const known = new WeakMap<Cluster, LocalData>();
+const known = new WeakMap<Cluster, LocalVolumeSurvey>();
 
 /** The local volumes, by what the managers report and by the controller's records. */
-export function localDataOf(cluster: Cluster): LocalData {
+export function localDataOf(cluster: Cluster): LocalVolumeSurvey {
   const data = known.get(cluster) ?? readLocalData(cluster);
   known.set(cluster, data);
   return data;
 }
 
-function readLocalData(cluster: Cluster): LocalData {
+function readLocalData(cluster: Cluster): LocalVolumeSurvey {
   const use = volumeUseOf(cluster);
   const signs = new Map<string, Sign[]>();
   for (const sign of [...signsOfServices(cluster), ...signsOfRecords(cluster)]) {

@@ -5,7 +5,7 @@ import { attachmentOf } from '../state-volumes/attachment.ts';
 import { type Group, isLive, logicalIdsOf, slotOfLogicalId } from './groups.ts';
 
 /** The state of a logical ID, as EC2 shows it. */
-export type Place =
+export type LogicalIdState =
   /** Its interface or volume is unusable. */
   | { readonly kind: 'unusable'; readonly reason: string }
   /** Several machines have the logical ID. */
@@ -22,7 +22,7 @@ export type Place =
       readonly volume: EbsVolumeSeen;
     };
 
-export function placeOf(cluster: Cluster, logicalId: string): Place {
+export function placeOf(cluster: Cluster, logicalId: string): LogicalIdState {
   const attachment = attachmentOf(cluster, logicalId);
   if (typeof attachment === 'string') return { kind: 'unusable', reason: attachment };
   const machines = cluster.instances.filter((instance) => instance.logicalId === logicalId);

@@ -16,7 +16,7 @@ import type { Group } from './groups.ts';
  * weekly window. These two are the only exceptions to Safety 2, besides a recovery.
  */
 
-export type Consent = Stored<typeof CONSENT>;
+export type OutageConsent = Stored<typeof CONSENT>;
 const CONSENT = z.enum(['order', 'window']);
 
 /** The replacement of the only manager, from the checks before it until a machine is healthy. */
@@ -71,7 +71,7 @@ export function whyNotInWindow(cluster: Cluster, machine: Member): string | unde
 }
 
 /** What allows the controller to end this only manager now; `undefined`: nothing. */
-export function consentFor(cluster: Cluster, machine: Member): Consent | undefined {
+export function consentFor(cluster: Cluster, machine: Member): OutageConsent | undefined {
   const { records, committed, now } = cluster;
   const { group, instance } = machine;
   const accepted = records.orders?.get(instance.id)?.outageFor;

@@ -18,11 +18,11 @@ export interface SizedGroup {
   /** The most machines that the group may have: its size, plus the surge of a rollout. */
   readonly ceiling: number;
   readonly staying: readonly Machine[];
-  readonly leaving: readonly Surplus[];
+  readonly leaving: readonly SurplusMachine[];
 }
 
 /** A machine that the controller must drain, remove from the Swarm and terminate. */
-export interface Surplus {
+export interface SurplusMachine {
   readonly instance: InstanceSeen;
   readonly why: string;
 }
@@ -67,7 +67,7 @@ function sizedGroup(cluster: Cluster, group: Group, size: number): SizedGroup {
 }
 
 /** Machines of groups that are no longer declared and that this controller launched. */
-export function surplusOfDropped({ records, instances, committed }: Cluster): readonly Surplus[] {
+export function surplusOfDropped({ records, instances, committed }: Cluster): readonly SurplusMachine[] {
   const launched = new Set([...records.launches.values()].map(({ group }) => group));
   return instances
     .filter((instance) => isLive(instance) && instance.logicalId === undefined && instance.group !== undefined)

@@ -1,5 +1,5 @@
 import type { Cluster } from '../cluster.ts';
-import type { HeldRule, Symptom } from '../held-rules.ts';
+import type { HeldRule, HeldSymptom } from '../held-rules.ts';
 import { LIMITS } from '../limits.ts';
 import type { InstanceSeen, MachineProbe, ProbeOutcome, SwarmNode } from '../seen/observation.ts';
 
@@ -15,7 +15,7 @@ export type Health =
   /** The machine itself or a majority of the managers reports that it doesn't work. */
   | {
       readonly kind: 'broken';
-      readonly symptom: Symptom;
+      readonly symptom: HeldSymptom;
       readonly reason: string;
       readonly remedies: readonly Remedy[];
     }
@@ -111,8 +111,8 @@ export function softwareHealth({ software, uptimeSeconds }: MachineProbe, instan
 }
 
 /** The symptom of a worker whose node works, but not the services of its flavors. */
-export const WORKER_SERVICES = 'worker-services' satisfies Symptom;
-export const SERVICES_UNHEALTHY: ReadonlySet<string> = new Set<Symptom>(['service-unhealthy', WORKER_SERVICES]);
+export const WORKER_SERVICES = 'worker-services' satisfies HeldSymptom;
+export const SERVICES_UNHEALTHY: ReadonlySet<string> = new Set<HeldSymptom>(['service-unhealthy', WORKER_SERVICES]);
 
 /** The health of a machine whose engine doesn't answer. */
 export function downHealth({ uptimeSeconds }: MachineProbe, instanceId: string): Health {
@@ -122,7 +122,7 @@ export function downHealth({ uptimeSeconds }: MachineProbe, instanceId: string):
 }
 
 /** Symptoms of a machine whose engine never started in this boot. */
-export const NEVER_BOOTED: ReadonlySet<string> = new Set<Symptom>(['boot-failed', 'boot-stuck']);
+export const NEVER_BOOTED: ReadonlySet<string> = new Set<HeldSymptom>(['boot-failed', 'boot-stuck']);
 
 /**
  * The health of a machine that has not finished its boot; `undefined`: it has. The uptime counts, not the age, because a

@@ -42,7 +42,7 @@ const RUN = z.object({
 });
 
 /** The newest of `count` due times. */
-export type Untold = Stored<typeof UNTOLD>;
+export type UntoldDueTimes = Stored<typeof UNTOLD>;
 const UNTOLD = z.object({
   outcome: z.enum(JOB_TROUBLES),
   why: z.string(),
@@ -52,7 +52,7 @@ const UNTOLD = z.object({
   exitCode: count.optional(),
 });
 
-export type Telling = Stored<typeof TELLING>;
+export type JobNewsRecord = Stored<typeof TELLING>;
 const TELLING = z.object({
   /** When the last event was logged. */
   toldAt: time.optional(),

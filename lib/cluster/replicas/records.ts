@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { count, type Stored, time } from '../stored.ts';
 
 /** Why a service has its number of replicas. */
-export type Why = Stored<typeof WHY>;
+export type ReplicaReason = Stored<typeof WHY>;
 const WHY = z.discriminatedUnion('kind', [
   /** `steady`: this number fits the use. `least`, `most`: the use asks for a number beyond the range. */
   z.object({ kind: z.enum(['steady', 'least', 'most']) }),
@@ -27,7 +27,7 @@ const WHY = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('refused'), problem: z.string() }),
 ]);
 
-export type Quiet = Stored<typeof QUIET>;
+export type QuietPeriod = Stored<typeof QUIET>;
 const QUIET = z.object({
   /** No reading after this time has asked for the present number or more, and none is missing. */
   since: time,
@@ -35,7 +35,7 @@ const QUIET = z.object({
   results: z.array(z.object({ at: time, wanted: count })),
 });
 
-export type Scaling = Stored<typeof STEP>;
+export type ScalingStep = Stored<typeof STEP>;
 const STEP = z.object({
   at: time,
   from: count,

@@ -50,13 +50,13 @@ export interface RuleSeen {
 }
 
 /** A machine's port that gets requests for a service. */
-export interface Target {
+export interface BalancerTarget {
   /** Private address of a manager. */
   readonly address: string;
   readonly port: number;
 }
 
-export interface TargetSeen extends Target {
+export interface TargetSeen extends BalancerTarget {
   /**
    * `draining`: it gets no new requests. AWS lists it for the whole deregistration delay, also if no request is left.
    * Source: https://docs.aws.amazon.com/elasticloadbalancing/latest/application/target-group-health-checks.html

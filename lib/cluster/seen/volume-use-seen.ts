@@ -3,7 +3,7 @@ import type { DiskWish } from '../disks/labels.ts';
 /** How the Swarm's services use named volumes, as a manager lists it. */
 export interface VolumeUseSeen {
   /** The services that ask for a disk or mount a local volume. */
-  readonly services: readonly VolumeUser[];
+  readonly services: readonly VolumeUserSeen[];
   /** The nodes with labels of disks. Always complete. */
   readonly labelled: readonly { readonly nodeId: string; readonly volumes: readonly string[] }[];
   /** The names that this manager itself reserves for disks. Always complete. @default none */
@@ -12,7 +12,7 @@ export interface VolumeUseSeen {
   readonly isCut: boolean;
 }
 
-export interface VolumeUser {
+export interface VolumeUserSeen {
   readonly name: string;
   readonly isGlobal: boolean;
   readonly wishes: readonly DiskWish[];

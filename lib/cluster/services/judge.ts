@@ -1,7 +1,7 @@
 import { compareText } from '../../base/text/text-order.ts';
 import type { ListedService, ServiceList } from '../seen/service-list.ts';
 import type { WatchedService } from './records.ts';
-import { crashesOf, isResting, latestRun, loopOf, type Symptom, seemsFixed, symptomOf } from './symptoms.ts';
+import { crashesOf, isResting, latestRun, loopOf, type ServiceSymptom, seemsFixed, symptomOf } from './symptoms.ts';
 
 /** In milliseconds. Each is ten seconds short of whole minutes, because the controller checks about once a minute. */
 const WATCH = {
@@ -31,7 +31,7 @@ const IMPRECISION = 15_000;
 const MOST_WATCHED = 1_000;
 
 /** What one check of the services found. */
-export interface Check {
+export interface ServicesCheck {
   readonly list: ServiceList;
   /** Whether a service has an address without a healthy target. `undefined`: unknown. */
   hasDeadAddress(service: string): boolean | undefined;
@@ -40,7 +40,7 @@ export interface Check {
   readonly now: number;
 }
 
-export interface Verdict {
+export interface ServicesVerdict {
   /** What to remember, by name. */
   readonly services: readonly WatchedService[];
   readonly down: readonly WatchedService[];
@@ -61,7 +61,7 @@ interface Judged {
 }
 
 /** Decides which services are down from now on, and which are back. */
-export function judgeServices(before: readonly WatchedService[], check: Check): Verdict {
+export function judgeServices(before: readonly WatchedService[], check: ServicesCheck): ServicesVerdict {
   const listed = new Map(check.list.services.map((one) => [one.name, one]));
   const known = new Map(before.map((one) => [one.name, one]));
   // The known ones come first, so that the limit drops none of them.
@@ -110,7 +110,7 @@ function oneMore(before: WatchedService | undefined): number {
 function judge(
   before: WatchedService | undefined,
   service: ListedService | undefined,
-  check: Check,
+  check: ServicesCheck,
 ): Judged | undefined {
   const unchanged = before && { watched: before };
   if (service === undefined) {
@@ -179,7 +179,12 @@ function recovering(before: WatchedService | undefined, ending: string, now: num
   return { watched: { ...before, worksSince, checks }, due, ending };
 }
 
-function suspected(before: WatchedService | undefined, service: ListedService, symptom: Symptom, check: Check): Judged {
+function suspected(
+  before: WatchedService | undefined,
+  service: ListedService,
+  symptom: ServiceSymptom,
+  check: ServicesCheck,
+): Judged {
   const { now } = check;
   const loop = symptom.kind === 'crashes' ? latestRun(loopOf(service)) : [];
   const [newest = 0, oldest = 0] = [loop[0], loop.at(-1)];
@@ -217,7 +222,7 @@ function beginning(service: ListedService, now: number): Judged | undefined {
 }
 
 /** A task that fails after Swarm has finished the deployment has no excuse. */
-function isBeingDeployed(service: ListedService, { kind }: Symptom, age: number): boolean {
+function isBeingDeployed(service: ListedService, { kind }: ServiceSymptom, age: number): boolean {
   if (service.isUpdating || (kind === 'crashes' && seemsFixed(service))) return true;
   return service.changedFor <= age + WATCH.deployment && (service.isStarting || kind === 'address');
 }

@@ -4,7 +4,7 @@ import type { TroubleKind } from '../swarm-events.ts';
 import { NO_IP_ADDRESS } from './network-use.ts';
 
 /** What is wrong with a service right now. It may still pass by itself. */
-export interface Symptom {
+export interface ServiceSymptom {
   readonly kind: TroubleKind;
   /** A clause such as `0 of 2 tasks run`. It has no text from containers or machines. */
   readonly why: string;
@@ -49,7 +49,7 @@ export function seemsFixed({ running, wanted, failures: [newest = Infinity], cha
 }
 
 /** @param address `true`: it has no healthy target */
-export function symptomOf(service: ListedService, address: boolean | undefined): Symptom | undefined {
+export function symptomOf(service: ListedService, address: boolean | undefined): ServiceSymptom | undefined {
   const { running, wanted, done, unplaced, lastEnd } = service;
   if (wanted + done === 0) return undefined;
   const isLooping = wanted > 0 && loopOf(service).length > 0 && !seemsFixed(service);
@@ -63,7 +63,7 @@ export function symptomOf(service: ListedService, address: boolean | undefined):
   return address === true ? { kind: 'address', why: 'its address has no healthy target' } : undefined;
 }
 
-export function crashesOf({ lastEnd }: ListedService): Symptom {
+export function crashesOf({ lastEnd }: ListedService): ServiceSymptom {
   return { kind: 'crashes', why: `its tasks fail again and again (${endInWords(lastEnd)})` };
 }
 

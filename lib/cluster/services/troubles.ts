@@ -2,7 +2,7 @@ import { compareText } from '../../base/text/text-order.ts';
 import type { PlanInput } from '../input.ts';
 import type { ListedService } from '../seen/service-list.ts';
 import type { TroubleKind } from '../swarm-events.ts';
-import { type AddressFacts, deadAddressesOf, NO_MEMORY, NO_START, type Symptom, symptomOf } from './symptoms.ts';
+import { type AddressFacts, deadAddressesOf, NO_MEMORY, NO_START, type ServiceSymptom, symptomOf } from './symptoms.ts';
 
 /** A service that is down: `Service Down` has named it, and `Service Back` has not yet. */
 export interface ServiceTrouble {
@@ -36,20 +36,20 @@ export function nextCommand([one, ...others]: readonly Pick<ServiceTrouble, 'nam
   return `everswarm ${hasLogs ? 'logs' : 'services'} ${one.name}`;
 }
 
-export interface ServiceState extends ListedService {
+export interface ServiceHealth extends ListedService {
   readonly trouble: ServiceTrouble | undefined;
   /** What is wrong right now, also if the service has an excuse or has opted out. */
-  readonly symptom: Symptom | undefined;
+  readonly symptom: ServiceSymptom | undefined;
 }
 
 /** The listed services: those that are down, then those with a symptom, then the others. */
 export function serviceStatesOf(
   cluster: Pick<PlanInput, 'records'> & AddressFacts,
   services: readonly ListedService[],
-): readonly ServiceState[] {
+): readonly ServiceHealth[] {
   const troubles = new Map(troublesOf(cluster).map((one) => [one.name, one]));
   const hasDeadAddress = deadAddressesOf(cluster);
-  const rank = ({ trouble, symptom }: ServiceState) => (trouble ? 0 : symptom ? 1 : 2);
+  const rank = ({ trouble, symptom }: ServiceHealth) => (trouble ? 0 : symptom ? 1 : 2);
   return services
     .map((one) => ({ ...one, trouble: troubles.get(one.name), symptom: symptomOf(one, hasDeadAddress(one.name)) }))
     .sort((a, b) => rank(a) - rank(b) || compareText(a.name, b.name));

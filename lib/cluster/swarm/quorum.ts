@@ -2,7 +2,7 @@ import { compareText } from '../../base/text/text-order.ts';
 import type { MachineProbe, SwarmNode } from '../seen/observation.ts';
 
 /** A manager whose engine is active in the Swarm. */
-export interface Witness {
+export interface QuorumWitness {
   readonly instanceId: string;
   readonly nodeId: string;
   readonly address: string;
@@ -17,7 +17,7 @@ export interface Witness {
   readonly hasCommitted: boolean;
 }
 
-export function witnessOf(probe: MachineProbe): Witness[] {
+export function witnessOf(probe: MachineProbe): QuorumWitness[] {
   const { engine, nodes, instanceId, services, nodesComplete: complete, hasCommitted = false } = probe;
   if (engine.state !== 'up' || engine.localState !== 'active' || !engine.controlAvailable) return [];
   const { nodeId, nodeAddress: address, clusterId } = engine;
@@ -26,12 +26,12 @@ export function witnessOf(probe: MachineProbe): Witness[] {
   return [{ instanceId, nodeId, address, clusterId, nodes, voters, complete, services, hasCommitted }];
 }
 
-export function leaderOf({ voters }: Witness): SwarmNode | undefined {
+export function leaderOf({ voters }: QuorumWitness): SwarmNode | undefined {
   return voters.find((node) => node.raft?.leader === true);
 }
 
 /** The voters among the witnesses that name the same leader as this one. */
-export function agreeingWith(witness: Witness, witnesses: readonly Witness[]): readonly Witness[] {
+export function agreeingWith(witness: QuorumWitness, witnesses: readonly QuorumWitness[]): readonly QuorumWitness[] {
   const leader = leaderOf(witness);
   if (leader === undefined) return [];
   return witnesses.filter(
@@ -43,7 +43,7 @@ export function agreeingWith(witness: Witness, witnesses: readonly Witness[]): r
  * True if the witness's list comes from a leader with a majority. A list alone proves nothing, because a leader without
  * followers still answers reads for 17 s. A committed write proves it, whoever voted.
  */
-export function isProven(witness: Witness, witnesses: readonly Witness[]): boolean {
+export function isProven(witness: QuorumWitness, witnesses: readonly QuorumWitness[]): boolean {
   const agreeing = agreeingWith(witness, witnesses);
   return (witness.hasCommitted && agreeing.includes(witness)) || agreeing.length * 2 > witness.voters.length;
 }
@@ -59,6 +59,6 @@ export function chooseProver(probes: readonly MachineProbe[]): string | undefine
   return (able.find((witness) => leaderOf(witness)?.id === witness.nodeId) ?? able[0])?.instanceId;
 }
 
-function isMajorityReachable({ voters }: Witness): boolean {
+function isMajorityReachable({ voters }: QuorumWitness): boolean {
   return voters.filter(({ raft }) => raft?.reachability === 'reachable').length * 2 > voters.length;
 }

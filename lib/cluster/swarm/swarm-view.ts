@@ -5,7 +5,7 @@ import type { MachineProbe, SwarmNode } from '../seen/observation.ts';
 import type { ServicesSeen } from '../seen/services-seen.ts';
 import { unreadableOf } from '../unreadable.ts';
 import { isMemberOf, machineOf } from './node-owner.ts';
-import { agreeingWith, isProven, leaderOf, type Witness, witnessOf } from './quorum.ts';
+import { agreeingWith, isProven, leaderOf, type QuorumWitness, witnessOf } from './quorum.ts';
 
 export type SwarmView =
   /** The controller asked no machine in this pass. */
@@ -118,9 +118,9 @@ export function reportedNodeLists({ trustedAnswers: testimony }: Cluster): reado
 
 /** The manager whose list counts, and the managers that agree on its leader. */
 interface Election {
-  readonly witness: Witness;
+  readonly witness: QuorumWitness;
   readonly leader: SwarmNode;
-  readonly agreeing: readonly Witness[];
+  readonly agreeing: readonly QuorumWitness[];
 }
 
 function machinesOf(cluster: Cluster, nodes: readonly SwarmNode[]): QuorumView['machines'] {
@@ -155,7 +155,7 @@ function viewOf({ witness, leader, agreeing }: Election, machines: QuorumView['m
 }
 
 /** The services of the first manager that could list them, sorted by id. */
-function servicesOf([manager, ...others]: readonly Witness[]): QuorumView['services'] {
+function servicesOf([manager, ...others]: readonly QuorumWitness[]): QuorumView['services'] {
   if (manager === undefined) return undefined;
   if (manager.services === 'unknown') return servicesOf(others);
   // Without a list, no service has a label for moves. That says nothing about addresses.
@@ -164,7 +164,7 @@ function servicesOf([manager, ...others]: readonly Witness[]): QuorumView['servi
 }
 
 /** Adds the leader's task counts. Only the leader counts tasks, and `witness` may be another manager. */
-function withTasks(witness: Witness, leader: Witness | undefined): readonly SwarmNode[] {
+function withTasks(witness: QuorumWitness, leader: QuorumWitness | undefined): readonly SwarmNode[] {
   if (leader === undefined || leader === witness) return witness.nodes;
   const counted = new Map(leader.nodes.map(({ id, tasks, stopGrace }) => [id, { tasks, stopGrace }]));
   return witness.nodes.map((node) => (node.tasks === undefined ? { ...node, ...counted.get(node.id) } : node));

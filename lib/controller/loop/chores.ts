@@ -36,7 +36,7 @@ export interface ChoresOptions {
 }
 
 /** What a check of the services hands on. */
-export interface Occasion extends Omit<ChoreContext, 'mayAct'> {
+export interface ChoreOccasion extends Omit<ChoreContext, 'mayAct'> {
   /** Renews the lease if necessary. False once the convergence has released or lost it. */
   holdsLease(): Promise<boolean>;
 }
@@ -72,7 +72,7 @@ export class Chores {
   }
 
   /** Returns at once, and never throws. */
-  start({ holdsLease, ...occasion }: Occasion): void {
+  start({ holdsLease, ...occasion }: ChoreOccasion): void {
     const { chores, clock, onError } = this.#options;
     const startedAt = clock.monotonic();
     const isFree = () =>

@@ -1,4 +1,4 @@
-import { type Lease, LeaseLostError, type Release, type Store } from '../../aws/store/store.ts';
+import { type Lease, LeaseLostError, type LeaseRelease, type Store } from '../../aws/store/store.ts';
 import type { Clock } from '../../base/clock.ts';
 
 /** The lease lasts 30 s. An action may start within this time after the last renewal, by the local monotonic clock. */
@@ -59,7 +59,7 @@ export class LeaseKeeper {
   }
 
   /** Releases the lease, unless there was a wake-up after the one that the caller has seen. */
-  release(seen: number): Promise<Release> {
+  release(seen: number): Promise<LeaseRelease> {
     const release = this.#store.release(this.lease, seen);
     this.#isKept = release.then(
       (outcome) => outcome === 'wanted-again',

@@ -1,6 +1,6 @@
 import { LIMITS } from '../../cluster/limits.ts';
 import type { Plan } from '../plan/action.ts';
-import type { Performed } from './pass.ts';
+import type { PerformedAction } from './pass.ts';
 
 const SHORTEST = 300;
 const LONGEST = 5_000;
@@ -15,7 +15,7 @@ export class Pace {
   #delay = SHORTEST;
 
   /** @returns milliseconds, or `undefined` if another pass in this invocation would not help */
-  next(plan: Plan, performed: readonly Performed[], now: number, remaining: number): number | undefined {
+  next(plan: Plan, performed: readonly PerformedAction[], now: number, remaining: number): number | undefined {
     const failed = performed.some(({ outcome }) => !outcome.ok && outcome.retry === 'backoff');
     const done = performed.some(({ outcome }) => outcome.ok);
     if (done && !failed) this.#delay = SHORTEST;

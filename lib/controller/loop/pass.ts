@@ -8,7 +8,7 @@ import type { LoadsSeen } from '../../cluster/seen/loads-seen.ts';
 import type { NetworkSeen, Observation, Sighting } from '../../cluster/seen/observation.ts';
 import { IF_UNREADABLE, type UnreadableRecord } from '../../cluster/unreadable.ts';
 import type { CommittedSpec, IngressDeployment } from '../../spec/spec.ts';
-import type { Questions } from '../observe/addresses.ts';
+import type { MachineQuestions } from '../observe/addresses.ts';
 import type { Action, Plan } from '../plan/action.ts';
 import type { ActionOutcome } from '../plan/action-outcome.ts';
 import { concernsBalancer, isDrastic, sideWorkOf } from '../plan/action-table.ts';
@@ -16,13 +16,13 @@ import { plan } from '../plan/plan.ts';
 import type { BalancerLook } from './balancer-access.ts';
 import { discardEvent } from './events/event-log.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
-import { type Dropped, performAll } from './perform-all.ts';
+import { type DroppedAction, performAll } from './perform-all.ts';
 import { probeOf, sideQuestionOf } from './questions.ts';
-import { type Facts, readFacts, unlessUrgent } from './read-facts.ts';
+import { type PassFacts, readFacts, unlessUrgent } from './read-facts.ts';
 import type { SideWork } from './side-work.ts';
 
 /** The adapters that a pass needs. */
-export interface PassDependencies extends Questions {
+export interface PassDependencies extends MachineQuestions {
   readonly store: Store;
   readonly clock: Clock;
   /** Reads EC2 and SSM without asking the machines. @throws if EC2 doesn't answer, so that the pass concludes nothing */
@@ -53,7 +53,7 @@ export interface PerformContext {
   readonly signal: AbortSignal;
 }
 
-export interface Performed {
+export interface PerformedAction {
   readonly action: Action;
   readonly outcome: ActionOutcome;
 }
@@ -62,9 +62,9 @@ export interface PassResult {
   /** The input of the plan, with the machines' answers. */
   readonly cluster: Cluster;
   readonly plan: Plan;
-  readonly performed: readonly Performed[];
+  readonly performed: readonly PerformedAction[];
   /** @default none */
-  readonly dropped?: readonly Dropped[];
+  readonly dropped?: readonly DroppedAction[];
   readonly asked: boolean;
   /** True if the pass stopped waiting for machines, because the next one has something urgent to do. */
   readonly interrupted: boolean;
@@ -149,7 +149,7 @@ interface Decision {
  * Plans first from EC2 alone, because the replacement of a missing machine must not wait for the answers of others. If
  * that gives no actions, it asks machines, and asks more as long as the plan needs them.
  */
-async function decide(pass: Pass, facts: Facts): Promise<Decision | 'interrupted'> {
+async function decide(pass: Pass, facts: PassFacts): Promise<Decision | 'interrupted'> {
   const { deps } = pass;
   let observation: Observation = facts.observation;
   let askedAt: number | undefined;

@@ -7,11 +7,11 @@ import { type ActionOutcome, failed } from '../plan/action-outcome.ts';
 import { concernsBalancer, sideWorkOf } from '../plan/action-table.ts';
 import { withoutNames } from '../plan/without-names.ts';
 import { lanesOf } from './lanes.ts';
-import type { Pass, PerformContext, Performed } from './pass.ts';
+import type { Pass, PerformContext, PerformedAction } from './pass.ts';
 import { isRepairing, SLOW } from './side-work.ts';
 
 /** A planned action that the pass did not begin. */
-export interface Dropped {
+export interface DroppedAction {
   readonly action: Action;
   /** A clause that fits after "because". */
   readonly why: string;
@@ -27,7 +27,7 @@ interface Acting extends Pass {
 const PATIENCE = { inRepair: SLOW, otherwise: 20_000 } as const;
 
 /** Carries out the actions of a plan. */
-export async function performAll(acting: Acting): Promise<readonly (Performed | Dropped)[]> {
+export async function performAll(acting: Acting): Promise<readonly (PerformedAction | DroppedAction)[]> {
   const { cluster, plan, side } = acting;
   // The controller records what it begins before it acts, so that the next pass continues it after a crash.
   const records = plan.actions.filter((action) => action.kind === 'beginOperation');
@@ -38,7 +38,7 @@ export async function performAll(acting: Acting): Promise<readonly (Performed | 
       .flatMap(({ operation }) => namesOfMachine(cluster, operation.instanceId)),
   );
   const others: Action[] = [];
-  const dropped: Dropped[] = [];
+  const dropped: DroppedAction[] = [];
   for (const action of plan.actions) {
     const work = sideWorkOf(action);
     if (action.kind === 'beginOperation' || (work !== undefined && side.mustWait(work, cluster, plan))) continue;
@@ -58,10 +58,13 @@ function namesOfMachine(cluster: Cluster, instanceId: string): readonly string[]
   ];
 }
 
-async function performLanes(acting: Acting, actions: readonly Action[]): Promise<readonly (Performed | Dropped)[]> {
+async function performLanes(
+  acting: Acting,
+  actions: readonly Action[],
+): Promise<readonly (PerformedAction | DroppedAction)[]> {
   const lanes = await Promise.all(
     lanesOf(actions).map(async (lane) => {
-      const performed: Performed[] = [];
+      const performed: PerformedAction[] = [];
       for (const [index, action] of lane.entries()) {
         if (acting.mayAct()) await acting.keeper.ensureFresh();
         const context = acting.contextOf(action);

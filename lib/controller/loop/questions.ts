@@ -1,6 +1,6 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Observation } from '../../cluster/seen/observation.ts';
-import { askMachines, type Questions } from '../observe/addresses.ts';
+import { askMachines, type MachineQuestions } from '../observe/addresses.ts';
 import type { Plan } from '../plan/action.ts';
 import type { Pass } from './pass.ts';
 import { ALL_TARGETS, BALANCER, hasPostponed, NOT_READ, seeBalancer } from './see-balancer.ts';
@@ -19,7 +19,7 @@ const LOADS = 'listing the reservations';
 
 /** Asks machines for their own reports. */
 export function probeOf({ deps, side }: Pass, { cluster, plan }: Planned, unanswered: readonly string[]): Question {
-  const listAddresses: Questions['listAddresses'] = async (managers, signal) => {
+  const listAddresses: MachineQuestions['listAddresses'] = async (managers, signal) => {
     if (side.mustWait(ADDRESSES, cluster, plan)) return new Map();
     return (await side.timed(ADDRESSES, () => deps.listAddresses?.(managers, signal), signal)) ?? new Map();
   };

@@ -10,10 +10,10 @@ import type { Pass } from './pass.ts';
 import { seeBalancerUnlessSlow } from './see-balancer.ts';
 
 /** What a pass knows before it asks the machines. */
-export type Facts = Omit<PlanInput, 'now'>;
+export type PassFacts = Omit<PlanInput, 'now'>;
 
 /** @returns `undefined` if the cluster has no spec yet */
-export async function readFacts(pass: Pass): Promise<Facts | undefined> {
+export async function readFacts(pass: Pass): Promise<PassFacts | undefined> {
   const { store } = pass.deps;
   const stored = store.load();
   const [{ committed, records }, observation, balancer] = await Promise.all([

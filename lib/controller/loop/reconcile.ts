@@ -100,7 +100,7 @@ export async function reconcile(deps: ReconcileDependencies, remaining: () => nu
   return (await underLease({ ...deps, watch: undefined }, { side, remaining })).convergence;
 }
 
-export interface Run {
+export interface ConvergenceRun {
   readonly keeper: LeaseKeeper;
   readonly side: SideWork;
   readonly recorder: Recorder;
@@ -111,7 +111,7 @@ export interface Run {
 
 async function underLease(
   deps: ReconcileDependencies,
-  { side, remaining }: Pick<Run, 'side' | 'remaining'>,
+  { side, remaining }: Pick<ConvergenceRun, 'side' | 'remaining'>,
 ): Promise<{ readonly convergence: Convergence; readonly status?: ClusterStatus | undefined }> {
   const { store, clock, sender } = deps;
   await store.wake();
@@ -142,7 +142,7 @@ async function underLease(
   }
 }
 
-async function converge(deps: ReconcileDependencies, run: Run): Promise<Convergence> {
+async function converge(deps: ReconcileDependencies, run: ConvergenceRun): Promise<Convergence> {
   const { keeper, side, recorder, remaining, progress } = run;
   const { clock } = deps;
   const { fence } = keeper.lease;
@@ -222,7 +222,10 @@ function pacing({ cluster, plan, performed }: PassResult): PassResult['performed
 }
 
 /** Keeps the lease for the status and the chores. A wake-up ends the wait, and they continue beside the next pass. */
-async function finishSideWork({ watch }: ReconcileDependencies, { keeper, recorder, remaining }: Run): Promise<void> {
+async function finishSideWork(
+  { watch }: ReconcileDependencies,
+  { keeper, recorder, remaining }: ConvergenceRun,
+): Promise<void> {
   const woken = new AbortController();
   const finish = async () => {
     await recorder.settled(remaining() - NO_ACTIONS_BEFORE_END, woken.signal);

@@ -5,7 +5,7 @@ import { rangeOf } from '../../spec/groups/groups.ts';
 import { changesOf, droppedEvent, eventsOf } from './events/event-log.ts';
 import { noteMachines } from './events/losses.ts';
 import type { PassResult } from './pass.ts';
-import type { PassReport, ReconcileDependencies, Run } from './reconcile.ts';
+import type { ConvergenceRun, PassReport, ReconcileDependencies } from './reconcile.ts';
 import { isWorthWriting, statusOf } from './status.ts';
 
 export const METRICS = 'writing metrics';
@@ -20,7 +20,7 @@ interface Finished extends PassResult, Pick<PassReport, 'pass' | 'milliseconds'>
  * the alarm `reconciler-silent` tells people.
  * @throws LeaseLostError
  */
-export async function report(deps: ReconcileDependencies, run: Run, finished: Finished): Promise<void> {
+export async function report(deps: ReconcileDependencies, run: ConvergenceRun, finished: Finished): Promise<void> {
   const { keeper, side, recorder } = run;
   const { knewStatus, ...result } = finished;
   const { fence } = keeper.lease;
@@ -40,7 +40,11 @@ export async function report(deps: ReconcileDependencies, run: Run, finished: Fi
   });
 }
 
-function statusAfter({ cluster, plan, asked }: PassResult, { keeper, side, recorder }: Run, at: number): ClusterStatus {
+function statusAfter(
+  { cluster, plan, asked }: PassResult,
+  { keeper, side, recorder }: ConvergenceRun,
+  at: number,
+): ClusterStatus {
   return statusOf(plan, asked && cluster.observation.isPartial !== true, recorder.status, {
     specVersion: cluster.committed.version,
     fence: keeper.lease.fence,

@@ -6,7 +6,7 @@ import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList } from '../../cluster/seen/service-list.ts';
 import { judgeServices } from '../../cluster/services/judge.ts';
 import { deadAddressesOf } from '../../cluster/services/symptoms.ts';
-import { CHORE_LASTS, type Chore, Chores, type Occasion } from './chores.ts';
+import { CHORE_LASTS, type Chore, type ChoreOccasion, Chores } from './chores.ts';
 import { serviceEventsOf } from './events/service-events.ts';
 import type { OnFailure } from './side-work.ts';
 
@@ -59,7 +59,7 @@ export class ServiceWatch {
   }
 
   /** Begins a check if one is due. Returns at once, and never throws. */
-  start(cluster: Cluster, holdsLease: Occasion['holdsLease'], onFailure?: OnFailure): void {
+  start(cluster: Cluster, holdsLease: ChoreOccasion['holdsLease'], onFailure?: OnFailure): void {
     this.#onFailure = onFailure;
     this.#chores.see(cluster);
     const now = this.#options.clock.monotonic();
@@ -102,7 +102,7 @@ export class ServiceWatch {
     return this.#over.signal.aborted || this.#options.clock.monotonic() - this.#startedAt > LONGEST;
   }
 
-  async #check(cluster: ClusterWithQuorum, holdsLease: Occasion['holdsLease']): Promise<void> {
+  async #check(cluster: ClusterWithQuorum, holdsLease: ChoreOccasion['holdsLease']): Promise<void> {
     const { store, clock, correlationId, onEvents } = this.#options;
     const listed = this.#list(cluster).then((found) => {
       if (!this.#isLate()) this.#chores.start({ ...found, cluster, signal: this.#over.signal, holdsLease });
@@ -122,7 +122,7 @@ export class ServiceWatch {
   }
 
   /** Asks a follower first, because the commands of repairs go to the leader. */
-  async #list({ swarm }: ClusterWithQuorum): Promise<Pick<Occasion, 'list' | 'via'>> {
+  async #list({ swarm }: ClusterWithQuorum): Promise<Pick<ChoreOccasion, 'list' | 'via'>> {
     let reason = 'no manager answers';
     for (const via of new Set([swarm.agreeingManagers.at(-1)?.instanceId ?? swarm.via, swarm.via])) {
       const list = await this.#options.list(via, this.#over.signal);

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { errorCode, errorMessage, isAwsError } from '../../aws/errors.ts';
-import type { Message } from './message.ts';
+import type { NotifyMessage } from './message.ts';
 
 /** Why a channel doesn't work. It never has the URL of the webhook. */
 export const PROBLEM = z.object({
@@ -8,7 +8,7 @@ export const PROBLEM = z.object({
   /** A complete sentence. */
   remedy: z.string(),
 });
-export type Problem = Readonly<z.output<typeof PROBLEM>>;
+export type ChannelProblem = Readonly<z.output<typeof PROBLEM>>;
 
 /** One e-mail address, or the chat. */
 export interface Channel {
@@ -16,7 +16,7 @@ export interface Channel {
   /** The address, or the name of the secret. */
   readonly to: string;
   /** @throws ChannelError, AWS's errors */
-  send(message: Message): Promise<void>;
+  send(message: NotifyMessage): Promise<void>;
   /** Finds out whether a message would arrive, and sends none. @throws ChannelError, AWS's errors */
   check(): Promise<void>;
 }
@@ -34,7 +34,7 @@ export class ChannelError extends Error {
 export const RESTORE_STACK = 'If somebody deleted or changed a part of the stack, run `npx cdk deploy --revert-drift`.';
 
 /** Runs a step of a channel. @returns why it failed; `undefined` if it worked */
-export async function problemOf(step: () => Promise<unknown>): Promise<Problem | undefined> {
+export async function problemOf(step: () => Promise<unknown>): Promise<ChannelProblem | undefined> {
   try {
     await step();
     return undefined;

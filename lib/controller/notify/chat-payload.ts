@@ -1,10 +1,10 @@
-import { bodyOf, type Message, shortened } from './message.ts';
+import { bodyOf, type NotifyMessage, shortened } from './message.ts';
 
 /**
  * Slack can't escape its markup, so all but the command is plain text. `text` is for the phone's notification, and for
  * other chats that take Slack's format. A header has at most 150 characters, a section 3,000.
  */
-export function slackPayload(message: Message): object {
+export function slackPayload(message: NotifyMessage): object {
   const title = shortened(slackText(message.title), 150);
   const body = bodyOf(message, 3_000, slackText);
   const next = message.next === undefined ? [] : [`Next, run \`${message.next}\``];
@@ -30,7 +30,7 @@ const DISCORD_LENGTH = 2_000;
 const SUPPRESS_EMBEDS = 1 << 2;
 
 /** Source: https://discord.com/developers/docs/resources/webhook#execute-webhook */
-export function discordPayload(message: Message): object {
+export function discordPayload(message: NotifyMessage): object {
   const title = `**${discordText(message.title)}**\n`;
   const next = message.next === undefined ? '' : `\nNext, run \`${message.next}\``;
   const body = bodyOf(message, DISCORD_LENGTH - title.length - next.length, discordText);

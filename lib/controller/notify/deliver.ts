@@ -1,8 +1,8 @@
 import { errorCode, isAwsError } from '../../aws/errors.ts';
 import type { Clock } from '../../base/clock.ts';
-import { type Channel, type Problem, problemOf } from './channel.ts';
+import { type Channel, type ChannelProblem, problemOf } from './channel.ts';
 import type { Deliveries } from './deliveries.ts';
-import type { Message } from './message.ts';
+import type { NotifyMessage } from './message.ts';
 
 export interface DeliveryTools {
   readonly channels: readonly Channel[];
@@ -22,7 +22,7 @@ export class UndeliveredError extends Error {
 }
 
 /** Sends a message to each channel that hasn't got it yet. No channel waits for another. @throws UndeliveredError */
-export async function deliver(message: Message, tools: DeliveryTools): Promise<void> {
+export async function deliver(message: NotifyMessage, tools: DeliveryTools): Promise<void> {
   const attempts = await Promise.all(tools.channels.map((channel) => attempt(message, channel, tools)));
   const problems = attempts.flatMap(({ to, problem }) => (problem === undefined ? [] : [`${to}: ${problem.what}`]));
   // Another run would repeat a message that the table doesn't know.
@@ -33,11 +33,11 @@ export async function deliver(message: Message, tools: DeliveryTools): Promise<v
 
 interface Attempt {
   readonly to: string;
-  readonly problem: Problem | undefined;
+  readonly problem: ChannelProblem | undefined;
   readonly isRecorded: boolean;
 }
 
-async function attempt(message: Message, channel: Channel, tools: DeliveryTools): Promise<Attempt> {
+async function attempt(message: NotifyMessage, channel: Channel, tools: DeliveryTools): Promise<Attempt> {
   const { deliveries, clock, log } = tools;
   const { to } = channel;
   const parcel = { id: message.id, to };

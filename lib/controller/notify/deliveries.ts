@@ -8,7 +8,7 @@ import { textHash } from '../../base/text/text-hash.ts';
 import { DELIVERY, type Delivery } from './questions.ts';
 
 /** A message for one channel. */
-export interface Parcel {
+export interface AddressedMessage {
   /** The id of the message. */
   readonly id: string;
   readonly to: string;
@@ -17,9 +17,9 @@ export interface Parcel {
 /** Which channel has got which message. Each method throws AWS's errors. */
 export interface Deliveries {
   /** @param owner differs for each attempt @returns false if the message was sent, or another attempt is sending it */
-  claim(parcel: Parcel, owner: string): Promise<boolean>;
+  claim(parcel: AddressedMessage, owner: string): Promise<boolean>;
   /** Ends a claim. After a failure, the message can be claimed again. */
-  record(parcel: Parcel, delivery: Delivery): Promise<void>;
+  record(parcel: AddressedMessage, delivery: Delivery): Promise<void>;
   /** @param id of a message @default the channel's last one */
   find(to: string, id?: string): Promise<Delivery | undefined>;
 }

@@ -2,12 +2,12 @@ import { errorCode, isAwsError } from '../../aws/errors.ts';
 import { type Channel, ChannelError, problemOf } from './channel.ts';
 import { type DeliveryTools, deliver } from './deliver.ts';
 import { CONFIRM, type MailChannel } from './mail-channel.ts';
-import { type Delivery, type Listener, QUESTION, type Question } from './questions.ts';
-import { messageOf, type Place } from './read-event.ts';
+import { type Delivery, type Listener, type NotifyQuestion, QUESTION } from './questions.ts';
+import { type ClusterInRegion, messageOf } from './read-event.ts';
 import type { TestDetail } from './test-event.ts';
 
 export interface NotifyTools extends DeliveryTools {
-  readonly place: Place;
+  readonly place: ClusterInRegion;
   readonly channels: readonly (Channel | MailChannel)[];
   sendTest(detail: TestDetail): Promise<void>;
 }
@@ -21,7 +21,7 @@ export async function handle(event: unknown, tools: NotifyTools): Promise<readon
   return undefined;
 }
 
-async function answer(question: Question, tools: NotifyTools): Promise<readonly Listener[]> {
+async function answer(question: NotifyQuestion, tools: NotifyTools): Promise<readonly Listener[]> {
   const { channels, deliveries, place, clock } = tools;
   const forEach = (look: (channel: Channel | MailChannel) => Promise<Pick<Listener, 'problem' | 'delivery'>>) =>
     Promise.all(channels.map(async (channel) => ({ kind: channel.kind, to: channel.to, ...(await look(channel)) })));

@@ -1,5 +1,5 @@
 /** What people read, in every channel. Each text is one printable line. */
-export interface Message {
+export interface NotifyMessage {
   /** The same for an event that comes twice. */
   readonly id: string;
   readonly kind: 'services' | 'job' | 'alarm' | 'test';
@@ -18,7 +18,7 @@ export function shortened(text: string, most: number): string {
 }
 
 /** As many lines as fit into `most` characters, and the number of the others. */
-export function bodyOf({ lines, more }: Message, most = Infinity, escaped = (line: string) => line): string {
+export function bodyOf({ lines, more }: NotifyMessage, most = Infinity, escaped = (line: string) => line): string {
   for (let shown = lines.length; ; shown -= 1) {
     const others = more + lines.length - shown;
     const body = [...lines.slice(0, shown).map(escaped), ...(others > 0 ? [`And ${others} more.`] : [])].join('\n');
@@ -32,7 +32,7 @@ export interface Mail {
 }
 
 /** SNS refuses a subject with 100 characters or more. Source: SNS API Reference, `Publish`. */
-export function mailOf(message: Message): Mail {
+export function mailOf(message: NotifyMessage): Mail {
   const next = message.next === undefined ? [] : [`Next, run:\n\n    ${message.next}`];
   return {
     subject: shortened(message.title.replace(/[^ -~]/g, '?'), 99),

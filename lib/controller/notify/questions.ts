@@ -10,7 +10,7 @@ export const QUESTION = z.discriminatedUnion('ask', [
   /** What became of a message. */
   z.object({ ask: z.literal('deliveries'), id: z.string().min(1) }),
 ]);
-export type Question = z.output<typeof QUESTION>;
+export type NotifyQuestion = z.output<typeof QUESTION>;
 
 /** The end of an attempt to deliver a message. */
 export const DELIVERY = z.object({

@@ -10,9 +10,9 @@ import {
   SWARM_EVENT,
   SWARM_EVENT_SOURCE,
 } from '../../cluster/swarm-events.ts';
-import { type Message, shortened } from './message.ts';
+import { type NotifyMessage, shortened } from './message.ts';
 
-export interface Place {
+export interface ClusterInRegion {
   readonly cluster: string;
   readonly region: string;
 }
@@ -74,7 +74,7 @@ const TEST = z.object({
 const EVENT = z.discriminatedUnion('source', [z.discriminatedUnion('detail-type', [SERVICES, JOB]), ALARM, TEST]);
 
 /** The message for an event of EventBridge; `undefined` if it is no news. @throws ZodError */
-export function messageOf(given: unknown, place: Place): Message | undefined {
+export function messageOf(given: unknown, place: ClusterInRegion): NotifyMessage | undefined {
   const event = EVENT.parse(given);
   if (event.source === ALARM_EVENT.source) return alarmMessage(event.detail, place);
   if (event.detail.cluster !== place.cluster) return undefined;
@@ -82,7 +82,7 @@ export function messageOf(given: unknown, place: Place): Message | undefined {
   return isAboutJob(event) ? jobMessage(event.detail, place) : serviceMessage(event, place);
 }
 
-function serviceMessage({ detail, ...event }: z.output<typeof SERVICES>, place: Place): Message {
+function serviceMessage({ detail, ...event }: z.output<typeof SERVICES>, place: ClusterInRegion): NotifyMessage {
   const { id, services } = detail;
   const count = Math.max(detail.count, services.length);
   const isDown = event['detail-type'] === SWARM_EVENT.serviceDown;
@@ -109,7 +109,7 @@ const JOB_TITLES: Readonly<Record<JobTrouble, string>> = {
   invalid: "can't run",
 };
 
-function jobMessage({ id, job, count, next }: z.output<typeof JOB>['detail'], place: Place): Message {
+function jobMessage({ id, job, count, next }: z.output<typeof JOB>['detail'], place: ClusterInRegion): NotifyMessage {
   const { name, outcome, why, due } = job;
   const lines = [
     due === undefined ? sentence(why) : `The run of ${timeOf(due)}: ${why.replace(/\.?$/, '.')}`,
@@ -119,7 +119,7 @@ function jobMessage({ id, job, count, next }: z.output<typeof JOB>['detail'], pl
   return { id, kind: 'job', title, lines, more: 0, next: command(next, place) };
 }
 
-function alarmMessage(detail: z.output<typeof ALARM>['detail'], place: Place): Message | undefined {
+function alarmMessage(detail: z.output<typeof ALARM>['detail'], place: ClusterInRegion): NotifyMessage | undefined {
   const { state, previousState, configuration } = detail;
   const key = ALARMS.find((each) => alarmName(place.cluster, each) === detail.alarmName);
   const begins = state.value === 'ALARM';
@@ -141,7 +141,7 @@ function alarmMessage(detail: z.output<typeof ALARM>['detail'], place: Place): M
   return { ...common, title, lines: lines.filter((each) => each !== ''), next: command(next, place) };
 }
 
-function testMessage({ id, by, time }: z.output<typeof TEST>['detail'], { cluster }: Place): Message {
+function testMessage({ id, by, time }: z.output<typeof TEST>['detail'], { cluster }: ClusterInRegion): NotifyMessage {
   const lines = [
     `Sent by ${by} at ${timeOf(time)}. You need not do anything.`,
     'You get a message here when a service goes down, a job fails or an alarm goes off.',
@@ -149,7 +149,7 @@ function testMessage({ id, by, time }: z.output<typeof TEST>['detail'], { cluste
   return { id, kind: 'test', title: `${cluster}: test message`, lines, more: 0, next: undefined };
 }
 
-function command(words: string, { cluster, region }: Place): string {
+function command(words: string, { cluster, region }: ClusterInRegion): string {
   return `${words} --cluster ${cluster} --region ${region}`;
 }
 

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { ChannelError } from './channel.ts';
 import { discordPayload, slackPayload } from './chat-payload.ts';
-import type { Message } from './message.ts';
+import type { NotifyMessage } from './message.ts';
 
 /** Whoever knows its URL can write into the channel. So no error of this file quotes the URL, an answer or a cause. */
 export interface Webhook {
@@ -39,7 +39,7 @@ const TRY_LATER = "Check the chat's status page, then run `everswarm notify test
 export const NEW_WEBHOOK = 'Put the URL of a working webhook into the secret: `everswarm docs notifications chat`.';
 
 /** Repeats a request only after 429. After any other failure, the message may be in the chat. @throws ChannelError */
-export async function postMessage(webhook: Webhook, message: Message, clock: Clock): Promise<void> {
+export async function postMessage(webhook: Webhook, message: NotifyMessage, clock: Clock): Promise<void> {
   const body = JSON.stringify(webhook.isDiscord ? discordPayload(message) : slackPayload(message));
   const giveUpAt = clock.monotonic() + PATIENCE;
   for (;;) {

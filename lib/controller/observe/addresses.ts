@@ -9,7 +9,7 @@ import { json, ReportError, shown } from './reports/report-fields.ts';
 export type AddressList = Required<Pick<ServicesSeen, 'addressed' | 'isCut'>>;
 
 /** Both ways to ask machines. */
-export interface Questions {
+export interface MachineQuestions {
   /**
    * @param witnesses machines whose answers about the Swarm count
    * @param signal when it aborts, machines that have not answered are silent
@@ -33,7 +33,7 @@ interface Asked {
 
 /** Probes machines. Meanwhile, the managers among them list the services that want an address. */
 export async function askMachines(
-  questions: Questions,
+  questions: MachineQuestions,
   { instanceIds, witnesses, hasIngress, signal }: Asked,
 ): Promise<ReadonlyMap<string, ProbeOutcome>> {
   const managers = instanceIds.filter((id) => witnesses.has(id));

@@ -1,7 +1,7 @@
 import type { CommandRunner } from '../../aws/ssm/run-command.ts';
 import type { SwarmNode } from '../../cluster/seen/observation.ts';
 import { checkCount, PACKED, readNodes } from './reports/node-lines.ts';
-import { Facts, matched, ReportError, shown, wholeNumber } from './reports/report-fields.ts';
+import { matched, ReportError, ReportFields, shown, wholeNumber } from './reports/report-fields.ts';
 
 /** A list of nodes that is too long for one report. The machine stores it and returns it page by page. */
 export interface PagedList {
@@ -82,7 +82,7 @@ export function parseNodePage(
   asked: { readonly instanceId: string; readonly page: number; readonly list: PagedList },
 ): ParsedPage {
   try {
-    const facts = new Facts(['instance', 'page', 'nodes', PACKED]);
+    const facts = new ReportFields(['instance', 'page', 'nodes', PACKED]);
     const nodes = readNodes(text, VERSION, facts);
     const expected = `${asked.list.snapshot} ${asked.page} ${asked.list.pages}`;
     if (facts.required('instance') !== asked.instanceId)

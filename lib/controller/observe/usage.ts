@@ -4,7 +4,7 @@ import { parseReservations, type Reservations } from './reports/reservations-rep
 import { parseUsageReport, type UsageReport } from './reports/usage-report.ts';
 
 /** A machine's report, or why there is none. `code` is AWS's, if it refused the command. */
-export type Answer<T> =
+export type MachineAnswer<T> =
   | { readonly seen: true; readonly value: T }
   | { readonly seen: false; readonly reason: string; readonly code?: string };
 
@@ -14,14 +14,17 @@ interface Asking {
 }
 
 /** Asks machines what they and their tasks use. Each id gets an answer. */
-export async function observeUsage({ run, instanceIds }: Asking): Promise<ReadonlyMap<string, Answer<UsageReport>>> {
+export async function observeUsage({
+  run,
+  instanceIds,
+}: Asking): Promise<ReadonlyMap<string, MachineAnswer<UsageReport>>> {
   const outcomes = await run({ document: 'usage', instanceIds, parameters: {} });
   return new Map(instanceIds.map((id) => [id, answerOf(outcomes.get(id), (text) => parseUsageReport(text, id))]));
 }
 
 /** Asks managers what the services reserve, one after the other, until one answers. */
-export async function observeReservations({ run, instanceIds }: Asking): Promise<Answer<Reservations>> {
-  let answer: Answer<Reservations> = { seen: false, reason: 'no manager runs' };
+export async function observeReservations({ run, instanceIds }: Asking): Promise<MachineAnswer<Reservations>> {
+  let answer: MachineAnswer<Reservations> = { seen: false, reason: 'no manager runs' };
   for (const id of instanceIds) {
     const outcomes = await run({ document: 'reservations', instanceIds: [id], parameters: {} });
     answer = answerOf(outcomes.get(id), (text) => parseReservations(text, id));
@@ -33,7 +36,7 @@ export async function observeReservations({ run, instanceIds }: Asking): Promise
 /** The most characters of a machine's own explanation. */
 const LONGEST_REASON = 200;
 
-function answerOf<T>(outcome: CommandOutcome | undefined, parse: (text: string) => T | undefined): Answer<T> {
+function answerOf<T>(outcome: CommandOutcome | undefined, parse: (text: string) => T | undefined): MachineAnswer<T> {
   if (outcome === undefined) return { seen: false, reason: 'the command was not sent' };
   if (outcome.kind === 'failed') return { seen: false, reason: outcome.reason, code: outcome.code };
   if (outcome.kind !== 'finished') return { seen: false, reason: outcome.reason };

@@ -19,8 +19,8 @@ export function outdated(): ActionOutcome {
   return failed('Outdated', 'the plan is too old to act on; the next pass plans again', 'soon');
 }
 
-export type Failed = Extract<ActionOutcome, { readonly ok: false }>;
+export type FailedOutcome = Extract<ActionOutcome, { readonly ok: false }>;
 
-export function failed(code: string, message: string, retry: 'soon' | 'backoff'): Failed {
+export function failed(code: string, message: string, retry: 'soon' | 'backoff'): FailedOutcome {
   return { ok: false, code, message, retry };
 }

@@ -12,10 +12,10 @@ import type {
   Operation,
   Recovery,
   RolloutRecord,
-  Rotation,
   Suspicion,
+  TokenRotation,
 } from '../../cluster/records.ts';
-import type { RouteSeen, Target } from '../../cluster/seen/balancer-seen.ts';
+import type { BalancerTarget, RouteSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { VolumeMark } from '../../cluster/seen/observation.ts';
 import type { DiskAction } from './disks/actions.ts';
 import type { PrepareOutage } from './rollout/actions.ts';
@@ -74,7 +74,7 @@ export type Action = {
       readonly clusterId?: string;
     }
   /** Has this manager replace the join tokens. */
-  | { readonly kind: 'rotateTokens'; readonly instanceId: string; readonly record: Rotation }
+  | { readonly kind: 'rotateTokens'; readonly instanceId: string; readonly record: TokenRotation }
   /** Creates a state volume for a logical ID whose volume is lost or tagged as stale. */
   | {
       readonly kind: 'createVolume';
@@ -193,7 +193,7 @@ export type Action = {
       /** The service's rule if that still leads to a group with another protocol. */
       readonly former?: FormerRule | undefined;
       /** Registered before the rule exists. */
-      readonly targets: readonly Target[];
+      readonly targets: readonly BalancerTarget[];
     }
   /** Deletes the rule and then the target group of a service that is gone or has lost its label. */
   | { readonly kind: 'closeAddress'; readonly seen: RouteSeen; readonly service: string }

@@ -1,12 +1,12 @@
 import { shortList } from '../../base/text/few.ts';
-import type { Delay } from '../../cluster/aws-delays.ts';
+import type { AwsDelay } from '../../cluster/aws-delays.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { HeldRule } from '../../cluster/held-rules.ts';
 import type { LoadsNoted, Wait } from '../../cluster/input.ts';
 import { LIMITS } from '../../cluster/limits.ts';
-import type { Work } from '../../cluster/unreadable.ts';
+import type { SkippableWork } from '../../cluster/unreadable.ts';
 import type { Action, Held, Plan } from './action.ts';
-import { type Scope, scopeOf } from './scope.ts';
+import { type PlanScope, scopeOf } from './scope.ts';
 import { waitFor } from './waits.ts';
 
 /** Up to this many machines that wait for the same thing get a line each; more share one line. */
@@ -24,9 +24,9 @@ interface NodeOrder {
 /** A step that repairs don't need has thrown `cause`. */
 export class SideStepError extends Error {
   override readonly name = 'SideStepError';
-  readonly work: Work;
+  readonly work: SkippableWork;
 
-  constructor(work: Work, cause: unknown) {
+  constructor(work: SkippableWork, cause: unknown) {
     super(`planning ${work} failed`, { cause });
     this.work = work;
   }
@@ -47,7 +47,7 @@ export class Draft {
   #askAboutLoads: readonly string[] = [];
   #loads: LoadsNoted | undefined;
 
-  readonly scope: Scope;
+  readonly scope: PlanScope;
 
   constructor(cluster: Cluster, scope = scopeOf(cluster)) {
     this.#cluster = cluster;
@@ -55,7 +55,7 @@ export class Draft {
   }
 
   /** Runs steps that repairs don't need, unless the scope skips their work. @throws SideStepError */
-  side<T>(work: Work, steps: () => T): T | undefined {
+  side<T>(work: SkippableWork, steps: () => T): T | undefined {
     if (this.scope.skipped.has(work)) return undefined;
     try {
       return steps();
@@ -95,7 +95,7 @@ export class Draft {
   }
 
   /** Waits for AWS, and reports it if that takes too long. @returns false if it takes too long */
-  waitForAws({ what, remedy }: Delay, subject: string): boolean {
+  waitForAws({ what, remedy }: AwsDelay, subject: string): boolean {
     this.wait(what, subject);
     const since = this.#cluster.waitingSince(what, subject);
     if (this.#cluster.now - since < LIMITS.stuck) return true;

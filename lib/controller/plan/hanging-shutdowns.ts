@@ -1,12 +1,12 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import { isDead } from '../../cluster/health/status-checks.ts';
-import type { Symptom } from '../../cluster/held-rules.ts';
+import type { HeldSymptom } from '../../cluster/held-rules.ts';
 import { LIMITS } from '../../cluster/limits.ts';
 import type { Plan } from './action.ts';
 import type { Draft } from './draft.ts';
 
 /** The symptom of a machine whose termination EC2 was asked to force. */
-export const HANGING_SHUTDOWN = 'hanging-shutdown' satisfies Symptom;
+export const HANGING_SHUTDOWN = 'hanging-shutdown' satisfies HeldSymptom;
 
 /**
  * Forces the termination of machines that hang in their shutdown. Until they are gone, they hold the interface and volume

@@ -37,7 +37,7 @@ import { planRolloutOutcomes } from './rollout/outcome.ts';
 import { refreshOldImages, replaceGoneImages } from './rollout/refresh-images.ts';
 import { rollSizedGroups } from './rollout/sized-groups.ts';
 import { planWayBack } from './rollout/way-back.ts';
-import { HOLDINGS_LISTED, type Scope, scopeOf, sideWorkHeld, withinScope } from './scope.ts';
+import { HOLDINGS_LISTED, type PlanScope, scopeOf, sideWorkHeld, withinScope } from './scope.ts';
 import { rebalance } from './services/rebalance.ts';
 import { successorsFirst } from './services/successors.ts';
 import { planSizes } from './sizes/sizes.ts';
@@ -89,7 +89,7 @@ export function plan(input: PlanInput): Plan {
   return pause === undefined ? all : paused(all, pause, cluster.name);
 }
 
-function planWithin(seen: Cluster, scope: Scope): Plan {
+function planWithin(seen: Cluster, scope: PlanScope): Plan {
   const cluster = scope.skipped.has('rollouts') ? withoutOperations(seen) : seen;
   try {
     return planAll(cluster, new Draft(cluster, scope));

@@ -4,12 +4,12 @@ import { volumeSubject } from '../../cluster/disks/disks.ts';
 import { logicalIdsOf, slotOfZone } from '../../cluster/groups/groups.ts';
 import {
   ALL_BUT_WORKERS,
-  type Holding,
+  type HeldWork,
   IF_UNREADABLE,
   mustStop,
+  type SkippableWork,
   type UnreadableRecord,
   unreadableInWords,
-  type Work,
 } from '../../cluster/unreadable.ts';
 import type { Held, Plan } from './action.ts';
 import { withoutNames } from './without-names.ts';
@@ -20,18 +20,18 @@ export const HOLDINGS_LISTED = 'EC2 to list the volumes and interfaces';
 const LONGEST_CAUSE = 400;
 
 /** What a plan leaves out, because a fact is missing or a step has failed (Safety 37). */
-export interface Scope {
+export interface PlanScope {
   readonly isStopped: boolean;
-  readonly skipped: ReadonlySet<Work>;
+  readonly skipped: ReadonlySet<SkippableWork>;
   /** The subjects, instance ids and node ids that no action may concern. */
   readonly untouched: ReadonlySet<string>;
   /** The reasons, for people. */
   readonly held: readonly Held[];
 }
 
-export function scopeOf(cluster: Cluster): Scope {
+export function scopeOf(cluster: Cluster): PlanScope {
   const { unreadable = [], recovery } = cluster.records;
-  const holdings: (Holding & { readonly id?: string | undefined })[] = unreadable.flatMap(({ kind, id }) => {
+  const holdings: (HeldWork & { readonly id?: string | undefined })[] = unreadable.flatMap(({ kind, id }) => {
     const fate = IF_UNREADABLE[kind];
     return typeof fate === 'string' ? [] : { ...fate, id };
   });
@@ -48,7 +48,7 @@ export function scopeOf(cluster: Cluster): Scope {
 }
 
 /** The last gate: it removes what the scope forbids, and says why. */
-export function withinScope({ isStopped, untouched, held }: Scope, plan: Plan): Plan {
+export function withinScope({ isStopped, untouched, held }: PlanScope, plan: Plan): Plan {
   if (isStopped)
     return {
       actions: [],
@@ -61,7 +61,7 @@ export function withinScope({ isStopped, untouched, held }: Scope, plan: Plan): 
   return held.length === 0 ? rest : { ...rest, held: [...held, ...rest.held] };
 }
 
-function subjectsOf({ groups, formerIds, committed }: Cluster, { subject }: Holding, id = ''): readonly string[] {
+function subjectsOf({ groups, formerIds, committed }: Cluster, { subject }: HeldWork, id = ''): readonly string[] {
   switch (subject) {
     case undefined:
       return [];

@@ -11,7 +11,7 @@ import { countHeldRefreshes } from '../../cluster/groups/refresh-delays.ts';
 import { countOldCredentials } from '../../cluster/swarm/credentials.ts';
 import { isUnknownToLeader } from '../../cluster/swarm/swarm-view.ts';
 import { machineCount } from '../../spec/groups/groups.ts';
-import type { Performed } from '../loop/pass.ts';
+import type { PerformedAction } from '../loop/pass.ts';
 import type { PassReport } from '../loop/reconcile.ts';
 import { confirmedStrangers } from '../loop/status.ts';
 import { measureManagers } from './measure-managers.ts';
@@ -74,7 +74,7 @@ function secondsToWhole({ before, status: { whole, at } }: PassReport): number {
  * Counts launches that EC2 refused, and machines that ended before they were healthy. The next launch of the slot reveals
  * the latter, because it counts one more failure than the record.
  */
-function failedLaunches({ records }: Cluster, performed: readonly Performed[]): number {
+function failedLaunches({ records }: Cluster, performed: readonly PerformedAction[]): number {
   return performed
     .map(({ action, outcome }) => {
       if (action.kind !== 'launch') return 0;
@@ -85,7 +85,7 @@ function failedLaunches({ records }: Cluster, performed: readonly Performed[]): 
     .reduce<number>((sum, failures) => sum + failures, 0);
 }
 
-function failedRollouts({ groups }: Cluster, performed: readonly Performed[]): number {
+function failedRollouts({ groups }: Cluster, performed: readonly PerformedAction[]): number {
   const paused = groups.filter(({ pause }) => pause?.by === 'controller').length;
   const now = performed.filter(
     ({ action, outcome }) => outcome.ok && (action.kind === 'pauseRollout' || action.kind === 'rollBack'),

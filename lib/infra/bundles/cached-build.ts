@@ -8,7 +8,7 @@ const MAX_CACHE_AGE = 3_600_000;
 /** The last one lists the installed packages, which can be behind the lock file. */
 const SETTINGS = ['package-lock.json', 'tsconfig.json', 'node_modules/.package-lock.json'];
 
-export interface Build {
+export interface CachedBuild {
   /** The repository. */
   readonly root: string;
   /** The folder in `node_modules/.cache`. */
@@ -22,7 +22,7 @@ export interface Build {
  * Returns the directory with the build of the present sources, and builds it if it is missing. Several processes may
  * call this at once.
  */
-export function cachedBuild(wanted: Build): string {
+export function cachedBuild(wanted: CachedBuild): string {
   const kept = join(wanted.root, 'node_modules', '.cache', wanted.name);
   const hash = hashOfSources(wanted);
   const directory = join(kept, hash);
@@ -58,7 +58,7 @@ function removeOldBuilds(kept: string): void {
   }
 }
 
-function hashOfSources({ root, sources }: Build): string {
+function hashOfSources({ root, sources }: CachedBuild): string {
   const hash = createHash('sha256');
   const files = sources.flatMap((folder) => filesBelow(root, folder));
   const settings = SETTINGS.filter((name) => existsSync(join(root, name)));

@@ -10,7 +10,7 @@ interface Ingress {
 /** The IP addresses to which a name leads. @returns none without a record; `undefined` if no DNS server answers */
 export type FindHost = (host: string) => Promise<readonly string[] | undefined>;
 
-export interface Host {
+export interface DnsHost {
   /** As in the label, e.g. `*.example.com`. */
   readonly name: string;
   /** A page there. */
@@ -21,9 +21,9 @@ export interface Host {
 
 export interface HostsSeen {
   /** Without a record. */
-  readonly missing: readonly Host[];
+  readonly missing: readonly DnsHost[];
   /** They lead to other addresses than those of the load balancer. */
-  readonly astray: readonly Host[];
+  readonly astray: readonly DnsHost[];
 }
 
 /** Asks DNS for the hosts of these pages. */
@@ -33,7 +33,7 @@ export async function seeHosts(urls: readonly string[], dnsName: string, findHos
   if (pages.size === 0) return { missing: [], astray: [] };
   const [own = [], ...hosts] = await Promise.all([
     findHost(dnsName),
-    ...[...pages].map(async ([name, url]): Promise<Host> => ({ name, url, leadsTo: await findHost(url.hostname) })),
+    ...[...pages].map(async ([name, url]): Promise<DnsHost> => ({ name, url, leadsTo: await findHost(url.hostname) })),
   ]);
   return {
     missing: hosts.filter(({ leadsTo }) => leadsTo?.length === 0),

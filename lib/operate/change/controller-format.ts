@@ -6,15 +6,15 @@ import { shortList } from '../../base/text/few.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
 import { fieldsBeyond, SPEC_FORMAT } from '../../spec/stored/formats.ts';
 import type { Operator } from '../operator.ts';
-import type { Refusal } from '../preview/change-preview.ts';
-import type { Situation } from '../situation.ts';
+import type { ChangeRefusal } from '../preview/change-preview.ts';
+import type { ClusterSituation } from '../situation.ts';
 
 /** Refuses a spec that would stop the deployed controller. @throws AWS's errors */
 export async function formatRefusals(
   operator: Operator,
-  situation: Situation,
+  situation: ClusterSituation,
   spec: ClusterSpec,
-): Promise<readonly Refusal[]> {
+): Promise<readonly ChangeRefusal[]> {
   if (formatOf(spec) === 1) return [];
   const known = operator.specFormat ?? (await unpublishedFormat(operator));
   const fields = fieldsBeyond(known ?? provenFormat(situation), spec);
@@ -35,7 +35,7 @@ function formatOf(spec: ClusterSpec): number {
 }
 
 /** A controller that has made a pass with the spec in force can read that spec's format. */
-function provenFormat({ status, cluster: { input } }: Situation): number {
+function provenFormat({ status, cluster: { input } }: ClusterSituation): number {
   return status?.specVersion === input.committed.version ? formatOf(input.committed.spec) : 1;
 }
 

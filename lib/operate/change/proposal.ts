@@ -12,14 +12,14 @@ import { storedPart } from '../../spec/serialize.ts';
 import type { ClusterSpec, CommittedSpec } from '../../spec/spec.ts';
 import { OperateError } from '../errors.ts';
 import { logDecision, type Operator } from '../operator.ts';
-import type { ChangePreview, Refusal } from '../preview/change-preview.ts';
+import type { ChangePreview, ChangeRefusal } from '../preview/change-preview.ts';
 import { previewChange } from '../preview/preview.ts';
-import { readSituation, type Situation } from '../situation.ts';
+import { type ClusterSituation, readSituation } from '../situation.ts';
 import { formatRefusals } from './controller-format.ts';
 
 /** A change of the spec with its preview, not committed yet. */
-export interface Proposal {
-  readonly situation: Situation;
+export interface ChangeProposal {
+  readonly situation: ClusterSituation;
   /** The spec in force. */
   readonly before: CommittedSpec;
   readonly after: Pick<CommittedSpec, 'spec' | 'images' | 'deployment'>;
@@ -41,7 +41,7 @@ export async function proposeSpec(
   operator: Operator,
   spec: ClusterSpec,
   options: { readonly ask: boolean },
-): Promise<Proposal> {
+): Promise<ChangeProposal> {
   const situation = await readSituation(operator, options);
   const { committed } = situation.cluster;
   if (spec.cluster !== operator.cluster) {
@@ -59,9 +59,9 @@ export async function proposeSpec(
  */
 export async function proposeLaunchable(
   operator: Operator,
-  situation: Situation,
+  situation: ClusterSituation,
   wanted: Pick<CommittedSpec, 'spec' | 'images'>,
-): Promise<Proposal> {
+): Promise<ChangeProposal> {
   const { committed } = situation.cluster;
   const { aws, clock } = operator;
   const { spec } = wanted;
@@ -80,9 +80,9 @@ export async function proposeLaunchable(
 /** Every command that commits a spec gets its proposal here. */
 export async function propose(
   operator: Operator,
-  situation: Situation,
+  situation: ClusterSituation,
   wanted: Pick<CommittedSpec, 'spec' | 'images'>,
-): Promise<Proposal> {
+): Promise<ChangeProposal> {
   const { committed: before, observation, records, lastGoodGroups: former, now } = situation.cluster;
   const after = { ...wanted, deployment: before.deployment };
   const { spec, images, deployment } = before;
@@ -98,7 +98,7 @@ export async function propose(
   return { situation, before, after, changed, preview, summary };
 }
 
-function bootRefusals(before: CommittedSpec, after: CommittedSpec): readonly Refusal[] {
+function bootRefusals(before: CommittedSpec, after: CommittedSpec): readonly ChangeRefusal[] {
   const remedy = 'See `everswarm docs flavors` for how much fits.';
   return newBootProblems(after, before).map((problem) => {
     return { code: 'boot-script', what: 'the launch of new machines', why: problem.replace(/\.$/, ''), remedy };
@@ -110,7 +110,7 @@ function bootRefusals(before: CommittedSpec, after: CommittedSpec): readonly Ref
  * stop the commit.
  * @throws OperateError `Fixed`, `HomeInUse`, `InvalidBootScript`, `NeedsDeploy`, `Removing`
  */
-export function assertCommittable({ preview }: Pick<Proposal, 'preview'>): void {
+export function assertCommittable({ preview }: Pick<ChangeProposal, 'preview'>): void {
   const fixed = preview.refused.find(({ code }) => code === 'fixed');
   if (fixed !== undefined) {
     throw new OperateError('Fixed', `${fixed.what} is not possible, because ${fixed.why}`, fixed.remedy);
@@ -140,7 +140,7 @@ export function assertCommittable({ preview }: Pick<Proposal, 'preview'>): void 
  * Commits a proposal and wakes the controller. It commits only if no other version was committed meanwhile.
  * @throws OperateError `Fixed`, `HomeInUse`, `InvalidBootScript`, `NeedsDeploy`, `Removing`, `SpecChanged`
  */
-export async function commitProposal(operator: Operator, proposal: Proposal): Promise<CommittedSpec> {
+export async function commitProposal(operator: Operator, proposal: ChangeProposal): Promise<CommittedSpec> {
   const { store, clock, by, cluster } = operator;
   const { before, after, changed, summary } = proposal;
   assertCommittable(proposal);

@@ -1,4 +1,4 @@
-import { type ImageSeen, newestImage, seeImages } from '../../aws/ec2/images.ts';
+import { type AmiSeen, newestImage, seeImages } from '../../aws/ec2/images.ts';
 import { age } from '../../base/text/words.ts';
 import type { Group } from '../../cluster/groups/groups.ts';
 import { canReplaceMachines } from '../../controller/plan/disruption-budget.ts';
@@ -7,16 +7,16 @@ import { OperateError } from '../errors.ts';
 import type { Operator } from '../operator.ts';
 import { readSituation } from '../situation.ts';
 import { groupNamed } from './find-group.ts';
-import { type Proposal, propose } from './proposal.ts';
+import { type ChangeProposal, propose } from './proposal.ts';
 
 /** A group's pinned image and the newer one that replaces it. */
 export interface ImageChange {
   readonly group: string;
-  readonly from: ImageSeen;
-  readonly to: ImageSeen;
+  readonly from: AmiSeen;
+  readonly to: AmiSeen;
 }
 
-export interface RefreshProposal extends Proposal {
+export interface RefreshProposal extends ChangeProposal {
   readonly images: readonly ImageChange[];
   /** Groups that are left out, because the controller can't replace their machines. */
   readonly leftOut: readonly string[];
@@ -86,7 +86,7 @@ async function changesOf(
 }
 
 /** E.g. `ami-0a1b (al2023-ami-2023.9, 43 d old)`. */
-export function imageInWords({ id, name, createdAt, state }: ImageSeen, now: number): string {
+export function imageInWords({ id, name, createdAt, state }: AmiSeen, now: number): string {
   const facts = [
     state === 'available' ? undefined : (state ?? 'gone'),
     name,

@@ -3,7 +3,7 @@ import type { CommittedSpec } from '../../spec/spec.ts';
 import { OperateError } from '../errors.ts';
 import type { Operator } from '../operator.ts';
 import { readSituation } from '../situation.ts';
-import { type Proposal, proposeLaunchable } from './proposal.ts';
+import { type ChangeProposal, proposeLaunchable } from './proposal.ts';
 import { pinAgain } from './refresh.ts';
 
 /**
@@ -15,7 +15,7 @@ export async function proposeRollback(
   operator: Operator,
   version: number,
   options: { readonly ask: boolean },
-): Promise<Proposal> {
+): Promise<ChangeProposal> {
   const situation = await readSituation(operator, options);
   const { committed } = situation.cluster;
   const earlier = await versionOf(operator.store, version, committed);

@@ -9,7 +9,7 @@ import { OperateError } from '../errors.ts';
 import { logDecision, type Operator } from '../operator.ts';
 import { loadMemory, readSituation } from '../situation.ts';
 import { groupNamed } from './find-group.ts';
-import { type Proposal, proposeLaunchable, wake } from './proposal.ts';
+import { type ChangeProposal, proposeLaunchable, wake } from './proposal.ts';
 import { pinAgain } from './refresh.ts';
 
 /** The progress of a group's rollout. */
@@ -106,7 +106,7 @@ export async function proposeUndo(
   operator: Operator,
   group: string,
   options: { readonly ask: boolean },
-): Promise<Proposal> {
+): Promise<ChangeProposal> {
   const { committed } = await loadMemory(operator);
   const newest = groupNamed(committed, group);
   const situation = await readSituation(operator, options);

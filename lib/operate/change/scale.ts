@@ -4,7 +4,7 @@ import { OperateError } from '../errors.ts';
 import type { Operator } from '../operator.ts';
 import { readSituation } from '../situation.ts';
 import { groupNamed } from './find-group.ts';
-import { type Proposal, proposeLaunchable } from './proposal.ts';
+import { type ChangeProposal, proposeLaunchable } from './proposal.ts';
 
 /**
  * Proposes new sizes for one or more groups.
@@ -14,7 +14,7 @@ export async function proposeScale(
   operator: Operator,
   sizes: ReadonlyMap<string, number>,
   options: { readonly ask: boolean },
-): Promise<Proposal> {
+): Promise<ChangeProposal> {
   const situation = await readSituation(operator, options);
   const { committed } = situation.cluster;
   const groups = { ...committed.spec.groups };

@@ -9,9 +9,9 @@ import { isInTrouble, servicesInWords, verdictOnServices } from '../services/in-
 import type { LastReport } from './last-report.ts';
 import {
   addressLines,
+  type DashboardLine,
   eventLines,
   heldLines,
-  type Line,
   rolloutLines,
   stepsOf,
   strangerLines,
@@ -22,12 +22,12 @@ import {
 import { type ZoneColumn, zoneColumns } from './map.ts';
 import { type OrderButton, orderButtons } from './order-button.ts';
 import { type AppRow, appRows, type ServiceTable, serviceTable } from './service-rows.ts';
-import { SIGNS, type Tone } from './tones.ts';
+import { type DashboardTone, SIGNS } from './tones.ts';
 import { REASON_FIELD, type Viewer } from './widget-event.ts';
 
 /** The result of a pressed button, shown above the map. */
-export interface Notice {
-  readonly tone: Tone;
+export interface ButtonNotice {
+  readonly tone: DashboardTone;
   readonly text: string;
 }
 
@@ -35,25 +35,25 @@ export interface Notice {
 export interface ConsoleView {
   readonly theme: Viewer['theme'];
   readonly cluster: string;
-  readonly notice: (Notice & { readonly sign: string }) | undefined;
+  readonly notice: (ButtonNotice & { readonly sign: string }) | undefined;
   /** About services, unless their state is unclear. It comes before the headline about the machines. */
-  readonly verdict: (Notice & { readonly sign: string }) | undefined;
-  readonly headline: Notice & { readonly sign: string };
+  readonly verdict: (ButtonNotice & { readonly sign: string }) | undefined;
+  readonly headline: ButtonNotice & { readonly sign: string };
   readonly apps: readonly AppRow[];
-  readonly facts: readonly { readonly label: string; readonly text: string; readonly tone: Tone | 'plain' }[];
+  readonly facts: readonly { readonly label: string; readonly text: string; readonly tone: DashboardTone | 'plain' }[];
   readonly buttons: readonly OrderButton[];
   /** The name of the input for a pause's reason; `undefined` if there is no Pause button. */
   readonly reasonField: string | undefined;
   readonly services: ServiceTable | undefined;
   readonly zones: readonly ZoneColumn[];
-  readonly strangers: readonly Line[];
+  readonly strangers: readonly DashboardLine[];
   /** Those that don't answer, and labels that can't work. */
-  readonly addresses: readonly Line[];
-  readonly volumes: readonly Line[];
-  readonly steps: readonly Line[];
-  readonly rollouts: readonly Line[];
-  readonly held: readonly Line[];
-  readonly events: readonly Line[];
+  readonly addresses: readonly DashboardLine[];
+  readonly volumes: readonly DashboardLine[];
+  readonly steps: readonly DashboardLine[];
+  readonly rollouts: readonly DashboardLine[];
+  readonly held: readonly DashboardLine[];
+  readonly events: readonly DashboardLine[];
   readonly footer: string;
 }
 
@@ -61,7 +61,7 @@ export interface ViewOptions {
   readonly viewer: Viewer;
   /** The ARN of the function that carries out orders. */
   readonly endpoint: string;
-  readonly notice: Notice | undefined;
+  readonly notice: ButtonNotice | undefined;
 }
 
 /** @param events newest first */
@@ -110,7 +110,7 @@ function serviceFacts(overview: ClusterOverview): ConsoleView['facts'] {
   return text === undefined ? [] : [{ label: 'services', text, tone }];
 }
 
-function headlineOf({ mode, whole, pause, recovery, lastPass, at, quorum }: ClusterOverview): Notice {
+function headlineOf({ mode, whole, pause, recovery, lastPass, at, quorum }: ClusterOverview): ButtonNotice {
   if (mode === 'removing') return { tone: 'unsure', text: 'Being deleted' };
   if (mode === 'paused') {
     const by = pause === undefined ? '' : ` by ${pause.by}, ${age(at - pause.at)} ago: ${pause.reason}`;
@@ -128,18 +128,18 @@ function headlineOf({ mode, whole, pause, recovery, lastPass, at, quorum }: Clus
 }
 
 /** The tones for a quorum that is neither safe nor lost. */
-const UNSETTLED: Readonly<Partial<Record<ClusterOverview['quorum']['state'], Tone>>> = {
+const UNSETTLED: Readonly<Partial<Record<ClusterOverview['quorum']['state'], DashboardTone>>> = {
   unknown: 'unsure',
   electing: 'busy',
 };
 
-function ingressTone(ingress: IngressOverview): Tone {
+function ingressTone(ingress: IngressOverview): DashboardTone {
   if (addressLines(ingress).length > 0) return 'busy';
   const isUnknown = ingress.addresses === undefined || ingress.balancer?.unseen !== undefined;
   return isUnknown ? 'unsure' : 'good';
 }
 
-function volumesTone(volumes: ClusterOverview['volumes']): Tone {
+function volumesTone(volumes: ClusterOverview['volumes']): DashboardTone {
   if (volumes.some(({ state, isAlmostFull }) => state === 'held' || isAlmostFull)) return 'bad';
   if (volumes.some(({ state }) => state === 'unknown')) return 'unsure';
   return volumes.every(isReady) ? 'good' : 'busy';
@@ -186,7 +186,7 @@ function factsOf({ quorum, groups, ingress, volumes, spec, lastPass, at }: Clust
 /** Shown instead of the map if the cluster can't be read. */
 export interface ProblemView {
   readonly theme: Viewer['theme'];
-  readonly notice: Notice | undefined;
+  readonly notice: ButtonNotice | undefined;
   readonly message: string;
   readonly remedy: string;
   /** `undefined` if there is none, or the table can't be read either. */

@@ -1,12 +1,12 @@
 import type { ClusterStatus, EventRecord } from '../../aws/store/store.ts';
 import { age } from '../../base/text/words.ts';
-import { eventLines, heldLines, type Line } from './lines.ts';
+import { type DashboardLine, eventLines, heldLines } from './lines.ts';
 import type { Viewer } from './widget-event.ts';
 
 /** What the widget shows if EC2 can't be read: the controller's last report, and the newest events. */
 export interface LastReport {
   readonly said: string;
-  readonly lines: readonly Line[];
+  readonly lines: readonly DashboardLine[];
 }
 
 /** @param events newest first */

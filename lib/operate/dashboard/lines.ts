@@ -11,7 +11,7 @@ import { SIGNS } from './tones.ts';
 import type { Viewer } from './widget-event.ts';
 
 /** One line about an event, a step, a held action or a stranger. */
-export interface Line {
+export interface DashboardLine {
   readonly tone: EventTone;
   readonly sign: string;
   /** The time of day, or a word such as `next` or `held`. */
@@ -20,7 +20,7 @@ export interface Line {
   readonly subject: string;
   readonly why: string;
   /** The events that it stands for. The viewer can unfold them. */
-  readonly steps?: { readonly count: string; readonly lines: readonly Line[] };
+  readonly steps?: { readonly count: string; readonly lines: readonly DashboardLine[] };
 }
 
 /** The most lines of each kind. */
@@ -35,7 +35,11 @@ const MAX_REASON = 300;
  * The steps since the cluster was last whole: finished ones, then the next ones, then what the controller waits for.
  * @param events newest first
  */
-export function stepsOf(overview: ClusterOverview, events: readonly EventRecord[], viewer: Viewer): readonly Line[] {
+export function stepsOf(
+  overview: ClusterOverview,
+  events: readonly EventRecord[],
+  viewer: Viewer,
+): readonly DashboardLine[] {
   const { doing, waiting } = overview;
   if (overview.whole) return [];
   const end = events.findIndex(({ kind }) => kind === 'whole');
@@ -51,24 +55,24 @@ export function stepsOf(overview: ClusterOverview, events: readonly EventRecord[
   ];
 }
 
-export function heldLines({ held }: { readonly held: readonly Omit<HeldNoted, 'since'>[] }): readonly Line[] {
+export function heldLines({ held }: { readonly held: readonly Omit<HeldNoted, 'since'>[] }): readonly DashboardLine[] {
   return held.slice(0, HELD).map(({ rule, subject, reason }) => line('unsure', 'held', rule, subject, reason));
 }
 
 /** Tasks that no machine has room for. */
-export function unplacedLines({ unplaced }: ClusterOverview): readonly Line[] {
+export function unplacedLines({ unplaced }: ClusterOverview): readonly DashboardLine[] {
   return unplaced.slice(0, HELD).map(({ service, count, why, isHopeless }) => {
     return line(isHopeless ? 'bad' : 'busy', 'waiting', counted(count, 'task'), service, why);
   });
 }
 
 /** Swarm nodes that are on no machine of the cluster. */
-export function strangerLines({ strangers }: ClusterOverview): readonly Line[] {
+export function strangerLines({ strangers }: ClusterOverview): readonly DashboardLine[] {
   return strangers.slice(0, HELD).map(({ id, what, state }) => line('bad', state, what, id, ''));
 }
 
 /** Addresses that don't answer, and labels that can't give their service an address. */
-export function addressLines({ addresses = [], problems }: IngressOverview): readonly Line[] {
+export function addressLines({ addresses = [], problems }: IngressOverview): readonly DashboardLine[] {
   const silent = addresses.filter((address) => !isAnswering(address));
   return [
     ...silent.map(({ service, urls, reason = '' }) => line('bad', 'silent', urls[0] ?? '', service, reason)),
@@ -77,7 +81,7 @@ export function addressLines({ addresses = [], problems }: IngressOverview): rea
 }
 
 /** Disks that are almost full, lack backups or are unused. What a volume waits for is among the steps and the holds. */
-export function volumeLines({ volumes, spareDisks, at }: ClusterOverview): readonly Line[] {
+export function volumeLines({ volumes, spareDisks, at }: ClusterOverview): readonly DashboardLine[] {
   const about = (when: string, name: string, why: string | undefined) =>
     why === undefined ? [] : [line('bad', when, name, '', why)];
   const unused = unusedInWords(volumes, spareDisks);
@@ -89,7 +93,7 @@ export function volumeLines({ volumes, spareDisks, at }: ClusterOverview): reado
 }
 
 /** Running and paused rollouts. */
-export function rolloutLines({ groups }: ClusterOverview): readonly Line[] {
+export function rolloutLines({ groups }: ClusterOverview): readonly DashboardLine[] {
   return groups.flatMap(({ rollout: { group, phase, version, declared, outdated, pause } }) => {
     if (phase === 'done') return [];
     const left = outdated === 0 ? '' : `${outdated} of ${counted(declared, 'machine')} to replace`;
@@ -99,7 +103,7 @@ export function rolloutLines({ groups }: ClusterOverview): readonly Line[] {
 }
 
 /** @param events newest first */
-export function eventLines(events: readonly EventRecord[], viewer: Viewer): readonly Line[] {
+export function eventLines(events: readonly EventRecord[], viewer: Viewer): readonly DashboardLine[] {
   return foldEvents(events)
     .slice(0, EVENTS)
     .map((event) => {
@@ -115,7 +119,7 @@ export function eventLines(events: readonly EventRecord[], viewer: Viewer): read
     });
 }
 
-function eventLine(event: EventRecord, viewer: Viewer): Line {
+function eventLine(event: EventRecord, viewer: Viewer): DashboardLine {
   const { at, kind, name, subject, reason } = event;
   const what = kind === 'action-failed' ? `failed: ${wordsOf(name)}` : wordsOf(name);
   return line(toneOf(event), timeOf(at, viewer), what, subject, reason);
@@ -126,7 +130,7 @@ function wordsOf(name: string): string {
   return isActionKind(name) ? ACTIONS[name].words : name;
 }
 
-function line(tone: EventTone, when: string, what: string, subject: string, why: string): Line {
+function line(tone: EventTone, when: string, what: string, subject: string, why: string): DashboardLine {
   const short = why.length > MAX_REASON ? `${why.slice(0, MAX_REASON - 1)}…` : why;
   const place = placeOf(subject);
   // Most reasons start with the subject, so it would be there twice.

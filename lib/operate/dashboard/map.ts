@@ -2,12 +2,12 @@ import { age } from '../../base/text/words.ts';
 import type { MachineOverview } from '../overview/machine-overview.ts';
 import type { ClusterOverview, GroupOverview } from '../overview/overview.ts';
 import { type OrderButton, type OrderPlace, replaceButton } from './order-button.ts';
-import { CONDITION_TONES, CONDITIONS, SIGNS, type Tone } from './tones.ts';
+import { CONDITION_TONES, CONDITIONS, type DashboardTone, SIGNS } from './tones.ts';
 
 /** A machine with its details. */
-export interface Tile {
+export interface MachineTile {
   readonly name: string;
-  readonly tone: Tone;
+  readonly tone: DashboardTone;
   readonly sign: string;
   /** E.g. `healthy`. */
   readonly condition: string;
@@ -21,8 +21,8 @@ export interface Tile {
 }
 
 /** A machine without details: a small square. */
-export interface Cell {
-  readonly tone: Tone;
+export interface MachineCell {
+  readonly tone: DashboardTone;
   /** Empty if the machine is healthy. */
   readonly sign: string;
   /** The tooltip. */
@@ -30,19 +30,19 @@ export interface Cell {
 }
 
 /** Machines of one group in one zone. */
-export interface Block {
+export interface GroupBlock {
   readonly group: string;
   /** E.g. `34 of 35 healthy, 1 starting`. */
   readonly summary: string;
-  readonly tiles: readonly Tile[];
-  readonly cells: readonly Cell[];
+  readonly tiles: readonly MachineTile[];
+  readonly cells: readonly MachineCell[];
   /** How many unhealthy machines are squares because there are too many for tiles. */
   readonly more: number;
 }
 
 export interface ZoneColumn {
   readonly zone: string;
-  readonly blocks: readonly Block[];
+  readonly blocks: readonly GroupBlock[];
 }
 
 /** A group with a size shows every machine as a tile up to this size. */
@@ -54,11 +54,11 @@ const MAX_UNHEALTHY_TILES = 6;
 export function zoneColumns({ groups, others, at }: ClusterOverview, place: OrderPlace): readonly ZoneColumn[] {
   const all = [...groups.flatMap(({ machines }) => machines), ...others];
   const zones = [...new Set(all.map(zoneOf))].sort();
-  const declaredTile = (machine: MachineOverview): Tile => ({
+  const declaredTile = (machine: MachineOverview): MachineTile => ({
     ...tileOf(machine, at),
     replace: replaceButton(machine, place),
   });
-  const undeclaredTile = (machine: MachineOverview): Tile => tileOf(machine, at);
+  const undeclaredTile = (machine: MachineOverview): MachineTile => tileOf(machine, at);
   return zones.map((zone) => {
     const blocks = groups.flatMap((group) => {
       const own = group.machines.filter((machine) => zoneOf(machine) === zone);
@@ -87,8 +87,8 @@ function blockOf(
   group: string,
   machines: readonly MachineOverview[],
   onlyTiles: boolean,
-  tile: (machine: MachineOverview) => Tile,
-): Block {
+  tile: (machine: MachineOverview) => MachineTile,
+): GroupBlock {
   const ordered = onlyTiles ? machines : [...machines].sort((a, b) => rank(a) - rank(b));
   const unhealthy = ordered.filter(({ condition }) => condition !== 'healthy');
   const detailed = onlyTiles ? ordered : unhealthy.slice(0, MAX_UNHEALTHY_TILES);
@@ -117,7 +117,7 @@ function summaryOf(machines: readonly MachineOverview[]): string {
   ].join(', ');
 }
 
-function tileOf(machine: MachineOverview, now: number): Tile {
+function tileOf(machine: MachineOverview, now: number): MachineTile {
   const { condition, logicalId, instanceId, volumeId, launchedAt, node, upToDate, state } = machine;
   const tone = CONDITION_TONES[condition];
   return {
@@ -140,7 +140,7 @@ function tileOf(machine: MachineOverview, now: number): Tile {
   };
 }
 
-function cellOf({ condition, instanceId, logicalId }: MachineOverview): Cell {
+function cellOf({ condition, instanceId, logicalId }: MachineOverview): MachineCell {
   const tone = CONDITION_TONES[condition];
   const name = logicalId ?? instanceId ?? '';
   return condition === 'healthy'

@@ -9,7 +9,7 @@ import {
   releaseInWords,
 } from '../services/in-words.ts';
 import type { ServiceCondition, ServiceOverview } from '../services/services-overview.ts';
-import { SIGNS, type Tone } from './tones.ts';
+import { type DashboardTone, SIGNS } from './tones.ts';
 
 /** The table of services, the worst first. */
 export interface ServiceTable {
@@ -22,7 +22,7 @@ export interface ServiceTable {
 }
 
 interface ServiceRow {
-  readonly tone: Tone | 'off';
+  readonly tone: DashboardTone | 'off';
   readonly sign: string;
   readonly name: string;
   readonly tasks: string;

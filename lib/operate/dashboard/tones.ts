@@ -1,17 +1,23 @@
 import type { MachineOverview } from '../overview/machine-overview.ts';
 
 /** The state of a thing, which decides its colour and sign. */
-export type Tone = 'good' | 'busy' | 'bad' | 'unsure';
+export type DashboardTone = 'good' | 'busy' | 'bad' | 'unsure';
 
 /** Signs next to the colours, for people who can't tell the colours apart. */
-export const SIGNS: Readonly<Record<Tone | 'off', string>> = { good: '✓', busy: '…', bad: '✕', unsure: '?', off: '–' };
+export const SIGNS: Readonly<Record<DashboardTone | 'off', string>> = {
+  good: '✓',
+  busy: '…',
+  bad: '✕',
+  unsure: '?',
+  off: '–',
+};
 
 type Condition = MachineOverview['condition'];
 
 /** The order in which machines are drawn: the worst first. */
 export const CONDITIONS: readonly Condition[] = ['unhealthy', 'missing', 'unknown', 'starting', 'leaving', 'healthy'];
 
-export const CONDITION_TONES: Readonly<Record<Condition, Tone>> = {
+export const CONDITION_TONES: Readonly<Record<Condition, DashboardTone>> = {
   unhealthy: 'bad',
   missing: 'bad',
   unknown: 'unsure',

@@ -8,18 +8,18 @@ export type WidgetRequest =
 export interface OrderRequest {
   readonly kind: 'order';
   readonly viewer: Viewer;
-  readonly order: Order;
+  readonly order: DashboardOrder;
 }
 
 /** The order of a pressed button. */
-export type Order =
+export type DashboardOrder =
   | { readonly order: 'reconcile' }
   | { readonly order: 'pause'; readonly reason: string }
   | { readonly order: 'resume' }
   /** Replaces exactly this instance, never a newer one that has taken its place. */
   | { readonly order: 'replace'; readonly instanceId: string };
 
-export type OrderName = Order['order'];
+export type OrderName = DashboardOrder['order'];
 
 /** The viewer's display settings. CloudWatch does not tell a widget who the viewer is. */
 export interface Viewer {

@@ -7,10 +7,10 @@ import type { DiskRecord } from '../../cluster/disks/records.ts';
 import { OF_VOLUMES } from '../../cluster/unreadable.ts';
 import { OperateError, refuseUnreadable, refuseWithoutSwarm } from '../errors.ts';
 import type { Operator } from '../operator.ts';
-import { readSituation, type Situation } from '../situation.ts';
+import { type ClusterSituation, readSituation } from '../situation.ts';
 
 /** The state of the cluster, with the backups of all disks. */
-export interface DiskSituation extends Situation {
+export interface DiskSituation extends ClusterSituation {
   /** The newest first. */
   readonly snapshots: readonly DiskSnapshot[];
 }

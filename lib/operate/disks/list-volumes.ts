@@ -1,6 +1,6 @@
 import { type DiskSnapshot, isCurrentBackup } from '../../aws/ec2/disk-snapshots.ts';
 import { compareText } from '../../base/text/text-order.ts';
-import { type LocalData, localDataOf } from '../../cluster/disks/local-data.ts';
+import { type LocalVolumeSurvey, localDataOf } from '../../cluster/disks/local-data.ts';
 import { type PriceRange, snapshotPrice } from '../../spec/cost/backup-items.ts';
 import { diskPrice } from '../../spec/cost/disk-items.ts';
 import type { OwnPrices } from '../../spec/cost/prices.ts';
@@ -14,7 +14,7 @@ import { type SpareDisk, spareDisks, type VolumeOverview, volumeOverviews } from
 export interface VolumeList {
   readonly volumes: readonly ListedVolume[];
   /** Volumes on the machines' own disks. */
-  readonly local: LocalData;
+  readonly local: LocalVolumeSurvey;
   readonly spareDisks: readonly (SpareDisk & { readonly price: number })[];
   /** Volumes of which only backups are left. */
   readonly onlyBackups: readonly BackedUpVolume[];

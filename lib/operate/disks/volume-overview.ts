@@ -8,7 +8,7 @@ import { volumeUseOf } from '../../cluster/disks/volume-use.ts';
 import { isThere } from '../../cluster/seen/is-there.ts';
 import type { EbsVolumeSeen } from '../../cluster/seen/observation.ts';
 import { unreadableVolumes } from '../../cluster/unreadable.ts';
-import type { Note, Notes } from '../overview/notes.ts';
+import type { PlanNote, PlanNotes } from '../overview/notes.ts';
 
 /** A service's volume that has a disk or gets one. */
 export interface VolumeOverview {
@@ -34,7 +34,7 @@ export interface VolumeOverview {
   readonly isBackupOverdue: boolean;
   readonly order: DiskOrder | undefined;
   /** What the controller does about it, or waits for. */
-  readonly notes: readonly Note[];
+  readonly notes: readonly PlanNote[];
 }
 
 /** A disk with a volume's tags that no volume has. It costs money until a person deletes it. */
@@ -54,7 +54,7 @@ export interface SpareDisk {
 }
 
 /** By name. */
-export function volumeOverviews(cluster: Cluster, notes: Notes): readonly VolumeOverview[] {
+export function volumeOverviews(cluster: Cluster, notes: PlanNotes): readonly VolumeOverview[] {
   const overdue = new Set(overdueDiskBackups(cluster).map(({ volume }) => volume));
   return disksOf(cluster)
     .filter(({ record, order }) => record.state !== 'ended' || order !== undefined)

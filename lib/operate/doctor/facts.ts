@@ -1,5 +1,5 @@
 import type { FiringAlarm } from '../../aws/alarms.ts';
-import { type ImageSeen, seeImages } from '../../aws/ec2/images.ts';
+import { type AmiSeen, seeImages } from '../../aws/ec2/images.ts';
 import { errorCode, errorMessage, isAwsError, isNotFound } from '../../aws/errors.ts';
 import { missingParts } from '../../aws/ssm/missing-parts.ts';
 import type { EventRecord } from '../../aws/store/store.ts';
@@ -43,7 +43,7 @@ export interface DoctorFacts {
   /** `undefined` if no manager has counted their IP addresses. */
   readonly networks?: readonly NetworkUse[] | undefined;
   /** The pinned images. */
-  readonly images: Sighting<readonly ImageSeen[]>;
+  readonly images: Sighting<readonly AmiSeen[]>;
   /** `undefined`: the load balancer has none, or this computer can't reach it. */
   readonly certificate: CertificateSeen | undefined;
   /** The same for each further domain, by its name. */

@@ -75,14 +75,14 @@ export function placeOf(subject: string): string {
 }
 
 /** A step that says what a piece of work is for. `%` stands for the step's subjects. */
-export interface Purpose {
+export interface WorkPurpose {
   readonly step: ActionKind;
   readonly doing: string;
   readonly done: string;
 }
 
 /** The first one that a piece of work has taken names it. */
-export const PURPOSES: readonly Purpose[] = (
+export const PURPOSES: readonly WorkPurpose[] = (
   [
     ['fillDisk', 'copying the data of % to its disk', 'copied the data of % to its disk'],
     ['createDisk', 'creating a disk for %', '% has a new disk'],

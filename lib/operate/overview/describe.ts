@@ -7,7 +7,7 @@ import type { GroupSpec, PinnedImage } from '../../spec/spec.ts';
 import { groupNamed } from '../change/find-group.ts';
 import { findMachine } from '../find-machine.ts';
 import type { Operator } from '../operator.ts';
-import { readSituation, type Situation } from '../situation.ts';
+import { type ClusterSituation, readSituation } from '../situation.ts';
 import type { MachineOverview } from './machine-overview.ts';
 import { type GroupOverview, overviewOf } from './overview.ts';
 
@@ -62,9 +62,9 @@ export async function describe(operator: Operator, name: string): Promise<Machin
 /** Asks the machine too. `look` skips workers that the Swarm lists as ready. */
 async function withAnswerOf(
   operator: Operator,
-  situation: Situation,
+  situation: ClusterSituation,
   { instanceId, state }: MachineOverview,
-): Promise<Situation> {
+): Promise<ClusterSituation> {
   const { cluster } = situation;
   if (instanceId === undefined || state !== 'running' || cluster.answerOf(instanceId) !== undefined) return situation;
   const answers = await operator.probe([instanceId]);
@@ -72,14 +72,18 @@ async function withAnswerOf(
   return { ...situation, cluster: new Cluster({ ...cluster, observation: { ...cluster.observation, probes } }) };
 }
 
-function groupDescription({ cluster }: Situation, seen: GroupOverview, log: readonly EventRecord[]): GroupDescription {
+function groupDescription(
+  { cluster }: ClusterSituation,
+  seen: GroupOverview,
+  log: readonly EventRecord[],
+): GroupDescription {
   const { spec, image } = groupNamed(cluster.committed, seen.name);
   const names = [seen.name, ...seen.machines.flatMap(namesOf)];
   return { kind: 'group', seen, spec, image, events: eventsAbout(log, names) };
 }
 
 function machineDescription(
-  { cluster }: Situation,
+  { cluster }: ClusterSituation,
   machine: MachineOverview,
   log: readonly EventRecord[],
 ): MachineDescription {

@@ -8,8 +8,8 @@ import type { InstanceSeen, InstanceState, SwarmNode } from '../../cluster/seen/
 import { isUnknownToLeader } from '../../cluster/swarm/swarm-view.ts';
 import { unansweredManagers } from '../../cluster/swarm/unanswered.ts';
 import { isFreeOfWorkloads } from '../../spec/groups/groups.ts';
-import type { Situation } from '../situation.ts';
-import type { Note, Notes } from './notes.ts';
+import type { ClusterSituation } from '../situation.ts';
+import type { PlanNote, PlanNotes } from './notes.ts';
 
 /** One machine as `status` and the dashboard show it. A logical ID without a machine has no `instanceId`. */
 export interface MachineOverview {
@@ -38,7 +38,7 @@ export interface MachineOverview {
   /** The operator's order that is in force. An order to drain stays in force until it is withdrawn. */
   readonly order: MachineOrder | undefined;
   /** What the controller does with it, what is held, and what it waits for. The most important note comes first. */
-  readonly notes: readonly Note[];
+  readonly notes: readonly PlanNote[];
 }
 
 export interface NodeSeen extends Pick<SwarmNode, 'id' | 'role' | 'state' | 'availability' | 'tasks'> {
@@ -53,7 +53,7 @@ export type MachineReader = (
 ) => MachineOverview;
 
 /** Returns a function that collects everything known about one machine. */
-export function machineReader(situation: Situation, notes: Notes): MachineReader {
+export function machineReader(situation: ClusterSituation, notes: PlanNotes): MachineReader {
   const { cluster } = situation;
   const volumes = new Map(
     cluster.observation.volumes.filter(({ mark }) => mark === undefined).map((one) => [one.logicalId, one.id]),
@@ -88,7 +88,7 @@ export function machineReader(situation: Situation, notes: Notes): MachineReader
   };
 }
 
-function orderNotes(order: MachineOrder | undefined): readonly Note[] {
+function orderNotes(order: MachineOrder | undefined): readonly PlanNote[] {
   if (order === undefined) return [];
   const what = order.what === 'replace' ? 'waiting to be replaced' : 'kept drained';
   return [{ kind: 'waiting', text: `${what}, ordered by ${order.by}: ${order.reason}` }];
@@ -99,18 +99,18 @@ function nodeSeen({ id, role, state, availability, tasks, raft }: SwarmNode): No
   return { id, role, state, availability, tasks, leader: raft?.leader === true, reachable };
 }
 
-function zoneOf({ cluster }: Situation, logicalId: string | undefined): string | undefined {
+function zoneOf({ cluster }: ClusterSituation, logicalId: string | undefined): string | undefined {
   if (logicalId === undefined) return undefined;
   return cluster.observation.interfaces.find((each) => each.logicalId === logicalId)?.zone;
 }
 
 interface Judged {
   readonly condition: MachineOverview['condition'];
-  readonly note?: Note;
+  readonly note?: PlanNote;
 }
 
 function conditionOf(
-  { cluster, asked }: Situation,
+  { cluster, asked }: ClusterSituation,
   group: Group | undefined,
   logicalId: string | undefined,
   instance: InstanceSeen | undefined,

@@ -4,34 +4,34 @@ import { actionInWords, isBookkeeping, namesOf } from '../../controller/plan/act
 import { subjectInWords } from '../preview/next-actions.ts';
 
 /** One line about what the controller does, holds or waits for, e.g. `waiting for i-1 to boot`. */
-export interface Note {
+export interface PlanNote {
   readonly kind: 'doing' | 'held' | 'waiting';
   readonly text: string;
 }
 
-export interface NoteWithSubject extends Note {
+export interface NoteWithSubject extends PlanNote {
   readonly subject: string;
 }
 
 /** The notes of a plan, by subject. */
-export interface Notes {
+export interface PlanNotes {
   /**
    * Returns the notes about a thing, which may have several names. Actions come first. Of several actions with the same
    * reason, only the last is returned, because it says the most.
    */
-  about(names: readonly string[]): readonly Note[];
+  about(names: readonly string[]): readonly PlanNote[];
   /** Returns the notes that no call of `about` has returned. */
   elsewhere(): readonly NoteWithSubject[];
 }
 
-interface Entry extends Note {
+interface Entry extends PlanNote {
   readonly reason: string;
   readonly subjects: readonly string[];
   /** The subject as `elsewhere` shows it. */
   readonly subject: string;
 }
 
-export function notesOf(plan: Plan): Notes {
+export function notesOf(plan: Plan): PlanNotes {
   const entries: readonly Entry[] = [
     ...plan.actions.filter((action) => !isBookkeeping(action)).map(entryOf),
     ...plan.held.map(({ rule, subject, reason }) => ({

@@ -2,7 +2,7 @@ import type { ClusterStatus } from '../../aws/store/store.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { groupMembers } from '../../cluster/groups/in-service.ts';
 import type { HeldRule } from '../../cluster/held-rules.ts';
-import type { Unplaced, Wait } from '../../cluster/input.ts';
+import type { UnplacedTasks, Wait } from '../../cluster/input.ts';
 import type { Pause, Recovery } from '../../cluster/records.ts';
 import type { SwarmNode } from '../../cluster/seen/observation.ts';
 import { strangerInWords, strangersOf } from '../../cluster/swarm/strangers.ts';
@@ -15,10 +15,10 @@ import type { NextAction } from '../preview/change-preview.ts';
 import { nextActions } from '../preview/next-actions.ts';
 import { type AppOverview, appOverviews } from '../services/apps.ts';
 import { type ServicesOverview, servicesOverview } from '../services/services-overview.ts';
-import { isWhole, type Situation } from '../situation.ts';
+import { type ClusterSituation, isWhole } from '../situation.ts';
 import { localDataNotes } from './data-notes.ts';
 import { type MachineOverview, machineReader } from './machine-overview.ts';
-import { type Note, type NoteWithSubject, notesOf } from './notes.ts';
+import { type NoteWithSubject, notesOf, type PlanNote } from './notes.ts';
 import { type QuorumOverview, quorumOf } from './quorum-overview.ts';
 import { type SizeOverview, sizeOverview } from './size-overview.ts';
 
@@ -55,7 +55,7 @@ export interface ClusterOverview {
   readonly volumes: readonly VolumeOverview[];
   readonly spareDisks: readonly SpareDisk[];
   /** Tasks that no machine has room for. Known only if the load decides a group's size. */
-  readonly unplaced: readonly Unplaced[];
+  readonly unplaced: readonly UnplacedTasks[];
   /** Notes that are about none of the machines above. */
   readonly elsewhere: readonly NoteWithSubject[];
   /** The actions of the controller's next pass. */
@@ -80,7 +80,7 @@ export interface GroupOverview {
   /** `undefined` if the spec declares the number of machines. */
   readonly size: SizeOverview | undefined;
   /** Notes about the group as a whole. */
-  readonly notes: readonly Note[];
+  readonly notes: readonly PlanNote[];
   /** Sorted by logical ID or instance id. Includes logical IDs without a machine. */
   readonly machines: readonly MachineOverview[];
 }
@@ -91,7 +91,7 @@ export interface GroupOverview {
  */
 export const SILENT_AFTER_MS = 7 * 60_000;
 
-export function overviewOf(situation: Situation): ClusterOverview {
+export function overviewOf(situation: ClusterSituation): ClusterOverview {
   const { cluster, plan, asked, status } = situation;
   const { committed, records } = cluster;
   const { version, committedAt, committedBy, spec } = committed;

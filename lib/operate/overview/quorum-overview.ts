@@ -2,7 +2,7 @@ import { counted, inWords } from '../../base/text/words.ts';
 import { strengthOf } from '../../cluster/swarm/strength.ts';
 import { majorityOf } from '../../cluster/swarm/swarm-view.ts';
 import { unansweredManagers } from '../../cluster/swarm/unanswered.ts';
-import type { Situation } from '../situation.ts';
+import type { ClusterSituation } from '../situation.ts';
 
 /** The state of the quorum, and how many more managers may fail. */
 export interface QuorumOverview {
@@ -25,7 +25,7 @@ export interface QuorumOverview {
 
 const NOTHING = { working: 0, voters: 0, margin: undefined, leader: undefined };
 
-export function quorumOf(situation: Situation): QuorumOverview {
+export function quorumOf(situation: ClusterSituation): QuorumOverview {
   const { swarm: view, records } = situation.cluster;
   switch (view.kind) {
     case 'notAsked':
@@ -57,7 +57,7 @@ export function quorumOf(situation: Situation): QuorumOverview {
 const ELECTION = 60_000;
 
 /** Tells an election from a lost quorum, so that operators don't start a recovery during an election. */
-function leaderless({ cluster, status }: Situation, reason: string): QuorumOverview {
+function leaderless({ cluster, status }: ClusterSituation, reason: string): QuorumOverview {
   const silent = unansweredManagers(cluster);
   if (silent > 0) {
     const words = `no answer from ${counted(silent, 'manager')}, so the quorum is unknown; see \`everswarm docs managers-silent\``;

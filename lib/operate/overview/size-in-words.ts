@@ -1,5 +1,5 @@
 import { age, counted } from '../../base/text/words.ts';
-import type { Unplaced } from '../../cluster/input.ts';
+import type { UnplacedTasks } from '../../cluster/input.ts';
 import type { SizeOverview } from './size-overview.ts';
 
 /** E.g. `from 2 to 20 as needed: tasks of web found no room (3 min ago)`. */
@@ -9,6 +9,6 @@ export function sizeInWords({ min, max, chosenAt, reason }: SizeOverview, now: n
 }
 
 /** E.g. `2 tasks have no machine: a new machine is starting`. */
-export function unplacedInWords({ count, why }: Unplaced): string {
+export function unplacedInWords({ count, why }: UnplacedTasks): string {
   return `${counted(count, 'task')} ${count === 1 ? 'has' : 'have'} no machine: ${why}`;
 }

@@ -21,7 +21,7 @@ export interface ChangePreview {
   /** The number of machines that are changed while they run. */
   readonly inPlace: number;
   /** Declared changes that the controller would not make. */
-  readonly refused: readonly Refusal[];
+  readonly refused: readonly ChangeRefusal[];
   /** The replacement among `refused` that only waits for consent. Missing if there is none. */
   readonly outage?: AwaitedOutage | undefined;
   /** Missing if the steps cost no local data. */
@@ -75,11 +75,11 @@ export interface FieldChange {
   /** As text for people; `-` if the field is absent. */
   readonly from: string;
   readonly to: string;
-  readonly effect: Effect;
+  readonly effect: FieldEffect;
 }
 
 /** What a changed field causes. */
-export type Effect =
+export type FieldEffect =
   /** New machines replace the old ones. */
   | 'replace'
   /** Running machines get the new value. */
@@ -113,7 +113,7 @@ export interface NextAction {
   readonly reason: string;
 }
 
-export interface Refusal {
+export interface ChangeRefusal {
   /**
    * A stable name: `needs-deploy`, `fixed`, `home`, `boot-script`, `old-controller`, `paused`, `no-majority`,
    * `recovering`, `removing`, `endless`.

@@ -15,7 +15,7 @@ import type {
   PinnedImage,
   UpdatePolicy,
 } from '../../spec/spec.ts';
-import type { Effect, FieldChange } from './change-preview.ts';
+import type { FieldChange, FieldEffect } from './change-preview.ts';
 import { roleChanges } from './role-changes.ts';
 
 type Declared = Pick<CommittedSpec, 'spec' | 'images' | 'deployment'>;
@@ -23,7 +23,7 @@ type Declared = Pick<CommittedSpec, 'spec' | 'images' | 'deployment'>;
 /** Compares two specs field by field, in a fixed order. */
 export function changesOf(before: Declared, after: Declared): readonly FieldChange[] {
   const changes: FieldChange[] = [];
-  const compare = (path: string, from: string, to: string, effect: Effect): void => {
+  const compare = (path: string, from: string, to: string, effect: FieldEffect): void => {
     if (from !== to) changes.push({ path, from, to, effect });
   };
   compare('cluster', before.spec.cluster, after.spec.cluster, 'deploy');
@@ -72,7 +72,7 @@ export function changesOf(before: Declared, after: Declared): readonly FieldChan
 
 const ABSENT = '-';
 
-type Compare = (path: string, from: string, to: string, effect: Effect) => void;
+type Compare = (path: string, from: string, to: string, effect: FieldEffect) => void;
 
 function compareGroup(path: string, old: GroupSpec, wanted: GroupSpec, compare: Compare): void {
   compare(`${path}.flavor`, old.flavor, wanted.flavor, 'deploy');

@@ -20,7 +20,7 @@ import { canReplaceMachines } from '../../controller/plan/disruption-budget.ts';
 import { staysDrained } from '../../controller/plan/nodes/workloads.ts';
 import { windowText } from '../../spec/settings/disks.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
-import type { DataAtRisk, HomePause, NextRefresh, Refusal } from './change-preview.ts';
+import type { ChangeRefusal, DataAtRisk, HomePause, NextRefresh } from './change-preview.ts';
 
 /** The machines that must give up their tasks before the cluster matches its spec. */
 export function machinesToDrain(cluster: Cluster): readonly InstanceSeen[] {
@@ -89,7 +89,7 @@ export function nextRefreshes(cluster: Cluster): readonly NextRefresh[] {
 }
 
 /** Refuses a spec that takes a home away. The controller would hold that change, and the cluster would not be whole. */
-export function homeRefusals(before: CommittedSpec, { committed, records }: Cluster): readonly Refusal[] {
+export function homeRefusals(before: CommittedSpec, { committed, records }: Cluster): readonly ChangeRefusal[] {
   return lostHomes(before, committed, records).map(({ logicalId, volumes }) => ({
     code: 'home',
     what: `${logicalId} would no longer run services`,

@@ -4,11 +4,11 @@ import { AWAITS_CONSENT } from '../../cluster/held-rules.ts';
 import { nameOf } from '../../cluster/machine.ts';
 import { whyOutageIsDue } from '../../controller/plan/rollout/only-manager.ts';
 import { windowText } from '../../spec/settings/disks.ts';
-import type { AwaitedOutage, FieldChange, Refusal } from './change-preview.ts';
+import type { AwaitedOutage, ChangeRefusal, FieldChange } from './change-preview.ts';
 import type { Forecast } from './forecast/forecast.ts';
 
 /** Changes that the controller can't make: they need other AWS resources, or another Swarm. */
-export function changeRefusals(changes: readonly FieldChange[]): readonly Refusal[] {
+export function changeRefusals(changes: readonly FieldChange[]): readonly ChangeRefusal[] {
   return changes.flatMap(({ path, from, to, effect }) => {
     const what = `${path}: ${from} → ${to}`;
     if (effect === 'never') {
@@ -27,7 +27,7 @@ export function changeRefusals(changes: readonly FieldChange[]): readonly Refusa
 }
 
 /** The reasons why the controller makes no changes at all. */
-export function blockingRefusals({ records, committed }: Cluster): readonly Refusal[] {
+export function blockingRefusals({ records, committed }: Cluster): readonly ChangeRefusal[] {
   const what = `all changes of ${committed.spec.cluster}`;
   if (records.mode === 'removing') {
     const why = 'the cluster is being deleted';
@@ -42,8 +42,8 @@ export function blockingRefusals({ records, committed }: Cluster): readonly Refu
 }
 
 /** The actions that are still held when everything else is done. An operator has to decide about them. */
-export function finalRefusals({ name }: Cluster, { held, ends }: Forecast): readonly Refusal[] {
-  const refused = held.flatMap(({ rule, subject: group, reason: why }): Refusal[] => {
+export function finalRefusals({ name }: Cluster, { held, ends }: Forecast): readonly ChangeRefusal[] {
+  const refused = held.flatMap(({ rule, subject: group, reason: why }): ChangeRefusal[] => {
     if (rule === 'rollout-paused') {
       const remedy =
         `Continue with \`everswarm cluster rollout resume ${group}\`, ` +

@@ -2,11 +2,11 @@ import { compareText } from '../../base/text/text-order.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { volumeUseOf } from '../../cluster/disks/volume-use.ts';
 import { failingJob } from '../../cluster/jobs/trouble.ts';
-import { deadAddressesOf, type Symptom } from '../../cluster/services/symptoms.ts';
-import { nextCommand, type ServiceState, serviceStatesOf, troublesOf } from '../../cluster/services/troubles.ts';
+import { deadAddressesOf, type ServiceSymptom } from '../../cluster/services/symptoms.ts';
+import { nextCommand, type ServiceHealth, serviceStatesOf, troublesOf } from '../../cluster/services/troubles.ts';
 import { isAnswering } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
-import type { Situation } from '../situation.ts';
+import type { ClusterSituation } from '../situation.ts';
 
 export interface ServicesOverview {
   /** How many the Swarm has; `undefined` if no manager has listed them. */
@@ -58,7 +58,7 @@ export interface ServiceOverview {
   readonly name: string;
   readonly condition: ServiceCondition;
   /** `undefined` if no manager has listed it. */
-  readonly tasks: Pick<ServiceState, 'running' | 'wanted' | 'done'> | undefined;
+  readonly tasks: Pick<ServiceHealth, 'running' | 'wanted' | 'done'> | undefined;
   /** What is wrong, as a clause. It has no text from containers. */
   readonly why: string | undefined;
   /** When its trouble began, if the controller has seen it. Milliseconds since the epoch. */
@@ -77,7 +77,7 @@ export interface ServiceOverview {
 type Verdict = Omit<ServiceOverview, 'urls' | 'volumes'>;
 
 export function servicesOverview(
-  { cluster, services, stacks = [] }: Situation,
+  { cluster, services, stacks = [] }: ClusterSituation,
   ingress: IngressOverview | undefined,
 ): ServicesOverview {
   const listed = services?.seen === true ? services.value : undefined;
@@ -140,9 +140,9 @@ const CALM = { why: undefined, since: undefined, next: undefined } as const;
 const REPEATS = 'it ends with exit code 0, and Swarm starts it again (`everswarm docs releases`)';
 
 /** The controller waits for the load balancer's verdict on such an address, but visitors get no answer meanwhile. */
-const SILENT: Symptom = { kind: 'address', why: "its address doesn't answer yet" };
+const SILENT: ServiceSymptom = { kind: 'address', why: "its address doesn't answer yet" };
 
-function verdictReader(cluster: Cluster, ingress: IngressOverview | undefined): (state: ServiceState) => Verdict {
+function verdictReader(cluster: Cluster, ingress: IngressOverview | undefined): (state: ServiceHealth) => Verdict {
   const seenSince = new Map(cluster.records.watch?.services.map(({ name, since }) => [name, since]));
   const jobs = new Map(cluster.records.jobs?.jobs.map((job) => [job.name, failingJob(job)]));
   const hasDeadAddress = deadAddressesOf(cluster);
@@ -172,7 +172,7 @@ function verdictReader(cluster: Cluster, ingress: IngressOverview | undefined): 
 /** For this many milliseconds after a deployment, a service may lack tasks, and its address healthy targets. */
 const [TASKS_START, ADDRESS_OPENS] = [10 * 60_000, 2 * 60_000];
 
-function isStarting({ isStarting, unplaced, changedFor }: ServiceState, { kind }: Symptom): boolean {
+function isStarting({ isStarting, unplaced, changedFor }: ServiceHealth, { kind }: ServiceSymptom): boolean {
   if (kind === 'address') return changedFor < ADDRESS_OPENS;
   return kind === 'tasks' && isStarting && unplaced === 0 && changedFor < TASKS_START;
 }

@@ -3,21 +3,24 @@ import { isNotDeployed } from '../../aws/ssm/run-either-version.ts';
 import { listServices } from '../../controller/observe/services.ts';
 import { hasSwarm } from '../../spec/groups/groups.ts';
 import type { Operator } from '../operator.ts';
-import type { Situation } from '../situation.ts';
+import type { ClusterSituation } from '../situation.ts';
 
 const OLDER = 'the cluster or your role lacks the SSM document for them. Run `npx cdk deploy`';
 
 /** Adds how each stack was left, and a manager's list of the services if the machines were asked. */
 export async function withServices(
   operator: Pick<Operator, 'run' | 'store'>,
-  situation: Situation,
-): Promise<Situation> {
+  situation: ClusterSituation,
+): Promise<ClusterSituation> {
   const [listed, stacks] = await Promise.all([withList(operator, situation), operator.store.stackEvents()]);
   return { ...listed, stacks };
 }
 
 /** Adds only the manager's list. */
-export async function withList(operator: Pick<Operator, 'run'>, situation: Situation): Promise<Situation> {
+export async function withList(
+  operator: Pick<Operator, 'run'>,
+  situation: ClusterSituation,
+): Promise<ClusterSituation> {
   const { swarm, committed, records } = situation.cluster;
   if (!situation.asked || !hasSwarm(committed.spec) || records.genesis === undefined) return situation;
   if (swarm.kind !== 'quorum') return { ...situation, services: { seen: false, reason: 'no leader can list them' } };

@@ -1,9 +1,9 @@
 import type { ImageRepository } from '../../aws/ecr.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { loadMemory } from '../../operate/situation.ts';
-import type { Builds } from '../compose/results.ts';
+import type { ServiceBuilds } from '../compose/results.ts';
 import type { DeployOptions } from '../model/options.ts';
-import type { Tools } from '../model/tools.ts';
+import type { DeployTools } from '../model/tools.ts';
 import { hasNewLeaks } from '../project/judge-leaks.ts';
 import type { ReadFiles } from '../project/read-stack.ts';
 import { buildsWithLocalValues } from '../project/secrets/check-source.ts';
@@ -13,13 +13,13 @@ import { buildAll } from './build-all.ts';
 import { askDocker, type DockerAnswers } from './builder.ts';
 import { missingSources } from './check-sources.ts';
 import { type BuildMode, isCertain } from './choose.ts';
-import { type Job, jobsOf, platformProblems, servicesOf } from './jobs.ts';
-import { EC2_PLATFORMS, type Need } from './survey.ts';
+import { type BuildJob, jobsOf, platformProblems, servicesOf } from './jobs.ts';
+import { type BuildNeed, EC2_PLATFORMS } from './survey.ts';
 
 type Images = ReadonlyMap<string, string>;
 
 /** Begins the part of a build that needs no manager. @returns `undefined` if no service has sources */
-export function beginBuild(tools: Tools, files: ReadFiles, options: DeployOptions): BegunBuild | undefined {
+export function beginBuild(tools: DeployTools, files: ReadFiles, options: DeployOptions): BegunBuild | undefined {
   const { builds } = files.bundle.results;
   return builds && new BegunBuild(tools, { files, builds, options });
 }
@@ -33,16 +33,19 @@ export class BegunBuild {
   readonly options: DeployOptions;
   readonly mode: BuildMode;
   readonly repository: Promise<ImageRepository | undefined>;
-  readonly #tools: Tools;
+  readonly #tools: DeployTools;
   readonly #stop = new AbortController();
-  readonly #requiredImages = Promise.withResolvers<readonly Need[]>();
-  readonly #guessed: Promise<readonly Job[] | undefined>;
+  readonly #requiredImages = Promise.withResolvers<readonly BuildNeed[]>();
+  readonly #guessed: Promise<readonly BuildJob[] | undefined>;
   readonly #early: Promise<Images | undefined>;
   #answers: Promise<DockerAnswers> | undefined;
   #isBuilding = false;
   #interruption: OperateError | undefined;
 
-  constructor(tools: Tools, { files, builds, options }: { files: ReadFiles; builds: Builds; options: DeployOptions }) {
+  constructor(
+    tools: DeployTools,
+    { files, builds, options }: { files: ReadFiles; builds: ServiceBuilds; options: DeployOptions },
+  ) {
     [this.#tools, this.files, this.options] = [tools, files, options];
     this.mode = options.build === undefined ? 'missing' : options.build ? 'all' : 'none';
     this.repository = tools.connect().then(({ findRepository }) => findRepository?.());
@@ -63,7 +66,7 @@ export class BegunBuild {
   }
 
   /** Runs the jobs of the survey, unless they run already. @throws as `buildAll` */
-  async finish(jobs: readonly Job[]): Promise<Images> {
+  async finish(jobs: readonly BuildJob[]): Promise<Images> {
     const needs = jobs.flatMap((job) => job.needs);
     const guessed = await this.#guessed;
     if (guessed !== undefined && identityOf(guessed) === identityOf(jobs)) this.#requiredImages.resolve(needs);
@@ -94,7 +97,11 @@ export class BegunBuild {
     return this.#answers;
   }
 
-  async #run(jobs: readonly Job[], requiredImages: Promise<readonly Need[]>, signal?: AbortSignal): Promise<Images> {
+  async #run(
+    jobs: readonly BuildJob[],
+    requiredImages: Promise<readonly BuildNeed[]>,
+    signal?: AbortSignal,
+  ): Promise<Images> {
     const [repository, guessed] = await Promise.all([this.repository, this.#guessed]);
     signal?.throwIfAborted();
     this.#isBuilding = true;
@@ -113,7 +120,7 @@ export class BegunBuild {
   }
 
   /** A computer without the last image has no cache. It needs that of the running image, which only the survey knows. */
-  async #guess(builds: Builds): Promise<readonly Job[] | undefined> {
+  async #guess(builds: ServiceBuilds): Promise<readonly BuildJob[] | undefined> {
     const { docker, inspect, connect } = this.#tools;
     const { stack, problems } = this.files.bundle;
     const all = [...builds];
@@ -140,6 +147,6 @@ export class BegunBuild {
   }
 }
 
-function identityOf(jobs: readonly Job[]): string {
+function identityOf(jobs: readonly BuildJob[]): string {
   return JSON.stringify(jobs.map((job) => [job.build.recipe, job.platforms, servicesOf(job)]));
 }

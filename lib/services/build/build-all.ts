@@ -2,11 +2,11 @@ import { relative } from 'node:path';
 import type { ImageRepository } from '../../aws/ecr.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { isRemote } from '../compose/build/recipe.ts';
-import type { Tools } from '../model/tools.ts';
+import type { DeployTools } from '../model/tools.ts';
 import { inWords } from '../rules/updates/check-images.ts';
 import { ANY_BUILDER, builderOf, type DockerAnswers } from './builder.ts';
 import { unsupportedCaches } from './buildx-arguments.ts';
-import { type Job, servicesOf } from './jobs.ts';
+import { type BuildJob, servicesOf } from './jobs.ts';
 import { type BuildContext, checkBuilder, runJobs } from './run-jobs.ts';
 
 interface Order extends Pick<BuildContext, 'stack' | 'signal' | 'requiredImages'> {
@@ -19,8 +19,8 @@ interface Order extends Pick<BuildContext, 'stack' | 'signal' | 'requiredImages'
 
 /** Says what it builds, and runs the jobs. @returns and @throws as `runJobs`; OperateError `NoRepository`, `NoBuilder` */
 export async function buildAll(
-  tools: Tools,
-  jobs: readonly Job[],
+  tools: DeployTools,
+  jobs: readonly BuildJob[],
   { repository, answers, hasBuilt, ...order }: Order,
 ): Promise<ReadonlyMap<string, string>> {
   const { person, docker, clock, variables } = tools;
@@ -49,7 +49,7 @@ export async function buildAll(
     const text = `created ${repository.uri}; its images stay until you delete them, also after \`cdk destroy\``;
     person.tell({ kind: 'progress', text, state: 'over' });
   }
-  const began = (job: Job) => {
+  const began = (job: BuildJob) => {
     const [services, start] = [servicesOf(job).join(', '), clock.monotonic()];
     person.tell({ kind: 'build', services, text: 'building' });
     return ({ isUnchanged }: { readonly isUnchanged: boolean }): void => {
@@ -61,7 +61,7 @@ export async function buildAll(
   return await runJobs(jobs, { ...order, docker, builder, askBuilder, repository, environment: variables, began });
 }
 
-function announcementOf(job: Job) {
+function announcementOf(job: BuildJob) {
   const why = job.needs.length === 0 ? 'other images need it' : job.needs.find((need) => need.why)?.why;
   return {
     services: servicesOf(job).join(', '),
@@ -69,7 +69,7 @@ function announcementOf(job: Job) {
   };
 }
 
-export function originOf({ build: { recipe, folder }, platforms }: Job): string {
+export function originOf({ build: { recipe, folder }, platforms }: BuildJob): string {
   const path = relative(folder, recipe.context);
   // A URL can contain a password.
   const url = recipe.context.replace(/(?<=:\/\/)[^/]*@/, '');

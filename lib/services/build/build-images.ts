@@ -1,10 +1,10 @@
 import { REMARKS, ROUTINE } from '../../base/text/remarks.ts';
 import type { ServiceBuild } from '../compose/build/recipe.ts';
 import type { Bundle } from '../compose/bundle.ts';
-import { assertNoProblems, type Problem } from '../compose/problems.ts';
-import type { Builds } from '../compose/results.ts';
+import { assertNoProblems, type ComposeProblem } from '../compose/problems.ts';
+import type { ServiceBuilds } from '../compose/results.ts';
 import { NOT_BUILT } from '../docker/stand-in.ts';
-import type { Deployment, Tools } from '../model/tools.ts';
+import type { DeployContext, DeployTools } from '../model/tools.ts';
 import { plannedServices } from '../plan/plan-changes.ts';
 import { readSurroundings, wantsOf } from '../plan/plan-deployment.ts';
 import { heedLeaks } from '../project/judge-leaks.ts';
@@ -15,12 +15,12 @@ import type { BegunBuild } from './begin-build.ts';
 import { originOf } from './build-all.ts';
 import { missingSources } from './check-sources.ts';
 import { isCertain } from './choose.ts';
-import { type Job, jobsOf, platformProblems } from './jobs.ts';
-import { type Need, questionsAfter, surveyStack, withImages } from './survey.ts';
+import { type BuildJob, jobsOf, platformProblems } from './jobs.ts';
+import { type BuildNeed, questionsAfter, surveyStack, withImages } from './survey.ts';
 
 /** Returns a function that gives each plan its files, with the digests of the images. Only the first call builds. */
 export function builderOf(
-  deployment: Deployment,
+  deployment: DeployContext,
   files: ReadFiles,
   begun: BegunBuild | undefined,
 ): () => Promise<Bundle> {
@@ -38,11 +38,11 @@ export function builderOf(
  * @returns the bundle with the digests
  * @throws SpecError, OperateError, SessionError, AWS's errors
  */
-async function build(deployment: Deployment, begun: BegunBuild): Promise<Bundle> {
+async function build(deployment: DeployContext, begun: BegunBuild): Promise<Bundle> {
   const { session, looks } = deployment;
   const { files, mode, options } = begun;
   const [bundle, repository] = await Promise.all([files.inSwarm(session), begun.repository]);
-  const builds: Builds = bundle.results.builds ?? new Map();
+  const builds: ServiceBuilds = bundle.results.builds ?? new Map();
   const check = buildChecker(bundle, deployment);
   if (mode !== 'none') await check([...builds.values()].filter((one) => isCertain(one, mode)));
   const around = { ...(await readSurroundings(deployment, wantsOf(bundle))), prune: options.prune, skip: options.skip };
@@ -75,18 +75,18 @@ async function build(deployment: Deployment, begun: BegunBuild): Promise<Bundle>
 }
 
 /** Somebody who has changed the sources would otherwise only read that nothing changes. */
-function pulledNotes(builds: Builds, needs: readonly Need[]): readonly string[] {
+function pulledNotes(builds: ServiceBuilds, needs: readonly BuildNeed[]): readonly string[] {
   return [...builds]
     .filter(([name, { owner }]) => name === owner && !needs.some(({ service }) => service === name))
     .map(([name, { image }]) => `${name} gets the image ${image}, not your sources; to build them, add --build`);
 }
 
-function report({ problems }: Bundle, found: readonly Problem[]): void {
+function report({ problems }: Bundle, found: readonly ComposeProblem[]): void {
   for (const one of found) problems.add(one.place, one.path, one.value, one.found, one.remedy);
 }
 
 /** Returns a function that reports the mistakes of builds, each once, and returns their warnings. */
-function buildChecker(bundle: Bundle, { inspect }: Tools) {
+function buildChecker(bundle: Bundle, { inspect }: DeployTools) {
   const checked = new Set<string>();
   return async (builds: readonly ServiceBuild[]): Promise<readonly string[]> => {
     for (const build of builds) {
@@ -101,7 +101,7 @@ function buildChecker(bundle: Bundle, { inspect }: Tools) {
 }
 
 /** @throws SpecError for a service that has no image without a build */
-function runningImages(bundle: Bundle, needs: readonly Need[]): ReadonlyMap<string, string> {
+function runningImages(bundle: Bundle, needs: readonly BuildNeed[]): ReadonlyMap<string, string> {
   const lacking = needs.filter(({ running, build }) => running === undefined && build.image === undefined);
   for (const { service, build } of lacking) {
     const remedy = 'a deployment without --no-build, or `image`';
@@ -111,7 +111,7 @@ function runningImages(bundle: Bundle, needs: readonly Need[]): ReadonlyMap<stri
   return new Map(needs.flatMap(({ service, running }) => (running === undefined ? [] : [[service, running]])));
 }
 
-function withSources(lines: Bundle['lines'], jobs: readonly Job[]): Bundle['lines'] {
+function withSources(lines: Bundle['lines'], jobs: readonly BuildJob[]): Bundle['lines'] {
   const all = new Map(lines);
   for (const job of jobs) {
     for (const { service } of job.needs)

@@ -3,7 +3,7 @@ import { OperateError } from '../../operate/errors.ts';
 import type { LocalDocker } from '../model/local-docker.ts';
 
 /** What the user's current builder can do. */
-export interface Builder {
+export interface BuilderAbilities {
   /** Those whose programs it can run, itself or with an emulator. */
   readonly platforms: readonly string[];
   /** It uses the engine's classic store, which has one platform for an image and exports no cache. */
@@ -11,7 +11,7 @@ export interface Builder {
 }
 
 /** What each builder can do. */
-export const ANY_BUILDER: Builder = { platforms: [], isClassic: true };
+export const ANY_BUILDER: BuilderAbilities = { platforms: [], isClassic: true };
 
 const OR_NOT = 'To deploy without a build, use --no-build.';
 /** The first release with `--provenance`. */
@@ -29,7 +29,7 @@ export function askDocker(docker: LocalDocker) {
 export type DockerAnswers = Awaited<ReturnType<typeof askDocker>>;
 
 /** @param services the names of those that need it @throws OperateError `NoBuilder` */
-export function builderOf([version, inspected, store]: DockerAnswers, services: string): Builder {
+export function builderOf([version, inspected, store]: DockerAnswers, services: string): BuilderAbilities {
   const refuse = (found: string, remedy: string): OperateError =>
     new OperateError('NoBuilder', `can't build ${services}: ${found}`, `${remedy} ${OR_NOT}`);
   if (version === undefined) {

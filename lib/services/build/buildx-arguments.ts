@@ -1,7 +1,7 @@
 import { csv, type ServiceBuild } from '../compose/build/recipe.ts';
 import type { Variables } from '../compose/variables/use.ts';
 import type { BuildCall } from '../model/local-docker.ts';
-import type { Builder } from './builder.ts';
+import type { BuilderAbilities } from './builder.ts';
 
 export interface BuildOrder {
   readonly build: ServiceBuild;
@@ -21,12 +21,12 @@ const DOCKERS_OWN =
 const isInline = (cache: string): boolean => /(^|,)type=inline(,|$)/.test(cache);
 
 /** The entries of `cache_to` that would make this builder fail. Compose's specification says to ignore them. */
-export function unsupportedCaches({ recipe }: ServiceBuild, { isClassic }: Builder): readonly string[] {
+export function unsupportedCaches({ recipe }: ServiceBuild, { isClassic }: BuilderAbilities): readonly string[] {
   return isClassic ? recipe.cacheTo.filter((cache) => !isInline(cache)) : [];
 }
 
 /** @param environment the variables that Docker gets anyway */
-export function buildCall(order: BuildOrder, builder: Builder, environment: Variables): BuildCall {
+export function buildCall(order: BuildOrder, builder: BuilderAbilities, environment: Variables): BuildCall {
   const { build, platforms, names, bases, former } = order;
   const { context, dockerfile, inline, args, secrets, contexts, cacheTo, options } = build.recipe;
   const variables = new Map<string, string>();

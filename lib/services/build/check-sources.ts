@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { isRemote, type ServiceBuild } from '../compose/build/recipe.ts';
 import type { LocalFiles } from '../compose/local-files.ts';
-import type { Problem } from '../compose/problems.ts';
+import type { ComposeProblem } from '../compose/problems.ts';
 
 /** Reports the folders and files that a build needs, and this computer lacks. */
-export async function missingSources(build: ServiceBuild, inspect: LocalFiles['inspect']): Promise<Problem[]> {
+export async function missingSources(build: ServiceBuild, inspect: LocalFiles['inspect']): Promise<ComposeProblem[]> {
   const { context, dockerfile, inline, contexts, secrets } = build.recipe;
-  const problems: Problem[] = [];
+  const problems: ComposeProblem[] = [];
   const expect = async (path: string, isFolder: boolean, ...field: readonly string[]): Promise<boolean> => {
     const entry = await inspect(path);
     if (entry !== undefined && (entry.kind === 'folder') === isFolder) return true;

@@ -5,7 +5,7 @@ import { withoutDigest } from '../docker/spec-parts.ts';
 export type BuildMode = 'all' | 'missing' | 'none';
 
 /** What is known about the `image` of a service that also has a `build`. */
-export interface ImageSeen {
+export interface BuildableImage {
   /** As Docker spells it. */
   readonly name: string;
   /** The status with which its registry did not describe it; `undefined` if it did. */
@@ -30,7 +30,7 @@ const NOT_FOUND = 404;
  * exist, so each refusal counts. But a registry's trouble must not put local sources in the place of a released image.
  * @returns `undefined` if the image is pulled
  */
-export async function whyMissing(image: ImageSeen): Promise<string | undefined> {
+export async function whyMissing(image: BuildableImage): Promise<string | undefined> {
   const { name, status, running, runsBuilt } = image;
   if (status === undefined) return undefined;
   const why = status < 500 ? `no registry offers ${name}` : `the registry of ${name} doesn't answer`;

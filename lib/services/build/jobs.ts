@@ -1,23 +1,23 @@
 import type { ServiceBuild } from '../compose/build/recipe.ts';
-import type { Problem } from '../compose/problems.ts';
-import type { Builds } from '../compose/results.ts';
+import type { ComposeProblem } from '../compose/problems.ts';
+import type { ServiceBuilds } from '../compose/results.ts';
 import { inWords } from '../rules/updates/check-images.ts';
-import type { Need } from './survey.ts';
+import type { BuildNeed } from './survey.ts';
 
 /** One run of buildx. */
-export interface Job {
+export interface BuildJob {
   readonly build: ServiceBuild;
   readonly platforms: readonly string[];
   /** The services that get its image. None if it is only the base of others. */
-  readonly needs: Need[];
+  readonly needs: BuildNeed[];
   /** The jobs of its named contexts, by the name of the context. */
-  readonly bases: readonly (readonly [string, Job])[];
+  readonly bases: readonly (readonly [string, BuildJob])[];
 }
 
 /** One job for all equal builds. Each comes after its bases. */
-export function jobsOf(needs: readonly Need[], builds: Builds): readonly Job[] {
-  const jobs = new Map<string, Job>();
-  const jobOf = (build: ServiceBuild, platforms: readonly string[]): Job => {
+export function jobsOf(needs: readonly BuildNeed[], builds: ServiceBuilds): readonly BuildJob[] {
+  const jobs = new Map<string, BuildJob>();
+  const jobOf = (build: ServiceBuild, platforms: readonly string[]): BuildJob => {
     const key = JSON.stringify([build.recipe, platforms]);
     const known = jobs.get(key);
     if (known !== undefined) return known;
@@ -35,12 +35,12 @@ export function jobsOf(needs: readonly Need[], builds: Builds): readonly Job[] {
 }
 
 /** The names of the services that a job is for. */
-export function servicesOf({ needs, build }: Job): readonly string[] {
+export function servicesOf({ needs, build }: BuildJob): readonly string[] {
   return needs.length > 0 ? needs.map(({ service }) => service) : [build.owner];
 }
 
 /** `platforms` can only narrow them, because only these machines get the image. */
-function platformsFor({ build, platforms }: Need): readonly string[] {
+function platformsFor({ build, platforms }: BuildNeed): readonly string[] {
   const listed = build.recipe.platforms.map((one) =>
     one
       .replace(/^(linux\/)?/, 'linux/')
@@ -50,7 +50,7 @@ function platformsFor({ build, platforms }: Need): readonly string[] {
   return platforms.filter((one) => listed.length === 0 || listed.some((it) => `${it}/`.startsWith(`${one}/`)));
 }
 
-export function platformProblems(needs: readonly Need[]): readonly Problem[] {
+export function platformProblems(needs: readonly BuildNeed[]): readonly ComposeProblem[] {
   return needs
     .filter((need) => need.platforms.length > 0 && platformsFor(need).length === 0)
     .map(({ service, build, platforms }) => ({

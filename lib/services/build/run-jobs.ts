@@ -4,32 +4,32 @@ import { OperateError } from '../../operate/errors.ts';
 import type { Variables } from '../compose/variables/use.ts';
 import type { LocalDocker } from '../model/local-docker.ts';
 import { inWords } from '../rules/updates/check-images.ts';
-import type { Builder } from './builder.ts';
+import type { BuilderAbilities } from './builder.ts';
 import { buildCall } from './buildx-arguments.ts';
-import { type Job, servicesOf } from './jobs.ts';
-import type { Need } from './survey.ts';
+import { type BuildJob, servicesOf } from './jobs.ts';
+import type { BuildNeed } from './survey.ts';
 
 export interface BuildContext {
   readonly stack: string;
   readonly docker: LocalDocker;
-  readonly builder: Builder;
+  readonly builder: BuilderAbilities;
   /** All that it can do. @throws OperateError `NoBuilder` */
-  askBuilder(): Promise<Builder>;
+  askBuilder(): Promise<BuilderAbilities>;
   readonly repository: ImageRepository;
   readonly environment: Variables;
   /** Ends the build. */
   readonly signal?: AbortSignal | undefined;
   /** Resolves when the cluster has said which images it needs. That may be after the first build. */
-  readonly requiredImages: Promise<readonly Need[]>;
+  readonly requiredImages: Promise<readonly BuildNeed[]>;
   /** @returns what to call at the job's end */
-  began(job: Job): (result: { readonly isUnchanged: boolean }) => void;
+  began(job: BuildJob): (result: { readonly isUnchanged: boolean }) => void;
 }
 
 const NO_CHANGE = 'No service has changed.';
 const METADATA = z.object({ 'containerimage.digest': z.string().regex(/^sha256:[0-9a-f]{64}$/) });
 
 /** @throws OperateError `NoBuilder` if a job needs more than the builder can do */
-export function checkBuilder(jobs: readonly Job[], { isClassic }: Builder): void {
+export function checkBuilder(jobs: readonly BuildJob[], { isClassic }: BuilderAbilities): void {
   const job = jobs.find(({ platforms }) => platforms.length > 1);
   if (job === undefined || !isClassic) return;
   const found =
@@ -44,11 +44,11 @@ export function checkBuilder(jobs: readonly Job[], { isClassic }: Builder): void
  * @returns the image of each service, with its digest
  * @throws OperateError `BuildFailed`, `Interrupted`; AWS's errors
  */
-export async function runJobs(jobs: readonly Job[], context: BuildContext): Promise<ReadonlyMap<string, string>> {
+export async function runJobs(jobs: readonly BuildJob[], context: BuildContext): Promise<ReadonlyMap<string, string>> {
   const { stack, docker, builder, repository, environment, signal } = context;
   const nameOf = (service: string): string => `${repository.uri}:${stack}_${service}`;
   const login = await repository.signIn();
-  const digests = new Map<Job, string>();
+  const digests = new Map<BuildJob, string>();
   const images = new Map<string, string>();
   for (const job of jobs) {
     const { build, platforms } = job;
@@ -82,7 +82,7 @@ export async function runJobs(jobs: readonly Job[], context: BuildContext): Prom
 }
 
 /** The image that runs, or else the last one that was pushed. Docker would show an error for a missing one. */
-async function formerOf(job: Job, { stack, repository }: BuildContext): Promise<string | undefined> {
+async function formerOf(job: BuildJob, { stack, repository }: BuildContext): Promise<string | undefined> {
   const running = job.needs.find((need) => need.running !== undefined)?.running;
   const tag = `${stack}_${servicesOf(job)[0]}`;
   return running ?? ((await repository.has(tag)) ? `${repository.uri}:${tag}` : undefined);
@@ -100,7 +100,7 @@ async function haveOneContent(
   return old !== undefined && old === fresh;
 }
 
-function digestIn(metadata: string, job: Job): string {
+function digestIn(metadata: string, job: BuildJob): string {
   const parsed = METADATA.safeParse(metadata === '' ? undefined : JSON.parse(metadata));
   if (parsed.success) return parsed.data['containerimage.digest'];
   const found = `buildx reported no digest for ${servicesOf(job).join(', ')}`;
@@ -108,7 +108,7 @@ function digestIn(metadata: string, job: Job): string {
 }
 
 /** Only a `RUN` needs an emulator, so its lack is no reason to refuse a build. */
-function failure(job: Job, builder: Builder): OperateError {
+function failure(job: BuildJob, builder: BuilderAbilities): OperateError {
   const foreign = job.platforms.filter((platform) => !builder.platforms.includes(platform));
   const failed = `the build of ${servicesOf(job).join(', ')} failed`;
   if (foreign.length === 0 || builder.platforms.length === 0) {

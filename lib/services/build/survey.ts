@@ -2,7 +2,7 @@ import { printableLine } from '../../base/text/printable.ts';
 import { OperateError } from '../../operate/errors.ts';
 import type { ServiceBuild } from '../compose/build/recipe.ts';
 import type { Bundle } from '../compose/bundle.ts';
-import type { Builds } from '../compose/results.ts';
+import type { ServiceBuilds } from '../compose/results.ts';
 import { mapServices, textTree, withFields } from '../compose/values/tree.ts';
 import { imageOf, type ServiceSpec, withValue } from '../docker/service-spec.ts';
 import { NOT_BUILT } from '../docker/stand-in.ts';
@@ -13,13 +13,13 @@ import { plannedServices } from '../plan/plan-changes.ts';
 import { planStack } from '../plan/plan-stack.ts';
 import { platformsOf } from '../rules/updates/check-images.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
-import type { Question } from '../swarm/look.ts';
+import type { EngineQuestion } from '../swarm/look.ts';
 import { askForPlan } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
 import { type BuildMode, isCertain, whyMissing } from './choose.ts';
 
 /** A service that needs an image from its sources. */
-export interface Need {
+export interface BuildNeed {
   readonly service: string;
   readonly build: ServiceBuild;
   /** `undefined` if the files or the user say so. */
@@ -30,14 +30,14 @@ export interface Need {
   readonly running: string | undefined;
 }
 
-export interface Survey {
-  readonly needs: readonly Need[];
+export interface BuildSurvey {
+  readonly needs: readonly BuildNeed[];
   /** It has stand-ins for the images that are not built yet. */
   readonly answer: PlanAnswer;
 }
 
 export interface SurveyOptions extends PlanOptions {
-  readonly builds: Builds;
+  readonly builds: ServiceBuilds;
   readonly mode: BuildMode;
   /** The cluster's repository; `undefined` if its stack is too old. */
   readonly uri: string | undefined;
@@ -60,7 +60,11 @@ export function withImages(bundle: Bundle, images: ReadonlyMap<string, string>):
  * that no registry has, and the machines of each service.
  * @throws as `planStack`; OperateError `NoRepository`
  */
-export async function surveyStack(session: ManagerSession, bundle: Bundle, options: SurveyOptions): Promise<Survey> {
+export async function surveyStack(
+  session: ManagerSession,
+  bundle: Bundle,
+  options: SurveyOptions,
+): Promise<BuildSurvey> {
   const { builds, mode, uri } = options;
   const certain = [...builds].filter(([, build]) => isCertain(build, mode)).map(([name]) => name);
   const standIns = new Map(uri === undefined ? [] : certain.map((name) => [name, `${uri}:${NOT_BUILT}`]));
@@ -76,7 +80,7 @@ export async function surveyStack(session: ManagerSession, bundle: Bundle, optio
   };
   const platformsFor = (spec: ServiceSpec): string[] =>
     platformsOf(spec, nodes, options.cluster).filter((platform) => EC2_PLATFORMS.includes(platform));
-  const needs: Need[] = [];
+  const needs: BuildNeed[] = [];
   for (const [service, build] of builds) {
     const why = certain.includes(service) ? undefined : await missing(build.owner);
     if (why === undefined && !certain.includes(service)) continue;
@@ -95,9 +99,9 @@ export async function surveyStack(session: ManagerSession, bundle: Bundle, optio
 /** What the plan will ask the machines, if no task has been replaced since the survey. */
 export function questionsAfter(
   bundle: Bundle,
-  { answer }: Survey,
+  { answer }: BuildSurvey,
   images: ReadonlyMap<string, string>,
-): readonly Question[] {
+): readonly EngineQuestion[] {
   const planned = plannedServices(bundle, answer).map((service) => {
     const image = images.get(service.name) ?? imageOf(service.spec);
     return { ...service, spec: withValue(service.spec, ['TaskTemplate', 'ContainerSpec', 'Image'], image) };

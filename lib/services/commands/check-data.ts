@@ -11,7 +11,7 @@ import { hostNameInWords, wayToKeep } from '../rules/data/before-end.ts';
 import { rivalInWords, rivalsOf } from '../rules/data/one-writer.ts';
 import { databaseIn, databaseInWords } from '../rules/shared/databases.ts';
 import { lacksStartPeriod, servesDisk, shortStartInWords, startLimitOf } from '../rules/start/disk-defaults.ts';
-import type { Advice } from '../rules/verdicts.ts';
+import type { DataAdvice } from '../rules/verdicts.ts';
 import { imageIn, looker, lookIntoTasks, type TaskSeen } from '../swarm/look.ts';
 import { readKnown } from '../swarm/manager.ts';
 import { type ManagerSession, onAnyManager } from '../swarm/session.ts';
@@ -67,7 +67,7 @@ export function judgeData(services: readonly ServiceSeen[]): CheckResult {
   return { check: 'data', said: 'no task has evident data outside a named volume', looked: true, findings };
 }
 
-function adviceFor({ spec, tasks }: ServiceSeen): readonly Advice[] {
+function adviceFor({ spec, tasks }: ServiceSeen): readonly DataAdvice[] {
   const { name, mounts } = outlineOf(spec);
   const image = imageIn(tasks);
   const disks = mounts.flatMap(({ kind, isReadOnly, target }) => (kind === 'disk' && !isReadOnly ? [target] : []));
@@ -80,7 +80,7 @@ function adviceFor({ spec, tasks }: ServiceSeen): readonly Advice[] {
   ];
 }
 
-function riskAdvice({ spec, tasks }: ServiceSeen): readonly Advice[] {
+function riskAdvice({ spec, tasks }: ServiceSeen): readonly DataAdvice[] {
   const risks = risksOf(spec, tasks, givenUpBy(spec));
   if (risks.length === 0) return [];
   const [name, stack] = [nameOf({ Spec: spec }), spec.Labels?.[STACK_LABEL]];

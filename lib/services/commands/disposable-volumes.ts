@@ -4,7 +4,7 @@ import type { VolumeFacts } from '../model/volume-facts.ts';
 import { isOfStack, usersOf } from '../rules/disks/services.ts';
 import { runDocker } from '../swarm/manager.ts';
 import { type ManagerSession, onMachine, unlessRefused } from '../swarm/session.ts';
-import { isTemplate, mayLose, mountOf, type Outline, volumesOf } from '../swarm/specs/mounts.ts';
+import { isTemplate, mayLose, mountOf, type ServiceOutline, volumesOf } from '../swarm/specs/mounts.ts';
 
 /** A local volume of a stack whose data may be lost. Docker leaves it on the machines. */
 export interface DisposableVolume {
@@ -14,7 +14,7 @@ export interface DisposableVolume {
 }
 
 /** @param all the services of all stacks */
-export function disposableVolumes(stack: string, all: readonly Outline[]): readonly DisposableVolume[] {
+export function disposableVolumes(stack: string, all: readonly ServiceOutline[]): readonly DisposableVolume[] {
   const own = all.filter((one) => isOfStack(one, stack));
   return volumesOf(own).flatMap((volume) => {
     const isDisposable = usersOf(own, volume).every((user) => {

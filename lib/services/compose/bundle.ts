@@ -3,14 +3,13 @@ import { checkNames } from './checks/check-names.ts';
 import { checkPorts, type DeclaredPort, declaredPorts } from './checks/check-ports.ts';
 import { checkReferences } from './checks/check-references.ts';
 import { withSendLines } from './leaks/leak.ts';
-import { type Cargo, packObjects } from './objects.ts';
+import { type BundleFiles, packObjects } from './objects.ts';
 import type { ComposeProblems } from './problems.ts';
 import type { ReadProject } from './read/project.ts';
-import type { Builds, Results } from './results.ts';
+import type { ServiceBuilds, TranslationResults } from './results.ts';
 import { type Translation, translateAll } from './translation.ts';
 import { TRANSLATIONS } from './translations.ts';
 import {
-  type Fields,
   fieldsOf,
   fieldsTree,
   filterFields,
@@ -18,6 +17,7 @@ import {
   listTree,
   mapServices,
   type Tree,
+  type TreeFields,
   textTree,
   withFields,
   withoutPath,
@@ -27,9 +27,9 @@ import {
 export interface Bundle {
   readonly stack: string;
   /** All files as one, with every value in place. */
-  readonly tree: Fields;
+  readonly tree: TreeFields;
   /** The same for people: secrets are named, not contained. */
-  readonly shown: Fields;
+  readonly shown: TreeFields;
   readonly cargo: ReadonlyMap<string, Uint8Array>;
   readonly ports: readonly DeclaredPort[];
   /** The mistakes that were found without the Swarm. */
@@ -40,7 +40,7 @@ export interface Bundle {
   readonly warnings: readonly string[];
   /** What the plan says about a service, by its name. */
   readonly lines: ReadonlyMap<string, readonly string[]>;
-  readonly results: Results;
+  readonly results: TranslationResults;
 }
 
 /** Translates a project, checks the result, and packs the contents of its secrets and configs. */
@@ -55,7 +55,7 @@ export async function bundleProject(
   checkLabels(tree, problems);
   const ports = declaredPorts(tree, problems);
   checkPorts(ports, problems);
-  const cargo: Cargo = new Map();
+  const cargo: BundleFiles = new Map();
   const { sent, shown } = await packObjects(tree, stack, files, cargo);
   checkNames(sent, stack, problems);
   return {
@@ -87,7 +87,7 @@ const ONLY_SHOWN: ReadonlySet<string> = new Set([
 ]);
 
 /** The translated files as `docker stack deploy` takes them. */
-function forDocker(tree: Fields): Fields {
+function forDocker(tree: TreeFields): TreeFields {
   return mapServices(tree, (service) => {
     const [needs, mounts] = [service.fields.get('depends_on'), service.fields.get('volumes')];
     const items = itemsOf(mounts).map((mount) => withoutPath(mount, ['tmpfs', 'mode']));
@@ -105,7 +105,7 @@ function namesOf(needs: Tree | undefined): Tree | undefined {
 }
 
 /** Writes each `build` so that the printed file builds the same when it is deployed, also from another folder. */
-function forPeople(tree: Fields, builds: Builds | undefined): Fields {
+function forPeople(tree: TreeFields, builds: ServiceBuilds | undefined): TreeFields {
   return mapServices(tree, (service, name) => {
     const [found, build] = [builds?.get(name), service.fields.get('build')];
     if (found === undefined || build === undefined) return service;

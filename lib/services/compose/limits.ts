@@ -1,5 +1,5 @@
 import { problemAt, throwProblems } from './problems.ts';
-import type { Place, Tree, TreePath } from './values/tree.ts';
+import type { FilePlace, Tree, TreePath } from './values/tree.ts';
 
 /** A Swarm stores no service of more than 1.5 MB. Source: github.com/moby/swarmkit, `MaxTransactionBytes` */
 export const MOST_IN_VALUE = 2_000_000;
@@ -14,17 +14,17 @@ export const TOO_LONG = {
   remedy: `at most ${MOST_IN_VALUE} characters in a value`,
 } as const;
 
-export interface Size {
+export interface TreeSize {
   readonly values: number;
   /** With those of the names. */
   readonly characters: number;
 }
 
 /** Adds to a sum. @throws SpecError at the place where the sum passes a limit */
-export type Weigh = (size: Partial<Size>, place: Place, path: TreePath) => void;
+export type CountSize = (size: Partial<TreeSize>, place: FilePlace, path: TreePath) => void;
 
 /** @param found what the error says about the place */
-export function createScale(found: string): Weigh {
+export function createScale(found: string): CountSize {
   const sums = { values: 0, characters: 0 };
   return (size, place, path) => {
     for (const unit of ['values', 'characters'] as const) {
@@ -35,7 +35,7 @@ export function createScale(found: string): Weigh {
   };
 }
 
-export function sizeOf(tree: Tree): Size {
+export function sizeOf(tree: Tree): TreeSize {
   const size = { values: 0, characters: 0 };
   const visit = (one: Tree, name: string | number): void => {
     size.values += 1;

@@ -4,7 +4,7 @@ import type { Mask } from '../../base/text/mask.ts';
 import { utf8Text } from '../../spec/read/utf8-text.ts';
 import { MOST_IN_FILE } from './limits.ts';
 import { type ComposeProblems, problemAt, throwProblems } from './problems.ts';
-import type { Place, TreePath } from './values/tree.ts';
+import type { FilePlace, TreePath } from './values/tree.ts';
 import type { Variables } from './variables/use.ts';
 
 /** What the deployment reads on this computer, and what it found there. */
@@ -84,7 +84,7 @@ export function typedText(content: Uint8Array, file: string): string {
 export async function readNamed(
   { folder, read, problems }: LocalFiles,
   name: string,
-  place: Place,
+  place: FilePlace,
   path: TreePath,
 ): Promise<Uint8Array | undefined> {
   const found = resolve(folder, name);
@@ -98,7 +98,7 @@ export async function readNamed(
 export async function readNamedText(
   files: LocalFiles,
   name: string,
-  place: Place,
+  place: FilePlace,
   path: TreePath,
 ): Promise<string | undefined> {
   const content = await readNamed(files, name, place, path);

@@ -4,7 +4,16 @@ import { REMARKS } from '../../base/text/remarks.ts';
 import { addressLabelsOf } from './checks/address-labels.ts';
 import { LOOPBACK, type PublishedPort, portsOf, splitAddress } from './ports.ts';
 import type { Translation } from './translation.ts';
-import { type Fields, fieldsOf, itemsOf, listTree, mapServices, type Tree, textOf, withFields } from './values/tree.ts';
+import {
+  fieldsOf,
+  itemsOf,
+  listTree,
+  mapServices,
+  type Tree,
+  type TreeFields,
+  textOf,
+  withFields,
+} from './values/tree.ts';
 
 const EVERY_ADDRESS = /^(|0\.0\.0\.0|\[?::\]?)$/;
 
@@ -50,7 +59,7 @@ function isLoopback({ address, ports }: Entry): boolean {
 }
 
 /** Without the label that chooses a port, an address takes the one for the loopback only if there is no other. */
-function servesAddress(service: Fields, entries: readonly Entry[]): (entry: Entry) => boolean {
+function servesAddress(service: TreeFields, entries: readonly Entry[]): (entry: Entry) => boolean {
   const labels = addressLabelsOf(service);
   if (!labels.has(ADDRESS_LABELS.host)) return () => false;
   const chosen = textOf(labels.get(ADDRESS_LABELS.port))?.trim() ?? '';

@@ -1,6 +1,6 @@
 import { anyDatabase } from '../docker/programs.ts';
 import { mountOf } from './mounts/binds.ts';
-import type { Results } from './results.ts';
+import type { TranslationResults } from './results.ts';
 import { fieldAt, isNothing, itemsOf, type Tree, textOf, textsOf } from './values/tree.ts';
 
 /** Where databases keep files that another major version refuses, or converts for good. */
@@ -19,7 +19,7 @@ const SYSTEM = /(alpine|ubi|oraclelinux|debian|ubuntu|centos|arm|amd|ltsc)-?[\d.
 export function movingImage(
   name: string,
   service: Tree | undefined,
-  { results, volumes = [] }: { readonly results: Results; readonly volumes?: readonly string[] | undefined },
+  { results, volumes = [] }: { readonly results: TranslationResults; readonly volumes?: readonly string[] | undefined },
 ): string | undefined {
   const base = results.storage?.get(name)?.evidence.built?.base;
   const image = base ?? (results.builds?.has(name) ? '' : (textOf(fieldAt(service, 'image')) ?? ''));
@@ -41,7 +41,7 @@ export function movingImage(
   return lasting.length > 0 && signs.filter(Boolean).length >= 2 ? image : undefined;
 }
 
-export function movingNote(name: string, image: string, { builds }: Results): string {
+export function movingNote(name: string, image: string, { builds }: TranslationResults): string {
   const place = builds?.has(name) ? 'the tag after FROM in its Dockerfile' : 'the tag';
   return (
     `${name} is a database, and ${image} names no major version. ` +

@@ -3,11 +3,11 @@ import { resolve } from 'node:path';
 import { type LocalFiles, readNamed } from './local-files.ts';
 import { FILE_LABEL, PART_BYTES, PART_LABEL } from './mounts/labels.ts';
 import {
-  type Fields,
   fieldsOf,
   fieldsTree,
   isNothing,
   itemsOf,
+  type TreeFields,
   type TreePath,
   textOf,
   textTree,
@@ -15,7 +15,7 @@ import {
 } from './values/tree.ts';
 
 /** Files that travel to the manager, by their name there. */
-export type Cargo = Map<string, Uint8Array>;
+export type BundleFiles = Map<string, Uint8Array>;
 
 /** The label of a secret or config whose name contains a version. Its value is the name in the Compose file. */
 export const VERSION_LABEL = 'everswarm.versioned';
@@ -31,9 +31,9 @@ const SOURCES = ['file', 'environment', 'content'] as const;
 
 export interface PackedObjects {
   /** What the manager gets: each content is a file of the cargo. */
-  readonly sent: Fields;
+  readonly sent: TreeFields;
   /** The same without the contents of secrets and files, for people. */
-  readonly shown: Fields;
+  readonly shown: TreeFields;
 }
 
 /**
@@ -43,10 +43,10 @@ export interface PackedObjects {
  * new one with an ordinary update, which can be rolled back. An entry with a `name` of the user's own keeps it.
  */
 export async function packObjects(
-  tree: Fields,
+  tree: TreeFields,
   stack: string,
   files: LocalFiles,
-  cargo: Cargo,
+  cargo: BundleFiles,
 ): Promise<PackedObjects> {
   let [sent, shown] = [tree, tree];
   for (const section of ['secrets', 'configs'] as const) {
@@ -88,20 +88,20 @@ export async function packObjects(
 }
 
 /** Others may read the printed file in another folder. */
-function withPath(entry: Fields, { folder }: LocalFiles): Fields {
+function withPath(entry: TreeFields, { folder }: LocalFiles): TreeFields {
   const file = entry.fields.get('file');
   if (file?.kind !== 'text') return entry;
   return withFields(entry, { file: { ...file, text: resolve(folder, file.text) } });
 }
 
-function originOf({ fields }: Fields): string {
+function originOf({ fields }: TreeFields): string {
   const file = textOf(fields.get('file'));
   return file === undefined ? '' : ` (${file})`;
 }
 
 /** `undefined` if the entry is external, or after a problem. */
 async function contentOf(
-  { fields, place }: Fields,
+  { fields, place }: TreeFields,
   path: TreePath,
   files: LocalFiles,
 ): Promise<Uint8Array | undefined> {
@@ -150,7 +150,7 @@ export function versionedName(stack: string, key: string, section: 'secrets' | '
   return `${name.slice(0, MOST_CHARACTERS - version.length - 1)}_${version}`;
 }
 
-function versioned(entry: Fields, key: string, name: string): Fields {
+function versioned(entry: TreeFields, key: string, name: string): TreeFields {
   const { place } = entry;
   const label = textTree(key, place);
   const labels = entry.fields.get('labels');

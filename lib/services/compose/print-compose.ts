@@ -1,12 +1,12 @@
 import { Document, Pair, Scalar, YAMLMap, YAMLSeq } from 'yaml';
 import { isValue, needsQuotes } from './values/scalars.ts';
-import { type Fields, isNothing, type Text, type Tree } from './values/tree.ts';
+import { isNothing, type Tree, type TreeFields, type TreeText } from './values/tree.ts';
 
 /**
  * Writes a Compose file. Each `$` is doubled, because whoever reads the file replaces variables. The result has no
  * aliases, and all scalars that aren't numbers, true or false are marked as text.
  */
-export function printCompose(tree: Fields): string {
+export function printCompose(tree: TreeFields): string {
   const document = new Document(nodeOf(tree), { schema: 'failsafe' });
   return document.toString({ lineWidth: 0 });
 }
@@ -23,7 +23,7 @@ function nodeOf(tree: Tree): YAMLMap | YAMLSeq | Scalar {
   return mapping;
 }
 
-function scalarOf(tree: Text): Scalar {
+function scalarOf(tree: TreeText): Scalar {
   if (!tree.plain || !isValue(tree.text)) return textScalar(tree.text.replaceAll('$', '$$$$'));
   const scalar = new Scalar(isNothing(tree) ? 'null' : tree.text);
   scalar.type = Scalar.PLAIN;

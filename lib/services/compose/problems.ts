@@ -1,11 +1,11 @@
 import { SpecError, type SpecProblem } from '../../spec/error.ts';
 import { formatPath } from '../../spec/read/problems.ts';
-import type { Place, TreePath } from './values/tree.ts';
+import type { FilePlace, TreePath } from './values/tree.ts';
 
 /** Collects the mistakes of all Compose files, so that one error reports them together. */
 export interface ComposeProblems {
   /** @param value shown to the user; `undefined` if the path says enough, or if it may be a secret */
-  add(place: Place, path: TreePath, value: string | undefined, found: string, remedy: string): void;
+  add(place: FilePlace, path: TreePath, value: string | undefined, found: string, remedy: string): void;
   /** Adds the problems of a file that can't be read. Throws every other error again. */
   addAll(error: unknown, file: string): void;
   readonly all: readonly SpecProblem[];
@@ -31,7 +31,7 @@ export function createComposeProblems(): ComposeProblems {
 }
 
 export function problemAt(
-  { file, line, column }: Place,
+  { file, line, column }: FilePlace,
   path: TreePath,
   value: string | undefined,
   found: string,
@@ -62,8 +62,8 @@ export function throwProblems(all: readonly SpecProblem[]): never {
 }
 
 /** A reason to refuse the files. */
-export interface Problem {
-  readonly place: Place;
+export interface ComposeProblem {
+  readonly place: FilePlace;
   readonly path: TreePath;
   /** Leave it out if the path says enough, or if it may be a secret. */
   readonly value?: string | undefined;

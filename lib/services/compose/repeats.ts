@@ -1,18 +1,18 @@
 import { JOB_LABELS, REPLICA_LABELS } from '../../base/names.ts';
 import { labelsIn } from './labels.ts';
-import { type Built, readBuilt } from './mounts/evidence/built.ts';
+import { type BuildEvidence, readBuilt } from './mounts/evidence/built.ts';
 import { knownImage } from './mounts/unnamed/known-images.ts';
 import { hostsIn } from './order/hosts.ts';
 import { hasHealthcheck, knownDatabase, whyServer } from './order/once.ts';
 import { NO_ORDER } from './order/start-order.ts';
 import type { StartOrder } from './results.ts';
 import type { Translation } from './translation.ts';
-import { type Fields, fieldAt, servicesOf, textOf, textsOf } from './values/tree.ts';
+import { fieldAt, servicesOf, type TreeFields, textOf, textsOf } from './values/tree.ts';
 
 const REPEATS = 'Swarm repeats it whenever it ends; add restart: always, or restart: "no" to run it once';
 
 /** Names the services that may end for good on a laptop, and that Swarm starts again. Their policy would be a guess. */
-export const repeats: Translation<ReadonlyMap<string, Built>> = {
+export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
   gather: (_, files, { builds }) => readBuilt(builds, [...(builds?.keys() ?? [])], files),
   translate(tree, { results: { order = NO_ORDER, loopback, builds } }, built) {
     const needs = [...order.needs.values()].flat();
@@ -56,16 +56,16 @@ export function repeatNotes({ repeated = [] }: StartOrder = NO_ORDER): readonly 
   return repeated.length === 0 ? [] : [`${repeated.join(', ')}: ${REPEATS}`];
 }
 
-const checkOf = (service: Fields): string => textsOf(fieldAt(service, 'healthcheck', 'test')).join(' ');
+const checkOf = (service: TreeFields): string => textsOf(fieldAt(service, 'healthcheck', 'test')).join(' ');
 
 /** Its variables as `NAME=value`, and its command. */
-function settingsOf({ fields }: Fields): readonly string[] {
+function settingsOf({ fields }: TreeFields): readonly string[] {
   const variables = [...labelsIn(fields.get('environment'))].map(([name, value]) => `${name}=${textOf(value) ?? ''}`);
   return [...variables, textsOf(fields.get('command')).join(' ')];
 }
 
 /** Whether the service or its image has a port, or the image is known as a server. */
-function runsServer({ fields }: Fields, built: Built | undefined): boolean {
+function runsServer({ fields }: TreeFields, built: BuildEvidence | undefined): boolean {
   if (fields.has('expose')) return true;
   if (fields.has('entrypoint')) return false;
   const command = textsOf(fields.get('command')).join(' ');
@@ -75,7 +75,7 @@ function runsServer({ fields }: Fields, built: Built | undefined): boolean {
 }
 
 /** Such a service is a toolbox for `docker compose run`. */
-function isBareShell({ fields }: Fields, built: Built | undefined): boolean {
+function isBareShell({ fields }: TreeFields, built: BuildEvidence | undefined): boolean {
   if (['tty', 'stdin_open', 'entrypoint'].some((field) => fields.has(field))) return false;
   const command = textsOf(fields.get('command')).join(' ') || (built?.image?.command ?? '');
   return /^(\/bin\/)?(ba)?sh$/.test(command) && built?.image?.hasEntrypoint !== true;

@@ -1,19 +1,19 @@
 import type { ContainerSpec, PathIn } from '../docker/service-spec.ts';
 import type { ServiceBuild } from './build/recipe.ts';
 import type { JudgedLeak } from './leaks/leak.ts';
-import type { Evidence, UnnamedPath } from './mounts/unnamed/find-data.ts';
-import type { Needs } from './order/needs.ts';
-import type { Once } from './order/once.ts';
+import type { DataEvidence, UnnamedPath } from './mounts/unnamed/find-data.ts';
+import type { ServiceNeeds } from './order/needs.ts';
+import type { RunOnceWish } from './order/once.ts';
 import type { PublishedPort } from './ports.ts';
-import type { Origin } from './read/origin.ts';
+import type { ProjectOrigin } from './read/origin.ts';
 import type { SecretSource } from './secret-source.ts';
-import type { Place, TreePath } from './values/tree.ts';
-import type { Use } from './variables/use.ts';
+import type { FilePlace, TreePath } from './values/tree.ts';
+import type { VariableUse } from './variables/use.ts';
 
 /** What translations find out for the deployment. Each field belongs to one of them, and is optional. */
-export interface Results {
+export interface TranslationResults {
   /** The services that can get their images from sources. */
-  readonly builds?: Builds;
+  readonly builds?: ServiceBuilds;
   /** The result depends on `LocalFiles.running`. Each translation may set it. */
   readonly needsSwarm?: boolean;
   /** The leaks of all translations. */
@@ -24,7 +24,7 @@ export interface Results {
   /** The names of the services that run on a schedule. */
   readonly jobs?: ReadonlySet<string>;
   readonly reading?: ReadingWish;
-  readonly additions?: readonly Addition[];
+  readonly additions?: readonly SpecAddition[];
   /** Which variables the services and their builds get. */
   readonly uses?: readonly ServiceUse[];
   /** The services whose images this deployment has built. */
@@ -32,9 +32,9 @@ export interface Results {
   /** The ports for 127.0.0.1 that are left out, by the name of their service. */
   readonly loopback?: ReadonlyMap<string, readonly PublishedPort[]>;
   /** The data in volumes without a name, by the name of its service. */
-  readonly unnamed?: ReadonlyMap<string, Unnamed>;
+  readonly unnamed?: ReadonlyMap<string, UnnamedData>;
   /** What else decides about the data of each service, by its name. */
-  readonly storage?: ReadonlyMap<string, Storage>;
+  readonly storage?: ReadonlyMap<string, StorageEvidence>;
   readonly leftOut?: readonly LeftOut[];
   readonly project?: ProjectFiles;
   /** The services that no chosen profile has. */
@@ -43,21 +43,21 @@ export interface Results {
   readonly declined?: readonly string[];
   /** By the name of the service. */
   readonly proxyFiles?: ReadonlyMap<string, ProxyFiles>;
-  readonly issuers?: readonly Issuer[];
+  readonly issuers?: readonly CertificateIssuer[];
   /** Which project this is. */
-  readonly origin?: Origin;
+  readonly origin?: ProjectOrigin;
   readonly secrets?: SecretSource;
 }
 
 /** By the name of the service. */
-export type Builds = ReadonlyMap<string, ServiceBuild>;
+export type ServiceBuilds = ReadonlyMap<string, ServiceBuild>;
 
 /** In which order a deployment starts the services, and which of them end. */
 export interface StartOrder {
   /** They have no cycle, and name only services of the files. */
-  readonly needs: Needs;
+  readonly needs: ServiceNeeds;
   /** By the name of the service. Its `deploy.restart_policy` and its present policy can still win. */
-  readonly once: ReadonlyMap<string, Once>;
+  readonly once: ReadonlyMap<string, RunOnceWish>;
   /** The others whose `restart` keeps them up. `on-failure` doesn't, because migrations have it, too. */
   readonly servers: ReadonlySet<string>;
   /** The services that must become healthy, although the files give them no healthcheck. */
@@ -67,18 +67,18 @@ export interface StartOrder {
 }
 
 /** How an `env_file` is read: as `docker stack deploy` does, or as `docker compose` does. */
-export type Reading = 'literal' | 'compose';
+export type EnvFileReading = 'literal' | 'compose';
 
 /** What the files say about their reading. */
 export interface ReadingWish {
   /** The user's setting. */
-  readonly chosen: Reading | undefined;
+  readonly chosen: EnvFileReading | undefined;
   /** The one for a stack that doesn't run yet. */
-  readonly atFirst: Reading;
+  readonly atFirst: EnvFileReading;
 }
 
 /** What a field adds to the spec of a service, although `docker stack deploy` would ignore it. */
-export type Addition = { readonly service: string; readonly field: string } & (
+export type SpecAddition = { readonly service: string; readonly field: string } & (
   | { readonly kind: 'alias'; readonly name: string }
   | { readonly kind: 'mount'; readonly target: string }
   | { readonly kind: 'host'; readonly entry: string }
@@ -97,7 +97,7 @@ export type Addition = { readonly service: string; readonly field: string } & (
 );
 
 /** What a service has in volumes without a name. */
-export interface Unnamed {
+export interface UnnamedData {
   /** Without the paths that may be lost. */
   readonly paths: readonly UnnamedPath[];
   /** The paths that a line of the user gives up, also with their disks. */
@@ -105,14 +105,14 @@ export interface Unnamed {
 }
 
 /** What the plan needs to judge a service's data again, when an engine has described its image. */
-export interface Storage {
-  readonly evidence: Evidence;
+export interface StorageEvidence {
+  readonly evidence: DataEvidence;
   readonly skipped: readonly string[];
-  readonly localData: readonly LocalData[];
+  readonly localData: readonly LocalDataFile[];
 }
 
 /** A file of this computer that is not in Git, and that a build may put where a volume is. */
-export interface LocalData {
+export interface LocalDataFile {
   /** The target of the volume. */
   readonly target: string;
   /** Below the build's context. */
@@ -150,7 +150,7 @@ export interface ProxyFiles {
 }
 
 /** A proxy that gets certificates by itself. */
-export interface Issuer {
+export interface CertificateIssuer {
   readonly name: string;
   /** For a cluster that the internet reaches only through its load balancer. */
   readonly warning: string;
@@ -159,11 +159,11 @@ export interface Issuer {
 }
 
 /** A variable on its way into a service or its build. */
-export interface ServiceUse extends Use {
+export interface ServiceUse extends VariableUse {
   readonly service: string;
   /** Below the service. The words of a command count as one text. */
   readonly path: TreePath;
-  readonly place: Place;
+  readonly place: FilePlace;
   /** The `bare` text on both sides, up to the next gap. It may be a secret. `undefined` if it gives a value. */
   readonly around?: readonly [before: string, after: string];
 }

@@ -2,7 +2,6 @@ import { TYPOGRAPHIC_QUOTE } from '../../spec/yaml/characters.ts';
 import type { Translation } from './translation.ts';
 import { readAsNumber } from './values/scalars.ts';
 import {
-  type Fields,
   fieldsOf,
   fieldsTree,
   isNothing,
@@ -11,11 +10,12 @@ import {
   oneOrMany,
   servicesOf,
   type Tree,
+  type TreeFields,
   withFields,
 } from './values/tree.ts';
 
 /** Gives the fields of a service the form in which several files are merged. */
-export function inOneForm(service: Fields): Fields {
+export function inOneForm(service: TreeFields): TreeFields {
   const [ports, envFile] = [service.fields.get('ports'), service.fields.get('env_file')];
   const long = (item: Tree): Tree => (item.kind === 'text' ? fieldsTree([['path', item]], item.place) : item);
   return withFields(service, {
@@ -29,7 +29,7 @@ export function inOneForm(service: Fields): Fields {
 }
 
 /** Compose publishes one free port of a range in the long form, and any port for an empty text. */
-export function withSinglePorts(file: Fields): { readonly tree: Fields; readonly isChanged: boolean } {
+export function withSinglePorts(file: TreeFields): { readonly tree: TreeFields; readonly isChanged: boolean } {
   let isChanged = false;
   const tree = mapTexts(file, (value, [section, , field, , name]) => {
     const isPublished = section === 'services' && field === 'ports' && name === 'published' && !isNothing(value);

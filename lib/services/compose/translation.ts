@@ -1,18 +1,18 @@
 import type { JudgedLeak, Leak } from './leaks/leak.ts';
 import type { LocalFiles } from './local-files.ts';
-import type { Problem } from './problems.ts';
-import type { Addition, Results } from './results.ts';
-import type { Fields } from './values/tree.ts';
+import type { ComposeProblem } from './problems.ts';
+import type { SpecAddition, TranslationResults } from './results.ts';
+import type { TreeFields } from './values/tree.ts';
 import type { Variables } from './variables/use.ts';
 
 /** What a translation knows beside the files. */
-export interface Project {
+export interface TranslationContext {
   readonly stack: string;
   /** All relative paths start here, also those of included and extended files. */
   readonly folder: string;
   readonly variables: Variables;
   /** What the earlier translations found. */
-  readonly results: Results;
+  readonly results: TranslationResults;
   /** Whether the reader or one of them has said so. */
   readonly wasRefused?: boolean;
 }
@@ -23,43 +23,43 @@ export interface ServiceLine {
   readonly line: string;
 }
 
-export interface Translated {
+export interface TranslatedTree {
   /** @default the files stay as they are */
-  readonly tree?: Fields;
+  readonly tree?: TreeFields;
   /** What the user should know, one sentence each. */
   readonly notes?: readonly string[];
   /** The same for what can change values, or cost data. */
   readonly warnings?: readonly string[];
-  readonly problems?: readonly Problem[];
+  readonly problems?: readonly ComposeProblem[];
   readonly leaks?: readonly Leak[];
   /** The names of the leaks that lines allow, also those of other translations. */
   readonly allows?: readonly string[];
   readonly lines?: readonly ServiceLine[];
   /** Earlier versions of Everswarm refused these files, so no running stack depends on how they were read. */
   readonly wasRefused?: boolean;
-  readonly results?: Results;
+  readonly results?: TranslationResults;
 }
 
 /** Turns a part of Compose into what a Swarm can run. */
 export interface Translation<Facts = unknown> {
   /** Looks at this computer. It gets the same tree as `translate`. */
-  gather?(tree: Fields, files: LocalFiles, results: Results, stack: string): Promise<Facts>;
+  gather?(tree: TreeFields, files: LocalFiles, results: TranslationResults, stack: string): Promise<Facts>;
   /** A pure function. */
-  translate(tree: Fields, project: Project, facts: Facts): Translated;
+  translate(tree: TreeFields, project: TranslationContext, facts: Facts): TranslatedTree;
 }
 
 export interface TranslatedFiles {
-  readonly tree: Fields;
+  readonly tree: TreeFields;
   /** By the name of the service. */
   readonly lines: ReadonlyMap<string, readonly string[]>;
   readonly warnings: readonly string[];
-  readonly results: Results;
+  readonly results: TranslationResults;
 }
 
 /** Passes the files through all translations. Their notes and problems go to `files`. */
 export async function translateAll(
   translations: readonly Translation[],
-  given: { readonly tree: Fields; readonly stack: string; readonly wasRefused?: boolean },
+  given: { readonly tree: TreeFields; readonly stack: string; readonly wasRefused?: boolean },
   files: LocalFiles,
 ): Promise<TranslatedFiles> {
   const { folder, variables, notes, problems } = files;
@@ -67,7 +67,7 @@ export async function translateAll(
   const warnings: string[] = [];
   const [leaks, allowed]: [Leak[], string[]] = [[], []];
   let { tree, wasRefused = false } = given;
-  let results: Results = {};
+  let results: TranslationResults = {};
   for (const translation of translations) {
     const facts = await translation.gather?.(tree, files, results, given.stack);
     const done = translation.translate(tree, { stack: given.stack, folder, variables, results, wasRefused }, facts);
@@ -89,6 +89,9 @@ export async function translateAll(
 }
 
 /** The results with these additions after those of earlier translations. */
-export function adding({ results }: Project, additions: readonly Addition[]): Pick<Translated, 'results'> {
+export function adding(
+  { results }: TranslationContext,
+  additions: readonly SpecAddition[],
+): Pick<TranslatedTree, 'results'> {
   return additions.length === 0 ? {} : { results: { additions: [...(results.additions ?? []), ...additions] } };
 }

@@ -47,7 +47,7 @@ export type Healthcheck = z.output<typeof HEALTHCHECK>;
 
 const FILE = fields({ Name: TEXT });
 /** How a container gets a secret or a config. */
-export type Reference = Fields<{ File: z.output<typeof FILE> }>;
+export type ObjectReference = Fields<{ File: z.output<typeof FILE> }>;
 
 const CONTAINER_SPEC = fields({
   Image: TEXT,
@@ -75,7 +75,7 @@ const CONTAINER_SPEC = fields({
 export type ContainerSpec = z.output<typeof CONTAINER_SPEC>;
 
 const PORT = fields({ Name: TEXT, Protocol: TEXT, TargetPort: NUMBER, PublishedPort: NUMBER, PublishMode: TEXT });
-export type Port = z.output<typeof PORT>;
+export type EndpointPort = z.output<typeof PORT>;
 
 const RESTART_POLICY = fields({ Condition: TEXT, Delay: NUMBER, MaxAttempts: NUMBER });
 export type RestartPolicy = z.output<typeof RESTART_POLICY>;
@@ -171,7 +171,7 @@ export const mountsOf = (spec: ServiceSpec | undefined) => containerOf(spec).Mou
 export const portsOf = (spec: ServiceSpec | undefined) => spec?.EndpointSpec?.Ports ?? [];
 export const networksOf = (spec: ServiceSpec | undefined) => spec?.TaskTemplate?.Networks ?? [];
 export const constraintsOf = (spec: ServiceSpec | undefined) => spec?.TaskTemplate?.Placement?.Constraints ?? [];
-export const fileOf = (reference: Reference) => reference.File?.Name ?? '';
+export const fileOf = (reference: ObjectReference) => reference.File?.Name ?? '';
 export const nameOf = ({ Spec }: Pick<Service, 'Spec'>) => Spec.Name ?? '';
 
 export function variableOf(spec: ServiceSpec, name: string): string | undefined {

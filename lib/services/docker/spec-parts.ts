@@ -35,7 +35,7 @@ export function withNamedNetworks(spec: ServiceSpec, networks: ReadonlyMap<strin
 }
 
 /** One difference between two specs of a service. */
-export interface Difference {
+export interface SpecDifference {
   /** E.g. `image`, `replicas`, `variable LOG_LEVEL`. */
   readonly what: string;
   /** For people; `undefined` if it is too long, or may be a secret. */

@@ -3,12 +3,12 @@ import { whyReadOnly } from '../compose/mounts/writable/read-only.ts';
 import { hostsIn } from '../compose/order/hosts.ts';
 import { isPullLimit, PULL_LIMIT } from '../docker/pull-limit.ts';
 import { shortName } from '../docker/service-spec.ts';
-import type { Diagnosis } from '../model/outcome.ts';
+import type { TaskDiagnosis } from '../model/outcome.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { ContainerFacts } from '../swarm/terminal/examine.ts';
 
 /** What is known about a task that does not work. */
-export interface Evidence {
+export interface TaskEvidence {
   readonly service: Pick<ServiceState, 'name' | 'stack' | 'disks' | 'mounts'>;
   readonly task: Pick<TaskState, 'state' | 'error'>;
   /** What it wrote last; `undefined` if Docker did not return it. */
@@ -23,7 +23,7 @@ const LONGEST_LINE = 500;
 /** The clients of MariaDB and MySQL begin each error with it. */
 const BELL = '\u0007';
 
-export function diagnose(evidence: Evidence): Diagnosis {
+export function diagnose(evidence: TaskEvidence): TaskDiagnosis {
   const check = failedCheck(evidence);
   const causes = [
     lackOfMemory(evidence),
@@ -56,13 +56,13 @@ export function lastOf(texts: readonly string[], most: number): readonly string[
 }
 
 /** A crash explains failed checks. Swarm calls an unhealthy task `complete` if it exits with 0 when it is stopped. */
-function failedCheck({ task: { state, error = '' }, facts }: Evidence) {
+function failedCheck({ task: { state, error = '' }, facts }: TaskEvidence) {
   const last = facts?.healthChecks.filter(hasRun).at(-1);
   const matters = state !== 'failed' || error.includes('unhealthy');
   return matters && last?.exitCode !== 0 ? last : undefined;
 }
 
-export function lackOfMemory({ facts }: Pick<Evidence, 'facts'>): string | undefined {
+export function lackOfMemory({ facts }: Pick<TaskEvidence, 'facts'>): string | undefined {
   if (facts?.isOutOfMemory !== true) return undefined;
   const killed = 'The kernel killed it for lack of memory';
   if (facts.memoryLimit === null)
@@ -76,7 +76,7 @@ const PROCESSORS: ReadonlyMap<string, string> = new Map([
   ['aarch64', 'arm64'],
 ]);
 
-function otherProcessor({ task: { error = '' }, lines = [], facts }: Evidence): string | undefined {
+function otherProcessor({ task: { error = '' }, lines = [], facts }: TaskEvidence): string | undefined {
   const machine = facts && PROCESSORS.get(facts.machineProcessor);
   const image = facts?.imageProcessor;
   const remedy = `Build it with \`docker build --platform linux/${machine ?? 'amd64,linux/arm64'}\`.`;
@@ -91,7 +91,7 @@ function otherProcessor({ task: { error = '' }, lines = [], facts }: Evidence): 
 const UNKNOWN_NAME = /bad address|(not|unable to) resolve host|no such host|ENOTFOUND|service not known|UnknownHost/i;
 
 function checkMistake(
-  { service: { name, stack, disks }, task, facts, lines = [] }: Evidence,
+  { service: { name, stack, disks }, task, facts, lines = [] }: TaskEvidence,
   output: string,
 ): string | undefined {
   const names = [name, shortName(name, stack ?? '')];
@@ -114,7 +114,7 @@ function checkMistake(
 }
 
 /** Why a running task refuses connections. */
-export interface Deafness {
+export interface RefusedConnectionCause {
   readonly reason: string;
   /** False if the server may only need more time. */
   readonly isMistake: boolean;
@@ -124,7 +124,10 @@ export interface Deafness {
 const NAME_SERVER = '127.0.0.11';
 
 /** Explains why connections to a port of a container are refused; `undefined` if it listens there as it should. */
-export function whyDeaf({ listens }: Pick<ContainerFacts, 'listens'>, port: number): Deafness | undefined {
+export function whyDeaf(
+  { listens }: Pick<ContainerFacts, 'listens'>,
+  port: number,
+): RefusedConnectionCause | undefined {
   if (listens === null) return undefined;
   const own = listens.filter(({ address }) => address !== NAME_SERVER);
   const there = own.filter((socket) => socket.port === port).map(({ address }) => address);

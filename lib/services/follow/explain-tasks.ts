@@ -1,17 +1,17 @@
 import { errorMessage } from '../../aws/errors.ts';
 import { printableLine } from '../../base/text/printable.ts';
 import { KILLED } from '../../cluster/services/symptoms.ts';
-import type { Explanation } from '../model/outcome.ts';
-import type { Deployment } from '../model/tools.ts';
+import type { ServiceExplanation } from '../model/outcome.ts';
+import type { DeployContext } from '../model/tools.ts';
 import { readLastLines } from '../swarm/service-logs.ts';
 import { mayPass } from '../swarm/session.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { ContainerFacts } from '../swarm/terminal/examine.ts';
-import type { Containers } from '../swarm/terminal/in-container.ts';
+import type { ContainerRunner } from '../swarm/terminal/in-container.ts';
 import { diagnose, lackOfMemory, MOST_LINES } from './diagnosis.ts';
 
 /** A service that does not work. */
-export interface Trouble {
+export interface TroubledService {
   readonly service: ServiceState;
   readonly reason: string;
   /** The task that shows it best. */
@@ -23,9 +23,9 @@ const MOST_EXAMINED = 3;
 
 /** Tells why these services don't work. Call it soon, because Swarm keeps only the last five tasks of a slot. */
 export async function explainServices(
-  deployment: Deployment,
-  troubled: readonly Trouble[],
-): Promise<readonly Explanation[]> {
+  deployment: DeployContext,
+  troubled: readonly TroubledService[],
+): Promise<readonly ServiceExplanation[]> {
   const all = await Promise.all(
     troubled.map((trouble, index) =>
       explain(deployment, index < MOST_EXAMINED ? trouble : { ...trouble, task: undefined }),
@@ -35,7 +35,10 @@ export async function explainServices(
   return all;
 }
 
-async function explain({ session, containers }: Deployment, { service, reason, task }: Trouble): Promise<Explanation> {
+async function explain(
+  { session, containers }: DeployContext,
+  { service, reason, task }: TroubledService,
+): Promise<ServiceExplanation> {
   if (task === undefined) return { service: service.name, reason };
   const reading = task.container === undefined ? undefined : readLastLines(session, task.id, MOST_LINES);
   const [lines, { facts, unexamined }] = await Promise.all([
@@ -50,7 +53,7 @@ async function explain({ session, containers }: Deployment, { service, reason, t
 
 /** If the last failed task of a service was killed, this asks its machine whether it lacked memory. Never throws. */
 export async function whyKilled(
-  containers: Pick<Containers, 'examine'>,
+  containers: Pick<ContainerRunner, 'examine'>,
   { tasks }: ServiceState,
 ): Promise<string | undefined> {
   const [last] = tasks.filter(({ state }) => state === 'failed').sort((a, b) => b.changedAt - a.changedAt);
@@ -60,7 +63,7 @@ export async function whyKilled(
 
 /** Never throws: the failure of the task matters more than that of the question. */
 export async function examineTask(
-  containers: Pick<Containers, 'examine'>,
+  containers: Pick<ContainerRunner, 'examine'>,
   { instanceId: machine, container }: TaskState,
 ): Promise<{ readonly facts?: ContainerFacts; readonly unexamined?: string }> {
   if (machine === undefined || container === undefined) return {};

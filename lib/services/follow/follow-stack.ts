@@ -1,15 +1,22 @@
 import { sleepUntilAborted } from '../../base/clock.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { shortName } from '../docker/service-spec.ts';
-import type { Watch } from '../model/stack-plan.ts';
-import type { Tools } from '../model/tools.ts';
+import type { StartWatch } from '../model/stack-plan.ts';
+import type { DeployTools } from '../model/tools.ts';
 import { type ManagerSession, mayPass } from '../swarm/session.ts';
 import { readServices, runInWords, type ServiceState } from '../swarm/stack-state.ts';
-import type { Trouble } from './explain-tasks.ts';
+import type { TroubledService } from './explain-tasks.ts';
 import type { WatchOutage } from './outage.ts';
 import { withoutSurplus } from './placed.ts';
-import { type Doubt, failuresOf, isRolledBack, lacksPlace, type Progress, progressOf } from './progress.ts';
-import type { Examine, Readiness } from './readiness.ts';
+import {
+  failuresOf,
+  isRolledBack,
+  lacksPlace,
+  progressOf,
+  type ReadinessDoubt,
+  type ServiceProgress,
+} from './progress.ts';
+import type { ExamineTask, StackReadiness } from './readiness.ts';
 import type { FindRoom } from './room.ts';
 import { tellSlowStart } from './slow-start.ts';
 import { Uptimes } from './uptime.ts';
@@ -23,7 +30,7 @@ export interface StackOutcome {
   /** One line for each service that does not run. */
   readonly problems: readonly string[];
   /** The services that have failed, or else those that don't run yet. */
-  readonly troubled: readonly Trouble[];
+  readonly troubled: readonly TroubledService[];
   /** When the change began, by the clock of the managers. */
   readonly since: number;
 }
@@ -53,21 +60,21 @@ export interface FollowOptions {
   /** The last line of progress of each service, by its id. Share it between calls. @default none was told */
   readonly told?: Map<string, string>;
   /** By the name of a service without the stack's. @default none needs more than the usual */
-  readonly watches?: ReadonlyMap<string, Watch>;
+  readonly watches?: ReadonlyMap<string, StartWatch>;
   /** Asks a task's machine about its health checks. @default nothing is told about them */
-  readonly examine?: Examine;
+  readonly examine?: ExamineTask;
   /** Share it between calls. @default a healthy task is ready, and each failure counts */
-  readonly readiness?: Readiness;
+  readonly readiness?: StackReadiness;
   /** Share it between calls. @default a service that is down gets only its line of progress */
   readonly watchOutage?: WatchOutage;
   /** Decides in the place of the services when the waiting ends. It may add to `only`. @returns true to end it */
-  steer?(look: Look): Promise<boolean>;
+  steer?(look: StackReading): Promise<boolean>;
 }
 
 /** A stack at one moment. Times are by the clock of the managers. */
-export interface Look {
+export interface StackReading {
   /** The services that count. */
-  readonly all: readonly Followed[];
+  readonly all: readonly FollowedService[];
   readonly stack: readonly ServiceState[];
   readonly since: number;
   readonly now: number;
@@ -77,7 +84,7 @@ export const POLL_MS = 1_000;
 
 /** Waits until all services of a stack have their present spec and have stayed up, and tells how far they are. */
 export async function followStack(
-  { clock, person }: Pick<Tools, 'clock' | 'person'>,
+  { clock, person }: Pick<DeployTools, 'clock' | 'person'>,
   session: ManagerSession,
   options: FollowOptions,
 ): Promise<StackOutcome> {
@@ -106,7 +113,7 @@ export async function followStack(
     const isShort = services.some((service) => lacksPlace(service, since));
     const roomOf = isShort ? await findRoom?.(services) : undefined;
     const moment = { stack: read.services, since, now };
-    const all: Followed[] = [];
+    const all: FollowedService[] = [];
     for (const service of services) {
       const { id, name } = service;
       if (!isRolledBack(service)) earlierRollbacks?.delete(id);
@@ -173,7 +180,7 @@ export async function readStack(session: ManagerSession, stack: string | undefin
   }
 }
 
-function progressLine(service: ServiceState, progress: Progress, stack: string): string {
+function progressLine(service: ServiceState, progress: ServiceProgress, stack: string): string {
   const { name, running, desired, mode, surplus } = service;
   const verb = mode === 'job' ? 'completed' : 'running';
   const reason = progress.kind === 'running' ? surplus && `no machine has room for ${surplus} more` : progress.reason;
@@ -182,7 +189,7 @@ function progressLine(service: ServiceState, progress: Progress, stack: string):
   return reason === undefined ? count : `${count}; ${reason}`;
 }
 
-export function troubleOf({ service, progress, missing }: Followed, since: number): Trouble | undefined {
+export function troubleOf({ service, progress, missing }: FollowedService, since: number): TroubledService | undefined {
   if (progress.kind === 'running' && missing === 0) return undefined;
   const { tasks, running, desired } = service;
   const reason = progress.kind === 'running' ? 'its tasks have not stayed up long enough yet' : progress.reason;
@@ -200,10 +207,10 @@ export function troubleOf({ service, progress, missing }: Followed, since: numbe
 }
 
 /** A service during a deployment. */
-export interface Followed {
+export interface FollowedService {
   readonly service: ServiceState;
-  readonly progress: Progress;
+  readonly progress: ServiceProgress;
   /** For how many more milliseconds its tasks must stay up. */
   readonly missing: number;
-  readonly doubt?: Doubt | undefined;
+  readonly doubt?: ReadinessDoubt | undefined;
 }

@@ -1,6 +1,6 @@
 import { age } from '../../base/text/words.ts';
 import { hasServed, type StackPlan } from '../model/stack-plan.ts';
-import type { Deployment } from '../model/tools.ts';
+import type { DeployContext } from '../model/tools.ts';
 import { readLastLines } from '../swarm/service-logs.ts';
 import { mayPass } from '../swarm/session.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
@@ -14,7 +14,7 @@ export type WatchOutage = (service: ServiceState, why: string | undefined) => Pr
 
 /** Says once that a release has taken a service down. The waiting continues, because it may still be starting. */
 export function outageWatcher(
-  { clock, person, session }: Deployment,
+  { clock, person, session }: DeployContext,
   { stack, before, isReturn }: StackPlan,
 ): WatchOutage {
   const downSince = new Map<string, number>();

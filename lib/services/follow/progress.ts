@@ -1,9 +1,9 @@
 import { DISK_LINKS } from '../../base/names.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
-import type { Room } from './room.ts';
+import type { RoomOutlook } from './room.ts';
 
 /** How far a service is after a change. */
-export type Progress =
+export type ServiceProgress =
   /** All its tasks run, and have its present spec. */
   | { readonly kind: 'running' }
   /** Swarm still starts or replaces tasks. */
@@ -30,12 +30,12 @@ const DISK_NOT_MOUNTED = 'no such file or directory';
 const NETWORK_NOT_ATTACHED = 'node is missing network attachments';
 const PORT_IN_USE = 'host-mode port already in use';
 
-export interface When {
+export interface ProgressContext {
   /** When the deployment began, by the clock of the managers. */
   readonly since: number;
   readonly now: number;
   /** What the controller does for its tasks without a machine. @default nothing, so after a while they have failed */
-  readonly room?: Room | undefined;
+  readonly room?: RoomOutlook | undefined;
   /** Whether to wait as long as Swarm watches the new tasks (`update_config.monitor`). @default false */
   readonly isMonitored?: boolean;
   /** Its rollback began before this deployment, which wants the version that it leads to. @default by its time */
@@ -45,17 +45,17 @@ export interface When {
   /** Its volumes that this deployment has started empty. @default none */
   readonly newDisks?: readonly string[] | undefined;
   /** @default a healthy task is ready */
-  readonly doubt?: Doubt | undefined;
+  readonly doubt?: ReadinessDoubt | undefined;
   /** @default each failure counts */
-  readonly excuse?: Excuse | undefined;
+  readonly excuse?: FailureExcuse | undefined;
 }
 
-const DOUBTS: Readonly<Record<Doubt, string>> = {
+const DOUBTS: Readonly<Record<ReadinessDoubt, string>> = {
   imports: 'its check passes, but it has not opened a port yet',
   early: 'waiting for the time of its first regular check',
 };
 
-export function progressOf(service: ServiceState, when: When): Progress {
+export function progressOf(service: ServiceState, when: ProgressContext): ServiceProgress {
   const { runsOnce, mode, desired } = service;
   // After a rollback, the former version's run would count for this one.
   if (mode === 'job' || !(runsOnce || when.mustEnd) || isTakenBack(service, when)) return serverProgress(service, when);
@@ -81,7 +81,7 @@ export function progressOf(service: ServiceState, when: When): Progress {
   return progress.kind === 'running' ? { kind: 'waiting', reason: undefined } : progress;
 }
 
-function serverProgress(service: ServiceState, when: When): Progress {
+function serverProgress(service: ServiceState, when: ProgressContext): ServiceProgress {
   const { update, running, desired, tasks } = service;
   const { since, now, room, doubt, excuse } = when;
   const stopped = whyIncomplete(service, when) ?? whyStopped(service, when);
@@ -114,7 +114,7 @@ function serverProgress(service: ServiceState, when: When): Progress {
 }
 
 /** A database imports only into an empty folder. So its next task would call half of the data healthy. */
-function whyIncomplete(service: ServiceState, { since, newDisks = [] }: When): string | undefined {
+function whyIncomplete(service: ServiceState, { since, newDisks = [] }: ProgressContext): string | undefined {
   const first = service.tasks.findLast(
     ({ container, createdAt, error }) => container !== undefined && createdAt >= since && !lacksDisk({ error }),
   );
@@ -134,12 +134,12 @@ function whyIncomplete(service: ServiceState, { since, newDisks = [] }: When): s
 }
 
 /** Whether Swarm has rolled back what this deployment wants. */
-function isTakenBack(service: ServiceState, { since, wantsRollback }: When): boolean {
+function isTakenBack(service: ServiceState, { since, wantsRollback }: ProgressContext): boolean {
   return isRolledBack(service) && !(wantsRollback ?? service.changedAt < since);
 }
 
 /** @returns why Swarm won't bring the service to the deployed version; `undefined` if it may */
-function whyStopped(service: ServiceState, when: When): string | undefined {
+function whyStopped(service: ServiceState, when: ProgressContext): string | undefined {
   const { since } = when;
   const { update, changedAt, tasks } = service;
   if (update === undefined) return undefined;
@@ -154,7 +154,7 @@ function whyStopped(service: ServiceState, when: When): string | undefined {
 }
 
 /** After the last new task has started, Swarm watches for a while before it calls the update complete. */
-function isUpdating(service: ServiceState, { isMonitored = false, now }: When): boolean {
+function isUpdating(service: ServiceState, { isMonitored = false, now }: ProgressContext): boolean {
   const { update, tasks } = service;
   // A rollback after the exit code 0 would leave the old version running, while CI is green.
   const mayRollBack = update?.rollsBack && tasks.some((task) => task.wanted && now - task.changedAt < WATCHED_MS);
@@ -167,7 +167,7 @@ function hasOnlyNewTasks({ update, tasks }: ServiceState): boolean {
   return tasks.some(isNew) && tasks.every((task) => !task.wanted || isNew(task));
 }
 
-function diskProgress(service: ServiceState, { since, now, room }: When): Progress | undefined {
+function diskProgress(service: ServiceState, { since, now, room }: ProgressContext): ServiceProgress | undefined {
   if (service.disks === undefined) return undefined;
   if (awaitsFormer(service)) return { kind: 'waiting', reason: 'waiting for its former task to end' };
   if (!lacksPlace(service, since)) return undefined;
@@ -230,10 +230,10 @@ function inWords({ error, state, address, instanceId }: TaskState): string {
  * - `imports`: it looks like that, so nothing that needs it should start.
  * - `early`: Compose would not have checked it yet, so what waits until it is healthy should not start.
  */
-export type Doubt = 'imports' | 'early';
+export type ReadinessDoubt = 'imports' | 'early';
 
 /** While these services start, the tasks of another one may fail. */
-export interface Excuse {
+export interface FailureExcuse {
   readonly suppliers: readonly string[];
   /** For tasks that are created before this time. */
   readonly until: number;

@@ -1,13 +1,13 @@
 import { hostsAmong } from '../compose/order/hosts.ts';
-import { type Needs, reachedFrom } from '../compose/order/needs.ts';
+import { reachedFrom, type ServiceNeeds } from '../compose/order/needs.ts';
 import { containerOf, shortName } from '../docker/service-spec.ts';
 import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import { LONG_START } from '../swarm/specs/check-settings.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import { type ContainerFacts, hasOpenPort } from '../swarm/terminal/examine.ts';
-import { type Doubt, type Excuse, failuresOf } from './progress.ts';
+import { type FailureExcuse, failuresOf, type ReadinessDoubt } from './progress.ts';
 
-export type Examine = (task: TaskState) => Promise<{ readonly facts?: ContainerFacts }>;
+export type ExamineTask = (task: TaskState) => Promise<{ readonly facts?: ContainerFacts }>;
 
 /** A stack at one moment. Times are by the clock of the managers. */
 interface Moment {
@@ -32,25 +32,25 @@ interface Sighting {
 }
 
 /** Finds out whether the services of one deployment are ready for each other, by the ports that they have opened. */
-export class Readiness {
+export class StackReadiness {
   /** By the id of the task. */
   readonly #sightings = new Map<string, Sighting>();
   /** By the name of the service. */
   readonly #lastUnready = new Map<string, number>();
   readonly #written: ReadonlyMap<string, StackChange>;
   readonly #stack: string;
-  readonly #needs: Needs;
+  readonly #needs: ServiceNeeds;
   /** The same by the service that is needed. */
-  readonly #wishes: Needs;
-  readonly #examine: Examine;
+  readonly #wishes: ServiceNeeds;
+  readonly #examine: ExamineTask;
 
-  constructor(plan: Pick<StackPlan, 'stack' | 'changes'>, needs: Needs, examine: Examine) {
+  constructor(plan: Pick<StackPlan, 'stack' | 'changes'>, needs: ServiceNeeds, examine: ExamineTask) {
     this.#written = new Map(writtenServices(plan).map((change) => [change.name, change]));
     this.#wishes = Map.groupBy([...needs.values()].flat(), ({ service }) => service);
     [this.#stack, this.#needs, this.#examine] = [plan.stack, needs, examine];
   }
 
-  async doubtOf(service: ServiceState, { now }: Moment): Promise<Doubt | undefined> {
+  async doubtOf(service: ServiceState, { now }: Moment): Promise<ReadinessDoubt | undefined> {
     const { check, disks, update, changedAt } = service;
     const task = this.#runningTask(service);
     if (check === undefined || task === undefined) return undefined;
@@ -69,7 +69,7 @@ export class Readiness {
   }
 
   /** An app may restart until its database is ready. @returns `undefined` if nothing explains its failures */
-  async excuseOf(service: ServiceState, moment: Moment): Promise<Excuse | undefined> {
+  async excuseOf(service: ServiceState, moment: Moment): Promise<FailureExcuse | undefined> {
     const { stack, since, now } = moment;
     if (failuresOf(service, since)[0]?.container === undefined) return undefined;
     const names = this.#suppliersOf(shortName(service.name, this.#stack), stack);

@@ -5,7 +5,7 @@ import { rangeOf } from '../../spec/groups/groups.ts';
 import { diskFinder } from './disk-waits.ts';
 
 /** What the controller does for tasks that no machine has room for. */
-export interface Room {
+export interface RoomOutlook {
   readonly why: string;
   /** True if no new machine can help. */
   readonly isHopeless: boolean;
@@ -16,18 +16,18 @@ export interface Room {
 }
 
 /** By the name of a service. `undefined`: the spec declares how many machines there are, so waiting doesn't help. */
-export type RoomOf = (service: string) => Room | undefined;
+export type RoomOf = (service: string) => RoomOutlook | undefined;
 
 /** A service whose tasks may wait. */
-export interface Waiter {
+export interface WaitingService {
   readonly name: string;
   /** The volumes whose disks its machine must have. */
   readonly disks?: readonly string[];
 }
 
-export type FindRoom = (services: readonly Waiter[]) => Promise<RoomOf>;
+export type FindRoom = (services: readonly WaitingService[]) => Promise<RoomOf>;
 
-const COMING: Room = { why: 'waiting for a new machine', isHopeless: false };
+const COMING: RoomOutlook = { why: 'waiting for a new machine', isHopeless: false };
 
 /**
  * Finds out whether tasks without a machine will get one. The first call wakes the controller, because nothing else tells

@@ -2,18 +2,18 @@ import { age } from '../../base/text/words.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
 import { lastOf } from './diagnosis.ts';
-import type { Examine } from './readiness.ts';
+import type { ExamineTask } from './readiness.ts';
 
 interface Start {
   /** The service's name without the stack's. */
   readonly name: string;
-  /** `Watch.startLimit` */
+  /** `StartWatch.startLimit` */
   readonly limit: number | undefined;
   /** By the clock of the managers. */
   readonly now: number;
   /** Gets the id of the task. */
   readonly told: Map<string, string>;
-  readonly examine: Examine | undefined;
+  readonly examine: ExamineTask | undefined;
 }
 
 const MOST_LINES = 5;

@@ -24,7 +24,7 @@ export type VolumeReturn = {
 );
 
 /** The data's part of a rollback. */
-export interface DataReturn extends Stops {
+export interface DataReturn extends StoppedServices {
   readonly stack: string;
   readonly volumes: readonly VolumeReturn[];
   /** The whole command line. */
@@ -37,7 +37,7 @@ export function isDue(data: Pick<DataReturn, 'volumes'> | undefined): boolean {
 }
 
 /** Whole names of services. */
-export interface Stops {
+export interface StoppedServices {
   /** The rollback writes them afterwards. */
   readonly stopped: readonly string[];
   /** Newer services that run once. The data loses their work, so the next deployment must run them again. */

@@ -1,12 +1,12 @@
 import type { DataOffer, DataReturn } from './data-return.ts';
-import type { Explanation, WhatRuns } from './outcome.ts';
+import type { ServiceExplanation, WhatRuns } from './outcome.ts';
 import type { NextRelease } from './planned.ts';
 import type { StackPlan } from './stack-plan.ts';
 
 /** How a deployment talks to the person who runs it. It knows no terminal, no colours and no exit codes. */
 export interface Dialogue {
   /** A text is one line that stays on the screen. */
-  tell(message: string | Message): void;
+  tell(message: string | DialogueMessage): void;
   /** Returns only if the person agrees. */
   confirm(question: string): Promise<void>;
   /**
@@ -16,21 +16,21 @@ export interface Dialogue {
   interruption(grace?: number): AbortSignal;
 }
 
-export type Message =
+export type DialogueMessage =
   /** A longer text after a lead such as `note: `, and the lines of a program that it quotes. */
   | { readonly kind: 'text'; readonly lead: string; readonly text: string; readonly quoted?: readonly string[] }
   | { readonly kind: 'notes'; readonly notes: readonly string[] }
   | { readonly kind: 'warnings'; readonly warnings: readonly string[] }
   | { readonly kind: 'builds'; readonly builds: readonly { readonly services: string; readonly origin: string }[] }
   | { readonly kind: 'build'; readonly services: string; readonly text: string; readonly isDone?: true }
-  | Progress
+  | ProgressMessage
   | ShownPlan
   | { readonly kind: 'offers'; readonly offers: readonly DataOffer[] }
-  | { readonly kind: 'failures'; readonly failures: readonly Explanation[] }
+  | { readonly kind: 'failures'; readonly failures: readonly ServiceExplanation[] }
   | ({ readonly kind: 'whatRuns' } & WhatRuns);
 
 /** A line for a log. A terminal shows it only until there is a newer one, so it must not be needed afterwards. */
-export interface Progress {
+export interface ProgressMessage {
   readonly kind: 'progress';
   readonly text: string;
   /** The service that it is about. */

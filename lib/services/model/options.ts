@@ -1,6 +1,6 @@
 import type { Bundle } from '../compose/bundle.ts';
 import type { ProjectOptions } from '../compose/read/project.ts';
-import type { Credentials } from './tools.ts';
+import type { AwsCredentials } from './tools.ts';
 
 export interface DeployOptions extends SourceOptions {
   /** True builds every service with sources, and false none. `undefined` builds those whose image no registry has. */
@@ -36,7 +36,7 @@ export interface ComposeFiles extends ProjectOptions {
   /** About the choice. @default none */
   readonly notes?: readonly string[];
   /** The credentials that sign the command's requests. @default the keys in `environment`, unless it names a profile */
-  credentials?(): Promise<Credentials | undefined>;
+  credentials?(): Promise<AwsCredentials | undefined>;
   /** Adds where the secrets came from. @default the bundle doesn't say */
   withSource?(bundle: Bundle): Promise<Bundle>;
 }

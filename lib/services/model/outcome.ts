@@ -7,7 +7,7 @@ import type { PlannedDeployment } from './planned.ts';
 import type { StackPlan } from './stack-plan.ts';
 
 /** How a deployment or a rollback has ended. */
-export interface Outcome extends Pick<PlannedDeployment, 'plan' | 'ingress'> {
+export interface DeployOutcome extends Pick<PlannedDeployment, 'plan' | 'ingress'> {
   /** `written`: it did not wait. `running`: all services run and answer. `stopped`: `error` says why not. */
   readonly kind: 'written' | 'running' | 'stopped';
   readonly error?: OperateError;
@@ -18,13 +18,13 @@ export interface Outcome extends Pick<PlannedDeployment, 'plan' | 'ingress'> {
   /** What can still go wrong with a stack that runs. */
   readonly notes?: readonly string[];
   /** `undefined` after Ctrl-C. */
-  readonly failures?: readonly Explanation[];
+  readonly failures?: readonly ServiceExplanation[];
   /** The services that a failure has kept from their change. */
   readonly held?: readonly string[] | undefined;
   /** The number of the release; `undefined` if nothing had to change. */
   readonly release?: number;
   /** For a failed deployment with `undoes`: how its rollback has ended. */
-  readonly undone?: Outcome | undefined;
+  readonly undone?: DeployOutcome | undefined;
   /** For a deployment: what its services wait for. */
   readonly order?: StartOrder | undefined;
   /** For a failed deployment: whether a rollback has something to return to. */
@@ -37,7 +37,7 @@ export interface Outcome extends Pick<PlannedDeployment, 'plan' | 'ingress'> {
   readonly offers?: readonly DataOffer[];
 }
 
-export interface Explanation extends Partial<Diagnosis> {
+export interface ServiceExplanation extends Partial<TaskDiagnosis> {
   readonly service: string;
   readonly reason: string;
   /** Why the task's machine told nothing. */
@@ -45,7 +45,7 @@ export interface Explanation extends Partial<Diagnosis> {
 }
 
 /** Why a task does not work. All text is printable. */
-export interface Diagnosis {
+export interface TaskDiagnosis {
   /** Each with its remedy. */
   readonly causes: readonly string[];
   /** The last health check, if it failed and matters. */
@@ -74,7 +74,7 @@ export interface WhatRuns extends Pick<StackPlan, 'stack'> {
 }
 
 /** Says what `deploy --rollback` has left. */
-export function undoneInWords({ error, held = [], services }: Outcome): string {
+export function undoneInWords({ error, held = [], services }: DeployOutcome): string {
   if (error !== undefined) return `Its rollback has not succeeded: ${error.message}.`;
   const isOff = services.some(({ desired, jobLabels }) => desired === 0 && jobLabels === undefined);
   const rest = held.length === 0 ? '' : ` These have not ended their work, and stay: ${held.join(', ')}.`;

@@ -1,7 +1,7 @@
 import type { CertificateProblem } from '../../operate/addresses/certificate.ts';
 
 /** A page of a service behind a load balancer. */
-export interface Page {
+export interface ServicePage {
   /** The balancer's own name. */
   readonly balancer: string;
   /** The host that the request names. Over HTTPS, the balancer's certificate must be for it. */
@@ -23,4 +23,4 @@ export interface PageAnswer {
 }
 
 /** @returns `undefined` if this computer can't reach the balancer in time */
-export type RequestPage = (page: Page) => Promise<PageAnswer | CertificateProblem | undefined>;
+export type RequestPage = (page: ServicePage) => Promise<PageAnswer | CertificateProblem | undefined>;

@@ -1,19 +1,19 @@
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ClusterSpec, IngressDeployment } from '../../spec/spec.ts';
-import type { Results } from '../compose/results.ts';
-import type { Fields, TreePath } from '../compose/values/tree.ts';
+import type { TranslationResults } from '../compose/results.ts';
+import type { TreeFields, TreePath } from '../compose/values/tree.ts';
 import type { ObjectSpec, Service, ServiceSpec } from '../docker/service-spec.ts';
-import type { Difference } from '../docker/spec-parts.ts';
-import type { Kept, PlanAnswer, TaskFacts } from '../swarm/answers.ts';
-import type { Evidence, Look, Question } from '../swarm/look.ts';
-import type { Bounds } from '../swarm/manager.ts';
-import type { Conditions } from '../swarm/specs/condition.ts';
+import type { SpecDifference } from '../docker/spec-parts.ts';
+import type { PlanAnswer, ReleaseRecord, TaskFacts } from '../swarm/answers.ts';
+import type { AskEngines, EngineEvidence, EngineQuestion } from '../swarm/look.ts';
+import type { ReplicaBounds } from '../swarm/manager.ts';
+import type { PriorConditions } from '../swarm/specs/condition.ts';
 import type { RoleAccess } from '../swarm/specs/role-variables.ts';
 import type { VolumeFacts } from './volume-facts.ts';
 
 /** What `deploy` must know while a service starts. */
-export interface Watch {
+export interface StartWatch {
   /** The volumes that start empty. @default none */
   readonly newDisks?: readonly string[] | undefined;
   /** `uid:gid` of its user, who gets these. @default root */
@@ -35,16 +35,16 @@ export interface StackChange {
   /** The new spec of the service, network, secret or config. */
   readonly spec: (ServiceSpec & ObjectSpec) | undefined;
   /** Only for a changed service. */
-  readonly differences: readonly Difference[];
+  readonly differences: readonly SpecDifference[];
   /** What the adjustments say about a service. */
   readonly lines: readonly string[];
   /** Those of `lines` that come from the files alone, whether they have changed or not. @default none */
   readonly fileLines?: readonly string[];
   /** A hash of the service's spec that this replaces, without a number that the controller sets. */
   readonly base: string | undefined;
-  /** `Adjusted.bounds` */
-  readonly bounds?: Bounds | undefined;
-  readonly watch?: Watch | undefined;
+  /** `RuleResult.bounds` */
+  readonly bounds?: ReplicaBounds | undefined;
+  readonly watch?: StartWatch | undefined;
 }
 
 /** E.g. `web` or `secret token`. */
@@ -63,9 +63,9 @@ export interface StackPlan {
   readonly notes: readonly string[];
   /** What can cost data. */
   readonly warnings: readonly string[];
-  /** `Adjusted.risks` */
+  /** `RuleResult.risks` */
   readonly risks?: readonly string[];
-  readonly evidence?: Evidence;
+  readonly evidence?: EngineEvidence;
   /** The stack as it is. Its specs have the values of variables, so never print it. */
   readonly before: StackNow;
   /** The instance ids of the managers that are up. */
@@ -93,12 +93,12 @@ export interface PlannedSnapshots {
 export interface PlanSource {
   readonly stack: string;
   /** `undefined` when a stack returns to its previous deployment. */
-  readonly tree: Fields | undefined;
+  readonly tree: TreeFields | undefined;
   readonly notes: readonly string[];
   readonly warnings?: readonly string[];
   /** What the translations say about each service, by its name. */
   readonly lines?: ReadonlyMap<string, readonly string[]>;
-  readonly results?: Results;
+  readonly results?: TranslationResults;
 }
 
 export interface PlanOptions {
@@ -118,9 +118,9 @@ export interface PlanOptions {
   /** The plan that the operator has approved, if this one is for its rest. */
   readonly approved?: Pick<StackPlan, 'changes' | 'evidence'> | undefined;
   /** @default only the files tell where data is */
-  readonly look?: Look | undefined;
-  /** `Looks.ahead` */
-  readonly lookAhead?: ((questions: readonly Question[]) => void) | undefined;
+  readonly look?: AskEngines | undefined;
+  /** `EngineInspector.ahead` */
+  readonly lookAhead?: ((questions: readonly EngineQuestion[]) => void) | undefined;
   /** The volumes whose data a person does without. @default none */
   readonly skip?: readonly string[] | undefined;
   /** `undefined`: the cluster has no load balancer. */
@@ -139,7 +139,7 @@ export interface PlanOptions {
 export interface StackNow {
   readonly stack: string;
   readonly services: readonly (Service & { readonly PreviousSpec?: ServiceSpec | null | undefined })[];
-  readonly conditions: Conditions;
+  readonly conditions: PriorConditions;
   /** @default none */
   readonly tasks?: readonly TaskFacts[];
   /** The names of all configs in the Swarm. @default none */
@@ -147,7 +147,7 @@ export interface StackNow {
   /** Names by id. */
   readonly networks: ReadonlyMap<string, string>;
   /** The newest first. */
-  readonly kept: readonly Kept[];
+  readonly kept: readonly ReleaseRecord[];
 }
 
 /** Whether one of these machines has an image; `undefined` if that is not certain. */

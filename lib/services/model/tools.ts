@@ -5,18 +5,18 @@ import type { Mask } from '../../base/text/mask.ts';
 import type { Operator } from '../../operate/operator.ts';
 import type { OwnPrices } from '../../spec/cost/prices.ts';
 import type { ProjectOptions } from '../compose/read/project.ts';
-import type { About } from '../swarm/about.ts';
-import { Looks } from '../swarm/look.ts';
+import type { ReleaseMetadata } from '../swarm/about.ts';
+import { EngineInspector } from '../swarm/look.ts';
 import { withListener } from '../swarm/manager.ts';
 import { type ManagerSession, openSession } from '../swarm/session.ts';
 import { specMasker } from '../swarm/specs/mask-specs.ts';
-import type { Containers } from '../swarm/terminal/in-container.ts';
+import type { ContainerRunner } from '../swarm/terminal/in-container.ts';
 import type { Dialogue } from './dialogue.ts';
 import type { LocalDocker } from './local-docker.ts';
 import type { RequestPage } from './page.ts';
 
 /** What `deploy` and `rollback` need from the computer that runs them. */
-export interface Tools {
+export interface DeployTools {
   readonly person: Dialogue;
   /** Learns the secrets, so that no message needs to care about them. @default nothing is hidden */
   readonly mask?: Mask;
@@ -35,9 +35,9 @@ export interface Tools {
 export interface ClusterAccess {
   readonly operator: Operator;
   readonly region: string;
-  readonly containers: Containers;
+  readonly containers: ContainerRunner;
   /** The credentials that sign the requests, wherever the SDK has found them. */
-  readonly credentials?: Credentials;
+  readonly credentials?: AwsCredentials;
   /** `undefined` if an earlier version deployed the cluster's stack. */
   findRepository?(): Promise<ImageRepository | undefined>;
   /** @default no stack has stored secrets */
@@ -47,17 +47,17 @@ export interface ClusterAccess {
 }
 
 /** What the steps of one deployment share. */
-export interface Deployment extends Tools, ClusterAccess {
+export interface DeployContext extends DeployTools, ClusterAccess {
   readonly session: ManagerSession;
-  readonly looks: Looks;
+  readonly looks: EngineInspector;
   /** Its release, while that has the stack's lock. */
-  readonly about?: About | undefined;
+  readonly about?: ReleaseMetadata | undefined;
 }
 
 /** Connects to the cluster, and opens a session on a manager. @throws as `withSession` */
-export async function openDeployment(tools: Tools): Promise<Deployment & AsyncDisposable> {
+export async function openDeployment(tools: DeployTools): Promise<DeployContext & AsyncDisposable> {
   const access = await tools.connect();
-  const looks = new Looks(access.operator);
+  const looks = new EngineInspector(access.operator);
   const session = await openSession(access.operator, waitingFor(tools));
   const close = () => looks.close().finally(() => session[Symbol.asyncDispose]());
   const { mask } = tools;
@@ -65,12 +65,12 @@ export async function openDeployment(tools: Tools): Promise<Deployment & AsyncDi
   return { ...tools, ...access, session, ...masking, looks, [Symbol.asyncDispose]: close };
 }
 
-export function waitingFor({ person }: Pick<Tools, 'person'>): (reason: string) => void {
+export function waitingFor({ person }: Pick<DeployTools, 'person'>): (reason: string) => void {
   return (reason) => person.tell({ kind: 'progress', text: `Waiting for the Swarm: ${reason}` });
 }
 
 /** As the AWS SDK has them. */
-export interface Credentials {
+export interface AwsCredentials {
   readonly accessKeyId?: string | undefined;
   readonly secretAccessKey?: string | undefined;
   readonly sessionToken?: string | undefined;

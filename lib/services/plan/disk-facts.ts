@@ -5,12 +5,12 @@ import type { PlanOptions } from '../model/stack-plan.ts';
 import { risksOf } from '../rules/data/at-risk.ts';
 import { keptPaths } from '../rules/unnamed/mounts.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
-import type { Evidence } from '../swarm/look.ts';
+import type { EngineEvidence } from '../swarm/look.ts';
 
 /** Reads the facts about disks if only volumes without a name need them. @throws OperateError, AWS's errors */
 export async function withDiskFacts(
   options: PlanOptions,
-  { stack, results, evidence }: Pick<Bundle, 'stack' | 'results'> & { readonly evidence: Evidence },
+  { stack, results, evidence }: Pick<Bundle, 'stack' | 'results'> & { readonly evidence: EngineEvidence },
   { services }: PlanAnswer,
 ): Promise<PlanOptions> {
   if (options.volumes !== undefined || options.readVolumes === undefined) return options;

@@ -1,7 +1,7 @@
 import { shellQuote } from '../../base/text/shell-words.ts';
 
 /** How a release step gets through the entrypoint of its service. */
-export interface Passage {
+export interface EntrypointPassage {
   /** Takes the place of the service's entrypoint. @default that one stays */
   readonly entrypoint?: readonly string[];
   readonly args: readonly string[];
@@ -23,7 +23,7 @@ export function scriptOf(entrypoint: readonly string[]): readonly string[] | und
 }
 
 /** Docker appends a command to the entrypoint. `sh -c` runs only the first word that it gets, and names the next `$0`. */
-export function passageOf(entrypoint: readonly string[], command: readonly string[]): Passage {
+export function passageOf(entrypoint: readonly string[], command: readonly string[]): EntrypointPassage {
   if (!entrypoint[0]) return { args: command };
   const after = scriptOf(entrypoint);
   const name = `the entrypoint ${entrypoint[0]}${after && SHELL.test(entrypoint[0]) ? ' -c' : ''}`;

@@ -1,4 +1,4 @@
-import type { ImageSeen } from '../compose/mounts/evidence/image.ts';
+import type { InspectedImage } from '../compose/mounts/evidence/image.ts';
 import { normal } from '../compose/mounts/paths.ts';
 import { containerOf, imageOf, nameOf, shortName } from '../docker/service-spec.ts';
 import { withoutDigest } from '../docker/spec-parts.ts';
@@ -13,12 +13,12 @@ import { keptPaths } from '../rules/unnamed/mounts.ts';
 import { getsImage } from '../rules/updates/check-images.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import {
+  type AskEngines,
   containersOf,
-  type Evidence,
+  type EngineEvidence,
+  type EngineQuestion,
   imageIn,
-  type Look,
   lookIntoTasks,
-  type Question,
   taskQuestions,
   type WantedTasks,
 } from '../swarm/look.ts';
@@ -26,22 +26,22 @@ import { guardedIn } from '../swarm/specs/guarded.ts';
 import { isScheduled } from '../swarm/specs/job-template.ts';
 import { mountOf, outlineOf } from '../swarm/specs/mounts.ts';
 
-export const NO_EVIDENCE: Evidence = { images: new Map(), tasks: new Map() };
+export const NO_EVIDENCE: EngineEvidence = { images: new Map(), tasks: new Map() };
 
 /** So many machines are asked for an image that no registry describes. */
 const MOST_MACHINES = 30;
 
 /** What a manager has noted down. */
-export interface Noted {
+export interface DockerPlan {
   readonly planned: readonly PlannedService[];
   readonly answer: PlanAnswer;
 }
 
 /** Asks first about the new images, because they tell where a running task's files would be hidden. */
-export async function gatherEvidence(look: Look, source: PlanSource, noted: Noted): Promise<Evidence> {
+export async function gatherEvidence(look: AskEngines, source: PlanSource, noted: DockerPlan): Promise<EngineEvidence> {
   const { planned } = noted;
   const looked = await look(newImageQuestions(source, noted));
-  const images = new Map<string, ImageSeen>();
+  const images = new Map<string, InspectedImage>();
   for (const { name, spec } of planned.filter(isChanging)) {
     const image = looked.images.get(imageOf(spec));
     if (image !== undefined) images.set(name, image);
@@ -67,7 +67,7 @@ async function deletionsOf({ results }: PlanSource, planned: readonly PlannedSer
 }
 
 /** All questions of `gatherEvidence`, unless a new image declares a `VOLUME` inside a disk. */
-export function likelyQuestions(source: PlanSource, noted: Noted): readonly Question[] {
+export function likelyQuestions(source: PlanSource, noted: DockerPlan): readonly EngineQuestion[] {
   return [...newImageQuestions(source, noted), ...taskQuestions(wantedTasks(source, noted, new Map()))];
 }
 
@@ -81,7 +81,11 @@ function isChanging(service: PlannedService): boolean {
 const diskPaths = ({ spec }: PlannedService): readonly string[] =>
   outlineOf(spec).mounts.map(({ target }) => normal(target));
 
-function wantedTasks(source: PlanSource, { planned, answer }: Noted, images: Evidence['images']): WantedTasks {
+function wantedTasks(
+  source: PlanSource,
+  { planned, answer }: DockerPlan,
+  images: EngineEvidence['images'],
+): WantedTasks {
   const { stack, results } = source;
   const added = planned.flatMap(({ name, current }) => (current === undefined ? [name] : []));
   return new Map(
@@ -101,7 +105,7 @@ function wantedTasks(source: PlanSource, { planned, answer }: Noted, images: Evi
   );
 }
 
-function newImageQuestions(source: PlanSource, noted: Noted): readonly Question[] {
+function newImageQuestions(source: PlanSource, noted: DockerPlan): readonly EngineQuestion[] {
   const running = wantedTasks(source, noted, new Map());
   return noted.planned.filter(isChanging).flatMap((service, index) => {
     const [own] = containersOf(running.get(service.name)?.tasks ?? []);
@@ -112,8 +116,8 @@ function newImageQuestions(source: PlanSource, noted: Noted): readonly Question[
 /** One machine that may run the service pulls its image. Without a registry, any machine may have it. */
 function imageQuestions(
   service: PlannedService,
-  around: Noted & { source: PlanSource; machine: string | undefined; index: number },
-): readonly Question[] {
+  around: DockerPlan & { source: PlanSource; machine: string | undefined; index: number },
+): readonly EngineQuestion[] {
   const { stack, results } = around.source;
   const { nodes, unresolved } = around.answer.facts;
   const name = imageOf(service.spec);

@@ -5,13 +5,14 @@ import { withNamedNetworks } from '../docker/spec-parts.ts';
 import type { NextRelease } from '../model/planned.ts';
 import { labelOf, type StackChange, type StackNow, writtenServices } from '../model/stack-plan.ts';
 import { onlyTriesAgain } from '../rules/updates/try-again.ts';
-import type { About } from '../swarm/about.ts';
-import { expired, historyOf, type Release, standingIn } from '../swarm/history.ts';
+import type { ReleaseMetadata } from '../swarm/about.ts';
+import { expired, historyOf, type NumberedRelease, standingIn } from '../swarm/history.ts';
 import { neverRestarts } from '../swarm/specs/condition.ts';
 import { type KeptService, packed } from './record/content.ts';
 
 /** What a command knows about its release. */
-export interface Intent extends Omit<About, 'number' | 'changes' | 'hasSpecs' | 'isSame' | 'replaces' | 'files'> {
+export interface ReleaseContent
+  extends Omit<ReleaseMetadata, 'number' | 'changes' | 'hasSpecs' | 'isSame' | 'replaces' | 'files'> {
   readonly changes: readonly StackChange[];
   /** `StackPlan.orphans` @default none */
   readonly orphans?: readonly string[];
@@ -30,11 +31,11 @@ const hashOf = (text: string): string => createHash('sha256').update(text).diges
  * The next release of a stack.
  * @returns `undefined` if the history has nothing to learn: nothing changes, and a good release has asked for the same
  */
-export function nextRelease(now: StackNow, given: Intent): NextRelease | undefined {
+export function nextRelease(now: StackNow, given: ReleaseContent): NextRelease | undefined {
   const { changes, orphans: _, asked = askedOf(now, given), text, hasNews, mask, ...intent } = given;
   const { stack, kept } = now;
   const history = historyOf(kept).map(
-    (one): Release => (one.number === intent.settles ? { ...one, end: 'good' } : one),
+    (one): NumberedRelease => (one.number === intent.settles ? { ...one, end: 'good' } : one),
   );
   const [after] = history;
   const restored = Object.keys(intent.replacedDisks ?? {}).map((volume) => `${volume}: restored`);
@@ -66,14 +67,17 @@ export function nextRelease(now: StackNow, given: Intent): NextRelease | undefin
 }
 
 /** Files can change and leave the specs as they are: in `depends_on`, or to follow a change by hand. */
-function isRepeated(history: readonly Release[], { from, text }: Intent): boolean {
+function isRepeated(history: readonly NumberedRelease[], { from, text }: ReleaseContent): boolean {
   const { end = 'good', about } = history.find((one) => !one.about?.isByHand) ?? {};
   if (end !== 'good' || about === undefined) return end === 'good';
   if (from !== undefined) return from === about.from && !history[0]?.isOpen;
   return text === undefined || hashOf(about.id + text) === about.files;
 }
 
-function askedOf({ stack, services, networks }: StackNow, { changes, orphans = [] }: Intent): readonly ServiceSpec[] {
+function askedOf(
+  { stack, services, networks }: StackNow,
+  { changes, orphans = [] }: ReleaseContent,
+): readonly ServiceSpec[] {
   const others = [...orphans, ...changes.flatMap(({ kind, name }) => (kind === 'service' ? [name] : []))];
   const unchanged = services.filter((one) => !others.includes(shortName(nameOf(one), stack))).map(({ Spec }) => Spec);
   const written = writtenServices({ changes }).flatMap(({ spec }) => spec ?? []);
@@ -90,7 +94,7 @@ function specsOf({ stack, services, conditions, networks }: StackNow): readonly 
   });
 }
 
-function isWorthKeeping(history: readonly Release[], { services, conditions }: StackNow): boolean {
+function isWorthKeeping(history: readonly NumberedRelease[], { services, conditions }: StackNow): boolean {
   const { end = 'good', about } = standingIn(history) ?? {};
   // `deploy --rollback` has returned to what an earlier failure left.
   if (history.find(({ number }) => number === about?.from)?.about?.hasSpecs === false) return false;

@@ -2,15 +2,15 @@ import { createHash } from 'node:crypto';
 import { VERSION_LABEL } from '../compose/objects.ts';
 import { fieldAt, fieldsOf, textOf } from '../compose/values/tree.ts';
 import { nameOf, type ServiceSpec, shortName, withValue } from '../docker/service-spec.ts';
-import { type Difference, REPLICAS } from '../docker/spec-parts.ts';
+import { REPLICAS, type SpecDifference } from '../docker/spec-parts.ts';
 import type { PlanOptions, PlanSource, ServiceProblem, StackChange, StackPlan } from '../model/stack-plan.ts';
-import { type AdjustedService, adjustSpecs, type PlannedService, type Surroundings } from '../rules/adjust-specs.ts';
+import { type AdjustedService, adjustSpecs, type PlannedService, type RuleContext } from '../rules/adjust-specs.ts';
 import { withEvidence } from '../rules/data/where-data-is.ts';
 import { restingServices } from '../rules/disks/services.ts';
 import { judgeRemoval, rulesOf } from '../rules/guarantees.ts';
-import type { Situation } from '../rules/situation.ts';
+import type { SwarmSituation } from '../rules/situation.ts';
 import { objectProblems, refusalProblem } from '../rules/updates/check-engine.ts';
-import { networkNames, type PlanAnswer, type Write } from '../swarm/answers.ts';
+import { type DockerWrite, networkNames, type PlanAnswer } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
 import { conditionsOf, runsOnce } from '../swarm/specs/condition.ts';
 import { outlineOf } from '../swarm/specs/mounts.ts';
@@ -50,7 +50,12 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
     ({ Spec, UpdateStatus }) => scalingOf(Spec) && UpdateStatus?.State?.endsWith('paused'),
   );
   const unscaled = new Set(paused.map((one) => short(nameOf(one))));
-  const situation: Situation = { facts, conditions, unscaled, compare: (from, to) => compareSpecs(from, to, networks) };
+  const situation: SwarmSituation = {
+    facts,
+    conditions,
+    unscaled,
+    compare: (from, to) => compareSpecs(from, to, networks),
+  };
   const pruned = writes.flatMap(({ method, path, current }) =>
     method === 'DELETE' && path.startsWith('/services') && current ? [current.Spec] : [],
   );
@@ -149,10 +154,10 @@ export async function planOf(source: PlanSource, answer: PlanAnswer, options: Pl
 
 /** Leaves out the settings for updates that only a default has changed, because the plan has lines for them. */
 function withoutDefaults(
-  differences: readonly Difference[],
-  { current, body }: Write,
-  { compare }: Situation,
-): readonly Difference[] {
+  differences: readonly SpecDifference[],
+  { current, body }: DockerWrite,
+  { compare }: SwarmSituation,
+): readonly SpecDifference[] {
   const asked = new Set(compare(current?.Spec ?? {}, body ?? {}).map(({ what }) => what));
   // The files have no say in the updates of a service that runs once.
   if (runsOnce(current?.Spec ?? {})) asked.delete('update_config');
@@ -170,7 +175,7 @@ function below(path: readonly string[], problem: ServiceProblem): ServiceProblem
   return { ...problem, path: [...path, ...problem.path] };
 }
 
-const servicesWritten = ({ writes }: PlanAnswer): readonly Write[] =>
+const servicesWritten = ({ writes }: PlanAnswer): readonly DockerWrite[] =>
   writes.filter(({ method, path }) => method === 'POST' && path.startsWith('/services'));
 
 export function plannedServices({ stack, tree }: PlanSource, answer: PlanAnswer): readonly PlannedService[] {
@@ -181,7 +186,7 @@ export function plannedServices({ stack, tree }: PlanSource, answer: PlanAnswer)
 }
 
 /** Reads all that the adjustments need. @throws OperateError, AWS's errors */
-async function surroundingsOf(source: PlanSource, answer: PlanAnswer, given: PlanOptions): Promise<Surroundings> {
+async function surroundingsOf(source: PlanSource, answer: PlanAnswer, given: PlanOptions): Promise<RuleContext> {
   const { stack, tree } = source;
   const planned = plannedServices(source, answer);
   if (given.approved?.evidence === undefined) given.lookAhead?.(likelyQuestions(source, { planned, answer }));
@@ -198,9 +203,9 @@ async function surroundingsOf(source: PlanSource, answer: PlanAnswer, given: Pla
 
 /** Passes the services through the adjustments. @returns them by the id of their write */
 function adjust(
-  surroundings: Surroundings,
+  surroundings: RuleContext,
   answer: PlanAnswer,
-  situation: Situation,
+  situation: SwarmSituation,
 ): ReadonlyMap<string, AdjustedService> {
   const written = servicesWritten(answer);
   const adjusted = adjustSpecs(rulesOf(situation, surroundings.planned, answer.services), surroundings);
@@ -228,9 +233,9 @@ function withoutLooseNumber(spec: ServiceSpec): ServiceSpec {
 const KINDS = { services: 'service', networks: 'network', secrets: 'secret', configs: 'config' } as const;
 
 function changeOf(
-  { id, method, path, body, current }: Write,
+  { id, method, path, body, current }: DockerWrite,
   short: (name: string) => string,
-  { compare }: Situation,
+  { compare }: SwarmSituation,
 ): readonly Omit<StackChange, 'lines'>[] {
   const kind = KINDS[(path.split('/')[1] ?? '') as keyof typeof KINDS];
   const name = body?.Labels?.[VERSION_LABEL] ?? short((current?.Spec ?? body)?.Name ?? path);

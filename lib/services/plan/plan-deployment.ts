@@ -9,10 +9,10 @@ import { readVolumeFacts } from '../disks/read-facts.ts';
 import { isDue } from '../model/data-return.ts';
 import type { ShownPlan } from '../model/dialogue.ts';
 import type { DeployOptions } from '../model/options.ts';
-import type { Outcome } from '../model/outcome.ts';
-import type { Ingress, PlannedDeployment } from '../model/planned.ts';
+import type { DeployOutcome } from '../model/outcome.ts';
+import type { PlannedDeployment, PlannedIngress } from '../model/planned.ts';
 import { type PlanOptions, type StackPlan, writtenServices } from '../model/stack-plan.ts';
-import type { Deployment } from '../model/tools.ts';
+import type { DeployContext } from '../model/tools.ts';
 import type { VolumeFacts } from '../model/volume-facts.ts';
 import { hasVolumes } from '../project/check-volume-labels.ts';
 import { sentBy } from '../project/judge-leaks.ts';
@@ -33,13 +33,13 @@ import { refuseDuringRestore, unfinishedRestore } from './stops.ts';
 
 interface Surroundings extends Omit<PlanOptions, 'prune'> {
   /** `undefined` if no service wants an address. */
-  readonly ingress: Ingress | undefined;
+  readonly ingress: PlannedIngress | undefined;
   readonly records: DiskRecords;
 }
 
 /** Plans a deployment of Compose files. It changes nothing. @throws as `planStack` */
 export async function plan(
-  deployment: Deployment,
+  deployment: DeployContext,
   bundle: Bundle,
   { prune, skip, rerun, commit, files }: DeployOptions,
 ): Promise<PlannedDeployment> {
@@ -79,7 +79,7 @@ export async function plan(
   });
 }
 
-async function planWithWarnings({ session }: Deployment, bundle: Bundle, options: PlanOptions) {
+async function planWithWarnings({ session }: DeployContext, bundle: Bundle, options: PlanOptions) {
   const answers: PlanAnswer[] = [];
   const plan = await planStack(session, bundle, { ...options, onAnswer: (answer) => void answers.push(answer) });
   const known = answers.at(-1)?.known;
@@ -89,7 +89,7 @@ async function planWithWarnings({ session }: Deployment, bundle: Bundle, options
 
 /** Shows a plan. If it changes anything, this returns only when the person agrees. */
 export async function ask(
-  deployment: Deployment,
+  deployment: DeployContext,
   question: string,
   shown: Omit<ShownPlan, 'kind' | 'cluster' | 'region'>,
 ): Promise<void> {
@@ -101,13 +101,16 @@ export async function ask(
   if (shown.plan.changes.length > 0 || shown.stops !== undefined || isDue(shown.data)) await person.confirm(question);
 }
 
-function remarksOf({ mask }: Deployment, { notes }: StackPlan): { readonly remarks?: string } {
+function remarksOf({ mask }: DeployContext, { notes }: StackPlan): { readonly remarks?: string } {
   const text = notes.filter(isRemark).join('\n');
   return text === '' ? {} : { remarks: shortHash(mask?.hide(text) ?? text) };
 }
 
 /** Shows the plan of a dry run. */
-export function showOnly({ person, operator, region }: Deployment, { plan, release }: PlannedDeployment): Outcome {
+export function showOnly(
+  { person, operator, region }: DeployContext,
+  { plan, release }: PlannedDeployment,
+): DeployOutcome {
   person.tell({ kind: 'plan', cluster: operator.cluster, region, plan, release });
   if (plan.before.kept[0]?.isOpen)
     person.tell(`info: a release of ${plan.stack} has not ended, so the plan may change`);
@@ -121,7 +124,7 @@ export function wantsOf({ tree }: Bundle) {
 
 /** Reads what the plan of a stack must know about the cluster. */
 export async function readSurroundings(
-  { operator, prices, looks, ...access }: Deployment,
+  { operator, prices, looks, ...access }: DeployContext,
   wants: { readonly addresses: boolean; readonly volumes: boolean },
 ): Promise<Surroundings> {
   const { committed, records } = await loadMemory(operator);

@@ -1,11 +1,15 @@
 import type { Bundle } from '../compose/bundle.ts';
-import { type Fields, fieldAt, type TreePath, withoutPath } from '../compose/values/tree.ts';
+import { fieldAt, type TreeFields, type TreePath, withoutPath } from '../compose/values/tree.ts';
 
 /**
  * Records the problem that Docker's message names, and deletes its field, so that the next attempt finds the next problem.
  * @returns the rest of the files; `undefined` if the message names no field of them
  */
-export function setAside(tree: Fields, { problems }: Pick<Bundle, 'problems'>, message: string): Fields | undefined {
+export function setAside(
+  tree: TreeFields,
+  { problems }: Pick<Bundle, 'problems'>,
+  message: string,
+): TreeFields | undefined {
   const unknown = /^(\S+) Additional property (\S+) is not allowed$/.exec(message);
   const invalid = /^(\S+) (must .+)$/.exec(message);
   const [, place = '', rest = ''] = unknown ?? invalid ?? [];

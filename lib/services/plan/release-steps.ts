@@ -6,7 +6,7 @@ import { containerOf, nameOf, type ServiceSpec, shortName } from '../docker/serv
 import type { PlannedStack } from '../model/planned.ts';
 import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import { runsOnce } from '../swarm/specs/condition.ts';
-import { type Passage, passageOf, scriptOf } from './entrypoint.ts';
+import { type EntrypointPassage, passageOf, scriptOf } from './entrypoint.ts';
 
 /** A command that must succeed before a service changes. */
 export interface ReleaseStep {
@@ -32,7 +32,7 @@ export function releaseStepOf({ kind, verb, name, spec }: StackChange): ReleaseS
 }
 
 /** How a step gets through the entrypoint of the file, or else of the image. */
-export function stepPassage({ service, spec, command }: ReleaseStep, { evidence }: StackPlan): Passage {
+export function stepPassage({ service, spec, command }: ReleaseStep, { evidence }: StackPlan): EntrypointPassage {
   const [own, image] = [containerOf(spec).Command ?? [], evidence?.images.get(service)];
   // The machines of an older cluster tell the entrypoint only of an image without a command.
   const ofImage = image?.entrypoint ?? (image && scriptOf(image.command)?.length === 0 ? image.command : []);

@@ -1,13 +1,13 @@
 import { OperateError } from '../../operate/errors.ts';
 import { nameOf, shortName } from '../docker/service-spec.ts';
-import type { Stops } from '../model/data-return.ts';
+import type { StoppedServices } from '../model/data-return.ts';
 import type { StackNow } from '../model/stack-plan.ts';
 import type { VolumeFacts } from '../model/volume-facts.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
 import { STOPPED_LABEL } from '../swarm/specs/condition.ts';
 import { returnCommand } from './rollback/offers.ts';
 import type { ReturnPlan } from './rollback/plan-return.ts';
-import type { Target } from './rollback/target.ts';
+import type { RollbackTarget } from './rollback/target.ts';
 
 /** Swarm can still start tasks of the other spec. */
 const UNSETTLED: ReadonlySet<string> = new Set(['updating', 'paused', 'rollback_started', 'rollback_paused']);
@@ -17,9 +17,9 @@ const UNSETTLED: ReadonlySet<string> = new Set(['updating', 'paused', 'rollback_
  */
 export function stopsOf(
   { stack, before, changes, untouched }: ReturnPlan,
-  target: Pick<Target, 'services'>,
+  target: Pick<RollbackTarget, 'services'>,
   running: readonly string[] = [],
-): Stops {
+): StoppedServices {
   const kept = new Map(target.services.map(({ spec }) => [spec.Name, spec]));
   const changed = new Set(changes.flatMap(({ kind, name }) => (kind === 'service' ? [name] : [])));
   const [stopped, removed]: [string[], string[]] = [[], []];

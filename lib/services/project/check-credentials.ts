@@ -4,9 +4,9 @@ import type { Bundle } from '../compose/bundle.ts';
 import type { JudgedLeak } from '../compose/leaks/leak.ts';
 import type { LocalFiles } from '../compose/local-files.ts';
 import {
+  type FilePlace,
   fieldAt,
   fieldsOf,
-  type Place,
   servicesOf,
   type Tree,
   type TreePath,
@@ -16,7 +16,7 @@ import {
 import { objectsOf } from '../compose/variables/service-uses.ts';
 import type { Variables } from '../compose/variables/use.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
-import type { Credentials } from '../model/tools.ts';
+import type { AwsCredentials } from '../model/tools.ts';
 import { textInSpec } from '../swarm/specs/text-in-spec.ts';
 
 /** Its line allows all three parts. */
@@ -28,8 +28,8 @@ const PARTS = [
 ] as const;
 
 /** @param signing those that sign the requests; `undefined` for a command that sends none */
-export function credentialsInUse(shell: Variables, signing: Credentials | undefined): readonly Credentials[] {
-  const ofShell: Credentials = Object.fromEntries(PARTS.map(([part, name]) => [part, shell[name]]));
+export function credentialsInUse(shell: Variables, signing: AwsCredentials | undefined): readonly AwsCredentials[] {
+  const ofShell: AwsCredentials = Object.fromEntries(PARTS.map(([part, name]) => [part, shell[name]]));
   if (signing === undefined) return shell['AWS_PROFILE'] || !ofShell.secretAccessKey ? [] : [ofShell];
   // Temporary ones may have been issued for the keys of the shell. A profile with lasting keys doesn't use those.
   return signing.sessionToken ? [signing, ofShell] : [signing];
@@ -40,7 +40,7 @@ interface Sent {
   readonly service: string;
   /** Below the service. */
   readonly path: TreePath;
-  readonly place: Place;
+  readonly place: FilePlace;
   readonly content: string | Buffer;
   /** The variable whose value it is. */
   readonly variable?: string;
@@ -54,7 +54,7 @@ const CACHES = /^build\/cache_(from|to)/;
 /** One leak for each place that gets a part of these credentials. */
 export async function credentialLeaks(
   bundle: Bundle,
-  all: readonly Credentials[],
+  all: readonly AwsCredentials[],
   read: LocalFiles['read'],
 ): Promise<readonly JudgedLeak[]> {
   if (all.length === 0) return [];
@@ -110,7 +110,7 @@ const TEMPORARY_ID = /\bASIA[A-Z0-9]{12}/;
 function hasAlready(
   running: ServiceSpec,
   { service, path }: Sent,
-  { bundle, credentials, value }: { bundle: Bundle; credentials: Credentials; value: string },
+  { bundle, credentials, value }: { bundle: Bundle; credentials: AwsCredentials; value: string },
 ): boolean {
   const text = textInSpec(running, path) ?? '';
   const isTemporary = Boolean(credentials.sessionToken);

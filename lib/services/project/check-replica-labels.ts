@@ -5,7 +5,7 @@ import { labelsIn } from '../compose/labels.ts';
 import type { LocalFiles } from '../compose/local-files.ts';
 import { isShared, mountOf } from '../compose/mounts/binds.ts';
 import { portsOf } from '../compose/ports.ts';
-import { type Fields, fieldAt, fieldsOf, itemsOf, servicesOf, type Tree, textOf } from '../compose/values/tree.ts';
+import { fieldAt, fieldsOf, itemsOf, servicesOf, type Tree, type TreeFields, textOf } from '../compose/values/tree.ts';
 import type { ServiceProblem } from '../model/stack-plan.ts';
 import { nearest } from '../swarm/specs/scaling-of.ts';
 
@@ -51,7 +51,7 @@ export function checkReplicaLabels(files: Files, { problems, notes }: Pick<Local
   }
 }
 
-function inComposeWords({ about }: ReplicaProblem, service: Fields): ServiceProblem | undefined {
+function inComposeWords({ about }: ReplicaProblem, service: TreeFields): ServiceProblem | undefined {
   const labels = labelsIn(fieldAt(service, ...LABELS));
   const at = (path: readonly string[], found: string, remedy: string): ServiceProblem => {
     const value = textOf(path[1] === 'labels' ? labels.get(path[2] ?? '') : fieldAt(service, ...path));
@@ -99,7 +99,7 @@ const ONCE: ServiceProblem = {
   remedy: `a service that Swarm restarts and for whose end no other one waits, or ${REMOVE}`,
 };
 
-function endsByItself(name: string, service: Fields, { results }: Files): boolean {
+function endsByItself(name: string, service: TreeFields, { results }: Files): boolean {
   const policy = fieldAt(service, 'deploy', 'restart_policy');
   const once = results.order?.once.get(name);
   if (policy === undefined) return once !== undefined;
@@ -107,7 +107,7 @@ function endsByItself(name: string, service: Fields, { results }: Files): boolea
 }
 
 /** A volume with a driver or options of the user's own can be shared, as NFS is. */
-function lastingVolumes(service: Fields, tree: Fields): readonly ServiceProblem[] {
+function lastingVolumes(service: TreeFields, tree: TreeFields): readonly ServiceProblem[] {
   const mayLose = (labels: Tree | undefined) => textOf(labelsIn(labels).get(DISPOSABLE.key)) === DISPOSABLE.value;
   if (mayLose(fieldAt(service, ...LABELS))) return [];
   const entries = itemsOf(service.fields.get('volumes'));
@@ -130,7 +130,7 @@ function lastingVolumes(service: Fields, tree: Fields): readonly ServiceProblem[
   });
 }
 
-function notesOf(service: Fields, range: { readonly min: number; readonly max: number }): readonly string[] {
+function notesOf(service: TreeFields, range: { readonly min: number; readonly max: number }): readonly string[] {
   const { min, max } = range;
   const declared = Number(textOf(fieldAt(service, 'deploy', 'replicas')) ?? min);
   const port = itemsOf(service.fields.get('ports'))

@@ -2,7 +2,7 @@ import { DISK_LABEL_PREFIX, VOLUME_LABELS } from '../../base/names.ts';
 import { suggest } from '../../base/text/suggest.ts';
 import { labelsIn } from '../compose/labels.ts';
 import type { LocalFiles } from '../compose/local-files.ts';
-import { type Fields, fieldAt, fieldsOf, textOf } from '../compose/values/tree.ts';
+import { fieldAt, fieldsOf, type TreeFields, textOf } from '../compose/values/tree.ts';
 import { readSize } from '../swarm/specs/disk-size.ts';
 
 const { size, disposable, shared } = VOLUME_LABELS;
@@ -13,17 +13,17 @@ const KEPT = 'kept';
 type Reports = Pick<LocalFiles, 'problems' | 'notes'>;
 
 /** Whether the files declare a named volume. */
-export function hasVolumes(tree: Fields): boolean {
+export function hasVolumes(tree: TreeFields): boolean {
   return fieldsOf(tree.fields.get('volumes')).size > 0;
 }
 
 /** Reports labels for volumes that are invalid, or would have no effect. An empty label counts as none. */
-export function checkVolumeLabels(tree: Fields, reports: Reports): void {
+export function checkVolumeLabels(tree: TreeFields, reports: Reports): void {
   checkVolumes(tree, reports);
   checkServices(tree, reports);
 }
 
-function checkVolumes(tree: Fields, { problems, notes }: Reports): void {
+function checkVolumes(tree: TreeFields, { problems, notes }: Reports): void {
   for (const [name, volume] of fieldsOf(tree.fields.get('volumes'))) {
     for (const [label, value] of labelsIn(fieldAt(volume, 'labels'))) {
       const text = textOf(value) ?? '';
@@ -59,7 +59,7 @@ function mistakeIn(label: string, text: string): { readonly found: string; reado
   };
 }
 
-function checkServices(tree: Fields, { problems, notes }: Reports): void {
+function checkServices(tree: TreeFields, { problems, notes }: Reports): void {
   for (const [name, service] of fieldsOf(tree.fields.get('services'))) {
     const own = labelsIn(fieldAt(service, 'deploy', 'labels'));
     for (const [label, { place }] of own) {

@@ -6,14 +6,14 @@ import { shortHash } from '../compose/mounts/paths.ts';
 import { servicesOf } from '../compose/values/tree.ts';
 import { imageOf, nameOf, type Service } from '../docker/service-spec.ts';
 import { isBuiltFor } from '../docker/stand-in.ts';
-import type { About } from '../swarm/about.ts';
-import type { Kept } from '../swarm/answers.ts';
+import type { ReleaseMetadata } from '../swarm/about.ts';
+import type { ReleaseRecord } from '../swarm/answers.ts';
 import { historyOf } from '../swarm/history.ts';
 
 export interface RunningStack {
   readonly services: readonly Pick<Service, 'Spec'>[];
   /** The newest first. */
-  readonly kept: readonly Kept[];
+  readonly kept: readonly ReleaseRecord[];
 }
 
 export function hasNewLeaks({ results }: Bundle): boolean {
@@ -49,14 +49,14 @@ export function heedLeaks(bundle: Bundle, counts: (leak: Leak) => boolean): read
 const markOf = ({ name, isOfBuild }: Leak): string => shortHash(`${isOfBuild ? 'build' : 'task'} ${name}`);
 
 /** What a release records. A spec can't show what its image holds, and a label would change each service. */
-export function sentBy({ tree, results }: Bundle): About['sent'] {
+export function sentBy({ tree, results }: Bundle): ReleaseMetadata['sent'] {
   const sent = (results.leaks ?? []).filter(({ state }) => state !== 'new');
   const marksOf = (name: string) => [...new Set(sent.filter(({ service }) => service === name).map(markOf))];
   return Object.fromEntries(servicesOf(tree).map(([name]) => [name, marksOf(name)]));
 }
 
 /** Earlier versions recorded nothing, so their releases may have sent anything. */
-function mayHaveBeenSent(leak: Leak, kept: readonly Kept[]): boolean {
+function mayHaveBeenSent(leak: Leak, kept: readonly ReleaseRecord[]): boolean {
   let isRecorded = false;
   let undoneFrom = Number.POSITIVE_INFINITY;
   for (const { number, about, end } of historyOf(kept)) {

@@ -1,5 +1,5 @@
 import type { SourceOptions } from '../model/options.ts';
-import type { Credentials, Tools } from '../model/tools.ts';
+import type { AwsCredentials, DeployTools } from '../model/tools.ts';
 import type { ReadFiles } from './read-stack.ts';
 import { withSecrets } from './secrets/source.ts';
 
@@ -8,7 +8,7 @@ import { withSecrets } from './secrets/source.ts';
  * @param steps may run twice, as for `withSecrets`
  */
 export async function withProject<T>(
-  tools: Tools,
+  tools: DeployTools,
   options: SourceOptions,
   steps: (files: ReadFiles) => Promise<T>,
 ): Promise<T> {
@@ -17,7 +17,7 @@ export async function withProject<T>(
 }
 
 /** `undefined` without a connection. The step that needs the cluster reports why. */
-async function credentialsOf({ connect }: Tools): Promise<Credentials | undefined> {
+async function credentialsOf({ connect }: DeployTools): Promise<AwsCredentials | undefined> {
   const [access] = await Promise.allSettled([connect()]);
   return access.status === 'fulfilled' ? access.value.credentials : undefined;
 }

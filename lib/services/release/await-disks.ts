@@ -1,5 +1,5 @@
 import { type Clock, sleepUntilAborted } from '../../base/clock.ts';
-import type { FindRoom, Waiter } from '../follow/room.ts';
+import type { FindRoom, WaitingService } from '../follow/room.ts';
 
 const POLL_MS = 2_000;
 
@@ -8,7 +8,7 @@ const POLL_MS = 2_000;
  * @returns the reason, if they won't come without a person. Then the task has not begun.
  */
 export async function watchFirstDisks(
-  task: Waiter,
+  task: WaitingService,
   options: {
     readonly findRoom: FindRoom;
     readonly clock: Clock;

@@ -1,9 +1,9 @@
-import type { Need } from '../compose/order/needs.ts';
-import type { Followed } from '../follow/follow-stack.ts';
+import type { ServiceNeed } from '../compose/order/needs.ts';
+import type { FollowedService } from '../follow/follow-stack.ts';
 import { failuresOf, isLeftOver } from '../follow/progress.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
 
-export type Verdict = 'met' | 'open' | 'failed';
+export type GateVerdict = 'met' | 'open' | 'failed';
 
 /**
  * Swarm resolves the name of a service only once a task is healthy, so `started` waits for that, too. But only so long,
@@ -13,7 +13,7 @@ const UNHEALTHY_MS = 40_000;
 /** An engine that can't check early needs the check's interval, and this much more. */
 const CHECK_MS = 10_000;
 
-export interface Moment {
+export interface GateContext {
   /** When the deployment began, by the clock of the managers. */
   readonly since: number;
   readonly now: number;
@@ -22,7 +22,7 @@ export interface Moment {
 }
 
 /** Whether a service is as far as another one needs it. It doesn't wait while Swarm only watches an update. */
-export function verdictOf(until: Need['until'], followed: Followed, moment: Moment): Verdict {
+export function verdictOf(until: ServiceNeed['until'], followed: FollowedService, moment: GateContext): GateVerdict {
   const { service, progress, missing, doubt } = followed;
   if (progress.kind === 'failed') return 'failed';
   if (doubt === 'imports' || (doubt === 'early' && until === 'healthy')) return 'open';
@@ -40,7 +40,7 @@ function isUp({ tasks, running, desired, mode, endsByItself }: ServiceState, mis
 }
 
 /** A container has started, which is all that Compose asks for. It may crash until the service that waits is there. */
-function hasBegun(service: ServiceState, { since, now }: Moment): boolean {
+function hasBegun(service: ServiceState, { since, now }: GateContext): boolean {
   const { check } = service;
   const limit = Math.max(UNHEALTHY_MS, check === undefined || check.isEarly ? 0 : check.interval + CHECK_MS);
   const isSlow = service.tasks.some(

@@ -1,11 +1,11 @@
 import type { PlannedStack } from '../model/planned.ts';
-import type { Deployment } from '../model/tools.ts';
+import type { DeployContext } from '../model/tools.ts';
 import { noteOwners } from '../swarm/manager.ts';
 import { onMachine, unlessRefused } from '../swarm/session.ts';
 import { outlineOf, wishOf } from '../swarm/specs/mounts.ts';
 
 /** Tells the homes who owns the new disks. It must come before the services, whose labels ask for them. */
-export async function giveDisks({ operator, person }: Deployment, planned: PlannedStack): Promise<void> {
+export async function giveDisks({ operator, person }: DeployContext, planned: PlannedStack): Promise<void> {
   const disks = planned.plan.changes.flatMap(({ spec = {}, watch: { newDisks = [], owner } = {} }) =>
     newDisks.flatMap((volume) => (owner ? [{ volume, owner, home: wishOf(outlineOf(spec), volume)?.home }] : [])),
   );

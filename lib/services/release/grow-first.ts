@@ -7,13 +7,13 @@ import { volumeSubject } from '../../cluster/disks/disks.ts';
 import { type DiskWish, diskLabel, wishText } from '../../cluster/disks/labels.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
 import { readSituation } from '../../operate/situation.ts';
-import type { Watcher } from '../disks/orders/take-snapshots.ts';
+import type { SnapshotWatcher } from '../disks/orders/take-snapshots.ts';
 import { ONE_COMMAND_LABEL } from '../docker/service-spec.ts';
 import { readStack } from '../follow/follow-stack.ts';
 import { failuresOf } from '../follow/progress.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { PlanOptions, StackPlan } from '../model/stack-plan.ts';
-import type { Deployment } from '../model/tools.ts';
+import type { DeployContext } from '../model/tools.ts';
 import { runDocker } from '../swarm/manager.ts';
 import { type ManagerSession, withAnyManager } from '../swarm/session.ts';
 import { outlineOf, volumesOf, wishOf } from '../swarm/specs/mounts.ts';
@@ -35,9 +35,11 @@ export function growingDisks({ changes }: Pick<StackPlan, 'changes'>, facts: Pla
   });
 }
 
-type Tools = Pick<Deployment, 'session' | 'operator' | 'clock' | 'newId'> & { readonly person: Pick<Dialogue, 'tell'> };
+type Tools = Pick<DeployContext, 'session' | 'operator' | 'clock' | 'newId'> & {
+  readonly person: Pick<Dialogue, 'tell'>;
+};
 
-export interface Growth {
+export interface PlannedGrowth {
   readonly stack: string;
   readonly wishes: readonly DiskWish[];
 }
@@ -47,7 +49,7 @@ export interface Growth {
  * because the services ask for them again.
  * @throws OperateError, AWS's errors
  */
-export async function growDisks(deployment: Tools, growth: Growth, watcher: Watcher): Promise<void> {
+export async function growDisks(deployment: Tools, growth: PlannedGrowth, watcher: SnapshotWatcher): Promise<void> {
   const { session, person } = deployment;
   const docker = (...words: string[]) => withAnyManager(deployment, () => runDocker(session, words, { seconds: 20 }));
   // The controller reads wishes only from services. This one has no task. If it stays, its first label lets `once.py`
@@ -74,8 +76,8 @@ export async function growDisks(deployment: Tools, growth: Growth, watcher: Watc
 /** @returns why disks have not grown, by volume */
 async function awaitGrowth(
   { operator, session }: Tools,
-  { stack, wishes }: Growth,
-  watcher: Watcher,
+  { stack, wishes }: PlannedGrowth,
+  watcher: SnapshotWatcher,
 ): Promise<ReadonlyMap<string, string>> {
   const left = new Map(wishes.map(({ volume }) => [volume, 'the controller has not answered']));
   /** The last pass when EC2 first showed the new size. Only a later one knows about the file system. */

@@ -8,14 +8,14 @@ import { shortList } from '../../base/text/few.ts';
 import { age } from '../../base/text/words.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { logDecision } from '../../operate/operator.ts';
-import { type Outcome, undoneInWords } from '../model/outcome.ts';
+import { type DeployOutcome, undoneInWords } from '../model/outcome.ts';
 import type { NextRelease } from '../model/planned.ts';
 import type { StackPlan } from '../model/stack-plan.ts';
-import type { Deployment } from '../model/tools.ts';
+import type { DeployContext } from '../model/tools.ts';
 import { ask } from '../plan/plan-deployment.ts';
 import { writeMarks } from '../plan/record/first-starts.ts';
 import { inEvent } from '../swarm/about.ts';
-import type { Kept } from '../swarm/answers.ts';
+import type { ReleaseRecord } from '../swarm/answers.ts';
 import { beginRelease, endRelease, readPrevious, removeUnused, underLock } from '../swarm/manager.ts';
 import { mayPass, withAnyManager } from '../swarm/session.ts';
 
@@ -39,7 +39,7 @@ const POLL_MS = 2_000;
  * @throws OperateError `StackUnfinished` after that time
  */
 export async function planAskAndLock<Planned extends Lockable>(
-  deployment: Deployment,
+  deployment: DeployContext,
   makePlan: () => Promise<Planned>,
   { question, timeout }: { readonly question: string; readonly timeout: number },
 ): Promise<Planned> {
@@ -62,7 +62,7 @@ export async function planAskAndLock<Planned extends Lockable>(
 }
 
 /** @returns the milliseconds that it has waited; `undefined` if the lock was free */
-async function awaitLock(deployment: Deployment, stack: string, timeout: number): Promise<number | undefined> {
+async function awaitLock(deployment: DeployContext, stack: string, timeout: number): Promise<number | undefined> {
   const { clock, person, session } = deployment;
   const began = clock.monotonic();
   let told: string | undefined;
@@ -86,7 +86,7 @@ async function awaitLock(deployment: Deployment, stack: string, timeout: number)
 }
 
 /** Who keeps a stack busy. */
-export function holderInWords(stack: string, newest: Kept | undefined): string {
+export function holderInWords(stack: string, newest: ReleaseRecord | undefined): string {
   const about = newest?.isOpen ? newest.about : undefined;
   return about === undefined ? `a release step of ${stack}` : `release ${about.number} of ${stack} by ${about.by}`;
 }
@@ -95,7 +95,7 @@ export function holderInWords(stack: string, newest: Kept | undefined): string {
  * The deployment for the steps of a release. Without a release, the steps only read. Either way they stop if a newer
  * release begins, so no command succeeds with another one's version.
  */
-export function locked(deployment: Deployment, { plan: { stack, before }, release }: Lockable): Deployment {
+export function locked(deployment: DeployContext, { plan: { stack, before }, release }: Lockable): DeployContext {
   const session = underLock(deployment.session, { stack, name: (release ?? before.kept[0])?.name ?? '' });
   return { ...deployment, session, about: release?.about };
 }
@@ -106,14 +106,17 @@ export function locked(deployment: Deployment, { plan: { stack, before }, releas
  * @param steps `onFailure` runs before the lock is free
  */
 export async function unlockAfter(
-  deployment: Deployment,
+  deployment: DeployContext,
   planned: Lockable,
-  steps: { readonly running: Promise<Outcome>; onFailure?(): Promise<Outcome | undefined> },
-): Promise<Outcome> {
+  steps: { readonly running: Promise<DeployOutcome>; onFailure?(): Promise<DeployOutcome | undefined> },
+): Promise<DeployOutcome> {
   const { release } = planned;
   if (release === undefined) return await steps.running;
   const [own, { stack }] = [locked(deployment, planned), release];
-  const finish = async (end: Kept['end'], troubled: readonly string[] = []): Promise<Outcome | undefined> => {
+  const finish = async (
+    end: ReleaseRecord['end'],
+    troubled: readonly string[] = [],
+  ): Promise<DeployOutcome | undefined> => {
     try {
       await logEnd(deployment, release, { end, troubled });
       return end === 'failed' || end === 'timeout' ? await steps.onFailure?.() : undefined;
@@ -122,7 +125,7 @@ export async function unlockAfter(
       await orNote(deployment, note, () => endRelease(deployment.session, release, end));
     }
   };
-  let outcome: Outcome;
+  let outcome: DeployOutcome;
   try {
     outcome = await steps.running;
     const note = `info: the former secrets and configs of ${stack} stay until its next release`;
@@ -139,7 +142,7 @@ export async function unlockAfter(
   return { ...outcome, release: release.about.number, undone: await finish(ends[outcome.kind], troubled) };
 }
 
-const FAILED: Readonly<Partial<Record<Kept['end'], string>>> = {
+const FAILED: Readonly<Partial<Record<ReleaseRecord['end'], string>>> = {
   failed: 'failed',
   timeout: 'timed out',
   interrupted: 'was interrupted',
@@ -147,9 +150,9 @@ const FAILED: Readonly<Partial<Record<Kept['end'], string>>> = {
 
 /** `status` and the dashboard show a failed release until the next event about its stack. A write logs its own. */
 async function logEnd(
-  { operator, person }: Deployment,
+  { operator, person }: DeployContext,
   { stack, about }: NextRelease,
-  { end, troubled }: { readonly end: Kept['end']; readonly troubled: readonly string[] },
+  { end, troubled }: { readonly end: ReleaseRecord['end']; readonly troubled: readonly string[] },
 ): Promise<void> {
   const verb = FAILED[end];
   if (verb === undefined && about.changes.length > 0) return;
@@ -171,13 +174,13 @@ async function logEnd(
   }
 }
 
-function endOf(error: unknown): Kept['end'] {
+function endOf(error: unknown): ReleaseRecord['end'] {
   const code = error instanceof OperateError ? error.code : undefined;
   return code === 'Interrupted' ? 'interrupted' : code === 'StackUnfinished' ? 'timeout' : 'failed';
 }
 
 /** A lost manager doesn't make a deployment fail that has ended. */
-async function orNote(deployment: Deployment, note: string, request: () => Promise<unknown>): Promise<void> {
+async function orNote(deployment: DeployContext, note: string, request: () => Promise<unknown>): Promise<void> {
   try {
     await withAnyManager(deployment, request);
   } catch (error) {

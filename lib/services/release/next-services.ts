@@ -1,11 +1,11 @@
-import { type Need, type Needs, reachedFrom } from '../compose/order/needs.ts';
+import { reachedFrom, type ServiceNeed, type ServiceNeeds } from '../compose/order/needs.ts';
 import { mountsOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import { publishedPorts } from '../plan/order-changes.ts';
-import type { Verdict } from './gates.ts';
+import type { GateVerdict } from './gates.ts';
 
 /** What happens to the services that a deployment has not written yet. */
-export interface Wave {
+export interface ReleaseWave {
   /** They can be written now. */
   readonly ready: readonly string[];
   /** They never can, because something that they need has failed. */
@@ -14,9 +14,9 @@ export interface Wave {
   readonly awaited: readonly string[];
 }
 
-export interface Judge {
+export interface WaveJudge {
   /** `undefined`: it is enough that the other service is written, also at the same time. */
-  need(need: Need): Verdict | undefined;
+  need(need: ServiceNeed): GateVerdict | undefined;
   /** Whether a service must wait for a reason of its own. */
   isBusy(name: string): boolean;
 }
@@ -25,10 +25,10 @@ export interface Judge {
  * Decides which services come next. One that doesn't change passes its own needs on.
  * @param needs without a cycle
  */
-export function nextWave(needs: Needs, pending: ReadonlySet<string>, judge: Judge): Wave {
-  const known = new Map<string, Verdict>();
+export function nextWave(needs: ServiceNeeds, pending: ReadonlySet<string>, judge: WaveJudge): ReleaseWave {
+  const known = new Map<string, GateVerdict>();
   const awaited = new Set<string>();
-  const ofNeed = (need: Need): Verdict => {
+  const ofNeed = (need: ServiceNeed): GateVerdict => {
     const before = ofService(need.service);
     if (before !== 'met') return before;
     const verdict = judge.need(need);
@@ -37,7 +37,7 @@ export function nextWave(needs: Needs, pending: ReadonlySet<string>, judge: Judg
     if (verdict === 'open') awaited.add(need.service);
     return verdict;
   };
-  const decide = (name: string): Verdict => {
+  const decide = (name: string): GateVerdict => {
     const verdicts = (needs.get(name) ?? []).map((need) => {
       const verdict = ofNeed(need);
       return verdict === 'failed' && !need.isRequired ? 'met' : verdict;
@@ -45,12 +45,12 @@ export function nextWave(needs: Needs, pending: ReadonlySet<string>, judge: Judg
     if (verdicts.includes('failed')) return 'failed';
     return verdicts.includes('open') || (pending.has(name) && judge.isBusy(name)) ? 'open' : 'met';
   };
-  const ofService = (name: string): Verdict => {
+  const ofService = (name: string): GateVerdict => {
     const verdict = known.get(name) ?? decide(name);
     known.set(name, verdict);
     return verdict;
   };
-  const having = (verdict: Verdict) => [...pending].filter((name) => ofService(name) === verdict);
+  const having = (verdict: GateVerdict) => [...pending].filter((name) => ofService(name) === verdict);
   return { ready: having('met'), blocked: having('failed'), awaited: [...awaited] };
 }
 
@@ -61,7 +61,7 @@ function specNow({ stack, before }: Plan, name: string): ServiceSpec {
 }
 
 /** Lets a service that takes a port wait for the one that gives it up, which then can't wait for it in turn. */
-export function withHandovers(given: Needs, plan: Plan): Needs {
+export function withHandovers(given: ServiceNeeds, plan: Plan): ServiceNeeds {
   const needs = new Map(given);
   const written = writtenServices(plan);
   for (const giver of written) {

@@ -1,6 +1,6 @@
 import { StringDecoder } from 'node:string_decoder';
 import { sleepUntilAborted } from '../../base/clock.ts';
-import type { Tools } from '../model/tools.ts';
+import type { DeployTools } from '../model/tools.ts';
 import type { EndingSignal, OperatorStreams } from '../swarm/terminal/streams.ts';
 
 /** How long a command may need to clean up after Ctrl-C. */
@@ -11,7 +11,7 @@ const ENDING_MS = 10_000;
  * @param signal ends the command
  */
 export function notedStreams(
-  { clock, person }: Pick<Tools, 'clock' | 'person'>,
+  { clock, person }: Pick<DeployTools, 'clock' | 'person'>,
   signal: AbortSignal,
 ): OperatorStreams & Disposable {
   const note = (line: string): void => person.tell(`  ${line}`);

@@ -3,19 +3,19 @@ import { counted } from '../../base/text/words.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { logDecision, type Operator } from '../../operate/operator.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
-import type { Need } from '../compose/order/needs.ts';
+import type { ServiceNeed } from '../compose/order/needs.ts';
 import { endingServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { fieldAt, fieldsOf, type Tree } from '../compose/values/tree.ts';
 import { examineTask } from '../follow/explain-tasks.ts';
 import { type FollowOptions, followStack, type StackOutcome } from '../follow/follow-stack.ts';
 import { outageWatcher } from '../follow/outage.ts';
-import { Readiness } from '../follow/readiness.ts';
+import { StackReadiness } from '../follow/readiness.ts';
 import { roomFinder } from '../follow/room.ts';
 import type { DeployOptions } from '../model/options.ts';
-import type { Outcome } from '../model/outcome.ts';
-import type { Ingress, PlannedDeployment } from '../model/planned.ts';
+import type { DeployOutcome } from '../model/outcome.ts';
+import type { PlannedDeployment, PlannedIngress } from '../model/planned.ts';
 import { isEveryday, type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
-import { type Deployment, waitingFor } from '../model/tools.ts';
+import { type DeployContext, waitingFor } from '../model/tools.ts';
 import { isCopyStep } from '../rules/disks/copy-steps.ts';
 import { inEvent, type KeptOrder, needsIn } from '../swarm/about.ts';
 import { removeLocalNetworks } from '../swarm/leftovers.ts';
@@ -28,7 +28,7 @@ import { runReleaseSteps } from './run-steps.ts';
 import { takeSnapshots } from './snapshots.ts';
 import { StackWriter } from './stack-writer.ts';
 import { startInOrder } from './start-in-order.ts';
-import { type Applied, type ApplyOptions, type Approved, inForce } from './write-plan.ts';
+import { type AppliedChanges, type ApplyOptions, type ApprovedPlan, inForce } from './write-plan.ts';
 
 /** A manager answers within seconds. After a longer silence, no answer will come. */
 const ANSWER_MS = 20_000;
@@ -40,10 +40,10 @@ const GROWTH_MS = 300_000;
 
 /** Carries out an approved plan of Compose files: grows disks, takes snapshots, runs release steps, writes services. */
 export async function release(
-  deployment: Deployment,
+  deployment: DeployContext,
   planned: PlannedDeployment,
   { waits, timeout, endsSteps }: DeployOptions,
-): Promise<Released> {
+): Promise<ReleasedChange> {
   const { person, session, containers } = deployment;
   const { plan, bundle } = planned;
   await giveDisks(deployment, planned);
@@ -60,14 +60,14 @@ export async function release(
     ending: endingServices(bundle.results.order),
     watches: new Map(writtenServices(plan).map(({ name, watch = {} }) => [name, watch])),
     examine,
-    readiness: new Readiness(plan, bundle.results.order?.needs ?? new Map(), examine),
+    readiness: new StackReadiness(plan, bundle.results.order?.needs ?? new Map(), examine),
   };
   const stopped = begun.changed ? await writeInOrder(deployment, planned, { ...begun, timeout, endsSteps }) : undefined;
   person.tell({ kind: 'warnings', warnings: await keptFileWarnings(session, plan) });
   return { ...begun, stopped, snapshotIds };
 }
 
-async function growFirst(deployment: Deployment, { plan, volumes, isPaused }: PlannedDeployment, timeout: number) {
+async function growFirst(deployment: DeployContext, { plan, volumes, isPaused }: PlannedDeployment, timeout: number) {
   const { stack } = plan;
   const wishes = growingDisks(plan, volumes);
   if (wishes.length === 0 || isPaused) return;
@@ -79,7 +79,7 @@ async function growFirst(deployment: Deployment, { plan, volumes, isPaused }: Pl
   throw new OperateError('Interrupted', 'you interrupted the deployment before its services', state);
 }
 
-interface Former extends Approved, Pick<PlannedDeployment, 'ingress'> {
+interface Former extends ApprovedPlan, Pick<PlannedDeployment, 'ingress'> {
   readonly order: KeptOrder | undefined;
   /** The services that get a head start, because their disks have just returned. @default none */
   readonly first?: ReadonlySet<string>;
@@ -89,10 +89,10 @@ interface Former extends Approved, Pick<PlannedDeployment, 'ingress'> {
 
 /** Carries out an approved rollback, restart or scaling, in the order of `depends_on`. No release step runs. */
 export async function releaseFormer(
-  deployment: Deployment,
+  deployment: DeployContext,
   approved: Former,
   { waits, timeout }: Pick<DeployOptions, 'waits' | 'timeout'>,
-): Promise<Released> {
+): Promise<ReleasedChange> {
   const { person, session, operator } = deployment;
   const { plan } = approved;
   const begun = begin(deployment, approved, waits ? timeout : 0);
@@ -132,7 +132,7 @@ export async function releaseFormer(
 /** A service waits only for what this command starts. In a rollback, one that fails keeps no other from returning. */
 function orderOf({ plan, order, reason }: Former) {
   const started = writtenServices(plan).map(({ name }) => name);
-  const adapt = (need: Need): Need => ({
+  const adapt = (need: ServiceNeed): ServiceNeed => ({
     ...need,
     until: started.includes(need.service) && need.until !== 'completed' ? need.until : 'written',
     isRequired: need.isRequired && reason !== undefined,
@@ -144,7 +144,7 @@ function orderOf({ plan, order, reason }: Former) {
 type Planned = Pick<PlannedDeployment, 'plan' | 'ingress'>;
 
 /** Starts the clock of a change. */
-function begin(deployment: Deployment, { plan, ingress }: Planned, limit: number) {
+function begin(deployment: DeployContext, { plan, ingress }: Planned, limit: number) {
   const { clock, operator } = deployment;
   const watchOutage = outageWatcher(deployment, plan);
   const { stack, rolledBack, changes } = plan;
@@ -153,10 +153,10 @@ function begin(deployment: Deployment, { plan, ingress }: Planned, limit: number
 }
 
 async function writeInOrder(
-  deployment: Deployment,
+  deployment: DeployContext,
   planned: PlannedDeployment,
-  { timeout, ...begun }: Released & ReturnType<typeof begin> & Pick<DeployOptions, 'timeout' | 'endsSteps'>,
-): Promise<Released['stopped']> {
+  { timeout, ...begun }: ReleasedChange & ReturnType<typeof begin> & Pick<DeployOptions, 'timeout' | 'endsSteps'>,
+): Promise<ReleasedChange['stopped']> {
   const { operator, session } = deployment;
   const { stack, changes, managers } = planned.plan;
   const apply = applyOptionsOf(deployment);
@@ -186,16 +186,16 @@ function monitoredServices(tree: Tree): ReadonlySet<string> {
   return new Set(services.flatMap(([name, one]) => (fieldAt(one, 'deploy', 'update_config', 'monitor') ? [name] : [])));
 }
 
-function applyOptionsOf(deployment: Deployment): ApplyOptions {
+function applyOptionsOf(deployment: DeployContext): ApplyOptions {
   const { clock, person } = deployment;
   return { clock, signal: person.interruption(ANSWER_MS), waiting: waitingFor(deployment) };
 }
 
 /** Waits for the writes of a stack. @throws OperateError `Interrupted`, with what is in force */
 async function awaitWrites(
-  { person }: Deployment,
+  { person }: DeployContext,
   { stack, signal }: { readonly stack: string; readonly signal: AbortSignal },
-  write: () => Promise<Applied>,
+  write: () => Promise<AppliedChanges>,
 ): Promise<void> {
   const asked = (): void => person.tell(FINISHING);
   signal.addEventListener('abort', asked, { once: true });
@@ -206,7 +206,7 @@ async function awaitWrites(
   throw new OperateError('Interrupted', `you interrupted the change of ${stack}. ${inForce(applied)}`, remedy);
 }
 
-async function record({ operator, about }: Deployment, { plan, ingress }: Planned, reason: string): Promise<void> {
+async function record({ operator, about }: DeployContext, { plan, ingress }: Planned, reason: string): Promise<void> {
   const release = about && { correlationId: about.id, release: inEvent(about) };
   await logDecision(operator, { name: 'deploy', subject: plan.stack, reason, ...release });
   await wakeFor(operator, plan, ingress);
@@ -216,7 +216,7 @@ async function record({ operator, about }: Deployment, { plan, ingress }: Planne
 async function wakeFor(
   operator: Operator,
   { changes }: Pick<StackPlan, 'changes'>,
-  ingress: Ingress | undefined,
+  ingress: PlannedIngress | undefined,
 ): Promise<void> {
   const labels = changes.flatMap(({ spec }) => Object.keys(spec?.Labels ?? {}));
   const isWanted = (label: string): boolean => label.startsWith(DISK_LABEL_PREFIX) || label === JOB_LABELS.schedule;
@@ -226,9 +226,9 @@ async function wakeFor(
 }
 
 /** A change that has been written. */
-export interface Released
+export interface ReleasedChange
   extends Omit<FollowOptions, 'only' | 'signal' | 'steer'>,
-    Pick<Outcome, 'plan' | 'ingress' | 'snapshotIds'> {
+    Pick<DeployOutcome, 'plan' | 'ingress' | 'snapshotIds'> {
   /** Why the deployment has left services as they were, and their names. @default it has written all */
   readonly stopped?: { readonly outcome: StackOutcome; readonly held: readonly string[] } | undefined;
 }

@@ -5,8 +5,8 @@ import { CONTAINER, withValue } from '../docker/service-spec.ts';
 import { explainServices } from '../follow/explain-tasks.ts';
 import { followStack } from '../follow/follow-stack.ts';
 import type { FindRoom } from '../follow/room.ts';
-import type { Deployment } from '../model/tools.ts';
-import type { Passage } from '../plan/entrypoint.ts';
+import type { DeployContext } from '../model/tools.ts';
+import type { EntrypointPassage } from '../plan/entrypoint.ts';
 import { neededServices, type ReleaseStep, releaseSteps, stepPassage } from '../plan/release-steps.ts';
 import { readPrevious } from '../swarm/manager.ts';
 import { withAnyManager } from '../swarm/session.ts';
@@ -22,7 +22,7 @@ import { type OrderOptions, startInOrder } from './start-in-order.ts';
  * @throws OperateError, AWS's errors
  */
 export async function runReleaseSteps(
-  deployment: Deployment,
+  deployment: DeployContext,
   writer: StackWriter,
   options: ReleaseOptions,
 ): Promise<void> {
@@ -63,8 +63,8 @@ function longStepHint(way: string | undefined, endsSteps: boolean): string {
 type ReleaseOptions = OrderOptions & { readonly findRoom: FindRoom; readonly endsSteps: boolean };
 
 async function runStep(
-  deployment: Deployment,
-  { service, line, spec, entrypoint, args, way }: ReleaseStep & Passage,
+  deployment: DeployContext,
+  { service, line, spec, entrypoint, args, way }: ReleaseStep & EntrypointPassage,
   { signal, state, findRoom, stack, endsSteps, ...time }: ReleaseOptions & { readonly state: string },
 ): Promise<void> {
   const { clock, person, containers } = deployment;

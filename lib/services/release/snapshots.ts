@@ -4,7 +4,7 @@ import { askForPolicy } from '../../base/team-policies.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { loadMemory } from '../../operate/situation.ts';
 import type { PlannedSnapshots } from '../model/stack-plan.ts';
-import type { Deployment } from '../model/tools.ts';
+import type { DeployContext } from '../model/tools.ts';
 import { usedDisk } from '../plan/plan-snapshots.ts';
 
 /**
@@ -13,7 +13,7 @@ import { usedDisk } from '../plan/plan-snapshots.ts';
  * @throws OperateError `StackRefused` without a required one
  */
 export async function takeSnapshots(
-  { operator, person }: Pick<Deployment, 'operator' | 'person'>,
+  { operator, person }: Pick<DeployContext, 'operator' | 'person'>,
   { volumes, required = [] }: PlannedSnapshots,
   release: SnapshotRelease,
 ): Promise<ReadonlyMap<string, string>> {

@@ -1,10 +1,10 @@
 import type { PlannedStack } from '../model/planned.ts';
 import { labelOf, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import type { ManagerSession } from '../swarm/session.ts';
-import { type Applied, type ApplyOptions, type Approved, applyPlan, planRest } from './write-plan.ts';
+import { type AppliedChanges, type ApplyOptions, type ApprovedPlan, applyPlan, planRest } from './write-plan.ts';
 
 /** Carries out an approved plan in parts. */
-export class StackWriter<Source extends PlannedStack | Approved = PlannedStack> {
+export class StackWriter<Source extends PlannedStack | ApprovedPlan = PlannedStack> {
   readonly session: ManagerSession;
   readonly approved: Source;
   readonly #options: ApplyOptions;
@@ -23,7 +23,7 @@ export class StackWriter<Source extends PlannedStack | Approved = PlannedStack> 
     return this.#plan.changes.filter((change) => !this.#made.includes(labelOf(change)));
   }
 
-  get applied(): Applied {
+  get applied(): AppliedChanges {
     return { made: [...this.#made], left: this.left.map(labelOf) };
   }
 

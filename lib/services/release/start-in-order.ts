@@ -1,27 +1,27 @@
-import type { Need } from '../compose/order/needs.ts';
+import type { ServiceNeed } from '../compose/order/needs.ts';
 import { needsInWords } from '../compose/order/start-order.ts';
 import type { StartOrder } from '../compose/results.ts';
 import { shortName } from '../docker/service-spec.ts';
-import type { Trouble } from '../follow/explain-tasks.ts';
+import type { TroubledService } from '../follow/explain-tasks.ts';
 import {
-  type Followed,
+  type FollowedService,
   type FollowOptions,
   followStack,
-  type Look,
   type StackOutcome,
+  type StackReading,
   troubleOf,
 } from '../follow/follow-stack.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { PlannedStack } from '../model/planned.ts';
 import { type StackChange, writtenServices } from '../model/stack-plan.ts';
-import type { Tools } from '../model/tools.ts';
+import type { DeployTools } from '../model/tools.ts';
 import { runsOnce } from '../swarm/specs/condition.ts';
-import { type Verdict, verdictOf } from './gates.ts';
-import { isInTheWay, nextWave, type Wave, withHandovers } from './next-services.ts';
+import { type GateVerdict, verdictOf } from './gates.ts';
+import { isInTheWay, nextWave, type ReleaseWave, withHandovers } from './next-services.ts';
 import type { StackWriter } from './stack-writer.ts';
-import type { Approved } from './write-plan.ts';
+import type { ApprovedPlan } from './write-plan.ts';
 
-type Writer = StackWriter<PlannedStack | Approved>;
+type Writer = StackWriter<PlannedStack | ApprovedPlan>;
 
 export interface OrderOptions extends Omit<FollowOptions, 'only' | 'steer'> {
   readonly order: Pick<StartOrder, 'needs' | 'unchecked'>;
@@ -40,13 +40,13 @@ export interface OrderOptions extends Omit<FollowOptions, 'only' | 'steer'> {
  * @returns why some were not written; `undefined` if all were, or after Ctrl-C during a write
  */
 export async function startInOrder(
-  tools: Pick<Tools, 'clock' | 'person'>,
+  tools: Pick<DeployTools, 'clock' | 'person'>,
   writer: Writer,
   options: OrderOptions,
 ): Promise<StackOutcome | undefined> {
   const start = new OrderedStart(tools.person, writer, options);
   if (await start.advance(undefined)) return undefined;
-  const steer = (look: Look) => start.advance(look);
+  const steer = (look: StackReading) => start.advance(look);
   const outcome = await followStack(tools, writer.session, { ...options, only: start.watched, steer });
   if (start.pending.size === 0) return undefined;
   if (outcome.kind === 'interrupted' || start.failures.size === 0) return outcome;
@@ -61,8 +61,8 @@ class OrderedStart {
   /** Those that are written, or that others wait for. */
   readonly watched = new Set<string>();
   /** A failure counts even if the service recovers later. */
-  readonly failures = new Map<string, Trouble>();
-  readonly #met = new Set<Need>();
+  readonly failures = new Map<string, TroubledService>();
+  readonly #met = new Set<ServiceNeed>();
   readonly #told = new Set<string>();
   readonly #person: Dialogue;
   readonly #writer: Writer;
@@ -80,7 +80,7 @@ class OrderedStart {
   }
 
   /** Writes what can be written. @returns whether waiting longer would not help */
-  async advance(look: Look | undefined): Promise<boolean> {
+  async advance(look: StackReading | undefined): Promise<boolean> {
     const seen = new Map(look?.all.map((one) => [shortName(one.service.name, this.#options.stack), one]));
     for (const [name, one] of seen) {
       const trouble = look && one.progress.kind === 'failed' ? troubleOf(one, look.since) : undefined;
@@ -96,7 +96,11 @@ class OrderedStart {
     return this.#options.signal.aborted || this.pending.size === wave.blocked.length;
   }
 
-  #judge(need: Need, followed: Followed | undefined, look: Look | undefined): Verdict | undefined {
+  #judge(
+    need: ServiceNeed,
+    followed: FollowedService | undefined,
+    look: StackReading | undefined,
+  ): GateVerdict | undefined {
     const { service, until } = need;
     const { part, waitsForStart } = this.#options;
     const changes = this.#changed.has(service);
@@ -112,7 +116,7 @@ class OrderedStart {
   }
 
   /** Swarm gives up the task of a silent machine, and would start the next run beside it. */
-  #mayStillRun(name: string, look: Look | undefined): boolean {
+  #mayStillRun(name: string, look: StackReading | undefined): boolean {
     const { plan } = this.#writer.approved;
     const { spec = {} } = writtenServices(plan).find((change) => change.name === name) ?? {};
     const condition = plan.before.conditions.get(name);
@@ -124,7 +128,7 @@ class OrderedStart {
     return isRunning;
   }
 
-  async #write({ ready }: Wave): Promise<void> {
+  async #write({ ready }: ReleaseWave): Promise<void> {
     const { plan } = this.#writer.approved;
     const { part, signal, onWritten } = this.#options;
     const changes = writtenServices(plan).filter(({ name }) => ready.includes(name));
@@ -145,7 +149,7 @@ class OrderedStart {
   }
 
   /** Names only what a service waits for itself. */
-  #tellWaiting({ awaited, blocked }: Wave): void {
+  #tellWaiting({ awaited, blocked }: ReleaseWave): void {
     for (const name of this.pending) {
       const open = (this.#order.needs.get(name) ?? []).filter(
         (need) => awaited.includes(need.service) && need.until !== 'started' && !this.#met.has(need),

@@ -9,7 +9,7 @@ import { takesDiskOf } from '../swarm/specs/mounts.ts';
 import { removeSurplus } from './remove-surplus.ts';
 
 /** An approved plan, from Compose files or not. */
-export interface Approved extends Pick<PlannedStack, 'plan'> {
+export interface ApprovedPlan extends Pick<PlannedStack, 'plan'> {
   /** Plans the same again, with the session's present manager. */
   planRest(): Promise<StackPlan>;
 }
@@ -26,14 +26,14 @@ export interface ApplyOptions {
 }
 
 /** Names of changes, e.g. `web` or `secret token`. */
-export interface Applied {
+export interface AppliedChanges {
   readonly made: readonly string[];
   /** Those that were not made, or whose answer was lost with a manager. */
   readonly left: readonly string[];
 }
 
 /** Says which part of a change is in force. */
-export function inForce({ made, left }: Applied): string {
+export function inForce({ made, left }: AppliedChanges): string {
   if (left.length === 0) return `In force: ${made.join(', ')}.`;
   return `In force: ${made.join(', ') || 'nothing yet'}. Not made, or unknown: ${left.join(', ')}.`;
 }
@@ -49,7 +49,11 @@ const RETRY_MS = 3_000;
  * @param session the one with which the plan was made
  * @throws OperateError `StackChanged`, `EngineRefused`; AWS's errors
  */
-export async function applyPlan(session: ManagerSession, planned: Approved, options: ApplyOptions): Promise<Applied> {
+export async function applyPlan(
+  session: ManagerSession,
+  planned: ApprovedPlan,
+  options: ApplyOptions,
+): Promise<AppliedChanges> {
   const { clock, signal, waiting, only = () => true, earlier = [] } = options;
   const approved = new Set(planned.plan.changes.map(identityOf));
   const made: string[] = [];
@@ -101,12 +105,12 @@ function formerNames({ stack, changes, before }: StackPlan, written: readonly St
 
 /**
  * Plans again after a part of an approved plan was carried out.
- * @param made as in `Applied`. The result leaves them out, also if Swarm has rolled them back.
+ * @param made as in `AppliedChanges`. The result leaves them out, also if Swarm has rolled them back.
  * @throws OperateError `StackChanged`
  */
 export async function planRest(
   session: ManagerSession,
-  planned: PlannedStack | Approved,
+  planned: PlannedStack | ApprovedPlan,
   made: readonly string[],
 ): Promise<StackPlan> {
   const plan = await ('bundle' in planned

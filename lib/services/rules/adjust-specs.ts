@@ -1,11 +1,11 @@
-import type { ImageSeen } from '../compose/mounts/evidence/image.ts';
-import type { Results } from '../compose/results.ts';
+import type { InspectedImage } from '../compose/mounts/evidence/image.ts';
+import type { TranslationResults } from '../compose/results.ts';
 import type { Tree } from '../compose/values/tree.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
-import type { PlanOptions, ServiceProblem, Watch } from '../model/stack-plan.ts';
-import type { Facts, Known, NodeFacts } from '../swarm/answers.ts';
-import type { Evidence, TaskSeen } from '../swarm/look.ts';
-import type { Bounds } from '../swarm/manager.ts';
+import type { PlanOptions, ServiceProblem, StartWatch } from '../model/stack-plan.ts';
+import type { NodeFacts, SwarmFacts, SwarmInventory } from '../swarm/answers.ts';
+import type { EngineEvidence, TaskSeen } from '../swarm/look.ts';
+import type { ReplicaBounds } from '../swarm/manager.ts';
 import type { RoleAccess } from '../swarm/specs/role-variables.ts';
 
 /** A service that a deployment writes. */
@@ -21,33 +21,33 @@ export interface PlannedService {
 }
 
 /** What an adjustment may know beside the service. */
-export interface Surroundings {
+export interface RuleContext {
   readonly stack: string;
   /** The Compose files; `undefined` when a stack returns to its previous deployment. */
   readonly tree: Tree | undefined;
   /** What the translations of the files have found. @default nothing */
-  readonly results?: Results;
+  readonly results?: TranslationResults;
   /** All services of the deployment, also this one and the unchanged ones, as the former adjustments left them. */
   readonly planned: readonly PlannedService[];
   /** The services that it removes. @default none */
   readonly pruned?: readonly ServiceSpec[];
-  readonly known: Known;
+  readonly known: SwarmInventory;
   /** @default their free resources are unknown */
   readonly nodes?: readonly NodeFacts[];
   /** The engine of the manager that plans. */
-  readonly engine?: Facts['engine'];
+  readonly engine?: SwarmFacts['engine'];
   /** @default no engine was asked about images and tasks */
-  readonly evidence?: Evidence;
+  readonly evidence?: EngineEvidence;
   /** The cluster's roles that the services name. @default none */
   readonly roles?: ReadonlyMap<string, RoleAccess>;
   readonly options: PlanOptions;
 }
 
-export interface Adjusted extends Watch {
+export interface RuleResult extends StartWatch {
   /** @default the spec stays */
   readonly spec?: ServiceSpec;
   /** The write keeps the number that the service has by then, within these. @default it has the spec's number */
-  readonly bounds?: Bounds;
+  readonly bounds?: ReplicaBounds;
   /** The plan shows these lines below the service, if it adds or changes the service. */
   readonly lines?: readonly string[];
   /** What the user should know, one sentence each. The plan shows equal ones once. */
@@ -60,16 +60,16 @@ export interface Adjusted extends Watch {
 }
 
 /** A pure rule that changes or judges the spec that Docker made of the files. It sees unchanged services, too. */
-export type Adjustment = (service: PlannedService, surroundings: Surroundings) => Adjusted;
+export type Adjustment = (service: PlannedService, surroundings: RuleContext) => RuleResult;
 
 export type AdjustedService = PlannedService &
-  Adjusted &
-  Required<Pick<Adjusted, 'lines' | 'notes' | 'warnings' | 'risks' | 'problems'>>;
+  RuleResult &
+  Required<Pick<RuleResult, 'lines' | 'notes' | 'warnings' | 'risks' | 'problems'>>;
 
 /** Passes all services through the first adjustment, then all through the next one. */
 export function adjustSpecs(
   adjustments: readonly Adjustment[],
-  { planned, ...surroundings }: Surroundings,
+  { planned, ...surroundings }: RuleContext,
 ): readonly AdjustedService[] {
   let services = planned.map(
     (service): AdjustedService => ({ ...service, lines: [], notes: [], warnings: [], risks: [], problems: [] }),
@@ -93,10 +93,10 @@ export function adjustSpecs(
 }
 
 /** What a deployment does to the tasks of a service, when all other adjustments are made. */
-export interface Change {
+export interface TaskChange {
   /** The spec that Docker made of the files. */
   readonly asked: ServiceSpec;
-  readonly image: ImageSeen | undefined;
+  readonly image: InspectedImage | undefined;
   readonly tasks: readonly TaskSeen[];
   /** The service is new, or Swarm replaces its tasks. */
   readonly getsTasks: boolean;
@@ -106,4 +106,4 @@ export interface Change {
   readonly rollsBack: boolean;
 }
 
-export type ChangeRule = (service: PlannedService, change: Change, around: Surroundings) => Adjusted;
+export type ChangeRule = (service: PlannedService, change: TaskChange, around: RuleContext) => RuleResult;

@@ -1,14 +1,14 @@
 import { replicasOf } from '../docker/spec-parts.ts';
-import type { Change, PlannedService, Surroundings } from './adjust-specs.ts';
+import type { PlannedService, RuleContext, TaskChange } from './adjust-specs.ts';
 import { changes } from './defaults.ts';
-import type { Situation } from './situation.ts';
+import type { SwarmSituation } from './situation.ts';
 import { getsRollback } from './updates/safe-updates.ts';
 
 export function changeOf(
   service: PlannedService,
-  surroundings: Surroundings,
-  situation: Situation & { readonly asked: readonly PlannedService[] },
-): Change {
+  surroundings: RuleContext,
+  situation: SwarmSituation & { readonly asked: readonly PlannedService[] },
+): TaskChange {
   const [{ name, spec, current }, { evidence }, { asked }] = [service, surroundings, situation];
   const getsTasks = changes('tasks', service, surroundings);
   return {

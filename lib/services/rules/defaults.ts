@@ -7,14 +7,14 @@ import { networksOf, type ServiceSpec } from '../docker/service-spec.ts';
 import { forTasks, onlyTemplate } from '../docker/spec-parts.ts';
 import { networkNames } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
-import type { ChangeRule, PlannedService, Surroundings } from './adjust-specs.ts';
+import type { ChangeRule, PlannedService, RuleContext } from './adjust-specs.ts';
 
 /** A setting that `deploy` adds, although the files don't ask for it. */
-export interface Default {
+export interface ServiceDefault {
   /** `tasks`: Swarm replaces the service's tasks. `write`: anything in its spec changes. */
   readonly waitsFor: 'tasks' | 'write';
   /** The spec with as much of this default as the running service has. */
-  keep(service: PlannedService & { readonly current: ServiceSpec }, around: Surroundings): ServiceSpec;
+  keep(service: PlannedService & { readonly current: ServiceSpec }, around: RuleContext): ServiceSpec;
   /** Gives the default to a service that is new, or that changes anyway. */
   readonly add: ChangeRule;
   /** For all other services, e.g. a warning. It must not replace tasks. @default nothing happens */
@@ -32,21 +32,21 @@ const PARTS = {
 export function changes(
   part: keyof typeof PARTS,
   { current, spec }: Pick<PlannedService, 'current' | 'spec'>,
-  { known }: Pick<Surroundings, 'known'>,
+  { known }: Pick<RuleContext, 'known'>,
 ): boolean {
   const networks = networkNames(known);
   return current === undefined || compareSpecs(PARTS[part](current), PARTS[part](spec), networks).length > 0;
 }
 
 /** Leaves a running service its default. One that waits for `tasks` needs this before any rule compares two specs. */
-export function keepDefault({ keep }: Default) {
-  return ({ current, ...service }: PlannedService, around: Surroundings): { readonly spec: ServiceSpec } => ({
+export function keepDefault({ keep }: ServiceDefault) {
+  return ({ current, ...service }: PlannedService, around: RuleContext): { readonly spec: ServiceSpec } => ({
     spec: current === undefined ? service.spec : keep({ ...service, current }, around),
   });
 }
 
 /** Decides whether a service gets a default now. */
-export function addWhenDue(one: Default): ChangeRule {
+export function addWhenDue(one: ServiceDefault): ChangeRule {
   return (service, change, around) => {
     const { spec } = one.waitsFor === 'tasks' ? service : keepDefault(one)(service, around);
     if (changes(one.waitsFor, { ...service, spec }, around)) return one.add(service, change, around);

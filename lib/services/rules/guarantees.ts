@@ -12,7 +12,7 @@
  */
 
 import type { Service, ServiceSpec } from '../docker/service-spec.ts';
-import type { Adjusted, Adjustment, Change, ChangeRule, PlannedService, Surroundings } from './adjust-specs.ts';
+import type { Adjustment, ChangeRule, PlannedService, RuleContext, RuleResult, TaskChange } from './adjust-specs.ts';
 import { changeOf } from './change.ts';
 import { judgeEnd } from './data/before-end.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
@@ -23,7 +23,7 @@ import { pathLabels } from './data/path-labels.ts';
 import { takeOver } from './data/renamed.ts';
 import { sameProject } from './data/same-project.ts';
 import { needsSecondLook } from './data/where-data-is.ts';
-import { addWhenDue, type Default, keepDefault } from './defaults.ts';
+import { addWhenDue, keepDefault, type ServiceDefault } from './defaults.ts';
 import { adjustVolumes } from './disks/adjust-disks.ts';
 import { copyCommand } from './disks/copy-steps.ts';
 import { adjustFolders } from './disks/mounted-folders.ts';
@@ -39,7 +39,7 @@ import { keepValues } from './settings/keep-values.ts';
 import { runOnce, stayFinished } from './settings/run-once.ts';
 import { boundLastTask } from './shared/end-sharing.ts';
 import { judgeSharing } from './shared/judge-sharing.ts';
-import type { Situation } from './situation.ts';
+import type { SwarmSituation } from './situation.ts';
 import { diskDefaults } from './start/disk-defaults.ts';
 import { earlyChecks } from './start/early-checks.ts';
 import { ownName } from './start/own-name.ts';
@@ -68,7 +68,7 @@ const MEANING: readonly Adjustment[] = [
 ];
 
 /** A running service gets these only with its next tasks (`defaults.ts`). */
-const TASK_DEFAULTS: readonly Default[] = [
+const TASK_DEFAULTS: readonly ServiceDefault[] = [
   diskDefaults, // Safety 33, 34: a service with a disk gets time to start, and one host name
   earlyChecks,
   ownName,
@@ -99,7 +99,7 @@ const TASKS: readonly ChangeRule[] = [
  * @param running the services that the stack has now
  */
 export function rulesOf(
-  situation: Situation,
+  situation: SwarmSituation,
   asked: readonly PlannedService[],
   running: readonly Service[],
 ): readonly Adjustment[] {
@@ -132,14 +132,14 @@ function untilApproved(rule: Adjustment): Adjustment {
   return (service, around) => (around.options.approved === undefined ? rule(service, around) : {});
 }
 
-function keepData({ name, spec, current }: PlannedService, change: Change, around: Surroundings): Adjusted {
+function keepData({ name, spec, current }: PlannedService, change: TaskChange, around: RuleContext): RuleResult {
   if (current === undefined || around.options.approved !== undefined) return {};
   const verdict = judgeEnd({ name, spec, current }, change, around);
   return { ...verdict, risks: verdict.warnings ?? [] };
 }
 
 /** Safety 31 for a service that `--prune` removes. */
-export function judgeRemoval(name: string, current: ServiceSpec, around: Surroundings): Adjusted {
+export function judgeRemoval(name: string, current: ServiceSpec, around: RuleContext): RuleResult {
   const tasks = around.options.approved === undefined ? (around.evidence?.tasks.get(name) ?? []) : [];
   const change = { asked: current, image: undefined, tasks, getsTasks: false, endsTasks: true, rollsBack: false };
   return judgeEnd({ name, current, spec: undefined }, change, around);

@@ -1,8 +1,8 @@
 import type { ServiceProblem } from '../model/stack-plan.ts';
-import type { Adjusted, Surroundings } from './adjust-specs.ts';
+import type { RuleContext, RuleResult } from './adjust-specs.ts';
 
 /** The words of several verdicts on one service. */
-export function together(all: readonly Adjusted[]): Adjusted {
+export function together(all: readonly RuleResult[]): RuleResult {
   return {
     warnings: all.flatMap(({ warnings = [] }) => warnings),
     problems: all.flatMap(({ problems = [] }) => problems),
@@ -15,10 +15,10 @@ export function together(all: readonly Adjusted[]): Adjusted {
  */
 export function refusedUnlessSkipped(
   volume: string,
-  { options, tree }: Surroundings,
-  accepted: Adjusted,
+  { options, tree }: RuleContext,
+  accepted: RuleResult,
   { consent: when = 'To continue without that data', ...problem }: ServiceProblem & { readonly consent?: string },
-): Adjusted {
+): RuleResult {
   if (options.skip?.includes(volume)) return accepted;
   const consent = `${when}, add \`--skip ${volume}\` to the command`;
   // A rollback has no files to change, and shows only what was found.
@@ -27,11 +27,11 @@ export function refusedUnlessSkipped(
 }
 
 /** A state that can cost data, as `deploy` and `doctor` tell it. Neither part ends with a full stop. */
-export interface Advice {
+export interface DataAdvice {
   readonly what: string;
   readonly remedy: string;
 }
 
-export function warnOf({ what, remedy }: Advice): Adjusted {
+export function warnOf({ what, remedy }: DataAdvice): RuleResult {
   return { warnings: [`${what}. ${remedy}`] };
 }

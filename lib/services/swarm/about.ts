@@ -1,6 +1,6 @@
 /** The label of a release's config. Earlier versions of Everswarm lack the optional fields, and ignore them. */
 import * as z from 'zod';
-import type { Needs } from '../compose/order/needs.ts';
+import type { ServiceNeeds } from '../compose/order/needs.ts';
 
 const NEED = z.object({
   service: z.string(),
@@ -13,7 +13,7 @@ const NEED = z.object({
 const ORDER = z.object({ needs: z.record(z.string(), z.array(NEED).readonly()), unchecked: z.array(z.string()) });
 export type KeptOrder = z.output<typeof ORDER>;
 
-export const needsIn = (order: KeptOrder | undefined): Needs => new Map(Object.entries(order?.needs ?? {}));
+export const needsIn = (order: KeptOrder | undefined): ServiceNeeds => new Map(Object.entries(order?.needs ?? {}));
 
 /** A service that starts on empty disks. */
 const FIRST_START = z.object({
@@ -46,7 +46,7 @@ const RUN = z.object({
   /** It had succeeded by this time. @default the start of this release */
   before: z.number().optional(),
 });
-export type Run = z.output<typeof RUN>;
+export type StepRun = z.output<typeof RUN>;
 
 /** What a release says about itself when it begins. */
 export const ABOUT = z.object({
@@ -88,9 +88,9 @@ export const ABOUT = z.object({
   /** For a deployment: marks of the leaks that each of its services has. Earlier versions have none. */
   sent: z.record(z.string(), z.array(z.string())).optional(),
 });
-export type About = z.output<typeof ABOUT>;
+export type ReleaseMetadata = z.output<typeof ABOUT>;
 
 /** What the event log says about a release, for `status` and the dashboard. */
-export function inEvent({ number, commit, isByHand }: About) {
+export function inEvent({ number, commit, isByHand }: ReleaseMetadata) {
   return { number, ...(commit && { commit }), ...(isByHand && { isByHand }) };
 }

@@ -5,7 +5,7 @@ import { RUN_LABEL, STACK_LABEL } from '../../base/names.ts';
 import { NETWORK_USE } from '../../cluster/services/network-use.ts';
 import { IMAGE_SEEN, SEEN_PATH } from '../compose/mounts/evidence/image.ts';
 import { MOUNT, OBJECT_SPEC, SERVICE, SERVICE_SPEC } from '../docker/service-spec.ts';
-import { ABOUT, type About } from './about.ts';
+import { ABOUT, type ReleaseMetadata } from './about.ts';
 
 const NETWORK_SETTINGS = z.object({
   isInternal: z.boolean(),
@@ -47,10 +47,10 @@ export const KNOWN = LISTED.transform(({ services, ports, ...others }) => {
     ports: ports.filter(({ service }) => !runs.has(service)),
   };
 });
-export type Known = z.output<typeof KNOWN>;
+export type SwarmInventory = z.output<typeof KNOWN>;
 
 /** The names of the networks by their ids, because the engine's specs have only ids. */
-export function networkNames({ networks }: Known): ReadonlyMap<string, string> {
+export function networkNames({ networks }: SwarmInventory): ReadonlyMap<string, string> {
   return new Map(networks.map(({ id, name }) => [id, name]));
 }
 
@@ -93,9 +93,9 @@ export const KEPT = z
     /** Only if the request asked for the specs. */
     data: Data,
   }));
-export type Kept = z.output<typeof KEPT>;
+export type ReleaseRecord = z.output<typeof KEPT>;
 
-function aboutIn(label: string | undefined): About | undefined {
+function aboutIn(label: string | undefined): ReleaseMetadata | undefined {
   try {
     return ABOUT.safeParse(JSON.parse(label ?? '')).data;
   } catch (error) {
@@ -159,7 +159,7 @@ export const FACTS = z.object({
   /** The stack's earlier deployments, the newest first. */
   kept: z.array(KEPT).default([]),
 });
-export type Facts = z.output<typeof FACTS>;
+export type SwarmFacts = z.output<typeof FACTS>;
 
 const WRITE = z.object({
   id: z.string(),
@@ -172,7 +172,7 @@ const WRITE = z.object({
   /** Why the engine would refuse this service. */
   refusal: z.string().nullish(),
 });
-export type Write = z.output<typeof WRITE>;
+export type DockerWrite = z.output<typeof WRITE>;
 
 export const PLAN = z.object({
   exitCode: z.number(),
@@ -219,7 +219,7 @@ const CONTAINER_SEEN = z.object({
   unnamed: z.record(SEEN_PATH, WRITTEN),
   /** The same for its own files. */
   own: WRITTEN,
-  /** All that it has written below each of `Guarded.roots`. A cluster of an earlier version doesn't tell. */
+  /** All that it has written below each of `GuardedPaths.roots`. A cluster of an earlier version doesn't tell. */
   mounted: z.record(SEEN_PATH, z.array(MOUNTED)).optional(),
   /** The paths of the volumes that have a folder with its host name. */
   byHostName: z.array(SEEN_PATH),

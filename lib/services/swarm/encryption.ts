@@ -36,7 +36,7 @@ export function decrypt(sealed: Buffer, secret: string): Buffer {
   return Buffer.concat([decipher.update(sealed.subarray(start)), decipher.final()]);
 }
 
-export interface Agreement {
+export interface KeyAgreement {
   readonly secret: string;
   /** Anybody may read it. Only the machine with the private key gets the secret from it. */
   readonly offer: string;
@@ -50,7 +50,7 @@ const SPKI = { type: 'spki', format: 'der' } as const;
  * @param machineKey SubjectPublicKeyInfo in base64
  * @returns `undefined` if that is no valid key
  */
-export function agreeWith(machineKey: string): Agreement | undefined {
+export function agreeWith(machineKey: string): KeyAgreement | undefined {
   if (!IS_KEY.test(machineKey)) return undefined;
   try {
     const publicKey = createPublicKey({ key: Buffer.from(machineKey, 'base64'), ...SPKI });
@@ -67,7 +67,7 @@ export function agreeWith(machineKey: string): Agreement | undefined {
 }
 
 /** For a cluster of the version before. */
-function sealedFor(key: KeyObject): Agreement {
+function sealedFor(key: KeyObject): KeyAgreement {
   const secret = randomBytes(32).toString('hex');
   const options = { key, padding: constants.RSA_PKCS1_OAEP_PADDING, oaepHash: 'sha256' };
   return { secret, offer: publicEncrypt(options, Buffer.from(secret)).toString('base64') };

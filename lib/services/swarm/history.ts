@@ -3,9 +3,9 @@
  * and what ran before (`plan/record`). It is open, good or bad. Its command gives the verdict, or else the next one does.
  * The release that replaces a good one is its holder: it marks a way back, also for earlier versions of Everswarm.
  */
-import type { Kept } from './answers.ts';
+import type { ReleaseRecord } from './answers.ts';
 
-export interface Release extends Kept {
+export interface NumberedRelease extends ReleaseRecord {
   readonly number: number;
 }
 
@@ -13,7 +13,7 @@ export interface Release extends Kept {
 export const MOST_RELEASES = 10;
 
 /** Numbers the configs of one stack, also those that an earlier version of Everswarm wrote. The newest comes first. */
-export function historyOf(kept: readonly Kept[]): readonly Release[] {
+export function historyOf(kept: readonly ReleaseRecord[]): readonly NumberedRelease[] {
   const oldestFirst = kept.toReversed();
   const first = oldestFirst.findIndex(({ about }) => about !== undefined);
   let number = (oldestFirst[first]?.about?.number ?? 1) - first - 1;
@@ -27,26 +27,26 @@ export function historyOf(kept: readonly Kept[]): readonly Release[] {
 }
 
 /** The release that has last decided what runs. One that changed nothing and failed says nothing about that. */
-export function standingIn(history: readonly Release[]): Release | undefined {
+export function standingIn(history: readonly NumberedRelease[]): NumberedRelease | undefined {
   return history.find(({ about, end }) => !about?.isByHand && (end === 'good' || !about?.isSame));
 }
 
 /** The release that a holder has replaced; `undefined` if the history no longer has it. */
-export function replacedBy(history: readonly Release[], holder: Release): Release | undefined {
+export function replacedBy(history: readonly NumberedRelease[], holder: NumberedRelease): NumberedRelease | undefined {
   const older = history.filter(({ number }) => number < holder.number);
   const { replaces } = holder.about ?? {};
   if (replaces !== undefined) return older.find(({ number }) => number === replaces);
   return standingIn(older.filter(({ number }, index) => number === holder.number - 1 - index));
 }
 
-const hasSpecs = ({ about }: Release): boolean => about?.hasSpecs !== false;
+const hasSpecs = ({ about }: NumberedRelease): boolean => about?.hasSpecs !== false;
 
 /**
  * The releases whose configs have the specs for `rollback`, for `--earlier`, and so on. A rollback leads to its own target,
  * so a second one goes no further.
  */
-export function waysBack(history: readonly Release[]): readonly Release[] {
-  const ways: Release[] = [];
+export function waysBack(history: readonly NumberedRelease[]): readonly NumberedRelease[] {
+  const ways: NumberedRelease[] = [];
   let target = Number.POSITIVE_INFINITY;
   for (const release of history) {
     if (release.number > target) continue;
@@ -58,12 +58,12 @@ export function waysBack(history: readonly Release[]): readonly Release[] {
 }
 
 /** The release that replaced the specs of this one; `undefined` if none has. */
-export function successorOf(history: readonly Release[], number: number): Release | undefined {
+export function successorOf(history: readonly NumberedRelease[], number: number): NumberedRelease | undefined {
   return history.findLast((one) => one.number > number && !one.about?.isSame);
 }
 
 /** The release whose config has the specs of this one; `undefined` if it was not good, or still runs. */
-export function holderOf(history: readonly Release[], number: number): Release | undefined {
+export function holderOf(history: readonly NumberedRelease[], number: number): NumberedRelease | undefined {
   const { end = 'good' } = history.find((one) => one.number === number) ?? {};
   const successor = successorOf(history, number);
   // Without the release that followed it, nothing says that later specs are its own.
@@ -72,7 +72,7 @@ export function holderOf(history: readonly Release[], number: number): Release |
 }
 
 /** What the next release removes. However many releases fail, the ways back stay. */
-export function expired(history: readonly Release[]): readonly Release[] {
+export function expired(history: readonly NumberedRelease[]): readonly NumberedRelease[] {
   const needed = waysBack(history).slice(0, 2);
   // The newest rollback says which way back comes first.
   const rollback = history.find(({ about }) => about?.from === needed[0]?.number);
@@ -83,7 +83,7 @@ export function expired(history: readonly Release[]): readonly Release[] {
 }
 
 /** How a release has ended, for people. @param isBusy whether its stack is locked */
-export function stateOf(release: Release, history: readonly Release[], isBusy: boolean) {
+export function stateOf(release: NumberedRelease, history: readonly NumberedRelease[], isBusy: boolean) {
   const { end, isOpen } = release;
   if (!isOpen) return END_IN_WORDS[end];
   return isBusy && release === history[0] ? 'under way' : 'abandoned';

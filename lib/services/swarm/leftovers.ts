@@ -18,7 +18,7 @@ const localNetworks = (session: ManagerSession, stack: string) =>
   list(session, stack, 'network', 'ls', '--filter', 'scope=local');
 
 /** What a deployment that was made in part has left. */
-export interface Leftovers {
+export interface DeployLeftovers {
   /** E.g. `network`. */
   readonly kinds: readonly string[];
   /** Those that have a network of their own with the stack's label. */
@@ -26,7 +26,11 @@ export interface Leftovers {
 }
 
 /** Finds the networks, secrets and configs of a stack. @throws SessionError, AWS's errors */
-export async function findLeftovers(operator: Operator, session: ManagerSession, stack: string): Promise<Leftovers> {
+export async function findLeftovers(
+  operator: Operator,
+  session: ManagerSession,
+  stack: string,
+): Promise<DeployLeftovers> {
   const all = runningManagers((await readSituation(operator, { ask: false })).cluster);
   const local = await Promise.all(all.map((id) => onMachine(operator, id, (one) => localNetworks(one, stack))));
   const managers = all.filter((_, index) => (local[index] ?? []).length > 0);

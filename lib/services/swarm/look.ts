@@ -1,7 +1,7 @@
 import { batchesOf } from '../../aws/calls/in-batches.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Operator } from '../../operate/operator.ts';
-import type { ImageSeen } from '../compose/mounts/evidence/image.ts';
+import type { InspectedImage } from '../compose/mounts/evidence/image.ts';
 import { evidentData } from '../compose/mounts/evidence/signs.ts';
 import { below, normal } from '../compose/mounts/paths.ts';
 import type { ContainerSeen } from './answers.ts';
@@ -10,33 +10,36 @@ import { MachineSessions } from './machine-sessions.ts';
 import { type ContainerQuestion, type ImageQuestion, lookAt } from './manager.ts';
 import { mayBeRemade, withoutRemade, withoutTracked } from './no-data.ts';
 import { onMachine, unlessRefused } from './session.ts';
-import { type Guarded, UNGUARDED } from './specs/guarded.ts';
+import { type GuardedPaths, UNGUARDED } from './specs/guarded.ts';
 import type { VolumeMount } from './specs/mounts.ts';
 
-export type Question = { readonly machine: string } & ({ image: ImageQuestion } | { container: ContainerQuestion });
+export type EngineQuestion = { readonly machine: string } & (
+  | { image: ImageQuestion }
+  | { container: ContainerQuestion }
+);
 
 /** It lacks what no machine has told. */
-export interface Looked {
-  readonly images: ReadonlyMap<string, ImageSeen>;
+export interface EngineAnswers {
+  readonly images: ReadonlyMap<string, InspectedImage>;
   readonly containers: ReadonlyMap<string, ContainerSeen>;
 }
 
 /** Asks machines about their images and containers: `templates/programs/look.py`. */
-export type Look = (questions: readonly Question[]) => Promise<Looked>;
+export type AskEngines = (questions: readonly EngineQuestion[]) => Promise<EngineAnswers>;
 
 const MACHINES_AT_ONCE = 10;
 /** A worker's answer has one page. */
 const QUESTIONS_AT_ONCE = 10;
 
 /** Each look has sessions of its own. */
-export function looker(operator: Operator): Look {
+export function looker(operator: Operator): AskEngines {
   return lookThrough((machine, use) => onMachine(operator, machine, use).catch(unlessRefused));
 }
 
-function lookThrough(on: MachineSessions['on']): Look {
+function lookThrough(on: MachineSessions['on']): AskEngines {
   return async (all) => {
-    const [images, containers] = [new Map<string, ImageSeen>(), new Map<string, ContainerSeen>()];
-    const ask = (machine: string, own: readonly Question[]) =>
+    const [images, containers] = [new Map<string, InspectedImage>(), new Map<string, ContainerSeen>()];
+    const ask = (machine: string, own: readonly EngineQuestion[]) =>
       on(machine, async (session) => {
         for (const some of batchesOf(own, QUESTIONS_AT_ONCE)) {
           const request = {
@@ -65,12 +68,12 @@ const FRESH_MS = 5_000;
 const SMALL_SWARM = 5;
 
 /** The looks of one deployment. They share their sessions, and can begin before the plan needs them. */
-export class Looks {
+export class EngineInspector {
   readonly #clock: Clock;
   readonly #sessions: MachineSessions;
-  readonly #ask: Look;
+  readonly #ask: AskEngines;
   /** By question. */
-  readonly #ahead = new Map<string, { readonly at: number; readonly looked: Promise<Looked> }>();
+  readonly #ahead = new Map<string, { readonly at: number; readonly looked: Promise<EngineAnswers> }>();
 
   constructor(operator: Operator) {
     this.#clock = operator.clock;
@@ -90,7 +93,7 @@ export class Looks {
   }
 
   /** Begins to ask. The next `look` with one of these questions takes its answer, and no later one does. */
-  readonly ahead = (questions: readonly Question[]): void => {
+  readonly ahead = (questions: readonly EngineQuestion[]): void => {
     const open = questions.filter((question) => this.#freshAnswer(question) === undefined);
     const asked = { at: this.#clock.monotonic(), looked: this.#ask(open) };
     // Only a look that takes the answer gets its error.
@@ -98,12 +101,12 @@ export class Looks {
     for (const question of open) this.#ahead.set(JSON.stringify(question), asked);
   };
 
-  readonly look: Look = async (questions) => {
+  readonly look: AskEngines = async (questions) => {
     const early = questions.map((question) => this.#freshAnswer(question));
     for (const question of questions) this.#ahead.delete(JSON.stringify(question));
     const rest = this.#ask(questions.filter((_, at) => early[at] === undefined));
     const [, ...answers] = await Promise.all([rest, ...early.map((looked) => looked ?? rest)]);
-    const [images, containers] = [new Map<string, ImageSeen>(), new Map<string, ContainerSeen>()];
+    const [images, containers] = [new Map<string, InspectedImage>(), new Map<string, ContainerSeen>()];
     for (const [at, question] of questions.entries()) {
       if ('image' in question) copy(question.image.name, answers[at]?.images, images);
       else copy(question.container.id, answers[at]?.containers, containers);
@@ -115,7 +118,7 @@ export class Looks {
     return this.#sessions.close();
   }
 
-  #freshAnswer(question: Question): Promise<Looked> | undefined {
+  #freshAnswer(question: EngineQuestion): Promise<EngineAnswers> | undefined {
     const asked = this.#ahead.get(JSON.stringify(question));
     return asked !== undefined && this.#clock.monotonic() - asked.at < FRESH_MS ? asked.looked : undefined;
   }
@@ -139,16 +142,16 @@ export interface TaskSeen {
   readonly machine: string;
   /** `undefined`: its machine did not answer. */
   readonly container: ContainerSeen | undefined;
-  /** `Guarded.roots` @default none */
+  /** `GuardedPaths.roots` @default none */
   readonly roots?: readonly string[];
   /** The files of databases, by the volumes that were asked for. */
   readonly databases?: ReadonlyMap<string, readonly string[]>;
 }
 
 /** What the engines say about the services of a stack, by their names without the stack's. */
-export interface Evidence {
+export interface EngineEvidence {
   /** The images that they will have. It lacks those that no machine has yet. */
-  readonly images: ReadonlyMap<string, ImageSeen>;
+  readonly images: ReadonlyMap<string, InspectedImage>;
   /** The tasks that they have now. */
   readonly tasks: ReadonlyMap<string, readonly TaskSeen[]>;
   /** What this computer adds: the files that each copy step may delete. @default none */
@@ -156,7 +159,7 @@ export interface Evidence {
 }
 
 /** The image of the first task whose machine has answered. */
-export function imageIn(tasks: readonly TaskSeen[]): ImageSeen | undefined {
+export function imageIn(tasks: readonly TaskSeen[]): InspectedImage | undefined {
   return tasks.find(({ container }) => container !== undefined)?.container?.image;
 }
 
@@ -172,7 +175,7 @@ interface Wanted {
   readonly paths?: readonly string[];
   /** Named volumes to search for databases. */
   readonly volumes?: readonly VolumeMount[];
-  readonly guarded?: Guarded;
+  readonly guarded?: GuardedPaths;
   /** `ImageQuestion.disks` */
   readonly disks?: readonly string[];
   /** The digest of the file that Git tracks for a path of the container. */
@@ -182,7 +185,7 @@ interface Wanted {
 /** By any key. */
 export type WantedTasks = ReadonlyMap<string, Wanted>;
 
-export function taskQuestions(wanted: WantedTasks): readonly Question[] {
+export function taskQuestions(wanted: WantedTasks): readonly EngineQuestion[] {
   return [...wanted.values()].flatMap(({ tasks, paths: given = [], volumes = [], guarded = UNGUARDED, disks = [] }) => {
     const paths = [...given, ...volumes.map(({ volume }) => volume)];
     return containersOf(tasks).map(({ machine, id }) => ({ machine, container: { id, paths, disks, ...guarded } }));
@@ -191,7 +194,7 @@ export function taskQuestions(wanted: WantedTasks): readonly Question[] {
 
 /** Looks into the containers of services. The result lacks the files that evidence excuses. */
 export async function lookIntoTasks(
-  look: Look,
+  look: AskEngines,
   wanted: WantedTasks,
 ): Promise<ReadonlyMap<string, readonly TaskSeen[]>> {
   const { containers } = await look(taskQuestions(wanted));

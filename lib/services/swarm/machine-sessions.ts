@@ -1,5 +1,5 @@
 import type { Operator } from '../../operate/operator.ts';
-import { type Connection, connectTo, type ManagerSession, unlessRefused } from './session.ts';
+import { connectTo, type ManagerSession, type SessionConnection, unlessRefused } from './session.ts';
 
 type Use<T> = (session: ManagerSession) => Promise<T>;
 
@@ -9,7 +9,7 @@ type Use<T> = (session: ManagerSession) => Promise<T>;
  */
 export class MachineSessions {
   readonly #operator: Operator;
-  readonly #kept = new Map<string, Connection>();
+  readonly #kept = new Map<string, SessionConnection>();
   /** The last question to each machine. A session answers one at a time. */
   readonly #last = new Map<string, Promise<unknown>>();
   readonly #closed = new AbortController();

@@ -9,10 +9,10 @@ import { OperateError } from '../../operate/errors.ts';
 import { SIGNS } from '../compose/mounts/evidence/signs.ts';
 import { VERSION_LABEL } from '../compose/objects.ts';
 import { SERVICE, SERVICE_SPEC, type ServiceSpec, TASK } from '../docker/service-spec.ts';
-import type { About } from './about.ts';
-import { KEPT, type Kept, KNOWN, type Known, LOOK, PLAN, type PlanAnswer } from './answers.ts';
+import type { ReleaseMetadata } from './about.ts';
+import { KEPT, KNOWN, LOOK, PLAN, type PlanAnswer, type ReleaseRecord, type SwarmInventory } from './answers.ts';
 import type { ManagerSession } from './session.ts';
-import type { Guarded } from './specs/guarded.ts';
+import type { GuardedPaths } from './specs/guarded.ts';
 
 /** A session that shows each answer to a listener first. */
 export function withListener(session: ManagerSession, listen: (answer: unknown) => void): ManagerSession {
@@ -27,7 +27,7 @@ export function withListener(session: ManagerSession, listen: (answer: unknown) 
 }
 
 /** Reads what the Swarm has already. */
-export function readKnown(session: ManagerSession): Promise<Known> {
+export function readKnown(session: ManagerSession): Promise<SwarmInventory> {
   return session.ask({ action: 'known', addressLabel: ADDRESS_LABELS.host }, KNOWN);
 }
 
@@ -53,7 +53,7 @@ export function askForPlan(
 }
 
 /** The fewest and the most replicas of a service that the controller scales. */
-export interface Bounds {
+export interface ReplicaBounds {
   readonly min: number;
   readonly max: number;
   /** The running spec gets the lower number first, so that a rollback of Swarm has room, too. */
@@ -65,7 +65,7 @@ interface ApplyRequest {
   readonly ids: readonly string[];
   /** By id. They take the place of the noted bodies. */
   readonly specs: Readonly<Record<string, ServiceSpec | undefined>>;
-  readonly bounds: Readonly<Record<string, Bounds>>;
+  readonly bounds: Readonly<Record<string, ReplicaBounds>>;
 }
 
 const APPLIED = z.object({
@@ -95,15 +95,15 @@ export async function writeService(
 }
 
 /** A release that is about to begin. */
-export interface Opening {
+export interface ReleaseOpening {
   readonly stack: string;
   /** Of its config. */
   readonly name: string;
-  readonly about: About;
+  readonly about: ReleaseMetadata;
   /** What it asks for, and what ran before. */
   readonly data: string;
   /** The newest release that its plan has seen. */
-  readonly after: Pick<Kept, 'name' | 'version'> | undefined;
+  readonly after: Pick<ReleaseRecord, 'name' | 'version'> | undefined;
   /** The configs of old releases. */
   readonly drop: readonly string[];
 }
@@ -115,14 +115,18 @@ const WRITTEN = z.object({ isDone: z.boolean() });
  * @param force takes the lock from `after`
  * @returns false if another release has the lock, or has had it since the plan
  */
-export async function beginRelease(session: ManagerSession, opening: Opening, force: boolean): Promise<boolean> {
+export async function beginRelease(session: ManagerSession, opening: ReleaseOpening, force: boolean): Promise<boolean> {
   const { about, after: { name = '', version = 0 } = {}, ...rest } = opening;
   const request = { ...rest, about: JSON.stringify(about), after: name, version, force };
   return (await session.ask({ action: 'begin', ...request }, WRITTEN)).isDone;
 }
 
 /** Records how a release has ended, and so frees the lock. */
-export async function endRelease(session: ManagerSession, { stack, name }: Opening, end: Kept['end']): Promise<void> {
+export async function endRelease(
+  session: ManagerSession,
+  { stack, name }: ReleaseOpening,
+  end: ReleaseRecord['end'],
+): Promise<void> {
   await session.ask({ action: 'end', stack, name, end }, WRITTEN);
 }
 
@@ -159,13 +163,17 @@ const PREVIOUS = z.object({
   secrets: IDS,
   configs: IDS,
 });
-export type Previous = z.output<typeof PREVIOUS>;
+export type PreviousSpecs = z.output<typeof PREVIOUS>;
 
 /**
  * Reads the releases of a stack, or of all, the newest first.
  * @param withSpecs also their specs, and the present ids of secrets and configs by name
  */
-export function readPrevious(session: ManagerSession, stack: string | undefined, withSpecs = false): Promise<Previous> {
+export function readPrevious(
+  session: ManagerSession,
+  stack: string | undefined,
+  withSpecs = false,
+): Promise<PreviousSpecs> {
   return session.ask({ action: 'previous', stack: stack ?? null, withSpecs }, PREVIOUS);
 }
 
@@ -241,13 +249,13 @@ export interface ImageQuestion {
   readonly mounted: readonly string[];
   /** Whether the machine pulls the image if it lacks it. */
   readonly pull: boolean;
-  /** The paths of its services' volumes, for `ImageSeen.folders`. */
+  /** The paths of its services' volumes, for `InspectedImage.folders`. */
   readonly disks: readonly string[];
-  /** Their `user`, for `ImageSeen.owners`. */
+  /** Their `user`, for `InspectedImage.owners`. */
   readonly users: readonly string[];
 }
 
-export interface ContainerQuestion extends Partial<Guarded & Pick<ImageQuestion, 'disks'>> {
+export interface ContainerQuestion extends Partial<GuardedPaths & Pick<ImageQuestion, 'disks'>> {
   readonly id: string;
   readonly paths: readonly string[];
 }
@@ -272,7 +280,7 @@ export async function noteOwners(session: ManagerSession, owners: Readonly<Recor
   await session.ask({ action: 'owners', owners }, z.object({}));
 }
 
-export interface CopyRequest {
+export interface FolderCopyRequest {
   readonly container: string;
   /** The paths by volume. */
   readonly folders: Readonly<Record<string, string>>;
@@ -286,7 +294,7 @@ const COPY = z.object({ state: z.enum(['copying', 'copied', 'done', 'failed']), 
  */
 export function copyOut(
   session: ManagerSession,
-  { container, folders }: CopyRequest,
+  { container, folders }: FolderCopyRequest,
   start: boolean,
 ): Promise<z.output<typeof COPY>> {
   return session.ask({ action: 'copy', container, folders, start }, COPY);

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { CommandOutcome } from '../../aws/ssm/run-command.ts';
 import { askForPolicy } from '../../base/team-policies.ts';
 import { OperateError } from '../../operate/errors.ts';
-import { type Agreement, decrypt, encrypt, inParts } from './encryption.ts';
+import { decrypt, encrypt, inParts, type KeyAgreement } from './encryption.ts';
 
 /** The connection to the manager is lost. Another manager may answer. */
 export class SessionError extends Error {
@@ -19,14 +19,14 @@ const AT_ONCE = 3;
 const REFUSED = z.object({ refused: z.string() });
 
 /** Runs one step of the protocol and returns its output. @throws SessionError, OperateError */
-export type RunStep = (step: Step, waitSeconds?: number) => Promise<string>;
+export type RunStep = (step: StepParameters, waitSeconds?: number) => Promise<string>;
 /** The parameters of a step. `templates/README.md` lists them. */
-export type Step = Readonly<Record<string, string>>;
+export type StepParameters = Readonly<Record<string, string>>;
 
 /** Returns `ManagerSession.ask`, which carries a request and its answer in as many steps as they need. */
 export function askThrough(
   run: RunStep,
-  machine: Agreement & { readonly instanceId: string; readonly mostPages: number },
+  machine: KeyAgreement & { readonly instanceId: string; readonly mostPages: number },
 ) {
   const { instanceId, secret, offer, mostPages } = machine;
   let requests = 0;

@@ -6,7 +6,7 @@ import type { Operator } from '../../operate/operator.ts';
 import { runningManagers, runningSwarmMachines } from '../../operate/running-managers.ts';
 import { readMachines } from '../../operate/situation.ts';
 import { agreeWith } from './encryption.ts';
-import { askThrough, outputOf, type RunStep, SessionError, type Step } from './session-steps.ts';
+import { askThrough, outputOf, type RunStep, SessionError, type StepParameters } from './session-steps.ts';
 
 export { SessionError };
 
@@ -103,7 +103,7 @@ export async function openSession(
   // Until a request awaits it, an error must not count as unhandled.
   void Promise.allSettled([connected]);
   let connection = connected;
-  let plannedOn: Promise<Connection> | undefined;
+  let plannedOn: Promise<SessionConnection> | undefined;
   const close = () =>
     connection.then(
       (open) => open.close(),
@@ -145,7 +145,7 @@ export async function connectTo(
   operator: Operator,
   instanceId: string,
   signal: AbortSignal,
-): Promise<Connection | undefined> {
+): Promise<SessionConnection | undefined> {
   const opened = await open(operator, [instanceId], { first: 'open-any', signal });
   return 'ask' in opened ? opened : undefined;
 }
@@ -180,11 +180,15 @@ async function useOnce<T>(
   }
 }
 
-export interface Connection extends Pick<ManagerSession, 'ask'> {
+export interface SessionConnection extends Pick<ManagerSession, 'ask'> {
   close(): Promise<void>;
 }
 
-async function connect(operator: Operator, known: Cluster, waiting?: (reason: string) => void): Promise<Connection> {
+async function connect(
+  operator: Operator,
+  known: Cluster,
+  waiting?: (reason: string) => void,
+): Promise<SessionConnection> {
   const { clock } = operator;
   const deadline = clock.monotonic() + ELECTION_MS;
   for (let attempt = 0; ; attempt++) {
@@ -208,9 +212,9 @@ async function open(
   { run }: Operator,
   managers: readonly string[],
   { first = 'open', signal }: { readonly first?: 'open' | 'open-any'; readonly signal?: AbortSignal } = {},
-): Promise<Connection | { readonly reasons: readonly string[] }> {
+): Promise<SessionConnection | { readonly reasons: readonly string[] }> {
   const session = randomBytes(16).toString('hex');
-  const send = (instanceIds: readonly string[], step: Step, waitSeconds: number, signal?: AbortSignal) => {
+  const send = (instanceIds: readonly string[], step: StepParameters, waitSeconds: number, signal?: AbortSignal) => {
     const isUrgent = step['step'] === 'run' || step['step'] === 'open';
     return run({ document: 'session', instanceIds, parameters: { session, ...step }, waitSeconds, signal, isUrgent });
   };

@@ -5,8 +5,8 @@ import { problemText, type ReplicaWish } from '../../cluster/replicas/labels.ts'
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { NO_IP_ADDRESS } from '../../cluster/services/network-use.ts';
 import { OperateError } from '../../operate/errors.ts';
-import { type Deployed, deployedIn } from '../compose/mounts/labels.ts';
-import { type Marks, readMarks } from '../compose/read/origin.ts';
+import { type DeployedMount, deployedIn } from '../compose/mounts/labels.ts';
+import { type OriginMarks, readMarks } from '../compose/read/origin.ts';
 import {
   constraintsOf,
   containerOf,
@@ -65,7 +65,7 @@ export interface ServiceState {
   readonly hasCheck?: true;
   readonly check?: CheckState;
   /** What it mounts of the project. */
-  readonly mounts?: readonly Deployed[];
+  readonly mounts?: readonly DeployedMount[];
   /** The volumes whose disks its machine must have. */
   readonly disks?: readonly string[];
   /** It is the template of a job on a schedule, with these labels. */
@@ -110,7 +110,7 @@ export interface ServicesRead {
   /** Those with a label for an address on the load balancer. */
   readonly addressed: readonly AddressedService[];
   /** Every stack, with what its services say about the project that it came from. */
-  readonly projects: ReadonlyMap<string, readonly Marks[]>;
+  readonly projects: ReadonlyMap<string, readonly OriginMarks[]>;
   /** The manager's clock, in milliseconds since the epoch. All times above are by the managers' clocks. */
   readonly at: number;
 }
@@ -128,7 +128,7 @@ export async function readServices(session: ManagerSession, stack?: string): Pro
   const addressed = services.flatMap((service) => addressedServiceOf(service) ?? []);
   read.sort((a, b) => compareText(a.name, b.name));
   const runs = read.filter(({ runOf }) => runOf !== undefined);
-  const projects = new Map<string, readonly Marks[]>();
+  const projects = new Map<string, readonly OriginMarks[]>();
   for (const { Spec } of services) {
     const [name, marks] = [Spec.Labels?.[STACK_LABEL], readMarks(Spec.Labels?.[PROJECT_LABEL])];
     if (name !== undefined) projects.set(name, [...(projects.get(name) ?? []), ...(marks ? [marks] : [])]);

@@ -4,19 +4,19 @@ import { nameOf, ONE_COMMAND_LABEL } from '../docker/service-spec.ts';
 import type { TaskPlace } from './look.ts';
 import { readState, type StoredService } from './manager.ts';
 import type { ManagerSession } from './session.ts';
-import { type Guarded, guardedIn } from './specs/guarded.ts';
+import { type GuardedPaths, guardedIn } from './specs/guarded.ts';
 import { isRun } from './specs/job-template.ts';
 import { chooseLockPorts, lockPortOf, ownUdpPorts } from './specs/lock-port.ts';
-import { type Outline, outlineOf } from './specs/mounts.ts';
+import { outlineOf, type ServiceOutline } from './specs/mounts.ts';
 
 /** A service, which may mount named volumes. */
-export interface VolumeUser extends Outline {
+export interface VolumeUser extends ServiceOutline {
   readonly service: StoredService;
   /** The port that it needs with a disk. */
   readonly lockPort: number;
   /** The newest first. */
   readonly tasks: readonly TaskPlace[];
-  readonly guarded: Guarded;
+  readonly guarded: GuardedPaths;
   /** Its tasks, or those of its runs, that have had a container. `idleMs` is `undefined` while it runs. */
   readonly ran: readonly { readonly instanceId: string; readonly idleMs: number | undefined }[];
 }

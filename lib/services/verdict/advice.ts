@@ -2,10 +2,10 @@ import { isAwsError } from '../../aws/errors.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { isRolledBack } from '../follow/progress.ts';
 import type { DataOffer } from '../model/data-return.ts';
-import type { Outcome } from '../model/outcome.ts';
+import type { DeployOutcome } from '../model/outcome.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
 import { writtenServices } from '../model/stack-plan.ts';
-import type { Deployment } from '../model/tools.ts';
+import type { DeployContext } from '../model/tools.ts';
 import { readOffers } from '../plan/rollback/offers.ts';
 import { targetIn } from '../plan/rollback/target.ts';
 import { formerSecretWarnings } from '../rules/settings/former-secrets.ts';
@@ -15,10 +15,10 @@ import { lookAgain } from './second-look.ts';
 
 /** Adds what the person should do next: give data a disk after a success, or go back after a failure. */
 export async function withAdvice(
-  deployment: Deployment,
+  deployment: DeployContext,
   planned: PlannedDeployment & { readonly undoes: boolean },
-  ending: Promise<Outcome>,
-): Promise<Outcome> {
+  ending: Promise<DeployOutcome>,
+): Promise<DeployOutcome> {
   const { person, session } = deployment;
   const { stack, results } = planned.bundle;
   const outcome = await ending.catch(async (error: unknown) => {
@@ -35,7 +35,7 @@ export async function withAdvice(
 }
 
 /** Swarm's own rollback has no plan that could say so. */
-function returnedSecrets({ plan, known }: PlannedDeployment, { services }: Outcome): readonly string[] {
+function returnedSecrets({ plan, known }: PlannedDeployment, { services }: DeployOutcome): readonly string[] {
   return writtenServices(plan).flatMap(({ name, spec: newer = {} }) => {
     const former = plan.before.services.find(({ Spec }) => Spec.Name === newer.Name)?.Spec;
     const hasReturned = services.some((one) => one.name === newer.Name && isRolledBack(one));
@@ -51,7 +51,7 @@ interface WayBack {
 const NO_WAY_BACK: WayBack = { wayBack: false, offers: [] };
 
 /** If a manager or AWS doesn't answer, the advice is shorter: their error must not hide why the deployment failed. */
-async function readWayBack(deployment: Deployment, stack: string): Promise<WayBack> {
+async function readWayBack(deployment: DeployContext, stack: string): Promise<WayBack> {
   let wayBack = false;
   try {
     const target = targetIn(await readPrevious(deployment.session, stack, true), { stack });

@@ -4,17 +4,17 @@ import { type AddressOverview, exampleOf, urlsOf } from '../../operate/addresses
 import type { CertificateProblem } from '../../operate/addresses/certificate.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
-import type { Page, PageAnswer, RequestPage } from '../model/page.ts';
+import type { PageAnswer, RequestPage, ServicePage } from '../model/page.ts';
 
 /** The page that a person opens first. */
-export function pageOf(address: Pick<ServiceAddress, 'hosts' | 'path'>, ingress: IngressDeployment): Page {
+export function pageOf(address: Pick<ServiceAddress, 'hosts' | 'path'>, ingress: IngressDeployment): ServicePage {
   const [url = ''] = urlsOf(address, ingress);
   const { hostname, pathname, protocol } = exampleOf(url);
   return { balancer: ingress.dnsName, host: hostname, path: pathname, isSecure: protocol === 'https:' };
 }
 
 /** The health path at each host. If the balancer would send that path elsewhere, the service's own path. */
-function healthPages({ hosts, path, healthPath }: ServiceAddress, ingress: IngressDeployment): readonly Page[] {
+function healthPages({ hosts, path, healthPath }: ServiceAddress, ingress: IngressDeployment): readonly ServicePage[] {
   const isOwn = healthPath.split('?')[0] === path || healthPath.startsWith(`${path}/`);
   const each = hosts.length === 0 ? [[]] : hosts.map((host) => [host]);
   return each.map((one) => ({ ...pageOf({ hosts: one, path }, ingress), ...(isOwn && { path: healthPath }) }));
@@ -54,7 +54,7 @@ const NO_CONTACT: ReadonlySet<number> = new Set([502, 504]);
 /** @param answer `undefined`: this computer can't reach the balancer, so AWS's health checks decide */
 function judged(
   seen: AddressOverview,
-  page: Page,
+  page: ServicePage,
   answer: PageAnswer | CertificateProblem | undefined,
 ): FollowedAddress {
   const isHealthy = (seen.targets?.healthy ?? 0) > 0;

@@ -9,11 +9,11 @@ import { OperateError } from '../../operate/errors.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
-import type { Deafness } from '../follow/diagnosis.ts';
+import type { RefusedConnectionCause } from '../follow/diagnosis.ts';
 import type { FollowOptions } from '../follow/follow-stack.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
-import type { Tools } from '../model/tools.ts';
+import type { DeployTools } from '../model/tools.ts';
 import { askAddress } from './ask-address.ts';
 
 export interface AddressOutcome {
@@ -25,7 +25,7 @@ export interface AddressOutcome {
   readonly addresses: readonly FollowedAddress[];
 }
 
-interface Surroundings extends Pick<Tools, 'clock' | 'requestPage'> {
+interface Surroundings extends Pick<DeployTools, 'clock' | 'requestPage'> {
   readonly person: Omit<Dialogue, 'confirm'>;
 }
 
@@ -43,7 +43,7 @@ interface AddressOptions extends FollowOptions {
   /** Asks whether the tasks still run. @default they do */
   runsStill?(): Promise<boolean>;
   /** Asks why a service refuses connections to this port of its containers. @default it stays unknown */
-  whyDeaf?(service: string, port: number): Promise<Deafness | undefined>;
+  whyDeaf?(service: string, port: number): Promise<RefusedConnectionCause | undefined>;
 }
 
 const POLL_MS = 1_000;
@@ -126,7 +126,7 @@ interface Look {
 /** What earlier looks at an address have found. Times are monotonic. */
 interface History {
   last?: FollowedAddress;
-  deafness?: { readonly at: number; readonly found: Deafness | undefined } | undefined;
+  deafness?: { readonly at: number; readonly found: RefusedConnectionCause | undefined } | undefined;
   brokenSince?: number | undefined;
   downSince?: number | undefined;
 }

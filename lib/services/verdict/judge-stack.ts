@@ -2,21 +2,21 @@ import { REMARKS } from '../../base/text/remarks.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { shortName } from '../docker/service-spec.ts';
 import { whyDeaf } from '../follow/diagnosis.ts';
-import { examineTask, explainServices, type Trouble } from '../follow/explain-tasks.ts';
+import { examineTask, explainServices, type TroubledService } from '../follow/explain-tasks.ts';
 import { followStack, readStack, type StackOutcome } from '../follow/follow-stack.ts';
 import { OUTAGE_MS } from '../follow/outage.ts';
 import { failuresOf, isRolledBack } from '../follow/progress.ts';
-import type { Outcome } from '../model/outcome.ts';
+import type { DeployOutcome } from '../model/outcome.ts';
 import { hasServed, type StackPlan, writtenServices } from '../model/stack-plan.ts';
-import type { Deployment } from '../model/tools.ts';
-import type { Released } from '../release/release.ts';
+import type { DeployContext } from '../model/tools.ts';
+import type { ReleasedChange } from '../release/release.ts';
 import { checkOf, hasCheck, LONG_START, staysUp } from '../swarm/specs/check-settings.ts';
 import { runInWords, type ServiceState, type TaskState } from '../swarm/stack-state.ts';
 import { type AddressOutcome, followAddresses, notAnswering } from './follow-addresses.ts';
 import { tellWhatRuns } from './what-runs.ts';
 
 /** Waits until a stack runs and answers. Else it tells why, and what runs now. A `limit` of 0 doesn't wait. */
-export async function judge(deployment: Deployment, released: Released): Promise<Outcome> {
+export async function judge(deployment: DeployContext, released: ReleasedChange): Promise<DeployOutcome> {
   const { plan, stack, ingress, limit, stopped, snapshotIds } = released;
   if (limit === 0 && stopped === undefined) return { kind: 'written', plan, ingress, snapshotIds, services: [] };
   const { outcome, opened }: Ended = stopped ?? (await follow(deployment, released));
@@ -38,7 +38,7 @@ interface Ended {
 }
 
 /** Waits for the services, then for their addresses. Begins again if a task ends in between. */
-async function follow(deployment: Deployment, options: Released): Promise<Ended> {
+async function follow(deployment: DeployContext, options: ReleasedChange): Promise<Ended> {
   const { operator, containers, session } = deployment;
   const { stack, ingress } = options;
   for (;;) {
@@ -97,7 +97,7 @@ function runningTask(service: ServiceState | undefined): TaskState | undefined {
   return service?.tasks.find(({ wanted, state }) => wanted && state === 'running');
 }
 
-function silentServices({ services }: StackOutcome, { addresses }: AddressOutcome): readonly Trouble[] {
+function silentServices({ services }: StackOutcome, { addresses }: AddressOutcome): readonly TroubledService[] {
   return addresses.flatMap(({ service: name, answers, isStuck, state, reason = 'it does not answer' }) => {
     const service = services.find((one) => one.name === name);
     // The task has no part in a wrong certificate or a missing rule.

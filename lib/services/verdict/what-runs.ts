@@ -2,7 +2,7 @@ import { sleepUntilAborted } from '../../base/clock.ts';
 import { shortName } from '../docker/service-spec.ts';
 import { type FollowOptions, POLL_MS, readStack, type StackOutcome } from '../follow/follow-stack.ts';
 import { isRolledBack, progressOf } from '../follow/progress.ts';
-import type { Deployment } from '../model/tools.ts';
+import type { DeployContext } from '../model/tools.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
 
 /**
@@ -10,7 +10,7 @@ import type { ServiceState } from '../swarm/stack-state.ts';
  * @returns the services as they are then
  */
 export async function tellWhatRuns(
-  { clock, person, session }: Deployment,
+  { clock, person, session }: DeployContext,
   { stack, limit, began, rolledBack, held = [] }: FollowOptions & { readonly held?: readonly string[] | undefined },
   outcome: Pick<StackOutcome, 'services' | 'since'>,
 ): Promise<readonly ServiceState[]> {

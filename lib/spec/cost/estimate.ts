@@ -11,7 +11,7 @@ import { HOURS_A_MONTH, type OwnPrices, unitPrice } from './prices.ts';
 import { STORAGE_PRICES } from './stored-items.ts';
 
 /** What a cluster costs while all of its machines run. All amounts are US dollars a month. */
-export interface Estimate {
+export interface CostEstimate {
   readonly groups: readonly GroupCost[];
   /** While it has no requests; without items if the spec declares none. */
   readonly balancer: Omit<GroupCost, 'name'>;
@@ -51,7 +51,7 @@ export function estimateCost(
   spec: ClusterSpec,
   own: OwnPrices = new Map(),
   diskSizes: readonly number[] = [],
-): Estimate {
+): CostEstimate {
   const groups = Object.entries(spec.groups).map(([name, group]): GroupCost => {
     const items = [...machineItems(group, own), ...backupItems(group, own)];
     const cost = { name, items, month: sumOf(items) };

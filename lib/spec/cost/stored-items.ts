@@ -16,15 +16,15 @@ export const STORAGE_PRICES = {
 const PRICES = { ...UNIT_PRICES, ...STORAGE_PRICES };
 
 /** How many units of a price something takes in a month. */
-export type Billed = readonly [unit: keyof typeof PRICES, amount: number];
+export type BilledUnits = readonly [unit: keyof typeof PRICES, amount: number];
 
 /** US dollars a month. */
-export function priceOfStored(billed: readonly Billed[], own: OwnPrices): number {
+export function priceOfStored(billed: readonly BilledUnits[], own: OwnPrices): number {
   return billed.reduce((sum, [unit, amount]) => sum + amount * (own.get(unit) ?? PRICES[unit]), 0);
 }
 
 /** @param type EC2's. Those that a spec can't declare count as gp3 */
-export function volumeBilled(type: string, sizeGiB: number, iops: number): readonly Billed[] {
+export function volumeBilled(type: string, sizeGiB: number, iops: number): readonly BilledUnits[] {
   if (type !== 'io1' && type !== 'io2') return [[type === 'gp2' ? type : 'gp3', sizeGiB]];
   return [
     [type, sizeGiB],

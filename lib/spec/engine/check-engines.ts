@@ -1,5 +1,5 @@
-import type { Draft } from '../read/draft.ts';
-import type { Path, Problems } from '../read/problems.ts';
+import type { DraftSpec } from '../read/draft.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { parseCidr } from '../settings/cidr.ts';
 import type { AmiChoice } from '../spec.ts';
 import type { EngineSettings } from './engine-fields.ts';
@@ -21,7 +21,7 @@ function releaseIn(ami: AmiChoice | undefined): number | undefined {
  * Checks the groups' engine settings as `dockerd` would. Only for settings that somebody has just written: a stored spec
  * must open, even if its engines can't start.
  */
-export function checkEngines({ groups = [], network }: Draft, problems: Problems): void {
+export function checkEngines({ groups = [], network }: DraftSpec, problems: SpecProblems): void {
   const block = (cidr: string | undefined, owner: string): TakenBlock[] => {
     const parsed = parseCidr(cidr ?? '');
     return parsed === undefined ? [] : [{ block: parsed, owner }];
@@ -37,7 +37,11 @@ export function checkEngines({ groups = [], network }: Draft, problems: Problems
   }
 }
 
-function checkSearchDomains({ 'dns-search': domains = [] }: EngineSettings, path: Path, problems: Problems): void {
+function checkSearchDomains(
+  { 'dns-search': domains = [] }: EngineSettings,
+  path: SpecPath,
+  problems: SpecProblems,
+): void {
   const wrong = domains.find(
     (domain) => domain !== '.' && !/^(?=.*[a-z])[a-z0-9]([\w-]*\w)?(\.[a-z0-9]([\w-]*\w)?)*\.?$/i.test(domain),
   );

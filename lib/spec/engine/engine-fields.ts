@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { allowed, oneOf, text, whole } from '../read/fields.ts';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { readFields } from '../read/read-fields.ts';
 import { parseAddress } from '../settings/cidr.ts';
 
@@ -120,7 +120,7 @@ const REFUSED: Readonly<Record<string, readonly [found: string, remedy: string]>
 };
 
 /** Reads `engine` of a group. */
-export function readEngine(value: Record<string, unknown>, path: Path, problems: Problems): EngineSettings {
+export function readEngine(value: Record<string, unknown>, path: SpecPath, problems: SpecProblems): EngineSettings {
   const others: Record<string, unknown> = {};
   for (const [key, setting] of Object.entries(value)) {
     const refusal = Object.hasOwn(REFUSED, key) ? REFUSED[key] : undefined;

@@ -1,5 +1,5 @@
 import { suggest } from '../../base/text/suggest.ts';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import type { EngineSettings } from './engine-fields.ts';
 
 /** The values that an option may have, and how an error describes them. */
@@ -133,8 +133,8 @@ const REQUIRED: Readonly<Record<string, string>> = { gelf: 'gelf-address', awslo
  */
 export function checkLogOptions(
   { engine, release }: { readonly engine: EngineSettings; readonly release: number | undefined },
-  path: Path,
-  problems: Problems,
+  path: SpecPath,
+  problems: SpecProblems,
 ): void {
   const { 'log-driver': driver = 'json-file', 'log-opts': options = {} } = engine;
   const rules = Object.hasOwn(DRIVERS, driver) ? DRIVERS[driver] : undefined;
@@ -158,7 +158,7 @@ interface Option {
   readonly known: Readonly<Record<string, Rule>>;
 }
 
-function checkOption({ driver, name, value, known }: Option, path: Path, problems: Problems): void {
+function checkOption({ driver, name, value, known }: Option, path: SpecPath, problems: SpecProblems): void {
   const at = [...path, 'log-opts', name];
   const allowed = Object.hasOwn(known, name) ? known[name] : undefined;
   if (allowed === undefined) {
@@ -172,7 +172,7 @@ function checkOption({ driver, name, value, known }: Option, path: Path, problem
 }
 
 /** The engine can install a plugin only after it has started, so it can't start with the plugin's options. */
-function checkPlugin(driver: string, options: object, path: Path, problems: Problems): void {
+function checkPlugin(driver: string, options: object, path: SpecPath, problems: SpecProblems): void {
   if (/[/:]/.test(driver) && Object.keys(options).length === 0) return;
   const near = suggest(driver, Object.keys(DRIVERS));
   const hint = near === undefined ? '' : ` (did you mean \`${near}\`?)`;
@@ -185,8 +185,8 @@ function checkPlugin(driver: string, options: object, path: Path, problems: Prob
 function checkTogether(
   driver: string,
   options: Readonly<Record<string, string>>,
-  path: Path,
-  problems: Problems,
+  path: SpecPath,
+  problems: SpecProblems,
 ): void {
   const refuse = (name: string, found: string, remedy: string) =>
     problems.add([...path, name], undefined, found, remedy);

@@ -1,4 +1,4 @@
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import {
   type Cidr,
   canonical,
@@ -25,10 +25,10 @@ const MOST_NETWORKS = 65_536;
 export function checkEngineNetworks(
   engine: EngineSettings,
   taken: readonly TakenBlock[],
-  path: Path,
-  problems: Problems,
+  path: SpecPath,
+  problems: SpecProblems,
 ): void {
-  const free = (block: Cidr, at: Path, value: string) => {
+  const free = (block: Cidr, at: SpecPath, value: string) => {
     const other = taken.find((one) => overlaps(one.block, block));
     if (other === undefined) return true;
     problems.add(at, value, `overlaps ${formatCidr(other.block)}, which ${other.owner}`, FREE);
@@ -58,7 +58,7 @@ export function checkEngineNetworks(
   }
 }
 
-function checkBridge({ bip }: EngineSettings, path: Path, problems: Problems): Cidr | undefined {
+function checkBridge({ bip }: EngineSettings, path: SpecPath, problems: SpecProblems): Cidr | undefined {
   if (bip === undefined) return undefined;
   const address = parseCidr(bip);
   const isLast = address !== undefined && address.base === canonical(address).base + sizeOf(address) - 1;
@@ -72,7 +72,12 @@ function checkBridge({ bip }: EngineSettings, path: Path, problems: Problems): C
   return undefined;
 }
 
-function checkFixedCidr(engine: EngineSettings, bridge: Cidr | undefined, path: Path, problems: Problems): void {
+function checkFixedCidr(
+  engine: EngineSettings,
+  bridge: Cidr | undefined,
+  path: SpecPath,
+  problems: SpecProblems,
+): void {
   const given = engine['fixed-cidr'];
   if (given === undefined) return;
   const block = parseCidr(given);

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { suggest } from '../../base/text/suggest.ts';
-import type { Problems } from '../read/problems.ts';
+import type { SpecProblems } from '../read/problems.ts';
 import type { ClusterSpec, GroupSpec } from '../spec.ts';
 import { checkTemplates } from './check-templates.ts';
 import type { LoadedFlavor } from './located-template.ts';
-import { FlavorTemplateError, renderAllFlavors, renderFlavors, type Software } from './render-flavors.ts';
+import { type FlavorSoftware, FlavorTemplateError, renderAllFlavors, renderFlavors } from './render-flavors.ts';
 import { hasSecret } from './secret-references.ts';
 
 /** The spec stores all templates, and each launch request the filled-in files. Both are in the table (400 KB an item). */
@@ -19,7 +19,7 @@ const NO_MACHINE = '0.0.0.0';
  */
 export function withSoftware(
   spec: ClusterSpec,
-  problems: Problems,
+  problems: SpecProblems,
   loaded: ReadonlyMap<string, readonly LoadedFlavor[]> = new Map(),
 ): ClusterSpec {
   const groups = Object.entries(spec.groups).map(([name, group]): [string, GroupSpec] => {
@@ -34,7 +34,7 @@ export function withSoftware(
   return { ...spec, groups: Object.fromEntries(groups) };
 }
 
-function hashOf(spec: ClusterSpec, name: string, loaded: readonly LoadedFlavor[], problems: Problems): string {
+function hashOf(spec: ClusterSpec, name: string, loaded: readonly LoadedFlavor[], problems: SpecProblems): string {
   const path = ['groups', name, 'flavor'];
   const { allocation, softwareHash } = spec.groups[name] as GroupSpec;
   try {
@@ -51,10 +51,10 @@ function hashOf(spec: ClusterSpec, name: string, loaded: readonly LoadedFlavor[]
 
 interface Checking {
   readonly loaded: readonly LoadedFlavor[];
-  readonly problems: Problems;
+  readonly problems: SpecProblems;
 }
 
-function check({ files, ...commands }: Software, path: readonly string[], { loaded, problems }: Checking): void {
+function check({ files, ...commands }: FlavorSoftware, path: readonly string[], { loaded, problems }: Checking): void {
   const templates = loaded.flatMap((flavor) => flavor.templates);
   const fileAt = (name: string | undefined) => templates.findLast((one) => one.kind === 'file' && one.name === name);
   const open = files.find(({ mode, content }) => !mode.endsWith('0') && hasSecret(content));
@@ -87,7 +87,7 @@ function check({ files, ...commands }: Software, path: readonly string[], { load
   }
 }
 
-function checkParameters(name: string, { flavors, parameters }: GroupSpec, problems: Problems): void {
+function checkParameters(name: string, { flavors, parameters }: GroupSpec, problems: SpecProblems): void {
   const known = [...new Set(flavors.flatMap((flavor) => Object.keys(flavor.parameters)))];
   for (const given of Object.keys(parameters).filter((one) => !known.includes(one))) {
     const near = suggest(given, known);

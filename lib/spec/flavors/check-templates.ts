@@ -1,10 +1,10 @@
-import type { Problems } from '../read/problems.ts';
+import type { SpecProblems } from '../read/problems.ts';
 import type { ClusterSpec } from '../spec.ts';
 import type { LoadedFlavor, LocatedTemplate } from './located-template.ts';
 import { metadataOf } from './metadata.ts';
 import { PrintCheck } from './print-check.ts';
 import { logicalIdsOf, parametersOf, templateEngine } from './render-flavors.ts';
-import { type Mistake, mistakeOf, refuseWholeJson } from './template-mistakes.ts';
+import { mistakeOf, refuseWholeJson, type TemplateMistake } from './template-mistakes.ts';
 
 /**
  * Fills in the templates of a group's flavors as for each of its machines, and reports the first mistake of each template
@@ -14,7 +14,7 @@ export function checkTemplates(
   spec: ClusterSpec,
   group: string,
   loaded: readonly LoadedFlavor[],
-  problems: Problems,
+  problems: SpecProblems,
 ): void {
   for (const { flavor, templates } of loaded) {
     const parameters = parametersOf(spec.groups[group] ?? { parameters: {}, flavors: [] }, [flavor]);
@@ -29,8 +29,11 @@ export function checkTemplates(
 
 type Render = (metadata: object, options?: object) => string;
 
-function mistakesIn(templates: readonly LocatedTemplate[], machines: readonly object[]): Map<LocatedTemplate, Mistake> {
-  const mistakes = new Map<LocatedTemplate, Mistake>();
+function mistakesIn(
+  templates: readonly LocatedTemplate[],
+  machines: readonly object[],
+): Map<LocatedTemplate, TemplateMistake> {
+  const mistakes = new Map<LocatedTemplate, TemplateMistake>();
   const engine = templateEngine();
   const check = new PrintCheck(engine);
   /** Each template reports its own mistakes. One that includes it then stops, too. */

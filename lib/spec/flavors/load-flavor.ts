@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { JSON_VALUE } from '../../base/json-value.ts';
 import { SpecError } from '../error.ts';
 import { allowed, INIT_COMMAND } from '../read/fields.ts';
-import { createProblems, type Path, type Problems } from '../read/problems.ts';
+import { createProblems, type SpecPath, type SpecProblems } from '../read/problems.ts';
 import { readFields, readValue } from '../read/read-fields.ts';
 import { kindInFlavor } from '../read/text-fields.ts';
 import { utf8Text } from '../read/utf8-text.ts';
@@ -21,7 +21,7 @@ import {
   type PortRule,
 } from './custom-flavor.ts';
 import { type LoadedFlavor, type LocatedTemplate, placesBelow, placesIn } from './located-template.ts';
-import { type Folder, type FolderReader, readIncludes, readTemplate, runnable } from './template-files.ts';
+import { type FlavorFolder, type FolderReader, readIncludes, readTemplate, runnable } from './template-files.ts';
 
 const record = (what: string) => z.record(z.string(), z.unknown(), allowed(what));
 
@@ -90,7 +90,7 @@ export async function loadFlavor(path: string, reader: FolderReader): Promise<Lo
 interface FlavorText {
   readonly source: string;
   readonly text: string;
-  readonly problems: Problems;
+  readonly problems: SpecProblems;
 }
 
 /** The commands, each with its place. */
@@ -98,7 +98,7 @@ function readCommands(
   { setup = [], start = [], health }: { setup?: unknown[]; start?: unknown[]; health?: string },
   { source, text, problems }: FlavorText,
 ): LocatedTemplate[] {
-  const read = (kind: 'setup' | 'start' | 'health', value: unknown, place: Path): LocatedTemplate[] => {
+  const read = (kind: 'setup' | 'start' | 'health', value: unknown, place: SpecPath): LocatedTemplate[] => {
     const command = readValue(INIT_COMMAND, value, place, problems);
     const declared = { position: problems.locate(place), source };
     if (command === undefined) return [];
@@ -121,7 +121,7 @@ function isScript({ mode, located }: ReadFile): boolean {
   return /[1357]/.test(mode) || /^\ufeff?#!/.test(located.text);
 }
 
-async function readFiles(folder: Folder, given: Record<string, unknown>): Promise<ReadFile[]> {
+async function readFiles(folder: FlavorFolder, given: Record<string, unknown>): Promise<ReadFile[]> {
   const files: ReadFile[] = [];
   for (const [path, value] of Object.entries(given)) {
     const place = ['files', path];
@@ -140,7 +140,7 @@ async function readFiles(folder: Folder, given: Record<string, unknown>): Promis
   return files;
 }
 
-function readParameters(given: Record<string, unknown>, problems: Problems): CustomFlavor['parameters'] {
+function readParameters(given: Record<string, unknown>, problems: SpecProblems): CustomFlavor['parameters'] {
   const read = Object.entries(given).flatMap(([name, value]) => {
     const valid = readValue(PARAMETER_NAME, name, ['parameters', name], problems);
     return valid === undefined ? [] : [[name, JSON_VALUE.parse(value)] as const];
@@ -148,7 +148,7 @@ function readParameters(given: Record<string, unknown>, problems: Problems): Cus
   return Object.fromEntries(read);
 }
 
-function readPorts(given: Record<string, unknown>, problems: Problems): PortRule[] {
+function readPorts(given: Record<string, unknown>, problems: SpecProblems): PortRule[] {
   return Object.entries(given).flatMap(([name, value]) => {
     const source = readValue(PORT_SOURCE, name, ['ports', name], problems);
     const ports = readValue(PORT_LIST, value, ['ports', name], problems) ?? [];

@@ -1,4 +1,4 @@
-import type { Place } from '../read/problems.ts';
+import type { ProblemPlace } from '../read/problems.ts';
 import type { CustomFlavor } from './custom-flavor.ts';
 
 /** A flavor that was just read from its folder. A stored one has lost the places of its texts. */
@@ -14,9 +14,9 @@ export interface LocatedTemplate {
   readonly name: string;
   readonly text: string;
   /** Its entry in `flavor.yaml`. */
-  readonly declared: Place | undefined;
+  readonly declared: ProblemPlace | undefined;
   /** @param line in the text, from 1 @param column from 1 */
-  at(line: number, column: number): Place | undefined;
+  at(line: number, column: number): ProblemPlace | undefined;
 }
 
 /** For a text that is a file of its own. */
@@ -25,7 +25,7 @@ export function placesIn(source: string, text: string): LocatedTemplate['at'] {
 }
 
 /** For a command in `flavor.yaml`. Only the lines of a text after `|` are those of the file. */
-export function placesBelow(declared: Place | undefined, file: string): LocatedTemplate['at'] {
+export function placesBelow(declared: ProblemPlace | undefined, file: string): LocatedTemplate['at'] {
   const position = declared?.position;
   if (position?.text?.charAt(position.column - 1) !== '|') return () => declared;
   return (number) => {

@@ -5,13 +5,13 @@ import type { ClusterSpec, GroupSpec } from '../spec.ts';
  * What templates know: a read-only tree. `everswarm metadata` prints the same one. It has only facts that stay the same
  * when a machine is replaced, so that the new machine gets exactly the files of the old one.
  */
-export interface Metadata {
+export interface TemplateMetadata {
   readonly cluster: string;
   /** The user's own values from `values` in `swarm.yaml`. */
   readonly values: Readonly<Record<string, Json>>;
   /** The parameters of the flavor, with the group's values. */
   readonly parameters: Readonly<Record<string, Json>>;
-  readonly self: Self;
+  readonly self: OwnMetadata;
   /** The group of this machine. */
   readonly group: GroupMetadata;
   /** By name. */
@@ -22,10 +22,10 @@ export interface GroupMetadata {
   readonly name: string;
   readonly instanceType: string;
   /** Only machines with logical IDs, in declared order. The addresses of others aren't known in advance. */
-  readonly members: readonly Member[];
+  readonly members: readonly MemberMetadata[];
 }
 
-export interface Member {
+export interface MemberMetadata {
   /** The position in `logicalIds`, from 0. */
   readonly index: number;
   /** `index` + 1, for software that counts from 1. */
@@ -34,7 +34,7 @@ export interface Member {
 }
 
 /** `index` and `number` exist only on machines with logical IDs. */
-export interface Self extends Partial<Member> {
+export interface OwnMetadata extends Partial<MemberMetadata> {
   readonly address: string;
   readonly instance: string;
   readonly zone: string;
@@ -54,7 +54,7 @@ export function metadataOf(
   spec: ClusterSpec,
   group: string,
   options: { readonly logicalId: string | undefined; readonly parameters: Readonly<Record<string, Json>> },
-): Metadata {
+): TemplateMetadata {
   const groups = Object.fromEntries(Object.entries(spec.groups).map(([name, one]) => [name, groupMetadata(name, one)]));
   const own = groups[group];
   if (own === undefined) throw new Error(`group "${group}" is not in the spec`);

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { readIfPresent } from '../../base/read-if-present.ts';
 import { isObject } from '../read/is-object.ts';
-import type { Problems } from '../read/problems.ts';
+import type { SpecProblems } from '../read/problems.ts';
 import { readSpecText } from '../read/spec-text.ts';
 import { utf8Text } from '../read/utf8-text.ts';
 import { validate } from '../read/validate.ts';
@@ -33,7 +33,7 @@ export const FLAVOR_FOLDER = /^\.{0,2}\//;
 interface Loading {
   readonly folder: string;
   readonly reader: FolderReader;
-  readonly problems: Problems;
+  readonly problems: SpecProblems;
   /** Gets the flavors of each group. */
   readonly flavors: Map<string, readonly LoadedFlavor[]>;
 }

@@ -7,7 +7,7 @@ import { metadataOf } from './metadata.ts';
 import { SECRET_HELPERS } from './secret-references.ts';
 
 /** What a machine needs of its group's custom flavors, with all templates filled in. */
-export interface Software {
+export interface FlavorSoftware {
   readonly packages: readonly string[];
   readonly data: readonly string[];
   readonly files: readonly { readonly path: string; readonly mode: string; readonly content: string }[];
@@ -30,7 +30,7 @@ export class FlavorTemplateError extends Error {
  * @param logicalId of the machine; `undefined` in groups by size
  * @throws FlavorTemplateError
  */
-export function renderFlavors(spec: ClusterSpec, group: string, logicalId?: string): Software {
+export function renderFlavors(spec: ClusterSpec, group: string, logicalId?: string): FlavorSoftware {
   const declared = ownGroup(spec, group);
   const rendered = declared.flavors.map((flavor) => {
     const parameters = parametersOf(declared, [flavor]);
@@ -55,7 +55,7 @@ export function renderFlavors(spec: ClusterSpec, group: string, logicalId?: stri
 }
 
 /** The same for each machine with a logical ID, or once for all machines of a group with a size. */
-export function renderAllFlavors(spec: ClusterSpec, group: string): readonly Software[] {
+export function renderAllFlavors(spec: ClusterSpec, group: string): readonly FlavorSoftware[] {
   return logicalIdsOf(spec, group).map((logicalId) => renderFlavors(spec, group, logicalId));
 }
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import Handlebars from 'handlebars';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { utf8Text } from '../read/utf8-text.ts';
 import { type LocatedTemplate, placesIn } from './located-template.ts';
 
@@ -15,17 +15,17 @@ export interface FolderReader {
   fetch(url: string): Promise<Pick<Response, 'ok' | 'status' | 'text'>>;
 }
 
-export interface Folder {
+export interface FlavorFolder {
   readonly path: string;
   readonly reader: FolderReader;
-  readonly problems: Problems;
+  readonly problems: SpecProblems;
 }
 
 /** Reads a template of the folder; `undefined` if it was refused. */
 export async function readTemplate(
-  { path, reader, problems }: Folder,
+  { path, reader, problems }: FlavorFolder,
   name: string,
-  place: Path,
+  place: SpecPath,
 ): Promise<string | undefined> {
   const missing = `is not in ${path}`;
   const read = async () => (await reader.read(join(path, name), path)) ?? missing;
@@ -56,7 +56,10 @@ interface Including {
 }
 
 /** Reads the templates that others include, and those that these include. */
-export async function readIncludes(folder: Folder, texts: readonly Including[]): Promise<readonly LocatedTemplate[]> {
+export async function readIncludes(
+  folder: FlavorFolder,
+  texts: readonly Including[],
+): Promise<readonly LocatedTemplate[]> {
   const includes = new Map<string, LocatedTemplate>();
   const open = texts.toSorted((one, other) => Number(one.runs) - Number(other.runs));
   for (let from = open.pop(); from !== undefined; from = open.pop()) {
@@ -90,7 +93,7 @@ function includedBy(template: string): readonly string[] {
 }
 
 /** Downloads a template. Its address ends with the hash of its content, so it can't change unnoticed. */
-async function download({ reader, problems }: Folder, address: string): Promise<string | undefined> {
+async function download({ reader, problems }: FlavorFolder, address: string): Promise<string | undefined> {
   const [, url = '', hash = ''] = /^(https:\/\/[^#\s]+)#sha256=([0-9a-f]{64})$/.exec(address) ?? [];
   const place = ['files'];
   if (url === '') {

@@ -1,7 +1,7 @@
 import { StructureError } from './print-check.ts';
 
 /** What a template does wrong, and where: both numbers count from 1. */
-export interface Mistake {
+export interface TemplateMistake {
   readonly line: number;
   readonly column: number;
   readonly found: string;
@@ -11,8 +11,8 @@ export interface Mistake {
 const NAMES = 'a name that `everswarm metadata` prints';
 
 class Known extends Error {
-  readonly mistake: Mistake;
-  constructor(mistake: Mistake) {
+  readonly mistake: TemplateMistake;
+  constructor(mistake: TemplateMistake) {
     super(mistake.found);
     this.mistake = mistake;
   }
@@ -29,7 +29,7 @@ export function refuseWholeJson(template: string): void {
   if (mistake !== undefined) throw new Known(mistake);
 }
 
-function dockerFormat(text: string, pattern: RegExp): Mistake | undefined {
+function dockerFormat(text: string, pattern: RegExp): TemplateMistake | undefined {
   const lines = text.split('\n');
   const index = lines.findIndex((one) => pattern.test(one));
   const found = pattern.exec(lines[index] ?? '');
@@ -40,7 +40,7 @@ function dockerFormat(text: string, pattern: RegExp): Mistake | undefined {
 }
 
 /** Says in plain words what an error of Handlebars means, and where in the template its cause is. */
-export function mistakeOf(error: unknown, template: string): Mistake {
+export function mistakeOf(error: unknown, template: string): TemplateMistake {
   if (error instanceof Known) return error.mistake;
   const message = error instanceof Error ? error.message : String(error);
   const [, parsed] = /^(?:Parse error|Lexical error) on line (\d+)/.exec(message) ?? [];

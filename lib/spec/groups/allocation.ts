@@ -1,12 +1,16 @@
 import { ALLOCATION_FIELDS, LOGICAL_ID, whole } from '../read/fields.ts';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { readFields, readValue } from '../read/read-fields.ts';
 import type { Allocation } from '../spec.ts';
 
 export const RANGE_FIELDS = { min: whole(0, 1000), max: whole(1, 1000) };
 
 /** Reads a group's `allocation`. @returns `undefined` if it was refused */
-export function readAllocation(value: Record<string, unknown>, path: Path, problems: Problems): Allocation | undefined {
+export function readAllocation(
+  value: Record<string, unknown>,
+  path: SpecPath,
+  problems: SpecProblems,
+): Allocation | undefined {
   const { logicalIds, size } = readFields(ALLOCATION_FIELDS, [], value, path, problems);
   const named = ['logicalIds', 'size'].filter((key) => Object.hasOwn(value, key));
   if (named.length !== 1) {
@@ -23,7 +27,7 @@ export function readAllocation(value: Record<string, unknown>, path: Path, probl
   return { kind: 'logicalIds', logicalIds: read.map((id) => id ?? '') };
 }
 
-function readRange(value: Record<string, unknown>, path: Path, problems: Problems): Allocation | undefined {
+function readRange(value: Record<string, unknown>, path: SpecPath, problems: SpecProblems): Allocation | undefined {
   const { min, max } = readFields(RANGE_FIELDS, ['min', 'max'], value, path, problems);
   if (min === undefined || max === undefined) return undefined;
   if (min >= max) {

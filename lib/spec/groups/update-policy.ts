@@ -32,7 +32,7 @@ export function refreshTime({ refresh }: Pick<UpdatePolicy, 'refresh'>): number 
 }
 
 /** How many machines of a group may be missing at a time, and how many extra machines it may have. */
-export interface Allowance {
+export interface RolloutAllowance {
   /** From 0 to the group's size. */
   readonly unavailable: number;
   readonly surge: number;
@@ -44,7 +44,7 @@ export interface Allowance {
  * otherwise: 25 % of three machines without surge replaces one at a time. An empty group has no machine to miss.
  * Source of the rule: `ResolveFenceposts` in pkg/controller/deployment/util of Kubernetes.
  */
-export function allowance(policy: Pick<UpdatePolicy, 'maxUnavailable' | 'maxSurge'>, size: number): Allowance {
+export function allowance(policy: Pick<UpdatePolicy, 'maxUnavailable' | 'maxSurge'>, size: number): RolloutAllowance {
   const surge = machines(policy.maxSurge, size, Math.ceil);
   const unavailable = machines(policy.maxUnavailable, size, Math.floor);
   return { unavailable: Math.min(size, surge === 0 ? Math.max(1, unavailable) : unavailable), surge };

@@ -12,11 +12,11 @@ import {
 import { checkIngress } from '../settings/ingress.ts';
 import { defaultOverlay, formatUsable, subnetCidrs, usableAddresses } from '../settings/network.ts';
 import type { NetworkSpec } from '../spec.ts';
-import type { Draft, DraftGroup } from './draft.ts';
-import type { Problems } from './problems.ts';
+import type { DraftGroup, DraftSpec } from './draft.ts';
+import type { SpecProblems } from './problems.ts';
 
 /** Checks the rules that span several fields. Skips fields that could not be read, and reports every problem it finds. */
-export function checkDraft(draft: Draft, problems: Problems): void {
+export function checkDraft(draft: DraftSpec, problems: SpecProblems): void {
   // Addresses are checked only against a valid network: otherwise one typo would cause a dozen problems.
   const network = draft.network !== undefined && checkNetwork(draft.network, problems) ? draft.network : undefined;
   checkIngress(draft, problems);
@@ -43,7 +43,7 @@ const SPECIAL = [
   { base: 0xe0000000, prefix: 3 },
 ];
 
-function checkNetwork(network: NetworkSpec, problems: Problems): boolean {
+function checkNetwork(network: NetworkSpec, problems: SpecProblems): boolean {
   const before = problems.all.length;
   const path = ['network', 'cidr'];
   const vpc = parseCidr(network.cidr);
@@ -74,7 +74,7 @@ function checkNetwork(network: NetworkSpec, problems: Problems): boolean {
   return problems.all.length === before;
 }
 
-function checkOverlay(overlay: NetworkSpec['overlay'], vpc: Cidr, problems: Problems): void {
+function checkOverlay(overlay: NetworkSpec['overlay'], vpc: Cidr, problems: SpecProblems): void {
   const path = ['network', 'overlay', 'cidr'];
   const block = parseCidr(overlay.cidr);
   if (block === undefined || !isCanonical(block) || block.prefix > overlay.subnetMask) {
@@ -88,7 +88,7 @@ function checkOverlay(overlay: NetworkSpec['overlay'], vpc: Cidr, problems: Prob
   problems.add(path, overlay.cidr, found, `another private block, e.g. ${defaultOverlay(formatCidr(vpc)).cidr}`);
 }
 
-function checkManagers(groups: readonly DraftGroup[], problems: Problems): void {
+function checkManagers(groups: readonly DraftGroup[], problems: SpecProblems): void {
   const managers = groups.filter((group) => group.flavor === 'swarm-manager');
   const workers = groups.find((group) => group.flavor === 'swarm-worker');
   // A group whose flavor could not be read may be the group of managers.
@@ -119,7 +119,7 @@ function checkManagers(groups: readonly DraftGroup[], problems: Problems): void 
 }
 
 /** The controller counts the tasks that find no place, so only the Swarm's workers can have a range. */
-function checkRanges(groups: readonly DraftGroup[], problems: Problems): void {
+function checkRanges(groups: readonly DraftGroup[], problems: SpecProblems): void {
   for (const { path, flavor, allocation } of groups) {
     if (allocation?.kind !== 'size' || allocation.range === undefined) continue;
     if (flavor === 'swarm-worker' || flavor === undefined) continue;
@@ -129,7 +129,7 @@ function checkRanges(groups: readonly DraftGroup[], problems: Problems): void {
 }
 
 /** Only managers can be kept free of workloads, and only if workers can run the services. */
-function checkWorkloads(groups: readonly DraftGroup[], problems: Problems): void {
+function checkWorkloads(groups: readonly DraftGroup[], problems: SpecProblems): void {
   // A group whose flavor could not be read may be a group of workers.
   const hasWorkers = groups.some(({ flavor }) => flavor === 'swarm-worker' || flavor === undefined);
   for (const { path, flavor, workloads } of groups) {
@@ -144,7 +144,11 @@ function checkWorkloads(groups: readonly DraftGroup[], problems: Problems): void
   }
 }
 
-function checkLogicalIds(groups: readonly DraftGroup[], network: NetworkSpec | undefined, problems: Problems): void {
+function checkLogicalIds(
+  groups: readonly DraftGroup[],
+  network: NetworkSpec | undefined,
+  problems: SpecProblems,
+): void {
   const owners = new Map<number, string>();
   for (const { name, path, allocation } of groups) {
     if (allocation?.kind !== 'logicalIds') continue;
@@ -170,7 +174,7 @@ function checkPlace(
   logicalId: string,
   address: number,
   network: NetworkSpec,
-  problems: Problems,
+  problems: SpecProblems,
 ): void {
   const subnets = subnetCidrs(network);
   const subnet = subnets.find((block) => contains(block, address));
@@ -185,7 +189,7 @@ function checkPlace(
   }
 }
 
-function checkCapacity(groups: readonly DraftGroup[], network: NetworkSpec | undefined, problems: Problems): void {
+function checkCapacity(groups: readonly DraftGroup[], network: NetworkSpec | undefined, problems: SpecProblems): void {
   if (network === undefined) return;
   const wanted = groups.reduce((sum, { allocation }) => {
     if (allocation === undefined) return sum;
@@ -199,7 +203,7 @@ function checkCapacity(groups: readonly DraftGroup[], network: NetworkSpec | und
 }
 
 /** Source: https://docs.aws.amazon.com/ebs/latest/userguide/ebs-volume-types.html */
-function checkVolume({ path, volume }: DraftGroup, problems: Problems): void {
+function checkVolume({ path, volume }: DraftGroup, problems: SpecProblems): void {
   if (volume === undefined || volume.sizeGiB >= 4 || volume.type === 'gp3' || volume.type === 'gp2') return;
   problems.add([...path, 'volume', 'sizeGiB'], volume.sizeGiB, `is too small for ${volume.type}`, '4 to 16384 (GiB)');
 }

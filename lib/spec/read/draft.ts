@@ -44,13 +44,13 @@ import {
   VOLUME_FIELDS,
 } from './fields.ts';
 import { isObject } from './is-object.ts';
-import type { Path, Problems } from './problems.ts';
+import type { SpecPath, SpecProblems } from './problems.ts';
 import { isPrototypeKey } from './prototype-keys.ts';
 import { readFields, readValue } from './read-fields.ts';
 import { readUpdate } from './read-update.ts';
 
 /** A partly readable cluster. Refused fields are `undefined`, so that the others can still be checked. */
-export interface Draft extends Pick<ClusterSpec, 'roles' | 'buckets' | 'github'> {
+export interface DraftSpec extends Pick<ClusterSpec, 'roles' | 'buckets' | 'github'> {
   readonly cluster: string | undefined;
   readonly network: NetworkSpec | undefined;
   readonly registries: readonly RegistrySpec[];
@@ -63,7 +63,7 @@ export interface Draft extends Pick<ClusterSpec, 'roles' | 'buckets' | 'github'>
 
 export interface DraftGroup {
   readonly name: string;
-  readonly path: Path;
+  readonly path: SpecPath;
   readonly flavor: FlavorName | undefined;
   readonly allocation: Allocation | undefined;
   readonly workloads: boolean | undefined;
@@ -114,7 +114,7 @@ export const DEFAULT_GROUP = {
   parameters: {},
 };
 
-export function readDraft(value: unknown, problems: Problems): Draft {
+export function readDraft(value: unknown, problems: SpecProblems): DraftSpec {
   if (!isObject(value)) {
     const found = value === null ? 'the document is empty, so it is not a cluster' : 'is not a cluster';
     problems.add([], value ?? undefined, found, 'a mapping with `cluster`, `network` and `groups`');
@@ -146,7 +146,7 @@ export function readDraft(value: unknown, problems: Problems): Draft {
   };
 }
 
-function readNetwork(value: Record<string, unknown>, problems: Problems): NetworkSpec | undefined {
+function readNetwork(value: Record<string, unknown>, problems: SpecProblems): NetworkSpec | undefined {
   const given = { ...DEFAULT_NETWORK, ...value };
   const fields = readFields(NETWORK_FIELDS, REQUIRED.network, given, ['network'], problems);
   const { cidr, zones, subnetMask } = fields;
@@ -155,14 +155,14 @@ function readNetwork(value: Record<string, unknown>, problems: Problems): Networ
   return overlay && { cidr, zones, subnetMask, overlay };
 }
 
-function readOverlay(value: Record<string, unknown>, vpc: string, problems: Problems): OverlaySpec | undefined {
+function readOverlay(value: Record<string, unknown>, vpc: string, problems: SpecProblems): OverlaySpec | undefined {
   const given = { ...defaultOverlay(vpc), ...value };
   const { cidr, subnetMask } = readFields(OVERLAY_FIELDS, [], given, ['network', 'overlay'], problems);
   return cidr === undefined || subnetMask === undefined ? undefined : { cidr, subnetMask };
 }
 
 /** @param logs the cluster's `logs`, which a group can replace */
-function readGroup(name: string, value: unknown, logs: LogsName, problems: Problems): DraftGroup {
+function readGroup(name: string, value: unknown, logs: LogsName, problems: SpecProblems): DraftGroup {
   const path = ['groups', name];
   const refused = {
     flavor: undefined,
@@ -228,8 +228,8 @@ function readGroup(name: string, value: unknown, logs: LogsName, problems: Probl
 function readAmi(
   value: string | Record<string, unknown> | undefined,
   instanceType: string,
-  path: Path,
-  problems: Problems,
+  path: SpecPath,
+  problems: SpecProblems,
 ): AmiChoice | undefined {
   if (value === undefined) return undefined;
   // An empty section has the default.
@@ -250,7 +250,7 @@ function readAmi(
   return id === undefined ? undefined : { source: { kind: 'id', imageId: id }, docker };
 }
 
-function readVolume(value: Record<string, unknown>, path: Path, problems: Problems): VolumeSpec | undefined {
+function readVolume(value: Record<string, unknown>, path: SpecPath, problems: SpecProblems): VolumeSpec | undefined {
   const { sizeGiB, type } = readFields(VOLUME_FIELDS, [], { ...DEFAULT_VOLUME, ...value }, path, problems);
   return sizeGiB === undefined || type === undefined ? undefined : { sizeGiB, type };
 }
@@ -261,8 +261,8 @@ const SYSCTL = { key: SYSCTL_KEY, value: SYSCTL_VALUE };
 function readTexts(
   value: Record<string, unknown>,
   schemas: typeof LABEL | typeof SYSCTL,
-  path: Path,
-  problems: Problems,
+  path: SpecPath,
+  problems: SpecProblems,
 ): Record<string, string> {
   const texts: [string, string][] = [];
   for (const [key, given] of Object.entries(value)) {
@@ -277,7 +277,11 @@ function readTexts(
   return Object.fromEntries(texts);
 }
 
-function readValues(value: Record<string, unknown>, path: Path, problems: Problems): Readonly<Record<string, Json>> {
+function readValues(
+  value: Record<string, unknown>,
+  path: SpecPath,
+  problems: SpecProblems,
+): Readonly<Record<string, Json>> {
   const read = Object.entries(value).flatMap(([name, given]): [string, Json][] => {
     const known = readValue(PARAMETER_NAME, name, [...path, name], problems);
     return known === undefined ? [] : [[name, JSON_VALUE.parse(given)]];

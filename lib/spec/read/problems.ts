@@ -1,21 +1,21 @@
 import type { Position, SpecProblem } from '../error.ts';
 
-export type Path = readonly (string | number)[];
+export type SpecPath = readonly (string | number)[];
 
 /** Where a problem is, if it is in another file than the document. */
-export type Place = Pick<SpecProblem, 'position' | 'source'>;
+export type ProblemPlace = Pick<SpecProblem, 'position' | 'source'>;
 
 /** Collects all problems of a document, so that one error reports them together. */
-export interface Problems {
+export interface SpecProblems {
   /** @param place if the cause is elsewhere, e.g. in the file of a flavor */
-  add(path: Path, value: unknown, found: string, allowed: string, place?: Place): void;
+  add(path: SpecPath, value: unknown, found: string, allowed: string, place?: ProblemPlace): void;
   /** The position of a value in the source text. */
-  locate(path: Path): Position | undefined;
+  locate(path: SpecPath): Position | undefined;
   readonly all: readonly SpecProblem[];
 }
 
 /** @param locate finds the position of a path in the source text */
-export function createProblems(locate: (path: Path) => Position | undefined): Problems {
+export function createProblems(locate: (path: SpecPath) => Position | undefined): SpecProblems {
   const all: SpecProblem[] = [];
   return {
     all,
@@ -27,7 +27,7 @@ export function createProblems(locate: (path: Path) => Position | undefined): Pr
 }
 
 /** E.g. `groups.managers.allocation.logicalIds[1]`. Quotes names that are not identifiers: `labels["a b"]`. */
-export function formatPath(path: Path): string {
+export function formatPath(path: SpecPath): string {
   let text = '';
   for (const part of path) {
     if (typeof part === 'number') text += `[${part}]`;

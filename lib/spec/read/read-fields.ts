@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { suggest } from '../../base/text/suggest.ts';
-import type { Path, Problems } from './problems.ts';
+import type { SpecPath, SpecProblems } from './problems.ts';
 import { isPrototypeKey } from './prototype-keys.ts';
 
 type Shape<S> = { readonly [K in keyof S]: z.ZodType };
@@ -14,8 +14,8 @@ export function readFields<S extends Shape<S>>(
   shape: S,
   required: readonly (keyof S & string)[],
   value: Readonly<Record<string, unknown>>,
-  path: Path,
-  problems: Problems,
+  path: SpecPath,
+  problems: SpecProblems,
 ): Values<S> {
   const known = Object.keys(shape);
   for (const key of Object.keys(value)) {
@@ -43,8 +43,8 @@ function isExtension(key: string): boolean {
 export function readValue<T extends z.ZodType>(
   schema: T,
   value: unknown,
-  path: Path,
-  problems: Problems,
+  path: SpecPath,
+  problems: SpecProblems,
 ): z.output<T> | undefined {
   const result = z.safeParse(schema, value);
   if (result.success) return result.data;
@@ -65,7 +65,7 @@ export function readValue<T extends z.ZodType>(
 }
 
 /** Names the wrong items, if the list itself is right. @returns whether it is such a list */
-function refuseItems({ issues }: z.ZodError, list: unknown, path: Path, problems: Problems): boolean {
+function refuseItems({ issues }: z.ZodError, list: unknown, path: SpecPath, problems: SpecProblems): boolean {
   if (!Array.isArray(list) || issues.some((issue) => issue.path.length === 0)) return false;
   for (const [index, item] of list.entries()) {
     const own = issues.filter((issue) => issue.path[0] === index);
@@ -79,7 +79,7 @@ function messagesOf({ issues }: Pick<z.ZodError, 'issues'>): string {
   return [...new Set(issues.map((issue) => issue.message))].join('; ');
 }
 
-function refuseUnknown(key: string, known: readonly string[], path: Path, problems: Problems): void {
+function refuseUnknown(key: string, known: readonly string[], path: SpecPath, problems: SpecProblems): void {
   if (isPrototypeKey(key)) {
     problems.add([...path, key], undefined, 'is a name that JavaScript reserves', 'another name');
     return;

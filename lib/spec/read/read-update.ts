@@ -1,7 +1,7 @@
 import { defaultUpdate } from '../groups/update-policy.ts';
 import type { Allocation, AmiChoice, Amount, FlavorName, UpdatePolicy } from '../spec.ts';
 import { UPDATE_FIELDS } from './fields.ts';
-import type { Path, Problems } from './problems.ts';
+import type { SpecPath, SpecProblems } from './problems.ts';
 import { readFields } from './read-fields.ts';
 
 interface GroupFields {
@@ -14,8 +14,8 @@ interface GroupFields {
 export function readUpdate(
   value: Record<string, unknown>,
   { allocation, ami, flavor }: GroupFields,
-  path: Path,
-  problems: Problems,
+  path: SpecPath,
+  problems: SpecProblems,
 ): UpdatePolicy | undefined {
   const before = problems.all.length;
   const given = readFields(UPDATE_FIELDS, [], value, path, problems);
@@ -35,7 +35,7 @@ export function readUpdate(
   return problems.all.length === before ? policy : undefined;
 }
 
-function checkLogicalIds({ maxUnavailable, maxSurge }: UpdatePolicy, path: Path, problems: Problems): void {
+function checkLogicalIds({ maxUnavailable, maxSurge }: UpdatePolicy, path: SpecPath, problems: SpecProblems): void {
   if (maxSurge.kind !== 'count' || maxSurge.count !== 0) {
     const found = 'is not possible with logical IDs: an address has only one machine at a time';
     problems.add([...path, 'maxSurge'], declaredAmount(maxSurge), found, '0');
@@ -46,7 +46,7 @@ function checkLogicalIds({ maxUnavailable, maxSurge }: UpdatePolicy, path: Path,
   }
 }
 
-function checkSized({ maxUnavailable, maxSurge }: UpdatePolicy, path: Path, problems: Problems): void {
+function checkSized({ maxUnavailable, maxSurge }: UpdatePolicy, path: SpecPath, problems: SpecProblems): void {
   if (!isZero(maxUnavailable) || !isZero(maxSurge)) return;
   const found = 'has `maxUnavailable` and `maxSurge` both 0, so no machine could be replaced';
   problems.add(path, undefined, found, 'at least 1 or 1% for one of them');

@@ -1,18 +1,21 @@
 import { SpecError } from '../error.ts';
 import { readYaml } from '../yaml/read-yaml.ts';
 import { isObject } from './is-object.ts';
-import { createProblems, type Path, type Problems } from './problems.ts';
+import { createProblems, type SpecPath, type SpecProblems } from './problems.ts';
 import { kindInSpec } from './text-fields.ts';
 
 /** Reads the text of `swarm.yaml` as plain data. @throws SpecError if it can't be read at all */
-export function readSpecText(text: string, source: string): { readonly value: unknown; readonly problems: Problems } {
+export function readSpecText(
+  text: string,
+  source: string,
+): { readonly value: unknown; readonly problems: SpecProblems } {
   const { problems, document } = readYaml(text, { problemsAt: createProblems, kindOf: kindInSpec });
   if (document === undefined) throw new SpecError(problems.all, source);
   return { value: withoutFlavors(document.value, problems), problems };
 }
 
 /** Only stored specs have the field `flavors`. In a file, `flavor` names the folders too. */
-function withoutFlavors(value: unknown, problems: Problems): unknown {
+function withoutFlavors(value: unknown, problems: SpecProblems): unknown {
   if (!isObject(value) || !isObject(value['groups'])) return value;
   const groups = Object.entries(value['groups']).map(([name, group]) => {
     if (!isObject(group) || !Object.hasOwn(group, 'flavors')) return [name, group];
@@ -23,7 +26,7 @@ function withoutFlavors(value: unknown, problems: Problems): unknown {
   return { ...value, groups: Object.fromEntries(groups) };
 }
 
-function refuse(path: Path, named: readonly unknown[], problems: Problems): void {
+function refuse(path: SpecPath, named: readonly unknown[], problems: SpecProblems): void {
   const all = named.flat(2).filter((one) => typeof one === 'string');
   problems.add(path, undefined, 'is not a known field', `\`flavor: [${[...new Set(all)].join(', ')}]\``);
 }

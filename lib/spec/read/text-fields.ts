@@ -1,8 +1,8 @@
 import type { TextKind } from '../yaml/typed-text.ts';
-import type { Path } from './problems.ts';
+import type { SpecPath } from './problems.ts';
 
 /** Which fields of `swarm.yaml` reach the machines as their author typed them. */
-export function kindInSpec(path: Path): TextKind | undefined {
+export function kindInSpec(path: SpecPath): TextKind | undefined {
   const [top, , field, ...rest] = path;
   if (top === 'values') return path.length > 1 ? 'data' : undefined;
   if (top !== 'groups' || rest.length === 0) return undefined;
@@ -12,7 +12,7 @@ export function kindInSpec(path: Path): TextKind | undefined {
 }
 
 /** The same for `flavor.yaml`. */
-export function kindInFlavor([field, ...rest]: Path): TextKind | undefined {
+export function kindInFlavor([field, ...rest]: SpecPath): TextKind | undefined {
   if (field === 'health') return 'command';
   if (rest.length === 0) return undefined;
   if (field === 'setup' || field === 'start') return 'command';

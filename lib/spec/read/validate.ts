@@ -8,7 +8,7 @@ import { hasRoles } from '../settings/roles.ts';
 import type { ClusterSpec, GroupSpec } from '../spec.ts';
 import { checkDraft } from './checks.ts';
 import { readDraft } from './draft.ts';
-import type { Problems } from './problems.ts';
+import type { SpecProblems } from './problems.ts';
 
 /**
  * Turns the plain data of `swarm.yaml` into a spec. `problems` may already have entries.
@@ -17,7 +17,7 @@ import type { Problems } from './problems.ts';
  */
 export function validate(
   value: unknown,
-  problems: Problems,
+  problems: SpecProblems,
   source: string,
   loaded?: ReadonlyMap<string, readonly LoadedFlavor[]>,
 ): ClusterSpec {

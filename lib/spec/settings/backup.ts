@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { allowed, oneOf, whole } from '../read/fields.ts';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { readFields } from '../read/read-fields.ts';
 import { type Allocation, BACKUP_TIMES, type BackupSpec, type ClusterSpec, type GroupSpec } from '../spec.ts';
 
@@ -21,8 +21,8 @@ export const DEFAULT_BACKUP: BackupSpec = { every: '24h', keep: 7 };
 export function readBackup(
   value: z.output<typeof BACKUP>,
   allocation: Allocation | undefined,
-  path: Path,
-  problems: Problems,
+  path: SpecPath,
+  problems: SpecProblems,
 ): GroupSpec['backup'] {
   if (value === 'none') return value;
   if (allocation?.kind === 'size') {

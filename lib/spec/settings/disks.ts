@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { hasSwarm } from '../groups/groups.ts';
-import type { Draft } from '../read/draft.ts';
+import type { DraftSpec } from '../read/draft.ts';
 import { allowed } from '../read/fields.ts';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { readFields } from '../read/read-fields.ts';
 import type { BackupSpec, ClusterSpec, DiskSettings } from '../spec.ts';
 import { BACKUP, DEFAULT_BACKUP, readBackup } from './backup.ts';
@@ -26,7 +26,7 @@ export const VOLUMES_FIELDS = {
   beforeRelease: z.string(DAYS).regex(/^(none|[1-9]\d?d)$/, DAYS),
   window: z.string(allowed(WINDOWS)),
 };
-const PATH: Path = ['volumes'];
+const PATH: SpecPath = ['volumes'];
 
 const FAULTS = {
   form: ['is not a weekly window', WINDOWS],
@@ -37,7 +37,7 @@ const FAULTS = {
 /** @returns `undefined` if nothing is declared, so that the text of such specs stays the same */
 export function readDiskSettings(
   value: Readonly<Record<string, unknown>>,
-  problems: Problems,
+  problems: SpecProblems,
 ): DiskSettings | undefined {
   const { window, beforeRelease, ...fields } = readFields(VOLUMES_FIELDS, [], value, PATH, problems);
   const backup = fields.backup && readBackup(fields.backup, undefined, [...PATH, 'backup'], problems);
@@ -51,7 +51,7 @@ export function readDiskSettings(
   };
 }
 
-export function checkDiskSettings({ volumes, groups }: Draft, problems: Problems): void {
+export function checkDiskSettings({ volumes, groups }: DraftSpec, problems: SpecProblems): void {
   const maybeManagers = groups?.some(({ flavor }) => flavor === undefined || flavor === 'swarm-manager') ?? true;
   if (volumes === undefined || maybeManagers) return;
   problems.add(

@@ -1,5 +1,5 @@
 import { domainToASCII } from 'node:url';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 
 /**
  * A load balancer has only letters after the last dot, and at most 128 characters, of which `*.` takes two.
@@ -9,7 +9,7 @@ const DOMAIN = /^(?=.{1,126}$)(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z]{2
 const EXAMPLE = 'a name such as example.com';
 
 /** Reads a domain name. It may have capitals and a final dot. @returns it in lower case; `undefined` if it was refused */
-export function readDomain(value: unknown, path: Path, problems: Problems): string | undefined {
+export function readDomain(value: unknown, path: SpecPath, problems: SpecProblems): string | undefined {
   const name = typeof value === 'string' ? value.trim().toLowerCase().replace(/\.$/, '') : '';
   if (DOMAIN.test(name)) return name;
   problems.add(path, value ?? undefined, value === null ? 'is empty' : 'is not a domain name', remedyFor(name));

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { allowed, text } from '../read/fields.ts';
-import type { Problems } from '../read/problems.ts';
+import type { SpecProblems } from '../read/problems.ts';
 import { readFields } from '../read/read-fields.ts';
 
 /** The workflows that may deploy. */
@@ -29,7 +29,7 @@ export const GITHUB_FIELDS = {
   previews: z.boolean(allowed('true or false')),
 };
 
-export function readGitHub(value: Readonly<Record<string, unknown>>, problems: Problems): GitHubSpec | undefined {
+export function readGitHub(value: Readonly<Record<string, unknown>>, problems: SpecProblems): GitHubSpec | undefined {
   const {
     repository,
     branch,

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import type { Draft } from '../read/draft.ts';
+import type { DraftSpec } from '../read/draft.ts';
 import { allowed, text } from '../read/fields.ts';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { readFields, readValue } from '../read/read-fields.ts';
 import type { DomainSpec, IngressSpec } from '../spec.ts';
 import { readDomain } from './domain-name.ts';
@@ -42,7 +42,7 @@ const ONE_OTHER = z.record(z.string(), z.unknown(), allowed(`a domain with its z
 
 export const INGRESS_FIELDS = { ...DOMAIN_FIELDS, others: z.array(z.unknown(), allowed(`a list such as [${OTHER}]`)) };
 
-const PATH: Path = ['ingress'];
+const PATH: SpecPath = ['ingress'];
 
 /** Source of the length: ACM API Reference, `RequestCertificate`, `DomainName`. */
 const LONGEST_OF_ACM = 64;
@@ -53,7 +53,7 @@ const LONGEST_WITH_WWW = 124;
 
 type Given = Readonly<Record<string, unknown>>;
 
-export function readIngress(value: Given, problems: Problems): IngressSpec {
+export function readIngress(value: Given, problems: SpecProblems): IngressSpec {
   const { others: list = [], ...fields } = readFields(INGRESS_FIELDS, [], value, PATH, problems);
   const first = domainOf(fields, value, PATH, problems);
   if (list.length > MOST_OTHERS) {
@@ -74,7 +74,7 @@ export function readIngress(value: Given, problems: Problems): IngressSpec {
   return { ...first, ...(others.length > 0 && { others }) };
 }
 
-function readOther(item: unknown, path: Path, problems: Problems): DomainSpec {
+function readOther(item: unknown, path: SpecPath, problems: SpecProblems): DomainSpec {
   const value = readValue(ONE_OTHER, item, path, problems);
   if (value === undefined) return {};
   const fields = readFields(DOMAIN_FIELDS, [], value, path, problems);
@@ -86,8 +86,8 @@ function readOther(item: unknown, path: Path, problems: Problems): DomainSpec {
 function domainOf(
   { domain: given, ...fields }: Omit<DomainSpec, 'domain'> & { readonly domain?: unknown },
   value: Given,
-  path: Path,
-  problems: Problems,
+  path: SpecPath,
+  problems: SpecProblems,
 ): DomainSpec {
   const domain = given === undefined ? undefined : readDomain(given, [...path, 'domain'], problems);
   checkFields(value, path, problems);
@@ -107,7 +107,7 @@ function domainOf(
 }
 
 /** Checks which fields are together. Their values may be invalid. */
-function checkFields(value: Given, path: Path, problems: Problems): void {
+function checkFields(value: Given, path: SpecPath, problems: SpecProblems): void {
   const has = (key: keyof DomainSpec) => Object.hasOwn(value, key);
   const refuse = (key: string, found: string, remedy: string) => {
     problems.add([...path, key], undefined, found, remedy);
@@ -166,7 +166,7 @@ export function secureIngress({ zone, certificate, ...rest }: DomainSpec): Secur
 }
 
 /** A load balancer needs two zones, and managers to which it sends the requests. */
-export function checkIngress({ ingress, network, groups }: Draft, problems: Problems): void {
+export function checkIngress({ ingress, network, groups }: DraftSpec, problems: SpecProblems): void {
   if (ingress === undefined) return;
   if (network?.zones === 1) {
     const remedy = '2 or 3 zones, or no `ingress`';

@@ -1,5 +1,5 @@
 import type { EngineSettings } from '../engine/engine-fields.ts';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import type { ClusterSpec, CommittedSpec, LogsName } from '../spec.ts';
 
 /** Whether any group declares `logs: cloudwatch`. */
@@ -13,7 +13,7 @@ export function logGroupOf({ spec, deployment }: Pick<CommittedSpec, 'spec' | 'd
 }
 
 /** Refuses log settings that leave no files which `templates/programs/logs.py` can read. */
-export function checkLogDriver(logs: LogsName, engine: EngineSettings, path: Path, problems: Problems): void {
+export function checkLogDriver(logs: LogsName, engine: EngineSettings, path: SpecPath, problems: SpecProblems): void {
   if (logs === 'docker') return;
   const { 'log-driver': driver = 'json-file', 'log-opts': options = {} } = engine;
   const remedy = 'or `logs: docker` for this group';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { allowed, text } from '../read/fields.ts';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { readFields, readValue } from '../read/read-fields.ts';
 import type { NotifySpec } from '../spec.ts';
 
@@ -23,11 +23,11 @@ export const NOTIFY_FIELDS = {
   chat: text(/^(arn:[a-z-]+:secretsmanager:[a-z0-9-]+:\d{12}:secret:)?[\w/+=.@-]{1,250}$/, SECRET),
 };
 
-const PATH: Path = ['notify'];
+const PATH: SpecPath = ['notify'];
 const WEBHOOK = /:\/\/|hooks\.slack\.com|\/api\/webhooks\//;
 
 /** @returns `undefined` if the section is empty */
-export function readNotify(value: Readonly<Record<string, unknown>>, problems: Problems): NotifySpec | undefined {
+export function readNotify(value: Readonly<Record<string, unknown>>, problems: SpecProblems): NotifySpec | undefined {
   // Whoever has the URL can write into the channel. So no error repeats it.
   const leaked = Object.keys(value).filter((key) => WEBHOOK.test(JSON.stringify(value[key]) ?? ''));
   for (const key of leaked) {
@@ -44,7 +44,7 @@ export function readNotify(value: Readonly<Record<string, unknown>>, problems: P
   return { email, ...(chat !== undefined && { chat }) };
 }
 
-function readAddresses(given: string | readonly unknown[], problems: Problems): readonly string[] {
+function readAddresses(given: string | readonly unknown[], problems: SpecProblems): readonly string[] {
   const read: string[] = [];
   for (const [index, value] of [given].flat().entries()) {
     const path = typeof given === 'string' ? [...PATH, 'email'] : [...PATH, 'email', index];

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { allowed, text } from '../read/fields.ts';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { readFields } from '../read/read-fields.ts';
 import type { RegistrySpec } from '../spec.ts';
 
@@ -32,7 +32,7 @@ const DOCKER_HUB = ['index.docker.io', 'registry-1.docker.io', 'registry.hub.doc
 /** The beginnings of access tokens of GitHub, GitLab and Docker Hub. */
 const ACCESS_TOKEN = /^(gh[opsur]_|github_pat_|glpat-|dckr_(pat|oat)_)/;
 
-export function readRegistries(values: readonly unknown[], problems: Problems): readonly RegistrySpec[] {
+export function readRegistries(values: readonly unknown[], problems: SpecProblems): readonly RegistrySpec[] {
   const read: RegistrySpec[] = [];
   for (const [index, value] of values.entries()) {
     const path = ['registries', index];
@@ -46,7 +46,7 @@ export function readRegistries(values: readonly unknown[], problems: Problems): 
   return read;
 }
 
-function readRegistry(value: unknown, path: Path, problems: Problems): RegistrySpec | undefined {
+function readRegistry(value: unknown, path: SpecPath, problems: SpecProblems): RegistrySpec | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     problems.add(path, value, 'is not a registry', FORMS);
     return undefined;

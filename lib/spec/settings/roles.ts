@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { suggest } from '../../base/text/suggest.ts';
 import { allowed, NAME, NAME_ALLOWED, text } from '../read/fields.ts';
 import { isObject } from '../read/is-object.ts';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { isPrototypeKey } from '../read/prototype-keys.ts';
 import { readFields, readValue } from '../read/read-fields.ts';
 import type { ClusterSpec } from '../spec.ts';
@@ -102,7 +102,7 @@ type Section = Readonly<Record<string, unknown>>;
 /** Reads the sections `roles` and `buckets`. An empty one is left out, so that the text of other specs stays the same. */
 export function readAccess(
   given: { readonly roles?: Section; readonly buckets?: Section },
-  problems: Problems,
+  problems: SpecProblems,
 ): Pick<ClusterSpec, 'roles' | 'buckets'> {
   const buckets = readNamed('buckets', given.buckets, problems, (value, path) => {
     return readFields(BUCKET_FIELDS, [], value, path, problems);
@@ -118,8 +118,8 @@ export function readAccess(
 function readNamed<T>(
   section: string,
   given: Section | undefined,
-  problems: Problems,
-  read: (value: Section, path: Path) => T,
+  problems: SpecProblems,
+  read: (value: Section, path: SpecPath) => T,
 ): Record<string, T> | undefined {
   const entries = Object.entries(given ?? {}).flatMap(([name, value]): [string, T][] => {
     const path = [section, name];
@@ -133,7 +133,7 @@ function readNamed<T>(
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-function readRole(value: Section, path: Path, problems: Problems): RoleSpec {
+function readRole(value: Section, path: SpecPath, problems: SpecProblems): RoleSpec {
   const fields = readFields(ROLE_FIELDS, [], value, path, problems);
   const statements = (effect: 'allow' | 'deny') =>
     (fields[effect] ?? []).flatMap((one, index) => readStatement(one, [...path, effect, index], problems) ?? []);
@@ -146,7 +146,7 @@ function readRole(value: Section, path: Path, problems: Problems): RoleSpec {
   return { buckets: [...new Set(fields.buckets)], allow, deny, policies: [...new Set(fields.policies)] };
 }
 
-function readStatement(value: unknown, path: Path, problems: Problems): StatementSpec | undefined {
+function readStatement(value: unknown, path: SpecPath, problems: SpecProblems): StatementSpec | undefined {
   if (!isObject(value)) {
     problems.add(path, value ?? undefined, 'is not a statement', STATEMENT);
     return undefined;
@@ -155,7 +155,12 @@ function readStatement(value: unknown, path: Path, problems: Problems): Statemen
   return actions && resources && { actions, resources, ...rest };
 }
 
-function checkBuckets(role: RoleSpec, buckets: Record<string, BucketSpec>, path: Path, problems: Problems): void {
+function checkBuckets(
+  role: RoleSpec,
+  buckets: Record<string, BucketSpec>,
+  path: SpecPath,
+  problems: SpecProblems,
+): void {
   const known = Object.keys(buckets);
   const owners = new Map<string, string>();
   for (const [index, name] of role.buckets.entries()) {

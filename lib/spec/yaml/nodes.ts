@@ -1,5 +1,5 @@
 import { type Alias, type Document, isAlias, isMap, isNode, isScalar, isSeq, type Node, type Pair, visit } from 'yaml';
-import type { Path } from '../read/problems.ts';
+import type { SpecPath } from '../read/problems.ts';
 import { isPrototypeKey } from '../read/prototype-keys.ts';
 import { plainly, surpriseIn, type TextKind } from './typed-text.ts';
 
@@ -10,14 +10,14 @@ const MERGE_KEY = '<<';
 
 export interface NodeReport {
   /** Remembers where a value is. */
-  place(path: Path, offset: number): void;
-  problem(path: Path, found: string, remedy: string): void;
+  place(path: SpecPath, offset: number): void;
+  problem(path: SpecPath, found: string, remedy: string): void;
 }
 
 interface Source {
   readonly document: Document;
   readonly text: string;
-  readonly kindOf: (path: Path) => TextKind | undefined;
+  readonly kindOf: (path: SpecPath) => TextKind | undefined;
   readonly report: NodeReport;
 }
 
@@ -43,7 +43,7 @@ class NodeReader {
     this.#targets = aliasTargets(source.document);
   }
 
-  read(node: unknown, path: Path, depth: number): unknown {
+  read(node: unknown, path: SpecPath, depth: number): unknown {
     this.#values += 1;
     if (this.isBroken) return null;
     if (this.#values > MAX_VALUES) {
@@ -72,7 +72,7 @@ class NodeReader {
     return isScalar(node) ? this.#readScalar(node, path) : null;
   }
 
-  #readScalar(node: Parameters<typeof surpriseIn>[0], path: Path): unknown {
+  #readScalar(node: Parameters<typeof surpriseIn>[0], path: SpecPath): unknown {
     const { report, text, kindOf } = this.#source;
     const surprise = surpriseIn(node, kindOf(path), text);
     if (surprise !== undefined) {
@@ -85,7 +85,7 @@ class NodeReader {
   }
 
   /** Own keys replace merged ones, and the first merged mapping wins: https://yaml.org/type/merge.html */
-  #readMap(items: readonly Pair[], path: Path, depth: number): Record<string, unknown> {
+  #readMap(items: readonly Pair[], path: SpecPath, depth: number): Record<string, unknown> {
     const isMerge = ({ key }: Pair) => isScalar(key) && key.value === MERGE_KEY && key.type === 'PLAIN';
     this.#refuseTwins(items, path);
     const merged = items.filter(isMerge).flatMap(({ value }) => this.#mergedMaps(value, path, depth));
@@ -93,7 +93,7 @@ class NodeReader {
     return Object.assign({}, ...merged.reverse(), Object.fromEntries(own));
   }
 
-  #refuseTwins(items: readonly Pair[], path: Path): void {
+  #refuseTwins(items: readonly Pair[], path: SpecPath): void {
     const seen = new Set<unknown>();
     for (const { key } of items) {
       if (!isScalar(key)) continue;
@@ -108,7 +108,7 @@ class NodeReader {
     }
   }
 
-  #mergedMaps(value: unknown, path: Path, depth: number): object[] {
+  #mergedMaps(value: unknown, path: SpecPath, depth: number): object[] {
     const target = isAlias(value) ? this.#targets.get(value) : value;
     const maps = isSeq(target) ? target.items : [value];
     // The last one is read first, so that places of errors belong to the mapping that wins.
@@ -124,7 +124,7 @@ class NodeReader {
       .reverse();
   }
 
-  #readPair({ key: node, value }: Pair, path: Path, depth: number): [string, unknown][] {
+  #readPair({ key: node, value }: Pair, path: SpecPath, depth: number): [string, unknown][] {
     const { report, text } = this.#source;
     const key = isScalar(node) ? node.value : undefined;
     if (!isScalar(node) || typeof key !== 'string') {
@@ -155,7 +155,7 @@ class NodeReader {
   }
 
   /** A command without quotes can look like a mapping or a list. */
-  #refuseStructure(node: Node, path: Path): string {
+  #refuseStructure(node: Node, path: SpecPath): string {
     const start = node.range?.[0] ?? 0;
     const first = this.#source.text.charAt(start);
     const why = '[{'.includes(first)
@@ -168,11 +168,11 @@ class NodeReader {
     return 'refused';
   }
 
-  #place(path: Path, node: Node): void {
+  #place(path: SpecPath, node: Node): void {
     if (node.range) this.#source.report.place(path, node.range[0]);
   }
 
-  #stop(path: Path, found: string, remedy: string): null {
+  #stop(path: SpecPath, found: string, remedy: string): null {
     this.isBroken = true;
     this.#source.report.problem(path, found, remedy);
     return null;

@@ -1,6 +1,6 @@
 import { type Document, LineCounter, parseAllDocuments } from 'yaml';
 import type { Position } from '../error.ts';
-import type { Path, Problems } from '../read/problems.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { MAX_DEPTH, readNodes } from './nodes.ts';
 import { syntaxProblems } from './syntax.ts';
 import type { TextKind } from './typed-text.ts';
@@ -9,10 +9,10 @@ import type { TextKind } from './typed-text.ts';
 const MAX_CHARACTERS = 64 * 1024;
 
 /** Finds the position of a path in the text. */
-export type Locate = (path: Path) => Position | undefined;
+export type LocatePath = (path: SpecPath) => Position | undefined;
 
 export interface ReadYaml {
-  readonly problems: Problems;
+  readonly problems: SpecProblems;
   /**
    * Objects, arrays, strings, numbers, booleans and null only; objects have no prototype keys.
    * `undefined` if the text can't be read. An empty text gives null.
@@ -22,9 +22,9 @@ export interface ReadYaml {
 
 export interface YamlOptions {
   /** Creates the list to which all problems are added. */
-  readonly problemsAt: (locate: Locate) => Problems;
+  readonly problemsAt: (locate: LocatePath) => SpecProblems;
   /** Which values must reach a machine exactly as they were typed. */
-  readonly kindOf: (path: Path) => TextKind | undefined;
+  readonly kindOf: (path: SpecPath) => TextKind | undefined;
 }
 
 /** Reads one YAML 1.2 document: parses it, resolves aliases and merge keys, then checks that no text was changed. */
@@ -47,7 +47,7 @@ export function readYaml(given: string, { problemsAt, kindOf }: YamlOptions): Re
     return refuse(`the document has ${text.length} characters`, `at most ${MAX_CHARACTERS} characters`);
   }
   const lines = new LineCounter();
-  const place = (path: Path, offset: number) => positions.set(keyOf(path), positionOf(lines, offset));
+  const place = (path: SpecPath, offset: number) => positions.set(keyOf(path), positionOf(lines, offset));
   const documents = unlessTooDeep(() => parseDocuments(text, lines));
   const tooDeep = () => refuse('the document is nested too deeply', `at most ${MAX_DEPTH} levels`);
   if (documents === undefined) return tooDeep();
@@ -65,7 +65,7 @@ export function readYaml(given: string, { problemsAt, kindOf }: YamlOptions): Re
   }
   if (problems.all.length > 0) return { problems, document: undefined };
   if (document === undefined || document.contents === null) return { problems, document: { value: null } };
-  const problem = (path: Path, found: string, remedy: string) => problems.add(path, undefined, found, remedy);
+  const problem = (path: SpecPath, found: string, remedy: string) => problems.add(path, undefined, found, remedy);
   const read = unlessTooDeep(() => ({ it: readNodes({ document, text, kindOf, report: { place, problem } }) }));
   return read === undefined ? tooDeep() : { problems, document: read.it };
 }
@@ -87,7 +87,7 @@ function parseDocuments(text: string, lineCounter: LineCounter): readonly Docume
   return [...parseAllDocuments(text, options)];
 }
 
-function keyOf(path: Path): string {
+function keyOf(path: SpecPath): string {
   return JSON.stringify(path);
 }
 
@@ -97,7 +97,7 @@ function positionOf(lines: LineCounter, offset: number): Position {
 }
 
 /** The position of a path. A missing value has the position of its nearest parent. */
-function locateNearest(positions: ReadonlyMap<string, Position>, path: Path): Position | undefined {
+function locateNearest(positions: ReadonlyMap<string, Position>, path: SpecPath): Position | undefined {
   for (let length = path.length; length >= 0; length--) {
     const found = positions.get(keyOf(path.slice(0, length)));
     if (found !== undefined) return found;

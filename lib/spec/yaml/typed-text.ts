@@ -11,7 +11,7 @@ export function plainly(text: string): string {
 }
 
 /** What YAML or a shell would make of a text, other than its author typed. */
-export interface Surprise {
+export interface TypedTextSurprise {
   readonly found: string;
   /** Continues "Use …". */
   readonly remedy: string;
@@ -23,7 +23,11 @@ export interface Surprise {
  * Finds what would silently change a text.
  * @param document the whole text of the file, because a comment or an anchor is no part of the value
  */
-export function surpriseIn(scalar: Scalar, kind: TextKind | undefined, document: string): Surprise | undefined {
+export function surpriseIn(
+  scalar: Scalar,
+  kind: TextKind | undefined,
+  document: string,
+): TypedTextSurprise | undefined {
   const isPlain = scalar.type === 'PLAIN';
   const checks = [
     isPlain ? strangeCharacter(scalar, kind) : undefined,
@@ -34,12 +38,12 @@ export function surpriseIn(scalar: Scalar, kind: TextKind | undefined, document:
   return checks.find((found) => found !== undefined);
 }
 
-const TAG: Surprise = {
+const TAG: TypedTextSurprise = {
   found: 'begins with `!`, which YAML removes as a tag',
   remedy: "quotes around the whole text: '! …'",
 };
 
-function strangeCharacter({ source = '' }: Scalar, kind: TextKind | undefined): Surprise | undefined {
+function strangeCharacter({ source = '' }: Scalar, kind: TextKind | undefined): TypedTextSurprise | undefined {
   if (TYPOGRAPHIC_QUOTE.test(source.charAt(0))) {
     const found = `begins with the typographic quote ${source.charAt(0)}, which is no quote in YAML`;
     return { found, remedy: 'straight quotes: "…"' };
@@ -49,13 +53,13 @@ function strangeCharacter({ source = '' }: Scalar, kind: TextKind | undefined): 
   return offset === -1 ? undefined : invisible(source, offset);
 }
 
-function invisible(text: string, offset: number): Surprise {
+function invisible(text: string, offset: number): TypedTextSurprise {
   const found = `contains ${characterName(text.charAt(offset))}, perhaps copied from a web page`;
   return { found, remedy: 'a normal space, or delete it', offset };
 }
 
 /** Numbers, true, false and null that YAML writes in another way than the author: 3.10 becomes 3.1. */
-function alteredValue({ value, source: whole = '' }: Scalar, kind: TextKind): Surprise | undefined {
+function alteredValue({ value, source: whole = '' }: Scalar, kind: TextKind): TypedTextSurprise | undefined {
   if (typeof value === 'string' || whole === '') return undefined;
   const source = whole.length > 60 ? `${whole.slice(0, 59)}…` : whole;
   if (kind === 'command') return { found: `is ${source}, which is no text for YAML`, remedy: `quotes: "${source}"` };
@@ -67,7 +71,7 @@ function alteredValue({ value, source: whole = '' }: Scalar, kind: TextKind): Su
 }
 
 /** What YAML removes before or after a text: an anchor that nothing uses, and what it takes for a comment. */
-function lostText({ anchor, value, range }: Scalar, kind: TextKind, document: string): Surprise | undefined {
+function lostText({ anchor, value, range }: Scalar, kind: TextKind, document: string): TypedTextSurprise | undefined {
   if (anchor !== undefined && !document.includes(`*${anchor}`)) {
     const found = `begins with \`&${anchor}\`, which YAML removes as an anchor, and nothing refers to it`;
     return { found, remedy: 'quotes around the whole text' };
@@ -84,11 +88,11 @@ function lostText({ anchor, value, range }: Scalar, kind: TextKind, document: st
 }
 
 /** What a shell would not understand, because a web page or a word processor has changed it. */
-function copiedCommand(command: string, isPlain: boolean): Surprise | undefined {
+function copiedCommand(command: string, isPlain: boolean): TypedTextSurprise | undefined {
   const { masked } = maskQuotes(command);
   const offset = invisibleIn(masked);
   // In other styles, the text may have escapes and indentation, so its place in the file isn't known.
-  const place = (surprise: Surprise): Surprise => (isPlain ? surprise : { ...surprise, offset: 0 });
+  const place = (surprise: TypedTextSurprise): TypedTextSurprise => (isPlain ? surprise : { ...surprise, offset: 0 });
   if (offset !== -1) return place(invisible(command, offset));
   const word = /(?:^|[\s=(])([\u2018-\u201f\u00ab]|[\u2013\u2014](?=[\w-]))/.exec(masked);
   const character = word?.[1];

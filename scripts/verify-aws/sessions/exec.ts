@@ -3,13 +3,13 @@ import { Readable } from 'node:stream';
 import { errorMessage } from '../../../lib/aws/errors.ts';
 import { terminalDocument } from '../../../lib/aws/ssm/documents/terminal-document.ts';
 import type { Clock } from '../../../lib/base/clock.ts';
-import type { Containers } from '../../../lib/services/swarm/terminal/in-container.ts';
+import type { ContainerRunner } from '../../../lib/services/swarm/terminal/in-container.ts';
 import type { OperatorStreams } from '../../../lib/services/swarm/terminal/streams.ts';
 import type { CheckName, Findings } from '../findings.ts';
 import { SERVICE_NAME } from '../service/script.ts';
 
 export interface Executing {
-  readonly containers: Pick<Containers, 'execute'>;
+  readonly containers: Pick<ContainerRunner, 'execute'>;
   readonly cluster: string;
   readonly clock: Clock;
 }

@@ -7,7 +7,7 @@ import { observeAddresses } from '../../../lib/controller/observe/addresses.ts';
 import { observeBalancer } from '../../../lib/controller/observe/balancer/balancer.ts';
 import { observeInfrastructure } from '../../../lib/controller/observe/ec2/infrastructure.ts';
 import { probeMachines } from '../../../lib/controller/observe/probe.ts';
-import type { Order, Viewer } from '../../../lib/operate/dashboard/widget-event.ts';
+import type { DashboardOrder, Viewer } from '../../../lib/operate/dashboard/widget-event.ts';
 import type { Operator } from '../../../lib/operate/operator.ts';
 import { templateOf } from '../../lib/infra/constructs/synth.ts';
 import { createDeployedWorld } from './deployed-world.ts';
@@ -90,7 +90,7 @@ describe("every permission of the dashboard's functions", () => {
     return storeCheck.run(functions[kind], new Set<string>(METHODS[kind]));
   }
 
-  async function orders(operator: Operator, order: Order): Promise<void> {
+  async function orders(operator: Operator, order: DashboardOrder): Promise<void> {
     const before = world.invoked.length;
     await carryOut(operator, order);
     assert.ok(world.invoked.length > before, 'AccessDenied: the reconciler was not invoked');

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { showCluster } from '../../../lambdas/console/show-cluster.ts';
 import { carryOut } from '../../../lambdas/console-orders/carry-out.ts';
 import { ObservationError } from '../../../lib/aws/calls/observation-error.ts';
-import type { Notice } from '../../../lib/operate/dashboard/console-view.ts';
+import type { ButtonNotice } from '../../../lib/operate/dashboard/console-view.ts';
 import type { Viewer } from '../../../lib/operate/dashboard/widget-event.ts';
 import type { Operator } from '../../../lib/operate/operator.ts';
 import { createOperateWorld } from '../../lib/operate/world.ts';
@@ -14,7 +14,7 @@ import { createMemoryStore } from '../../support/memory-store.ts';
 const viewer: Viewer = { theme: 'dark', utcOffset: 0, timeZone: 'UTC' };
 const endpoint = 'arn:aws:lambda:us-east-1:123456789012:function:orders';
 
-function show(operator: Operator, notice?: Notice): Promise<string> {
+function show(operator: Operator, notice?: ButtonNotice): Promise<string> {
   return showCluster({ operator, viewer, endpoint, notice });
 }
 

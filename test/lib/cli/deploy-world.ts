@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { BalancerSeen, TargetSeen } from '../../../lib/cluster/seen/balancer-seen.ts';
-import type { Containers } from '../../../lib/services/swarm/terminal/in-container.ts';
+import type { ContainerRunner } from '../../../lib/services/swarm/terminal/in-container.ts';
 import type { IngressSpec } from '../../../lib/spec/spec.ts';
 import { route } from '../../support/balancer.ts';
 import { wholeCluster } from '../../support/cluster.ts';
@@ -35,7 +35,7 @@ export async function createDeployWorld({
   readonly labels?: string;
   readonly text?: string;
   readonly hasBalancer?: boolean;
-  readonly containers?: Partial<Containers>;
+  readonly containers?: Partial<ContainerRunner>;
   /** With a domain, the load balancer has a certificate for it. */
   readonly ingress?: IngressSpec;
   balancer?(seconds: number): BalancerSeen['routes'];

@@ -1,5 +1,5 @@
 import type { ServiceLogReader } from '../../../lib/aws/service-logs.ts';
-import type { Containers } from '../../../lib/services/swarm/terminal/in-container.ts';
+import type { ContainerRunner } from '../../../lib/services/swarm/terminal/in-container.ts';
 import type { TestCluster } from '../../support/cluster.ts';
 import { KeptReleases } from '../services/release/kept-releases.ts';
 import { managersThat, type Request } from '../services/release/managers.ts';
@@ -42,7 +42,7 @@ export async function createServicesWorld(
     readonly columns?: number;
     readonly isWatched?: boolean;
     readonly serviceLogs?: ServiceLogReader;
-    readonly containers?: Partial<Containers>;
+    readonly containers?: Partial<ContainerRunner>;
     readonly cluster?: TestCluster;
   } = {},
 ) {

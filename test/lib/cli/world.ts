@@ -5,8 +5,8 @@ import type { CliWorld } from '../../../lib/cli/command-context.ts';
 import { runCli } from '../../../lib/cli/run.ts';
 import type { CertificateProblem } from '../../../lib/operate/addresses/certificate.ts';
 import type { Operator } from '../../../lib/operate/operator.ts';
-import type { Page, PageAnswer } from '../../../lib/services/model/page.ts';
-import type { Containers } from '../../../lib/services/swarm/terminal/in-container.ts';
+import type { PageAnswer, ServicePage } from '../../../lib/services/model/page.ts';
+import type { ContainerRunner } from '../../../lib/services/swarm/terminal/in-container.ts';
 import type { TestCluster } from '../../support/cluster.ts';
 import { createOperateWorld } from '../operate/world.ts';
 
@@ -31,7 +31,7 @@ export async function createCliWorld(
     /** Reads containers' logs from CloudWatch. */
     readonly serviceLogs?: ServiceLogReader;
     /** Runs commands in containers. @default none answers */
-    readonly containers?: Partial<Containers>;
+    readonly containers?: Partial<ContainerRunner>;
   } = {},
 ) {
   const it = await createOperateWorld(cluster);
@@ -56,7 +56,7 @@ export async function createCliWorld(
   };
   /** What this computer sees of the load balancer. By default, it can't reach it. */
   const web: {
-    answer(page: Page): PageAnswer | CertificateProblem | undefined;
+    answer(page: ServicePage): PageAnswer | CertificateProblem | undefined;
     dns: Map<string, readonly string[] | undefined>;
   } = {
     answer: () => undefined,

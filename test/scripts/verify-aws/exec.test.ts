@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { describe, it } from 'node:test';
 import type { Clock } from '../../../lib/base/clock.ts';
 import { systemClock } from '../../../lib/base/system-clock.ts';
-import type { Containers } from '../../../lib/services/swarm/terminal/in-container.ts';
+import type { ContainerRunner } from '../../../lib/services/swarm/terminal/in-container.ts';
 import { Findings } from '../../../scripts/verify-aws/findings.ts';
 import { checkExec } from '../../../scripts/verify-aws/sessions/exec.ts';
 import { readPreferences } from '../../../scripts/verify-aws/sessions/preferences.ts';
@@ -16,7 +16,7 @@ const unchanged: Way = (bytes) => bytes;
 const cut: Way = (bytes) => bytes.subarray(0, 262_144);
 
 /** Runs the commands on this computer. Input and output take these ways. */
-function here(inward: Way, outward: Way): Containers['execute'] {
+function here(inward: Way, outward: Way): ContainerRunner['execute'] {
   return async ({ command: [program = '', ...words] }, { input, write }) => {
     const given = input === undefined ? '' : inward(await buffer(input));
     const { status, stdout, stderr } = spawnSync(program, words, { input: given });
@@ -26,7 +26,7 @@ function here(inward: Way, outward: Way): Containers['execute'] {
   };
 }
 
-async function check(execute: Containers['execute'], clock: Clock = systemClock): Promise<string> {
+async function check(execute: ContainerRunner['execute'], clock: Clock = systemClock): Promise<string> {
   const findings = new Findings();
   await checkExec({ containers: { execute }, cluster: 'demo', clock }, findings, 300_000);
   return rowsOf(findings);
@@ -52,7 +52,7 @@ describe('npm run verify:aws, in a container', () => {
 
   it('ends a command that hangs', async () => {
     const signals: string[] = [];
-    const hang: Containers['execute'] = (_, { onInterrupt }) => {
+    const hang: ContainerRunner['execute'] = (_, { onInterrupt }) => {
       onInterrupt((signal) => signals.push(signal));
       return new Promise(() => {});
     };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { describe, it } from 'node:test';
 import { systemClock } from '../../../lib/base/system-clock.ts';
-import type { Containers } from '../../../lib/services/swarm/terminal/in-container.ts';
+import type { ContainerRunner } from '../../../lib/services/swarm/terminal/in-container.ts';
 import { Findings } from '../../../scripts/verify-aws/findings.ts';
 import { checkRole } from '../../../scripts/verify-aws/sessions/role.ts';
 import { rowsOf } from './rows.ts';
@@ -14,7 +14,7 @@ async function check(change: Partial<typeof USUAL> = {}): Promise<string> {
   const { accepted, uptimes, hasRight } = { ...USUAL, ...change };
   const Expiration = new Date(systemClock.now() + 3_600_000).toISOString();
   const answer = JSON.stringify({ AccessKeyId: 'a', SecretAccessKey: 'b', Token: 'c', Expiration });
-  const execute: Containers['execute'] = async ({ command }, { write }) => {
+  const execute: ContainerRunner['execute'] = async ({ command }, { write }) => {
     const env = { AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: `/Role/${'T'.repeat(40)}` };
     const [assignment] = String(command.at(-1)).split(';');
     const variable = execFileSync('/bin/sh', ['-c', `printf %s ${assignment}`], { env, encoding: 'utf8' });

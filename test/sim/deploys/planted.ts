@@ -1,9 +1,9 @@
-import type { ImageSeen } from '../../../lib/services/compose/mounts/evidence/image.ts';
+import type { InspectedImage } from '../../../lib/services/compose/mounts/evidence/image.ts';
 import { evidentData } from '../../../lib/services/compose/mounts/evidence/signs.ts';
 import type { ServiceSpec } from '../../../lib/services/docker/service-spec.ts';
 import { withValue } from '../../../lib/services/docker/service-spec.ts';
 import type { ContainerSeen, MountedFile } from '../../../lib/services/swarm/answers.ts';
-import type { Look } from '../../../lib/services/swarm/look.ts';
+import type { AskEngines } from '../../../lib/services/swarm/look.ts';
 import { withAny } from '../../lib/services/json-paths.ts';
 import {
   type Command,
@@ -24,7 +24,7 @@ export interface PlantedBug {
   readonly seams: Seams;
 }
 
-function changedLook(change: (real: Look) => Look, only?: Command): Seams {
+function changedLook(change: (real: AskEngines) => AskEngines, only?: Command): Seams {
   return {
     options: (real, command) =>
       real.look && command === (only ?? command) ? { ...real, look: change(real.look) } : real,
@@ -47,7 +47,7 @@ function changedMounted(change: (one: MountedFile) => MountedFile[]): Seams {
   }));
 }
 
-function changedImages(change: Partial<ImageSeen>): Seams {
+function changedImages(change: Partial<InspectedImage>): Seams {
   return changedLook((real) => async (questions) => {
     const { images, containers } = await real(questions);
     return { containers, images: new Map([...images].map(([name, seen]) => [name, { ...seen, ...change }])) };

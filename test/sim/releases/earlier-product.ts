@@ -3,7 +3,7 @@ import { generateKeyPairSync, privateDecrypt } from 'node:crypto';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Operator } from '../../../lib/operate/operator.ts';
-import { type Agreement, agreeWith, decrypt, encrypt } from '../../../lib/services/swarm/encryption.ts';
+import { agreeWith, decrypt, encrypt, type KeyAgreement } from '../../../lib/services/swarm/encryption.ts';
 import type { Product } from './world.ts';
 
 /** The command line in a clone of a9102698. Its sessions have RSA keys, so this translates them. */
@@ -12,7 +12,7 @@ export async function earlierProduct(folder: string): Promise<Product> {
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   const key = publicKey.export({ type: 'spki', format: 'der' }).toString('base64');
   const secrets = new Map<string, string>();
-  let agreed: Agreement | undefined;
+  let agreed: KeyAgreement | undefined;
   const recoded = (text: string, from = '', to = '') =>
     encrypt(decrypt(Buffer.from(text, 'base64'), from), to).toString('base64');
   const translated =

@@ -4,7 +4,7 @@ import type { CliWorld } from '../../../lib/cli/command-context.ts';
 import type { DiskOrder } from '../../../lib/cluster/disks/records.ts';
 import type { Operator } from '../../../lib/operate/operator.ts';
 import { mountsOf, type ServiceSpec, withValue } from '../../../lib/services/docker/service-spec.ts';
-import type { Containers } from '../../../lib/services/swarm/terminal/in-container.ts';
+import type { ContainerRunner } from '../../../lib/services/swarm/terminal/in-container.ts';
 import { createServicesWorld } from '../../lib/cli/services-world.ts';
 import { wishing } from '../../lib/controller/plan/disks/with-disk.ts';
 import { fakeEc2 } from '../../support/fake-aws.ts';
@@ -119,7 +119,7 @@ export async function createWorld() {
         disks.orders.set(volume, order);
         wrote();
       });
-    const runOnce: Containers['runOnce'] = (step, streams) =>
+    const runOnce: ContainerRunner['runOnce'] = (step, streams) =>
       alive(async () => {
         const { spec = {}, stack = '' }: { spec?: ServiceSpec; stack?: string } = Object(step);
         const own = { ...spec, Name: `${spec.Name}-once-${now()}`, Labels: { 'everswarm.once': stack } };

@@ -2,7 +2,7 @@ import { REPLICA_LABELS } from '../../../lib/base/names.ts';
 import type { FollowingService } from '../../../lib/cluster/seen/replica-list.ts';
 import type { UsageReport } from '../../../lib/controller/observe/reports/usage-report.ts';
 import type { ReplicaChoreOptions } from '../../../lib/controller/replicas/chore.ts';
-import type { Readings } from '../../../lib/controller/replicas/plan/readings.ts';
+import type { ReplicaReadings } from '../../../lib/controller/replicas/plan/readings.ts';
 import { QUIET_FOR } from '../../../lib/controller/replicas/plan/replicas.ts';
 import type { PlantedBug } from '../planted/planted-bug.ts';
 import {
@@ -131,7 +131,7 @@ function changedChore(change: (real: ReplicaChoreOptions) => Partial<ReplicaChor
   return () => ({ replicas: (real) => ({ ...real, ...change(real) }) });
 }
 
-function changedReadings(change: (readings: Readings) => Partial<Readings>): PlantedBug['plant'] {
+function changedReadings(change: (readings: ReplicaReadings) => Partial<ReplicaReadings>): PlantedBug['plant'] {
   return changedChore((real) => ({ plan: (before, seen) => real.plan(before, { ...seen, ...change(seen) }) }));
 }
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Item } from '../../../lib/aws/store/items.ts';
+import type { TableItem } from '../../../lib/aws/store/items.ts';
 import { attributeOf, invalid, stored } from './values.ts';
 
 /** The parts of a request that hold expressions. */
@@ -8,14 +8,14 @@ export interface Expressions {
   readonly KeyConditionExpression?: string;
   readonly UpdateExpression?: string;
   readonly ExpressionAttributeNames?: Readonly<Record<string, string>>;
-  readonly ExpressionAttributeValues?: Item;
+  readonly ExpressionAttributeValues?: TableItem;
 }
 
 /** @param given what each `#name` and `:value` stands for */
-type Term<T = unknown> = (item: Item, given: Item) => T;
+type Term<T = unknown> = (item: TableItem, given: TableItem) => T;
 
 /** Returns what each `#name` and `:value` stands for. @throws if one is missing or unused */
-export function placeholdersOf(request: Expressions): Item {
+export function placeholdersOf(request: Expressions): TableItem {
   const given = { ...request.ExpressionAttributeNames, ...stored(request.ExpressionAttributeValues ?? {}) };
   const used = usedIn(`${request.ConditionExpression} ${request.KeyConditionExpression} ${request.UpdateExpression}`);
   const wrong = used.find((one) => !(one in given)) ?? Object.keys(given).find((one) => !used.includes(one));
@@ -59,7 +59,7 @@ const TESTS: Readonly<Record<string, (one: unknown, other: unknown) => boolean>>
   begins_with: (one, start) => typeof one === 'string' && one.startsWith(String(start)),
 };
 
-const nameOf = (word: string, given: Item) => (word.startsWith('#') ? String(given[word]) : word);
+const nameOf = (word: string, given: TableItem) => (word.startsWith('#') ? String(given[word]) : word);
 
 /** Reads conditions, and updates of attributes at the top of an item. It refuses the rest of DynamoDB's grammar. */
 class Parser {
@@ -76,7 +76,7 @@ class Parser {
     return this.#words.length === 0 ? condition : this.#refuse();
   }
 
-  update(): Term<Item> {
+  update(): Term<TableItem> {
     const changes: (readonly [string, Term])[] = [];
     while (this.#words.length > 0) {
       const verb = this.#next();

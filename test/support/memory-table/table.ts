@@ -1,5 +1,5 @@
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
-import type { Item, ItemKey } from '../../../lib/aws/store/items.ts';
+import type { ItemKey, TableItem } from '../../../lib/aws/store/items.ts';
 import { conditionOf, type Expressions, placeholdersOf, updateOf } from './expressions.ts';
 import { dynamoError, invalid, marshalled, sizeOf, stored } from './values.ts';
 
@@ -11,8 +11,8 @@ const MOST_WRITES = { batch: 25, transaction: 100 };
 type Writes = readonly Readonly<Record<string, Request>>[];
 
 interface Request extends Expressions {
-  readonly Key?: Item;
-  readonly Item?: Item;
+  readonly Key?: TableItem;
+  readonly Item?: TableItem;
   readonly ReturnValues?: string;
   readonly ReturnValuesOnConditionCheckFailure?: string;
   readonly ExclusiveStartKey?: ItemKey;
@@ -23,7 +23,7 @@ interface Request extends Expressions {
 }
 
 interface Row {
-  readonly item: Item & ItemKey;
+  readonly item: TableItem & ItemKey;
   readonly size: number;
 }
 
@@ -32,7 +32,7 @@ interface Change {
   readonly key: ItemKey;
   readonly after: Row | undefined;
   /** What the error says, if the condition fails. */
-  readonly refusal?: { readonly Item?: Item };
+  readonly refusal?: { readonly Item?: TableItem };
 }
 
 /**
@@ -50,16 +50,16 @@ export class MemoryTable {
   });
 
   /** The items of all partitions whose sort key has this prefix. */
-  items(prefix = ''): readonly (Item & ItemKey)[] {
+  items(prefix = ''): readonly (TableItem & ItemKey)[] {
     return [...this.#partitions.values()].flat().flatMap(({ item }) => (item.sk.startsWith(prefix) ? [item] : []));
   }
 
-  get(key: ItemKey): (Item & ItemKey) | undefined {
+  get(key: ItemKey): (TableItem & ItemKey) | undefined {
     return this.#row(key)?.item;
   }
 
   /** Writes an item, as a person does in the console. */
-  put(item: Item & ItemKey): void {
+  put(item: TableItem & ItemKey): void {
     this.#write('Put', { Item: item });
   }
 
@@ -104,7 +104,7 @@ export class MemoryTable {
       firstWhere(rows, (item) => item.sk >= from && !matches(item, given)),
     );
     const last = ExclusiveStartKey?.sk;
-    const Items: Item[] = [];
+    const Items: TableItem[] = [];
     let bytes = 0;
     for (const { item, size } of ScanIndexForward ? range : range.reverse()) {
       if (last !== undefined && (ScanIndexForward ? item.sk <= last : item.sk >= last)) continue;
@@ -169,7 +169,7 @@ export class MemoryTable {
   }
 }
 
-function keyOf(item: Item = {}): ItemKey {
+function keyOf(item: TableItem = {}): ItemKey {
   const part = (name: keyof ItemKey) => {
     const value = item[name];
     if (typeof value === 'string' && value !== '' && Buffer.byteLength(value) <= LARGEST[name]) return value;
@@ -178,7 +178,7 @@ function keyOf(item: Item = {}): ItemKey {
   return { pk: part('pk'), sk: part('sk') };
 }
 
-function rowOf(attributes: Item): Row {
+function rowOf(attributes: TableItem): Row {
   const item = stored(attributes);
   const size = sizeOf(item);
   if (size > LARGEST.item) throw invalid('Item size has exceeded the maximum allowed size');

@@ -1,4 +1,4 @@
-import type { Item } from '../../../lib/aws/store/items.ts';
+import type { TableItem } from '../../../lib/aws/store/items.ts';
 
 /** Source of the limits: https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html */
 const DEEPEST = 32;
@@ -15,11 +15,11 @@ export const invalid = (message: string): Error => dynamoError('ValidationExcept
  * frozen, because all readers share it. The document client leaves out `undefined` only at the top.
  * @throws what the document client or DynamoDB throws for a value that it can't store
  */
-export function stored(attributes: Item): Item {
+export function stored(attributes: TableItem): TableItem {
   return storedMap(attributes, 1);
 }
 
-function storedMap(map: Item, depth: number): Item {
+function storedMap(map: TableItem, depth: number): TableItem {
   const copy: Record<string, unknown> = {};
   for (const name of Object.keys(map).sort()) {
     if (name === '') throw invalid('Empty attribute name');
@@ -43,7 +43,7 @@ function storedValue(value: unknown, depth: number): unknown {
 }
 
 /** The bytes that count against DynamoDB's limits. */
-export function sizeOf(item: Item): number {
+export function sizeOf(item: TableItem): number {
   let size = 0;
   for (const name in item) size += Buffer.byteLength(name) + sizeOfValue(item[name]);
   return size;
@@ -58,7 +58,7 @@ function sizeOfValue(value: unknown): number {
 }
 
 /** An item in DynamoDB's own format, as errors carry it. */
-export function marshalled(item: Item): Item {
+export function marshalled(item: TableItem): TableItem {
   return Object.fromEntries(Object.entries(item).map(([name, value]) => [name, attributeOf(value)]));
 }
 

@@ -17,7 +17,7 @@ export interface ChannelTicket {
 }
 
 /** How long a channel waits, in milliseconds. */
-export interface Patience {
+export interface ChannelTimeouts {
   /** A connection counts as dead if the other end owes an answer for so long. */
   readonly silent: number;
   /** The session counts as lost if nothing came for so long after a connection broke. */
@@ -27,7 +27,7 @@ export interface Patience {
 }
 
 /** Together with the operator's signs of life, a dead connection ends within a minute. */
-const PATIENCE: Patience = { silent: 10_000, lost: 30_000, retry: 1_000 };
+const PATIENCE: ChannelTimeouts = { silent: 10_000, lost: 30_000, retry: 1_000 };
 /** The agent reads so much at once. */
 const PAYLOAD_BYTES = 1024;
 const ENDED: ChannelTicket = { streamUrl: '', token: '' };
@@ -42,14 +42,14 @@ const CLIENT_VERSION = '1.2.764.0';
 export function openDataChannel(
   ticket: ChannelTicket,
   resume: () => Promise<ChannelTicket>,
-  patience: Patience = PATIENCE,
+  patience: ChannelTimeouts = PATIENCE,
 ): Duplex {
   return new DataChannel(ticket, resume, patience);
 }
 
 class DataChannel extends Duplex {
   readonly #resume: () => Promise<ChannelTicket>;
-  readonly #patience: Patience;
+  readonly #patience: ChannelTimeouts;
   readonly #stream: ReliableStream;
   readonly #watch: NodeJS.Timeout;
   #socket: WebSocket | undefined;
@@ -59,7 +59,7 @@ class DataChannel extends Duplex {
   /** When the connection broke, and why. `undefined` once something has come through the next one. */
   #broken: { readonly at: number; readonly reason: string } | undefined;
 
-  constructor(ticket: ChannelTicket, resume: () => Promise<ChannelTicket>, patience: Patience) {
+  constructor(ticket: ChannelTicket, resume: () => Promise<ChannelTicket>, patience: ChannelTimeouts) {
     super({ allowHalfOpen: false });
     this.#resume = resume;
     this.#patience = patience;

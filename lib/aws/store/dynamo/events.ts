@@ -1,7 +1,7 @@
 import { BatchWriteCommand, type BatchWriteCommandInput, QueryCommand } from '@aws-sdk/lib-dynamodb';
 import { unreadableInWords } from '../../../cluster/unreadable.ts';
 import { cancellations, GarbledItemError, StoreBusyError } from '../errors.ts';
-import { type Item, type Reader, readableItem, readEvent, readNotice, tryRead, writeEvent } from '../items.ts';
+import { type ItemReader, readableItem, readEvent, readNotice, type TableItem, tryRead, writeEvent } from '../items.ts';
 import {
   AFTER_ALL_EVENTS,
   EVENT_LIFETIME,
@@ -53,12 +53,12 @@ export function dynamoEvents(
     throw new StoreBusyError('events', ATTEMPTS);
   }
 
-  const item = (event: EventRecord, sk: string, lifetime: number | undefined): Item => {
+  const item = (event: EventRecord, sk: string, lifetime: number | undefined): TableItem => {
     const expiry = lifetime === undefined ? {} : { [EXPIRES_AT]: Math.floor(event.at / 1000) + lifetime };
     return readableItem(readEvent, { pk: table.pk, sk }, { ...writeEvent(event), ...expiry });
   };
 
-  function itemsOf(events: readonly EventRecord[]): readonly Item[] {
+  function itemsOf(events: readonly EventRecord[]): readonly TableItem[] {
     const entries = events.map((event) => item(event, eventKey(event, serial++, newId()), EVENT_LIFETIME));
     // DynamoDB refuses a batch that has a key twice.
     const unsent = new Map(
@@ -99,7 +99,7 @@ export function dynamoEvents(
   }
 
   /** Skips unreadable items. They are copies, so `events` shows them. */
-  async function readAll<T>(prefix: string, read: Reader<T>): Promise<T[]> {
+  async function readAll<T>(prefix: string, read: ItemReader<T>): Promise<T[]> {
     const found: T[] = [];
     let from: Record<string, unknown> | undefined;
     do {

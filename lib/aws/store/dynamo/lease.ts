@@ -4,7 +4,7 @@ import { itemOf } from '../errors.ts';
 import { type ItemKey, type LeaseItem, readLease } from '../items.ts';
 import { SK } from '../keys.ts';
 import { retryRefused } from '../retry.ts';
-import { type Acquisition, type Lease, LeaseLostError, type Release, type Store } from '../store.ts';
+import { type Lease, type LeaseAcquisition, LeaseLostError, type LeaseRelease, type Store } from '../store.ts';
 import type { DynamoTable } from './table.ts';
 
 /** How long a lease lasts without renewal, in milliseconds. A crash delays the next controller by this time. */
@@ -67,7 +67,7 @@ export function dynamoLease(table: DynamoTable): Pick<Store, 'wake' | 'acquire' 
       await retryRefused(table.clock, 'a wake-up', () => table.client.send(raise));
     },
 
-    async acquire(owner): Promise<Acquisition> {
+    async acquire(owner): Promise<LeaseAcquisition> {
       const now = table.clock.now();
       const { done, item } = await attempt(
         'the acquisition of the lease',
@@ -116,7 +116,7 @@ export function dynamoLease(table: DynamoTable): Pick<Store, 'wake' | 'acquire' 
       return { wanted: item.wanted };
     },
 
-    async release(lease, seen): Promise<Release> {
+    async release(lease, seen): Promise<LeaseRelease> {
       const { done, item } = await attempt(
         'the release of the lease',
         new UpdateCommand({
@@ -142,7 +142,7 @@ function leaseKey(table: DynamoTable): ItemKey {
 export function whyNotReleased(
   lease: Lease,
   found: { readonly owner?: string | undefined; readonly fence: number },
-): Release {
+): LeaseRelease {
   if (found.fence !== lease.fence) return 'lost';
   if (found.owner === lease.owner) return 'wanted-again';
   // Only we can have released our fence: an earlier request succeeded, but its answer was lost.

@@ -4,13 +4,13 @@ import type { UnreadableRecord } from '../../../cluster/unreadable.ts';
 import type { CommittedSpec } from '../../../spec/spec.ts';
 import { cancellations, GarbledItemError } from '../errors.ts';
 import {
-  type Item,
   type ItemKey,
   readableItem,
   readCommitted,
   readDecisions,
   readSpecRemains,
   readStatus,
+  type TableItem,
   tryRead,
   writeCommitted,
 } from '../items.ts';
@@ -43,7 +43,7 @@ export function dynamoState(table: DynamoTable, cluster: string): Pick<Store, St
   const { at, put, transact, underLease } = writes;
   let decisions: ReadonlyMap<string, number> = new Map();
 
-  async function get(sk: string): Promise<Item | undefined> {
+  async function get(sk: string): Promise<TableItem | undefined> {
     const command = new GetCommand({ TableName: table.table, Key: at(sk), ConsistentRead: true });
     return (await table.client.send(command)).Item;
   }
@@ -110,7 +110,7 @@ interface StateRead extends StoredState {
 
 type OnUnreadableSpec = Parameters<Store['load']>[0];
 
-function readHead(key: ItemKey, item: Item, onUnreadable: OnUnreadableSpec): CommittedSpec | undefined {
+function readHead(key: ItemKey, item: TableItem, onUnreadable: OnUnreadableSpec): CommittedSpec | undefined {
   const head = tryRead(readCommitted, key, item);
   if (!(head instanceof GarbledItemError)) return head;
   if (onUnreadable === undefined) throw head;
@@ -120,7 +120,7 @@ function readHead(key: ItemKey, item: Item, onUnreadable: OnUnreadableSpec): Com
 
 /** Reads the whole state, from as many pages as it has (1 MB each). @throws GarbledItemError for the spec */
 async function readStoredState(table: DynamoTable, onUnreadableSpec: OnUnreadableSpec): Promise<StateRead> {
-  const items: Item[] = [];
+  const items: TableItem[] = [];
   const pages = paginateQuery(
     { client: table.client },
     {
@@ -135,7 +135,7 @@ async function readStoredState(table: DynamoTable, onUnreadableSpec: OnUnreadabl
 }
 
 /** Ignores unknown items, which a later version of this program wrote. */
-function stateOf(items: readonly Item[], pk: string, onUnreadableSpec: OnUnreadableSpec): StateRead {
+function stateOf(items: readonly TableItem[], pk: string, onUnreadableSpec: OnUnreadableSpec): StateRead {
   const records = openRecords();
   const decisions = new Map<string, number>();
   const unreadable: UnreadableRecord[] = [];

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { TransactWriteCommand, type TransactWriteCommandInput } from '@aws-sdk/lib-dynamodb';
 import type { RecordId, RecordKind } from '../../../cluster/records.ts';
 import { cancellations, isInProgress } from '../errors.ts';
-import { type Item, type ItemKey, readableItem } from '../items.ts';
+import { type ItemKey, readableItem, type TableItem } from '../items.ts';
 import { readRecord, recordKey } from '../record-kinds.ts';
 import { retryRefused } from '../retry.ts';
 import { type Lease, LeaseLostError } from '../store.ts';
@@ -15,8 +15,8 @@ export type Transaction = NonNullable<TransactWriteCommandInput['TransactItems']
 export interface DynamoWrites {
   at(sk: string): ItemKey;
   /** The item of a record. @throws UnwritableItemError */
-  item<K extends RecordKind>(kind: K, id: RecordId<K>, attributes: object): Item;
-  put(item: Item): Transaction[number];
+  item<K extends RecordKind>(kind: K, id: RecordId<K>, attributes: object): TableItem;
+  put(item: TableItem): Transaction[number];
   remove(sk: string): Transaction[number];
   /** @throws StoreBusyError, or DynamoDB's error */
   transact(what: string, items: Transaction): Promise<void>;

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import type { EventRecord } from '../../../aws/store/store.ts';
-import { assertCommittable, commitProposal, type Proposal } from '../../../operate/change/proposal.ts';
+import { assertCommittable, type ChangeProposal, commitProposal } from '../../../operate/change/proposal.ts';
 import type { RefreshProposal } from '../../../operate/change/refresh.ts';
 import { pauseWarning } from '../../../operate/pause.ts';
 import type { CommittedSpec } from '../../../spec/spec.ts';
-import type { CommandContext, Connection } from '../../command-context.ts';
+import type { ClusterConnection, CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { timeoutOf } from '../../option-values.ts';
 import { ownPrices } from '../../system/own-prices.ts';
@@ -30,8 +30,8 @@ export const FOLLOW = z.object({
 /** Shows a proposal, asks, commits it, and prints events until the cluster is whole. */
 export async function applyProposal(
   context: CommandContext,
-  { operator, region }: Connection,
-  proposal: Proposal & Partial<Pick<RefreshProposal, 'images'>>,
+  { operator, region }: ClusterConnection,
+  proposal: ChangeProposal & Partial<Pick<RefreshProposal, 'images'>>,
   { wait, timeout }: z.output<typeof FOLLOW>,
 ): Promise<ExitCode> {
   const { terminal, paint, format } = context;
@@ -73,7 +73,7 @@ export async function applyProposal(
 
 async function follow(
   { world, terminal }: CommandContext,
-  operator: Connection['operator'],
+  operator: ClusterConnection['operator'],
   committed: CommittedSpec,
   timeout: number,
 ): Promise<{ readonly whole: boolean; readonly exit: ExitCode }> {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { type Estimate, estimateCost } from '../../../spec/cost/estimate.ts';
+import { type CostEstimate, estimateCost } from '../../../spec/cost/estimate.ts';
 import { type OwnPrices, PRICE_LIST, UnknownPriceError } from '../../../spec/cost/prices.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import { CliError } from '../../cli-error.ts';
@@ -54,7 +54,7 @@ export const cost: CommandDefinition = {
 };
 
 /** @throws CliError `usage` for an instance type without a price */
-function estimateOf(spec: ClusterSpec, own: OwnPrices, diskSizes: readonly number[]): Estimate {
+function estimateOf(spec: ClusterSpec, own: OwnPrices, diskSizes: readonly number[]): CostEstimate {
   try {
     return estimateCost(spec, own, diskSizes);
   } catch (error) {

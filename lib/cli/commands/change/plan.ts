@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { type Proposal, propose, proposeSpec } from '../../../operate/change/proposal.ts';
+import { type ChangeProposal, propose, proposeSpec } from '../../../operate/change/proposal.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { readSituation } from '../../../operate/situation.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
@@ -66,7 +66,7 @@ export const plan: CommandDefinition = {
   },
 };
 
-async function whatIsLeft(operator: Operator, ask: boolean): Promise<Proposal> {
+async function whatIsLeft(operator: Operator, ask: boolean): Promise<ChangeProposal> {
   const situation = await readSituation(operator, { ask });
   const { spec, images } = situation.cluster.committed;
   return propose(operator, situation, { spec, images });

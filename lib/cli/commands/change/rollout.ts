@@ -13,7 +13,7 @@ import { EXIT } from '../../exit-codes.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
-import type { Tone } from '../../terminal/style.ts';
+import type { TextTone } from '../../terminal/style.ts';
 import { applyProposal, FOLLOW, FOLLOW_OPTIONS } from './carry-out.ts';
 
 const GROUP = { syntax: '<group>', what: 'e.g. workers' } as const;
@@ -82,7 +82,7 @@ function printStatus(context: CommandContext, status: RolloutStatus): 0 {
   return EXIT.done;
 }
 
-const TONES: Readonly<Record<RolloutStatus['phase'], Tone>> = {
+const TONES: Readonly<Record<RolloutStatus['phase'], TextTone>> = {
   done: 'good',
   settling: 'busy',
   progressing: 'busy',

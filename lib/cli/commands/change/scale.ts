@@ -2,7 +2,7 @@ import { suggest } from '../../../base/text/suggest.ts';
 import { proposeScale } from '../../../operate/change/scale.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { withList } from '../../../operate/services/with-services.ts';
-import { loadMemory, type Situation } from '../../../operate/situation.ts';
+import { type ClusterSituation, loadMemory } from '../../../operate/situation.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf, type TypedArguments } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -78,7 +78,7 @@ async function changeGroups(context: CommandContext, given: TypedArguments): Pro
 }
 
 /** Somebody who meant a service must not get machines unawares. */
-function namesakes({ services }: Situation, sizes: ReadonlyMap<string, number>): readonly string[] {
+function namesakes({ services }: ClusterSituation, sizes: ReadonlyMap<string, number>): readonly string[] {
   const list = services?.seen ? services.value : undefined;
   const names = list?.services.map(({ name }) => name) ?? [];
   const mayLackOne = services !== undefined && names.length !== list?.total;

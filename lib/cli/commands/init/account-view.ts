@@ -1,6 +1,6 @@
 import { type AccountFinding, BOOTSTRAP } from '../../init/account/finding.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
-import type { Paint, Tone } from '../../terminal/style.ts';
+import type { Paint, TextTone } from '../../terminal/style.ts';
 
 /** A text says why it can't be read; `undefined`: the user wants no check. */
 export type CheckedAccount =
@@ -8,7 +8,7 @@ export type CheckedAccount =
   | string
   | undefined;
 
-const MARKS: Readonly<Record<AccountFinding['state'], readonly [Tone, string]>> = {
+const MARKS: Readonly<Record<AccountFinding['state'], readonly [TextTone, string]>> = {
   ok: ['good', '✓'],
   note: ['busy', '!'],
   problem: ['bad', '✗'],

@@ -10,15 +10,15 @@ import { webPorts } from '../../init/address/web-port.ts';
 import { CADDY } from '../../init/caddy.ts';
 import type { ServiceFacts } from '../../init/compose-facts.ts';
 import { linesToAdd } from '../../init/compose-file.ts';
-import type { Proof } from '../../init/spec-file.ts';
+import type { DomainProof } from '../../init/spec-file.ts';
 import { fileOf } from './compose-change.ts';
-import { type Ask, NONE, Refusal } from './interview.ts';
+import { type AskQuestion, NONE, RefusedAnswer } from './interview.ts';
 import type { InitOptions } from './options.ts';
-import type { Answers, Setting } from './questions.ts';
+import type { InitAnswers, InterviewContext } from './questions.ts';
 
-function domainIn(answer: string): string | Refusal {
+function domainIn(answer: string): string | RefusedAnswer {
   const problems = createProblems(() => undefined);
-  return readDomain(answer, [], problems) ?? new Refusal(problems.all.map(({ remedy }) => remedy).join());
+  return readDomain(answer, [], problems) ?? new RefusedAnswer(problems.all.map(({ remedy }) => remedy).join());
 }
 
 /** The hosts that the Compose file declares already. */
@@ -27,7 +27,7 @@ export function declaredHosts(services: readonly ServiceFacts[]): readonly strin
 }
 
 export function askDomain(
-  ask: Ask,
+  ask: AskQuestion,
   given: InitOptions,
   services: readonly ServiceFacts[],
 ): Promise<string | undefined> {
@@ -55,10 +55,10 @@ export interface HttpsPrices {
 }
 
 export async function askProof(
-  ask: Ask,
-  { given, zoneOf, whyNoCaddy }: Pick<Setting, 'given' | 'zoneOf' | 'whyNoCaddy'>,
+  ask: AskQuestion,
+  { given, zoneOf, whyNoCaddy }: Pick<InterviewContext, 'given' | 'zoneOf' | 'whyNoCaddy'>,
   { domain, prices }: { readonly domain: string | undefined; readonly prices: HttpsPrices },
-): Promise<Proof | typeof CADDY | undefined> {
+): Promise<DomainProof | typeof CADDY | undefined> {
   const flag = given.certificate === undefined ? '--zone' : '--certificate';
   if (given.zone !== undefined && given.certificate !== undefined) {
     const remedy = 'Use --zone if the DNS of the domain is in Route 53, or --certificate if it is elsewhere.';
@@ -72,7 +72,7 @@ export async function askProof(
   const found = typed === undefined ? await zoneOf(domain) : undefined;
   const obstacle = (given.machines ?? '1') === '1' ? whyNoCaddy : 'Caddy is for one machine';
   const caddy = `anywhere, and Caddy gets the certificate: one machine without a load balancer, ${prices.caddy}`;
-  return await ask<Proof | typeof CADDY | undefined>({
+  return await ask<DomainProof | typeof CADDY | undefined>({
     flag,
     given: typed,
     label: 'Zone or certificate',
@@ -94,12 +94,14 @@ export async function askProof(
       if (answer === LATER) return undefined;
       if (answer === CADDY && obstacle === undefined) return CADDY;
       const because = answer === CADDY ? `, because ${obstacle}. See \`everswarm docs one-machine\`` : '';
-      return new Refusal(`the ID of a zone such as Z0123456789ABC, the ARN of a certificate, or ${LATER}${because}`);
+      return new RefusedAnswer(
+        `the ID of a zone such as Z0123456789ABC, the ARN of a certificate, or ${LATER}${because}`,
+      );
     },
   });
 }
 
-export interface Offer {
+export interface AddressOffer {
   readonly domain: string | undefined;
   /** The host without `--host`. */
   readonly host: string | undefined;
@@ -110,10 +112,10 @@ export interface Offer {
 
 /** @returns no address if no service gets one, or one has it already */
 export async function askAddress(
-  ask: Ask,
-  setting: Setting,
-  offer: Offer,
-): Promise<Pick<Answers, 'address' | 'notes'>> {
+  ask: AskQuestion,
+  setting: InterviewContext,
+  offer: AddressOffer,
+): Promise<Pick<InitAnswers, 'address' | 'notes'>> {
   const {
     given,
     compose: { services, deployed, choice },
@@ -133,7 +135,7 @@ export async function askAddress(
     read(answer) {
       const named = services.find(({ name }) => name === answer);
       if (named !== undefined || answer === NONE) return named;
-      return new Refusal(`one of ${[...services.map(({ name }) => name), NONE].join(', ')}`);
+      return new RefusedAnswer(`one of ${[...services.map(({ name }) => name), NONE].join(', ')}`);
     },
   });
   if (service === undefined && given.service === undefined && choice.doubt !== undefined) {
@@ -149,7 +151,9 @@ export async function askAddress(
     text: `At which port does ${service.name} speak HTTP, inside its container?`,
     fallback: `${proposed ?? webPorts(service)[0] ?? ports[0] ?? 80}`,
     read: (answer) =>
-      /^[1-9]\d*$/.test(answer) && Number(answer) <= 65_535 ? Number(answer) : new Refusal('a port from 1 to 65535'),
+      /^[1-9]\d*$/.test(answer) && Number(answer) <= 65_535
+        ? Number(answer)
+        : new RefusedAnswer('a port from 1 to 65535'),
   });
   const guards = [...new Set(service.routes.flatMap((route) => route.guards))];
   const notes = guards.map((guard) => `The address of ${service.name} bypasses the proxy, and so ${guard}.`);
@@ -160,7 +164,10 @@ export async function askAddress(
   return { address: { service, host, port }, notes };
 }
 
-function adviceInDoubt({ compose, root }: Setting, { host, hasIngress }: Offer & { host: string }): readonly string[] {
+function adviceInDoubt(
+  { compose, root }: InterviewContext,
+  { host, hasIngress }: AddressOffer & { host: string },
+): readonly string[] {
   const { service, doubt, port = service && webPorts(service)[0] } = compose.choice;
   const file = service === undefined ? compose.path : fileOf(service, root);
   const ingress = hasIngress ? '' : '`ingress: {}` to swarm.yaml, and ';
@@ -173,7 +180,7 @@ function adviceInDoubt({ compose, root }: Setting, { host, hasIngress }: Offer &
   ];
 }
 
-function hostOf(given: string | undefined, { domain, host }: Offer): string {
+function hostOf(given: string | undefined, { domain, host }: AddressOffer): string {
   if (given === undefined) return host ?? EVERY_HOST;
   const name = domainIn(given);
   if (typeof name === 'string' && (domain === undefined || isCovered(name, [domain, `*.${domain}`]))) return name;

@@ -2,7 +2,7 @@ import { CliError } from '../../cli-error.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { addedLines } from '../../init/lines.ts';
-import type { FileChange } from '../../init/project-files.ts';
+import type { ProjectFileChange } from '../../init/project-files.ts';
 import { NO_TERMINAL, NOT_CONFIRMED } from '../../terminal/confirm.ts';
 import { painter, truncateLine } from '../../terminal/style.ts';
 import { CANCELLED } from '../../terminal/terminal.ts';
@@ -13,10 +13,10 @@ import { CANCELLED } from '../../terminal/terminal.ts';
  */
 export async function agreedChanges(
   { terminal, yes }: Pick<CommandContext, 'terminal' | 'yes'>,
-  changes: readonly FileChange[],
-): Promise<readonly FileChange[]> {
+  changes: readonly ProjectFileChange[],
+): Promise<readonly ProjectFileChange[]> {
   const paint = painter(terminal.noteColor);
-  const agreed: FileChange[] = [];
+  const agreed: ProjectFileChange[] = [];
   for (const change of changes) {
     const { path, before, after } = change;
     if (before !== undefined) {

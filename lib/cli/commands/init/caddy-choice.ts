@@ -2,23 +2,23 @@ import { dirname, join } from 'node:path';
 import { readSpec } from '../../../spec/flavors/read-spec.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import { CADDYFILE, caddyfile, FLAVOR_FILE, FLAVOR_TEXT, whyNoCaddy, withCaddy } from '../../init/caddy.ts';
-import type { Address } from '../../init/compose-file.ts';
-import type { Folder } from '../../init/folder.ts';
-import type { FileChange } from '../../init/project-files.ts';
+import type { NewAddress } from '../../init/compose-file.ts';
+import type { ProjectFolder } from '../../init/folder.ts';
+import type { ProjectFileChange } from '../../init/project-files.ts';
 import type { ComposeProject } from './compose-project.ts';
 
-export interface Places {
-  readonly folder: Folder;
+export interface ProjectPaths {
+  readonly folder: ProjectFolder;
   readonly compose: ComposeProject;
   readonly specFile: string;
 }
 
-function pathsOf({ compose, specFile }: Places): readonly [string, string] {
+function pathsOf({ compose, specFile }: ProjectPaths): readonly [string, string] {
   return [join(dirname(compose.path), CADDYFILE), join(dirname(specFile), FLAVOR_FILE)];
 }
 
 /** Why `init` can't add Caddy to this project, as a clause; `undefined`: it can. */
-export function obstacleToCaddy(places: Places): string | undefined {
+export function obstacleToCaddy(places: ProjectPaths): string | undefined {
   const { folder, compose } = places;
   const taken = pathsOf(places).find(folder.has);
   const fits = withCaddy(compose.text) !== undefined;
@@ -30,7 +30,7 @@ export function obstacleToCaddy(places: Places): string | undefined {
 }
 
 /** The new files beside the Compose file and the spec. */
-export function caddyFiles(places: Places, address: Address): readonly FileChange[] {
+export function caddyFiles(places: ProjectPaths, address: NewAddress): readonly ProjectFileChange[] {
   const [own, flavor] = pathsOf(places);
   return [
     { path: own, before: undefined, after: caddyfile(address) },

@@ -1,12 +1,12 @@
 import { isAbsolute, relative, resolve } from 'node:path';
 import { withCaddy } from '../../init/caddy.ts';
 import { isReachable, type ServiceFacts } from '../../init/compose-facts.ts';
-import { type Address, linesToAdd, withAddress, withName } from '../../init/compose-file.ts';
-import type { Folder } from '../../init/folder.ts';
+import { linesToAdd, type NewAddress, withAddress, withName } from '../../init/compose-file.ts';
+import type { ProjectFolder } from '../../init/folder.ts';
 import { InitError } from '../../init/init-error.ts';
-import type { FileChange } from '../../init/project-files.ts';
+import type { ProjectFileChange } from '../../init/project-files.ts';
 import type { ComposeProject } from './compose-project.ts';
-import type { Answers } from './questions.ts';
+import type { InitAnswers } from './questions.ts';
 
 /** The file that declares the service. Some versions of `docker compose` refuse it in the including one. */
 export function fileOf({ tree }: ServiceFacts, folder: string): string {
@@ -16,9 +16,9 @@ export function fileOf({ tree }: ServiceFacts, folder: string): string {
 /** Adds the stack's name and the address. The notes say what the user must add instead. */
 export async function composeChanges(
   project: ComposeProject,
-  folder: Folder,
-  { address, stack, hasCaddy }: Answers,
-): Promise<{ readonly changes: readonly FileChange[]; readonly notes: readonly string[] }> {
+  folder: ProjectFolder,
+  { address, stack, hasCaddy }: InitAnswers,
+): Promise<{ readonly changes: readonly ProjectFileChange[]; readonly notes: readonly string[] }> {
   const { path, text } = project;
   const named = stack === undefined ? text : withName(text, stack);
   const notes = named === undefined && project.services.length > 0 ? [`Add \`name: ${stack}\` to ${path}.`] : [];
@@ -44,7 +44,7 @@ export async function composeChanges(
 }
 
 /** Whether this service gets the address, and no other one, such as a worker that extends it. */
-async function works(project: ComposeProject, texts: Map<string, string>, address: Address): Promise<boolean> {
+async function works(project: ComposeProject, texts: Map<string, string>, address: NewAddress): Promise<boolean> {
   const before = new Map(project.services.map(({ name, host }) => [name, host]));
   const [only, ...others] = (await project.servicesWith(texts)).filter(({ name, host }) => host !== before.get(name));
   return only?.name === address.service.name && isReachable(only, address.port) && others.length === 0;

@@ -5,14 +5,14 @@ import { mergeFiles } from '../../../services/compose/read/merge.ts';
 import { parseFiles } from '../../../services/compose/read/parse-files.ts';
 import { readProject, readVariables } from '../../../services/compose/read/project.ts';
 import { nameOfStack } from '../../../services/compose/read/stack-name.ts';
-import { type Fields, fieldAt, fieldsTree, servicesOf, textOf } from '../../../services/compose/values/tree.ts';
+import { fieldAt, fieldsTree, servicesOf, type TreeFields, textOf } from '../../../services/compose/values/tree.ts';
 import { SpecError } from '../../../spec/error.ts';
 import { CliError } from '../../cli-error.ts';
 import type { CliWorld } from '../../command-context.ts';
-import { type Choice, chooseService } from '../../init/address/choose.ts';
+import { chooseService, type EntryServiceChoice } from '../../init/address/choose.ts';
 import { readServiceFacts, type ServiceFacts } from '../../init/compose-facts.ts';
 import { firstComposeFile } from '../../init/compose-file.ts';
-import type { Folder } from '../../init/folder.ts';
+import type { ProjectFolder } from '../../init/folder.ts';
 import { InitError } from '../../init/init-error.ts';
 import { type IgnoreLines, secretLines } from '../../init/secret-lines.ts';
 import { inspectLocal } from '../../system/inspect-local.ts';
@@ -20,7 +20,7 @@ import { findComposeFiles, USUAL_FILES } from '../stacks/find-compose-files.ts';
 import type { InitOptions } from './options.ts';
 
 /** Texts by their paths in the project's folder. */
-export type Texts = ReadonlyMap<string, string>;
+export type TextsByPath = ReadonlyMap<string, string>;
 
 /** The project as `deploy` reads it, but without its checks. */
 export interface ComposeProject {
@@ -40,18 +40,18 @@ export interface ComposeProject {
   readonly deployed: readonly ServiceFacts[];
   /** What keeps the secrets of all profiles out of Git and of images. */
   readonly secretLines: IgnoreLines;
-  readonly choice: Choice;
+  readonly choice: EntryServiceChoice;
   readonly notes: readonly string[];
   /** The services of all profiles, if these files had other texts. */
-  servicesWith(texts: Texts): Promise<readonly ServiceFacts[]>;
+  servicesWith(texts: TextsByPath): Promise<readonly ServiceFacts[]>;
 }
 
 const NO_TREE = fieldsTree([], { file: '', line: 1, column: 1 });
 
 /** @throws InitError, CliError */
-export async function openProject(world: CliWorld, folder: Folder, given: InitOptions): Promise<ComposeProject> {
+export async function openProject(world: CliWorld, folder: ProjectFolder, given: InitOptions): Promise<ComposeProject> {
   const inFolder = (path: string): string => resolve(folder.path, path);
-  const readWith = (texts: Texts) => async (path: string) => {
+  const readWith = (texts: TextsByPath) => async (path: string) => {
     const name = relative(folder.path, inFolder(path));
     const text = texts.get(name);
     if (text !== undefined) return Buffer.from(text);
@@ -76,12 +76,12 @@ export async function openProject(world: CliWorld, folder: Folder, given: InitOp
   const text = folder.read(path) ?? firstComposeFile(folder.read('Dockerfile'));
   const paths = [inFolder(first), ...others.map(inFolder)] as const;
   const own = new Map([[path, text]]);
-  const treeOf = async (texts: Texts, profiles: readonly string[]) => {
+  const treeOf = async (texts: TextsByPath, profiles: readonly string[]) => {
     const options = { ...local, paths, profiles, stack: undefined, read: readWith(new Map([...own, ...texts])) };
     return (await readProject(options).catch(unless(SpecError)))?.tree;
   };
   // If an included file is missing, the named ones still say much.
-  const namedOnly = async (texts: Texts): Promise<Fields | undefined> =>
+  const namedOnly = async (texts: TextsByPath): Promise<TreeFields | undefined> =>
     await parseFiles(paths, readWith(new Map([...own, ...texts]))).then(mergeFiles, unless(SpecError));
   const [whole, written] = [await treeOf(own, ['*']), await namedOnly(own)];
   const chosen = await treeOf(own, given.composeProfile);
@@ -95,7 +95,7 @@ export async function openProject(world: CliWorld, folder: Folder, given: InitOp
     variableFiles: new Map(),
   };
   const variables = await readVariables(envFiles, environment, files);
-  const factsOf = async (tree: Fields | undefined) =>
+  const factsOf = async (tree: TreeFields | undefined) =>
     tree === undefined ? [] : await readServiceFacts(tree, { ...files, variables });
   const [services, deployed] = [await factsOf(whole ?? written), await factsOf(active)];
   const isUsual = others.length === 0 && path === USUAL_FILES.find(folder.has);

@@ -3,19 +3,19 @@ import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { type Folder, folderAt } from '../../init/folder.ts';
+import { folderAt, type ProjectFolder } from '../../init/folder.ts';
 import { InitError } from '../../init/init-error.ts';
 import { type Installation, installationsOf } from '../../init/installations.ts';
 import { runNpm } from '../../init/npm.ts';
-import { type Copy, cdkVersions, copyOf, isClone, ownCopy } from '../../init/own-package.ts';
+import { cdkVersions, copyOf, isClone, ownCopy, type PackageCopy } from '../../init/own-package.ts';
 import {
   cdkFiles,
   droppedNotes,
-  type FileChange,
   ignoreFiles,
   isGitAddress,
-  type Layout,
   layoutOf,
+  type ProjectFileChange,
+  type ProjectLayout,
   refuseCredentials,
 } from '../../init/project-files.ts';
 import { withSchemaLine } from '../../init/spec-file.ts';
@@ -30,7 +30,7 @@ import { openProject } from './compose-project.ts';
 import { interview } from './interview.ts';
 import { INIT_OPTIONS, type InitOptions, OPTIONS, SPEC_OPTIONS } from './options.ts';
 import { askAll, askRest } from './questions.ts';
-import { type Outcome, resultOf } from './result.ts';
+import { type InitOutcome, resultOf } from './result.ts';
 
 export const init: CommandDefinition = {
   detail: [
@@ -62,7 +62,7 @@ export const init: CommandDefinition = {
   },
 };
 
-async function setUp(context: CommandContext, named: string | undefined, given: InitOptions): Promise<Outcome> {
+async function setUp(context: CommandContext, named: string | undefined, given: InitOptions): Promise<InitOutcome> {
   refuseCredentials(given.package ?? '');
   const folder = folderAt(named ?? '.');
   const layout = layoutOf(folder.read);
@@ -91,7 +91,7 @@ async function setUp(context: CommandContext, named: string | undefined, given: 
 
   const { source, copy } = await sourceOf(context, folder, layout, given);
   const labelled = await composeChanges(compose, folder, answers);
-  const wanted: readonly FileChange[] = [
+  const wanted: readonly ProjectFileChange[] = [
     { path: specFile, before: former, after: withSchemaLine(answers.text ?? former ?? '', home) },
     ...labelled.changes,
     ...(hasCaddy && address ? caddyFiles(places, address) : []),
@@ -133,10 +133,10 @@ async function setUp(context: CommandContext, named: string | undefined, given: 
 /** Where `package.json` gets Everswarm from. It keeps its source, unless an option asks for another. */
 async function sourceOf(
   { world, terminal }: CommandContext,
-  folder: Folder,
-  { home, source }: Layout,
+  folder: ProjectFolder,
+  { home, source }: ProjectLayout,
   given: InitOptions,
-): Promise<{ readonly source: string; readonly copy?: Copy }> {
+): Promise<{ readonly source: string; readonly copy?: PackageCopy }> {
   if (given.package !== undefined && isGitAddress(given.package)) return { source: given.package };
   const isLost = source?.startsWith('file:') === true && !folder.has(resolve(folder.path, home, source.slice(5)));
   if (given.package === undefined && !given.update && source !== undefined && !isLost) return { source };
@@ -147,7 +147,7 @@ async function sourceOf(
 
 async function install(
   { world, terminal }: CommandContext,
-  folder: Folder,
+  folder: ProjectFolder,
   all: readonly Installation[],
 ): Promise<void> {
   if (all.length > 0) terminal.note('');

@@ -9,14 +9,14 @@ import { CANCELLED } from '../../terminal/terminal.ts';
 export const NONE = 'none';
 
 /** An answer that can't be used. `remedy` continues the sentence "Use …". */
-export class Refusal {
+export class RefusedAnswer {
   readonly remedy: string;
   constructor(remedy: string) {
     this.remedy = remedy;
   }
 }
 
-export interface Question<T> {
+export interface InitQuestion<T> {
   /** The option that answers it, and its value. */
   readonly flag: string;
   readonly given: string | undefined;
@@ -25,14 +25,14 @@ export interface Question<T> {
   readonly hint?: string | undefined;
   readonly choices?: readonly { readonly lead: string; readonly text: string }[];
   readonly fallback: string;
-  read(answer: string): T | Refusal;
+  read(answer: string): T | RefusedAnswer;
 }
 
 /** @throws CliError for a wrong option, or if the person pressed Ctrl-C */
-export type Ask = <T>(question: Question<T>) => Promise<T>;
+export type AskQuestion = <T>(question: InitQuestion<T>) => Promise<T>;
 
 /** Asks what no option has answered. Takes the defaults with `--yes`, or without a terminal. */
-export function interview({ terminal, yes }: Pick<CommandContext, 'terminal' | 'yes'>): Ask {
+export function interview({ terminal, yes }: Pick<CommandContext, 'terminal' | 'yes'>): AskQuestion {
   const paint = painter(terminal.noteColor);
   const columns = terminal.noteColumns;
   let mayAsk = !yes && terminal.mayAsk !== false;
@@ -47,11 +47,11 @@ export function interview({ terminal, yes }: Pick<CommandContext, 'terminal' | '
       if (typed === CANCELLED) throw new CliError(EXIT.unconfirmed, NOT_CONFIRMED);
       mayAsk = typed !== undefined;
       const answer = read(typed?.trim() || fallback);
-      if (!(answer instanceof Refusal)) return answer;
+      if (!(answer instanceof RefusedAnswer)) return answer;
       for (const line of wrapAfterLead('  ', `Use ${answer.remedy}.`, columns)) terminal.note(paint('bad', line));
     }
     const answer = read(given?.trim() ?? fallback);
-    if (!(answer instanceof Refusal)) return answer;
+    if (!(answer instanceof RefusedAnswer)) return answer;
     throw new CliError(EXIT.usage, `${flag} is "${given ?? fallback}"`, `Use ${answer.remedy}.`);
   };
 }

@@ -9,19 +9,19 @@ import type { ClusterSpec } from '../../../spec/spec.ts';
 import { CliError } from '../../cli-error.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { CADDY, FLAVOR } from '../../init/caddy.ts';
-import type { Address } from '../../init/compose-file.ts';
+import type { NewAddress } from '../../init/compose-file.ts';
 import { PROCESSORS, type Processor, type SpecChoices, specFile } from '../../init/spec-file.ts';
 import { askAddress, askDomain, askProof, declaredHosts } from './address-questions.ts';
 import { specWithFlavor } from './caddy-choice.ts';
 import type { ComposeProject } from './compose-project.ts';
-import { type Ask, NONE, Refusal } from './interview.ts';
+import { type AskQuestion, NONE, RefusedAnswer } from './interview.ts';
 import type { InitOptions } from './options.ts';
 
 const OUTAGE_NOTE =
   `The machine is replaced about once a month, for a newer image: ${DEFAULT_WINDOW}. Your services stop for some ` +
   'minutes then. To decide each time yourself, remove `outage: window` from swarm.yaml.';
 
-export interface Setting {
+export interface InterviewContext {
   readonly given: InitOptions;
   readonly compose: ComposeProject;
   /** The folder of the Compose file. */
@@ -35,11 +35,11 @@ export interface Setting {
   zoneOf(domain: string): Promise<string | undefined>;
 }
 
-export interface Answers {
+export interface InitAnswers {
   readonly spec: ClusterSpec;
   /** Of a new `swarm.yaml`. */
   readonly text: string | undefined;
-  readonly address: Address | undefined;
+  readonly address: NewAddress | undefined;
   /** Caddy serves the address, and there is no load balancer. @default false */
   readonly hasCaddy?: boolean;
   /** For a Compose file without `name`. */
@@ -52,7 +52,7 @@ export interface Answers {
 export const monthly = (dollars: number): string => `$${Math.round(dollars).toLocaleString('en-US')} a month`;
 
 /** The questions for a project without a `swarm.yaml`. */
-export async function askAll(ask: Ask, setting: Setting): Promise<Answers> {
+export async function askAll(ask: AskQuestion, setting: InterviewContext): Promise<InitAnswers> {
   const { given, compose, prices } = setting;
   const { services } = compose;
   const name = await ask({
@@ -61,7 +61,7 @@ export async function askAll(ask: Ask, setting: Setting): Promise<Answers> {
     label: 'Name',
     text: 'What is the name of the cluster?',
     fallback: clusterName(compose.name?.includes('$') === false ? compose.name : basename(setting.folder)),
-    read: (answer) => (NAME.test(answer) ? answer : new Refusal(NAME_ALLOWED)),
+    read: (answer) => (NAME.test(answer) ? answer : new RefusedAnswer(NAME_ALLOWED)),
   });
   const cost = (choices: Partial<SpecChoices>) =>
     estimateCost(parseSpec(specFile({ name, processor: usualProcessor(setting), machines: 1, ...choices })), prices);
@@ -108,7 +108,7 @@ export async function askAll(ask: Ask, setting: Setting): Promise<Answers> {
 }
 
 /** The questions that are left if there is a `swarm.yaml`, e.g. from a clone. */
-export async function askRest(ask: Ask, setting: Setting, spec: ClusterSpec): Promise<Answers> {
+export async function askRest(ask: AskQuestion, setting: InterviewContext, spec: ClusterSpec): Promise<InitAnswers> {
   const { given, compose } = setting;
   const stack = await askStack(ask, setting, spec.cluster);
   const answers = { spec, text: undefined, address: undefined, stack, notes: [] };
@@ -130,13 +130,13 @@ function clusterName(text: string): string {
 }
 
 /** With another name, `docker compose` and `deploy` would no longer find their containers and volumes. */
-function stackName({ compose: { usualName } }: Setting, cluster: string): string {
+function stackName({ compose: { usualName } }: InterviewContext, cluster: string): string {
   return STACK.test(usualName) ? usualName : cluster;
 }
 
 const STACK = /^[a-z0-9][a-z0-9_-]{0,62}$/;
 
-async function askStack(ask: Ask, setting: Setting, cluster: string): Promise<string | undefined> {
+async function askStack(ask: AskQuestion, setting: InterviewContext, cluster: string): Promise<string | undefined> {
   if (setting.compose.name !== undefined) return undefined;
   return await ask({
     flag: '--stack',
@@ -145,11 +145,11 @@ async function askStack(ask: Ask, setting: Setting, cluster: string): Promise<st
     text: 'What is the name of the stack?',
     hint: 'If it runs already, use the name that you gave to `everswarm deploy`.',
     fallback: stackName(setting, cluster),
-    read: (answer) => (STACK.test(answer) ? answer : new Refusal('up to 63 lower-case letters, digits, - and _')),
+    read: (answer) => (STACK.test(answer) ? answer : new RefusedAnswer('up to 63 lower-case letters, digits, - and _')),
   });
 }
 
-function askEmail(ask: Ask, given: InitOptions): Promise<string | undefined> {
+function askEmail(ask: AskQuestion, given: InitOptions): Promise<string | undefined> {
   return ask({
     flag: '--email',
     given: given.email,
@@ -158,7 +158,7 @@ function askEmail(ask: Ask, given: InitOptions): Promise<string | undefined> {
     fallback: NONE,
     read(answer) {
       if (answer === NONE) return undefined;
-      return EMAIL.safeParse(answer).data ?? new Refusal(`an e-mail address such as ops@example.com, or ${NONE}`);
+      return EMAIL.safeParse(answer).data ?? new RefusedAnswer(`an e-mail address such as ops@example.com, or ${NONE}`);
     },
   });
 }
@@ -173,12 +173,16 @@ const OWN: Processor = process.arch === 'arm64' ? 'arm64' : 'amd64';
 const processorIn = (answer = '') => ALL.find((one) => OTHER_NAMES[one].test(answer));
 
 /** The one of the option, or else the default. */
-function usualProcessor({ given, compose: { deployed } }: Setting): Processor {
+function usualProcessor({ given, compose: { deployed } }: InterviewContext): Processor {
   const fastest = deployed.some(({ isBuilt }) => isBuilt) ? OWN : 'arm64';
   return processorIn(given.processor) ?? (deployed.some(({ needsAmd64 }) => needsAmd64) ? 'amd64' : fastest);
 }
 
-function askProcessor(ask: Ask, setting: Setting, price: (one: Processor) => number): Promise<Processor> {
+function askProcessor(
+  ask: AskQuestion,
+  setting: InterviewContext,
+  price: (one: Processor) => number,
+): Promise<Processor> {
   const { given, compose } = setting;
   const hasBuilds = compose.deployed.some(({ isBuilt }) => isBuilt);
   return ask({
@@ -189,14 +193,14 @@ function askProcessor(ask: Ask, setting: Setting, price: (one: Processor) => num
     hint: `All your images must exist for it.${hasBuilds ? ` This computer builds fastest for ${OWN}.` : ''}`,
     choices: ALL.map((one) => ({ lead: one, text: `${monthly(price(one))} for each machine (${PROCESSORS[one]})` })),
     fallback: usualProcessor(setting),
-    read: (answer) => processorIn(answer) ?? new Refusal(ALL.join(' or ')),
+    read: (answer) => processorIn(answer) ?? new RefusedAnswer(ALL.join(' or ')),
   });
 }
 
 /** Larger clusters want a look at their network and their quotas. */
 const MOST_MACHINES = 100;
 
-function askMachines(ask: Ask, given: InitOptions, price: (machines: number) => number): Promise<number> {
+function askMachines(ask: AskQuestion, given: InitOptions, price: (machines: number) => number): Promise<number> {
   return ask({
     flag: '--machines',
     given: given.machines,
@@ -212,7 +216,7 @@ function askMachines(ask: Ask, given: InitOptions, price: (machines: number) => 
     read(answer) {
       const count = /^\d+$/.test(answer) ? Number(answer) : 0;
       if (count === 1 || (count >= 3 && count <= MOST_MACHINES)) return count;
-      return new Refusal(
+      return new RefusedAnswer(
         `1, or 3 to ${MOST_MACHINES}${count === 2 ? '. Two managers stop when one of them fails' : ''}`,
       );
     },

@@ -5,13 +5,13 @@ import { type OwnPrices, UnknownPriceError } from '../../../spec/cost/prices.ts'
 import { secureIngress } from '../../../spec/settings/ingress.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import type { CommandContext } from '../../command-context.ts';
-import type { Address } from '../../init/compose-file.ts';
+import type { NewAddress } from '../../init/compose-file.ts';
 import { wrapAfterLead, wrapList } from '../../terminal/layout.ts';
-import type { Result } from '../../terminal/output.ts';
+import type { CommandResult } from '../../terminal/output.ts';
 import { accountLines, type CheckedAccount, isBootstrapped } from './account-view.ts';
 import { monthly } from './questions.ts';
 
-export interface Outcome {
+export interface InitOutcome {
   readonly spec: ClusterSpec;
   readonly account: CheckedAccount;
   readonly prices: OwnPrices;
@@ -24,7 +24,7 @@ export interface Outcome {
   /** The first host in the Compose file. */
   readonly host: string | undefined;
   /** The one that this run has written. */
-  readonly address: Address | undefined;
+  readonly address: NewAddress | undefined;
   /** Caddy serves `host`, and there is no load balancer. */
   readonly hasCaddy: boolean;
   /** As the user named it. */
@@ -38,7 +38,7 @@ export interface Outcome {
 const NO_CI = 'off. `github` in swarm.yaml lets a branch deploy (`everswarm docs ci`)';
 
 /** What `init` has done, and the next commands. */
-export function resultOf({ paint, terminal }: CommandContext, outcome: Outcome): Result {
+export function resultOf({ paint, terminal }: CommandContext, outcome: InitOutcome): CommandResult {
   const { spec, account, created, changed, skipped, notes, address } = outcome;
   const { columns } = terminal;
   const month = monthOf(outcome);
@@ -76,11 +76,11 @@ export function resultOf({ paint, terminal }: CommandContext, outcome: Outcome):
   };
 }
 
-function addressInWords({ service, port, host }: Address): string {
+function addressInWords({ service, port, host }: NewAddress): string {
   return `the service ${service.name} with its port ${port}, at ${host === EVERY_HOST ? "the load balancer's address" : host}`;
 }
 
-function monthOf({ spec, prices }: Outcome): number | undefined {
+function monthOf({ spec, prices }: InitOutcome): number | undefined {
   try {
     return estimateCost(spec, prices).month;
   } catch (error) {
@@ -89,7 +89,7 @@ function monthOf({ spec, prices }: Outcome): number | undefined {
   }
 }
 
-function nextSteps(outcome: Outcome, month: number | undefined): readonly { command: string; what: string }[] {
+function nextSteps(outcome: InitOutcome, month: number | undefined): readonly { command: string; what: string }[] {
   const { spec, folder, composeOptions, installs, host, hasCaddy } = outcome;
   const machines = Object.values(spec.groups).reduce(
     (sum, { allocation }) => sum + (allocation.kind === 'size' ? allocation.size : allocation.logicalIds.length),

@@ -12,7 +12,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
-import type { Tone } from '../../terminal/style.ts';
+import type { TextTone } from '../../terminal/style.ts';
 import { DEFAULT_FILE, FILE_OPTION, readDeclared } from '../change/read-spec-file.ts';
 
 const OPTIONS = z.object({ file: z.string().optional() });
@@ -61,7 +61,7 @@ async function declaredIn(context: CommandContext, file: string | undefined): Pr
   return readDeclared(context, file ?? DEFAULT_FILE);
 }
 
-const MARKS: Readonly<Record<Severity, { readonly mark: string; readonly tone: Tone }>> = {
+const MARKS: Readonly<Record<Severity, { readonly mark: string; readonly tone: TextTone }>> = {
   error: { mark: '✗ error', tone: 'bad' },
   warning: { mark: '! warning', tone: 'busy' },
   note: { mark: '· note', tone: 'faint' },
@@ -73,7 +73,7 @@ function linesOf(
   { paint, terminal }: CommandContext,
   { check, said, looked, findings }: CheckResult,
 ): readonly string[] {
-  const lead = (mark: string, tone: Tone): string => `${check.padEnd(NAME)}  ${paint(tone, mark.padEnd(MARK))}  `;
+  const lead = (mark: string, tone: TextTone): string => `${check.padEnd(NAME)}  ${paint(tone, mark.padEnd(MARK))}  `;
   if (findings.length === 0) {
     return looked
       ? wrapAfterLead(lead('✓ ok', 'good'), said, terminal.columns)

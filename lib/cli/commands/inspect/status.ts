@@ -6,7 +6,7 @@ import { type ClusterOverview, overviewOf } from '../../../operate/overview/over
 import { withServices } from '../../../operate/services/with-services.ts';
 import { readSituation } from '../../../operate/situation.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
-import type { CommandContext, Connection } from '../../command-context.ts';
+import type { ClusterConnection, CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { keepDrawing } from '../../terminal/keep-drawing.ts';
 import { print } from '../../terminal/output.ts';
@@ -67,7 +67,7 @@ interface Picture {
 /** Draws the cluster until it is interrupted. @returns the last state; `undefined` if it never read one */
 async function watch(
   context: CommandContext,
-  { operator, region }: Connection,
+  { operator, region }: ClusterConnection,
   { ask, all }: { readonly ask: boolean; readonly all: boolean },
 ): Promise<ClusterOverview | undefined> {
   const { paint, terminal, world } = context;

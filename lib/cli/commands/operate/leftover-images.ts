@@ -1,7 +1,7 @@
 import type { BuiltImage } from '../../../aws/leftovers/built-images.ts';
 import { counted } from '../../../base/text/words.ts';
 import { logDecision } from '../../../operate/operator.ts';
-import { REASONS, type Reason } from '../../../services/commands/images/judge-images.ts';
+import { type ImageKeepReason, REASONS } from '../../../services/commands/images/judge-images.ts';
 import {
   deleteImages,
   type ImageAccess,
@@ -79,7 +79,7 @@ async function deleteAll({ terminal }: CommandContext, access: ImageAccess, plan
   return { deleted, failed };
 }
 
-const WHY: Readonly<Record<Reason, string>> = {
+const WHY: Readonly<Record<ImageKeepReason, string>> = {
   used: 'stay: a service, a task, a job or a release names them',
   tagged: 'stay: they have a tag, as the last build of each service has',
   recent: 'stay: pushed or pulled in the last day',

@@ -10,7 +10,7 @@ import {
 } from '../../../operate/machine-orders.ts';
 import { brokenServices } from '../../../operate/outage-progress.ts';
 import { type CommandDefinition, optionsOf, type TypedArguments } from '../../command.ts';
-import type { CommandContext, Connection } from '../../command-context.ts';
+import type { ClusterConnection, CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
@@ -128,7 +128,7 @@ function outageNotes({ isNew, hasWayBack, pausedGroup }: ProposedOutage): readon
 
 async function withdraw(
   context: CommandContext,
-  { operator }: Connection,
+  { operator }: ClusterConnection,
   name: string,
   what: MachineOrder['what'],
 ): Promise<ExitCode> {

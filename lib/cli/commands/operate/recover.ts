@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { age } from '../../../base/text/words.ts';
 import {
-  type Candidate,
   proposeRecovery,
+  type RecoveryCandidate,
   type RecoveryProposal,
   requestRecovery,
   withdrawRecovery,
@@ -95,7 +95,11 @@ function linesOf(
   ];
 }
 
-function rowOf({ logicalId, instanceId, raftAge }: Candidate, survivor: string, now: number): readonly string[] {
+function rowOf(
+  { logicalId, instanceId, raftAge }: RecoveryCandidate,
+  survivor: string,
+  now: number,
+): readonly string[] {
   const written = raftAge === undefined ? 'unknown' : `${age(now - raftAge.writtenAt)} ago`;
   const index = raftAge === undefined ? 'unknown' : String(raftAge.index);
   return [logicalId, instanceId, index, written, logicalId === survivor ? '← survivor' : ''];

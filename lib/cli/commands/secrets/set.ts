@@ -3,7 +3,12 @@ import * as z from 'zod';
 import { STACK_LABEL } from '../../../base/names.ts';
 import { hasVariables, refused } from '../../../services/project/secrets/choose-files.ts';
 import { changesBetween, variablesOf } from '../../../services/project/secrets/differences.ts';
-import { findNamed, type Named, refuseTemplate, whyUnread } from '../../../services/project/secrets/named-secret.ts';
+import {
+  findNamed,
+  type NamedSecret,
+  refuseTemplate,
+  whyUnread,
+} from '../../../services/project/secrets/named-secret.ts';
 import { filesOf } from '../../../services/project/secrets/store.ts';
 import { fileOfVariables, type StoredFiles } from '../../../services/project/secrets/stored-files.ts';
 import { VARIABLE_NAME, withVariable } from '../../../services/project/secrets/variables.ts';
@@ -49,7 +54,7 @@ export const set: CommandDefinition = {
     }
     const store = await openStore(context, given);
     const [stored, chosen] = [filesOf(store.newest), optionsOf(given, IN).in];
-    const { file, variables }: Named =
+    const { file, variables }: NamedSecret =
       chosen === undefined
         ? await findNamed(name, await projectOf(context, given, stored), { ...store, files: stored })
         : { variables: [name] };

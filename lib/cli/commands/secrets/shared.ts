@@ -4,16 +4,20 @@ import { OperateError } from '../../../operate/errors.ts';
 import type { StoredFile } from '../../../services/compose/secret-source.ts';
 import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import { readSecretsProject, type SecretsProject } from '../../../services/project/secrets/choose-files.ts';
-import { changesBetween, type FileChange, variablesInWords } from '../../../services/project/secrets/differences.ts';
+import {
+  changesBetween,
+  type SecretFileChange,
+  variablesInWords,
+} from '../../../services/project/secrets/differences.ts';
 import { folderOf } from '../../../services/project/secrets/local-secrets.ts';
 import { overlay } from '../../../services/project/secrets/overlay.ts';
 import {
-  type Change,
   filesOf,
   readRecord,
   readStored,
+  type SecretsChange,
   type StackStore,
-  type Stored,
+  type StoredSecrets,
   writeChange,
 } from '../../../services/project/secrets/store.ts';
 import { keyOf, pack, type StoredFiles } from '../../../services/project/secrets/stored-files.ts';
@@ -53,7 +57,7 @@ export async function withStack(
   return { ...given, operands: [stack, ...given.operands] };
 }
 
-export type OpenStore = StackStore & Stored;
+export type OpenStore = StackStore & StoredSecrets;
 
 /** @throws CliError, OperateError, AWS's errors */
 export async function openStore(
@@ -111,9 +115,9 @@ export function noSecrets(stack: string): CliError {
   );
 }
 
-export interface AskedChange extends Change {
+export interface AskedChange extends SecretsChange {
   /** @returns the question, if this change needs one. @default none does */
-  question?(changes: readonly FileChange[]): string | undefined;
+  question?(changes: readonly SecretFileChange[]): string | undefined;
   /** Why no service gets the change. @default `deploy` tells */
   readonly unread?: readonly string[];
 }

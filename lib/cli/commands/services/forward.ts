@@ -6,7 +6,7 @@ import { openTunnel, type Tunnel } from '../../../services/swarm/terminal/tunnel
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { type Listening, listenOnLoopback, type PortPair, readPortPair } from '../../system/loopback.ts';
+import { type ListeningPort, listenOnLoopback, type PortPair, readPortPair } from '../../system/loopback.ts';
 import { print } from '../../terminal/output.ts';
 import { SERVICE_OPERAND, TASK_OPTION } from './in-container.ts';
 import { serviceNamed } from './project.ts';
@@ -88,7 +88,7 @@ export async function forwardPorts(context: CommandContext, { service, ports, op
       },
     );
   };
-  const listening: Listening[] = [];
+  const listening: ListeningPort[] = [];
   try {
     for (const pair of ports) listening.push(await listenOnLoopback(pair, accept(pair.remote)));
     await reach();

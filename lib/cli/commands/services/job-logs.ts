@@ -4,7 +4,7 @@ import { readKeptLogs } from '../../../services/swarm/cloudwatch-logs.ts';
 import { byTime, type LogLine } from '../../../services/swarm/service-logs.ts';
 import type { ManagerSession } from '../../../services/swarm/session.ts';
 import { readServices, type ServiceState } from '../../../services/swarm/stack-state.ts';
-import type { CommandContext, Connection } from '../../command-context.ts';
+import type { ClusterConnection, CommandContext } from '../../command-context.ts';
 import { print } from '../../terminal/output.ts';
 import { formatted, keepPrinting, keyOf, noteCuts } from './log-lines.ts';
 
@@ -24,7 +24,7 @@ const KEPT_RUNS = 10;
 /** Prints what the runs of a job wrote. */
 export async function printJobLogs(
   context: CommandContext,
-  { operator, serviceLogs }: Connection,
+  { operator, serviceLogs }: ClusterConnection,
   session: ManagerSession,
   { job, runs, duration, limit, follow }: JobLogs,
 ): Promise<void> {

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { hasVolume, readDiskSituation } from '../../../operate/disks/disk-situation.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { createComposeProblems } from '../../../services/compose/problems.ts';
-import { compareMarks, type Marks } from '../../../services/compose/read/origin.ts';
+import { compareMarks, type OriginMarks } from '../../../services/compose/read/origin.ts';
 import { parseFiles, STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
 import { readVariables } from '../../../services/compose/read/project.ts';
 import { isNamedByFolder, nameOfStack } from '../../../services/compose/read/stack-name.ts';
@@ -50,7 +50,7 @@ export async function ownStacks(world: CliWorld, read: ServicesRead): Promise<re
 
 async function stacksOf(project: Awaited<ReturnType<typeof projectHere>>, world: CliWorld, { projects }: ServicesRead) {
   const own = await world.marksOf?.(project?.folder ?? resolve());
-  const verdicts = (marks: readonly Marks[]) => marks.flatMap((one) => (own ? compareMarks(one, own) : []));
+  const verdicts = (marks: readonly OriginMarks[]) => marks.flatMap((one) => (own ? compareMarks(one, own) : []));
   return [...projects].flatMap(([stack, marks]) => {
     // Without Git, only the same computer can tell that two folders are the same.
     const isCertain = verdicts(marks.filter(({ computer }) => computer === own?.computer)).includes('same');

@@ -1,4 +1,4 @@
-import type { Message, Progress } from '../../../services/model/dialogue.ts';
+import type { DialogueMessage, ProgressMessage } from '../../../services/model/dialogue.ts';
 import type { BuildCall, BuildOutcome } from '../../../services/model/local-docker.ts';
 import type { CommandContext } from '../../command-context.ts';
 
@@ -9,7 +9,7 @@ const BUILD_STEP = /^#\d+ (\[[^\]]*\d+\/\d+\] .*|(?:exporting|pushing) (?:to ima
 export class BriefProgress {
   readonly #context: CommandContext;
   /** What has not ended, by its subject. The newest is last. */
-  readonly #open = new Map<string | undefined, Progress>();
+  readonly #open = new Map<string | undefined, ProgressMessage>();
   #building = '';
 
   constructor(context: CommandContext) {
@@ -17,7 +17,7 @@ export class BriefProgress {
   }
 
   /** @returns whether the message needs no lines of its own */
-  takes(message: string | Message): boolean {
+  takes(message: string | DialogueMessage): boolean {
     if (typeof message === 'string') return false;
     const { live } = this.#context;
     if (message.kind === 'progress') this.#follow(message);
@@ -46,7 +46,7 @@ export class BriefProgress {
   }
 
   /** A service that works says more than one that waits for it. */
-  #follow(progress: Progress): void {
+  #follow(progress: ProgressMessage): void {
     const { subject, state } = progress;
     this.#open.delete(undefined);
     this.#open.delete(subject);

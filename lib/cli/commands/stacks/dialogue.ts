@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { isRemark } from '../../../base/text/remarks.ts';
 import { counted } from '../../../base/text/words.ts';
-import type { Dialogue, Message, ShownPlan } from '../../../services/model/dialogue.ts';
+import type { Dialogue, DialogueMessage, ShownPlan } from '../../../services/model/dialogue.ts';
 import type { BuildCall, LocalDocker } from '../../../services/model/local-docker.ts';
-import type { Tools } from '../../../services/model/tools.ts';
+import type { DeployTools } from '../../../services/model/tools.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { inspectLocal } from '../../system/inspect-local.ts';
 import { ownPrices } from '../../system/own-prices.ts';
@@ -21,7 +21,7 @@ import { BriefProgress } from './brief.ts';
 const ENDING_MS = 5_000;
 
 /** Gives a deployment this computer, and the person at its terminal. */
-export function toolsOf(context: CommandContext): Tools {
+export function toolsOf(context: CommandContext): DeployTools {
   const { world, connect, mask } = context;
   const { clock, variables, requestPage } = world;
   const brief = context.isBrief ? new BriefProgress(context) : undefined;
@@ -69,7 +69,7 @@ function maskedDocker(
   };
 }
 
-function show(context: CommandContext, message: string | Message): void {
+function show(context: CommandContext, message: string | DialogueMessage): void {
   if (typeof message === 'string') context.terminal.note(message);
   else if (message.kind === 'plan') showPlan(context, message);
   else if (message.kind === 'notes') printNotes(context, message.notes);
@@ -79,7 +79,7 @@ function show(context: CommandContext, message: string | Message): void {
 
 function linesOf(
   { terminal: { noteColor, noteColumns: columns }, yes, world, isBrief }: CommandContext,
-  message: Exclude<Message, { readonly kind: 'plan' | 'notes' | 'warnings' }>,
+  message: Exclude<DialogueMessage, { readonly kind: 'plan' | 'notes' | 'warnings' }>,
 ): readonly string[] {
   const paint = painter(noteColor);
   switch (message.kind) {

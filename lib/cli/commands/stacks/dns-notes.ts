@@ -1,7 +1,7 @@
 import { shortList } from '../../../base/text/few.ts';
 import { type AddressOverview, exampleOf } from '../../../operate/addresses/address-overview.ts';
-import { type Host, nameIn, recordOf, recordsFor, seeHosts } from '../../../operate/addresses/dns-records.ts';
-import type { Ingress } from '../../../services/model/planned.ts';
+import { type DnsHost, nameIn, recordOf, recordsFor, seeHosts } from '../../../operate/addresses/dns-records.ts';
+import type { PlannedIngress } from '../../../services/model/planned.ts';
 import { domainFor } from '../../../spec/settings/ingress.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
@@ -13,7 +13,7 @@ type Note = string | { readonly copy: string };
 export async function noteHosts(
   { world, terminal }: Pick<CommandContext, 'world' | 'terminal'>,
   addresses: readonly AddressOverview[],
-  ingress: Ingress,
+  ingress: PlannedIngress,
 ): Promise<void> {
   const { dnsName, redirects = [] } = ingress.deployment;
   const own = addresses.flatMap(({ urls }) => urls);
@@ -33,14 +33,14 @@ export async function noteHosts(
 }
 
 /** @returns `undefined` unless the name is a domain in Route 53 that lacks `apex` */
-function apexRemedy(name: string, { spec }: Ingress): string | undefined {
+function apexRemedy(name: string, { spec }: PlannedIngress): string | undefined {
   const { domain, apex = false } = domainFor(name, spec) ?? {};
   if (name !== domain || apex) return undefined;
   const place = domain === spec.domain ? 'under `ingress`' : `beside ${domain}`;
   return `Write \`apex: true\` ${place} in swarm.yaml, and run \`npx cdk deploy\`.`;
 }
 
-function strayNotes({ name, leadsTo = [] }: Host, ingress: Ingress): readonly Note[] {
+function strayNotes({ name, leadsTo = [] }: DnsHost, ingress: PlannedIngress): readonly Note[] {
   const { domain, zone } = domainFor(name, ingress.spec) ?? {};
   const found = `${name} leads to ${shortList(leadsTo)}, not to the load balancer. If no proxy of yours is there,`;
   if (zone === undefined) return [`${found} change the record:`, { copy: recordOf(name, ingress) }];
@@ -48,7 +48,7 @@ function strayNotes({ name, leadsTo = [] }: Host, ingress: Ingress): readonly No
 }
 
 /** @param hosts without a record */
-function missingNotes(hosts: readonly Host[], ingress: Ingress): readonly Note[] {
+function missingNotes(hosts: readonly DnsHost[], ingress: PlannedIngress): readonly Note[] {
   const [first] = hosts;
   if (first === undefined) return [];
   const { dnsName, secureHosts, isInternal } = ingress.deployment;
@@ -65,7 +65,7 @@ function missingNotes(hosts: readonly Host[], ingress: Ingress): readonly Note[]
   ];
 }
 
-function toCreate(names: readonly string[], ingress: Ingress): readonly Note[] {
+function toCreate(names: readonly string[], ingress: PlannedIngress): readonly Note[] {
   if (names.length === 0) return [];
   const records = recordsFor(names, ingress).map((copy) => ({ copy }));
   return [
@@ -79,7 +79,7 @@ function toCreate(names: readonly string[], ingress: Ingress): readonly Note[] {
  * has changed it. Source: RFC 2308, section 5, and
  * https://docs.aws.amazon.com/Route53/latest/DeveloperGuide/SOA-NSrecords.html
  */
-function toExpect(all: readonly string[], ingress: Ingress): readonly Note[] {
+function toExpect(all: readonly string[], ingress: PlannedIngress): readonly Note[] {
   const names = all.filter((name) => apexRemedy(name, ingress) === undefined);
   const bare = all.filter((name) => !names.includes(name));
   return [

@@ -1,7 +1,7 @@
 import { OperateError } from '../../../operate/errors.ts';
 import { plannedJobs, timetableData } from '../../../services/commands/jobs/planned-jobs.ts';
 import { wordsIn } from '../../../services/compose/values/command-words.ts';
-import { type Outcome, undoneInWords } from '../../../services/model/outcome.ts';
+import { type DeployOutcome, undoneInWords } from '../../../services/model/outcome.ts';
 import { releaseSteps } from '../../../services/plan/release-steps.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
@@ -12,7 +12,7 @@ import { offerLines } from '../../views/services/restore-view.ts';
 import { noteHosts } from './dns-notes.ts';
 
 /** Prints how a deployment or a rollback has ended. @throws the outcome's error; `explain.ts` has its exit code */
-export async function printOutcome(context: CommandContext, outcome: Outcome): Promise<ExitCode> {
+export async function printOutcome(context: CommandContext, outcome: DeployOutcome): Promise<ExitCode> {
   const { terminal } = context;
   const { plan, notes = [], addresses = [], ingress, wayBack, error, undone } = outcome;
   printNotes(context, notes);
@@ -35,7 +35,7 @@ export async function printOutcome(context: CommandContext, outcome: Outcome): P
 }
 
 /** The release, the time of the whole command, and the addresses. */
-function endLines({ kind, plan, release, until, addresses = [] }: Outcome, { live, paint }: CommandContext) {
+function endLines({ kind, plan, release, until, addresses = [] }: DeployOutcome, { live, paint }: CommandContext) {
   const time = stopwatch(live.elapsed());
   if (kind === 'written') {
     return release === undefined
@@ -58,7 +58,7 @@ function endLines({ kind, plan, release, until, addresses = [] }: Outcome, { liv
 }
 
 /** The fields of `-o json`. They have no values of variables. */
-function dataOf(outcome: Outcome, context: CommandContext): object {
+function dataOf(outcome: DeployOutcome, context: CommandContext): object {
   const now = context.world.clock.now();
   const { kind, plan, order, until, services, addresses, failures, held, release, undone } = outcome;
   const { stack, changes, orphans, isReturn } = plan;

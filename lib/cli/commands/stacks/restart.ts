@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { changeRunning, type Wish } from '../../../services/change-running.ts';
+import { changeRunning, type RestartOrReplicas } from '../../../services/change-running.ts';
 import { openDeployment } from '../../../services/model/tools.ts';
 import { maskStored } from '../../../services/project/secrets/mask-stored.ts';
 import { readServices, type ServiceState, type ServicesRead } from '../../../services/swarm/stack-state.ts';
@@ -47,12 +47,12 @@ export const restart: CommandDefinition = {
 export async function changeServices(
   context: CommandContext,
   given: TypedArguments,
-  asked: ReadonlyMap<string, Wish>,
+  asked: ReadonlyMap<string, RestartOrReplicas>,
 ): Promise<ExitCode> {
   return await printOutcome(context, await change(context, given, asked));
 }
 
-async function change(context: CommandContext, given: TypedArguments, asked: ReadonlyMap<string, Wish>) {
+async function change(context: CommandContext, given: TypedArguments, asked: ReadonlyMap<string, RestartOrReplicas>) {
   const { wait, timeout, skip } = optionsOf(given, OPTIONS);
   const times = { waits: wait, timeout: timeoutOf(timeout) };
   await using deployment = await openDeployment(toolsOf(context));
@@ -63,7 +63,7 @@ async function change(context: CommandContext, given: TypedArguments, asked: Rea
     ...read.services.flatMap((service) => (whole && service.stack === whole ? [[service, 'restart'] as const] : [])),
     ...[...asked].flatMap(([name, wish]) => servicesFor(read, own, [name, wish]).map((one) => [one, wish] as const)),
   ];
-  const wishes = new Map<string, Wish>();
+  const wishes = new Map<string, RestartOrReplicas>();
   for (const [{ name }, wish] of chosen) {
     if ((wishes.get(name) ?? wish) !== wish) throw new CliError(EXIT.usage, `${name} has two numbers`, 'Name it once.');
     wishes.set(name, wish);
@@ -78,7 +78,7 @@ async function change(context: CommandContext, given: TypedArguments, asked: Rea
 function servicesFor(
   { services }: ServicesRead,
   own: readonly string[],
-  [name, wish]: readonly [string, Wish],
+  [name, wish]: readonly [string, RestartOrReplicas],
 ): readonly ServiceState[] {
   const isShort = (service: ServiceState) => service.name === `${service.stack}_${name}`;
   const ofProject = services.filter((service) => isShort(service) && own.includes(service.stack ?? ''));

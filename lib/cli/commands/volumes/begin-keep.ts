@@ -21,7 +21,7 @@ import { confirmPlan } from './carry-out-orders.ts';
 import { note } from './follow-orders.ts';
 import { keepPlanInWords } from './keep-words.ts';
 
-export interface Begun {
+export interface BegunKeep {
   readonly plan: KeepPlan;
   readonly orders: readonly DiskOrder[];
   /** In monotonic milliseconds; `undefined` if nothing was left to do. */
@@ -29,13 +29,13 @@ export interface Begun {
 }
 
 /** With the name of a volume, or with folders of a container. */
-export type Wanted = Omit<KeepRequest, 'volume'> & {
+export type KeepArguments = Omit<KeepRequest, 'volume'> & {
   readonly operands: readonly string[];
   readonly skip: readonly string[];
 };
 
 /** The orders come before the services change. A service that asked for a disk without one could get an empty disk. */
-export function beginKeep(context: CommandContext, operator: Operator, wanted: Wanted): Promise<Begun> {
+export function beginKeep(context: CommandContext, operator: Operator, wanted: KeepArguments): Promise<BegunKeep> {
   const { clock } = context.world;
   return withSession(operator, async (session) => {
     const { plan, facts, copy } = await readPlan(context, { operator, session }, wanted);
@@ -62,7 +62,7 @@ export function beginKeep(context: CommandContext, operator: Operator, wanted: W
 async function readPlan(
   { world }: CommandContext,
   { operator, session }: { readonly operator: Operator; readonly session: ManagerSession },
-  { operands, ...chosen }: Wanted,
+  { operands, ...chosen }: KeepArguments,
 ) {
   const [users, facts] = await Promise.all([readUsers(session), readVolumeFacts(operator, ownPrices(world))]);
   const folders = foldersNamed(operands, users);

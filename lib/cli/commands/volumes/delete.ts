@@ -6,7 +6,7 @@ import type { Operator } from '../../../operate/operator.ts';
 import { pauseWarning } from '../../../operate/pause.ts';
 import { loadMemory } from '../../../operate/situation.ts';
 import { checkRights, deleteDisks } from '../../../services/disks/orders/delete-disks.ts';
-import { type Deletion, planDeletion } from '../../../services/disks/orders/propose-deletion.ts';
+import { planDeletion, type VolumeDeletion } from '../../../services/disks/orders/propose-deletion.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
@@ -62,8 +62,8 @@ export const deleteCommand: CommandDefinition = {
   },
 };
 
-function refuseChanged(shown: Deletion, now: Deletion | undefined): void {
-  const gist = ({ needsRelease, isLost, isAwaited, disks }: Deletion) => [
+function refuseChanged(shown: VolumeDeletion, now: VolumeDeletion | undefined): void {
+  const gist = ({ needsRelease, isLost, isAwaited, disks }: VolumeDeletion) => [
     needsRelease,
     isLost,
     isAwaited,
@@ -80,7 +80,7 @@ function refuseChanged(shown: Deletion, now: Deletion | undefined): void {
 async function carryOut(
   context: CommandContext,
   operator: Operator,
-  { deletion, timeout }: { readonly deletion: Deletion; readonly timeout: number },
+  { deletion, timeout }: { readonly deletion: VolumeDeletion; readonly timeout: number },
 ): Promise<ExitCode> {
   const { clock } = context.world;
   const { volume, disks, isWhole } = deletion;

@@ -6,11 +6,11 @@ import type { Records } from '../../../cluster/records.ts';
 import { COMMAND_OF, fateOf, stageOf } from '../../../operate/disks/disk-orders.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
-import type { Watcher } from '../../../services/disks/orders/take-snapshots.ts';
+import type { SnapshotWatcher } from '../../../services/disks/orders/take-snapshots.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
-import { painter, type Tone } from '../../terminal/style.ts';
+import { painter, type TextTone } from '../../terminal/style.ts';
 import { clockTime } from '../../terminal/times.ts';
 import { newEventReader } from '../change/follow.ts';
 
@@ -22,14 +22,14 @@ const SETTLED = 5_000;
 /** Shorter waits are part of each stage. */
 const LONG_WAIT = 15_000;
 
-export interface Followed {
+export interface FollowedOrders {
   /** `done`: the controller has carried out all orders, and the volumes wait for nothing. */
   readonly end: 'done' | 'withdrawn' | 'held' | 'timeout' | 'interrupted';
   readonly exit: ExitCode;
   readonly milliseconds: number;
 }
 
-const EXITS: Readonly<Record<Followed['end'], ExitCode>> = {
+const EXITS: Readonly<Record<FollowedOrders['end'], ExitCode>> = {
   done: EXIT.done,
   withdrawn: EXIT.failed,
   held: EXIT.notWhole,
@@ -46,7 +46,7 @@ export async function followOrders(
   context: CommandContext,
   operator: Operator,
   { orders, timeout }: { readonly orders: readonly DiskOrder[]; readonly timeout: number },
-): Promise<Followed> {
+): Promise<FollowedOrders> {
   const { clock } = context.world;
   const signal = context.world.interruption();
   const began = clock.monotonic();
@@ -59,7 +59,7 @@ export async function followOrders(
     const now = clock.monotonic();
     if (!isHeld) freeAt = now;
     if (isBusy || fates.includes('open')) busyAt = now;
-    const ends: readonly (readonly [Followed['end'], boolean])[] = [
+    const ends: readonly (readonly [FollowedOrders['end'], boolean])[] = [
       ['withdrawn', fates.includes('withdrawn')],
       ['done', !fates.includes('open') && (isWhole || now - busyAt >= SETTLED)],
       ['interrupted', signal.aborted],
@@ -86,7 +86,7 @@ function progressReporter(context: CommandContext, { store }: Operator, orders: 
   const orderedAt = Math.min(...orders.map(({ at }) => at));
   const newEvents = newEventReader(store, orderedAt);
   const told = new Set<string>();
-  const tell = (subject: string, text: string | undefined, tone: Tone) => {
+  const tell = (subject: string, text: string | undefined, tone: TextTone) => {
     if (text === undefined || told.has(`${subject} ${text}`)) return;
     told.add(`${subject} ${text}`);
     const now = world.clock.now();
@@ -114,7 +114,7 @@ function progressReporter(context: CommandContext, { store }: Operator, orders: 
   };
 }
 
-function whyNotDone({ end, milliseconds }: Followed, open: DiskOrder | undefined): string {
+function whyNotDone({ end, milliseconds }: FollowedOrders, open: DiskOrder | undefined): string {
   if (end === 'withdrawn') return 'Somebody has withdrawn the order. See `everswarm cluster events`.';
   const why = {
     interrupted: 'Stopped waiting.',
@@ -128,7 +128,10 @@ function whyNotDone({ end, milliseconds }: Followed, open: DiskOrder | undefined
 }
 
 /** Follows work on snapshots, until Ctrl-C or the end of so many milliseconds. */
-export function watcherOf(context: CommandContext, timeout: number): Watcher & { readonly signal: AbortSignal } {
+export function watcherOf(
+  context: CommandContext,
+  timeout: number,
+): SnapshotWatcher & { readonly signal: AbortSignal } {
   const { clock } = context.world;
   const signal = context.world.interruption();
   const giveUpAt = clock.monotonic() + timeout;

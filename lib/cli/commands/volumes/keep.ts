@@ -17,7 +17,7 @@ import { print } from '../../terminal/output.ts';
 import { volumeNamed } from '../services/project.ts';
 import { SKIP_OPTION } from '../stacks/compose-files.ts';
 import { toolsOf } from '../stacks/dialogue.ts';
-import { type Begun, beginKeep } from './begin-keep.ts';
+import { type BegunKeep, beginKeep } from './begin-keep.ts';
 import { ORDER, ORDER_OPTIONS } from './carry-out-orders.ts';
 import { diskSizeOf } from './disk-size.ts';
 import { followOrders, note } from './follow-orders.ts';
@@ -93,7 +93,7 @@ export const keepCommand: CommandDefinition = {
 async function follow(
   context: CommandContext,
   operator: Operator,
-  { plan, orders, began, limit }: Begun & { readonly began: number; readonly limit: number },
+  { plan, orders, began, limit }: BegunKeep & { readonly began: number; readonly limit: number },
 ): Promise<ExitCode> {
   const copied = orders.length === 0 ? undefined : await followOrders(context, operator, { orders, timeout: limit });
   if (copied !== undefined && copied.end !== 'done') {

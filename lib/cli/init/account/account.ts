@@ -5,7 +5,13 @@ import { clusterParameterName } from '../../../base/names.ts';
 import { printable } from '../../../base/text/printable.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import { checkDomain } from './domain.ts';
-import { type AccountCheck, type AccountFinding, type AccountTools, BOOTSTRAP, type Verdict } from './finding.ts';
+import {
+  type AccountCheck,
+  type AccountFinding,
+  type AccountTools,
+  type AccountVerdict,
+  BOOTSTRAP,
+} from './finding.ts';
 import { checkElasticIps, checkVcpus } from './quotas.ts';
 import { checkInstanceTypes } from './zones.ts';
 
@@ -52,7 +58,7 @@ const FOR_NEW_CLUSTER: Readonly<Record<string, AccountCheck>> = {
 
 async function checkAccount(spec: ClusterSpec, tools: AccountTools): Promise<readonly AccountFinding[]> {
   const forbidden = new Set<string>();
-  const noted = (error: unknown): Verdict => {
+  const noted = (error: unknown): AccountVerdict => {
     // A deployment needs no quotas, so an organisation may well forbid only those.
     if (isForbiddenByOrganisation(error) && !actionOf(error).startsWith('servicequotas:'))
       forbidden.add(actionOf(error));
@@ -90,7 +96,7 @@ function actionOf(error: unknown): string {
   return /\b[a-z0-9]+:[A-Z]\w+/.exec(errorMessage(error))?.[0] ?? 'this call';
 }
 
-function unchecked(error: unknown): Verdict {
+function unchecked(error: unknown): AccountVerdict {
   if (!isAwsError(error)) throw error;
   const lead = isForbiddenByOrganisation(error) ? 'a service control policy forbids' : 'you may not use';
   const why = isUnauthorized(error) ? `${lead} ${actionOf(error)}` : `AWS answers ${errorCode(error)}`;

@@ -5,7 +5,7 @@ import { checkCertificate } from '../../../infra/custom-resources/domain/check-c
 import { checkZone } from '../../../infra/custom-resources/domain/check-zone.ts';
 import { NOTHING_CREATED } from '../../../infra/custom-resources/domain/unusable.ts';
 import { recordsOf } from '../../../spec/settings/ingress.ts';
-import type { AccountCheck, AccountTools, Verdict } from './finding.ts';
+import type { AccountCheck, AccountTools, AccountVerdict } from './finding.ts';
 
 /** Makes the checks that the deployment makes for a domain. */
 export const checkDomain: AccountCheck = async ({ ingress }, tools) => {
@@ -34,7 +34,7 @@ export const checkDomain: AccountCheck = async ({ ingress }, tools) => {
   }
 };
 
-async function withoutZone(domain: string, tools: AccountTools): Promise<Verdict> {
+async function withoutZone(domain: string, tools: AccountTools): Promise<AccountVerdict> {
   const [nearest] = await readZonesOf(tools, domain);
   if (nearest !== undefined) {
     return {

@@ -7,7 +7,7 @@ export interface AccountTools extends AccountClients, Pick<DomainTools, 'clock' 
   readonly region: string;
 }
 
-export interface Verdict {
+export interface AccountVerdict {
   /** `problem`: `cdk deploy` would fail. */
   readonly state: 'ok' | 'note' | 'problem';
   readonly text: string;
@@ -15,12 +15,12 @@ export interface Verdict {
   readonly command?: string;
 }
 
-export interface AccountFinding extends Verdict {
+export interface AccountFinding extends AccountVerdict {
   readonly check: string;
 }
 
 /** @returns `undefined` if the spec needs nothing of this @throws AWS's errors */
-export type AccountCheck = (spec: ClusterSpec, tools: AccountTools) => Promise<Verdict | undefined>;
+export type AccountCheck = (spec: ClusterSpec, tools: AccountTools) => Promise<AccountVerdict | undefined>;
 
 /** The name of the check whether `cdk bootstrap` has run. */
 export const BOOTSTRAP = 'bootstrap';

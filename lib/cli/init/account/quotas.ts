@@ -1,6 +1,6 @@
 import { countElasticIps, readEc2Quota, readRunningTypes, readVcpus } from '../../../aws/account.ts';
 import { declaredLogicalIds, machineCount, mostMachines } from '../../../spec/groups/groups.ts';
-import type { AccountCheck, Verdict } from './finding.ts';
+import type { AccountCheck, AccountVerdict } from './finding.ts';
 
 /** "Running On-Demand Standard (A, C, D, H, I, M, R, T, Z) instances", in vCPUs. */
 const VCPUS = 'L-1216C47A';
@@ -42,7 +42,7 @@ export const checkElasticIps: AccountCheck = async (spec, tools) => {
   return verdictOf(tools.region, { code: ELASTIC_IPS, quota, used, needed, most: needed });
 };
 
-function verdictOf(region: string, { code, quota, used, needed, most }: Need): Verdict {
+function verdictOf(region: string, { code, quota, used, needed, most }: Need): AccountVerdict {
   const free = `${Math.max(0, quota - used)} of ${quota} free`;
   if (used + most <= quota) return { state: 'ok', text: `${needed} needed, ${free}` };
   const command =

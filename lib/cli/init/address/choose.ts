@@ -6,7 +6,7 @@ import { APPLICATION, FRONT, isProxy, isSide, isTool, privateKind } from './kind
 import { isRoot, isUsualPort, speaksTls, webPorts } from './web-port.ts';
 
 /** Which service visitors come to. `doubt` says why none gets the address unasked; `service` is then only a proposal. */
-export type Choice =
+export type EntryServiceChoice =
   | { readonly service: ServiceFacts; readonly port?: undefined; readonly doubt?: undefined }
   | { readonly service: ServiceFacts | undefined; readonly port?: number; readonly doubt: string };
 
@@ -14,7 +14,7 @@ export type Choice =
 const CLEAR_LEAD = 2;
 
 /** @param all the services that `deploy` deploys */
-export function chooseService(all: readonly ServiceFacts[]): Choice {
+export function chooseService(all: readonly ServiceFacts[]): EntryServiceChoice {
   const serving = all.filter((one) => webPorts(one).length > 0 || one.routes.length > 0 || speaksTls(one));
   const objections = new Map(serving.map((one) => [one, objectionTo(one, all)]));
   const candidates = serving.filter((one) => objections.get(one) === undefined);

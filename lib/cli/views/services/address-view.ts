@@ -4,7 +4,7 @@ import { problemInWords } from '../../../operate/addresses/in-words.ts';
 import type { IngressOverview } from '../../../operate/addresses/ingress-overview.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { fitTable, wrapAfterLead } from '../../terminal/layout.ts';
-import type { Paint, Tone } from '../../terminal/style.ts';
+import type { Paint, TextTone } from '../../terminal/style.ts';
 
 /** One line for each URL, e.g. `http://shop.example.com/ → shop_web`. */
 export function urlLines(addresses: readonly AddressOverview[], paint: Paint): readonly string[] {
@@ -41,7 +41,7 @@ function healthOf({ state, targets }: AddressOverview): string {
   return targets === undefined ? state : `${targets.healthy} of ${targets.all}`;
 }
 
-function toneOf({ targets }: AddressOverview): Tone {
+function toneOf({ targets }: AddressOverview): TextTone {
   if (targets === undefined) return 'busy';
   if (targets.healthy === 0) return 'bad';
   return targets.healthy < targets.all ? 'busy' : 'good';

@@ -2,7 +2,7 @@
 
 import { isRoutine, RUNS_ONCE } from '../../../base/text/remarks.ts';
 import { imageOf } from '../../../services/docker/service-spec.ts';
-import { type Difference, withoutDigest } from '../../../services/docker/spec-parts.ts';
+import { type SpecDifference, withoutDigest } from '../../../services/docker/spec-parts.ts';
 import { isBuiltFor } from '../../../services/docker/stand-in.ts';
 import { isEveryday, type StackChange, type StackPlan } from '../../../services/model/stack-plan.ts';
 import { NEWER_BUILD } from '../../../services/swarm/specs/compare-specs.ts';
@@ -13,7 +13,7 @@ export function isUsualNetwork({ kind, verb, name }: StackChange): boolean {
   return kind === 'network' && verb === 'add' && name === 'default';
 }
 
-export function differenceInWords({ what, from, to }: Difference): string {
+export function differenceInWords({ what, from, to }: SpecDifference): string {
   if (from !== undefined) return `${what} ${from} → ${to}`;
   return to === undefined ? `${what} changed` : `${what} ${to}`;
 }

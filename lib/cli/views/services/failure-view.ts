@@ -1,6 +1,6 @@
 import { shortName } from '../../../services/docker/service-spec.ts';
 import { isLeftOver, isRolledBack } from '../../../services/follow/progress.ts';
-import type { Explanation, WhatRuns } from '../../../services/model/outcome.ts';
+import type { ServiceExplanation, WhatRuns } from '../../../services/model/outcome.ts';
 import { runInWords, type ServiceState, type TaskState } from '../../../services/swarm/stack-state.ts';
 import { table, wrapAfterLead } from '../../terminal/layout.ts';
 import type { Paint } from '../../terminal/style.ts';
@@ -11,7 +11,11 @@ export function quotedLines(said: readonly string[], paint: Paint): readonly str
 }
 
 /** Why a service does not work. */
-export function failureLines(explanation: Explanation, paint: Paint, columns: number | undefined): readonly string[] {
+export function failureLines(
+  explanation: ServiceExplanation,
+  paint: Paint,
+  columns: number | undefined,
+): readonly string[] {
   const { service, reason, causes = [], healthCheck, lines, unexamined } = explanation;
   const quoted = (title: string, said: readonly string[]) =>
     said.length === 0 ? [`  ${title} nothing.`] : [`  ${title}:`, ...quotedLines(said, paint)];

@@ -1,13 +1,13 @@
 import { age } from '../../../base/text/words.ts';
 import { isOpen, type RunOutcome, type RunRecord } from '../../../cluster/jobs/records.ts';
 import { type JobOverview, lengthOf } from '../../../services/commands/jobs/job-overview.ts';
-import { scheduleInWords, type Timetable } from '../../../services/commands/jobs/planned-jobs.ts';
+import { type JobTimetable, scheduleInWords } from '../../../services/commands/jobs/planned-jobs.ts';
 import { dueInWords, lengthInWords } from '../../../services/commands/jobs/times.ts';
 import { fitTable, table, wrapAfterLead, wrapList } from '../../terminal/layout.ts';
-import type { Tone } from '../../terminal/style.ts';
+import type { TextTone } from '../../terminal/style.ts';
 import type { PreviewLook } from '../preview-view.ts';
 
-const OUTCOMES: Readonly<Record<RunOutcome, readonly [Tone, string]>> = {
+const OUTCOMES: Readonly<Record<RunOutcome, readonly [TextTone, string]>> = {
   starting: ['busy', 'starting'],
   running: ['busy', 'running'],
   succeeded: ['good', 'succeeded'],
@@ -110,7 +110,7 @@ function adviceFor(job: JobOverview): string {
 }
 
 /** What the plan of a deployment says about a job. */
-export function timetableLines({ schedule, next }: Timetable): readonly string[] {
+export function timetableLines({ schedule, next }: JobTimetable): readonly string[] {
   const times = next.map((at, index) => `${index === 0 ? 'next' : 'then'} ${dueInWords(at, schedule.timezone)}`);
   return [`runs at ${scheduleInWords(schedule)}`, ...times];
 }

@@ -2,10 +2,10 @@ import { age } from '../../../base/text/words.ts';
 import type { ListedRelease } from '../../../services/commands/list-releases.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
-import type { Tone } from '../../terminal/style.ts';
+import type { TextTone } from '../../terminal/style.ts';
 import { clockTime } from '../../terminal/times.ts';
 
-const TONES: Readonly<Record<ListedRelease['state'], Tone>> = {
+const TONES: Readonly<Record<ListedRelease['state'], TextTone>> = {
   succeeded: 'good',
   'not awaited': 'plain',
   'under way': 'busy',

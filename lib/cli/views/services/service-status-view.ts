@@ -11,7 +11,7 @@ import {
 } from '../../../operate/services/in-words.ts';
 import type { ServiceOverview, ServicesOverview } from '../../../operate/services/services-overview.ts';
 import { wrapAfterLead, wrapList } from '../../terminal/layout.ts';
-import type { Paint, Tone } from '../../terminal/style.ts';
+import type { Paint, TextTone } from '../../terminal/style.ts';
 
 interface Look {
   readonly paint: Paint;
@@ -83,7 +83,7 @@ function newsLines(services: ServicesOverview, { paint, columns, all, now }: Loo
   ];
 }
 
-function markOf(service: ServiceOverview): { readonly mark: string; readonly tone: Tone } {
+function markOf(service: ServiceOverview): { readonly mark: string; readonly tone: TextTone } {
   if (!isInTrouble(service)) return { mark: '…', tone: 'busy' };
   return { mark: '✗', tone: service.isWatched ? 'bad' : 'busy' };
 }

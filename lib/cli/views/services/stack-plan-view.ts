@@ -8,12 +8,12 @@ import { unspreadServices } from '../../../services/plan/plan-stack.ts';
 import { releaseStepOf, stepPassage } from '../../../services/plan/release-steps.ts';
 import { isScheduled } from '../../../services/swarm/specs/job-template.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
-import type { Tone } from '../../terminal/style.ts';
+import type { TextTone } from '../../terminal/style.ts';
 import type { PreviewLook } from '../preview-view.ts';
 import { differenceInWords, inBrief, isUsualNetwork, newLines } from './brief-plan.ts';
 import { timetableLines } from './jobs-view.ts';
 
-const VERBS: Readonly<Record<StackChange['verb'], { readonly sign: string; readonly tone: Tone }>> = {
+const VERBS: Readonly<Record<StackChange['verb'], { readonly sign: string; readonly tone: TextTone }>> = {
   add: { sign: '+', tone: 'good' },
   change: { sign: '~', tone: 'busy' },
   remove: { sign: '-', tone: 'bad' },

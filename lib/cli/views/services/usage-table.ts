@@ -1,5 +1,5 @@
-import type { Amounts, Declared } from '../../../services/commands/usage/usage-overview.ts';
-import { type Paint, type Tone, widthOf } from '../../terminal/style.ts';
+import type { DeclaredAmounts, ResourceAmounts } from '../../../services/commands/usage/usage-overview.ts';
+import { type Paint, type TextTone, widthOf } from '../../terminal/style.ts';
 
 /** A service, a task or a machine. */
 export interface UsageRow {
@@ -7,12 +7,12 @@ export interface UsageRow {
   /** E.g. its number of tasks. A narrow terminal loses the last ones first. */
   readonly about: readonly string[];
   /** A text stands for missing figures. */
-  readonly used: Amounts | 'no answer' | 'no task';
+  readonly used: ResourceAmounts | 'no answer' | 'no task';
   /** True if `used` lacks the figures of some tasks. */
   readonly isPartial?: boolean;
-  readonly reserved: Declared | undefined;
+  readonly reserved: DeclaredAmounts | undefined;
   /** A limit, or all that a machine has. */
-  readonly most: Declared | undefined;
+  readonly most: DeclaredAmounts | undefined;
 }
 
 export interface UsageTable {
@@ -50,7 +50,7 @@ export function usageTables(tables: readonly UsageTable[], { paint, columns }: L
   return tables.map(({ most, rows }, index) => {
     const [title = '', ...names] = lefts[index] ?? [];
     const titles = cells(['USED', 'RESERVED', most]);
-    const figures = (row: UsageRow, key: keyof Amounts) => figuresOf(row, key, { paint, hasBars });
+    const figures = (row: UsageRow, key: keyof ResourceAmounts) => figuresOf(row, key, { paint, hasBars });
     return [
       paint('faint', join('', heading('CPUs'), heading('Memory'))),
       paint('faint', join(title, titles, titles)),
@@ -83,7 +83,7 @@ function shortened(name: string, width: number): string {
 
 function figuresOf(
   { used, isPartial, reserved, most }: UsageRow,
-  key: keyof Amounts,
+  key: keyof ResourceAmounts,
   { paint, hasBars }: { readonly paint: Paint; readonly hasBars: boolean },
 ): string {
   if (used === 'no task') return cells(WIDTHS.map(() => paint('faint', '-')));
@@ -102,7 +102,7 @@ function figuresOf(
   return `${figures}${GAP}${paint(tone, '■'.repeat(filled))}${paint('faint', '·'.repeat(BAR - filled))}`;
 }
 
-function toneOf(used: number, reserved: number | undefined, most: number | undefined): Tone {
+function toneOf(used: number, reserved: number | undefined, most: number | undefined): TextTone {
   if (most !== undefined && used >= NEAR * most) return 'bad';
   return reserved && used > reserved ? 'busy' : 'plain';
 }

@@ -14,11 +14,11 @@ import {
 } from '../../../operate/disks/in-words.ts';
 import type { ListedVolume, VolumeList } from '../../../operate/disks/list-volumes.ts';
 import type { SpareDisk, VolumeOverview } from '../../../operate/disks/volume-overview.ts';
-import type { Note } from '../../../operate/overview/notes.ts';
+import type { PlanNote } from '../../../operate/overview/notes.ts';
 import type { ClusterOverview } from '../../../operate/overview/overview.ts';
 import { dollars } from '../../../spec/cost/dollars.ts';
 import { fitTable, wrapAfterLead, wrapList } from '../../terminal/layout.ts';
-import type { Paint, Tone } from '../../terminal/style.ts';
+import type { Paint, TextTone } from '../../terminal/style.ts';
 import { clockTime } from '../../terminal/times.ts';
 import { coloured, noteLines } from '../machine-rows.ts';
 
@@ -29,7 +29,7 @@ export interface VolumesLook {
   readonly now: number;
 }
 
-const TONES: Readonly<Record<VolumeOverview['state'], Tone>> = {
+const TONES: Readonly<Record<VolumeOverview['state'], TextTone>> = {
   ready: 'good',
   unused: 'faint',
   waiting: 'busy',
@@ -70,7 +70,7 @@ function newsOf(volume: VolumeOverview, lead: string, { paint, columns, now }: V
 }
 
 /** A hold and an action repeat what the volume waits for. */
-function weightiest(notes: readonly Note[]): readonly Note[] {
+function weightiest(notes: readonly PlanNote[]): readonly PlanNote[] {
   const kinds = (['held', 'waiting', 'doing'] as const).map((kind) => notes.filter((note) => note.kind === kind));
   return kinds.find((some) => some.length > 0) ?? [];
 }
@@ -221,7 +221,7 @@ function ageOf(backup: DiskSnapshot | undefined, { now }: VolumesLook): string {
 
 interface Section {
   readonly title: string;
-  readonly tone?: Tone;
+  readonly tone?: TextTone;
   readonly header: readonly string[];
   readonly rows: readonly (readonly string[])[];
   /** The columns to drop on a narrow terminal, in this order. */

@@ -2,7 +2,7 @@ import { DeleteTargetGroupCommand } from '@aws-sdk/client-elastic-load-balancing
 import { errorCode, errorMessage } from '../../../aws/errors.ts';
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { lastRuleOf } from '../../../cluster/addresses/last-address.ts';
-import type { RouteSeen, Target } from '../../../cluster/seen/balancer-seen.ts';
+import type { BalancerTarget, RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, done, failed, outdated } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
@@ -66,7 +66,7 @@ function isInUse(seen: RouteSeen | undefined): boolean {
   return lastRuleOf(seen) !== undefined || seen?.isSpare === true;
 }
 
-function without(targets: readonly Target[], others: readonly Target[]): readonly Target[] {
+function without(targets: readonly BalancerTarget[], others: readonly BalancerTarget[]): readonly BalancerTarget[] {
   return targets.filter(({ address, port }) => !others.some((one) => one.address === address && one.port === port));
 }
 

@@ -5,7 +5,7 @@ import {
   ModifyRuleCommand,
   SetRulePrioritiesCommand,
 } from '@aws-sdk/client-elastic-load-balancing-v2';
-import { areSame, type Conditions, conditionsOf } from '../../../cluster/addresses/conditions.ts';
+import { areSame, conditionsOf, type RuleConditions } from '../../../cluster/addresses/conditions.ts';
 import type { IngressDeployment } from '../../../spec/spec.ts';
 import { CHECK_HOST, isCheckRule, listRules, type OwnRule, sortOut } from '../../observe/balancer/rules.ts';
 import { servicesByArn } from '../../observe/balancer/tags.ts';
@@ -90,7 +90,7 @@ async function addCheckRule(
   );
 }
 
-function described({ hosts, paths }: Conditions) {
+function described({ hosts, paths }: RuleConditions) {
   return [
     ...(hosts.length === 0 ? [] : [{ Field: 'host-header', HostHeaderConfig: { Values: [...hosts] } }]),
     ...(paths.length === 0 ? [] : [{ Field: 'path-pattern', PathPatternConfig: { Values: [...paths] } }]),

@@ -10,7 +10,7 @@ import {
 import { IncompleteAnswerError } from '../../../aws/calls/incomplete-answer.ts';
 import { TAG, TARGET_GROUP_PREFIX } from '../../../base/names.ts';
 import type { ServiceAddress } from '../../../cluster/addresses/service-address.ts';
-import type { Target } from '../../../cluster/seen/balancer-seen.ts';
+import type { BalancerTarget } from '../../../cluster/seen/balancer-seen.ts';
 import type { IngressDeployment } from '../../../spec/spec.ts';
 
 /**
@@ -94,7 +94,7 @@ export async function setAttributes(client: ElasticLoadBalancingV2Client, Target
 export async function register(
   client: ElasticLoadBalancingV2Client,
   TargetGroupArn: string,
-  targets: readonly Target[],
+  targets: readonly BalancerTarget[],
 ): Promise<void> {
   if (targets.length === 0) return;
   await client.send(new RegisterTargetsCommand({ TargetGroupArn, Targets: targets.map(described) }));
@@ -103,12 +103,12 @@ export async function register(
 export async function deregister(
   client: ElasticLoadBalancingV2Client,
   TargetGroupArn: string,
-  targets: readonly Target[],
+  targets: readonly BalancerTarget[],
 ): Promise<void> {
   if (targets.length === 0) return;
   await client.send(new DeregisterTargetsCommand({ TargetGroupArn, Targets: targets.map(described) }));
 }
 
-function described({ address, port }: Target) {
+function described({ address, port }: BalancerTarget) {
   return { Id: address, Port: port };
 }

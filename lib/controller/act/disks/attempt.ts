@@ -1,29 +1,29 @@
 import type { DiskRecord } from '../../../cluster/disks/records.ts';
 import { type ActionOutcome, done, failed } from '../../plan/action-outcome.ts';
-import type { Attempt } from '../../plan/disks/actions.ts';
+import type { DiskAttempt } from '../../plan/disks/actions.ts';
 import { failedInAws } from '../aws-failure.ts';
 import type { ActContext } from '../context.ts';
 
-export type Failure = Extract<ActionOutcome, { readonly ok: false }> & { readonly localOn?: readonly string[] };
+export type DiskStepFailure = Extract<ActionOutcome, { readonly ok: false }> & { readonly localOn?: readonly string[] };
 
 /** What a step has achieved, and what the record must say from now on. */
-export interface Achieved {
+export interface DiskStepSuccess {
   readonly ok: true;
   readonly detail: string;
   readonly learnt?: Partial<DiskRecord>;
 }
 
 /** The step has begun, and needs time. */
-export interface Unfinished {
+export interface UnfinishedDiskStep {
   readonly ok: 'not yet';
   readonly detail: string;
 }
 
-export type StepResult = Achieved | Unfinished | Failure;
+export type StepResult = DiskStepSuccess | UnfinishedDiskStep | DiskStepFailure;
 
 /** Runs a step that calls AWS, and records its result. */
 export async function attempted(
-  attempt: Attempt,
+  attempt: DiskAttempt,
   context: ActContext,
   step: () => Promise<StepResult>,
 ): Promise<ActionOutcome> {
@@ -32,7 +32,7 @@ export async function attempted(
 
 /** Stores what a step has learnt, or the obstacle. The planner then reports it, and waits before the next attempt. */
 export async function recordResult(
-  { record, step, isLate }: Attempt,
+  { record, step, isLate }: DiskAttempt,
   result: StepResult,
   { store, lease, clock }: ActContext,
 ): Promise<ActionOutcome> {

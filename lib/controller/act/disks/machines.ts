@@ -6,7 +6,7 @@ import { COMMANDS_AT_ONCE, INSTANCES_PER_COMMAND } from '../batches.ts';
 import type { ActContext } from '../context.ts';
 import { runScript } from '../script.ts';
 import { attempted, recordResult, type StepResult } from './attempt.ts';
-import { type Refusal, reservationOf, withRemedy } from './refusals.ts';
+import { type MachineRefusal, reservationOf, withRemedy } from './refusals.ts';
 
 /** What a machine said about one volume. */
 type Answers = (volume: string) => ActionOutcome;
@@ -100,7 +100,7 @@ export async function reserveVolumes(
     for (const [id, answer] of some.flatMap((batch) => [...batch])) answers.set(id, answer);
   }
   const outcomes = attempts.map((attempt) => {
-    const refusals = machines.flatMap((instanceId): Refusal[] => {
+    const refusals = machines.flatMap((instanceId): MachineRefusal[] => {
       const failure = answersOf(answers, instanceId)(attempt.record.volume);
       return failure.ok ? [] : [{ instanceId, isWorker: workers.includes(instanceId), failure }];
     });

@@ -1,21 +1,25 @@
 import { shortList } from '../../../base/text/few.ts';
 import type { DiskRecord } from '../../../cluster/disks/records.ts';
-import type { Attempt, Reserving } from '../../plan/disks/actions.ts';
-import type { Failure, StepResult } from './attempt.ts';
+import type { DiskAttempt, ReservationRequest } from '../../plan/disks/actions.ts';
+import type { DiskStepFailure, StepResult } from './attempt.ts';
 
 /** A machine has not done a step for a volume. */
-export interface Refusal {
+export interface MachineRefusal {
   readonly instanceId: string;
   /** True if its word alone keeps the volume waiting, although it may lie. */
   readonly isWorker: boolean;
-  readonly failure: Failure;
+  readonly failure: DiskStepFailure;
 }
 
 /** Milliseconds after an order in which a worker may still be stopping the task that has its local volume. */
 const STOPPING = 60_000;
 
 /** What follows from the answers to a reservation. */
-export function reservationOf(attempt: Attempt & Reserving, refusals: readonly Refusal[], now: number): StepResult {
+export function reservationOf(
+  attempt: DiskAttempt & ReservationRequest,
+  refusals: readonly MachineRefusal[],
+  now: number,
+): StepResult {
   const { record, how, waives } = attempt;
   const { volume, change, waiver } = record;
   const mayBeStopping = change !== undefined && Math.abs(now - change.order) < STOPPING;
@@ -37,7 +41,10 @@ export function reservationOf(attempt: Attempt & Reserving, refusals: readonly R
  * A local volume needs a person's decision, so it is the reason that counts. An honest worker with the only copy answers
  * like one that lies, so the person hears of both cases.
  */
-export function withRemedy(record: DiskRecord, refusals: readonly [Refusal, ...Refusal[]]): Failure {
+export function withRemedy(
+  record: DiskRecord,
+  refusals: readonly [MachineRefusal, ...MachineRefusal[]],
+): DiskStepFailure {
   const local = refusals.filter(({ failure }) => failure.code === 'LocalVolume');
   if (local.length === 0) return withWayAround(record, refusals[0]);
   const localOn = local.map(({ instanceId }) => instanceId);
@@ -64,7 +71,10 @@ function mayBeLocal({ volume, state }: DiskRecord, localOn: readonly string[], w
   return `${found}. If that is your data, \`${keep}\` copies it to the disk. ${lie}: ${empty}`;
 }
 
-function withWayAround({ volume, state, change }: DiskRecord, { instanceId, isWorker, failure }: Refusal): Failure {
+function withWayAround(
+  { volume, state, change }: DiskRecord,
+  { instanceId, isWorker, failure }: MachineRefusal,
+): DiskStepFailure {
   if (!isWorker) return failure;
   const isNew = state === 'wanted' && change === undefined;
   const empty = isNew ? ` To begin without its data, run \`everswarm volumes keep ${volume} --empty\`.` : '';

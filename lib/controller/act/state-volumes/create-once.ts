@@ -8,7 +8,7 @@ import {
 import { tagOf } from '../../../aws/calls/aws-fields.ts';
 import { isTokenMismatch } from '../../../aws/errors.ts';
 import { TAG } from '../../../base/names.ts';
-import { type Failed, failed } from '../../plan/action-outcome.ts';
+import { type FailedOutcome, failed } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
 
 /** States of a volume that is lost for good. */
@@ -29,7 +29,7 @@ export async function createOnce(
   input: CreateVolumeCommandInput,
   token: readonly string[],
   context: Context,
-): Promise<{ readonly ok: true; readonly id: string | undefined } | Failed> {
+): Promise<{ readonly ok: true; readonly id: string | undefined } | FailedOutcome> {
   const later = Array.from({ length: AT_ONCE - 1 }, (_, index) => [...token, `${index + 1}`]);
   const last = [...token, `period ${Math.floor(context.clock.now() / PAUSE)}`];
   for (const each of [token, ...later, last]) {

@@ -2,7 +2,7 @@ import { JOB_LIMITS } from '../../../cluster/jobs/limits.ts';
 import { isOpen, type JobRecord, type RunRecord } from '../../../cluster/jobs/records.ts';
 import type { JobTemplate } from '../../../cluster/seen/job-list.ts';
 import { dueTimes, type Schedule } from '../../../spec/jobs/schedule.ts';
-import type { Moment } from './runs.ts';
+import type { JobPlanContext } from './runs.ts';
 
 /** After a long outage, the planner counts this many due times, and then those that it could still make up. */
 const MOST_COUNTED = 100;
@@ -20,7 +20,7 @@ export function beginningOf(
   return Math.max(before?.decidedUntil ?? 0, Math.min(now, isKnown ? template.createdAt : template.changedAt));
 }
 
-export interface Decided {
+export interface DecidedDueTimes {
   /** One for each due time that is decided now, the oldest first. The last one may be a claim. */
   readonly entries: readonly RunRecord[];
   /** True if a due time only waits for a run that started late. */
@@ -39,8 +39,8 @@ export function decideDueTimes(
     readonly isBusy: boolean;
     readonly isForgotten: boolean;
   },
-  { now, mayAct, isPaused, via }: Moment,
-): Decided {
+  { now, mayAct, isPaused, via }: JobPlanContext,
+): DecidedDueTimes {
   const { schedule, after, runs, isBusy, isForgotten } = job;
   const pending = pendingTimes(schedule, after, now);
   const last = runs.find(({ startedAt }) => startedAt !== undefined);

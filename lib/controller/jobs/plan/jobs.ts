@@ -6,10 +6,10 @@ import { runName } from '../../../spec/jobs/run-name.ts';
 import { problemInWords, readSchedule } from '../../../spec/jobs/schedule.ts';
 import type { JobCommand } from './commands.ts';
 import { beginningOf, decideDueTimes, withEntry } from './due-times.ts';
-import { endings, followRuns, type Moment, mayBeAstray, removals } from './runs.ts';
+import { endings, followRuns, type JobPlanContext, mayBeAstray, removals } from './runs.ts';
 import { type JobMessage, tell, withNews, withProblem } from './telling.ts';
 
-export interface JobsInput extends Moment {
+export interface JobsInput extends JobPlanContext {
   readonly list: JobList;
 }
 
@@ -77,7 +77,10 @@ interface Job {
   readonly listed: readonly ListedRun[];
 }
 
-function planJob({ name, before, template, rank, listed }: Job, moment: Moment): { job: JobRecord; isBehind: boolean } {
+function planJob(
+  { name, before, template, rank, listed }: Job,
+  moment: JobPlanContext,
+): { job: JobRecord; isBehind: boolean } {
   const { now } = moment;
   const { schedule, problem } = template === undefined ? {} : readTemplate(template, rank);
   const runs = followRuns(name, before?.runs ?? [], listed, moment);

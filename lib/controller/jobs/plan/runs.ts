@@ -7,7 +7,7 @@ import { runName } from '../../../spec/jobs/run-name.ts';
 import type { JobCommand } from './commands.ts';
 
 /** What the planner knows besides the records. */
-export interface Moment {
+export interface JobPlanContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
   /** False: no command can be sent, so the planner claims and stops nothing. */
@@ -30,7 +30,7 @@ function lasts({ phase, limitAt }: ListedRun, now: number): boolean {
 }
 
 /** Whether the last run, which has no exit code, may continue on a machine that the Swarm no longer lists. */
-export function mayBeAstray(runs: readonly RunRecord[], { oldestStray = Infinity }: Moment): boolean {
+export function mayBeAstray(runs: readonly RunRecord[], { oldestStray = Infinity }: JobPlanContext): boolean {
   const { outcome, exitCode, startedAt = 0 } = runs.find((run) => run.startedAt !== undefined) ?? {};
   return (outcome === 'lost' || outcome === 'timed-out') && exitCode === undefined && oldestStray < startedAt;
 }
@@ -43,7 +43,7 @@ export function followRuns(
   job: string,
   before: readonly RunRecord[],
   listed: readonly ListedRun[],
-  moment: Moment,
+  moment: JobPlanContext,
 ): readonly RunRecord[] {
   const followed = before.map((entry) => {
     const run = listed.find(({ due }) => due === entry.due);
@@ -57,7 +57,7 @@ export function followRuns(
   return [...followed, ...adopted].sort((a, b) => b.due - a.due);
 }
 
-function withoutService(job: string, entry: RunRecord, { now, refusals }: Moment): RunRecord {
+function withoutService(job: string, entry: RunRecord, { now, refusals }: JobPlanContext): RunRecord {
   const { due, claim, startedAt } = entry;
   if (claim === undefined) return { due, outcome: 'lost', why: 'its service is gone', startedAt };
   const refusal = refusals.get(runName(job, due));
@@ -66,7 +66,7 @@ function withoutService(job: string, entry: RunRecord, { now, refusals }: Moment
   return { due, outcome: 'missed', why: `no start on manager ${claim.via} was seen` };
 }
 
-function withService(entry: RunRecord, run: ListedRun, { now, mayAct }: Moment): RunRecord {
+function withService(entry: RunRecord, run: ListedRun, { now, mayAct }: JobPlanContext): RunRecord {
   const { due, createdAt: startedAt, phase, nodeId, limitAt } = run;
   if (!lasts(run, now)) return { due, startedAt, endedAt: run.endedAt, exitCode: run.exitCode, ...endOf(entry, run) };
   return {

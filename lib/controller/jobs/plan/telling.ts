@@ -1,8 +1,8 @@
 import { JOB_LIMITS } from '../../../cluster/jobs/limits.ts';
-import type { JobRecord, RunRecord, Telling, Untold } from '../../../cluster/jobs/records.ts';
+import type { JobNewsRecord, JobRecord, RunRecord, UntoldDueTimes } from '../../../cluster/jobs/records.ts';
 
 /** What people must hear about a job. */
-export interface JobMessage extends Untold {
+export interface JobMessage extends UntoldDueTimes {
   readonly job: string;
   /** True if a later run has succeeded. */
   readonly isOver: boolean;
@@ -28,7 +28,7 @@ export function tell(
 ): { readonly job: JobRecord; readonly messages: readonly JobMessage[] } {
   const succeededAt = job.runs.find(({ outcome }) => outcome === 'succeeded')?.due ?? 0;
   const messages: JobMessage[] = [];
-  const told = (telling: Telling | undefined): Telling | undefined => {
+  const told = (telling: JobNewsRecord | undefined): JobNewsRecord | undefined => {
     const { toldAt, untold } = telling ?? {};
     if (untold === undefined) return telling;
     const isOver = untold.due !== undefined && succeededAt > untold.due;

@@ -6,7 +6,7 @@ import { SWARM_EVENT } from '../../../cluster/swarm-events.ts';
 import { type UnreadableRecord, unreadableInWords } from '../../../cluster/unreadable.ts';
 import { subjectOf } from '../../plan/action-table.ts';
 import type { PassResult } from '../pass.ts';
-import type { Dropped } from '../perform-all.ts';
+import type { DroppedAction } from '../perform-all.ts';
 import { confirmedStrangers } from '../status.ts';
 import { noticesOf, rolloutNotice, wholeNotice } from './notices.ts';
 
@@ -84,7 +84,7 @@ export function errorEvent(error: unknown, fence: number, cluster: string, at: n
 }
 
 /** The event for a planned action that the pass did not begin. */
-export function droppedEvent({ action, why }: Dropped, fence: number, at: number): EventRecord {
+export function droppedEvent({ action, why }: DroppedAction, fence: number, at: number): EventRecord {
   const reason = `dropped, because ${why}; the next pass plans again`;
   return { at, kind: 'warning', name: action.kind, subject: subjectOf(action), reason, fence };
 }

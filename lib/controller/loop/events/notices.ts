@@ -2,7 +2,7 @@ import type { ClusterStatus, EventRecord } from '../../../aws/store/store.ts';
 import { age } from '../../../base/text/words.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { LostMachine } from '../../../cluster/machine.ts';
-import { type Notice, rolloutPausedNotice, SWARM_EVENT } from '../../../cluster/swarm-events.ts';
+import { type EventNotice, rolloutPausedNotice, SWARM_EVENT } from '../../../cluster/swarm-events.ts';
 import type { Action } from '../../plan/action.ts';
 import { LASTING, lastingHolds } from '../status.ts';
 
@@ -12,7 +12,7 @@ import { LASTING, lastingHolds } from '../status.ts';
  */
 
 /** @returns `undefined` for an action that neither ends nor pauses a rollout */
-export function rolloutNotice({ records }: Cluster, action: Action): Notice | undefined {
+export function rolloutNotice({ records }: Cluster, action: Action): EventNotice | undefined {
   switch (action.kind) {
     case 'settleRollout': {
       const { group, good } = action.record;
@@ -68,7 +68,7 @@ export function noticesOf(
 }
 
 /** The notice for a cluster that is whole again; `undefined`: that took too little time to tell people. */
-export function wholeNotice(before: ClusterStatus | undefined, { at }: ClusterStatus): Notice | undefined {
+export function wholeNotice(before: ClusterStatus | undefined, { at }: ClusterStatus): EventNotice | undefined {
   const since = before?.notWholeSince;
   return since === undefined || at - since < LASTING
     ? undefined

@@ -1,7 +1,7 @@
 import { SERVICE_NOTICE } from '../../../aws/store/keys.ts';
 import type { EventRecord } from '../../../aws/store/store.ts';
 import { age } from '../../../base/text/words.ts';
-import type { Verdict } from '../../../cluster/services/judge.ts';
+import type { ServicesVerdict } from '../../../cluster/services/judge.ts';
 import type { WatchedService } from '../../../cluster/services/records.ts';
 import { nextCommand } from '../../../cluster/services/troubles.ts';
 import { MOST_NAMED_SERVICES, SWARM_EVENT } from '../../../cluster/swarm-events.ts';
@@ -10,7 +10,7 @@ import { MOST_NAMED_SERVICES, SWARM_EVENT } from '../../../cluster/swarm-events.
 const EXPLAINED = 3;
 
 /** At most one event for all services that are down from now on, and one for all that are back. */
-export function serviceEventsOf({ down, back }: Verdict, cluster: string, at: number): readonly EventRecord[] {
+export function serviceEventsOf({ down, back }: ServicesVerdict, cluster: string, at: number): readonly EventRecord[] {
   const event = (name: 'down' | 'back', services: readonly WatchedService[]): readonly EventRecord[] => {
     const [first, second] = services;
     if (first === undefined) return [];

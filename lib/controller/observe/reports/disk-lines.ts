@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { diskLabel, isVolumeName, readWish, VOLUME_NAME } from '../../../cluster/disks/labels.ts';
-import type { DiskLink, VolumeUser, VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
+import type { DiskLink, VolumeUserSeen, VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
 import { json, ReportError, shown, unpack } from './report-fields.ts';
 
 const NODE_ID = '[0-9a-z]{1,64}';
@@ -24,7 +24,7 @@ const LABEL = new RegExp(`^label (${NODE_ID}) (".*")$`, 's');
  * @throws ReportError
  */
 export function parseVolumeUse(value: string): VolumeUseSeen {
-  const services: VolumeUser[] = [];
+  const services: VolumeUserSeen[] = [];
   const labelled = new Map<string, string[]>();
   const reserved: string[] = [];
   let isCut = false;
@@ -46,7 +46,7 @@ export function parseVolumeUse(value: string): VolumeUseSeen {
   };
 }
 
-function userOf(text: string): VolumeUser {
+function userOf(text: string): VolumeUserSeen {
   const { name, global, wishes, local, nodes } = json('service', text, userSchema);
   return {
     name,

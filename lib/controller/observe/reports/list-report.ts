@@ -1,6 +1,6 @@
 import type { CommandRunner } from '../../../aws/ssm/run-command.ts';
 import type { Sighting } from '../../../cluster/seen/observation.ts';
-import { Facts, ReportError, reportLines, unpack, wholeNumber } from './report-fields.ts';
+import { ReportError, ReportFields, reportLines, unpack, wholeNumber } from './report-fields.ts';
 
 interface ListQuestion {
   readonly document: 'services' | 'jobs' | 'replicas';
@@ -43,7 +43,7 @@ export function parseListReport<T>(
   read: (lines: readonly string[], isCut: boolean, total: number) => T,
 ): T | undefined {
   try {
-    const facts = new Facts(['instance', name]);
+    const facts = new ReportFields(['instance', name]);
     for (const line of reportLines(text, version)) facts.add(line.name, line.value);
     if (facts.required('instance') !== instanceId) return undefined;
     const [first = '', ...lines] = unpack(name, facts.required(name), most);

@@ -1,7 +1,7 @@
 import { LOOKUPS } from '../../../aws/ssm/documents/document-parameters.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import type { NetworkSeen } from '../../../cluster/seen/observation.ts';
-import { Facts, matched, ReportError, reportLines, shown, wholeNumber } from './report-fields.ts';
+import { matched, ReportError, ReportFields, reportLines, shown, wholeNumber } from './report-fields.ts';
 
 /*
  * The output of the document `network`; `templates/README.md` describes it. Any text gives a result or `undefined`, never
@@ -48,8 +48,8 @@ function wrongNames(value: string): NetworkSeen['wrongNames'] {
   return { lastFor: Number(seconds) * 1000, what: printableLine(what).slice(0, 200) };
 }
 
-function read(text: string, instanceId: string, names: readonly string[]): Facts {
-  const facts = new Facts(['instance', ...names]);
+function read(text: string, instanceId: string, names: readonly string[]): ReportFields {
+  const facts = new ReportFields(['instance', ...names]);
   for (const { name, value } of reportLines(text, VERSION)) facts.add(name, value);
   if (facts.required('instance') !== instanceId) throw new ReportError(`the report is not from ${instanceId}`);
   return facts;

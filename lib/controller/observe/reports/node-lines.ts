@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { SwarmNode } from '../../../cluster/seen/observation.ts';
-import { type Facts, json, ReportError, reportLines, unpack } from './report-fields.ts';
+import { json, ReportError, type ReportFields, reportLines, unpack } from './report-fields.ts';
 
 /** Docker returns an empty string for "none". */
 export const optionalText = z.string().transform((text) => (text === '' ? undefined : text));
@@ -37,7 +37,7 @@ const MOST_NODES = 1_000;
 export const PACKED = 'nodes-gzip';
 
 /** Reads a report. Adds its facts to `facts`, which must know `PACKED`. @returns the listed nodes @throws ReportError */
-export function readNodes(text: string, version: string, facts: Facts): SwarmNode[] {
+export function readNodes(text: string, version: string, facts: ReportFields): SwarmNode[] {
   const nodes: SwarmNode[] = [];
   for (const { name, value } of reportLines(text, version)) {
     if (name === 'node') nodes.push(swarmNode(value));

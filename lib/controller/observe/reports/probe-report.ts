@@ -10,7 +10,7 @@ import type {
 import { type PagedList, partOfList } from '../node-pages.ts';
 import { linksOf, parseVolumeUse } from './disk-lines.ts';
 import { checkCount, optionalText, PACKED, readNodes } from './node-lines.ts';
-import { choice, Facts, json, matched, ReportError, shown, wholeNumber } from './report-fields.ts';
+import { choice, json, matched, ReportError, ReportFields, shown, wholeNumber } from './report-fields.ts';
 import { rolesOf } from './role-line.ts';
 import { servicesOf } from './service-lines.ts';
 
@@ -77,7 +77,7 @@ export function parseProbeReport(text: string): ParsedReport {
 }
 
 function parse(text: string): { probe: MachineProbe; more: PagedList | undefined } {
-  const facts = new Facts(FACTS);
+  const facts = new ReportFields(FACTS);
   const lines = readNodes(text, VERSION, facts);
   const fact = (name: string) => facts.required(name);
   const { nodes, more } = listed(fact('nodes'), lines);

@@ -23,7 +23,7 @@ export function reportLines(text: string, version: string): { readonly name: str
 }
 
 /** The facts of a report by name. Each name must be known and may appear only once. */
-export class Facts {
+export class ReportFields {
   readonly #known: ReadonlySet<string>;
   readonly #values = new Map<string, string>();
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { parseListReport } from './list-report.ts';
 import { json } from './report-fields.ts';
-import type { Resources } from './usage-report.ts';
+import type { ReportedResources } from './usage-report.ts';
 
 /** What the services reserve and where their tasks run, as a manager lists it. */
 export interface Reservations {
@@ -14,8 +14,8 @@ export interface ServiceReservation {
   readonly name: string;
   readonly stack: string | undefined;
   /** For each task. 0 stands for none. */
-  readonly reserved: Resources;
-  readonly limit: Resources;
+  readonly reserved: ReportedResources;
+  readonly limit: ReportedResources;
   /** How many of its tasks run, by the address of their machine. */
   readonly running: ReadonlyMap<string, number>;
 }

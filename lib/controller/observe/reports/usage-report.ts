@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { parseListReport } from './list-report.ts';
 import { json } from './report-fields.ts';
 
-export interface Resources {
+export interface ReportedResources {
   /** Thousandths of a processor. */
   readonly cpus: number;
   readonly memoryBytes: number;
@@ -12,8 +12,8 @@ export interface Resources {
 export interface UsageReport {
   /** The CPU figures are the mean of this time. */
   readonly seconds: number;
-  readonly total: Resources;
-  readonly used: Resources;
+  readonly total: ReportedResources;
+  readonly used: ReportedResources;
   /** It lacks the tasks that the engine didn't measure. No task uses more than the machine has. */
   readonly tasks: readonly TaskUsage[];
 }
@@ -23,7 +23,7 @@ export interface TaskUsage {
   readonly service: string;
   /** `undefined` for a global service. */
   readonly slot: number | undefined;
-  readonly used: Resources;
+  readonly used: ReportedResources;
 }
 
 const FORMAT = { version: 'everswarm-usage 1', name: 'usage', most: 502 };
@@ -46,7 +46,7 @@ export function parseUsageReport(text: string, instanceId: string): UsageReport 
   return parseListReport(text, instanceId, FORMAT, ([first = '', ...lines]) => {
     const machine = json('machine', first, machineSchema);
     const total = { cpus: machine.cores * 1000, memoryBytes: machine.totalMemory };
-    const limited = (cpus: number, bytes: number): Resources => ({
+    const limited = (cpus: number, bytes: number): ReportedResources => ({
       cpus: Math.min(cpus, total.cpus),
       memoryBytes: Math.min(bytes, total.memoryBytes),
     });

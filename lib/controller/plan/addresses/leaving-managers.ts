@@ -1,6 +1,6 @@
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
-import type { Symptom } from '../../../cluster/held-rules.ts';
+import type { HeldSymptom } from '../../../cluster/held-rules.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { Action, Plan } from '../action.ts';
 import { waitFor, withWaits } from '../waits.ts';
@@ -11,7 +11,7 @@ const DEREGISTERED = 'its deregistration from the load balancer';
 const NO_REQUESTS = 'the load balancer to send it no more requests';
 
 /** A manager looks like this for some seconds while its engine restarts. */
-const MAY_PASS: readonly Symptom[] = ['unreachable', 'engine-down'];
+const MAY_PASS: readonly HeldSymptom[] = ['unreachable', 'engine-down'];
 
 /**
  * Lets a manager that is replaced or removed work until the load balancer no longer lists it: after its deregistration it

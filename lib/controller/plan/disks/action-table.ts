@@ -1,14 +1,14 @@
 import { volumeSubject } from '../../../cluster/disks/disks.ts';
 import type { ActionTraits } from '../action-table.ts';
-import type { Attempt, DiskAction } from './actions.ts';
+import type { DiskAction, DiskAttempt } from './actions.ts';
 
 type Traits = { readonly [K in DiskAction['kind']]: ActionTraits<Extract<DiskAction, { readonly kind: K }>> };
 
-const subjectOf = ({ record }: Pick<Attempt, 'record'>): string => volumeSubject(record.volume);
-const ofAttempts = ({ attempts }: { readonly attempts: readonly Attempt[] }) => attempts.map(subjectOf);
+const subjectOf = ({ record }: Pick<DiskAttempt, 'record'>): string => volumeSubject(record.volume);
+const ofAttempts = ({ attempts }: { readonly attempts: readonly DiskAttempt[] }) => attempts.map(subjectOf);
 const ofVolume = ({ volume }: { readonly volume: string }) => [volumeSubject(volume)];
 
-function step(words: string): ActionTraits<{ readonly attempt: Attempt }> {
+function step(words: string): ActionTraits<{ readonly attempt: DiskAttempt }> {
   return { words, effect: 'change', subjects: ({ attempt }) => [subjectOf(attempt)] };
 }
 

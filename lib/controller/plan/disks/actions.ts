@@ -2,7 +2,7 @@ import type { DiskRecord } from '../../../cluster/disks/records.ts';
 import type { VolumeMark } from '../../../cluster/seen/observation.ts';
 
 /** A step for one volume. If it fails for more than a moment, the executor stores the obstacle in the record. */
-export interface Attempt {
+export interface DiskAttempt {
   /** As the plan saw it. A pass writes the record of a volume only once. */
   readonly record: DiskRecord;
   /** What the volume waits for: a clause that fits after "waiting for". */
@@ -12,16 +12,16 @@ export interface Attempt {
 }
 
 /** `keep` stops at a local volume with the name, `aside` renames it, and `free` ends the reservation. */
-export type Reservation = 'keep' | 'aside' | 'free';
+export type NameReservation = 'keep' | 'aside' | 'free';
 
-export interface Reserving {
-  readonly how: Reservation;
+export interface ReservationRequest {
+  readonly how: NameReservation;
   /** Set if the volume continues without the consent of these workers. `isPartial`: other workers are not even asked. */
   readonly waives?: { readonly workers: readonly string[]; readonly isPartial: boolean } | undefined;
 }
 
 /** The machines that get a reservation, by their instance ids. */
-export interface Reservers {
+export interface ReservingMachines {
   readonly machines: readonly string[];
   /** Those among them that may lie (Safety 17). @default none */
   readonly workers?: readonly string[];
@@ -50,13 +50,16 @@ export type DiskStep =
   | { readonly kind: 'markDisk'; readonly diskId: string; readonly mark: VolumeMark | undefined };
 
 export type DiskAction =
-  | (DiskStep & { readonly attempt: Attempt })
+  | (DiskStep & { readonly attempt: DiskAttempt })
   | { readonly kind: 'recordDisk'; readonly record: DiskRecord }
   | { readonly kind: 'forgetDisk'; readonly volume: string }
   | { readonly kind: 'closeDiskOrder'; readonly volume: string }
-  | ({ readonly kind: 'reserveVolumes'; readonly attempts: readonly (Attempt & Reserving)[] } & Reservers)
+  | ({
+      readonly kind: 'reserveVolumes';
+      readonly attempts: readonly (DiskAttempt & ReservationRequest)[];
+    } & ReservingMachines)
   /** Has a machine check its disks, and offer them to Docker. */
-  | { readonly kind: 'linkDisks'; readonly attempts: readonly Attempt[]; readonly instanceId: string }
+  | { readonly kind: 'linkDisks'; readonly attempts: readonly DiskAttempt[]; readonly instanceId: string }
   | { readonly kind: 'labelDisks'; readonly labels: readonly DiskLabel[]; readonly via: string };
 
 export interface DiskLabel {

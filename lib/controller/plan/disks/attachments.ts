@@ -3,7 +3,7 @@ import { diskById, linksOn, liveMachineAt } from '../../../cluster/disks/disks.t
 import { DISK_LIMITS } from '../../../cluster/disks/labels.ts';
 import { isLive } from '../../../cluster/groups/groups.ts';
 import type { EbsVolumeSeen, InstanceSeen } from '../../../cluster/seen/observation.ts';
-import { act, hold, type Next, waitFor } from './steps.ts';
+import { act, hold, type NextDiskStep, waitFor } from './steps.ts';
 
 /** `/dev/sdf` is the volume of the logical ID. */
 export const DEVICES = [...'ghijklmnopqrstuvwxyz'].slice(0, DISK_LIMITS.atOneHome).map((letter) => `/dev/sd${letter}`);
@@ -22,7 +22,7 @@ export function isInOutage({ observation }: Cluster, zone: string): boolean {
 }
 
 /** The next step towards a disk that is attached to this machine. @returns `undefined` if it is */
-export function toAttach(cluster: Cluster, disk: EbsVolumeSeen, machine: InstanceSeen): Next | undefined {
+export function toAttach(cluster: Cluster, disk: EbsVolumeSeen, machine: InstanceSeen): NextDiskStep | undefined {
   const { id } = disk;
   const what = `disk ${id} to be attached to ${machine.id}`;
   if (disk.attachedTo === machine.id && disk.attachment !== 'detaching') {
@@ -39,7 +39,7 @@ export function toAttach(cluster: Cluster, disk: EbsVolumeSeen, machine: Instanc
 }
 
 /** The next step towards a disk that no machine has. It is never forced. @returns `undefined` if none has it */
-export function toDetach(cluster: Cluster, disk: EbsVolumeSeen): Next | undefined {
+export function toDetach(cluster: Cluster, disk: EbsVolumeSeen): NextDiskStep | undefined {
   const { id, attachedTo, attachment, state } = disk;
   if (attachedTo === undefined) {
     return state === 'available' ? undefined : waitFor(`disk ${id} to be available`, SEE_HEALTH);

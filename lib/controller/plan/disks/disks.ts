@@ -15,7 +15,7 @@ import { hasTraces, holdLost, isLabelled } from './lost.ts';
 import { toCarryOut, withoutChange } from './orders.ts';
 import { isCleared, toAskAgain, toReserve } from './reserve.ts';
 import { toAdjust, toRetireFormer, toServe } from './serve.ts';
-import { type Next, NOTHING, recordAs, Steps, waitFor } from './steps.ts';
+import { DiskSteps, type NextDiskStep, NOTHING, recordAs, waitFor } from './steps.ts';
 
 /** What a pass knows about one volume besides its record. */
 interface Asked {
@@ -40,7 +40,7 @@ export function planDisks(cluster: Cluster, draft: Draft): void {
   ]);
   for (const volume of unreadableVolumes(cluster.records)) names.delete(volume);
   const isAsked = cluster.observation.probes !== undefined;
-  const steps = new Steps(cluster, draft);
+  const steps = new DiskSteps(cluster, draft);
   for (const volume of [...names].sort(compareText)) {
     const disk = disks.get(volume);
     const asked = { volume, wish: wishes.get(volume), use };
@@ -89,7 +89,7 @@ function watchBoot({ now, observation }: Cluster, draft: Draft, { record, seen, 
 }
 
 /** The next step for a volume without a record. */
-function firstOf(cluster: Cluster, { volume, wish, use }: Asked): Next {
+function firstOf(cluster: Cluster, { volume, wish, use }: Asked): NextDiskStep {
   const order = cluster.records.diskOrders?.get(volume);
   if (order?.what === 'release' || order?.what === 'move') return { next: 'close-order' };
   if (use === undefined) return order === undefined ? NOTHING : NO_LIST;
@@ -100,7 +100,7 @@ function firstOf(cluster: Cluster, { volume, wish, use }: Asked): Next {
   return recordAs(record, `${order.by} gave an order`);
 }
 
-function nextOf(cluster: Cluster, disk: Disk, asked: Asked): Next {
+function nextOf(cluster: Cluster, disk: Disk, asked: Asked): NextDiskStep {
   const { volume, record, order } = disk;
   if (order === undefined && cluster.records.diskOrders?.has(volume) === true) return { next: 'close-order' };
   // A table from a backup can be older than the disk.
@@ -118,7 +118,7 @@ function nextOf(cluster: Cluster, disk: Disk, asked: Asked): Next {
   return record.diskId === undefined ? toBegin(cluster, disk, asked) : toKeep(cluster, disk, asked);
 }
 
-function toObey(cluster: Cluster, disk: Disk, order: DiskOrder, use: VolumeUseSeen | undefined): Next {
+function toObey(cluster: Cluster, disk: Disk, order: DiskOrder, use: VolumeUseSeen | undefined): NextDiskStep {
   const { record } = disk;
   const { change } = record;
   if (change === undefined) {
@@ -134,7 +134,7 @@ function toObey(cluster: Cluster, disk: Disk, order: DiskOrder, use: VolumeUseSe
 }
 
 /** The next step for a volume whose first disk doesn't exist yet. */
-function toBegin(cluster: Cluster, disk: Disk, { wish, use }: Asked): Next {
+function toBegin(cluster: Cluster, disk: Disk, { wish, use }: Asked): NextDiskStep {
   const { volume, record } = disk;
   if (use === undefined) return NO_LIST;
   // The request for its disk may have reached EC2 already.
@@ -152,7 +152,7 @@ function toBegin(cluster: Cluster, disk: Disk, { wish, use }: Asked): Next {
 }
 
 /** The next step for a volume with a disk. */
-function toKeep(cluster: Cluster, disk: Disk, { wish, use }: Asked): Next {
+function toKeep(cluster: Cluster, disk: Disk, { wish, use }: Asked): NextDiskStep {
   const { record } = disk;
   const urgent = toServe(cluster, disk);
   if (urgent !== undefined && !isIdle(urgent)) return urgent;
@@ -169,6 +169,6 @@ function toKeep(cluster: Cluster, disk: Disk, { wish, use }: Asked): Next {
   return rest ?? (record.obstacle === undefined ? NOTHING : recordAs(record, 'its obstacle is gone'));
 }
 
-function isIdle({ next }: Next): boolean {
+function isIdle({ next }: NextDiskStep): boolean {
   return next === 'wait' || next === 'hold';
 }

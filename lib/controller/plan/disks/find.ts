@@ -6,7 +6,7 @@ import type { DiskRecord } from '../../../cluster/disks/records.ts';
 import type { EbsVolumeSeen } from '../../../cluster/seen/observation.ts';
 import { DEVICES, holderOf, isInOutage, SEE_HEALTH } from './attachments.ts';
 import { toReserve } from './reserve.ts';
-import { act, hold, type Next, recordAs, waitFor } from './steps.ts';
+import { act, hold, type NextDiskStep, recordAs, waitFor } from './steps.ts';
 
 /** The record of a volume that has no disk yet. */
 export function newRecord({ now }: Cluster, { volume, home, sizeGiB }: Omit<DiskWish, 'diskId'>): DiskRecord {
@@ -17,7 +17,7 @@ export function newRecord({ now }: Cluster, { volume, home, sizeGiB }: Omit<Disk
  * Takes a disk that is attached to a home although the table doesn't name it, because the table was lost or comes from a
  * backup. The attachment is the proof: everybody with `ec2:CreateTags` can set tags.
  */
-export function toTakeAttached(cluster: Cluster, volume: string, disk: Disk | undefined): Next | undefined {
+export function toTakeAttached(cluster: Cluster, volume: string, disk: Disk | undefined): NextDiskStep | undefined {
   const record = disk?.record;
   if (record?.change !== undefined || holderOf(cluster, disk?.seen) !== undefined) return undefined;
   const known = [record?.diskId, ...(record?.former ?? [])];
@@ -39,7 +39,7 @@ function recordOfExisting(cluster: Cluster, seen: EbsVolumeSeen, place: Pick<Dis
  * The first step for a volume that a service asks for, and that has no disk on record.
  * @param present its record, or what is known without one
  */
-export function toRecordWish(cluster: Cluster, wish: DiskWish, present: Partial<DiskRecord>): Next | undefined {
+export function toRecordWish(cluster: Cluster, wish: DiskWish, present: Partial<DiskRecord>): NextDiskStep | undefined {
   const { volume, home } = wish;
   const named = disksNamed(cluster, volume).find(({ id, mark }) => id === wish.diskId && mark === undefined);
   if (present.home === home && present.sizeGiB === wish.sizeGiB && named === undefined) return undefined;
@@ -56,7 +56,7 @@ export function toRecordWish(cluster: Cluster, wish: DiskWish, present: Partial<
 }
 
 /** The next step towards the first disk of a volume. Anything that may hold its data forbids an empty disk. */
-export function toCreateFirst(cluster: Cluster, { volume, record, home }: Disk): Next {
+export function toCreateFirst(cluster: Cluster, { volume, record, home }: Disk): NextDiskStep {
   if (home === undefined) {
     // Once it may have a disk, a service's label no longer chooses its home.
     const remedy = record.state === 'blank' ? `Run \`everswarm volumes move ${volume} <home>\`` : 'Deploy it again';
@@ -70,7 +70,7 @@ export function toCreateFirst(cluster: Cluster, { volume, record, home }: Disk):
 }
 
 /** @returns `undefined` if no disk has the volume's name */
-export function holdForOtherDisk(cluster: Cluster, volume: string): Next | undefined {
+export function holdForOtherDisk(cluster: Cluster, volume: string): NextDiskStep | undefined {
   const [other] = disksNamed(cluster, volume);
   if (other === undefined) return undefined;
   const use = `\`everswarm volumes restore ${volume} --disk ${other.id}\``;
@@ -81,7 +81,7 @@ export function holdForOtherDisk(cluster: Cluster, volume: string): Next | undef
 export function toCreate(
   cluster: Cluster,
   disk: { readonly zone: string; readonly sizeGiB: number; readonly snapshotId?: string; readonly copyOf?: string },
-): Next {
+): NextDiskStep {
   const what = `a disk${disk.snapshotId === undefined ? '' : ` from ${disk.snapshotId}`} in ${disk.zone}`;
   return isInOutage(cluster, disk.zone) ? waitFor(what, SEE_HEALTH) : act(what, { kind: 'createDisk', ...disk });
 }

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
-import { hold, type Next } from './steps.ts';
+import { hold, type NextDiskStep } from './steps.ts';
 
 /** The controller labels a node only for a disk that services may use. */
 export function isLabelled({ labelled }: VolumeUseSeen, volume: string): boolean {
@@ -19,7 +19,7 @@ export function hasTraces({ trustedAnswers }: Cluster, use: VolumeUseSeen, volum
   );
 }
 
-export function holdLost(volume: string): Next {
+export function holdLost(volume: string): NextDiskStep {
   return hold(
     "the Swarm has traces of a disk that the table doesn't name, so it gets no empty one. " +
       `If that disk has lost its tags, set them again. To use a backup, run \`everswarm volumes restore ${volume}\`. ` +

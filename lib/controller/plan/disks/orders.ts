@@ -10,10 +10,10 @@ import { toCreate } from './find.ts';
 import { isLabelled } from './lost.ts';
 import { isCleared, toGiveUpLocal, toReserve } from './reserve.ts';
 import { withoutDisk } from './serve.ts';
-import { act, hold, type Next, recordAs, waitFor } from './steps.ts';
+import { act, hold, type NextDiskStep, recordAs, waitFor } from './steps.ts';
 
 /** A volume whose order the controller has begun. */
-export interface Ordered<O extends DiskOrder = DiskOrder> extends Disk {
+export interface OrderedDisk<O extends DiskOrder = DiskOrder> extends Disk {
   readonly order: O;
   readonly change: DiskChange;
   readonly use: VolumeUseSeen;
@@ -35,7 +35,7 @@ export function withoutChange(record: DiskRecord): DiskRecord {
  * away, so that the services stop, and detaches the disk when the machine has unmounted it. Another zone gets a new disk
  * from a snapshot. The record names a new disk only when that is ready, so a withdrawn order leaves the volume as it was.
  */
-export function toCarryOut(cluster: Cluster, disk: Ordered): Next {
+export function toCarryOut(cluster: Cluster, disk: OrderedDisk): NextDiskStep {
   const { order } = disk;
   if (order.what === 'release') return toRelease(cluster, disk);
   const home = homesOf(cluster.committed).find(({ logicalId }) => logicalId === order.home);
@@ -53,28 +53,28 @@ export function toCarryOut(cluster: Cluster, disk: Ordered): Next {
   }
 }
 
-function changed({ record, change }: Ordered, more: Partial<DiskChange>, why: string): Next {
+function changed({ record, change }: OrderedDisk, more: Partial<DiskChange>, why: string): NextDiskStep {
   return recordAs({ ...record, change: { ...change, ...more } }, why);
 }
 
-function done({ record, order }: Ordered, result: Partial<DiskRecord>, why: string): Next {
+function done({ record, order }: OrderedDisk, result: Partial<DiskRecord>, why: string): NextDiskStep {
   return recordAs({ ...record, ...result, change: undefined, doneOrder: order.at }, why);
 }
 
 /** Stops the services by taking the node label away. @returns `undefined` if no node has it */
-function toStop(disk: Ordered): Next | undefined {
+function toStop(disk: OrderedDisk): NextDiskStep | undefined {
   if (disk.change.isStopping !== true) return changed(disk, { isStopping: true }, 'its services must stop');
   return isLabelled(disk.use, disk.volume) ? waitFor('its services to stop', SEE_STATUS) : undefined;
 }
 
-function toStopAndDetach(cluster: Cluster, disk: Ordered, seen: EbsVolumeSeen): Next | undefined {
+function toStopAndDetach(cluster: Cluster, disk: OrderedDisk, seen: EbsVolumeSeen): NextDiskStep | undefined {
   if (!isInOutage(cluster, seen.zone)) return toStop(disk) ?? toDetach(cluster, seen);
   return hold(
     `its disk is in ${seen.zone}, which has an outage. Wait, or ${WITHDRAW} and move it with \`--from-backup\``,
   );
 }
 
-function toMove(cluster: Cluster, disk: Ordered, home: Home): Next {
+function toMove(cluster: Cluster, disk: OrderedDisk, home: Home): NextDiskStep {
   const { record, seen, change } = disk;
   if (record.state === 'blank') {
     // No service has had this disk, so the new home gets another empty one.
@@ -94,14 +94,19 @@ function toMove(cluster: Cluster, disk: Ordered, home: Home): Next {
 
 type Snapshot = Pick<OrderOf<'restore'>, 'snapshotId' | 'copyOf'>;
 
-function toUseSnapshot(cluster: Cluster, disk: Ordered, home: Home, { snapshotId, copyOf }: Snapshot): Next {
+function toUseSnapshot(
+  cluster: Cluster,
+  disk: OrderedDisk,
+  home: Home,
+  { snapshotId, copyOf }: Snapshot,
+): NextDiskStep {
   const { diskId } = disk.change;
   const source = { snapshotId, ...(copyOf !== undefined && { copyOf }) };
   if (diskId === undefined) return toCreate(cluster, { zone: home.zone, sizeGiB: disk.record.sizeGiB, ...source });
   return toSwitch(cluster, disk, home, diskId);
 }
 
-function toAdopt(cluster: Cluster, disk: Ordered<OrderOf<'adopt'>>, home: Home): Next {
+function toAdopt(cluster: Cluster, disk: OrderedDisk<OrderOf<'adopt'>>, home: Home): NextDiskStep {
   const { diskId } = disk.order;
   const named = disksNamed(cluster, disk.volume).find(({ id }) => id === diskId);
   if (named?.zone !== home.zone) return hold(`${home.zone} has no disk ${diskId} with its tags; ${WITHDRAW}`);
@@ -110,7 +115,7 @@ function toAdopt(cluster: Cluster, disk: Ordered<OrderOf<'adopt'>>, home: Home):
 }
 
 /** Puts another disk in the place of the present one. The services stop only when the other disk is ready. */
-function toSwitch(cluster: Cluster, disk: Ordered, home: Home, diskId: string): Next {
+function toSwitch(cluster: Cluster, disk: OrderedDisk, home: Home, diskId: string): NextDiskStep {
   const { record, seen } = disk;
   const next = diskById(cluster, diskId);
   if (next === undefined || next.state === 'creating' || next.state === 'error' || isInOutage(cluster, next.zone)) {
@@ -135,7 +140,7 @@ function isOutOfReach(cluster: Cluster, disk: EbsVolumeSeen): boolean {
 }
 
 /** Fills a new disk on the machine that has the data, and then moves it home like any other. */
-function toCopy(cluster: Cluster, disk: Ordered<OrderOf<'copy'>>, home: Home): Next {
+function toCopy(cluster: Cluster, disk: OrderedDisk<OrderOf<'copy'>>, home: Home): NextDiskStep {
   const { volume, record, order, change, use } = disk;
   if (use.services.some(({ local }) => local.includes(volume))) {
     return waitFor('its services to give up the local volume', `run \`everswarm volumes keep ${volume}\` again`);
@@ -162,7 +167,7 @@ function toCopy(cluster: Cluster, disk: Ordered<OrderOf<'copy'>>, home: Home): N
   return act(`disk ${seen.id} to be untagged`, { kind: 'markDisk', diskId: seen.id, mark: undefined });
 }
 
-function toFill(cluster: Cluster, { order, change }: Ordered<OrderOf<'copy'>>, from: string): Next {
+function toFill(cluster: Cluster, { order, change }: OrderedDisk<OrderOf<'copy'>>, from: string): NextDiskStep {
   const source = sourceOf(cluster, from);
   if (source === undefined || !isLive(source) || source.state === 'unknown') {
     return waitFor(`${from} to run, which has its data`, `if that machine is gone, ${WITHDRAW}`);
@@ -175,7 +180,7 @@ function toFill(cluster: Cluster, { order, change }: Ordered<OrderOf<'copy'>>, f
   return toAttach(cluster, next, source) ?? fill;
 }
 
-function toRelease(cluster: Cluster, disk: Ordered): Next {
+function toRelease(cluster: Cluster, disk: OrderedDisk): NextDiskStep {
   const { record, seen } = disk;
   // The record stays, because the reservations would make the next one lost again.
   if (record.isLost === true) return toStop(disk) ?? done(disk, { isLost: undefined }, 'a person gave up its data');

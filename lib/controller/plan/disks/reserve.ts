@@ -2,11 +2,11 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import { liveMachineAt } from '../../../cluster/disks/disks.ts';
 import type { DiskRecord } from '../../../cluster/disks/records.ts';
 import { isLive, logicalIdsOf, ownEntry } from '../../../cluster/groups/groups.ts';
-import type { Reservation } from './actions.ts';
+import type { NameReservation } from './actions.ts';
 import { SEE_STATUS } from './attachments.ts';
-import { type Next, RETRY_AFTER, SHARE_OF_WAIT, waitFor } from './steps.ts';
+import { type NextDiskStep, RETRY_AFTER, SHARE_OF_WAIT, waitFor } from './steps.ts';
 
-const WHAT: Readonly<Record<Reservation, string>> = {
+const WHAT: Readonly<Record<NameReservation, string>> = {
   keep: 'every machine to reserve its name',
   aside: 'every machine to set its local volume aside',
   free: 'every machine to release its name',
@@ -42,7 +42,7 @@ function holdersOf(cluster: Cluster): readonly Holder[] {
 }
 
 /** @param isWaived whether the volume continues without this machine */
-function toAsk(cluster: Cluster, how: Reservation, isWaived?: (holder: Holder) => boolean): Next {
+function toAsk(cluster: Cluster, how: NameReservation, isWaived?: (holder: Holder) => boolean): NextDiskStep {
   const all = holdersOf(cluster);
   const absent = all.find((one) => !one.works && isWaived?.(one) !== true);
   if (absent !== undefined) return waitFor(`${absent.name} to work, because it may have a local volume`, SEE_STATUS);
@@ -54,12 +54,12 @@ function toAsk(cluster: Cluster, how: Reservation, isWaived?: (holder: Holder) =
 }
 
 /** Has all machines of the Swarm change a reservation. */
-export function toReserve(cluster: Cluster, how: Reservation): Next {
+export function toReserve(cluster: Cluster, how: NameReservation): NextDiskStep {
   return toAsk(cluster, how);
 }
 
 /** Sets local volumes aside whose data a person has given up. Of the workers, only the home must agree (Safety 17). */
-export function toGiveUpLocal(cluster: Cluster, home: string): Next {
+export function toGiveUpLocal(cluster: Cluster, home: string): NextDiskStep {
   return toAsk(cluster, 'aside', ({ isWorker, logicalId }) => isWorker && logicalId !== home);
 }
 
@@ -69,7 +69,7 @@ export function isCleared({ isReserved, waiver }: DiskRecord): boolean {
 }
 
 /** An honest worker sets its local volume aside as soon as it can. The volume neither waits nor is held for that. */
-export function toAskAgain(cluster: Cluster, { waiver }: DiskRecord): Next | undefined {
+export function toAskAgain(cluster: Cluster, { waiver }: DiskRecord): NextDiskStep | undefined {
   if (waiver === undefined) return undefined;
   const pause = Math.max(RETRY_AFTER, (waiver.askedAt - waiver.since) * SHARE_OF_WAIT);
   if (Math.abs(cluster.now - waiver.askedAt) < pause || !holdersOf(cluster).every(({ works }) => works))

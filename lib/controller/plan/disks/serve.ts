@@ -3,10 +3,10 @@ import { type Disk, diskById } from '../../../cluster/disks/disks.ts';
 import type { DiskRecord } from '../../../cluster/disks/records.ts';
 import type { EbsVolumeSeen, InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { holderOf, isInOutage, SEE_STATUS, toAttach, toDetach } from './attachments.ts';
-import { act, hold, type Next, recordAs, waitFor } from './steps.ts';
+import { act, hold, type NextDiskStep, recordAs, waitFor } from './steps.ts';
 
 /** The next step towards a disk that its home offers to Docker. @returns `undefined` if the home does */
-export function toServe(cluster: Cluster, disk: Disk): Next | undefined {
+export function toServe(cluster: Cluster, disk: Disk): NextDiskStep | undefined {
   const { volume, record, seen, home, machine, link } = disk;
   if (seen === undefined || seen.state === 'error') return withoutDisk(record, seen);
   const move = `\`everswarm volumes move ${volume} <home>`;
@@ -28,13 +28,13 @@ export function toServe(cluster: Cluster, disk: Disk): Next | undefined {
 }
 
 /** A missing disk is never replaced by an empty one. EC2 lists a new one late, so this begins as a wait. */
-export function withoutDisk({ volume, diskId }: DiskRecord, seen: EbsVolumeSeen | undefined): Next {
+export function withoutDisk({ volume, diskId }: DiskRecord, seen: EbsVolumeSeen | undefined): NextDiskStep {
   const restore = `run \`everswarm volumes restore ${volume}\``;
   if (seen !== undefined) return hold(`EC2 reports its disk ${seen.id} in state "error"; ${restore}`);
   return waitFor(`EC2 to list its disk ${diskId}`, `restore its tags; if it was deleted, ${restore}`);
 }
 
-function toLink(cluster: Cluster, { id }: InstanceSeen, what: string): Next {
+function toLink(cluster: Cluster, { id }: InstanceSeen, what: string): NextDiskStep {
   const answer = cluster.answerOf(id);
   if (answer?.kind !== 'answered') return waitFor(what, SEE_STATUS);
   const { engine, boot } = answer.probe;
@@ -45,13 +45,13 @@ function toLink(cluster: Cluster, { id }: InstanceSeen, what: string): Next {
 }
 
 /** Docker would continue to use a former disk that is still mounted under the same name. */
-function toFreeFormer(cluster: Cluster, { former = [] }: DiskRecord, machine: InstanceSeen): Next | undefined {
+function toFreeFormer(cluster: Cluster, { former = [] }: DiskRecord, machine: InstanceSeen): NextDiskStep | undefined {
   const there = former.map((id) => diskById(cluster, id)).find((one) => one?.attachedTo === machine.id);
   return there && toDetach(cluster, there);
 }
 
 /** Tags and detaches the disks that the volume had. Those out of reach or out of sight stay on record. */
-export function toRetireFormer(cluster: Cluster, record: DiskRecord): Next | undefined {
+export function toRetireFormer(cluster: Cluster, record: DiskRecord): NextDiskStep | undefined {
   for (const id of record.former ?? []) {
     const seen = diskById(cluster, id);
     // One that EC2 doesn't list may only have lost its tags. Still attached, it would later pass for the newest disk.
@@ -70,7 +70,11 @@ export function toRetireFormer(cluster: Cluster, record: DiskRecord): Next | und
 }
 
 /** What a volume that works still needs: its size, and a disk without a mark. */
-export function toAdjust(cluster: Cluster, { record, seen, machine, link }: Disk, wished: number): Next | undefined {
+export function toAdjust(
+  cluster: Cluster,
+  { record, seen, machine, link }: Disk,
+  wished: number,
+): NextDiskStep | undefined {
   if (seen === undefined || machine === undefined || link === undefined) return undefined;
   const diskId = seen.id;
   if (seen.mark !== undefined)

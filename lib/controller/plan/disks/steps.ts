@@ -3,7 +3,7 @@ import { volumeSubject } from '../../../cluster/disks/disks.ts';
 import type { DiskRecord } from '../../../cluster/disks/records.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { Draft } from '../draft.ts';
-import type { Attempt, DiskStep, Reservers, Reserving } from './actions.ts';
+import type { DiskAttempt, DiskStep, ReservationRequest, ReservingMachines } from './actions.ts';
 
 /** Milliseconds after which a failed step is tried again. The schedule wakes the controller each minute. */
 export const RETRY_AFTER = 45_000;
@@ -11,7 +11,7 @@ export const RETRY_AFTER = 45_000;
 export const SHARE_OF_WAIT = 1 / 8;
 
 /** The next step for a volume. Each volume gets one in a pass, so that two actions never write the same record. */
-export type Next =
+export type NextDiskStep =
   /** Nothing is to do, or the pass must first ask the machines. */
   | { readonly next: 'nothing' }
   | { readonly next: 'record'; readonly record: DiskRecord; readonly why: string }
@@ -21,23 +21,23 @@ export type Next =
   | { readonly next: 'hold'; readonly reason: string }
   | { readonly next: 'act'; readonly what: string; readonly action: DiskStep }
   | { readonly next: 'link'; readonly what: string; readonly instanceId: string }
-  | ({ readonly next: 'reserve'; readonly what: string; readonly on: Reservers } & Reserving);
+  | ({ readonly next: 'reserve'; readonly what: string; readonly on: ReservingMachines } & ReservationRequest);
 
-export const NOTHING: Next = { next: 'nothing' };
+export const NOTHING: NextDiskStep = { next: 'nothing' };
 
-export const recordAs = (record: DiskRecord, why: string): Next => ({ next: 'record', record, why });
-export const waitFor = (what: string, remedy: string): Next => ({ next: 'wait', what, remedy });
-export const hold = (reason: string): Next => ({ next: 'hold', reason });
-export const act = (what: string, action: DiskStep): Next => ({ next: 'act', what, action });
+export const recordAs = (record: DiskRecord, why: string): NextDiskStep => ({ next: 'record', record, why });
+export const waitFor = (what: string, remedy: string): NextDiskStep => ({ next: 'wait', what, remedy });
+export const hold = (reason: string): NextDiskStep => ({ next: 'hold', reason });
+export const act = (what: string, action: DiskStep): NextDiskStep => ({ next: 'act', what, action });
 
 /** Adds the steps of all volumes to a plan. Steps on the same machines share a command. */
-export class Steps {
+export class DiskSteps {
   readonly #cluster: Cluster;
   readonly #draft: Draft;
-  readonly #links = new Map<string, Attempt[]>();
-  readonly #reservations: (Attempt & Reserving)[] = [];
+  readonly #links = new Map<string, DiskAttempt[]>();
+  readonly #reservations: (DiskAttempt & ReservationRequest)[] = [];
   readonly #waits = new Set<string>();
-  #reservers: Reservers = { machines: [] };
+  #reservers: ReservingMachines = { machines: [] };
 
   constructor(cluster: Cluster, draft: Draft) {
     this.#cluster = cluster;
@@ -45,7 +45,7 @@ export class Steps {
   }
 
   /** @param record `undefined` if the volume has none yet */
-  add(volume: string, record: DiskRecord | undefined, step: Next): void {
+  add(volume: string, record: DiskRecord | undefined, step: NextDiskStep): void {
     const draft = this.#draft;
     const subject = volumeSubject(volume);
     switch (step.next) {
@@ -95,7 +95,7 @@ export class Steps {
     return this.#cluster.now - this.#cluster.waitingSince(what, subject) >= LIMITS.stuck;
   }
 
-  #attempt(record: DiskRecord, step: Extract<Next, { readonly next: 'act' | 'link' | 'reserve' }>): void {
+  #attempt(record: DiskRecord, step: Extract<NextDiskStep, { readonly next: 'act' | 'link' | 'reserve' }>): void {
     const { what } = step;
     const subject = volumeSubject(record.volume);
     const obstacle = record.obstacle?.step === what ? record.obstacle : undefined;

@@ -16,7 +16,7 @@ export interface NotReady {
   readonly reason: string;
 }
 
-export type Readiness = { readonly ready: true } | NotReady;
+export type LaunchReadiness = { readonly ready: true } | NotReady;
 
 /**
  * Says whether a slot may launch again after `failures` failed launches in a row (Safety 9). An operator can ask for one
@@ -26,7 +26,7 @@ export function launchReadiness(
   { records, committed, now }: Cluster,
   record: LaunchRecord,
   failures: number,
-): Readiness {
+): LaunchReadiness {
   if (failures === 0 || records.retry?.generations[record.slot] === record.generation) return { ready: true };
   const image = ownEntry(committed.images, record.group);
   if (record.refusedImage === true && record.request.imageId !== image?.imageId) return { ready: true };

@@ -1,7 +1,7 @@
-import { type Delay, delayOf } from '../../../cluster/aws-delays.ts';
+import { type AwsDelay, delayOf } from '../../../cluster/aws-delays.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { type Group, isLive, slotOfLogicalId } from '../../../cluster/groups/groups.ts';
-import { neededIds, type Place, placeOf } from '../../../cluster/groups/logical-ids.ts';
+import { type LogicalIdState, neededIds, placeOf } from '../../../cluster/groups/logical-ids.ts';
 import { launchOutcome } from '../../../cluster/launches/launches.ts';
 import type { EbsVolumeSeen, InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { historyOf } from '../../../cluster/state-volumes/history.ts';
@@ -88,7 +88,7 @@ function planStranded(
 function planOccupied(
   cluster: Cluster,
   draft: Draft,
-  { logicalId, ...place }: LogicalIdOfGroup & Extract<Place, { kind: 'occupied' }>,
+  { logicalId, ...place }: LogicalIdOfGroup & Extract<LogicalIdState, { kind: 'occupied' }>,
 ): void {
   const { instance, volume } = place;
   const holder = cluster.instancesById.get(volume.attachedTo ?? '');
@@ -113,7 +113,7 @@ function planOccupied(
   });
 }
 
-type Vacant = LogicalIdOfGroup & Extract<Place, { kind: 'vacant' }>;
+type Vacant = LogicalIdOfGroup & Extract<LogicalIdState, { kind: 'vacant' }>;
 
 function planVacant(cluster: Cluster, draft: Draft, vacant: Vacant): void {
   const { logicalId, machines } = vacant;
@@ -129,7 +129,7 @@ function planVacant(cluster: Cluster, draft: Draft, vacant: Vacant): void {
 }
 
 /** The wait usually ends within seconds, and its next step must follow at once. */
-function waitBriefly(draft: Draft, delay: Delay, logicalId: string): void {
+function waitBriefly(draft: Draft, delay: AwsDelay, logicalId: string): void {
   if (draft.waitForAws(delay, logicalId)) draft.hurry();
 }
 

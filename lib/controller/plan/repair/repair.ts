@@ -2,7 +2,7 @@ import { type Cluster, hasQuorum } from '../../../cluster/cluster.ts';
 import { isLive } from '../../../cluster/groups/groups.ts';
 import { neededIds } from '../../../cluster/groups/logical-ids.ts';
 import type { Health } from '../../../cluster/health/health.ts';
-import type { Symptom } from '../../../cluster/held-rules.ts';
+import type { HeldSymptom } from '../../../cluster/held-rules.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { Suspicion } from '../../../cluster/records.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
@@ -11,7 +11,7 @@ import type { Draft } from '../draft.ts';
 import { HANGING_SHUTDOWN } from '../hanging-shutdowns.ts';
 
 /** Checks whether a remedy is allowed now. `undefined`: it is. */
-export type Gate = () => Refusal | undefined;
+export type RemedyGate = () => Refusal | undefined;
 
 /** A running machine with its health, and the checks before each remedy. */
 export interface RepairSubject {
@@ -19,8 +19,8 @@ export interface RepairSubject {
   readonly name: string;
   readonly instance: InstanceSeen;
   readonly health: Health;
-  readonly restart: Gate;
-  readonly replace: Gate;
+  readonly restart: RemedyGate;
+  readonly replace: RemedyGate;
   /** Plans the next step of joining as a new member, or says why that is not allowed. */
   readonly rejoin?: (reason: string) => Refusal | undefined;
 }
@@ -61,10 +61,10 @@ function clearSuspicion(
   }
 }
 
-const LOCKED = 'autolock' satisfies Symptom;
+const LOCKED = 'autolock' satisfies HeldSymptom;
 
 /** Symptoms that a machine's own answer can disprove, with or without a quorum. */
-const SELF_REPORTED: ReadonlySet<string> = new Set<Symptom>([
+const SELF_REPORTED: ReadonlySet<string> = new Set<HeldSymptom>([
   'engine-down',
   'raft-state',
   'volume-unmounted',

@@ -1,5 +1,5 @@
 import type { ClusterWithQuorum } from '../../../cluster/cluster.ts';
-import type { Symptom } from '../../../cluster/held-rules.ts';
+import type { HeldSymptom } from '../../../cluster/held-rules.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import { nameOf } from '../../../cluster/machine.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
@@ -58,7 +58,7 @@ function noteOutside(cluster: ClusterWithQuorum, draft: Draft, { id }: InstanceS
   if (cluster.answerOf(id)?.kind !== 'answered' || cluster.records.suspicions.get(id)?.symptom === 'not-joined') return;
   const suspicion = {
     instanceId: id,
-    symptom: 'not-joined' satisfies Symptom,
+    symptom: 'not-joined' satisfies HeldSymptom,
     since: cluster.now,
     restartedAt: undefined,
   };
@@ -68,7 +68,7 @@ function noteOutside(cluster: ClusterWithQuorum, draft: Draft, { id }: InstanceS
 const OPEN: ReadonlySet<string> = new Set(['starting', 'blank']);
 
 /** Symptoms that a network failure can cause. */
-const DOWN: ReadonlySet<string> = new Set<Symptom>(['node-down', 'engine-down']);
+const DOWN: ReadonlySet<string> = new Set<HeldSymptom>(['node-down', 'engine-down']);
 
 /**
  * Many workers down at once suggest a network failure, which passes, rather than many broken machines. So the controller

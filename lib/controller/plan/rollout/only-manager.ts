@@ -1,12 +1,12 @@
 import { type Cluster, hasQuorum } from '../../../cluster/cluster.ts';
 import {
   allowsOutage,
-  type Consent,
   checkedOutage,
   checksEnd,
   consentFor,
   isOnlyManager,
   nextHash,
+  type OutageConsent,
   whyNotInWindow,
 } from '../../../cluster/groups/only-manager.ts';
 import { whyReplaced } from '../../../cluster/groups/replacement.ts';
@@ -61,7 +61,7 @@ export function prepareOutage(cluster: Cluster, draft: Draft, machine: Machine):
   return outage !== undefined && outage.problem === undefined;
 }
 
-function check(cluster: Cluster, draft: Draft, machine: Machine, consent: Consent): void {
+function check(cluster: Cluster, draft: Draft, machine: Machine, consent: OutageConsent): void {
   const { group, instance, logicalId = '' } = machine;
   const attachment = attachmentOf(cluster, logicalId);
   const hash = nextHash(cluster, group);

@@ -6,7 +6,7 @@ import { isReplacementDue, isReplacementUrgent, whyReplaced } from '../../../clu
 import type { SizedGroup } from '../../../cluster/groups/sized-groups.ts';
 import { sharedFault, sharedFaultReason } from '../../../cluster/health/shared-fault.ts';
 import type { Machine } from '../../../cluster/machine.ts';
-import { type Allowance, allowance } from '../../../spec/groups/update-policy.ts';
+import { allowance, type RolloutAllowance } from '../../../spec/groups/update-policy.ts';
 import { allVotersWork } from '../disruption-budget.ts';
 import type { Draft } from '../draft.ts';
 import { isUnsettled, spreadLaunches } from '../launch/sized-groups.ts';
@@ -80,6 +80,6 @@ function roll(cluster: ClusterWithQuorum, draft: Draft, { group, size, live, sta
 }
 
 /** Allows the replacement of one machine, in the way of the whole allowance. */
-function oneOf({ surge, unavailable }: Allowance): Allowance {
+function oneOf({ surge, unavailable }: RolloutAllowance): RolloutAllowance {
   return surge > 0 ? { surge: 1, unavailable: 0 } : { surge: 0, unavailable: Math.min(1, unavailable) };
 }

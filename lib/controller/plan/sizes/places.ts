@@ -5,16 +5,16 @@ import type { LoadsSeen, ServiceLoad } from '../../../cluster/seen/loads-seen.ts
 import { takesTasks } from '../../../cluster/swarm/swarm-view.ts';
 import type { GroupSpec, SizeRange } from '../../../spec/spec.ts';
 import { factsOf, factsOfNext, isAllowed } from '../services/constraints.ts';
-import { type Launchable, type Load, minus, type Place, type Resources } from './packing.ts';
-import type { Occupied } from './spare-machines.ts';
+import { type LaunchableMachine, minus, type PackingMachine, type PackingResources, type TaskLoad } from './packing.ts';
+import type { OccupiedMachine } from './spare-machines.ts';
 
 /** A group whose size the controller chooses. */
-export interface Elastic extends SizedGroup {
+export interface ElasticGroup extends SizedGroup {
   readonly range: SizeRange;
 }
 
 /** Tasks of a service that need a place. */
-export function loadOf(service: ServiceLoad, count: number): Load {
+export function loadOf(service: ServiceLoad, count: number): TaskLoad {
   const { name, reserved, constraints, architectures } = service;
   return {
     name,
@@ -27,13 +27,13 @@ export function loadOf(service: ServiceLoad, count: number): Load {
   };
 }
 
-function limitsOf({ id, mostPerNode, hostPorts }: ServiceLoad): Load['limits'] {
+function limitsOf({ id, mostPerNode, hostPorts }: ServiceLoad): TaskLoad['limits'] {
   const ports = hostPorts.map((key) => ({ key, most: 1 }));
   return mostPerNode === undefined ? ports : [{ key: id, most: mostPerNode }, ...ports];
 }
 
 /** A place on a machine that takes tasks, with the group that it belongs to. */
-export interface OwnPlace extends Place {
+export interface OwnPlace extends PackingMachine {
   readonly group: string;
   readonly instanceId: string;
 }
@@ -78,7 +78,11 @@ function tasksByNode({ services }: LoadsSeen): ReadonlyMap<string, readonly Task
 }
 
 /** The places with the tasks in them, to find out which machine is not needed. */
-export function occupied(cluster: ClusterWithQuorum, loads: LoadsSeen, places: readonly Place[]): readonly Occupied[] {
+export function occupied(
+  cluster: ClusterWithQuorum,
+  loads: LoadsSeen,
+  places: readonly PackingMachine[],
+): readonly OccupiedMachine[] {
   const byNode = tasksByNode(loads);
   return places.map((place) => {
     // Each machine has its own tasks of a global service.
@@ -104,7 +108,7 @@ function mustStay({ swarm }: ClusterWithQuorum, service: ServiceLoad, nodeId: st
 }
 
 /** True if the service reserves nothing. Then the needs of its tasks are unknown. */
-export function isUnknown({ cpus, memoryMiB }: Resources): boolean {
+export function isUnknown({ cpus, memoryMiB }: PackingResources): boolean {
   return cpus === 0 && memoryMiB === 0;
 }
 
@@ -112,8 +116,8 @@ export function isUnknown({ cpus, memoryMiB }: Resources): boolean {
 export function launchableOf(
   cluster: ClusterWithQuorum,
   loads: LoadsSeen,
-  elastic: readonly Elastic[],
-): readonly Launchable[] {
+  elastic: readonly ElasticGroup[],
+): readonly LaunchableMachine[] {
   return elastic.flatMap(({ group: { name, spec }, size, range }) => {
     const whole = roomOf(cluster, loads, spec);
     if (whole === undefined) return [];
@@ -127,7 +131,11 @@ export function launchableOf(
 }
 
 /** What a new machine of the group will have. @returns `undefined` if that is unknown */
-function roomOf(cluster: ClusterWithQuorum, { machines, types }: LoadsSeen, spec: GroupSpec): Resources | undefined {
+function roomOf(
+  cluster: ClusterWithQuorum,
+  { machines, types }: LoadsSeen,
+  spec: GroupSpec,
+): PackingResources | undefined {
   const alike = cluster.machines.filter(({ group }) => group.spec.instanceType === spec.instanceType);
   const ids = new Set(alike.flatMap((machine) => cluster.nodesOf(machine).map(({ id }) => id)));
   const [first, ...others] = machines.filter(({ nodeId }) => ids.has(nodeId)).map(({ resources }) => resources);
@@ -135,6 +143,6 @@ function roomOf(cluster: ClusterWithQuorum, { machines, types }: LoadsSeen, spec
   return others.reduce((least, one) => (one.memoryMiB < least.memoryMiB ? one : least), first);
 }
 
-function times({ cpus, memoryMiB }: Resources, count: number): Resources {
+function times({ cpus, memoryMiB }: PackingResources, count: number): PackingResources {
   return { cpus: cpus * count, memoryMiB: memoryMiB * count };
 }

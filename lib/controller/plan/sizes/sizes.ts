@@ -2,7 +2,7 @@ import { compareText } from '../../../base/text/text-order.ts';
 import { counted } from '../../../base/text/words.ts';
 import type { ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import { localDataOf } from '../../../cluster/disks/local-data.ts';
-import type { LoadsNoted, Unplaced } from '../../../cluster/input.ts';
+import type { LoadsNoted, UnplacedTasks } from '../../../cluster/input.ts';
 import { nodesWithRuns } from '../../../cluster/jobs/places.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { GroupSize } from '../../../cluster/records.ts';
@@ -11,8 +11,8 @@ import { rangeOf } from '../../../spec/groups/groups.ts';
 import { allVotersWork } from '../disruption-budget.ts';
 import type { Draft } from '../draft.ts';
 import { hasLocalData, hasRisks, keptGroups } from './kept-for-data.ts';
-import { type Homeless, type Launchable, type Place, pack } from './packing.ts';
-import { type Elastic, isUnknown, launchableOf, loadOf, type OwnPlace, occupied, placesOf } from './places.ts';
+import { type HomelessTasks, type LaunchableMachine, type PackingMachine, pack } from './packing.ts';
+import { type ElasticGroup, isUnknown, launchableOf, loadOf, type OwnPlace, occupied, placesOf } from './places.ts';
 import { spareMachines } from './spare-machines.ts';
 
 const NOTHING: LoadsNoted = { unplaced: [], spare: [], unreserved: [] };
@@ -22,7 +22,7 @@ const NOTHING: LoadsNoted = { unplaced: [], spare: [], unreserved: [] };
  * others leaves after a while, because the next task may need it.
  */
 export function planSizes(cluster: ClusterWithQuorum, draft: Draft): void {
-  const elastic = cluster.sizedGroups.flatMap((sized): Elastic[] => {
+  const elastic = cluster.sizedGroups.flatMap((sized): ElasticGroup[] => {
     const range = rangeOf(sized.group.spec);
     return range === undefined ? [] : [{ ...sized, range }];
   });
@@ -64,13 +64,13 @@ export function planSizes(cluster: ClusterWithQuorum, draft: Draft): void {
 }
 
 interface Scene {
-  readonly elastic: readonly Elastic[];
+  readonly elastic: readonly ElasticGroup[];
   readonly loads: LoadsSeen;
   readonly places: readonly OwnPlace[];
 }
 
 /** Has machines launched for tasks that Swarm can't place. @returns these tasks */
-function grow(cluster: ClusterWithQuorum, draft: Draft, scene: Scene): readonly Unplaced[] {
+function grow(cluster: ClusterWithQuorum, draft: Draft, scene: Scene): readonly UnplacedTasks[] {
   const { elastic, loads } = scene;
   // With a list that is cut, full machines seem to have room. Swarm has found none.
   const places = loads.isCut ? [] : scene.places;
@@ -91,7 +91,7 @@ function grow(cluster: ClusterWithQuorum, draft: Draft, scene: Scene): readonly 
     choose(cluster, draft, one, one.size + more, `tasks of ${names.join(', ') || tasks[0]?.name} found no room`);
   }
   const withoutNew = new Set(pack(tasks, places).homeless.map(({ name }) => name));
-  return waiting.map(({ load: { name, count }, refusal }): Unplaced => {
+  return waiting.map(({ load: { name, count }, refusal }): UnplacedTasks => {
     const left = homeless.find((one) => one.name === name);
     if (left !== undefined)
       return { service: name, count: left.count, why: WHY[left.why], isHopeless: left.why !== 'full' };
@@ -101,14 +101,14 @@ function grow(cluster: ClusterWithQuorum, draft: Draft, scene: Scene): readonly 
   });
 }
 
-const WHY: Readonly<Record<Homeless['why'], string>> = {
+const WHY: Readonly<Record<HomelessTasks['why'], string>> = {
   'too large': 'a task reserves more than a new machine has. Choose a larger `instanceType`, or reserve less',
   constraints: 'no group that can grow meets the constraints or the platform of the service',
   full: 'the group has as many machines as its `max` allows',
 };
 
 /** Machines that are still starting will have room, too. Those that an outage has taken will not. */
-function startingOf({ elastic, places }: Scene, launchable: readonly Launchable[]): readonly Place[] {
+function startingOf({ elastic, places }: Scene, launchable: readonly LaunchableMachine[]): readonly PackingMachine[] {
   return elastic.flatMap(({ group, size, staying }) => {
     const next = launchable.find((one) => one.group === group.name);
     const ready = places.filter((place) => place.group === group.name).length;
@@ -116,7 +116,7 @@ function startingOf({ elastic, places }: Scene, launchable: readonly Launchable[
       ({ instance }) => instance.state === 'unknown' && !places.some(({ instanceId }) => instanceId === instance.id),
     );
     if (next === undefined) return [];
-    return Array.from({ length: Math.max(0, size - ready - lost.length) }, (_, index): Place => {
+    return Array.from({ length: Math.max(0, size - ready - lost.length) }, (_, index): PackingMachine => {
       return { id: `starting ${group.name} ${index}`, facts: next.facts, free: next.room, held: new Map() };
     });
   });
@@ -152,7 +152,12 @@ function spareOf(
 }
 
 /** Lets machines leave that no task has needed for a while. One group at a time, because each counts on the others. */
-function shrink(cluster: ClusterWithQuorum, draft: Draft, elastic: readonly Elastic[], spare: readonly Spare[]): void {
+function shrink(
+  cluster: ClusterWithQuorum,
+  draft: Draft,
+  elastic: readonly ElasticGroup[],
+  spare: readonly Spare[],
+): void {
   for (const { group, instanceIds, since } of spare) {
     const own = elastic.find((one) => one.group.name === group);
     const patience = cluster.records.sizes?.get(group)?.patience ?? LIMITS.spare;
@@ -184,7 +189,7 @@ function shrink(cluster: ClusterWithQuorum, draft: Draft, elastic: readonly Elas
 function choose(
   { records, now }: ClusterWithQuorum,
   draft: Draft,
-  { group: { name } }: Elastic,
+  { group: { name } }: ElasticGroup,
   size: number,
   reason: string,
   leaving?: readonly string[],

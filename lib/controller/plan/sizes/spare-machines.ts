@@ -1,8 +1,8 @@
-import { type Load, type Place, packBadly } from './packing.ts';
+import { type PackingMachine, packBadly, type TaskLoad } from './packing.ts';
 
 /** A machine that may leave, with the tasks that it runs. */
-export interface Occupied extends Place {
-  readonly loads: readonly Load[];
+export interface OccupiedMachine extends PackingMachine {
+  readonly loads: readonly TaskLoad[];
   /** True if one of its tasks must not be moved, or if its needs are unknown. */
   readonly isFixed: boolean;
 }
@@ -14,12 +14,12 @@ export interface Occupied extends Place {
  * @param most how many may leave
  */
 export function spareMachines(
-  machines: readonly Occupied[],
-  others: readonly Place[],
+  machines: readonly OccupiedMachine[],
+  others: readonly PackingMachine[],
   most: number,
 ): readonly string[] {
   const spare: string[] = [];
-  let left: readonly Place[] = [...others, ...machines];
+  let left: readonly PackingMachine[] = [...others, ...machines];
   const candidates = machines
     .filter(({ isFixed }) => !isFixed)
     .toSorted((a, b) => sizeOf(a) - sizeOf(b) || (a.id < b.id ? -1 : 1));
@@ -39,7 +39,7 @@ export function spareMachines(
 }
 
 /** Memory is what runs out first on most machines: 1 GiB counts as much as half a processor. */
-function sizeOf({ loads }: Occupied): number {
+function sizeOf({ loads }: OccupiedMachine): number {
   return loads.reduce(
     (sum, { count, reserved: { cpus, memoryMiB } }) => sum + count * (cpus / 500 + memoryMiB / 1024),
     0,

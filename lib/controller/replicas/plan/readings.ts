@@ -3,7 +3,7 @@ import type { FollowingService, PlacedTask, ReplicaList } from '../../../cluster
 import type { UsageReport } from '../../observe/reports/usage-report.ts';
 
 /** What one check of the replicas has read. */
-export interface Readings {
+export interface ReplicaReadings {
   readonly list: ReplicaList;
   /** By node id: the instance that the node is on. */
   readonly machines: ReadonlyMap<string, string>;
@@ -14,7 +14,7 @@ export interface Readings {
 }
 
 /** The tasks of one service, by what is known about their use. */
-export interface Figures {
+export interface TaskFigures {
   /** `cpus` is in thousandths of a processor. */
   readonly measured: readonly { readonly machine: string; readonly cpus: number }[];
   /** How much of their use is surely load, and no start. */
@@ -40,7 +40,7 @@ export function isWarm({ state, age }: PlacedTask): boolean {
 }
 
 /** A machine's figure counts only for a task that the manager sees on that machine. */
-export function figuresOf(service: FollowingService, { machines, usage }: Readings): Figures {
+export function figuresOf(service: FollowingService, { machines, usage }: ReplicaReadings): TaskFigures {
   const most = Math.min(service.limit || Infinity, MOST_TIMES_RESERVED * service.reserved);
   const warm = service.tasks.filter(isWarm);
   const measured = warm.flatMap(({ slot, nodeId = '', age }) => {

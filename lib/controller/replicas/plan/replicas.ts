@@ -1,10 +1,10 @@
 import { compareText } from '../../../base/text/text-order.ts';
 import { problemText, type ReplicaWish, readReplicaLabels } from '../../../cluster/replicas/labels.ts';
-import type { Quiet, ScaledService, ScalingRecord, Why } from '../../../cluster/replicas/records.ts';
+import type { QuietPeriod, ReplicaReason, ScaledService, ScalingRecord } from '../../../cluster/replicas/records.ts';
 import type { FollowingService, ReplicaList } from '../../../cluster/seen/replica-list.ts';
 import { canonicalJson } from '../../../spec/canonical-json.ts';
 import { IpAddresses } from './ip-addresses.ts';
-import { type Figures, figuresOf, isWarm, type Readings } from './readings.ts';
+import { figuresOf, isWarm, type ReplicaReadings, type TaskFigures } from './readings.ts';
 import { largestStep, usedPercent, wantedReplicas } from './rule.ts';
 
 /** Gives a service this many replicas, if it still has this version. */
@@ -26,7 +26,7 @@ const SETTLING = 60_000;
 const NEWS = { points: 5, after: 15 * 60_000 };
 
 /** Decides the replicas of each service with the labels. */
-export function planReplicas(before: ScalingRecord | undefined, readings: Readings): ReplicaPlan {
+export function planReplicas(before: ScalingRecord | undefined, readings: ReplicaReadings): ReplicaPlan {
   const known = new Map(before?.services.map((one) => [one.id, one]));
   const { list, now } = readings;
   const addresses = new IpAddresses();
@@ -56,7 +56,7 @@ export function afterScaling({ asked, ...entry }: ScaledService): ScaledService 
 }
 
 /** The instance ids of the machines whose figures a plan needs. */
-export function machinesToAsk(list: ReplicaList, machines: Readings['machines']): readonly string[] {
+export function machinesToAsk(list: ReplicaList, machines: ReplicaReadings['machines']): readonly string[] {
   const tasks = list.services.flatMap((service) => {
     const isScaled = readReplicaLabels(service)?.wish !== undefined && holdOf(service) === undefined;
     return isScaled ? service.tasks.filter(isWarm) : [];
@@ -69,9 +69,13 @@ interface Decision extends Pick<ScaledService, 'wish' | 'used' | 'why' | 'quiet'
   readonly to?: number;
 }
 
-const SCALING: Why = { kind: 'scaling' };
+const SCALING: ReplicaReason = { kind: 'scaling' };
 
-function decide(service: FollowingService, old: ScaledService | undefined, readings: Readings): Decision | undefined {
+function decide(
+  service: FollowingService,
+  old: ScaledService | undefined,
+  readings: ReplicaReadings,
+): Decision | undefined {
   const labels = readReplicaLabels(service);
   if (labels === undefined) return undefined;
   const { wish, problems } = labels;
@@ -106,7 +110,7 @@ function withAddresses(decision: Decision, { replicas, networks }: FollowingServ
 }
 
 /** Any write to a service ends its update or resumes a paused one, and overwrites the spec that Swarm rolls back to. */
-function holdOf({ replicas, update, deployedFor = Infinity }: FollowingService): Why | undefined {
+function holdOf({ replicas, update, deployedFor = Infinity }: FollowingService): ReplicaReason | undefined {
   if (replicas === 0) return { kind: 'off' };
   if (update === 'updating' || update === 'rollback_started') return { kind: 'updating' };
   if (update === 'paused' || update === 'rollback_paused') return { kind: 'paused' };
@@ -118,7 +122,7 @@ function within({ min, max }: ReplicaWish, replicas: number): number {
 }
 
 /** @param lacking how many more replicas the use asks for */
-function whyItStays(lacking: number, { measured, load, silent, silentMachine, unplaced }: Figures): Why {
+function whyItStays(lacking: number, { measured, load, silent, silentMachine, unplaced }: TaskFigures): ReplicaReason {
   if (unplaced > 0) return { kind: 'unplaced', tasks: unplaced };
   if (silent > 0) return { kind: 'silent', tasks: silent, machine: silentMachine };
   if (measured.length === 0 || (load === 0 && measured.some(({ cpus }) => cpus > 0))) return { kind: 'starting' };
@@ -154,7 +158,7 @@ interface Reading {
  * Adds a reading that asks for fewer than `replicas`. After a gap the quiet time begins again, because a reading that
  * was lost may have been high.
  */
-function quietAfter(before: Quiet | undefined, { at, wanted, covered }: Reading, replicas: number): Quiet {
+function quietAfter(before: QuietPeriod | undefined, { at, wanted, covered }: Reading, replicas: number): QuietPeriod {
   const between = at - (before?.results.at(-1)?.at ?? -Infinity);
   const hasGap = between < 0 || between > Math.min(LONGEST_BETWEEN, covered + DELIVERY);
   if (before === undefined || hasGap) return { since: at, results: [{ at, wanted }] };
@@ -164,6 +168,6 @@ function quietAfter(before: Quiet | undefined, { at, wanted, covered }: Reading,
   return { since: before.results[lastHigh]?.at ?? before.since, results: [...recent, { at, wanted }] };
 }
 
-function highestOf({ results }: Quiet): number {
+function highestOf({ results }: QuietPeriod): number {
   return Math.max(...results.map(({ wanted }) => wanted));
 }

@@ -1,12 +1,12 @@
 import { type ReplicaWish, TOLERANCE_PERCENT } from '../../../cluster/replicas/labels.ts';
-import type { Figures } from './readings.ts';
+import type { TaskFigures } from './readings.ts';
 
 /**
  * How many replicas one reading asks for, regardless of the range: `ceil(tasks × used / target)`.
  * Source: https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/#algorithm-details
  * Why it differs: docs/decisions/0026-replicas-follow-cpu-by-kubernetes-rule.md
  */
-export function wantedReplicas(replicas: number, wish: ReplicaWish, figures: Figures): number {
+export function wantedReplicas(replicas: number, wish: ReplicaWish, figures: TaskFigures): number {
   const { measured, silent, unplaced } = figures;
   if (measured.length === 0) return replicas;
   // All in whole numbers, so that exactly the target never rounds up.
@@ -34,10 +34,10 @@ export function largestStep(replicas: number): number {
 }
 
 /** The mean use in percent of the reservation. `undefined`: no task was measured. */
-export function usedPercent({ reserved }: ReplicaWish, { measured }: Figures): number | undefined {
+export function usedPercent({ reserved }: ReplicaWish, { measured }: TaskFigures): number | undefined {
   return measured.length === 0 ? undefined : Math.round((100 * sumOf(measured)) / (measured.length * reserved));
 }
 
-function sumOf(tasks: Figures['measured']): number {
+function sumOf(tasks: TaskFigures['measured']): number {
   return tasks.reduce((sum, { cpus }) => sum + cpus, 0);
 }

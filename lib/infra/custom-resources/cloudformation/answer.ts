@@ -4,7 +4,7 @@ import { printable } from '../../../base/text/printable.ts';
 import { isForNow } from '../if-available.ts';
 import type { DeploymentRequest } from './request.ts';
 
-export type Outcome =
+export type ResourceOutcome =
   | { readonly status: 'SUCCESS'; readonly data: Readonly<Record<string, string>> }
   | {
       readonly status: 'FAILED';
@@ -16,7 +16,7 @@ export type Outcome =
     };
 
 /** The answer after an error. */
-export function failure(error: unknown): Outcome {
+export function failure(error: unknown): ResourceOutcome {
   const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;
   const name = code ?? (error instanceof Error ? error.name : 'UnknownError');
   const said = error instanceof Error ? error.message : String(error);
@@ -25,7 +25,7 @@ export function failure(error: unknown): Outcome {
 }
 
 /** Sends the body with PUT and returns the HTTP status. @throws Error when there was no answer */
-export type Put = (url: string, body: string) => Promise<number>;
+export type PutAnswer = (url: string, body: string) => Promise<number>;
 
 /**
  * Limit for the whole answer.
@@ -43,8 +43,8 @@ const ATTEMPTS = 5;
 export async function answer(
   request: DeploymentRequest,
   physicalId: string,
-  outcome: Outcome,
-  tools: { readonly put: Put; readonly clock: Clock },
+  outcome: ResourceOutcome,
+  tools: { readonly put: PutAnswer; readonly clock: Clock },
 ): Promise<void> {
   const body = JSON.stringify({
     Status: outcome.status,
@@ -76,7 +76,7 @@ export async function answer(
 }
 
 /** Sends a PUT request without a content type, because the signature of CloudFormation's URLs has none. */
-export const putWithFetch: Put = async (url, body) => {
+export const putWithFetch: PutAnswer = async (url, body) => {
   const response = await fetch(url, {
     method: 'PUT',
     // Bytes, because fetch adds a content type to text.
@@ -88,7 +88,7 @@ export const putWithFetch: Put = async (url, body) => {
 };
 
 /** What `cdk deploy` prints in a terminal. */
-function wordsOf({ reason, nextSteps }: Extract<Outcome, { status: 'FAILED' }>): string {
+function wordsOf({ reason, nextSteps }: Extract<ResourceOutcome, { status: 'FAILED' }>): string {
   const after = nextSteps === undefined ? '' : `\n${nextSteps}`;
   return `${shorten(printable(reason), MAX_REASON_BYTES - Buffer.byteLength(after))}${after}`;
 }

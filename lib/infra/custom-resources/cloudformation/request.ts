@@ -64,13 +64,13 @@ const PROPERTIES = z.object({
   RetainsVolumes: z.literal('true').optional(),
 });
 
-export interface Declared {
+export interface DeclaredCluster {
   readonly spec: ClusterSpec;
   readonly deployment: Deployment;
 }
 
 export interface DeclaredRequest {
-  readonly declared: Declared;
+  readonly declared: DeclaredCluster;
   /** The spec as it was sent. */
   readonly text: string;
   /** ARNs of the instance profiles by group. */
@@ -111,7 +111,7 @@ export function hasIngress(properties: unknown): boolean {
 const WITH_INGRESS = z.object({ Deployment: z.object({ ingress: z.object({}) }) });
 
 /** What the stack declared before an Update, as far as this version knows it; `undefined` if it can't be read. */
-export function previouslyDeclared({ OldResourceProperties }: DeploymentRequest): Declared | undefined {
+export function previouslyDeclared({ OldResourceProperties }: DeploymentRequest): DeclaredCluster | undefined {
   const { data } = PROPERTIES.safeParse(OldResourceProperties);
   try {
     return data && { spec: readStoredSpec(knownPart(data.Spec), 'Spec before'), deployment: data.Deployment };

@@ -1,7 +1,7 @@
 import { DeploymentError } from '../../../aws/deployment-error.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { answer, failure, type Outcome } from '../cloudformation/answer.ts';
-import { type Incoming, receive } from '../cloudformation/incoming.ts';
+import { answer, failure, type ResourceOutcome } from '../cloudformation/answer.ts';
+import { type IncomingRequest, receive } from '../cloudformation/incoming.ts';
 import {
   type DeploymentRequest,
   hasIngress,
@@ -27,7 +27,7 @@ const GIVE_UP_BEFORE_END = 60_000;
 /** If a call still hangs, the function answers this long before Lambda kills it, milliseconds. */
 const ANSWER_BEFORE_END = 20_000;
 
-export interface Invocation extends Incoming {
+export interface ClusterInvocation extends IncomingRequest {
   /** Milliseconds until Lambda kills the function. */
   readonly remaining: number;
   /** @default the answer names no log */
@@ -53,7 +53,7 @@ export interface Invocation extends Incoming {
  * @returns the answer
  * @throws DeploymentError if there is no URL to answer, or the answer was not delivered: Lambda then tries again
  */
-export async function handleRequest(invocation: Invocation): Promise<Outcome> {
+export async function handleRequest(invocation: ClusterInvocation): Promise<ResourceOutcome> {
   const { clock, remaining } = invocation;
   const request = receive(invocation);
   const answered = new AbortController();
@@ -70,9 +70,9 @@ export async function handleRequest(invocation: Invocation): Promise<Outcome> {
 /** Never rejects, because errors are answers too. */
 async function outcomeOf(
   request: DeploymentRequest,
-  { makeTools, logs }: Invocation,
+  { makeTools, logs }: ClusterInvocation,
   limit: TimeLimit,
-): Promise<Outcome> {
+): Promise<ResourceOutcome> {
   try {
     return { status: 'SUCCESS', data: await serve(request, makeTools(), limit) };
   } catch (error) {
@@ -116,7 +116,7 @@ async function serve(
 }
 
 /** Resolves shortly before Lambda kills the function, or when the request has been answered. */
-async function outOfTime(clock: Clock, milliseconds: number, signal: AbortSignal): Promise<Outcome> {
+async function outOfTime(clock: Clock, milliseconds: number, signal: AbortSignal): Promise<ResourceOutcome> {
   try {
     await clock.sleep(milliseconds, signal);
   } catch (error) {

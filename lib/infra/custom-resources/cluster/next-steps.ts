@@ -1,5 +1,5 @@
 import { type DeploymentErrorCode, isRefusal } from '../../../aws/deployment-error.ts';
-import type { Outcome } from '../cloudformation/answer.ts';
+import type { ResourceOutcome } from '../cloudformation/answer.ts';
 import type { DeploymentRequest } from '../cloudformation/request.ts';
 
 export interface DeploymentLogs {
@@ -15,10 +15,10 @@ const OF_CONTROLLER: ReadonlySet<string> = new Set<DeploymentErrorCode>(['NotWho
 
 /** Adds to a failure where its details are. A refusal needs none: its reason says what to correct. */
 export function withNextSteps(
-  outcome: Outcome,
+  outcome: ResourceOutcome,
   { RequestType: type, StackId }: DeploymentRequest,
   logs: DeploymentLogs | undefined,
-): Outcome {
+): ResourceOutcome {
   if (outcome.status === 'SUCCESS' || isRefusal(outcome.code) || logs === undefined) return outcome;
   const group = OF_CONTROLLER.has(outcome.code) ? logs.reconciler : logs.deployment;
   const region = /^arn:[\w-]+:cloudformation:([\w-]+):/.exec(StackId)?.[1] ?? '<region>';

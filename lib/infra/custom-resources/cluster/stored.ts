@@ -5,13 +5,13 @@ import type { Records } from '../../../cluster/records.ts';
 import { unreadableOf } from '../../../cluster/unreadable.ts';
 import type { CommittedSpec } from '../../../spec/spec.ts';
 
-export interface Stored extends StoredState {
+export interface StoredCluster extends StoredState {
   /** Set if the controller can't read its spec. `committed` is then the copy in the history, if that is readable. */
   readonly unreadable: UnreadableSpec | undefined;
 }
 
 /** Reads the table for a deployment, which must also work when the controller doesn't. */
-export async function loadStored(store: Pick<Store, 'load' | 'version'>): Promise<Stored> {
+export async function loadStored(store: Pick<Store, 'load' | 'version'>): Promise<StoredCluster> {
   const found: UnreadableSpec[] = [];
   const { committed, records } = await store.load((spec) => found.push(spec));
   const [unreadable] = found;
@@ -20,7 +20,7 @@ export async function loadStored(store: Pick<Store, 'load' | 'version'>): Promis
 }
 
 /** The number of the newest spec; 0 if there is none. @throws DeploymentError */
-export function newestVersion({ committed, unreadable }: Stored): number {
+export function newestVersion({ committed, unreadable }: StoredCluster): number {
   if (unreadable === undefined) return committed?.version ?? 0;
   if (unreadable.version !== undefined) return unreadable.version;
   throw unreadableSpec(
@@ -51,10 +51,10 @@ export function unreadableSpec({ found }: UnreadableSpec, remedy: string): Deplo
 }
 
 /** The slots that had a launch, each with its group if that is known. */
-export type Launched = ReadonlyMap<string, { readonly group: string | undefined }>;
+export type LaunchedSlots = ReadonlyMap<string, { readonly group: string | undefined }>;
 
 /** A record proves a launch, even if it is unreadable. */
-export function launchedSlots(records: Records): Launched {
+export function launchedSlots(records: Records): LaunchedSlots {
   const slots = new Map<string, { readonly group: string | undefined }>(records.launches);
   for (const { id = '' } of unreadableOf(records, 'launches')) slots.set(id, { group: /^(.+)\//.exec(id)?.[1] });
   return slots;

@@ -2,8 +2,8 @@ import { type CloudFormationClient, DescribeStacksCommand } from '@aws-sdk/clien
 import type { ElasticLoadBalancingV2Client } from '@aws-sdk/client-elastic-load-balancing-v2';
 import * as z from 'zod';
 import { DeploymentError } from '../../../aws/deployment-error.ts';
-import { answer, failure, type Outcome } from '../cloudformation/answer.ts';
-import { type Incoming, receive } from '../cloudformation/incoming.ts';
+import { answer, failure, type ResourceOutcome } from '../cloudformation/answer.ts';
+import { type IncomingRequest, receive } from '../cloudformation/incoming.ts';
 import { type DeploymentRequest, invalidProperties } from '../cloudformation/request.ts';
 import { readResources } from '../cloudformation/stack-resources.ts';
 import { checkAuthority } from './check-authority.ts';
@@ -14,7 +14,7 @@ import { plainName } from './plain-name.ts';
 import { redirectPriorities } from './redirect-priorities.ts';
 import { unusable } from './unusable.ts';
 
-interface DomainInvocation extends DomainTools, Incoming {
+interface DomainInvocation extends DomainTools, IncomingRequest {
   readonly balancer: ElasticLoadBalancingV2Client;
 }
 
@@ -42,14 +42,14 @@ type Properties = z.output<typeof PROPERTIES>;
  *
  * The function only reads, so it doesn't need to know who sent the request.
  */
-export async function handleDomainRequest(invocation: DomainInvocation): Promise<Outcome> {
+export async function handleDomainRequest(invocation: DomainInvocation): Promise<ResourceOutcome> {
   const request = receive(invocation);
   const outcome = await serve(request, invocation);
   await answer(request, request.PhysicalResourceId ?? 'domain', outcome, invocation);
   return outcome;
 }
 
-async function serve(request: DeploymentRequest, tools: DomainInvocation): Promise<Outcome> {
+async function serve(request: DeploymentRequest, tools: DomainInvocation): Promise<ResourceOutcome> {
   if (request.RequestType === 'Delete') return { status: 'SUCCESS', data: {} };
   try {
     const redirects = REDIRECTS.safeParse(request.ResourceProperties).data;

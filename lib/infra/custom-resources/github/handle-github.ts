@@ -4,8 +4,8 @@ import { CALL_LIMITS } from '../../../aws/calls/call-limits.ts';
 import { DeploymentError } from '../../../aws/deployment-error.ts';
 import { errorCode } from '../../../aws/errors.ts';
 import { GITHUB_TOKEN } from '../../../spec/settings/github.ts';
-import { answer, failure, type Outcome } from '../cloudformation/answer.ts';
-import { type Incoming, receive } from '../cloudformation/incoming.ts';
+import { answer, failure, type ResourceOutcome } from '../cloudformation/answer.ts';
+import { type IncomingRequest, receive } from '../cloudformation/incoming.ts';
 import { type DeploymentRequest, invalidProperties } from '../cloudformation/request.ts';
 
 const PROPERTIES = z.object({ Provider: z.string() });
@@ -20,9 +20,14 @@ export function createIamClient(): IAMClient {
  *
  * A provider alone allows nothing, so the function doesn't need to know who sent the request.
  */
-export async function handleGitHubRequest(invocation: Incoming & { readonly iam: IAMClient }): Promise<Outcome> {
+export async function handleGitHubRequest(
+  invocation: IncomingRequest & { readonly iam: IAMClient },
+): Promise<ResourceOutcome> {
   const request = receive(invocation);
-  const outcome = await serve(request, invocation.iam).then((): Outcome => ({ status: 'SUCCESS', data: {} }), failure);
+  const outcome = await serve(request, invocation.iam).then(
+    (): ResourceOutcome => ({ status: 'SUCCESS', data: {} }),
+    failure,
+  );
   await answer(request, request.PhysicalResourceId ?? 'github', outcome, invocation);
   return outcome;
 }

@@ -2,12 +2,12 @@ import type { CloudFormationClient } from '@aws-sdk/client-cloudformation';
 import * as z from 'zod';
 import { DeploymentError } from '../../../aws/deployment-error.ts';
 import { type ProtectionTools, protectTable } from '../../../aws/store/protect-table.ts';
-import { answer, failure, type Outcome } from '../cloudformation/answer.ts';
-import { type Incoming, receive } from '../cloudformation/incoming.ts';
+import { answer, failure, type ResourceOutcome } from '../cloudformation/answer.ts';
+import { type IncomingRequest, receive } from '../cloudformation/incoming.ts';
 import { type DeploymentRequest, invalidProperties } from '../cloudformation/request.ts';
 import { readResources } from '../cloudformation/stack-resources.ts';
 
-export interface ProtectionInvocation extends ProtectionTools, Incoming {
+export interface ProtectionInvocation extends ProtectionTools, IncomingRequest {
   readonly cloudformation: CloudFormationClient;
 }
 
@@ -21,7 +21,7 @@ const PROPERTIES = z.object({ Table: z.string().min(1) });
  *
  * The function can't delete a table, so it doesn't need to know who sent the request.
  */
-export async function handleProtectionRequest(invocation: ProtectionInvocation): Promise<Outcome> {
+export async function handleProtectionRequest(invocation: ProtectionInvocation): Promise<ResourceOutcome> {
   const request = receive(invocation);
   const properties = PROPERTIES.safeParse(request.ResourceProperties);
   const id = properties.success ? `protection-of-${properties.data.Table}` : (request.PhysicalResourceId ?? NONE);
@@ -39,7 +39,7 @@ async function serve(
   request: DeploymentRequest,
   properties: z.ZodSafeParseResult<z.output<typeof PROPERTIES>>,
   invocation: ProtectionInvocation,
-): Promise<Outcome> {
+): Promise<ResourceOutcome> {
   const { RequestType: type } = request;
   try {
     if (!properties.success) {

@@ -1,12 +1,12 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import * as z from 'zod';
-import { answer, failure, type Outcome } from '../cloudformation/answer.ts';
-import { type Incoming, receive } from '../cloudformation/incoming.ts';
+import { answer, failure, type ResourceOutcome } from '../cloudformation/answer.ts';
+import { type IncomingRequest, receive } from '../cloudformation/incoming.ts';
 import { type DeploymentRequest, invalidProperties } from '../cloudformation/request.ts';
 import { chooseZones } from './choose-zones.ts';
 import { preferOffering, readAvailableZones, readZonesOfStack } from './read-zones.ts';
 
-export interface ZonesInvocation extends Incoming {
+export interface ZonesInvocation extends IncomingRequest {
   readonly ec2: EC2Client;
   /** Those of the spec. New subnets get zones that offer them, if there are enough. */
   readonly instanceTypes: readonly string[];
@@ -28,7 +28,7 @@ const PROPERTIES = z.object({
  *
  * The function only reads, so it doesn't need to know who sent the request.
  */
-export async function handleZonesRequest(invocation: ZonesInvocation): Promise<Outcome> {
+export async function handleZonesRequest(invocation: ZonesInvocation): Promise<ResourceOutcome> {
   const request = receive(invocation);
   const { id, outcome } = await serve(request, invocation);
   await answer(request, id, outcome, invocation);
@@ -38,7 +38,7 @@ export async function handleZonesRequest(invocation: ZonesInvocation): Promise<O
 async function serve(
   request: DeploymentRequest,
   { ec2, instanceTypes }: ZonesInvocation,
-): Promise<{ readonly id: string; readonly outcome: Outcome }> {
+): Promise<{ readonly id: string; readonly outcome: ResourceOutcome }> {
   const before = request.PhysicalResourceId;
   if (request.RequestType === 'Delete') return { id: before ?? NONE, outcome: { status: 'SUCCESS', data: {} } };
   try {

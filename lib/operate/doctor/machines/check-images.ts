@@ -1,4 +1,4 @@
-import type { ImageSeen } from '../../../aws/ec2/images.ts';
+import type { AmiSeen } from '../../../aws/ec2/images.ts';
 import { age } from '../../../base/text/words.ts';
 import { type Group, logicalIdsOf } from '../../../cluster/groups/groups.ts';
 import { imageExpiry } from '../../../cluster/groups/image-refresh.ts';
@@ -28,7 +28,7 @@ export function checkImages(facts: DoctorFacts): CheckResult {
   return { check: 'images', said, looked: true, findings };
 }
 
-function findingOf({ cluster }: DoctorFacts, group: Group, image: ImageSeen): Finding | undefined {
+function findingOf({ cluster }: DoctorFacts, group: Group, image: AmiSeen): Finding | undefined {
   const { name, spec } = group;
   const { now, records } = cluster;
   const what = `the image of ${name}, ${imageInWords(image, now)}`;

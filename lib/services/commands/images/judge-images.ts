@@ -31,11 +31,11 @@ export interface ImageFacts {
 
 /** Why an image stays. The first reason counts. */
 export const REASONS = ['used', 'tagged', 'recent', 'backup'] as const;
-export type Reason = (typeof REASONS)[number];
+export type ImageKeepReason = (typeof REASONS)[number];
 
-export interface Verdict {
+export interface ImagesVerdict {
   /** By digest. Nothing needs the other images. */
-  readonly staying: ReadonlyMap<string, Reason>;
+  readonly staying: ReadonlyMap<string, ImageKeepReason>;
   /** The backups that may need an image which nothing else needs. The oldest comes first. */
   readonly holding: readonly SwarmBackup[];
 }
@@ -49,7 +49,7 @@ const MARGIN = 10 * 60_000;
 /** Two images with one key only keep each other. */
 const keyOf = (digest: string): string => digest.slice('sha256:'.length, 'sha256:'.length + 12);
 
-export function judgeImages({ images, parts, use, notes }: ImageFacts): Verdict {
+export function judgeImages({ images, parts, use, notes }: ImageFacts): ImagesVerdict {
   const byDigest = new Map(images.map((image) => [image.digest, image]));
   const touchedAt = (digest: string): number =>
     Math.max(byDigest.get(digest)?.touchedAt ?? 0, ...(parts.get(digest) ?? []).map(touchedAt));
@@ -64,15 +64,15 @@ export function judgeImages({ images, parts, use, notes }: ImageFacts): Verdict 
     for (const { backup } of found) holding.add(backup);
     return found.length > 0;
   };
-  const applies: Record<Reason, (image: BuiltImage) => boolean> = {
+  const applies: Record<ImageKeepReason, (image: BuiltImage) => boolean> = {
     used: ({ digest }) => use.digests.has(digest),
     tagged: ({ tags }) => tags.length > 0,
     recent: ({ digest }) => touchedAt(digest) + DAY >= use.at,
     backup: isInBackup,
   };
   const referrers = Map.groupBy(images, ({ subject }) => subject);
-  const staying = new Map<string, Reason>();
-  const keep = (digest: string, reason: Reason): void => {
+  const staying = new Map<string, ImageKeepReason>();
+  const keep = (digest: string, reason: ImageKeepReason): void => {
     if (staying.has(digest) || !byDigest.has(digest)) return;
     staying.set(digest, reason);
     for (const part of parts.get(digest) ?? []) keep(part, reason);

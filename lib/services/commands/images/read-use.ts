@@ -7,7 +7,7 @@ import { OperateError, refuseUnreadable, refuseWithoutSwarm } from '../../../ope
 import type { Operator } from '../../../operate/operator.ts';
 import { readSituation } from '../../../operate/situation.ts';
 import { declaredLogicalIds, managerGroup } from '../../../spec/groups/groups.ts';
-import type { Kept } from '../../swarm/answers.ts';
+import type { ReleaseRecord } from '../../swarm/answers.ts';
 import { readPrevious, readState } from '../../swarm/manager.ts';
 import { withSession } from '../../swarm/session.ts';
 import type { ImageUse, SwarmBackup } from './judge-images.ts';
@@ -41,7 +41,7 @@ export async function readUse(operator: Operator): Promise<ImageUse> {
   return { at: state.clock, digests, volumes, backups: await readBackups(operator, cluster, volumes) };
 }
 
-function textOf({ name, stack, data }: Kept): string {
+function textOf({ name, stack, data }: ReleaseRecord): string {
   try {
     return JSON.stringify(JSON.parse(gunzipSync(Buffer.from(data, 'base64')).toString('utf8')));
   } catch (error) {

@@ -2,14 +2,14 @@
 
 import { listClusters } from '../../../aws/cluster-directory.ts';
 import { errorCode } from '../../../aws/errors.ts';
-import { BATCH, type BuiltImage, builtImages, IncompleteAnswerError } from '../../../aws/leftovers/built-images.ts';
+import { BATCH, type BuiltImage, builtImages, IncompleteEcrAnswerError } from '../../../aws/leftovers/built-images.ts';
 import { readImageNotes, writeImageNotes } from '../../../aws/leftovers/image-notes.ts';
 import type { RegionAccess } from '../../../aws/leftovers/leftover.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
 import { ecrRegistryOf, OWN_ECR } from '../../../spec/settings/registries.ts';
-import { type ImageFacts, type ImageUse, judgeImages, type Verdict, withCheck } from './judge-images.ts';
+import { type ImageFacts, type ImagesVerdict, type ImageUse, judgeImages, withCheck } from './judge-images.ts';
 import { readUse, unknownUse } from './read-use.ts';
 
 export interface ImageAccess {
@@ -19,7 +19,7 @@ export interface ImageAccess {
   operatorOf(cluster: string): Promise<Operator>;
 }
 
-export interface ImagePlan extends Verdict, Pick<ImageFacts, 'images' | 'parts'> {
+export interface ImagePlan extends ImagesVerdict, Pick<ImageFacts, 'images' | 'parts'> {
   readonly repository: string;
   /** The clusters whose needs count. */
   readonly clusters: readonly string[];
@@ -76,7 +76,7 @@ async function readRepository({ aws, operator }: ImageAccess) {
     const parts = await repository.partsOf(images.flatMap(({ digest, isIndex }) => (isIndex ? [digest] : [])));
     return { repository: name, images, parts };
   } catch (error) {
-    if (error instanceof IncompleteAnswerError) throw unknownUse(error.message, 'Repeat the command.');
+    if (error instanceof IncompleteEcrAnswerError) throw unknownUse(error.message, 'Repeat the command.');
     if (errorCode(error) !== 'RepositoryNotFoundException') throw error;
     const found = `${operator.cluster} has no built images`;
     throw new OperateError('NoRepository', found, '`everswarm deploy` creates the repository with its first build.');

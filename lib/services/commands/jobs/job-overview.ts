@@ -3,7 +3,7 @@ import { isOpen, type JobRecord, type JobsRecord, type RunRecord } from '../../.
 import { runName } from '../../../spec/jobs/run-name.ts';
 import { nextTimes, problemInWords, readSchedule, type Schedule } from '../../../spec/jobs/schedule.ts';
 import type { ServiceState, ServicesRead } from '../../swarm/stack-state.ts';
-import { type Timetable, timetableData, timetableOf } from './planned-jobs.ts';
+import { type JobTimetable, timetableData, timetableOf } from './planned-jobs.ts';
 import { causeOf } from './runs.ts';
 import { dueAsText } from './times.ts';
 
@@ -12,7 +12,7 @@ export interface JobOverview {
   readonly name: string;
   readonly stack: string | undefined;
   /** `undefined` if its labels are wrong. */
-  readonly timetable: Timetable | undefined;
+  readonly timetable: JobTimetable | undefined;
   /** Why it doesn't run, and what to do. */
   readonly problem: string | undefined;
   /** A time that has just passed, and whose run the controller is about to start. */

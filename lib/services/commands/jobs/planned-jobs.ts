@@ -5,17 +5,17 @@ import { jobLabelsOf } from '../../swarm/specs/job-template.ts';
 import { dueAsText, lengthInWords } from './times.ts';
 
 /** A job with its next three due times, in milliseconds since the epoch. */
-export interface Timetable {
+export interface JobTimetable {
   readonly schedule: Schedule;
   readonly next: readonly number[];
 }
 
-export function timetableOf(schedule: Schedule, now: number): Timetable {
+export function timetableOf(schedule: Schedule, now: number): JobTimetable {
   return { schedule, next: nextTimes(schedule, now, 3) };
 }
 
 /** The jobs that a plan writes or leaves unchanged, by their names without the stack's. */
-export function plannedJobs({ stack, changes, unchanged, before }: StackPlan, now: number): Map<string, Timetable> {
+export function plannedJobs({ stack, changes, unchanged, before }: StackPlan, now: number): Map<string, JobTimetable> {
   const specs = [
     ...changes.flatMap(({ kind, verb, spec }) => (kind === 'service' && verb !== 'remove' && spec ? [spec] : [])),
     ...before.services.filter((one) => unchanged.includes(shortName(nameOf(one), stack))).map(({ Spec }) => Spec),
@@ -35,7 +35,7 @@ export function scheduleInWords({ expression, timezone, timeout }: Schedule): st
 }
 
 /** The fields of `-o json`. */
-export function timetableData({ schedule: { expression, timezone, timeout }, next }: Timetable) {
+export function timetableData({ schedule: { expression, timezone, timeout }, next }: JobTimetable) {
   const times = next.map((at) => dueAsText(at, timezone));
   return { schedule: expression, timezone, timeoutSeconds: timeout / 1000, next: times };
 }

@@ -2,7 +2,7 @@ import { askForPolicy } from '../../../base/team-policies.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import type { Reservations, ServiceReservation } from '../../../controller/observe/reports/reservations-report.ts';
-import { type Answer, observeReservations, observeUsage } from '../../../controller/observe/usage.ts';
+import { type MachineAnswer, observeReservations, observeUsage } from '../../../controller/observe/usage.ts';
 import { OperateError, refuseWithoutSwarm } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { runningManagers } from '../../../operate/running-managers.ts';
@@ -49,7 +49,7 @@ async function askMachines({ run }: Operator, instances: readonly InstanceSeen[]
   });
 }
 
-async function askManagers({ run }: Operator, cluster: Cluster): Promise<Answer<Reservations>> {
+async function askManagers({ run }: Operator, cluster: Cluster): Promise<MachineAnswer<Reservations>> {
   const { agentsOnline } = cluster.observation;
   const isAway = (id: string) => Number(agentsOnline.seen && !agentsOnline.value.has(id));
   const instanceIds = runningManagers(cluster).toSorted((a, b) => isAway(a) - isAway(b));
@@ -61,7 +61,7 @@ async function askManagers({ run }: Operator, cluster: Cluster): Promise<Answer<
 const DEPLOY = 'Run `npx cdk deploy` first.';
 
 /** A single machine may be refused because it has lost its tag. If all are, the cluster or the role is the reason. */
-function refuseIfAllAreRefused(answers: readonly Answer<unknown>[]): void {
+function refuseIfAllAreRefused(answers: readonly MachineAnswer<unknown>[]): void {
   const [first] = answers;
   if (first === undefined || first.seen || answers.some((one) => one.seen || one.code !== first.code)) return;
   if (first.code === 'DocumentMissing') {

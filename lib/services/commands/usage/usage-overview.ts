@@ -1,8 +1,8 @@
 import { compareText } from '../../../base/text/text-order.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import type { Reservations, ServiceReservation } from '../../../controller/observe/reports/reservations-report.ts';
-import type { Resources, UsageReport } from '../../../controller/observe/reports/usage-report.ts';
-import type { Answer } from '../../../controller/observe/usage.ts';
+import type { ReportedResources, UsageReport } from '../../../controller/observe/reports/usage-report.ts';
+import type { MachineAnswer } from '../../../controller/observe/usage.ts';
 import { type Surcharge, surchargeOf } from '../../../spec/cost/busy-machine.ts';
 import { isNamedAsRun } from '../../swarm/specs/job-template.ts';
 
@@ -19,23 +19,23 @@ export interface UsageOverview {
   readonly machines: readonly MachineUsage[];
 }
 
-export interface Amounts {
+export interface ResourceAmounts {
   /** Processors: 1.5 keeps one and a half busy. */
   readonly cpus: number;
   readonly memoryBytes: number;
 }
 
 /** A reservation or a limit. It can lack either part. */
-export type Declared = { readonly [Key in keyof Amounts]: number | undefined };
+export type DeclaredAmounts = { readonly [Key in keyof ResourceAmounts]: number | undefined };
 
 export interface ServiceUsage {
   readonly name: string;
   readonly stack: string | undefined;
   /** The sum of its tasks that have figures; `undefined` if none has. */
-  readonly used: Amounts | undefined;
+  readonly used: ResourceAmounts | undefined;
   /** Both are for all running tasks together. */
-  readonly reserved: Declared;
-  readonly limit: Declared;
+  readonly reserved: DeclaredAmounts;
+  readonly limit: DeclaredAmounts;
   /** Those that run, as a manager sees it. */
   readonly tasks: readonly TaskOverview[];
 }
@@ -45,9 +45,9 @@ export interface TaskOverview {
   readonly slot: number | undefined;
   /** The address of its machine. */
   readonly machine: string;
-  readonly used: Amounts | undefined;
-  readonly reserved: Declared;
-  readonly limit: Declared;
+  readonly used: ResourceAmounts | undefined;
+  readonly reserved: DeclaredAmounts;
+  readonly limit: DeclaredAmounts;
 }
 
 export interface MachineUsage {
@@ -60,10 +60,10 @@ export interface MachineUsage {
   /** The CPU figures of the machine and its tasks are the mean of this time. */
   readonly seconds: number | undefined;
   /** Includes the system and containers that are no tasks. */
-  readonly used: Amounts | undefined;
+  readonly used: ResourceAmounts | undefined;
   /** By the tasks of all services. `undefined` unless a manager has listed them all. */
-  readonly reserved: Amounts | undefined;
-  readonly total: Amounts | undefined;
+  readonly reserved: ResourceAmounts | undefined;
+  readonly total: ResourceAmounts | undefined;
   /** Only for a burstable machine above its baseline. */
   readonly surcharge: Surcharge | undefined;
 }
@@ -72,9 +72,9 @@ export interface UsageFacts {
   readonly cluster: string;
   readonly at: number;
   /** The machines that were asked, with their answers. */
-  readonly machines: readonly { readonly instance: InstanceSeen; readonly answer: Answer<UsageReport> }[];
+  readonly machines: readonly { readonly instance: InstanceSeen; readonly answer: MachineAnswer<UsageReport> }[];
   /** `undefined` if the cluster has no Swarm. */
-  readonly reservations: Answer<Reservations> | undefined;
+  readonly reservations: MachineAnswer<Reservations> | undefined;
   /** @default all services */
   readonly chosen?: readonly ServiceReservation[] | undefined;
 }
@@ -126,7 +126,7 @@ function serviceUsage(
 
 function machineUsage(
   { id, privateIp, group, instanceType }: InstanceSeen,
-  answer: Answer<UsageReport>,
+  answer: MachineAnswer<UsageReport>,
   services: readonly ServiceReservation[] | undefined,
 ): MachineUsage {
   const report = answer.seen ? answer.value : undefined;
@@ -156,20 +156,20 @@ function padded(address = ''): string {
   return address.replace(/\d+/g, (part) => part.padStart(3, '0'));
 }
 
-function sum(all: readonly Resources[]): Resources {
-  const of = (key: keyof Resources) => all.reduce((total, one) => total + one[key], 0);
+function sum(all: readonly ReportedResources[]): ReportedResources {
+  const of = (key: keyof ReportedResources) => all.reduce((total, one) => total + one[key], 0);
   return { cpus: of('cpus'), memoryBytes: of('memoryBytes') };
 }
 
-function times({ cpus, memoryBytes }: Resources, count: number): Resources {
+function times({ cpus, memoryBytes }: ReportedResources, count: number): ReportedResources {
   return { cpus: cpus * count, memoryBytes: memoryBytes * count };
 }
 
-function amounts({ cpus, memoryBytes }: Resources): Amounts {
+function amounts({ cpus, memoryBytes }: ReportedResources): ResourceAmounts {
   return { cpus: cpus / 1000, memoryBytes };
 }
 
-function declared(each: Resources, count: number): Declared {
+function declared(each: ReportedResources, count: number): DeclaredAmounts {
   const { cpus, memoryBytes } = amounts(times(each, count));
   return { cpus: cpus || undefined, memoryBytes: memoryBytes || undefined };
 }

@@ -1,17 +1,17 @@
 import { resolve } from 'node:path';
-import type { Problem } from '../problems.ts';
-import type { Project } from '../translation.ts';
-import { type Fields, isNothing, itemsOf, type Tree, type TreePath, textOf } from '../values/tree.ts';
-import type { Pairs } from './recipe.ts';
+import type { ComposeProblem } from '../problems.ts';
+import type { TranslationContext } from '../translation.ts';
+import { isNothing, itemsOf, type Tree, type TreeFields, type TreePath, textOf } from '../values/tree.ts';
+import type { NameValuePairs } from './recipe.ts';
 
 /** Reads the fields below one `build`, and collects their mistakes. */
 export class FieldReader {
-  readonly problems: Problem[] = [];
-  readonly build: Fields;
-  readonly project: Pick<Project, 'folder' | 'variables'>;
+  readonly problems: ComposeProblem[] = [];
+  readonly build: TreeFields;
+  readonly project: Pick<TranslationContext, 'folder' | 'variables'>;
   readonly #path: TreePath;
 
-  constructor(service: string, build: Fields, project: Pick<Project, 'folder' | 'variables'>) {
+  constructor(service: string, build: TreeFields, project: Pick<TranslationContext, 'folder' | 'variables'>) {
     this.build = build;
     this.project = project;
     this.#path = ['services', service, 'build'];
@@ -66,7 +66,7 @@ export class FieldReader {
    * A mapping, or a list of `name=value`, sorted by name.
    * @param unset gives the value of a name without one; `undefined` leaves the name out
    */
-  pairs(name: string, unset: (key: string) => string | undefined): Pairs {
+  pairs(name: string, unset: (key: string) => string | undefined): NameValuePairs {
     const tree = this.field(name);
     if (tree === undefined) return [];
     const entries = tree.kind === 'fields' ? [...tree.fields] : this.#entriesOf(name, tree);

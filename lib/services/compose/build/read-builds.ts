@@ -1,8 +1,7 @@
 import { REMARKS } from '../../../base/text/remarks.ts';
-import type { Builds } from '../results.ts';
-import type { Project, Translation } from '../translation.ts';
+import type { ServiceBuilds } from '../results.ts';
+import type { Translation, TranslationContext } from '../translation.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsOf,
   fieldsTree,
@@ -11,6 +10,7 @@ import {
   mapServices,
   servicesOf,
   type Tree,
+  type TreeFields,
   textOf,
   textTree,
   withFields,
@@ -50,13 +50,13 @@ function imageOf(service: Tree | undefined): string | undefined {
   return textOf(fieldAt(service, 'image')) || undefined;
 }
 
-function buildOf(service: Tree | undefined): Fields | undefined {
+function buildOf(service: Tree | undefined): TreeFields | undefined {
   const build = fieldAt(service, 'build');
   if (build === undefined || isNothing(build)) return undefined;
   return build.kind === 'fields' ? build : fieldsTree([['context', build]], build.place);
 }
 
-function readBuild(owner: string, tree: Fields, project: Project): ServiceBuild {
+function readBuild(owner: string, tree: TreeFields, project: TranslationContext): ServiceBuild {
   const service = fieldAt(tree, 'services', owner);
   const readerOf = (name: string): FieldReader =>
     new FieldReader(name, buildOf(fieldAt(tree, 'services', name)) ?? fieldsTree([], tree.place), project);
@@ -84,7 +84,7 @@ function readBuild(owner: string, tree: Fields, project: Project): ServiceBuild 
 }
 
 /** The services that have no `build`, but the `image` of a service with one. */
-function followers(tree: Fields, own: Builds): readonly (readonly [string, ServiceBuild])[] {
+function followers(tree: TreeFields, own: ServiceBuilds): readonly (readonly [string, ServiceBuild])[] {
   const fullImageOf = (name: string): string | undefined =>
     imageOf(fieldAt(tree, 'services', name))?.replace(/:latest$/, '');
   return servicesOf(tree).flatMap(([name, service]) => {
@@ -96,7 +96,7 @@ function followers(tree: Fields, own: Builds): readonly (readonly [string, Servi
 }
 
 /** A secret that only builds use stays on this computer. Other stacks may use one that has a `name`. */
-function withoutBuildSecrets(tree: Fields): Fields {
+function withoutBuildSecrets(tree: TreeFields): TreeFields {
   const secrets = tree.fields.get('secrets');
   if (secrets?.kind !== 'fields') return tree;
   const usedAt = (...path: readonly string[]): ReadonlySet<string> =>

@@ -1,13 +1,13 @@
 import { resolve } from 'node:path';
 import { suggest } from '../../../base/text/suggest.ts';
-import type { Fate } from '../fates/fate.ts';
+import type { FieldFate } from '../fates/fate.ts';
 import { FATES } from '../fates/table.ts';
-import { type Fields, fieldAt, fieldsOf, itemsOf, type Tree, textOf } from '../values/tree.ts';
+import { fieldAt, fieldsOf, itemsOf, type Tree, type TreeFields, textOf } from '../values/tree.ts';
 import type { FieldReader } from './field-reader.ts';
-import { type BuildSecret, isRemote, type Recipe } from './recipe.ts';
+import { type BuildRecipe, type BuildSecret, isRemote } from './recipe.ts';
 
 /** The fields below `build`, by name. */
-export const BUILD_FATES: ReadonlyMap<string, Fate> = new Map(
+export const BUILD_FATES: ReadonlyMap<string, FieldFate> = new Map(
   FATES.flatMap(({ paths, fate }) =>
     paths.flatMap((path) => /(?<=^services\.\*\.build\.)\w+$/.exec(path)?.map((name) => [name, fate] as const) ?? []),
   ),
@@ -16,7 +16,7 @@ export const BUILD_FATES: ReadonlyMap<string, Fate> = new Map(
 const SERVICE = 'service:';
 
 /** @param tree all of the files */
-export function readRecipe(reader: FieldReader, tree: Fields): Recipe {
+export function readRecipe(reader: FieldReader, tree: TreeFields): BuildRecipe {
   for (const name of reader.build.fields.keys()) {
     if (BUILD_FATES.has(name) || name.startsWith('x-')) continue;
     const near = suggest(name, [...BUILD_FATES.keys()]);
@@ -125,7 +125,7 @@ export function sourceOf(entry: Tree): string {
   return textOf(entry) ?? textOf(fieldAt(entry, 'source')) ?? '';
 }
 
-function secretsOf(reader: FieldReader, tree: Fields): readonly BuildSecret[] {
+function secretsOf(reader: FieldReader, tree: TreeFields): readonly BuildSecret[] {
   const list = reader.field('secrets');
   if (list !== undefined && list.kind !== 'list') reader.refuse(['secrets'], 'is not a list', 'a list of secrets');
   return itemsOf(list).flatMap((entry, index): BuildSecret[] => {

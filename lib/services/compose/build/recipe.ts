@@ -1,12 +1,12 @@
-import type { Problem } from '../problems.ts';
-import type { Place } from '../values/tree.ts';
+import type { ComposeProblem } from '../problems.ts';
+import type { FilePlace } from '../values/tree.ts';
 
-export type Pairs = readonly (readonly [name: string, value: string])[];
+export type NameValuePairs = readonly (readonly [name: string, value: string])[];
 
 export type BuildSecret = { readonly id: string } & ({ readonly file: string } | { readonly content: string });
 
 /** All that determines an image. It is JSON without places, so that equal builds can be found. */
-export interface Recipe {
+export interface BuildRecipe {
   /** An absolute path or a URL. */
   readonly context: string;
   /** Absolute, unless the context is a URL. `undefined`: Docker's default, or `inline`. */
@@ -14,12 +14,12 @@ export interface Recipe {
   /** The text of the Dockerfile. */
   readonly inline: string | undefined;
   /** Values may be secrets. */
-  readonly args: Pairs;
+  readonly args: NameValuePairs;
   readonly secrets: readonly BuildSecret[];
   /** Named contexts that are absolute paths or URLs. */
-  readonly contexts: Pairs;
+  readonly contexts: NameValuePairs;
   /** Named contexts that are the images of other services, which are built first. */
-  readonly bases: Pairs;
+  readonly bases: NameValuePairs;
   readonly cacheTo: readonly string[];
   /** Empty: all. */
   readonly platforms: readonly string[];
@@ -31,14 +31,14 @@ export interface Recipe {
 export interface ServiceBuild {
   /** The service that has the `build`. It is another one if this service only names that one's `image`. */
   readonly owner: string;
-  readonly place: Place;
+  readonly place: FilePlace;
   /** Where relative paths in the options start. */
   readonly folder: string;
-  readonly recipe: Recipe;
+  readonly recipe: BuildRecipe;
   /** The `image` in the files, which a registry may have. `undefined` if only a build gives the image. */
   readonly image: string | undefined;
   /** They count only if the image is built. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ComposeProblem[];
   readonly notes: readonly string[];
 }
 

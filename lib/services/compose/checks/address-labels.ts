@@ -1,6 +1,6 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { labelsIn } from '../labels.ts';
-import { type Fields, fieldAt, fieldsOf, type Tree } from '../values/tree.ts';
+import { fieldAt, fieldsOf, type Tree, type TreeFields } from '../values/tree.ts';
 
 const NAMES: readonly string[] = Object.values(ADDRESS_LABELS);
 
@@ -10,7 +10,7 @@ export function addressLabelsOf(service: Tree): ReadonlyMap<string, Tree> {
 }
 
 /** Whether a service of the files wants an address. */
-export function wantAddresses(tree: Fields): boolean {
+export function wantAddresses(tree: TreeFields): boolean {
   return [...fieldsOf(tree.fields.get('services')).values()].some((service) =>
     addressLabelsOf(service).has(ADDRESS_LABELS.host),
   );

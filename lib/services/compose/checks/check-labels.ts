@@ -3,13 +3,13 @@ import { NAME } from '../../../spec/read/fields.ts';
 import { labelsIn } from '../labels.ts';
 import type { ComposeProblems } from '../problems.ts';
 import { commandWords } from '../values/command-words.ts';
-import { type Fields, fieldAt, fieldsOf, type Tree, textOf } from '../values/tree.ts';
+import { fieldAt, fieldsOf, type Tree, type TreeFields, textOf } from '../values/tree.ts';
 import { addressLabelsOf } from './address-labels.ts';
 
 type Service = readonly [name: string, service: Tree];
 
 /** Reports labels of Everswarm that would not do what their author expects. */
-export function checkLabels(tree: Fields, problems: ComposeProblems): void {
+export function checkLabels(tree: TreeFields, problems: ComposeProblems): void {
   for (const check of [checkAddress, checkRelease, checkNotify, checkRole]) {
     for (const service of fieldsOf(tree.fields.get('services'))) check(service, problems);
   }

@@ -1,5 +1,5 @@
 import type { ComposeProblems } from '../problems.ts';
-import { type Fields, fieldsOf, textOf } from '../values/tree.ts';
+import { fieldsOf, type TreeFields, textOf } from '../values/tree.ts';
 
 interface NameRule {
   readonly pattern: RegExp;
@@ -21,7 +21,7 @@ const OBJECT_NAME: NameRule = {
 const RULES = { services: DNS_NAME, networks: DNS_NAME, secrets: OBJECT_NAME, configs: OBJECT_NAME } as const;
 
 /** Reports names that the Swarm would refuse. It prefixes them with the name of the stack. */
-export function checkNames(tree: Fields, stack: string, problems: ComposeProblems): void {
+export function checkNames(tree: TreeFields, stack: string, problems: ComposeProblems): void {
   for (const [section, { pattern, most, allowed }] of Object.entries(RULES)) {
     for (const [key, entry] of fieldsOf(tree.fields.get(section))) {
       if (fieldsOf(entry).has('external')) continue;

@@ -1,6 +1,6 @@
 import { type PublishedPort, portKey, portsOf } from '../ports.ts';
 import type { ComposeProblems } from '../problems.ts';
-import { type Fields, fieldsOf, itemsOf, type Tree, type TreePath, textOf } from '../values/tree.ts';
+import { fieldsOf, itemsOf, type Tree, type TreeFields, type TreePath, textOf } from '../values/tree.ts';
 
 /** A port of a service of the Compose files, with its place. */
 export interface DeclaredPort extends PublishedPort {
@@ -14,7 +14,7 @@ export interface DeclaredPort extends PublishedPort {
 const MOST_PORTS = 3 * 65_535;
 
 /** The ports that services want to have. Reports entries that Docker can't read. */
-export function declaredPorts(tree: Fields, problems: ComposeProblems): readonly DeclaredPort[] {
+export function declaredPorts(tree: TreeFields, problems: ComposeProblems): readonly DeclaredPort[] {
   let left = MOST_PORTS;
   return [...fieldsOf(tree.fields.get('services'))].flatMap(([service, fields]) => {
     const entries = itemsOf(fieldsOf(fields).get('ports'));

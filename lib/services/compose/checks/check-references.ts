@@ -1,9 +1,9 @@
 import type { ComposeProblems } from '../problems.ts';
 import { splitMount } from '../values/mount-entry.ts';
-import { type Fields, fieldsOf, isNothing, itemsOf, type Tree, type TreePath, textOf } from '../values/tree.ts';
+import { fieldsOf, isNothing, itemsOf, type Tree, type TreeFields, type TreePath, textOf } from '../values/tree.ts';
 
 /** Reports what a service uses, but no file declares: networks, volumes, secrets and configs. Also a missing image. */
-export function checkReferences(tree: Fields, problems: ComposeProblems): void {
+export function checkReferences(tree: TreeFields, problems: ComposeProblems): void {
   const names = (section: string): ReadonlySet<string> => new Set(fieldsOf(tree.fields.get(section)).keys());
   const [networks, volumes] = [names('networks'), names('volumes')];
   const objects = { secrets: names('secrets'), configs: names('configs') };

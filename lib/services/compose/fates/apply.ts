@@ -1,12 +1,12 @@
 import { shortList } from '../../../base/text/few.ts';
 import { REMARKS } from '../../../base/text/remarks.ts';
 import { suggest } from '../../../base/text/suggest.ts';
-import type { Problem } from '../problems.ts';
+import type { ComposeProblem } from '../problems.ts';
 import { LAYERS } from '../read/merge.ts';
 import { isOurs } from '../read/without-extensions.ts';
 import type { Translation } from '../translation.ts';
-import { type Fields, isNothing, type Tree, type TreePath } from '../values/tree.ts';
-import { asksNothing, type Fate } from './fate.ts';
+import { isNothing, type Tree, type TreeFields, type TreePath } from '../values/tree.ts';
+import { asksNothing, type FieldFate } from './fate.ts';
 import { FATES, ONCE_REFUSED, UNCHECKED } from './table.ts';
 
 const FATE_OF = new Map(FATES.flatMap(({ paths, fate }) => paths.map((path) => [path, fate] as const)));
@@ -31,8 +31,8 @@ interface Found {
 }
 
 /** A copy with only the fields that `keeps` agrees to. It sees all fields whose parent has fields in the table. */
-function sift(tree: Fields, keeps: (found: Found) => boolean): Fields {
-  function inFields(value: Fields, path: TreePath, parent: string): Fields {
+function sift(tree: TreeFields, keeps: (found: Found) => boolean): TreeFields {
+  function inFields(value: TreeFields, path: TreePath, parent: string): TreeFields {
     const names = INNER.get(parent);
     if (names === undefined || parent === 'services.*.build') return value;
     const kept = [...value.fields].flatMap(([name, inner]) => {
@@ -51,7 +51,7 @@ function sift(tree: Fields, keeps: (found: Found) => boolean): Fields {
 }
 
 /** Whether the files have a field that Everswarm refused at first. */
-export function wasAnyRefused(tree: Fields): boolean {
+export function wasAnyRefused(tree: TreeFields): boolean {
   let isFound = false;
   sift(tree, ({ pattern }) => {
     isFound ||= ONCE_REFUSED.has(pattern);
@@ -63,7 +63,7 @@ export function wasAnyRefused(tree: Fields): boolean {
 /** Reports fields that are refused, or that Compose doesn't know. Removes `x-` fields and empty ones. */
 export const refuseFields: Translation = {
   translate(given) {
-    const problems: Problem[] = [];
+    const problems: ComposeProblem[] = [];
     const tree = sift(given, ({ value, path, pattern, parent }) => {
       const [fate, name, { place }] = [FATE_OF.get(pattern), String(path.at(-1)), value];
       if (fate === undefined && name.startsWith('x-')) {
@@ -97,7 +97,7 @@ function mistakeOfOurs(name: string, parent: string): string | undefined {
 /** Removes the fields that a Swarm can't follow. All with the same consequence share one note. */
 export const leaveOutFields: Translation = {
   translate(given) {
-    const found = new Map<Fate & { kind: 'left out' }, { owners: Set<string>; names: Set<string> }>();
+    const found = new Map<FieldFate & { kind: 'left out' }, { owners: Set<string>; names: Set<string> }>();
     const tree = sift(given, ({ value, path, pattern }) => {
       const fate = FATE_OF.get(pattern);
       if (fate?.kind !== 'left out' || fate.isForeign) return true;

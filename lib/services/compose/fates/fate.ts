@@ -1,7 +1,7 @@
 import type { Tree } from '../values/tree.ts';
 
 /** What happens to a field of a Compose file. */
-export type Fate =
+export type FieldFate =
   | {
       readonly kind: 'works';
       /** For the manual; empty if it works as in Compose. */
@@ -25,15 +25,15 @@ export type Fate =
       readonly usual?: RegExp;
     };
 
-export interface Row {
+export interface FieldFateRow {
   /** Such as `services.*.ports.*.name`. `*` stands for each name or item. */
   readonly paths: readonly string[];
-  readonly fate: Fate;
+  readonly fate: FieldFate;
 }
 
 /** Makes rows for the fields below one path. Each takes their names, separated by spaces. */
 export function below(parent: string) {
-  const row = (names: string, fate: Fate): Row => ({
+  const row = (names: string, fate: FieldFate): FieldFateRow => ({
     paths: names.split(' ').map((name) => (parent === '' ? name : `${parent}.${name}`)),
     fate,
   });

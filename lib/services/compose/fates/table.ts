@@ -1,4 +1,4 @@
-import { below, type Row } from './fate.ts';
+import { below, type FieldFateRow } from './fate.ts';
 
 const top = below('');
 const service = below('services.*');
@@ -26,7 +26,7 @@ const MODEL_SERVER = 'a service that serves the model, and its address in `envir
  * The fate of each field of the Compose specification, and of those that only `docker stack deploy` knows.
  * docs/reference/compose.md is generated from it.
  */
-export const FATES: readonly Row[] = [
+export const FATES: readonly FieldFateRow[] = [
   top.works('services networks volumes secrets configs version'),
   top.works('name', 'names the stack, unless the command does'),
   top.works(withInner('include', 'env_file path project_directory', '.*.'), 'with files on your computer'),

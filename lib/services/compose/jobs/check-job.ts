@@ -2,24 +2,24 @@ import { ADDRESS_LABELS, JOB_LABELS, RUN_LABEL } from '../../../base/names.ts';
 import { suggest } from '../../../base/text/suggest.ts';
 import { readSchedule } from '../../../spec/jobs/schedule.ts';
 import { labelsIn } from '../labels.ts';
-import type { Problem } from '../problems.ts';
-import { type Fields, fieldAt, itemsOf, type TreePath, textOf } from '../values/tree.ts';
+import type { ComposeProblem } from '../problems.ts';
+import { fieldAt, itemsOf, type TreeFields, type TreePath, textOf } from '../values/tree.ts';
 
 const OWN: readonly string[] = Object.values(JOB_LABELS);
 
 /** A service with a schedule. */
 export interface DeclaredJob {
   readonly name: string;
-  readonly service: Fields;
+  readonly service: TreeFields;
 }
 
 /** What keeps a service with a schedule from being a job. */
-export function problemsOfJob(job: DeclaredJob): readonly Problem[] {
+export function problemsOfJob(job: DeclaredJob): readonly ComposeProblem[] {
   return [...wrongLabels(job), ...serverFields(job)];
 }
 
-function serverFields({ name, service }: DeclaredJob): readonly Problem[] {
-  const at = (path: TreePath, found: string, remedy: string): Problem => {
+function serverFields({ name, service }: DeclaredJob): readonly ComposeProblem[] {
+  const at = (path: TreePath, found: string, remedy: string): ComposeProblem => {
     const field = fieldAt(service, ...path) ?? service;
     return { place: field.place, path: ['services', name, ...path], value: textOf(field), found, remedy };
   };
@@ -34,9 +34,9 @@ function serverFields({ name, service }: DeclaredJob): readonly Problem[] {
   ];
 }
 
-function wrongLabels({ name, service }: DeclaredJob): readonly Problem[] {
+function wrongLabels({ name, service }: DeclaredJob): readonly ComposeProblem[] {
   const labels = labelsIn(fieldAt(service, 'deploy', 'labels'));
-  const at = (label: string, found: string, remedy: string): Problem => {
+  const at = (label: string, found: string, remedy: string): ComposeProblem => {
     const given = labels.get(label) ?? service;
     return { place: given.place, path: pathOf(name, label), value: textOf(given), found, remedy };
   };
@@ -54,7 +54,7 @@ function pathOf(name: string, label: string): TreePath {
 }
 
 /** The labels of jobs that would not do what their author expects. */
-export function strayLabels(name: string, service: Fields): readonly Problem[] {
+export function strayLabels(name: string, service: TreeFields): readonly ComposeProblem[] {
   const [own, ofContainers] = [labelsIn(fieldAt(service, 'deploy', 'labels')), labelsIn(fieldAt(service, 'labels'))];
   const hasSchedule = own.has(JOB_LABELS.schedule) || ofContainers.has(JOB_LABELS.schedule);
   const misplaced = [...ofContainers].flatMap(([label, given]) => {
@@ -77,7 +77,7 @@ export function strayLabels(name: string, service: Fields): readonly Problem[] {
 }
 
 /** With a typing error in `everswarm.schedule`, the command would run at once, and again and again. */
-export function misspeltLabels(name: string, service: Fields): readonly string[] {
+export function misspeltLabels(name: string, service: TreeFields): readonly string[] {
   const endingOf = (label: string): string => label.replace(/^everswarm[._-]/i, '');
   return [...labelsIn(fieldAt(service, 'deploy', 'labels')).keys()].flatMap((label) => {
     if (OWN.includes(label) || endingOf(label) === label) return [];

@@ -3,11 +3,11 @@ import { labelsIn } from '../labels.ts';
 import { hasHealthcheck } from '../order/once.ts';
 import type { Translation } from '../translation.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsTree,
   mapServices,
   servicesOf,
+  type TreeFields,
   textOf,
   textTree,
   withFields,
@@ -35,11 +35,11 @@ export const jobTemplates: Translation = {
   },
 };
 
-function hasSchedule(service: Fields): boolean {
+function hasSchedule(service: TreeFields): boolean {
   return labelsIn(fieldAt(service, 'deploy', 'labels')).has(JOB_LABELS.schedule);
 }
 
-function asTemplate(service: Fields): Fields {
+function asTemplate(service: TreeFields): TreeFields {
   const { place } = service;
   const idle = withPath(
     withFields(service, { healthcheck: undefined }),
@@ -50,7 +50,7 @@ function asTemplate(service: Fields): Fields {
   return withPath(idle, ['deploy', 'restart_policy'], fieldsTree([['condition', textTree('none', place)]], place));
 }
 
-function ignoredRestarts(name: string, service: Fields): readonly string[] {
+function ignoredRestarts(name: string, service: TreeFields): readonly string[] {
   const policy = fieldAt(service, 'deploy', 'restart_policy');
   const [field, value] =
     policy === undefined
@@ -61,6 +61,6 @@ function ignoredRestarts(name: string, service: Fields): readonly string[] {
 }
 
 /** A job often shares the fields of its application, and would fail the check of that server. */
-function ignoredCheck(name: string, service: Fields): readonly string[] {
+function ignoredCheck(name: string, service: TreeFields): readonly string[] {
   return hasHealthcheck(service) ? [`${name}: \`healthcheck\` is left out, because a run counts by its exit code`] : [];
 }

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { LocalFiles } from '../local-files.ts';
 import { ignoreLine } from '../mounts/evidence/ignore-file.ts';
 import { below, normal } from '../mounts/paths.ts';
-import { type Context, isCopied, isNamed } from './contexts.ts';
+import { type ContextFolder, isCopied, isNamed } from './contexts.ts';
 import type { SecretFile } from './secret-files.ts';
 import { reachesStage } from './stages.ts';
 
@@ -21,7 +21,7 @@ export interface CopiedSecret {
 }
 
 export async function copiedSecrets(
-  context: Context,
+  context: ContextFolder,
   secrets: readonly SecretFile[],
   files: LocalFiles,
 ): Promise<readonly CopiedSecret[]> {

@@ -1,14 +1,14 @@
 import { posix, resolve } from 'node:path';
-import { isRemote, type Recipe, type ServiceBuild } from '../build/recipe.ts';
+import { type BuildRecipe, isRemote, type ServiceBuild } from '../build/recipe.ts';
 import type { LocalFiles } from '../local-files.ts';
 import { answersOf } from '../mounts/evidence/answers.ts';
 import { readBuilt } from '../mounts/evidence/built.ts';
 import { findOrigin } from '../mounts/gather.ts';
-import { below, locate, normal, type Origin } from '../mounts/paths.ts';
-import type { Builds } from '../results.ts';
+import { below, locate, normal, type PathOrigin } from '../mounts/paths.ts';
+import type { ServiceBuilds } from '../results.ts';
 import type { Translation } from '../translation.ts';
-import { type Fields, fieldAt, itemsOf, textOf } from '../values/tree.ts';
-import { type Context, contextsOf } from './contexts.ts';
+import { fieldAt, itemsOf, type TreeFields, textOf } from '../values/tree.ts';
+import { type ContextFolder, contextsOf } from './contexts.ts';
 import { type CopiedSecret, copiedSecrets } from './copied-secrets.ts';
 import type { Leak } from './leak.ts';
 import { findTree, outsideWords, type ProjectTree } from './project-tree.ts';
@@ -17,7 +17,7 @@ import { sentFiles } from './sent-files.ts';
 
 interface Computer {
   readonly files: LocalFiles;
-  readonly origin: Origin;
+  readonly origin: PathOrigin;
   readonly project: ProjectTree;
   /** The lines with `send`: their names by their absolute paths. */
   readonly sent: ReadonlyMap<string, string>;
@@ -43,12 +43,12 @@ export const fileLeaks: Required<Translation<readonly Leak[]>> = {
 };
 
 /** What the lines with `send` call their paths, by the absolute ones. */
-export function sentPaths(tree: Fields, origin: Origin): ReadonlyMap<string, string> {
+export function sentPaths(tree: TreeFields, origin: PathOrigin): ReadonlyMap<string, string> {
   const names = [...answersOf(tree, origin).sent].filter((name) => !/^\w+$/.test(name));
   return new Map(names.map((name) => [locate(name, origin).path, name]));
 }
 
-function pathsIn(tree: Fields, builds: Builds, files: LocalFiles): readonly string[] {
+function pathsIn(tree: TreeFields, builds: ServiceBuilds, files: LocalFiles): readonly string[] {
   const ofBuilds = [...builds.values()].flatMap(({ recipe }) => [
     ...[recipe.context, ...recipe.contexts.map(([, path]) => path)].filter((path) => !isRemote(path)),
     ...secretFilesOf(recipe),
@@ -56,16 +56,16 @@ function pathsIn(tree: Fields, builds: Builds, files: LocalFiles): readonly stri
   return [...ofBuilds, ...sentFiles(tree, files).map(({ typed }) => resolve(files.folder, typed))];
 }
 
-function secretFilesOf({ secrets }: Recipe): readonly string[] {
+function secretFilesOf({ secrets }: BuildRecipe): readonly string[] {
   return secrets.flatMap((one) => ('file' in one ? [normal(one.file)] : []));
 }
 
-function fromProject(path: string, { folder }: Origin): string {
+function fromProject(path: string, { folder }: PathOrigin): string {
   return posix.relative(`/${folder}`, `/${path}`) || '.';
 }
 
 /** The line of a folder also allows the files in it. */
-async function outsideFiles(tree: Fields, { files, project, sent, nameOf }: Computer): Promise<Leak[]> {
+async function outsideFiles(tree: TreeFields, { files, project, sent, nameOf }: Computer): Promise<Leak[]> {
   const leaks: Leak[] = [];
   for (const { typed, place, path, users } of sentFiles(tree, files)) {
     const absolute = normal(resolve(files.folder, typed));
@@ -83,14 +83,14 @@ export interface BuildCopies {
   readonly build: ServiceBuild;
   /** Its text; empty if this computer lacks it. */
   readonly dockerfile: string;
-  readonly contexts: readonly Context[];
+  readonly contexts: readonly ContextFolder[];
   readonly secrets: readonly CopiedSecret[];
 }
 
 /** What each build takes from this computer. */
 export async function readCopies(
-  tree: Fields,
-  builds: Builds,
+  tree: TreeFields,
+  builds: ServiceBuilds,
   { files, project }: Pick<Computer, 'files' | 'project'>,
 ): Promise<readonly BuildCopies[]> {
   const own = [...builds].flatMap(([service, build]) => (service === build.owner ? [build] : []));
@@ -121,7 +121,11 @@ const HOLDS = {
 const IN_STAGE =
   'may have secrets, and an earlier stage of the build copies it. What that stage makes may contain them';
 
-async function ofBuild({ build, contexts, secrets }: BuildCopies, tree: Fields, computer: Computer): Promise<Leak[]> {
+async function ofBuild(
+  { build, contexts, secrets }: BuildCopies,
+  tree: TreeFields,
+  computer: Computer,
+): Promise<Leak[]> {
   const { files, origin, project, nameOf } = computer;
   const { owner: service, place, recipe } = build;
   const path = ['services', service, 'build'];

@@ -3,12 +3,12 @@
 import { formatPath } from '../../../spec/read/problems.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
 import { ANSWER_PREFIX, answerLine } from '../mounts/evidence/answers.ts';
-import type { Problem } from '../problems.ts';
-import { type Fields, textTree, withFields } from '../values/tree.ts';
+import type { ComposeProblem } from '../problems.ts';
+import { type TreeFields, textTree, withFields } from '../values/tree.ts';
 
 /** Something of this computer that a service gets only if a line says so. Its `remedy` keeps it here. */
-export interface Leak extends Problem {
-  /** What the line names: a variable, or a `Source.name` such as `./.env`. */
+export interface Leak extends ComposeProblem {
+  /** What the line names: a variable, or a `MountSource.name` such as `./.env`. */
   readonly name: string;
   /** For a build: its `owner`. */
   readonly service: string;
@@ -33,13 +33,13 @@ export function isRefused({ state, isDoubtful }: JudgedLeak): boolean {
   return state === 'new' && !isDoubtful;
 }
 
-export function problemOf({ place, path, value, found, remedy, name, answer }: Leak): Problem {
+export function problemOf({ place, path, value, found, remedy, name, answer }: Leak): ComposeProblem {
   const line = `add ${answerLine(name, answer ?? 'send')} at the end of the Compose file, not indented`;
   return { place, path, value, found, remedy: `${remedy}. To send it anyway, ${line}` };
 }
 
 /** The file that `everswarm config` prints can be deployed, so it needs the same lines. */
-export function withSendLines(tree: Fields, leaks: readonly JudgedLeak[] = []): Fields {
+export function withSendLines(tree: TreeFields, leaks: readonly JudgedLeak[] = []): TreeFields {
   const allowed = leaks.filter(({ state }) => state === 'allowed');
   const lines = allowed.map(({ name, place }) => [`${ANSWER_PREFIX}${name}`, textTree('send', place)]);
   return withFields(tree, Object.fromEntries(lines));

@@ -1,10 +1,10 @@
-import type { Fated } from '../mounts/fates.ts';
+import type { BindWithFate } from '../mounts/fates.ts';
 import { deployedIn } from '../mounts/labels.ts';
 import type { Leak } from './leak.ts';
 import { outsideWords, type ProjectTree } from './project-tree.ts';
 
 /** The mounts that send files from outside the project. One that becomes an empty volume sends none. */
-export function mountLeaks(fated: readonly Fated[], project: ProjectTree): readonly Leak[] {
+export function mountLeaks(fated: readonly BindWithFate[], project: ProjectTree): readonly Leak[] {
   return fated.flatMap(({ service, index, entry, source: { name, path }, fate, isAdded }): Leak[] => {
     if (isAdded || !('sent' in fate) || fate.sent.length === 0) return [];
     const found = outsideWords(project, path, fate.survey.realPath ?? path);

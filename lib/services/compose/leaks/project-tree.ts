@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { LocalFiles } from '../local-files.ts';
-import { below, normal, type Origin } from '../mounts/paths.ts';
+import { below, normal, type PathOrigin } from '../mounts/paths.ts';
 
 /** The files that belong to a project. */
 export interface ProjectTree {
@@ -17,7 +17,7 @@ export interface ProjectTree {
  * @param paths those that will be judged. If the project's folder has them all, Git is not asked.
  */
 export async function findTree(
-  { folder, home }: Origin,
+  { folder, home }: PathOrigin,
   files: LocalFiles,
   paths: readonly string[],
 ): Promise<ProjectTree> {

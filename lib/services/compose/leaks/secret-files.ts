@@ -2,7 +2,7 @@ import { posix, resolve } from 'node:path';
 import type { LocalFiles } from '../local-files.ts';
 import { hasBarePassword, looksSecret } from '../mounts/hints.ts';
 import { normal } from '../mounts/paths.ts';
-import { type Fields, fieldAt, fieldsOf, itemsOf, servicesOf, textOf } from '../values/tree.ts';
+import { fieldAt, fieldsOf, itemsOf, servicesOf, type TreeFields, textOf } from '../values/tree.ts';
 
 /** A file of this computer that should not get into an image. */
 export interface SecretFile {
@@ -17,7 +17,7 @@ export interface SecretFile {
 }
 
 /** The absolute paths of the files with variables, and of those that `secrets` names. They may not exist. */
-export function namedFiles(tree: Fields, { folder, variableFiles }: LocalFiles) {
+export function namedFiles(tree: TreeFields, { folder, variableFiles }: LocalFiles) {
   const absolute = (typed: readonly (string | undefined)[]): readonly string[] => [
     ...new Set(typed.flatMap((path) => (path ? [normal(resolve(folder, path))] : []))),
   ];

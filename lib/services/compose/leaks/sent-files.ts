@@ -2,33 +2,33 @@ import { relative } from 'node:path';
 import { sourceOf } from '../build/read-recipe.ts';
 import type { LocalFiles } from '../local-files.ts';
 import {
-  type Fields,
+  type FilePlace,
   fieldAt,
   fieldsOf,
   itemsOf,
   oneOrMany,
-  type Place,
   servicesOf,
   type Tree,
+  type TreeFields,
   type TreePath,
   textOf,
 } from '../values/tree.ts';
 
 /** A file whose content goes to the Swarm. */
-export interface SentFile {
+export interface OutgoingFile {
   /** Its path, as the files spell it. */
   readonly typed: string;
-  readonly place: Place;
+  readonly place: FilePlace;
   readonly path: TreePath;
   /** The services that get it. */
   readonly users: readonly string[];
 }
 
 /** All but those of mounts and builds, and those that the command names. */
-export function sentFiles(tree: Fields, { folder, variableFiles }: LocalFiles): readonly SentFile[] {
+export function sentFiles(tree: TreeFields, { folder, variableFiles }: LocalFiles): readonly OutgoingFile[] {
   const services = servicesOf(tree);
   const all = services.map(([name]) => name);
-  const named = (file: Tree | undefined, path: TreePath, users: readonly string[]): readonly SentFile[] => {
+  const named = (file: Tree | undefined, path: TreePath, users: readonly string[]): readonly OutgoingFile[] => {
     const typed = textOf(file);
     return file === undefined || !typed ? [] : [{ typed, place: file.place, path, users }];
   };

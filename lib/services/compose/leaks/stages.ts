@@ -1,7 +1,7 @@
 /** Follows a file through the copies between the stages of a Dockerfile. What a `RUN` does with it stays unknown. */
 
 import { posix } from 'node:path';
-import type { Move } from '../mounts/evidence/dockerfile.ts';
+import type { StageCopy } from '../mounts/evidence/dockerfile.ts';
 import { matcherOf } from '../mounts/evidence/ignore-file.ts';
 import { below } from '../mounts/paths.ts';
 
@@ -14,10 +14,10 @@ const MOST_PLACES = 100;
  * Whether copies may bring a file into the stage with these moves.
  * @param file below its context
  */
-export function reachesStage(moves: readonly Move[], context: string | undefined, file: string): boolean {
-  const known = new Map<readonly Move[], readonly string[]>();
-  const placesIn = (stage: readonly Move[]): readonly string[] => {
-    const sourcesOf = (move: Move) =>
+export function reachesStage(moves: readonly StageCopy[], context: string | undefined, file: string): boolean {
+  const known = new Map<readonly StageCopy[], readonly string[]>();
+  const placesIn = (stage: readonly StageCopy[]): readonly string[] => {
+    const sourcesOf = (move: StageCopy) =>
       move.stage ? placesIn(move.stage) : move.context === context ? [`/${file}`] : [];
     const places = known.get(stage) ?? [
       ...new Set(stage.flatMap((move) => sourcesOf(move).flatMap((one) => moved(one, move)))),
@@ -29,7 +29,7 @@ export function reachesStage(moves: readonly Move[], context: string | undefined
   return placesIn(moves).length > 0;
 }
 
-function moved(place: string, { from, to }: Move): readonly string[] {
+function moved(place: string, { from, to }: StageCopy): readonly string[] {
   if (place === ANYWHERE) return [ANYWHERE];
   const rest = below(`/${from}`, place);
   if (rest === undefined && !matcherOf([from.replace(/^[!#]/, '[$&]')])(place.slice(1))) return [];

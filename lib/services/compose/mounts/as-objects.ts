@@ -1,12 +1,12 @@
 import { posix } from 'node:path';
-import { type Fields, fieldsTree, type Place, type Tree, textTree } from '../values/tree.ts';
-import type { Found } from './evidence/survey.ts';
+import { type FilePlace, fieldsTree, type Tree, type TreeFields, textTree } from '../values/tree.ts';
+import type { SurveyedFile } from './evidence/survey.ts';
 import { hasBarePassword, looksSecret } from './hints.ts';
 import { FILE_LABEL, PART_BYTES, PART_LABEL, PARTS_FOLDER } from './labels.ts';
 import { shortHash } from './paths.ts';
 
 /** A file of this computer that a service gets. */
-export interface SentFile {
+export interface MountedLocalFile {
   /** Absolute. */
   readonly path: string;
   /** The same on each computer, e.g. `./conf/site.conf`. */
@@ -14,13 +14,13 @@ export interface SentFile {
   readonly target: string;
   readonly mode: number;
   readonly content: Uint8Array;
-  readonly place: Place;
+  readonly place: FilePlace;
   /** Whether the Swarm has this content as the config with that key. */
   isConfig(key: string): boolean;
 }
 
 /** A config or secret, and the entry with which a service mounts it. */
-export interface Carrier {
+export interface FileCarrier {
   readonly section: 'configs' | 'secrets';
   readonly key: string;
   readonly definition: Tree;
@@ -31,18 +31,22 @@ export interface Carrier {
  * The mode in the container. Only the owner keeps the permission to write, so another umask restarts nothing.
  * Windows has no modes, and WSL shows 777 for each file on its drives. There, Git or the content marks a script.
  */
-export function modeOf({ mode, isScript }: Found, file: Pick<SentFile, 'name' | 'content'>, isOnWindows: boolean) {
+export function modeOf(
+  { mode, isScript }: SurveyedFile,
+  file: Pick<MountedLocalFile, 'name' | 'content'>,
+  isOnWindows: boolean,
+) {
   if (!isOnWindows && mode !== 0o777) return mode & 0o755;
   const start = Buffer.from(file.content.subarray(0, 4)).toString('latin1');
   return isScript || start.startsWith('#!') || start === '\x7fELF' || file.name.endsWith('.sh') ? 0o755 : 0o644;
 }
 
-export function isPrivate({ mode }: Pick<SentFile, 'mode'>): boolean {
+export function isPrivate({ mode }: Pick<MountedLocalFile, 'mode'>): boolean {
   return (mode & 0o004) === 0;
 }
 
 /** Mappings and texts as a tree. */
-export function treeOf(values: Readonly<Record<string, Tree | string | undefined>>, place: Place): Fields {
+export function treeOf(values: Readonly<Record<string, Tree | string | undefined>>, place: FilePlace): TreeFields {
   const fields = Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, typeof value === 'string' ? textTree(value, place) : value] as const],
   );
@@ -54,7 +58,7 @@ export function treeOf(values: Readonly<Record<string, Tree | string | undefined
  * nothing, or with their parts. Source: template/context.go of SwarmKit.
  * @param user the service's, e.g. `1000:1000`
  */
-export function carriersOf(file: SentFile, user: string | undefined): readonly Carrier[] {
+export function carriersOf(file: MountedLocalFile, user: string | undefined): readonly FileCarrier[] {
   const { path, name, target, mode, content, place } = file;
   // The template of a large file names the target, so each target needs its own.
   const identity = content.length > PART_BYTES ? `${name} ${target}` : name;
@@ -63,7 +67,7 @@ export function carriersOf(file: SentFile, user: string | undefined): readonly C
   const hasPassword = content.length <= PART_BYTES && hasBarePassword(content) && !file.isConfig(key);
   const kind = isPrivate(file) || looksSecret(name, content) || hasPassword ? 'secret' : 'config';
   const [, uid, gid] = /^(\d+)(?::(\d+))?/.exec(user ?? '') ?? [];
-  const carrier = (from: Readonly<Record<string, string>>, part?: number): Carrier => {
+  const carrier = (from: Readonly<Record<string, string>>, part?: number): FileCarrier => {
     const [own, at] = part === undefined ? [key, target] : [`${key}-${part}`, partPath(target, part)];
     const labels = treeOf({ [FILE_LABEL]: name, [PART_LABEL]: part?.toString() }, place);
     const octal = textTree(`0${(part === undefined ? mode : 0o400).toString(8)}`, place, true);

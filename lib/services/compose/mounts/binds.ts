@@ -1,29 +1,29 @@
 import { ADDRESS_LABELS, REPLICA_LABELS, VOLUME_LABELS } from '../../../base/names.ts';
 import { labelsIn } from '../labels.ts';
 import { splitMount } from '../values/mount-entry.ts';
-import { type Fields, fieldAt, itemsOf, servicesOf, type Tree, textOf } from '../values/tree.ts';
+import { fieldAt, itemsOf, servicesOf, type Tree, type TreeFields, textOf } from '../values/tree.ts';
 import { isScratch } from './evidence/signs.ts';
-import { locate, normal, type Origin, type Source, volumeKeyOf } from './paths.ts';
+import { locate, type MountSource, normal, type PathOrigin, volumeKeyOf } from './paths.ts';
 
 /** An entry of a service's `volumes` that names a path. */
-export interface Bind {
+export interface BindMount {
   readonly service: string;
   readonly index: number;
   readonly entry: Tree;
-  readonly source: Source;
+  readonly source: MountSource;
   readonly target: string;
   readonly isReadOnly: boolean;
 }
 
 /** An entry of `volumes`, in its short or its long form. */
-export interface Mount {
+export interface ComposeMount {
   readonly type: string;
   readonly source: string;
   readonly target: string;
   readonly isReadOnly: boolean;
 }
 
-export function mountOf(entry: Tree): Mount {
+export function mountOf(entry: Tree): ComposeMount {
   if (entry.kind === 'fields') {
     const text = (name: string): string => textOf(entry.fields.get(name)) ?? '';
     const target = text('target') && normal(text('target'));
@@ -36,9 +36,9 @@ export function mountOf(entry: Tree): Mount {
   return { type, source, target: target && normal(target), isReadOnly: options.includes('ro') };
 }
 
-export function bindsOf(tree: Fields, origin: Origin): readonly Bind[] {
+export function bindsOf(tree: TreeFields, origin: PathOrigin): readonly BindMount[] {
   return servicesOf(tree).flatMap(([service, { fields }]) =>
-    itemsOf(fields.get('volumes')).flatMap((entry, index): Bind[] => {
+    itemsOf(fields.get('volumes')).flatMap((entry, index): BindMount[] => {
       const { type, source: typed, target, isReadOnly } = mountOf(entry);
       const path = type === 'volume' ? boundFolder(fieldAt(tree, 'volumes', typed)) : typed;
       // A variable without a value has been reported already.
@@ -51,7 +51,7 @@ export function bindsOf(tree: Fields, origin: Origin): readonly Bind[] {
 }
 
 /** A disk serves one task of each service, unless its volume is shared. */
-export function isDiskless({ service, source }: Bind, tree: Fields): boolean {
+export function isDiskless({ service, source }: BindMount, tree: TreeFields): boolean {
   const deploy = fieldAt(tree, 'services', service, 'deploy');
   const isGlobal = textOf(fieldAt(deploy, 'mode'))?.startsWith('global') === true;
   const isSeveral = Number(textOf(fieldAt(deploy, 'replicas'))) > 1;
@@ -61,7 +61,7 @@ export function isDiskless({ service, source }: Bind, tree: Fields): boolean {
 }
 
 /** What a disk for this mount would take from its service, e.g. `its replicas`. */
-export function costOfDisk(bind: Bind, tree: Fields): string | undefined {
+export function costOfDisk(bind: BindMount, tree: TreeFields): string | undefined {
   if (isDiskless(bind, tree)) return 'its replicas';
   const service = fieldAt(tree, 'services', bind.service);
   const volumes = itemsOf(fieldAt(service, 'volumes')).map(mountOf);

@@ -1,37 +1,40 @@
 import type { Json } from '../../../base/json-value.ts';
-import { type Bind, isDiskless } from './binds.ts';
+import { type BindMount, isDiskless } from './binds.ts';
 import { askFor } from './evidence/answers.ts';
 import { mountsContext, mountsSources } from './evidence/built.ts';
-import { NOTHING, type Survey, without } from './evidence/survey.ts';
+import { NOTHING, type SourceSurvey, without } from './evidence/survey.ts';
 import type { MountFacts } from './facts.ts';
 import { firstDisk } from './first-disk.ts';
-import { hintFor, judge, type Refusal, type Verdict } from './judge.ts';
-import { type Deployed, deployedIn, isLasting } from './labels.ts';
+import { hintFor, judge, type SourceRefusal, type SourceVerdict } from './judge.ts';
+import { type DeployedMount, deployedIn, isLasting } from './labels.ts';
 import { TIME_ZONE_FILE } from './machine-paths.ts';
-import { below, isHiddenInHome, locate, type Source } from './paths.ts';
+import { below, isHiddenInHome, locate, type MountSource } from './paths.ts';
 import { sharedFolders } from './shared-folders.ts';
 
 /** What a mount becomes. */
-export type Fate =
+export type MountFate =
   | { readonly kind: 'machine' }
   | { readonly kind: 'skipped'; readonly why: 'answered' | 'in image' | 'not on machines' }
-  | Refusal
-  | Arrival;
+  | SourceRefusal
+  | AcceptedSource;
 
-export type Arrival = Exclude<Verdict, Refusal> & { readonly survey: Survey };
+export type AcceptedSource = Exclude<SourceVerdict, SourceRefusal> & { readonly survey: SourceSurvey };
 
-export interface Fated extends Bind {
-  readonly fate: Fate;
+export interface BindWithFate extends BindMount {
+  readonly fate: MountFate;
   /** The files don't have this mount. It shows a volume inside another mounted folder. */
   readonly isAdded?: true;
   /** For sources that are left out: the folders in them that the service should share with others, and doesn't. */
-  readonly apart?: readonly Bind[];
+  readonly apart?: readonly BindMount[];
   /** Why a folder that may get data has no disk. */
   readonly obstacle?: string;
 }
 
 /** The fate of a bind that means the machine's own path, as it does in a stack that runs with it. */
-export function fateOnMachine({ source }: Bind, facts: Pick<MountFacts, 'answers' | 'running'>): Fate | undefined {
+export function fateOnMachine(
+  { source }: BindMount,
+  facts: Pick<MountFacts, 'answers' | 'running'>,
+): MountFate | undefined {
   const answer = facts.answers.given.get(source.name)?.answer;
   if (answer !== undefined) return answer === 'machine' ? { kind: 'machine' } : undefined;
   const paths = facts.running.flatMap(({ mounts }) => mounts.map(boundPath));
@@ -48,14 +51,14 @@ function boundPath(mount: Json): string | undefined {
   return text('Type') === 'bind' ? text('Source') : text('VolumeOptions', 'DriverConfig', 'Options', 'device');
 }
 
-function formerOf({ running }: MountFacts, { name }: Source): Deployed['kind'] | undefined {
+function formerOf({ running }: MountFacts, { name }: MountSource): DeployedMount['kind'] | undefined {
   const kinds = running.flatMap(({ labels }) => deployedIn(labels)).filter((one) => one.name === name);
   const lasting = (['both', 'writable', 'volume'] as const).find((one) => kinds.some(({ kind }) => kind === one));
   return lasting ?? kinds[0]?.kind;
 }
 
 /** Decides about all mounts. Those with the same source get the same verdict. */
-export function fatesOf(facts: MountFacts): readonly Fated[] {
+export function fatesOf(facts: MountFacts): readonly BindWithFate[] {
   const early = new Map(facts.binds.map((bind) => [bind, withoutVerdict(bind, facts)]));
   const open = facts.binds.filter((bind) => early.get(bind) === undefined);
   const leftOut = facts.binds.filter((bind) => isInImage(early.get(bind)));
@@ -68,15 +71,15 @@ export function fatesOf(facts: MountFacts): readonly Fated[] {
     return fate === undefined ? [] : [{ ...bind, fate, apart: apart.filter((one) => one.service === bind.service) }];
   });
   const fated = withFirstDisks(judged, facts);
-  const added = joining.flatMap((bind): Fated[] => {
+  const added = joining.flatMap((bind): BindWithFate[] => {
     const fate = fates.get(bind.source.path);
     return fate !== undefined && isLasting(fate.kind) ? [{ ...bind, fate, isAdded: true }] : [];
   });
   return [...fated, ...added, ...innerVolumes(fated, facts)];
 }
 
-function withFirstDisks(given: readonly Fated[], facts: MountFacts): readonly Fated[] {
-  const sentBy = (some: readonly Fated[]) => [
+function withFirstDisks(given: readonly BindWithFate[], facts: MountFacts): readonly BindWithFate[] {
+  const sentBy = (some: readonly BindWithFate[]) => [
     ...new Set(some.flatMap(({ fate }) => ('sent' in fate ? fate.sent : []))),
   ];
   let all = given;
@@ -97,11 +100,11 @@ function withFirstDisks(given: readonly Fated[], facts: MountFacts): readonly Fa
 }
 
 /** Whether a mount is left out because the image is built from it. */
-export function isInImage(fate: Fate | undefined): boolean {
+export function isInImage(fate: MountFate | undefined): boolean {
   return fate?.kind === 'skipped' && fate.why === 'in image';
 }
 
-function withoutVerdict(bind: Bind, facts: MountFacts): Fate | undefined {
+function withoutVerdict(bind: BindMount, facts: MountFacts): MountFate | undefined {
   const { source, service, target } = bind;
   const answer = facts.answers.given.get(source.name)?.answer;
   const onMachine = fateOnMachine(bind, facts);
@@ -116,17 +119,20 @@ function withoutVerdict(bind: Bind, facts: MountFacts): Fate | undefined {
   return isBuiltIn ? { kind: 'skipped', why: 'in image' } : undefined;
 }
 
-/** @returns by `Source.path` */
-function judgeSources(binds: readonly Bind[], facts: MountFacts): ReadonlyMap<string, Refusal | Arrival> {
+/** @returns by `MountSource.path` */
+function judgeSources(
+  binds: readonly BindMount[],
+  facts: MountFacts,
+): ReadonlyMap<string, SourceRefusal | AcceptedSource> {
   const sources = [...new Map(binds.map(({ source }) => [source.path, source])).values()];
-  const evidenceOf = (source: Source) => ({
+  const evidenceOf = (source: MountSource) => ({
     source,
     binds: binds.filter((one) => one.source.path === source.path),
     answer: facts.answers.given.get(source.name)?.answer,
     former: formerOf(facts, source),
     isDiskless: binds.some((one) => one.source.path === source.path && isDiskless(one, facts.tree)),
   });
-  const fates = new Map<string, Refusal | Arrival>();
+  const fates = new Map<string, SourceRefusal | AcceptedSource>();
   // Inner folders come first, because their data is no part of the outer ones.
   for (const source of sources.toSorted((a, b) => b.path.length - a.path.length)) {
     const inner = [...fates].flatMap(([path, { kind }]) => (isLasting(kind) ? (below(source.path, path) ?? []) : []));
@@ -160,7 +166,7 @@ function judgeSources(binds: readonly Bind[], facts: MountFacts): ReadonlyMap<st
 }
 
 /** Who mounts `./data` also sees `./data/uploads`, which is a volume of its own if a service mounts it, or once did. */
-function innerVolumes(fated: readonly Fated[], { running, origin }: MountFacts): readonly Fated[] {
+function innerVolumes(fated: readonly BindWithFate[], { running, origin }: MountFacts): readonly BindWithFate[] {
   const former = running
     .flatMap(({ labels }) => deployedIn(labels))
     .filter(({ kind }) => isLasting(kind))
@@ -172,7 +178,7 @@ function innerVolumes(fated: readonly Fated[], { running, origin }: MountFacts):
   const added = fated.flatMap((outer) => {
     // Else a service with the whole project would have to run beside each database.
     if (!('sent' in outer.fate) || (outer.fate.kind === 'files' && /^[./]+$/.test(outer.source.name))) return [];
-    return [...all.values()].flatMap(({ source, fate }): Fated[] => {
+    return [...all.values()].flatMap(({ source, fate }): BindWithFate[] => {
       const rest = below(outer.source.path, source.path);
       if (!rest || !isLasting(fate.kind)) return [];
       return [{ ...outer, source, fate, target: `${outer.target}/${rest}`, isAdded: true }];

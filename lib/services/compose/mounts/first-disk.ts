@@ -1,18 +1,18 @@
 import { fieldAt } from '../values/tree.ts';
-import { type Bind, costOfDisk, isDisposable } from './binds.ts';
-import { type Found, holdsCode, NOTHING } from './evidence/survey.ts';
+import { type BindMount, costOfDisk, isDisposable } from './binds.ts';
+import { holdsCode, NOTHING, type SurveyedFile } from './evidence/survey.ts';
 import type { MountFacts } from './facts.ts';
 import { hintFor } from './judge.ts';
 import { FILE_LIMITS } from './limits.ts';
 import { below, volumeKeyOf } from './paths.ts';
 
 /** The mounts of one folder that would be copied, or left out. */
-export interface Candidate {
-  readonly binds: readonly [Bind, ...Bind[]];
+export interface DiskCandidate {
+  readonly binds: readonly [BindMount, ...BindMount[]];
   /** The files that its copy would have. */
-  readonly copied: readonly Found[];
+  readonly copied: readonly SurveyedFile[];
   /** The mounts of other paths that are not left out, and the files that travel for them. */
-  readonly others: { readonly binds: readonly Bind[]; readonly sent: readonly Found[] };
+  readonly others: { readonly binds: readonly BindMount[]; readonly sent: readonly SurveyedFile[] };
 }
 
 /**
@@ -20,13 +20,13 @@ export interface Candidate {
  * @returns the files for the disk, or what speaks against one; `undefined` if the folder needs none
  */
 export function firstDisk(
-  { binds, copied, others }: Candidate,
+  { binds, copied, others }: DiskCandidate,
   facts: MountFacts,
-): { readonly sent: readonly Found[] } | { readonly obstacle: string } | undefined {
+): { readonly sent: readonly SurveyedFile[] } | { readonly obstacle: string } | undefined {
   const [{ source }] = binds;
   const { tree, stack, running } = facts;
   const survey = facts.surveys.get(source.path) ?? NOTHING;
-  const isOpen = ({ service, target, isReadOnly }: Bind): boolean =>
+  const isOpen = ({ service, target, isReadOnly }: BindMount): boolean =>
     !isReadOnly && !facts.hasLine(service, target) && !isDisposable(fieldAt(tree, 'services', service, 'deploy'));
   const isAnswered =
     facts.answers.given.has(source.name) || isDisposable(fieldAt(tree, 'volumes', volumeKeyOf(source)));
@@ -37,7 +37,7 @@ export function firstDisk(
   const all = [...others.sent, ...sent];
   const isTooMuch =
     all.length > FILE_LIMITS.count || all.reduce((sum, one) => sum + one.bytes, 0) > FILE_LIMITS.packedBytes;
-  const isSameView = (outer: Bind): boolean =>
+  const isSameView = (outer: BindMount): boolean =>
     outer.source.name === '.' &&
     binds.some((one) => one.service === outer.service && one.target === outer.target + source.name.slice(1));
   const nested = others.binds.find(

@@ -1,23 +1,23 @@
 import { posix } from 'node:path';
 import { findTree, type ProjectTree } from '../leaks/project-tree.ts';
 import type { LocalFiles } from '../local-files.ts';
-import type { ProjectFiles, Results } from '../results.ts';
-import type { Fields } from '../values/tree.ts';
+import type { ProjectFiles, TranslationResults } from '../results.ts';
+import type { TreeFields } from '../values/tree.ts';
 import { bindsOf } from './binds.ts';
 import { answersOf, pathInService } from './evidence/answers.ts';
 import { mountsContext, readBuilt } from './evidence/built.ts';
 import { databasesIn, localDataOf } from './evidence/local-data.ts';
 import { projectFiles } from './evidence/project-files.ts';
-import { type Found, holdsCode, NOTHING, type Survey, survey } from './evidence/survey.ts';
+import { holdsCode, NOTHING, type SourceSurvey, type SurveyedFile, survey } from './evidence/survey.ts';
 import type { MountFacts } from './facts.ts';
-import { type Fated, fateOnMachine, fatesOf, isInImage } from './fates.ts';
+import { type BindWithFate, fateOnMachine, fatesOf, isInImage } from './fates.ts';
 import { beyondLimits } from './limits.ts';
-import { below, normal, type Origin, originOf } from './paths.ts';
+import { below, normal, originOf, type PathOrigin } from './paths.ts';
 
-export interface Gathered extends MountFacts {
+export interface GatheredMounts extends MountFacts {
   /** Of the files that travel, by their absolute path. None if they exceed the limits. */
   readonly contents: ReadonlyMap<string, Uint8Array>;
-  /** The files of databases in the sources that are left out, by `Source.path`. */
+  /** The files of databases in the sources that are left out, by `MountSource.path`. */
   readonly databases: ReadonlyMap<string, readonly string[]>;
   readonly project: ProjectTree;
   readonly projectFiles: ProjectFiles;
@@ -27,11 +27,11 @@ export interface Gathered extends MountFacts {
 
 /** Looks at the sources of all mounts. It reads only the files that will travel. */
 export async function gatherMounts(
-  tree: Fields,
+  tree: TreeFields,
   files: LocalFiles,
-  { builds }: Results,
+  { builds }: TranslationResults,
   stack: string,
-): Promise<Gathered> {
+): Promise<GatheredMounts> {
   const origin = await findOrigin(files);
   const lines = [...tree.fields.keys()].flatMap((key) => pathInService(key, tree) ?? []);
   const known = {
@@ -44,7 +44,7 @@ export async function gatherMounts(
     answers: answersOf(tree, origin),
     running: files.running ?? [],
   };
-  const surveys = new Map<string, Survey>();
+  const surveys = new Map<string, SourceSurvey>();
   const local = known.binds.filter((one) => fateOnMachine(one, known) === undefined);
   const built = await readBuilt(
     builds,
@@ -87,7 +87,7 @@ export async function gatherMounts(
   };
 }
 
-export async function findOrigin({ folder, variables, isPiped = false, inspect }: LocalFiles): Promise<Origin> {
+export async function findOrigin({ folder, variables, isPiped = false, inspect }: LocalFiles): Promise<PathOrigin> {
   const origin = originOf(folder, variables, isPiped);
   const typed = variables['PWD'];
   const real = typed && (await inspect(typed))?.realPath;
@@ -95,7 +95,7 @@ export async function findOrigin({ folder, variables, isPiped = false, inspect }
 }
 
 /** All files that travel, by their absolute path. */
-export function sentOf(fated: readonly Fated[]): ReadonlyMap<string, Found> {
+export function sentOf(fated: readonly BindWithFate[]): ReadonlyMap<string, SurveyedFile> {
   return new Map(
     fated.flatMap(({ source, fate }) =>
       'sent' in fate ? fate.sent.map((one) => [posix.join(source.path, one.path), one] as const) : [],

@@ -8,7 +8,7 @@ import type { MountKind } from './labels.ts';
  * - `data`: programs write it.
  * - `mixed`: settings that programs write, too.
  */
-export type Hint = 'settings' | 'data' | 'mixed';
+export type FolderNameHint = 'settings' | 'data' | 'mixed';
 
 function words(text: string): ReadonlySet<string> {
   return new Set(text.trim().split(/\s+/));
@@ -28,7 +28,7 @@ const MIXED =
 const ONLY_READ = /(initdb|entrypoint|conf|config)\.d$|\/provisioning(\/|$)|^\/usr\/share\/nginx\/html(\/|$)/;
 
 /** The last part of a path that says something decides: `/var/lib/grafana/dashboards` has settings. */
-export function hintOf(path: string): Hint | undefined {
+export function hintOf(path: string): FolderNameHint | undefined {
   if (MIXED.test(path)) return 'mixed';
   if (ONLY_READ.test(path)) return 'settings';
   for (const part of path.toLowerCase().split('/').toReversed()) {

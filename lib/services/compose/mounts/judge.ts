@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
-import type { Bind } from './binds.ts';
-import { type Answer, askFor } from './evidence/answers.ts';
-import type { Found, Survey } from './evidence/survey.ts';
+import type { BindMount } from './binds.ts';
+import { askFor, type MountAnswer } from './evidence/answers.ts';
+import type { SourceSurvey, SurveyedFile } from './evidence/survey.ts';
 import {
-  type Hint,
+  type FolderNameHint,
   hintOf,
   isDatabase,
   isHandWritten,
@@ -15,38 +15,38 @@ import {
   mayBeHandWritten,
 } from './hints.ts';
 import { isLasting, type MountKind } from './labels.ts';
-import type { Source } from './paths.ts';
+import type { MountSource } from './paths.ts';
 
 /** All that is known about a file or folder of this computer. */
-export interface Evidence {
-  readonly source: Source;
-  readonly binds: readonly Bind[];
-  readonly survey: Survey;
-  readonly answer: Answer | undefined;
+export interface SourceEvidence {
+  readonly source: MountSource;
+  readonly binds: readonly BindMount[];
+  readonly survey: SourceSurvey;
+  readonly answer: MountAnswer | undefined;
   /** What it is in the stack that runs. */
   readonly former: MountKind | undefined;
   /** Its volume would get no disk. */
   readonly isDiskless: boolean;
 }
 
-export interface Refusal {
+export interface SourceRefusal {
   readonly kind: 'refused';
   readonly found: string;
   readonly remedy: string;
 }
 
 /** What a source becomes, and which of its files travel. */
-export type Verdict = { readonly kind: MountKind; readonly sent: readonly Found[] } | Refusal;
+export type SourceVerdict = { readonly kind: MountKind; readonly sent: readonly SurveyedFile[] } | SourceRefusal;
 
 const IMPORT = '`everswarm secrets import` on the computer with the original';
-const VOLUME: Verdict = { kind: 'volume', sent: [] };
-const EMPTY: Verdict = { kind: 'empty', sent: [] };
+const VOLUME: SourceVerdict = { kind: 'volume', sent: [] };
+const EMPTY: SourceVerdict = { kind: 'empty', sent: [] };
 
 /**
  * The user's line counts most, then what runs, then the evidence. docs/reference/data-rules.md has a table.
  * Wherever it can, it uses what each clone of a project has: the Compose files, and what Git tracks.
  */
-export function judge(evidence: Evidence): Verdict {
+export function judge(evidence: SourceEvidence): SourceVerdict {
   const { source, survey, answer, former } = evidence;
   const chosen = answer ?? (isLasting(former) ? former : undefined);
   if (survey.kind === 'other') return ask(evidence, 'is a socket or a device of this computer', ['skip']);
@@ -68,27 +68,27 @@ export function judge(evidence: Evidence): Verdict {
   return verdict;
 }
 
-function refuse(found: string, remedy: string): Refusal {
+function refuse(found: string, remedy: string): SourceRefusal {
   return { kind: 'refused', found, remedy };
 }
 
-function ask({ source }: Evidence, found: string, answers: readonly Answer[]): Refusal {
+function ask({ source }: SourceEvidence, found: string, answers: readonly MountAnswer[]): SourceRefusal {
   return refuse(found, askFor(source.name, answers));
 }
 
-function files(sent: readonly Found[]): Verdict {
+function files(sent: readonly SurveyedFile[]): SourceVerdict {
   return sent.length === 0 ? EMPTY : { kind: 'files', sent };
 }
 
-const isTracked = ({ git }: Found): boolean => git === 'tracked';
+const isTracked = ({ git }: SurveyedFile): boolean => git === 'tracked';
 
 /** A step can fill only a disk. And a mount that runs as files stays so, with the same ones. */
-function lastingKind({ isDiskless, former }: Evidence): 'both' | 'writable' {
+function lastingKind({ isDiskless, former }: SourceEvidence): 'both' | 'writable' {
   return isDiskless || former === 'files' ? 'both' : 'writable';
 }
 
 /** Without its files, the volume would lose them, or show the empty ones that Docker has made to mount them. */
-function withTracked(evidence: Evidence, kind = lastingKind(evidence)): Verdict {
+function withTracked(evidence: SourceEvidence, kind = lastingKind(evidence)): SourceVerdict {
   const { survey, answer } = evidence;
   // A program expects the folders that placeholders stand for.
   const sent = survey.files.filter((one) => isTracked(one) && (kind === 'writable' || !isPlaceholder(one.path)));
@@ -98,7 +98,7 @@ function withTracked(evidence: Evidence, kind = lastingKind(evidence)): Verdict 
   return ask(evidence, 'needs the files that Git tracks in it, but Git names none here', ['volume']);
 }
 
-function allFiles(evidence: Evidence): Verdict {
+function allFiles(evidence: SourceEvidence): SourceVerdict {
   const { source, survey, binds } = evidence;
   if (survey.closed.length > 0) {
     return refuse("can't be sent, because you may not read all of it", 'the permission to read it');
@@ -106,23 +106,23 @@ function allFiles(evidence: Evidence): Verdict {
   const isFile = binds.some(({ target }) => isNamedLikeFile(target, evidence.former));
   if (survey.kind !== 'missing' || !(isFile || evidence.answer === 'files')) return files(survey.files);
   // The machines may have a user with the same home.
-  const answers: readonly Answer[] = source.where === 'personal' ? ['skip', 'machine'] : ['skip'];
+  const answers: readonly MountAnswer[] = source.where === 'personal' ? ['skip', 'machine'] : ['skip'];
   return refuse(`does not exist (${source.path})`, `that file, ${IMPORT}, or ${askFor(source.name, answers)}`);
 }
 
 /** The path in the container says more than the name on this computer. */
-export function hintFor({ source, binds }: Pick<Evidence, 'source' | 'binds'>): Hint | undefined {
+export function hintFor({ source, binds }: Pick<SourceEvidence, 'source' | 'binds'>): FolderNameHint | undefined {
   const hints = binds.toSorted((a, b) => Number(a.isReadOnly) - Number(b.isReadOnly)).map((one) => hintOf(one.target));
   const [hint, own] = [hints.find((one) => one !== undefined), hintOf(posix.basename(source.name))];
   return hint === 'data' && own === 'settings' ? 'mixed' : (hint ?? own);
 }
 
 /** People keep settings below `./volumes` or `./data`, too. So this is weak evidence. */
-function isBelowData({ source }: Evidence): boolean {
+function isBelowData({ source }: SourceEvidence): boolean {
   return hintOf(posix.dirname(source.name)) === 'data';
 }
 
-function byEvidence(evidence: Evidence): Verdict {
+function byEvidence(evidence: SourceEvidence): SourceVerdict {
   const { source, survey, binds } = evidence;
   const isWritten = binds.some(({ isReadOnly }) => !isReadOnly);
   if (survey.kind === 'file') return judgeFile(evidence, isWritten);
@@ -140,7 +140,7 @@ function byEvidence(evidence: Evidence): Verdict {
   return content.some(isTracked) ? judgeTracked(evidence, content) : judgeUntracked(evidence, content);
 }
 
-function judgeFile(evidence: Evidence, isWritten: boolean): Verdict {
+function judgeFile(evidence: SourceEvidence, isWritten: boolean): SourceVerdict {
   const { source, survey, binds } = evidence;
   const [file] = survey.files;
   if (file === undefined) return allFiles(evidence);
@@ -155,12 +155,12 @@ function judgeFile(evidence: Evidence, isWritten: boolean): Verdict {
   return isOutput ? ask(evidence, 'looks like data, so it is not sent unasked', ['files', 'skip']) : allFiles(evidence);
 }
 
-function isInData({ binds }: Evidence): boolean {
+function isInData({ binds }: SourceEvidence): boolean {
   return binds.some(({ target }) => hintOf(target.replace(/\.\w+$/, '')) === 'data');
 }
 
 /** The project's own folder has passwords, the data of other services, and private notes. */
-function judgeProject(evidence: Evidence, isWritten: boolean): Verdict {
+function judgeProject(evidence: SourceEvidence, isWritten: boolean): SourceVerdict {
   const sent = evidence.survey.files.filter(isTracked);
   if (sent.length === 0) {
     return ask(evidence, 'is the whole project, so it is not sent unasked', ['files', 'skip', 'volume']);
@@ -168,7 +168,7 @@ function judgeProject(evidence: Evidence, isWritten: boolean): Verdict {
   return { kind: isWritten && hintFor(evidence) === 'data' ? lastingKind(evidence) : 'files', sent };
 }
 
-function judgeRead(evidence: Evidence, content: readonly Found[]): Verdict {
+function judgeRead(evidence: SourceEvidence, content: readonly SurveyedFile[]): SourceVerdict {
   const hint = hintFor(evidence);
   const data = content.find(({ path, git }) => {
     if (git === 'tracked') return false;
@@ -178,14 +178,14 @@ function judgeRead(evidence: Evidence, content: readonly Found[]): Verdict {
   return data === undefined ? allFiles(evidence) : mayBeData(evidence, data, ['files', 'skip']);
 }
 
-function mayBeData(evidence: Evidence, { path }: Found, answers: readonly Answer[]): Verdict {
+function mayBeData(evidence: SourceEvidence, { path }: SurveyedFile, answers: readonly MountAnswer[]): SourceVerdict {
   const tracked = evidence.survey.files.filter(isTracked);
   // A fresh clone has deployed it without these files, and so does this computer.
   if (evidence.former === 'files' && tracked.some((one) => !isPlaceholder(one.path))) return files(tracked);
   return ask(evidence, `may have data, such as ${path}, which is not sent unasked`, answers);
 }
 
-function judgeTracked(evidence: Evidence, content: readonly Found[]): Verdict {
+function judgeTracked(evidence: SourceEvidence, content: readonly SurveyedFile[]): SourceVerdict {
   const { survey } = evidence;
   const hint = hintFor(evidence);
   const database = content.find((one) => isTracked(one) && isDatabase(one.path, evidence.former));
@@ -205,13 +205,14 @@ function judgeTracked(evidence: Evidence, content: readonly Found[]): Verdict {
   return data === undefined ? allFiles(evidence) : mayBeData(evidence, data, [lastingKind(evidence), 'files']);
 }
 
-function judgeUntracked(evidence: Evidence, content: readonly Found[]): Verdict {
+function judgeUntracked(evidence: SourceEvidence, content: readonly SurveyedFile[]): SourceVerdict {
   const hint = hintFor(evidence);
   const isIgnored = content.every(({ git }) => git === 'ignored');
   const isSettings = hint === 'settings' && !isBelowData(evidence);
   if (hint === 'data' || (isIgnored && !isSettings)) return VOLUME;
   if (hint === undefined && content.some(({ path }) => isDatabase(path, evidence.former))) return VOLUME;
-  const isScript = ({ path, mode }: Found): boolean => (mode & 0o111) !== 0 && mode !== 0o777 && !path.includes('.');
+  const isScript = ({ path, mode }: SurveyedFile): boolean =>
+    (mode & 0o111) !== 0 && mode !== 0o777 && !path.includes('.');
   const isOwn =
     hint === 'settings'
       ? !content.some(({ path }) => isProgramOutput(path, evidence.former))

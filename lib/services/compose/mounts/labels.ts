@@ -23,18 +23,18 @@ const KINDS = ['volume', 'writable', 'both', 'files', 'empty'] as const;
 export type MountKind = (typeof KINDS)[number];
 
 /** What a mount of a running service became. */
-export interface Deployed {
+export interface DeployedMount {
   readonly target: string;
   readonly kind: MountKind;
-  /** `Source.name` */
+  /** `MountSource.name` */
   readonly name: string;
 }
 
-export function mountLabel({ target, kind, name }: Deployed): readonly [string, string] {
+export function mountLabel({ target, kind, name }: DeployedMount): readonly [string, string] {
   return [`${MOUNT_LABEL_PREFIX}${target}`, `${kind} ${name}`];
 }
 
-export function deployedIn(labels: Labels | null | undefined): readonly Deployed[] {
+export function deployedIn(labels: Labels | null | undefined): readonly DeployedMount[] {
   return Object.entries(labels ?? {}).flatMap(([key, value]) => {
     const [word, ...name] = value.split(' ');
     const kind = KINDS.find((one) => one === word);

@@ -1,5 +1,5 @@
 import { shortList } from '../../../base/text/few.ts';
-import type { Bind } from './binds.ts';
+import type { BindMount } from './binds.ts';
 import { answerLine } from './evidence/answers.ts';
 
 /** What each Linux machine with Docker has. */
@@ -20,7 +20,7 @@ export function timeZoneNote(services: readonly string[]): string {
 }
 
 /** Where paths of the machine differ from those of a laptop. Services with the same mount share a sentence. */
-export function machineWords(fated: readonly (Bind & { readonly fate: { readonly kind: string } })[]) {
+export function machineWords(fated: readonly (BindMount & { readonly fate: { readonly kind: string } })[]) {
   const [notes, warnings]: [string[], string[]] = [[], []];
   const mounts = fated.filter(({ fate }) => fate.kind === 'machine');
   for (const same of Map.groupBy(mounts, ({ source, isReadOnly }) => `${isReadOnly} ${source.name}`).values()) {

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { Variables } from '../variables/use.ts';
 
 /** Where a deployment starts. All paths in this folder of the code have slashes, also those of Windows. */
-export interface Origin {
+export interface PathOrigin {
   /** The project's folder. */
   readonly folder: string;
   readonly home: string | undefined;
@@ -14,7 +14,7 @@ export interface Origin {
 }
 
 /** A file or folder that a service mounts. */
-export interface Source {
+export interface MountSource {
   /** Absolute. */
   readonly path: string;
   /** The same on each computer that deploys the project: `./data`, `../data`, `~/data`, or an absolute path. */
@@ -28,12 +28,12 @@ const DRIVE = /^[A-Za-z]:\//;
 const SHARED_FOLDER = /^\/(|etc|var|var\/(lib|log|run)|run|usr|tmp|srv|opt|mnt|home)$/;
 const MACHINE_HOME = /^\/(|root|home\/(ec2-user|ubuntu|admin))$/;
 
-export function originOf(folder: string, variables: Variables, isPiped: boolean): Origin {
+export function originOf(folder: string, variables: Variables, isPiped: boolean): PathOrigin {
   const home = variables['HOME'] || variables['USERPROFILE'];
   return { folder: normal(folder), home: home ? normal(home) : undefined, isPiped };
 }
 
-export function isOnWindows({ folder }: Origin): boolean {
+export function isOnWindows({ folder }: PathOrigin): boolean {
   return DRIVE.test(folder);
 }
 
@@ -50,7 +50,7 @@ export function below(folder: string, path: string): string | undefined {
 }
 
 /** Finds out which computer a path in a Compose file means. */
-export function locate(typed: string, origin: Origin): Source {
+export function locate(typed: string, origin: PathOrigin): MountSource {
   const { folder, home, isPiped } = origin;
   const inHome = /^~(?:[/\\]|$)(.*)/s.exec(typed)?.[1];
   if (inHome !== undefined) return personal(normal(`${home ?? '/~'}/${inHome}`), { ...origin, home: home ?? '/~' });
@@ -71,23 +71,23 @@ export function locate(typed: string, origin: Origin): Source {
 }
 
 /** Such as `~/.ssh`, unless the project itself is at such a place. */
-export function isHiddenInHome(path: string, { folder, home }: Origin): boolean {
+export function isHiddenInHome(path: string, { folder, home }: PathOrigin): boolean {
   const isHidden = (one: string): boolean => home !== undefined && below(home, one)?.startsWith('.') === true;
   return isHidden(path) && !isHidden(folder) && folder !== home;
 }
 
-function withoutLink(path: string, { current, folder }: Origin): string {
+function withoutLink(path: string, { current, folder }: PathOrigin): string {
   const rest = current && below(current.typed, path);
   const real = normal(`${current?.real}/${rest}`);
   return rest !== undefined && below(folder, real) !== undefined ? real : path;
 }
 
-function inProject(path: string, folder: string): Source {
+function inProject(path: string, folder: string): MountSource {
   const name = posix.relative(`/${folder}`, `/${path}`) || '.';
   return { path, name: /^\.\.?(\/|$)/.test(name) ? name : `./${name}`, where: 'project' };
 }
 
-function personal(path: string, { home }: Origin): Source {
+function personal(path: string, { home }: PathOrigin): MountSource {
   const rest = home === undefined ? undefined : below(home, path);
   return { path, name: rest === undefined ? path : posix.join('~', rest), where: 'personal' };
 }
@@ -99,7 +99,7 @@ const MOST_CHARACTERS = 64;
  * The volume that a folder becomes, e.g. `folder.volumes.db` for `./volumes/db`. It depends only on the folder's name.
  * The data is found under it, so it must never change.
  */
-export function volumeKeyOf({ name }: Pick<Source, 'name'>, prefix = 'folder'): string {
+export function volumeKeyOf({ name }: Pick<MountSource, 'name'>, prefix = 'folder'): string {
   const key = [prefix, ...(name.match(/[\w-]+/g) ?? [])].join('.');
   const isPlain = /^\.(\/[\w-]+)*$/.test(name) && key.length <= MOST_CHARACTERS;
   return isPlain ? key : `${key.slice(0, MOST_CHARACTERS - 9)}-${shortHash(name)}`;

@@ -2,37 +2,37 @@ import { posix } from 'node:path';
 import { labelsIn } from '../labels.ts';
 import { versionedName } from '../objects.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsOf,
   fieldsTree,
   itemsOf,
   listTree,
   type Tree,
+  type TreeFields,
   textOf,
   textTree,
   withFields,
   withPath,
 } from '../values/tree.ts';
-import { type Carrier, carriersOf, modeOf, type SentFile, treeOf } from './as-objects.ts';
+import { carriersOf, type FileCarrier, type MountedLocalFile, modeOf, treeOf } from './as-objects.ts';
 import { mountOf } from './binds.ts';
-import { type Fated, isInImage } from './fates.ts';
-import type { Gathered } from './gather.ts';
+import { type BindWithFate, isInImage } from './fates.ts';
+import type { GatheredMounts } from './gather.ts';
 import { isLasting, mountLabel } from './labels.ts';
 import { below, isOnWindows, normal, volumeKeyOf } from './paths.ts';
 
 /** A service whose mounts a Swarm can run. */
-export interface Rewritten {
-  readonly service: Fields;
+export interface RewrittenService {
+  readonly service: TreeFields;
   /** Its mounts, with those that it has gained. */
-  readonly fated: readonly Fated[];
-  readonly files: readonly SentFile[];
-  readonly carriers: readonly Carrier[];
+  readonly fated: readonly BindWithFate[];
+  readonly files: readonly MountedLocalFile[];
+  readonly carriers: readonly FileCarrier[];
   /** The targets of volumes that only kept a source folder from hiding the image's packages. */
   readonly dropped: readonly string[];
 }
 
-export function rewrite(service: Fields, all: readonly Fated[], facts: Gathered): Rewritten {
+export function rewrite(service: TreeFields, all: readonly BindWithFate[], facts: GatheredMounts): RewrittenService {
   const entries = itemsOf(service.fields.get('volumes'));
   const taken = [...entries.map((entry) => mountOf(entry).target), ...otherTargets(service)];
   const fated = all.filter(({ isAdded, target }) => !isAdded || !taken.includes(target));
@@ -56,8 +56,8 @@ export function rewrite(service: Fields, all: readonly Fated[], facts: Gathered)
   return { ...result, service: withLabels(withCarriers(changed, carriers), fated) };
 }
 
-export function withCarriers(service: Fields, carriers: readonly Carrier[]): Fields {
-  const listed = (section: Carrier['section']): Tree | undefined => {
+export function withCarriers(service: TreeFields, carriers: readonly FileCarrier[]): TreeFields {
+  const listed = (section: FileCarrier['section']): Tree | undefined => {
     const added = carriers.filter((one) => one.section === section).map(({ reference }) => reference);
     const given = service.fields.get(section);
     return added.length === 0 ? given : listTree([...itemsOf(given), ...added], given?.place ?? service.place);
@@ -65,13 +65,13 @@ export function withCarriers(service: Fields, carriers: readonly Carrier[]): Fie
   return withFields(service, { configs: listed('configs'), secrets: listed('secrets') });
 }
 
-function otherTargets({ fields }: Fields): readonly string[] {
+function otherTargets({ fields }: TreeFields): readonly string[] {
   const objects = ['configs', 'secrets'].flatMap((section) => itemsOf(fields.get(section)));
   return objects.flatMap((entry) => textOf(fieldAt(entry, 'target')) ?? []).map(normal);
 }
 
 /** A named volume there would keep the packages of the first image forever. */
-function guardsPackages(entry: Tree, fated: readonly Fated[]): boolean {
+function guardsPackages(entry: Tree, fated: readonly BindWithFate[]): boolean {
   const { type, source, target } = mountOf(entry);
   const skipped = fated.filter(({ fate }) => isInImage(fate));
   if (type !== 'volume' || skipped.length === 0) return false;
@@ -80,11 +80,11 @@ function guardsPackages(entry: Tree, fated: readonly Fated[]): boolean {
 }
 
 /** As far as the files say. */
-function runsAsRoot({ fields }: Fields): boolean {
+function runsAsRoot({ fields }: TreeFields): boolean {
   return /^(0|root|)(:|$)/.test(textOf(fields.get('user')) ?? '');
 }
 
-function entriesOf({ entry, source, target, isReadOnly, fate }: Fated, service: Fields): readonly Tree[] {
+function entriesOf({ entry, source, target, isReadOnly, fate }: BindWithFate, service: TreeFields): readonly Tree[] {
   const { place } = entry;
   const mount = (type: string, from?: string): readonly Tree[] => [
     treeOf({ type, source: from, target, read_only: isReadOnly ? textTree('true', place, true) : undefined }, place),
@@ -102,10 +102,10 @@ function entriesOf({ entry, source, target, isReadOnly, fate }: Fated, service: 
 
 /** Without those that another mount of the service hides. */
 export function filesOf(
-  { source, target, fate, entry }: Fated,
+  { source, target, fate, entry }: BindWithFate,
   targets: readonly string[],
-  facts: Gathered,
-): SentFile[] {
+  facts: GatheredMounts,
+): MountedLocalFile[] {
   const inner = targets.filter((other) => below(target, other));
   return ('sent' in fate ? fate.sent : []).flatMap((found) => {
     const [path, at] = [posix.join(source.path, found.path), posix.join(target, found.path)];
@@ -119,7 +119,7 @@ export function filesOf(
 }
 
 /** The next deployment reads them, also one from another computer. A label of a service restarts no task. */
-function withLabels(service: Fields, fated: readonly Fated[]): Fields {
+function withLabels(service: TreeFields, fated: readonly BindWithFate[]): TreeFields {
   const labels = fated.flatMap(({ target, source: { name }, fate, entry }) => {
     if (!('sent' in fate)) return [];
     const [key, value] = mountLabel({ target, kind: fate.kind, name });
@@ -132,7 +132,7 @@ function withLabels(service: Fields, fated: readonly Fated[]): Fields {
 }
 
 /** Declares the volumes, configs and secrets of these services. The files may have declared a volume already. */
-export function withDeclarations(tree: Fields, all: readonly Rewritten[]): Fields {
+export function withDeclarations(tree: TreeFields, all: readonly RewrittenService[]): TreeFields {
   const volumes = all
     .flatMap(({ fated }) => fated.filter(({ fate }) => isLasting(fate.kind)))
     .map(({ source, entry }) => ({ section: 'volumes', key: volumeKeyOf(source), definition: treeOf({}, entry.place) }))

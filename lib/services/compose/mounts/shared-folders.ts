@@ -1,5 +1,5 @@
 import { fieldAt, textOf } from '../values/tree.ts';
-import { type Bind, costOfDisk } from './binds.ts';
+import { type BindMount, costOfDisk } from './binds.ts';
 import { isForUploads, isScratch } from './evidence/signs.ts';
 import type { MountFacts } from './facts.ts';
 import { hintOf, isPlaceholder } from './hints.ts';
@@ -8,7 +8,7 @@ import { below } from './paths.ts';
 import { knownImage } from './unnamed/known-images.ts';
 
 /** A folder that a service writes through a mount of its sources, and that another service mounts, too. */
-export interface SharedFolder extends Bind {
+export interface SharedFolder extends BindMount {
   /** The service runs without it, and keeps what it writes to itself. */
   readonly isApart: boolean;
 }
@@ -18,7 +18,7 @@ export interface SharedFolder extends Bind {
  * `./data` of a database, and must not be tied to that one's disk.
  * @param leftOut the mounts of sources that the images have
  */
-export function sharedFolders(leftOut: readonly Bind[], facts: MountFacts): readonly SharedFolder[] {
+export function sharedFolders(leftOut: readonly BindMount[], facts: MountFacts): readonly SharedFolder[] {
   const bySource = Map.groupBy(
     facts.binds.filter((bind) => !leftOut.includes(bind)),
     ({ source }) => source.path,
@@ -44,7 +44,7 @@ export function sharedFolders(leftOut: readonly Bind[], facts: MountFacts): read
 const BACKUP = /backup|dump|restic|borg|rclone|kopia|duplica/i;
 
 function writtenByApp(
-  others: readonly Bind[],
+  others: readonly BindMount[],
   target: string,
   { surveys, answers, tree }: MountFacts,
 ): 'surely' | 'likely' | undefined {
@@ -58,7 +58,7 @@ function writtenByApp(
   if (hasTracked || isScratch(target)) return undefined;
   if (hint === 'data' && others.every((one) => one.isReadOnly || one.target === target)) return 'surely';
   // People leave out the `:ro` of a backup service. A server has its own data at a path that says so.
-  const mayOnlyRead = (one: Bind): boolean => {
+  const mayOnlyRead = (one: BindMount): boolean => {
     const image = textOf(fieldAt(tree, 'services', one.service, 'image')) ?? '';
     if (one.isReadOnly || BACKUP.test(`${one.service} ${image} ${one.target}`)) return true;
     return hint === 'data' && hintOf(one.target) === undefined && knownImage(image) === undefined;

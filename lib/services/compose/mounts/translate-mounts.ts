@@ -1,14 +1,14 @@
 import { mountLeaks } from '../leaks/mount-leaks.ts';
-import type { Problem } from '../problems.ts';
+import type { ComposeProblem } from '../problems.ts';
 import type { LeftOut } from '../results.ts';
 import type { Translation } from '../translation.ts';
 import { mapServices, servicesOf, withFields } from '../values/tree.ts';
 import { mountOf } from './binds.ts';
 import { askFor, isAboutSource } from './evidence/answers.ts';
 import { holdsCode } from './evidence/survey.ts';
-import { type Fated, fatesOf, isInImage } from './fates.ts';
-import { type Gathered, gatherMounts, sentOf } from './gather.ts';
-import type { Refusal } from './judge.ts';
+import { type BindWithFate, fatesOf, isInImage } from './fates.ts';
+import { type GatheredMounts, gatherMounts, sentOf } from './gather.ts';
+import type { SourceRefusal } from './judge.ts';
 import { isLasting } from './labels.ts';
 import { beyondLimits, beyondPacked, FILE_LIMITS } from './limits.ts';
 import { machineWords } from './machine-paths.ts';
@@ -18,7 +18,7 @@ import { apartWarnings, lineOf, noDiskWarnings, notesOf } from './words.ts';
 import { withCopySteps } from './writable/steps.ts';
 
 /** Turns mounts of this computer's files and folders into configs, secrets and volumes (docs/apps/mounts.md). */
-export const translateMounts: Required<Translation<Gathered>> = {
+export const translateMounts: Required<Translation<GatheredMounts>> = {
   gather: gatherMounts,
   translate(tree, project, facts) {
     const all = fatesOf(facts);
@@ -64,7 +64,10 @@ export const translateMounts: Required<Translation<Gathered>> = {
   },
 };
 
-function resultsOf(fated: readonly Fated[], { answers, databases, hasLine, surveys, projectFiles }: Gathered) {
+function resultsOf(
+  fated: readonly BindWithFate[],
+  { answers, databases, hasLine, surveys, projectFiles }: GatheredMounts,
+) {
   const mounted = fated.filter(({ fate }) => !isInImage(fate));
   const leftOut = fated
     .filter(({ fate, isReadOnly }) => isInImage(fate) && !isReadOnly)
@@ -88,7 +91,7 @@ function resultsOf(fated: readonly Fated[], { answers, databases, hasLine, surve
   return { leftOut, declined, project: projectFiles };
 }
 
-function refusalsOf(all: readonly Fated[], facts: Gathered): readonly Problem[] {
+function refusalsOf(all: readonly BindWithFate[], facts: GatheredMounts): readonly ComposeProblem[] {
   const fated = all.filter(({ isAdded }) => !isAdded);
   const tooMuch = beyondAll(fated, facts);
   const problems = fated.flatMap((one) => {
@@ -103,9 +106,12 @@ function refusalsOf(all: readonly Fated[], facts: Gathered): readonly Problem[] 
 }
 
 /** Blames the mount with the most files or bytes. */
-function beyondAll(fated: readonly Fated[], { contents }: Gathered): ReadonlyMap<Fated, Refusal> {
+function beyondAll(
+  fated: readonly BindWithFate[],
+  { contents }: GatheredMounts,
+): ReadonlyMap<BindWithFate, SourceRefusal> {
   const sent = [...sentOf(fated).values()];
-  const weightOf = ({ fate }: Fated): number =>
+  const weightOf = ({ fate }: BindWithFate): number =>
     'sent' in fate ? fate.sent.reduce((sum, { bytes }) => sum + (sent.length > FILE_LIMITS.count ? 1 : bytes), 0) : 0;
   // A folder that was not listed to its end must not arrive in part.
   const cut = fated.find(

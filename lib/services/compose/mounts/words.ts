@@ -1,19 +1,19 @@
 import { shortList } from '../../../base/text/few.ts';
 import { REMARKS } from '../../../base/text/remarks.ts';
 import { counted } from '../../../base/text/words.ts';
-import { type Fields, fieldAt, textOf } from '../values/tree.ts';
+import { fieldAt, type TreeFields, textOf } from '../values/tree.ts';
 import { isPrivate } from './as-objects.ts';
 import { answerLine } from './evidence/answers.ts';
-import { type Arrival, type Fated, isInImage } from './fates.ts';
+import { type AcceptedSource, type BindWithFate, isInImage } from './fates.ts';
 import { hintOf, isPlaceholder, mayBeHandWritten } from './hints.ts';
 import { isLasting } from './labels.ts';
 import { sizeInWords } from './limits.ts';
 import { machineWords, timeZoneNote } from './machine-paths.ts';
 import { volumeKeyOf } from './paths.ts';
-import type { Rewritten } from './rewrite.ts';
+import type { RewrittenService } from './rewrite.ts';
 
 /** What a mount became, for the plan. */
-export function lineOf({ source, target, fate }: Fated, tree: Fields, stack: string): string | undefined {
+export function lineOf({ source, target, fate }: BindWithFate, tree: TreeFields, stack: string): string | undefined {
   if (fate.kind === 'refused') return undefined;
   if (fate.kind === 'machine') return `${target} is the machine's own ${source.path}`;
   if (fate.kind === 'skipped')
@@ -30,7 +30,7 @@ export function lineOf({ source, target, fate }: Fated, tree: Fields, stack: str
 }
 
 /** Where the containers will see something else than on this computer. */
-export function notesOf(all: ReadonlyMap<string, Rewritten>): readonly string[] {
+export function notesOf(all: ReadonlyMap<string, RewrittenService>): readonly string[] {
   const fated = [...all.values()].flatMap((one) => one.fated);
   const writable = fated.filter(({ fate, isReadOnly }) => fate.kind === 'files' && !isReadOnly);
   const names = [...new Set(writable.map(({ source }) => source.name))];
@@ -47,7 +47,7 @@ export function notesOf(all: ReadonlyMap<string, Rewritten>): readonly string[] 
 }
 
 /** For a service that runs without a volume that it should share. */
-export function apartWarnings({ service, apart = [] }: Fated, stack: string): readonly string[] {
+export function apartWarnings({ service, apart = [] }: BindWithFate, stack: string): readonly string[] {
   return apart.map(
     ({ source, target }) =>
       `the services that mount ${source.name} don't see what ${service} writes to ${target}. ` +
@@ -57,7 +57,7 @@ export function apartWarnings({ service, apart = [] }: Fated, stack: string): re
 }
 
 /** For the folder of a new service that would get a disk, but for an obstacle. */
-export function noDiskWarnings({ service, source, target, isReadOnly, obstacle }: Fated): readonly string[] {
+export function noDiskWarnings({ service, source, target, isReadOnly, obstacle }: BindWithFate): readonly string[] {
   if (obstacle === undefined || isReadOnly) return [];
   return [
     `${source.name} gets no disk, because ${obstacle}. So a crash loses what ${service} writes to ${target}. ` +
@@ -67,7 +67,7 @@ export function noDiskWarnings({ service, source, target, isReadOnly, obstacle }
   ];
 }
 
-function leftOutNotes(all: ReadonlyMap<string, Rewritten>): readonly string[] {
+function leftOutNotes(all: ReadonlyMap<string, RewrittenService>): readonly string[] {
   const inImage = [...all.values()].flatMap(({ fated }) => fated).filter(({ fate }) => isInImage(fate));
   return [...Map.groupBy(inImage, ({ source, target }) => `${source.name}:${target}`)].map(([mount, same]) => {
     const services = same.map(({ service }) => service);
@@ -80,8 +80,8 @@ function leftOutNotes(all: ReadonlyMap<string, Rewritten>): readonly string[] {
 }
 
 function arrivalNotes(
-  { source: { name }, target, isReadOnly }: Fated,
-  { kind, sent, survey }: Arrival,
+  { source: { name }, target, isReadOnly }: BindWithFate,
+  { kind, sent, survey }: AcceptedSource,
 ): readonly string[] {
   const staying = survey.files.filter((one) => !sent.includes(one) && !isPlaceholder(one.path));
   const hasMore = staying.length > 0 || survey.closed.length > 0;
@@ -104,7 +104,7 @@ function arrivalNotes(
   return notes;
 }
 
-function ownerNotes(name: string, { service, files }: Rewritten): readonly string[] {
+function ownerNotes(name: string, { service, files }: RewrittenService): readonly string[] {
   const user = textOf(service.fields.get('user'));
   const closed = /^\d/.test(user ?? '') ? [] : files.filter(isPrivate).map((file) => file.name);
   if (closed.length === 0) return [];

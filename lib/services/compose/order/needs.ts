@@ -1,8 +1,8 @@
-import type { Problem } from '../problems.ts';
-import { type Fields, fieldAt, fieldsOf, isNothing, itemsOf, type Tree, textOf, textsOf } from '../values/tree.ts';
+import type { ComposeProblem } from '../problems.ts';
+import { fieldAt, fieldsOf, isNothing, itemsOf, type Tree, type TreeFields, textOf, textsOf } from '../values/tree.ts';
 
 /** What a service waits for before a deployment starts or updates it. */
-export interface Need {
+export interface ServiceNeed {
   readonly service: string;
   /** `written`: the Swarm has accepted its change. No file asks for that. */
   readonly until: 'written' | 'started' | 'healthy' | 'completed';
@@ -13,23 +13,26 @@ export interface Need {
 }
 
 /** By the name of the service that waits. */
-export type Needs = ReadonlyMap<string, readonly Need[]>;
+export type ServiceNeeds = ReadonlyMap<string, readonly ServiceNeed[]>;
 
-const CONDITIONS: ReadonlyMap<string, Need['until']> = new Map([
+const CONDITIONS: ReadonlyMap<string, ServiceNeed['until']> = new Map([
   ['service_started', 'started'],
   ['service_healthy', 'healthy'],
   ['service_completed_successfully', 'completed'],
 ]);
 
-function plainNeed(service: string): Need {
+function plainNeed(service: string): ServiceNeed {
   return { service, until: 'started', isRequired: true, restarts: false };
 }
 
 /** Reads `depends_on`, and adds the services that other fields name. */
-export function readNeeds(name: string, service: Fields): { needs: readonly Need[]; problems: readonly Problem[] } {
+export function readNeeds(
+  name: string,
+  service: TreeFields,
+): { needs: readonly ServiceNeed[]; problems: readonly ComposeProblem[] } {
   const given = service.fields.get('depends_on');
-  const problems: Problem[] = [];
-  const needs = new Map<string, Need>();
+  const problems: ComposeProblem[] = [];
+  const needs = new Map<string, ServiceNeed>();
   for (const other of itemsOf(given).flatMap((item) => textOf(item) ?? [])) needs.set(other, plainNeed(other));
   for (const [other, entry] of fieldsOf(given)) {
     const condition = fieldAt(entry, 'condition');
@@ -57,7 +60,7 @@ function says(entry: Tree, field: string, word: RegExp): boolean {
   return word.test(textOf(fieldAt(entry, field)) ?? '');
 }
 
-function impliedBy({ fields }: Fields): readonly string[] {
+function impliedBy({ fields }: TreeFields): readonly string[] {
   const linked = [...textsOf(fields.get('links')), ...textsOf(fields.get('volumes_from'))];
   const joined = ['network_mode', 'ipc', 'pid'].flatMap((field) => textsOf(fields.get(field)));
   return [
@@ -67,7 +70,7 @@ function impliedBy({ fields }: Fields): readonly string[] {
 }
 
 /** These services and all that they wait for, also through others. */
-export function reachedFrom(needs: Needs, names: Iterable<string>): ReadonlySet<string> {
+export function reachedFrom(needs: ServiceNeeds, names: Iterable<string>): ReadonlySet<string> {
   const reached = new Set(names);
   // A set's iterator also visits what is added meanwhile.
   for (const name of reached) for (const { service } of needs.get(name) ?? []) reached.add(service);
@@ -78,8 +81,11 @@ export function reachedFrom(needs: Needs, names: Iterable<string>): ReadonlySet<
  * Leaves out the needs that would make services wait for each other. Those with a condition are kept first.
  * @returns `dropped`: each service with the one that it doesn't wait for
  */
-export function withoutCycles(given: Needs): { needs: Needs; dropped: readonly (readonly [string, string])[] } {
-  const needs = new Map([...given.keys()].map((name): [string, Need[]] => [name, []]));
+export function withoutCycles(given: ServiceNeeds): {
+  needs: ServiceNeeds;
+  dropped: readonly (readonly [string, string])[];
+} {
+  const needs = new Map([...given.keys()].map((name): [string, ServiceNeed[]] => [name, []]));
   const dropped: [string, string][] = [];
   for (const until of ['completed', 'healthy', 'started', 'written']) {
     for (const [name, own] of given) {

@@ -1,14 +1,14 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { FORMERLY, startsDatabase } from '../../docker/programs.ts';
 import { labelsIn } from '../labels.ts';
-import { type Fields, fieldAt, isNothing, itemsOf, textOf, textsOf } from '../values/tree.ts';
-import type { Need } from './needs.ts';
+import { fieldAt, isNothing, itemsOf, type TreeFields, textOf, textsOf } from '../values/tree.ts';
+import type { ServiceNeed } from './needs.ts';
 
 /** `deploy` gives this label to a service that runs once. */
 export const ONCE_LABEL = { key: 'everswarm.runs', value: 'once' } as const;
 
 /** The files want a service to run once. */
-export interface Once {
+export interface RunOnceWish {
   /** Another service waits for its end. Otherwise only `restart: "no"` says so, and it may be a server. */
   readonly isAwaited: boolean;
   /** How often Swarm starts it again after a failure. */
@@ -19,7 +19,7 @@ export interface Once {
 const RETRIES = 2;
 
 /** @param awaited what other services want of this one */
-export function onceOf(service: Fields, awaited: readonly Need['until'][]): Once | undefined {
+export function onceOf(service: TreeFields, awaited: readonly ServiceNeed['until'][]): RunOnceWish | undefined {
   const restart = textOf(service.fields.get('restart')) ?? '';
   if (!awaited.includes('completed')) return restart === 'no' ? { isAwaited: false, retries: 0 } : undefined;
   const [isRetried, count] = /^on-failure(?::(\d{1,6}))?$/.exec(restart) ?? [];
@@ -28,8 +28,8 @@ export function onceOf(service: Fields, awaited: readonly Need['until'][]): Once
 
 /** @returns what shows that a service is meant to stay up, as a clause */
 export function whyServer(
-  service: Fields,
-  awaited: readonly Need['until'][],
+  service: TreeFields,
+  awaited: readonly ServiceNeed['until'][],
   { hasLoopback, isDatabase }: { readonly hasLoopback: boolean; readonly isDatabase: boolean },
 ): string | undefined {
   if (labelsIn(fieldAt(service, 'deploy', 'labels')).has(ADDRESS_LABELS.host)) return 'it has an address';
@@ -40,14 +40,14 @@ export function whyServer(
   return awaited.length > 0 && hasHealthcheck(service) ? 'it has a healthcheck, and others need it' : undefined;
 }
 
-export function hasHealthcheck(service: Fields): boolean {
+export function hasHealthcheck(service: TreeFields): boolean {
   const test = fieldAt(service, 'healthcheck', 'test');
   const isDisabled = textOf(fieldAt(service, 'healthcheck', 'disable')) === 'true';
   return !isNothing(test) && textsOf(test)[0] !== 'NONE' && !isDisabled;
 }
 
 /** Whether a service runs a database's server. `newly`: earlier versions didn't know that, and may have run it once. */
-export function knownDatabase({ fields }: Fields, isBuilt: boolean): 'always' | 'newly' | undefined {
+export function knownDatabase({ fields }: TreeFields, isBuilt: boolean): 'always' | 'newly' | undefined {
   const [image, [command = '-']] = [textOf(fields.get('image')) ?? '', textsOf(fields.get('command'))];
   if (!isNothing(fields.get('entrypoint')) || !startsDatabase(image, command)) return undefined;
   if (FORMERLY.server.test(`${image} ${command}`)) return 'always';

@@ -1,10 +1,10 @@
 import { ROUTINE } from '../../../base/text/remarks.ts';
-import type { Problem } from '../problems.ts';
+import type { ComposeProblem } from '../problems.ts';
 import type { StartOrder } from '../results.ts';
 import type { ServiceLine, Translation } from '../translation.ts';
-import { type Fields, fieldAt, servicesOf, textOf } from '../values/tree.ts';
-import { type Need, readNeeds, withoutCycles } from './needs.ts';
-import { hasHealthcheck, knownDatabase, ONCE_LABEL, type Once, onceOf, whyServer } from './once.ts';
+import { fieldAt, servicesOf, type TreeFields, textOf } from '../values/tree.ts';
+import { readNeeds, type ServiceNeed, withoutCycles } from './needs.ts';
+import { hasHealthcheck, knownDatabase, ONCE_LABEL, onceOf, type RunOnceWish, whyServer } from './once.ts';
 
 export const NO_ORDER: StartOrder = { needs: new Map(), once: new Map(), servers: new Set(), unchecked: new Set() };
 
@@ -18,12 +18,12 @@ export const startOrder: Translation<readonly string[]> = {
     const services = new Map(servicesOf(tree));
     const read = [...services].map(([name, service]) => ({ name, ...readNeeds(name, service) }));
     const { jobs = new Set() } = results;
-    const isAwaitable = ({ service }: Need): boolean => services.has(service) && !jobs.has(service);
+    const isAwaitable = ({ service }: ServiceNeed): boolean => services.has(service) && !jobs.has(service);
     const given = new Map(read.map(({ name, needs }) => [name, needs.filter(isAwaitable)]));
     const onJobs = needsOfJobs(tree, read, jobs);
     const { needs, dropped } = withoutCycles(given);
     const all = [...given.values()].flat();
-    const [once, servers, unchecked] = [new Map<string, Once>(), new Set<string>(), new Set<string>()];
+    const [once, servers, unchecked] = [new Map<string, RunOnceWish>(), new Set<string>(), new Set<string>()];
     const lines: ServiceLine[] = [];
     let needsSwarm = false;
     const notes = [
@@ -75,7 +75,7 @@ export function endingServices({ once }: StartOrder = NO_ORDER): ReadonlySet<str
 const VERBS = { started: ['runs', 'run'], healthy: ['is healthy', 'are healthy'], completed: ['is done', 'are done'] };
 
 /** E.g. `db and cache are healthy, and migrate is done`. */
-export function needsInWords(needs: readonly Need[]): string {
+export function needsInWords(needs: readonly ServiceNeed[]): string {
   const clauses = Object.entries(VERBS).flatMap(([until, [one, several]]) => {
     const names = needs.flatMap((need) => (need.until === until ? [need.service] : []));
     const last = names.pop();
@@ -87,11 +87,11 @@ export function needsInWords(needs: readonly Need[]): string {
 
 /** Judges the services that depend on a job. A deployment starts no run, so none can wait for one. */
 function needsOfJobs(
-  tree: Fields,
-  services: readonly { readonly name: string; readonly needs: readonly Need[] }[],
+  tree: TreeFields,
+  services: readonly { readonly name: string; readonly needs: readonly ServiceNeed[] }[],
   jobs: ReadonlySet<string>,
-): { readonly notes: readonly string[]; readonly problems: readonly Problem[] } {
-  const [notes, problems]: [string[], Problem[]] = [[], []];
+): { readonly notes: readonly string[]; readonly problems: readonly ComposeProblem[] } {
+  const [notes, problems]: [string[], ComposeProblem[]] = [[], []];
   for (const { name, needs } of services) {
     for (const { service: job, until, isRequired } of needs.filter(({ service }) => jobs.has(service))) {
       const path = ['services', name, 'depends_on', job, 'condition'];

@@ -1,19 +1,19 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { portsOf } from '../ports.ts';
 import { fieldAt, itemsOf, type Tree, textsOf } from '../values/tree.ts';
-import { isPublicHost, portIn, type Route } from './route.ts';
+import { isPublicHost, type ProxyRoute, portIn } from './route.ts';
 
 /** A service that needs an address, and the requests that a proxy sends to it. */
-export interface Wanted {
+export interface WantedAddress {
   readonly name: string;
   readonly service: Tree;
-  readonly routes: readonly Pick<Route, 'hosts' | 'paths' | 'port' | 'protocol' | 'guards' | 'rewrites'>[];
+  readonly routes: readonly Pick<ProxyRoute, 'hosts' | 'paths' | 'port' | 'protocol' | 'guards' | 'rewrites'>[];
 }
 
 const PATH = /^(\/[\w.~@:+-]+)*$/;
 
 /** The lines of a Compose file that give these services addresses. One that would lose a guard is a comment. */
-export function addressLines(wanted: readonly Wanted[]): readonly string[] {
+export function addressLines(wanted: readonly WantedAddress[]): readonly string[] {
   return ['services:', ...wanted.flatMap(linesOf).map((line) => `  ${line}`)];
 }
 
@@ -24,10 +24,10 @@ export function publishedTargets(service: Tree, modes: readonly string[] = ['ing
 }
 
 /** A route with one path, which is empty if the route is for all. */
-type Single = Omit<Wanted['routes'][number], 'paths'> & { readonly path: string };
+type Single = Omit<WantedAddress['routes'][number], 'paths'> & { readonly path: string };
 
 /** A service has one address. So it takes the widest route, and names what else there was. */
-function linesOf(wanted: Wanted): readonly string[] {
+function linesOf(wanted: WantedAddress): readonly string[] {
   const { name, routes } = wanted;
   const all = routes.flatMap(({ paths, ...route }) =>
     (paths.length === 0 ? [''] : paths).map((path): Single => ({ ...route, path: path.replace(/\/$/, '') })),
@@ -56,7 +56,10 @@ function linesOf(wanted: Wanted): readonly string[] {
   ];
 }
 
-function entryOf({ name, service, routes }: Wanted, { hosts, path, port: declared, protocol }: Single): string[] {
+function entryOf(
+  { name, service, routes }: WantedAddress,
+  { hosts, path, port: declared, protocol }: Single,
+): string[] {
   const exposed = textsOf(fieldAt(service, 'expose')).flatMap((one) => portIn(one.replace('/tcp', '')) ?? []);
   const known = declared ?? [...exposed, ...publishedTargets(service)].toSorted((a, b) => a - b)[0];
   const port = known ?? 80;

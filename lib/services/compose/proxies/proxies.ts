@@ -4,18 +4,18 @@ import { addressLabelsOf } from '../checks/address-labels.ts';
 import type { ProxyFiles } from '../results.ts';
 import { networksOf } from '../swarm/networks.ts';
 import type { Translation } from '../translation.ts';
-import { type Fields, fieldAt, servicesOf } from '../values/tree.ts';
+import { fieldAt, servicesOf, type TreeFields } from '../values/tree.ts';
 import { addressLines, publishedTargets } from './address-lines.ts';
 import { isOnManager, type OwnProxy, recogniseProxy, socketOf } from './recognise.ts';
-import type { ProxyName, Route } from './route.ts';
+import type { ProxyName, ProxyRoute } from './route.ts';
 import { labelsOfAll, routesOf } from './routes.ts';
 
 interface Member {
   readonly name: string;
-  readonly service: Fields;
+  readonly service: TreeFields;
   readonly own: OwnProxy | undefined;
   /** With the guards that their proxy puts before all routes. */
-  readonly routes: readonly Route[];
+  readonly routes: readonly ProxyRoute[];
   readonly hasAddress: boolean;
 }
 
@@ -50,7 +50,7 @@ export const proxies: Translation = {
 };
 
 /** The services with what the project's proxies say. Their routes get the guards from the proxies' settings, too. */
-export function membersOf(tree: Fields, proxyFiles: ReadonlyMap<string, ProxyFiles>): readonly Member[] {
+export function membersOf(tree: TreeFields, proxyFiles: ReadonlyMap<string, ProxyFiles>): readonly Member[] {
   const services = servicesOf(tree).map(([, service]) => service);
   const isForServices = services.some((one) => routesOf(one).some(({ isOnService }) => isOnService));
   const around = { labels: labelsOfAll(services), hasSocket: services.some(socketOf), isForServices };
@@ -61,13 +61,13 @@ export function membersOf(tree: Fields, proxyFiles: ReadonlyMap<string, ProxyFil
   });
   const owns = found.flatMap(({ own }) => own ?? []);
   const middlewares = new Map([...around.labels, ...owns.flatMap((own) => [...(own.middlewares ?? [])])]);
-  const guarded = (route: Route): Route => {
+  const guarded = (route: ProxyRoute): ProxyRoute => {
     const before = owns.flatMap(({ finds, guards }) => (finds?.proxy === route.proxy ? guards : []));
     return { ...route, guards: [...new Set([...route.guards, ...before])] };
   };
   const all = found.map((one) => ({ ...one, routes: routesOf(one.service, middlewares).map(guarded) }));
   // Beside labels for another proxy, VIRTUAL_HOST is a setting of the application.
-  const isMeant = ({ proxy }: Route): boolean =>
+  const isMeant = ({ proxy }: ProxyRoute): boolean =>
     proxy !== 'nginx-proxy' || owns.some(({ finds }) => finds?.proxy === proxy);
   const hasOthers = all.some(({ routes }) => routes.some(isMeant));
   return hasOthers ? all.map((one) => ({ ...one, routes: one.routes.filter(isMeant) })) : all;
@@ -82,7 +82,7 @@ function namesOf(members: readonly Member[]): string {
 }
 
 /** For the services that their proxy doesn't find. */
-function unfoundWarning(kind: ProxyName, members: readonly Member[], tree: Fields): readonly string[] {
+function unfoundWarning(kind: ProxyName, members: readonly Member[], tree: TreeFields): readonly string[] {
   const finders = members.filter(({ own }) => own?.finds?.proxy === kind);
   const proxy = finders.find((one) => !isLocal(one)) ?? finders[0];
   const others = members
@@ -119,7 +119,7 @@ function unfoundWarning(kind: ProxyName, members: readonly Member[], tree: Field
   return [[first.join(' '), ...addressLines(unfound), last].join('\n')];
 }
 
-function joinsOtherStacks(service: Fields, tree: Fields): boolean {
+function joinsOtherStacks(service: TreeFields, tree: TreeFields): boolean {
   return networksOf(service).some((key) => ['external', 'name'].some((one) => fieldAt(tree, 'networks', key, one)));
 }
 

@@ -2,7 +2,7 @@ import { mountOf } from '../mounts/binds.ts';
 import type { ProxyFiles } from '../results.ts';
 import { fieldAt, itemsOf, type Tree, textsOf } from '../values/tree.ts';
 import { publishedTargets } from './address-lines.ts';
-import { isPublicHost, type ProxyName, type Settings, wordsIn } from './route.ts';
+import { isPublicHost, type ProxyName, type ProxySettings, wordsIn } from './route.ts';
 import { CADDY_GUARDS, type labelsOfAll, settingsIn } from './routes.ts';
 import { clientCertificates, middlewaresIn } from './traefik-routes.ts';
 import { isOn, traefikSettings } from './traefik-settings.ts';
@@ -12,7 +12,7 @@ export interface OwnProxy {
   /** Whose declarations it looks for, and where. `machine`: in containers. `swarm`: in services. */
   readonly finds?: { readonly proxy: ProxyName; readonly where: 'machine' | 'swarm' } | undefined;
   /** It gets certificates by itself. */
-  readonly certificates?: Certificates | undefined;
+  readonly certificates?: ProxyCertificates | undefined;
   /** The hosts in its own settings. */
   readonly hosts: readonly string[];
   /** What keeps people out of all its routes, or may do so. */
@@ -20,10 +20,10 @@ export interface OwnProxy {
   /** Its checks of the client's address. */
   readonly ipLists: readonly string[];
   /** The middlewares and TLS options in Traefik's files, as labels. */
-  readonly middlewares?: Settings;
+  readonly middlewares?: ProxySettings;
 }
 
-export interface Certificates {
+export interface ProxyCertificates {
   /** What the person changes beside the labels of the address. */
   readonly step: string;
   /** The port for the address. */
@@ -34,7 +34,7 @@ export interface Certificates {
   readonly isHelper?: true;
 }
 
-const OF_CADDY: Certificates = { step: 'begin each of its sites with http://', port: 80 };
+const OF_CADDY: ProxyCertificates = { step: 'begin each of its sites with http://', port: 80 };
 const NOTHING = { hosts: [], guards: [], ipLists: [] } as const;
 
 export function socketOf(service: Tree): string | undefined {
@@ -102,7 +102,7 @@ export function recogniseProxy(service: Tree, { image, texts }: ProxyFiles, arou
 }
 
 /** Release 1 has no `providers` before `docker`. Releases before 3 have `swarmMode`. */
-function traefik(service: Tree, settings: Settings, { labels, hasSocket, isForServices }: Around): OwnProxy {
+function traefik(service: Tree, settings: ProxySettings, { labels, hasSocket, isForServices }: Around): OwnProxy {
   const docker = ['providers.docker', 'docker'].find((part) => isOn(settings, part));
   // Then its settings are not on this computer, and only its place shows what they are for.
   const isUnknown = docker === undefined && !isOn(settings, 'providers') && hasSocket;
@@ -144,7 +144,7 @@ const withoutComments = (text: string): string => text.replace(/(^|\s)#.*/g, '$1
  * Caddy gets a certificate for each site with a name. Source: https://caddyserver.com/docs/automatic-https
  * @param hasTlsPort then a local name counts, too, and so do sites that are not on this computer
  */
-function caddy(texts: readonly string[], variables: Settings, hasTlsPort: boolean): OwnProxy {
+function caddy(texts: readonly string[], variables: ProxySettings, hasTlsPort: boolean): OwnProxy {
   const text = texts
     .map(withoutComments)
     .join('\n')
@@ -154,7 +154,7 @@ function caddy(texts: readonly string[], variables: Settings, hasTlsPort: boolea
   const hostOf = (site: string): string => site.replace(/^https?:\/\/|(:\d+)?(\/.*)?$/g, '');
   const named = sites.flatMap((site) => (/^http:|:80$/.test(site) ? [] : hostOf(site) || []));
   const secure = hasTlsPort ? named : named.filter(isPublicHost);
-  const unknown: Certificates | undefined =
+  const unknown: ProxyCertificates | undefined =
     hasTlsPort && sites.length === 0 ? { ...OF_CADDY, isOptional: true } : undefined;
   const isTrusting = words.some((word) => word === 'trusted_proxies');
   const isOff = /^[ \t]*(auto_https (off|disable_certs)|local_certs)/m.test(text);

@@ -1,7 +1,7 @@
 export type ProxyName = 'Traefik' | 'nginx-proxy' | 'caddy-docker-proxy';
 
 /** Which requests a proxy sends to a service. */
-export interface Route {
+export interface ProxyRoute {
   /** The program that reads the declaration. */
   readonly proxy: ProxyName;
   /** As they are typed. None if the route is for every host, or for a pattern. */
@@ -20,10 +20,10 @@ export interface Route {
   readonly isOnService: boolean;
 }
 
-export type Declared = Omit<Route, 'isOnService'>;
+export type DeclaredRoute = Omit<ProxyRoute, 'isOnService'>;
 
 /** Values by their names, which are in lower case. */
-export type Settings = ReadonlyMap<string, string>;
+export type ProxySettings = ReadonlyMap<string, string>;
 
 /** Splits at commas and spaces. */
 export function wordsIn(text: string | undefined): readonly string[] {

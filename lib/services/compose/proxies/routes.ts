@@ -1,15 +1,15 @@
 import { labelsIn } from '../labels.ts';
 import { fieldAt, type Tree, textOf } from '../values/tree.ts';
-import { type Declared, portIn, type Route, type Settings, wordsIn } from './route.ts';
+import { type DeclaredRoute, type ProxyRoute, type ProxySettings, portIn, wordsIn } from './route.ts';
 import { traefikRoutes } from './traefik-routes.ts';
 
 /**
  * The HTTP routes that a service's labels and variables declare for Traefik, nginx-proxy or caddy-docker-proxy.
  * @param middlewares those that the project defines elsewhere, as labels. An unknown one counts as a guard.
  */
-export function routesOf(service: Tree, middlewares: Settings = new Map()): readonly Route[] {
+export function routesOf(service: Tree, middlewares: ProxySettings = new Map()): readonly ProxyRoute[] {
   const everywhere = new Map([...middlewares, ...labelsOfAll([service])]);
-  const inLabels = (own: Settings) => [...traefikRoutes(own, everywhere), ...caddyRoutes(own)];
+  const inLabels = (own: ProxySettings) => [...traefikRoutes(own, everywhere), ...caddyRoutes(own)];
   const onContainers = [...inLabels(labelsOf(service)), ...nginxRoutes(settingsIn(fieldAt(service, 'environment')))];
   return [
     ...inLabels(labelsOf(service, 'deploy')).map((route) => ({ ...route, isOnService: true })),
@@ -18,7 +18,7 @@ export function routesOf(service: Tree, middlewares: Settings = new Map()): read
 }
 
 /** Labels or variables, with their names in lower case. */
-export function settingsIn(given: Tree | undefined): Settings {
+export function settingsIn(given: Tree | undefined): ProxySettings {
   return new Map([...labelsIn(given)].map(([name, value]) => [name.trim().toLowerCase(), textOf(value)?.trim() ?? '']));
 }
 
@@ -27,12 +27,12 @@ export function labelsOfAll(services: readonly Tree[]): readonly (readonly [name
   return services.flatMap((one) => [...labelsOf(one), ...labelsOf(one, 'deploy')]);
 }
 
-function labelsOf(service: Tree, ...below: readonly string[]): Settings {
+function labelsOf(service: Tree, ...below: readonly string[]): ProxySettings {
   return settingsIn(fieldAt(service, ...below, 'labels'));
 }
 
 /** Source: github.com/nginx-proxy/nginx-proxy, docs/README.md */
-function nginxRoutes(variables: Settings): readonly Declared[] {
+function nginxRoutes(variables: ProxySettings): readonly DeclaredRoute[] {
   const [hosts = '', path = '', protocol = ''] = ['host', 'path', 'proto'].map((one) =>
     variables.get(`virtual_${one}`),
   );
@@ -65,8 +65,8 @@ export const CADDY_GUARDS: Readonly<Record<string, string>> = {
 };
 
 /** Source: github.com/lucaslorentz/caddy-docker-proxy, README.md. Numbers around a name only order and separate. */
-function caddyRoutes(labels: Settings): readonly Declared[] {
-  return [...labels].flatMap(([site, addresses]): Declared[] => {
+function caddyRoutes(labels: ProxySettings): readonly DeclaredRoute[] {
+  return [...labels].flatMap(([site, addresses]): DeclaredRoute[] => {
     if (!/^caddy(_\d+)?$/.test(site) || addresses.startsWith('(')) return [];
     const own = [...labels]
       .filter(([name]) => name.startsWith(`${site}.`))

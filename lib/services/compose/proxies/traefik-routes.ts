@@ -1,4 +1,4 @@
-import { type Declared, portIn, type Settings, wordsIn } from './route.ts';
+import { type DeclaredRoute, type ProxySettings, portIn, wordsIn } from './route.ts';
 
 /** Source: https://doc.traefik.io/traefik/middlewares/http/overview/ */
 const GUARDS: ReadonlyMap<string, string> = new Map([
@@ -15,13 +15,13 @@ const REWRITES = /^(stripprefix|replacepath|addprefix)/;
  * Reads the labels for Traefik. Source: https://doc.traefik.io/traefik/routing/providers/docker/
  * @param everywhere the labels of all services
  */
-export function traefikRoutes(labels: Settings, everywhere: Settings): readonly Declared[] {
+export function traefikRoutes(labels: ProxySettings, everywhere: ProxySettings): readonly DeclaredRoute[] {
   if (labels.get('traefik.enable')?.toLowerCase() === 'false') return [];
   const [routers, services] = [
     namesBelow(labels, 'traefik.http.routers.'),
     namesBelow(labels, 'traefik.http.services.'),
   ];
-  const routeOf = (router: string): readonly Declared[] => {
+  const routeOf = (router: string): readonly DeclaredRoute[] => {
     const field = (name: string) => labels.get(`traefik.http.routers.${router}.${name}`);
     const service = field('service')?.toLowerCase() ?? services[0] ?? '';
     // Traefik's own pages.
@@ -53,7 +53,10 @@ export function traefikRoutes(labels: Settings, everywhere: Settings): readonly 
 }
 
 /** What a list of middlewares does, with those of its chains. */
-export function middlewaresIn(list: string | undefined, labels: Settings): Pick<Declared, 'guards' | 'rewrites'> {
+export function middlewaresIn(
+  list: string | undefined,
+  labels: ProxySettings,
+): Pick<DeclaredRoute, 'guards' | 'rewrites'> {
   const [guards, rewrites]: [string[], string[]] = [[], []];
   // The loop also visits what it adds.
   const names = new Set(wordsIn(list));
@@ -72,20 +75,20 @@ export function middlewaresIn(list: string | undefined, labels: Settings): Pick<
 }
 
 /** Source: https://doc.traefik.io/traefik/https/tls/#client-authentication-mtls */
-export function clientCertificates(options: string | undefined, labels: Settings): readonly string[] {
+export function clientCertificates(options: string | undefined, labels: ProxySettings): readonly string[] {
   const name = options?.toLowerCase().replace(/@.*/, '') || 'default';
   const fields = namesBelow(labels, `traefik.tls.options.${name}@file.`);
   if (fields.includes('clientauth')) return [`the client certificates of the TLS options ${name}`];
   return fields.length > 0 || name === 'default' ? [] : [`any client certificates of the TLS options ${name}`];
 }
 
-function namesBelow(labels: Settings, prefix: string): readonly string[] {
+function namesBelow(labels: ProxySettings, prefix: string): readonly string[] {
   const below = [...labels.keys()].filter((name) => name.startsWith(prefix));
   return [...new Set(below.map((name) => name.slice(prefix.length).split('.')[0] ?? ''))];
 }
 
 /** Each condition that an address can't have counts as a guard. Its values may be secret. */
-function readRule(rule: string): Pick<Declared, 'hosts' | 'paths' | 'guards'> {
+function readRule(rule: string): Pick<DeclaredRoute, 'hosts' | 'paths' | 'guards'> {
   const [hosts, paths, guards]: [string[], string[], string[]] = [[], [], []];
   const texts: string[] = [];
   const bare = rule.replace(/`[^`]*`|"[^"]*"/g, (text) => `${texts.push(text.slice(1, -1)) - 1}`);
@@ -101,7 +104,7 @@ function readRule(rule: string): Pick<Declared, 'hosts' | 'paths' | 'guards'> {
 }
 
 /** Release 1 has rules such as `Host:a.example.com,b.example.com;PathPrefixStrip:/api`. */
-function oldRoute(labels: Settings, prefix: string): Declared {
+function oldRoute(labels: ProxySettings, prefix: string): DeclaredRoute {
   const parts = (labels.get(`${prefix}frontend.rule`) ?? '').split(';').map((part) => part.trim().split(':'));
   const valuesOf = (name: RegExp) => parts.flatMap(([key = '', list]) => (name.test(key) ? wordsIn(list) : []));
   const has = (name: string) => [...labels.keys()].some((label) => label.startsWith(`${prefix}frontend.${name}`));

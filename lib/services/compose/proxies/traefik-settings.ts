@@ -1,7 +1,7 @@
 import { SpecError } from '../../../spec/error.ts';
 import { readCompose } from '../read/read-compose.ts';
 import { fieldAt, type Tree, textsOf } from '../values/tree.ts';
-import { type Settings, wordsIn } from './route.ts';
+import { type ProxySettings, wordsIn } from './route.ts';
 import { settingsIn } from './routes.ts';
 
 type Setting = readonly [name: string, value: string];
@@ -10,7 +10,7 @@ type Setting = readonly [name: string, value: string];
  * All that Traefik is told by options, variables and files, with the names of its options: `providers.docker.network`.
  * Source: https://doc.traefik.io/traefik/getting-started/configuration-overview/
  */
-export function traefikSettings(service: Tree, texts: ReadonlyMap<string, string>): Settings {
+export function traefikSettings(service: Tree, texts: ReadonlyMap<string, string>): ProxySettings {
   const line = ['entrypoint', 'command'].flatMap((field) => textsOf(fieldAt(service, field))).join(' ');
   const options = [...line.matchAll(/--([\w.[\]-]+)(?:=(\S*))?/g)].map(
     ([, name = '', value = '']): Setting => [name, value.replace(/["']/g, '')],
@@ -55,7 +55,7 @@ function inToml(text: string): readonly Setting[] {
 }
 
 /** Whether a part of the settings is switched on. Each setting below it does that, too. */
-export function isOn(settings: Settings, part: string): boolean {
+export function isOn(settings: ProxySettings, part: string): boolean {
   const isSet = [...settings.keys()].some((name) => name === part || name.startsWith(`${part}.`));
   return isSet && settings.get(part)?.toLowerCase() !== 'false';
 }

@@ -1,17 +1,17 @@
 import { dirname, join, relative, resolve } from 'node:path';
-import { createScale, type Size, sizeOf } from '../limits.ts';
+import { createScale, sizeOf, type TreeSize } from '../limits.ts';
 import { type LocalFiles, typedText } from '../local-files.ts';
 import { problemAt, throwProblems } from '../problems.ts';
 import { inOneForm, withSinglePorts } from '../services.ts';
 import { withTypes } from '../values/field-types.ts';
 import {
-  type Fields,
   fieldAt,
   isNothing,
   mapServices,
   oneOrMany,
   servicesOf,
   type Tree,
+  type TreeFields,
   type TreePath,
   textOf,
   withFields,
@@ -44,9 +44,9 @@ interface At {
   readonly path: TreePath;
 }
 
-export interface Loaded {
+export interface LoadedFiles {
   /** All files as one. */
-  readonly tree: Fields;
+  readonly tree: TreeFields;
   /** They have `include`, `extends`, or a variable without a value. */
   readonly wasRefused: boolean;
 }
@@ -56,10 +56,10 @@ export interface Loaded {
  * @throws SpecError if a file that they refer to can't be read, or if they are too many
  */
 export async function loadFiles(
-  parsed: readonly [Fields, ...Fields[]],
+  parsed: readonly [TreeFields, ...TreeFields[]],
   stack: string,
   files: LocalFiles,
-): Promise<Loaded> {
+): Promise<LoadedFiles> {
   const loader = new Loader(stack, files);
   const parents = parsed.map(({ place }) => resolve(place.file));
   const tree = await loader.project(parsed, { folder: files.folder, variables: files.variables, parents });
@@ -70,7 +70,7 @@ class Loader {
   wasRefused = false;
   readonly #stack: string;
   readonly #files: LocalFiles;
-  readonly #parsed = new Map<string, Fields>();
+  readonly #parsed = new Map<string, TreeFields>();
   readonly #scale = createScale('makes the files too large');
   #references = 0;
 
@@ -79,19 +79,19 @@ class Loader {
     this.#files = files;
   }
 
-  async project([first, ...others]: readonly [Fields, ...Fields[]], scope: Scope): Promise<Fields> {
-    const all: [Fields, ...Fields[]] = [await this.#file(first, scope)];
+  async project([first, ...others]: readonly [TreeFields, ...TreeFields[]], scope: Scope): Promise<TreeFields> {
+    const all: [TreeFields, ...TreeFields[]] = [await this.#file(first, scope)];
     for (const file of others) all.push(await this.#file(file, scope));
     return withoutResets(mergeFiles(all));
   }
 
-  async #file(parsed: Fields, scope: Scope): Promise<Fields> {
+  async #file(parsed: TreeFields, scope: Scope): Promise<TreeFields> {
     const file = this.#prepare(parsed, scope);
-    const extended = new Map<string, Fields>();
+    const extended = new Map<string, TreeFields>();
     for (const [name] of servicesOf(file)) extended.set(name, await this.#extended(file, name, scope, []));
     const own = mapServices(withFields(file, { include: undefined }), (service, name) => extended.get(name) ?? service);
     const include = file.fields.get('include');
-    const included: Fields[] = [];
+    const included: TreeFields[] = [];
     for (const [index, value] of oneOrMany(include).entries()) {
       included.push(await this.#included({ value, path: ['include', index] }, scope));
     }
@@ -100,7 +100,7 @@ class Loader {
     return first === undefined ? own : { ...mergeFiles([first, ...others, own], extendService), place: own.place };
   }
 
-  #prepare(parsed: Fields, { folder, variables }: Scope): Fields {
+  #prepare(parsed: TreeFields, { folder, variables }: Scope): TreeFields {
     const { problems, mask } = this.#files;
     const known = { variables, fallbacks: { COMPOSE_PROJECT_NAME: this.#stack }, weigh: this.#scale, mask };
     const interpolated = interpolate(withoutExtensions(parsed), known, problems);
@@ -117,8 +117,8 @@ class Loader {
   }
 
   /** @param chain the services that extend this one, each with its file */
-  async #extended(file: Fields, name: string, scope: Scope, chain: readonly string[]): Promise<Fields> {
-    const service = fieldAt(file, 'services', name) as Fields;
+  async #extended(file: TreeFields, name: string, scope: Scope, chain: readonly string[]): Promise<TreeFields> {
+    const service = fieldAt(file, 'services', name) as TreeFields;
     const value = service.fields.get('extends');
     const own = withFields(service, { extends: undefined });
     if (value === undefined || isNothing(value)) return own;
@@ -146,19 +146,19 @@ class Loader {
     return { ...extendService(base, own), place: own.place };
   }
 
-  async #included(at: At, scope: Scope): Promise<Fields> {
+  async #included(at: At, scope: Scope): Promise<TreeFields> {
     const listed = (field: string): readonly At[] =>
       oneOrMany(fieldAt(at.value, field)).map((value) => ({ value, path: [...at.path, field] }));
     const [main, ...overrides] = at.value.kind === 'text' ? [at] : listed('path');
     if (main === undefined) this.#fail(at, 'names no file', 'a path, or a mapping with `path`');
     const path = this.#locate(main, scope);
     this.#count(at, { chain: scope.parents.map(shown), link: shown(path), what: 'include' });
-    const parsed: [Fields, ...Fields[]] = [await this.#parse(path, main)];
+    const parsed: [TreeFields, ...TreeFields[]] = [await this.#parse(path, main)];
     for (const one of overrides) parsed.push(await this.#parse(this.#locate(one, scope), one));
     const [directory] = listed('project_directory');
     const folder = directory === undefined ? dirname(path) : this.#locate(directory, scope);
     const own = await this.#variables(listed('env_file'), folder, scope);
-    const weigh = (size: Partial<Size>) => this.#scale(size, at.value.place, at.path);
+    const weigh = (size: Partial<TreeSize>) => this.#scale(size, at.value.place, at.path);
     const variables = withVariables(own, scope.variables, { ...this.#files, weigh });
     const project = await this.project(parsed, { folder, variables, parents: [...scope.parents, path] });
     const rebased = withContexts(project, relative(this.#files.folder, folder));
@@ -183,7 +183,7 @@ class Loader {
     return resolve(folder, text);
   }
 
-  async #parse(path: string, at: At): Promise<Fields> {
+  async #parse(path: string, at: At): Promise<TreeFields> {
     const name = shown(path);
     const tree =
       this.#parsed.get(path) ??
@@ -224,6 +224,6 @@ function shown(path: string): string {
   return relative('.', path);
 }
 
-function onlyServices(file: Fields): Fields {
+function onlyServices(file: TreeFields): TreeFields {
   return { ...file, fields: new Map([...file.fields].filter(([name]) => name === 'services')) };
 }

@@ -3,14 +3,14 @@ import { compareText } from '../../../base/text/text-order.ts';
 import { longPort, portKey, portsOf } from '../ports.ts';
 import { mountTarget } from '../values/mount-entry.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsTree,
   isNothing,
   itemsOf,
-  type List,
   listTree,
   type Tree,
+  type TreeFields,
+  type TreeList,
   textOf,
   textTree,
   withFields,
@@ -139,16 +139,16 @@ const AS_COMPOSE: Rules = {
   networks: networksWith({ aliases: appendNew }),
 };
 
-export function mergeServices(base: Fields, over: Fields): Fields {
+export function mergeServices(base: TreeFields, over: TreeFields): TreeFields {
   return mergeService(base, over, SERVICE_FIELDS);
 }
 
 /** For `extends` and `include`. */
-export function extendService(base: Fields, over: Fields): Fields {
+export function extendService(base: TreeFields, over: TreeFields): TreeFields {
   return mergeService(base, over, AS_COMPOSE);
 }
 
-function mergeService(base: Fields, over: Fields, rules: Rules): Fields {
+function mergeService(base: TreeFields, over: TreeFields, rules: Rules): TreeFields {
   const empty = SORTED.filter((name) => base.fields.has(name) && !over.fields.has(name));
   const lists = Object.fromEntries(empty.map((name) => [name, listTree([], over.place)]));
   return mergeFields(base, withFields(over, lists), rules);
@@ -166,12 +166,15 @@ const SECTIONS: Rules = {
  * Merges several Compose files. Later ones override earlier ones. docs/reference/compose-files.md has the rules.
  * @param merge for a service that two of them have
  */
-export function mergeFiles([first, ...others]: readonly [Fields, ...Fields[]], merge = mergeServices): Fields {
+export function mergeFiles(
+  [first, ...others]: readonly [TreeFields, ...TreeFields[]],
+  merge = mergeServices,
+): TreeFields {
   const service: Merge = (base, over) => (base.kind === 'fields' && over.kind === 'fields' ? merge(base, over) : over);
   return others.reduce((base, over) => mergeFields(base, over, { ...SECTIONS, services: { '*': service } }), first);
 }
 
-function mergeFields(base: Fields, over: Fields, rules: Rules): Fields {
+function mergeFields(base: TreeFields, over: TreeFields, rules: Rules): TreeFields {
   const fields = new Map(base.fields);
   for (const [name, value] of over.fields) {
     const rule = Object.hasOwn(rules, name) ? rules[name] : rules['*'];
@@ -195,7 +198,7 @@ function mergeValues(base: Tree | undefined, over: Tree, rule: Merge | Rules | u
  * @param separator between names and values. A list without one has names only.
  * @param aloneIsNothing whether a name alone has no value, instead of an empty text
  */
-export function asFields(tree: Tree, separator?: string, aloneIsNothing = separator === undefined): Fields {
+export function asFields(tree: Tree, separator?: string, aloneIsNothing = separator === undefined): TreeFields {
   if (tree.kind === 'fields') return tree;
   const entries = itemsOf(tree).map((item): readonly [string, Tree] => {
     const text = textOf(item) ?? '';
@@ -207,11 +210,11 @@ export function asFields(tree: Tree, separator?: string, aloneIsNothing = separa
   return fieldsTree(entries, tree.place);
 }
 
-function asBuild(tree: Tree): Fields {
+function asBuild(tree: Tree): TreeFields {
   return tree.kind === 'fields' ? tree : fieldsTree([['context', tree]], tree.place);
 }
 
-function asList(tree: Tree): List {
+function asList(tree: Tree): TreeList {
   return tree.kind === 'list' ? tree : listTree([tree], tree.place);
 }
 
@@ -224,7 +227,7 @@ function asHosts(tree: Tree): Tree {
 }
 
 /** Leaves out fields that a file removes with the tag `!reset`. */
-export function withoutResets(tree: Fields): Fields {
+export function withoutResets(tree: TreeFields): TreeFields {
   const left = [...tree.fields].filter(([, { merging }]) => merging !== 'reset');
   return { ...tree, fields: new Map(left.map(([name, value]) => [name, name === LAYERS ? value : inner(value)])) };
 }

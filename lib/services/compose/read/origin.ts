@@ -13,10 +13,10 @@ const MARKS = z.object({
   /** Only in a label: the stack has not got its name from a folder. */
   isNamed: z.boolean().optional(),
 });
-export type Marks = z.output<typeof MARKS>;
+export type OriginMarks = z.output<typeof MARKS>;
 
-export interface Origin {
-  readonly marks: Marks;
+export interface ProjectOrigin {
+  readonly marks: OriginMarks;
   /** Neither the command nor the files name the stack. */
   readonly isNamedByFolder: boolean;
 }
@@ -27,7 +27,7 @@ export function repositoryName(address: string): string | undefined {
   return isRemote ? /[/:]((?:[\w-]+\/)?[\w.-]+?)(\.git)?\/*$/.exec(address)?.[1]?.toLowerCase() : undefined;
 }
 
-export function readMarks(text: string | undefined): Marks | undefined {
+export function readMarks(text: string | undefined): OriginMarks | undefined {
   try {
     return MARKS.safeParse(JSON.parse(text ?? '')).data;
   } catch (error) {
@@ -37,13 +37,13 @@ export function readMarks(text: string | undefined): Marks | undefined {
 }
 
 /** `other`: the projects are evidently not the same. `moved`: without Git, they may be either. */
-export function compareMarks(former: Marks, own: Marks): 'same' | 'moved' | 'other' {
+export function compareMarks(former: OriginMarks, own: OriginMarks): 'same' | 'moved' | 'other' {
   if (former.computer !== undefined || own.computer !== undefined) {
     return former.computer === own.computer && former.path !== own.path ? 'moved' : 'same';
   }
   const overlap = (before: readonly string[] = [], now: readonly string[] = []): boolean | undefined =>
     before.length === 0 || now.length === 0 ? undefined : before.some((one) => now.includes(one));
-  const endings = ({ names }: Marks) => names?.map((name) => name.slice(name.indexOf('/') + 1));
+  const endings = ({ names }: OriginMarks) => names?.map((name) => name.slice(name.indexOf('/') + 1));
   // A fork has the same name. But two teams can both call their repository `app`, so the first commits count more.
   const isSame =
     overlap(former.names, own.names) || (overlap(former.roots, own.roots) ?? overlap(endings(former), endings(own)));
@@ -51,7 +51,7 @@ export function compareMarks(former: Marks, own: Marks): 'same' | 'moved' | 'oth
 }
 
 /** Adds what an earlier deployment of the same project knew, such as the first commit that a shallow clone lacks. */
-export function mergeMarks(former: Marks, own: Marks): Marks {
+export function mergeMarks(former: OriginMarks, own: OriginMarks): OriginMarks {
   if (former.computer !== undefined) return own;
   if (own.computer !== undefined) return former;
   const both = (kind: 'names' | 'roots') => [...new Set([...(own[kind] ?? []), ...(former[kind] ?? [])])].slice(0, 5);
@@ -59,7 +59,7 @@ export function mergeMarks(former: Marks, own: Marks): Marks {
 }
 
 /** E.g. `the folder docker of team/shop (first commit 4f2a9c1)`. */
-export function marksInWords({ path, names: [name = 'a repository'] = [], roots: [root] = [] }: Marks): string {
+export function marksInWords({ path, names: [name = 'a repository'] = [], roots: [root] = [] }: OriginMarks): string {
   const repository = root === undefined ? name : `${name} (first commit ${root.slice(0, 7)})`;
   return path === '/' ? repository : `the folder ${path.slice(1, -1)} of ${repository}`;
 }

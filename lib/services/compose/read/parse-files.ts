@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import { SpecError } from '../../../spec/error.ts';
-import { MOST_IN_FILE, type Size } from '../limits.ts';
+import { MOST_IN_FILE, type TreeSize } from '../limits.ts';
 import { type LocalFiles, typedText } from '../local-files.ts';
 import { createComposeProblems, throwProblems } from '../problems.ts';
-import type { Fields } from '../values/tree.ts';
+import type { TreeFields } from '../values/tree.ts';
 import { DotEnvError, parseDotEnv, TooLongError } from '../variables/dotenv.ts';
 import { overlay, type Variables } from '../variables/use.ts';
 import { readCompose } from './read-compose.ts';
@@ -15,9 +15,9 @@ export const STANDARD_INPUT = '-';
 export async function parseFiles(
   paths: readonly string[],
   read: LocalFiles['read'],
-): Promise<readonly [Fields, ...Fields[]]> {
+): Promise<readonly [TreeFields, ...TreeFields[]]> {
   const problems = createComposeProblems();
-  const trees: Fields[] = [];
+  const trees: TreeFields[] = [];
   for (const path of paths) {
     try {
       const content = await read(path === STANDARD_INPUT ? path : resolve(path));
@@ -55,7 +55,7 @@ export function withVariables(
     problems,
     notes,
     weigh,
-  }: Pick<LocalFiles, 'problems' | 'notes'> & { readonly weigh?: (size: Partial<Size>) => void },
+  }: Pick<LocalFiles, 'problems' | 'notes'> & { readonly weigh?: (size: Partial<TreeSize>) => void },
 ): Variables {
   let own: Variables = {};
   for (const { name, text } of files) {

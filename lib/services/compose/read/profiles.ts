@@ -3,7 +3,6 @@ import { shortList } from '../../../base/text/few.ts';
 import type { LocalFiles } from '../local-files.ts';
 import { splitMount } from '../values/mount-entry.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsOf,
   filterFields,
@@ -11,6 +10,7 @@ import {
   mapServices,
   servicesOf,
   type Tree,
+  type TreeFields,
   textOf,
   textsOf,
   withFields,
@@ -24,13 +24,13 @@ const SECTIONS = ['networks', 'volumes', 'secrets', 'configs', 'models'] as cons
  * @param chosen `*` stands for all
  */
 export function withProfiles(
-  tree: Fields,
+  tree: TreeFields,
   chosen: readonly string[],
   { notes, problems }: Pick<LocalFiles, 'notes' | 'problems'>,
-): Fields {
+): TreeFields {
   const all = servicesOf(tree);
-  const profilesOf = (service: Fields): readonly string[] => textsOf(service.fields.get('profiles'));
-  const isActive = ([, service]: readonly [string, Fields]): boolean => {
+  const profilesOf = (service: TreeFields): readonly string[] => textsOf(service.fields.get('profiles'));
+  const isActive = ([, service]: readonly [string, TreeFields]): boolean => {
     const own = profilesOf(service);
     return (
       own.length === 0 || chosen.includes('*') || own.some((one) => one === EVERSWARM_PROFILE || chosen.includes(one))
@@ -77,7 +77,7 @@ export function withProfiles(
 }
 
 /** The names in a top-level section that a service refers to. */
-function used(service: Fields, section: (typeof SECTIONS)[number]): readonly string[] {
+function used(service: TreeFields, section: (typeof SECTIONS)[number]): readonly string[] {
   const sourceOf = (entry: Tree): string => {
     if (entry.kind === 'fields') return textOf(entry.fields.get('source')) ?? '';
     return (section === 'volumes' ? splitMount(textOf(entry) ?? '').source : textOf(entry)) ?? '';

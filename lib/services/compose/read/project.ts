@@ -2,10 +2,10 @@ import { dirname, join, resolve } from 'node:path';
 import { wasAnyRefused } from '../fates/apply.ts';
 import { inspectByReading, type LocalFiles } from '../local-files.ts';
 import { createComposeProblems } from '../problems.ts';
-import { type Fields, fieldAt, servicesOf, withFields } from '../values/tree.ts';
+import { fieldAt, servicesOf, type TreeFields, withFields } from '../values/tree.ts';
 import type { Variables } from '../variables/use.ts';
 import { loadFiles } from './load.ts';
-import type { Marks, Origin } from './origin.ts';
+import type { OriginMarks, ProjectOrigin } from './origin.ts';
 import {
   missingFile,
   parseFiles,
@@ -29,7 +29,7 @@ export interface ProjectOptions extends Access {
   /** @default `.env` beside the first file, if there is one */
   readonly envFiles?: readonly string[];
   /** @default nothing tells this project from others */
-  readonly marksOf?: ((folder: string) => Promise<Marks>) | undefined;
+  readonly marksOf?: ((folder: string) => Promise<OriginMarks>) | undefined;
   /** @default those of the variable COMPOSE_PROFILES */
   readonly profiles?: readonly string[];
   /** @default all that `read` finds is a file, and there are no folders */
@@ -40,14 +40,14 @@ export interface ReadProject {
   /** Not checked yet. */
   readonly stack: string;
   /** All files as one, with every variable in place, and only the services of the chosen profiles. */
-  readonly tree: Fields;
+  readonly tree: TreeFields;
   readonly files: LocalFiles;
   /** The services that no chosen profile has. @default none */
   readonly inactive?: readonly string[];
-  /** See `Translated`. */
+  /** See `TranslatedTree`. */
   readonly wasRefused: boolean;
   /** @default this computer doesn't tell */
-  readonly origin?: Origin | undefined;
+  readonly origin?: ProjectOrigin | undefined;
 }
 
 /** Reads the Compose files, and all that they include or extend. @throws SpecError for files that can't be read at all */

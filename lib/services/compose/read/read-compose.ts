@@ -6,12 +6,12 @@ import { syntaxProblems } from '../../../spec/yaml/syntax.ts';
 import { createScale, sizeOf } from '../limits.ts';
 import { problemAt } from '../problems.ts';
 import {
-  type Fields,
+  type FilePlace,
   fieldsTree,
   listTree,
-  type Merging,
-  type Place,
+  type MergeTag,
   type Tree,
+  type TreeFields,
   type TreePath,
   textOf,
 } from '../values/tree.ts';
@@ -25,13 +25,13 @@ const MOST_LEVELS = 100;
  * @param file names the text in errors
  * @throws SpecError if it is not valid YAML, or no mapping
  */
-export function readCompose(text: string, file: string): Fields {
+export function readCompose(text: string, file: string): TreeFields {
   const start = { file, line: 1, column: 1 };
   if (text.length > MOST_CHARACTERS) {
     throw failure(start, [], `has ${text.length} characters`, `a file with at most ${MOST_CHARACTERS} characters`);
   }
   const lines = new LineCounter();
-  const placeOf = (offset: number): Place => {
+  const placeOf = (offset: number): FilePlace => {
     const { line, col } = lines.linePos(offset);
     return { file, line, column: col };
   };
@@ -55,7 +55,7 @@ export function readCompose(text: string, file: string): Fields {
   return tree;
 }
 
-function parse(text: string, lineCounter: LineCounter, start: Place) {
+function parse(text: string, lineCounter: LineCounter, start: FilePlace) {
   try {
     // The parser's own search for repeated keys compares each key with each other one. `readFields` finds them, too.
     const options = { schema: 'failsafe', prettyErrors: false, uniqueKeys: false, logLevel: 'silent' } as const;
@@ -67,11 +67,11 @@ function parse(text: string, lineCounter: LineCounter, start: Place) {
   }
 }
 
-function tooDeep(start: Place): SpecError {
+function tooDeep(start: FilePlace): SpecError {
   return failure(start, [], 'is nested too deeply', `at most ${MOST_LEVELS} levels`);
 }
 
-function failure(place: Place, path: TreePath, found: string, remedy: string): SpecError {
+function failure(place: FilePlace, path: TreePath, found: string, remedy: string): SpecError {
   return new SpecError([problemAt(place, path, undefined, found, remedy)], place.file);
 }
 
@@ -84,11 +84,11 @@ function isEmpty(node: unknown): boolean {
 const INTERPRETED = /^tag:yaml\.org,2002:(null|bool|int|float|timestamp)$/;
 const TEXT_TAG = 'tag:yaml.org,2002:str';
 
-function createReader(placeOf: (offset: number) => Place) {
+function createReader(placeOf: (offset: number) => FilePlace) {
   const anchors = new Map<string, Tree>();
   const weigh = createScale('is too large after its aliases are replaced');
 
-  function read(node: unknown, keyPlace: Place, path: TreePath): Tree {
+  function read(node: unknown, keyPlace: FilePlace, path: TreePath): Tree {
     const place = keyPlace;
     weigh({ values: 1 }, place, path);
     if (path.length > MOST_LEVELS) throw tooDeep(place);
@@ -106,7 +106,7 @@ function createReader(placeOf: (offset: number) => Place) {
     return tree;
   }
 
-  function readNode(node: unknown, place: Place, path: TreePath): Tree {
+  function readNode(node: unknown, place: FilePlace, path: TreePath): Tree {
     if (isSeq(node)) {
       const items = node.items.map((item, index) => read(item, startOf(item) ?? place, [...path, index]));
       return withTag(listTree(items, place), node.tag, path);
@@ -121,7 +121,7 @@ function createReader(placeOf: (offset: number) => Place) {
     return withTag({ kind: 'text', text, plain, place }, tag, path);
   }
 
-  function readFields(node: YAMLMap<unknown, unknown>, place: Place, path: TreePath): Fields {
+  function readFields(node: YAMLMap<unknown, unknown>, place: FilePlace, path: TreePath): TreeFields {
     const own = new Map<string, Tree>();
     const merged: Tree[] = [];
     for (const { key: keyNode, value } of node.items) {
@@ -153,7 +153,7 @@ function createReader(placeOf: (offset: number) => Place) {
     return fieldsTree(fields, place);
   }
 
-  const startOf = (node: unknown): Place | undefined =>
+  const startOf = (node: unknown): FilePlace | undefined =>
     isNode(node) && node.range ? placeOf(node.range[0]) : undefined;
 
   return { read };
@@ -163,7 +163,7 @@ function isNode(node: unknown): node is Node & { readonly anchor?: string } {
   return isAlias(node) || isScalar(node) || isMap(node) || isSeq(node);
 }
 
-const TAGS: Readonly<Record<string, Merging | undefined>> = { '!reset': 'reset', '!override': 'override' };
+const TAGS: Readonly<Record<string, MergeTag | undefined>> = { '!reset': 'reset', '!override': 'override' };
 const ORDINARY_TAG = /^tag:yaml\.org,2002:(str|null|bool|int|float|timestamp|map|seq)$/;
 
 function withTag(tree: Tree, tag: string | undefined, path: TreePath): Tree {

@@ -3,12 +3,12 @@ import { boundFolder } from '../mounts/binds.ts';
 import { ANSWER_PREFIX, isAboutSource, variableIn } from '../mounts/evidence/answers.ts';
 import { splitMount } from '../values/mount-entry.ts';
 import {
-  type Fields,
   fieldAt,
   mapServices,
   mapTexts,
-  type Text,
+  type TreeFields,
   type TreePath,
+  type TreeText,
   textOf,
   textTree,
   withPath,
@@ -31,14 +31,14 @@ const MOUNT = /^services\/[^/]+\/volumes\/\d+(\/source)?$/;
  * Makes the relative paths of an included or extended file start at the project's folder.
  * @param folder where they start now, relative to the project's folder
  */
-export function rebase(file: Fields, folder: string): Fields {
+export function rebase(file: TreeFields, folder: string): TreeFields {
   if (normalize(folder) === '.') return file;
   const moved = (path: string): string => {
     if (isAbsolute(path) || path.startsWith('~') || REMOTE.test(path)) return path;
     const joined = join(folder, path).replaceAll(sep, '/');
     return /^\.\.?(\/|$)/.test(joined) || isAbsolute(joined) ? joined : `./${joined}`;
   };
-  const change = (value: Text, path: TreePath): string => {
+  const change = (value: TreeText, path: TreePath): string => {
     const [text, where] = [textOf(value), path.join('/')];
     if (text === undefined) return value.text;
     if (PATHS.some((pattern) => pattern.test(where))) return moved(text);
@@ -60,7 +60,7 @@ export function rebase(file: Fields, folder: string): Fields {
 }
 
 /** A `build` without a context means the folder of its project, which is another one after an `include`. */
-export function withContexts(project: Fields, folder: string): Fields {
+export function withContexts(project: TreeFields, folder: string): TreeFields {
   return mapServices(project, (service) => {
     const build = service.fields.get('build');
     if (build?.kind !== 'fields' || build.fields.has('context')) return service;

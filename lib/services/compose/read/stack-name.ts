@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { type Fields, textOf } from '../values/tree.ts';
+import { type TreeFields, textOf } from '../values/tree.ts';
 import type { Variables } from '../variables/use.ts';
 import { substitute } from '../variables/variables.ts';
 
@@ -8,7 +8,7 @@ import { substitute } from '../variables/variables.ts';
  * @returns an empty text if the folder's name has no usable character
  */
 export function nameOfStack(
-  files: readonly Fields[],
+  files: readonly TreeFields[],
   { folder, variables, notes }: { readonly folder: string; readonly variables: Variables; readonly notes: string[] },
 ): string {
   const { COMPOSE_PROJECT_NAME: variable = '' } = variables;
@@ -29,6 +29,6 @@ export function nameOfStack(
 }
 
 /** Whether nothing but its folder names the stack. */
-export function isNamedByFolder(files: readonly Fields[], { COMPOSE_PROJECT_NAME }: Variables): boolean {
+export function isNamedByFolder(files: readonly TreeFields[], { COMPOSE_PROJECT_NAME }: Variables): boolean {
   return !COMPOSE_PROJECT_NAME && files.every(({ fields }) => textOf(fields.get('name')) === undefined);
 }

@@ -1,4 +1,4 @@
-import { type Fields, filterFields, mapFields } from '../values/tree.ts';
+import { filterFields, mapFields, type TreeFields } from '../values/tree.ts';
 
 /** Sections whose entries have names of the user's own. */
 const SECTIONS = ['services', 'networks', 'volumes', 'secrets', 'configs'] as const;
@@ -9,7 +9,7 @@ export function isOurs(name: string): boolean {
 }
 
 /** Leaves out the `x-` fields, so their variables need no value. Everswarm's own stay, also misplaced ones. */
-export function withoutExtensions(tree: Fields): Fields {
+export function withoutExtensions(tree: TreeFields): TreeFields {
   const isKept = (name: string): boolean => !name.startsWith('x-') || name === 'x-cluster-spec' || isOurs(name);
   const top = filterFields(tree, isKept);
   return mapFields(top, (section, name) => {

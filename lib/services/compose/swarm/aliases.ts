@@ -1,8 +1,7 @@
 import { asFields } from '../read/merge.ts';
-import type { Addition } from '../results.ts';
+import type { SpecAddition } from '../results.ts';
 import { adding, type Translation } from '../translation.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsTree,
   itemsOf,
@@ -11,6 +10,7 @@ import {
   mapServices,
   servicesOf,
   type Tree,
+  type TreeFields,
   textOf,
   textsOf,
   textTree,
@@ -30,7 +30,7 @@ export const aliases: Translation = {
         return { service: other, field: 'links', name };
       }),
     ]);
-    const additions: Addition[] = [];
+    const additions: SpecAddition[] = [];
     const tree = mapServices(given, (service, own) => {
       let changed = service;
       for (const { field, name } of wanted.filter((one) => one.service === own)) {
@@ -46,7 +46,7 @@ export const aliases: Translation = {
 };
 
 /** @returns the same service if it has that alias in a network already, or no network with names */
-export function withAlias(service: Fields, alias: string, tree: Fields): Fields {
+export function withAlias(service: TreeFields, alias: string, tree: TreeFields): TreeFields {
   const { place } = service;
   const written = asFields(service.fields.get('networks') ?? listTree([], place));
   const networks = written.fields.size > 0 ? written : fieldsTree([['default', textTree('', place, true)]], place);

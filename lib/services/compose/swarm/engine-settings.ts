@@ -1,9 +1,9 @@
 import { leftOutNote } from '../fates/apply.ts';
-import type { Addition } from '../results.ts';
+import type { SpecAddition } from '../results.ts';
 import { adding, type Translation } from '../translation.ts';
 import { fieldAt, itemsOf, listTree, mapServices, textsOf, textTree, withFields } from '../values/tree.ts';
 
-type Setting = Pick<Extract<Addition, { kind: 'setting' }>, 'path' | 'value' | 'since'>;
+type Setting = Pick<Extract<SpecAddition, { kind: 'setting' }>, 'path' | 'value' | 'since'>;
 
 /** Source: https://docs.docker.com/reference/api/engine/version-history/#v144-api-changes */
 const SECURITY: readonly (Setting & { readonly pattern: RegExp })[] = [
@@ -17,7 +17,7 @@ const LISTS = { group_add: ['Groups'], dns_opt: ['DNSConfig', 'Options'] } as co
 /** Finds what the engine can do, but Docker's command line can't say. These fields stay in the files for people. */
 export const engineSettings: Translation = {
   translate(given, project) {
-    const [notes, additions]: [string[], Addition[]] = [[], []];
+    const [notes, additions]: [string[], SpecAddition[]] = [[], []];
     const tree = mapServices(given, (own, service) => {
       for (const [field, path] of Object.entries(LISTS)) {
         const value = textsOf(own.fields.get(field));

@@ -1,7 +1,7 @@
 import { labelsIn } from '../labels.ts';
 import { createScale, sizeOf } from '../limits.ts';
 import { readNamedText } from '../local-files.ts';
-import type { Problem } from '../problems.ts';
+import type { ComposeProblem } from '../problems.ts';
 import type { Translation } from '../translation.ts';
 import {
   fieldsTree,
@@ -28,7 +28,7 @@ export const labelFiles: Translation<ReadonlyMap<string, string | undefined>> = 
     return texts;
   },
   translate(given, _, texts) {
-    const problems: Problem[] = [];
+    const problems: ComposeProblem[] = [];
     const weigh = createScale('makes the services too large with its label_file');
     const labelsOf = (entry: Tree): readonly (readonly [string, Tree])[] => {
       const file = textOf(entry) ?? '';

@@ -1,11 +1,11 @@
 import { REMARKS } from '../../../base/text/remarks.ts';
-import type { Problem } from '../problems.ts';
+import type { ComposeProblem } from '../problems.ts';
 import type { Translation } from '../translation.ts';
 import {
-  type Fields,
   fieldAt,
   mapServices,
   type Tree,
+  type TreeFields,
   textOf,
   textTree,
   withFields,
@@ -31,7 +31,7 @@ const USUAL_PERIOD = 100_000;
 /** Moves `scale` and the limits of a service below `deploy`. */
 export const limits: Translation = {
   translate(given) {
-    const [notes, problems]: [string[], Problem[]] = [[], []];
+    const [notes, problems]: [string[], ComposeProblem[]] = [[], []];
     const tree = mapServices(given, (service, name) => {
       let changed = withFields(service, { cpu_period: undefined });
       for (const { field, path, form } of PLACES) {
@@ -58,7 +58,11 @@ export const limits: Translation = {
   },
 };
 
-function movedValue(field: (typeof PLACES)[number]['field'], value: Tree & { kind: 'text' }, service: Fields): Tree {
+function movedValue(
+  field: (typeof PLACES)[number]['field'],
+  value: Tree & { kind: 'text' },
+  service: TreeFields,
+): Tree {
   if (field === 'scale' || field === 'pids_limit') return textTree(`${Number(value.text)}`, value.place, true);
   if (field !== 'cpu_quota') return value;
   const period = Number(textOf(service.fields.get('cpu_period'))) || USUAL_PERIOD;

@@ -1,15 +1,15 @@
 import { leftOutNote } from '../fates/apply.ts';
-import type { Addition } from '../results.ts';
+import type { SpecAddition } from '../results.ts';
 import { adding, type Translation } from '../translation.ts';
 import { bytesOf } from '../values/field-types.ts';
 import { mountTarget } from '../values/mount-entry.ts';
 import {
+  type FilePlace,
   fieldAt,
   fieldsTree,
   itemsOf,
   listTree,
   mapServices,
-  type Place,
   type Tree,
   textOf,
   textsOf,
@@ -24,7 +24,7 @@ const FOR_EVERYBODY = '1777';
 /** Makes mounts of `tmpfs` and `shm_size`. */
 export const memoryMounts: Translation = {
   translate(given, project) {
-    const [notes, additions]: [string[], Addition[]] = [[], []];
+    const [notes, additions]: [string[], SpecAddition[]] = [[], []];
     const tree = mapServices(given, (service, name) => {
       const mounts = [...itemsOf(service.fields.get('volumes'))];
       const shared = textsOf(service.fields.get('shm_size')).filter((size) => size !== '0');
@@ -64,7 +64,7 @@ function modeOf(mode: Tree | undefined): number | undefined {
 }
 
 interface Context {
-  readonly place: Place;
+  readonly place: FilePlace;
   note(what: string, follows: string): void;
 }
 

@@ -3,13 +3,13 @@ import { DNS_NAME } from '../checks/check-names.ts';
 import { ANSWER_PREFIX, pathInService } from '../mounts/evidence/answers.ts';
 import type { Translation } from '../translation.ts';
 import {
-  type Fields,
   fieldsOf,
   fieldsTree,
   mapFields,
   mapServices,
   mapTexts,
   type Tree,
+  type TreeFields,
   textOf,
   textTree,
   withFields,
@@ -58,8 +58,8 @@ export const names: Translation = {
       return path && renamed.has(path.service) ? `${ANSWER_PREFIX}${nameOf(path.service)}:${path.target}` : key;
     };
     const fields = new Map([...aliased.fields].map(([key, one]) => [lineOf(key), one]));
-    const withLines: Fields = { ...aliased, fields };
-    const tree: Fields = withFields(withLines, {
+    const withLines: TreeFields = { ...aliased, fields };
+    const tree: TreeFields = withFields(withLines, {
       services: rekeyed(aliased.fields.get('services')),
       networks: all?.kind === 'fields' ? mapFields(all, named) : all,
     });

@@ -4,16 +4,16 @@ import { DNS_NAME } from '../checks/check-names.ts';
 import { leftOutNote } from '../fates/apply.ts';
 import { shortHash } from '../mounts/paths.ts';
 import { portsOf } from '../ports.ts';
-import type { Addition } from '../results.ts';
+import type { SpecAddition } from '../results.ts';
 import { adding, type Translation } from '../translation.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsTree,
   itemsOf,
   listTree,
   mapServices,
   servicesOf,
+  type TreeFields,
   textOf,
   textTree,
   withFields,
@@ -29,7 +29,7 @@ const [HOST, NONE] = ['host', 'none'];
  */
 export const networkMode: Translation = {
   translate(given, project) {
-    const [notes, warnings, additions]: [string[], string[], Addition[]] = [[], [], []];
+    const [notes, warnings, additions]: [string[], string[], SpecAddition[]] = [[], [], []];
     const isFree = !given.fields.has('networks') || !hasOther(given);
     const added = new Map<string, 'external' | 'internal'>();
     const changed = mapServices(given, (service, name) => {
@@ -58,14 +58,14 @@ export const networkMode: Translation = {
   },
 };
 
-function ownNetwork(service: string, tree: Fields, stack: string): string {
+function ownNetwork(service: string, tree: TreeFields, stack: string): string {
   const key = `${service}-${NONE}`;
   const isFree = fieldAt(tree, 'networks', key) === undefined && `${stack}_${key}`.length <= DNS_NAME.most;
   return isFree ? key : shortHash(key);
 }
 
 /** Swarm publishes a port through its network `ingress`, which has a gateway. */
-function leakWarnings(tree: Fields): readonly string[] {
+function leakWarnings(tree: TreeFields): readonly string[] {
   const isInternal = (key: string): boolean => /^true$/i.test(textOf(fieldAt(tree, 'networks', key, 'internal')) ?? '');
   return servicesOf(tree).flatMap(([name, service]) => {
     if (!networksOf(service).every(isInternal)) return [];
@@ -77,13 +77,13 @@ function leakWarnings(tree: Fields): readonly string[] {
   });
 }
 
-function hasOther(tree: Fields): boolean {
+function hasOther(tree: TreeFields): boolean {
   const networks = tree.fields.get('networks');
   return networks?.kind === 'fields' && networks.fields.has(HOST) && !isBuiltIn(tree, HOST);
 }
 
 /** What follows if the mode can't be had. */
-function obstacleOf(service: Fields, mode: string, isFree: boolean): string | undefined {
+function obstacleOf(service: TreeFields, mode: string, isFree: boolean): string | undefined {
   const [, other] = /^(?:service|container):(.*)/.exec(mode) ?? [];
   if (other !== undefined) {
     return (

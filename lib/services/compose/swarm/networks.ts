@@ -1,9 +1,8 @@
 import { overlaps, parseCidr } from '../../../spec/settings/cidr.ts';
 import { leftOutNote } from '../fates/apply.ts';
-import type { Problem } from '../problems.ts';
+import type { ComposeProblem } from '../problems.ts';
 import type { Translation } from '../translation.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsOf,
   filterFields,
@@ -11,6 +10,7 @@ import {
   listTree,
   mapFields,
   type Tree,
+  type TreeFields,
   textOf,
   withFields,
 } from '../values/tree.ts';
@@ -21,7 +21,7 @@ const LOCAL_DRIVERS: ReadonlySet<string> = new Set(['host', 'none', 'null', 'mac
 const TAKEN = ['172.17.0.0/16', '172.18.0.0/16', '172.31.0.0/16', '10.0.0.0/24'];
 
 /** Whether a network of the files stands for one that each engine has. Those know no names. */
-export function isBuiltIn(tree: Fields, key: string): boolean {
+export function isBuiltIn(tree: TreeFields, key: string): boolean {
   const network = fieldAt(tree, 'networks', key);
   const name = textOf(fieldAt(network, 'name')) ?? textOf(fieldAt(network, 'external', 'name'));
   return ['host', 'bridge', 'none'].includes(name ?? (textOf(fieldAt(network, 'external')) === 'true' ? key : ''));
@@ -32,7 +32,7 @@ export const networks: Translation = {
   translate(tree) {
     const all = tree.fields.get('networks');
     if (all?.kind !== 'fields') return {};
-    const [notes, problems]: [string[], Problem[]] = [[], []];
+    const [notes, problems]: [string[], ComposeProblem[]] = [[], []];
     let wasRefused = false;
     const changed = mapFields(all, (network, key) => {
       if (network.kind !== 'fields') return network;
@@ -65,7 +65,7 @@ export function isUsed(tree: Tree, key: string): boolean {
   return [...fieldsOf(fieldAt(tree, 'services')).values()].some((service) => networksOf(service).includes(key));
 }
 
-function asOverlay(network: Fields, note: (name: string, follows: string) => void): Fields {
+function asOverlay(network: TreeFields, note: (name: string, follows: string) => void): TreeFields {
   const options = network.fields.get('driver_opts');
   const isOfBridge = (name: string): boolean => name.startsWith('com.docker.network.bridge.');
   for (const name of [...fieldsOf(options).keys()].filter(isOfBridge)) note(name, 'the network has no such setting');

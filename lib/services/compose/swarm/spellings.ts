@@ -1,13 +1,13 @@
-import type { Addition } from '../results.ts';
+import type { SpecAddition } from '../results.ts';
 import { adding, type Translation } from '../translation.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsOf,
   itemsOf,
   listTree,
   mapServices,
   type Tree,
+  type TreeFields,
   textOf,
   textsOf,
   textTree,
@@ -17,7 +17,7 @@ import {
 /** Rewrites values that Compose understands, but Docker refuses or takes for nothing. */
 export const spellings: Translation = {
   translate(given, project) {
-    const additions: Addition[] = [];
+    const additions: SpecAddition[] = [];
     let wasRefused = false;
     const tree = mapServices(given, (written, service) => {
       const rewritten = refusedForms(written);
@@ -50,7 +50,7 @@ export const spellings: Translation = {
 };
 
 /** The fields that Docker refuses in their form, each in one that it accepts. */
-function refusedForms({ fields }: Fields): Readonly<Record<string, Tree>> {
+function refusedForms({ fields }: TreeFields): Readonly<Record<string, Tree>> {
   const changes: Record<string, Tree> = {};
   const [hosts, health, ports] = ['extra_hosts', 'healthcheck', 'ports'].map((name) => fields.get(name));
   if (hosts !== undefined && [...fieldsOf(hosts).values()].some(({ kind }) => kind === 'list')) {

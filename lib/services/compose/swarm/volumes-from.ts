@@ -1,14 +1,14 @@
-import type { Problem } from '../problems.ts';
+import type { ComposeProblem } from '../problems.ts';
 import type { Translation } from '../translation.ts';
 import { mountTarget, splitMount } from '../values/mount-entry.ts';
 import {
-  type Fields,
   fieldAt,
   itemsOf,
   listTree,
   mapServices,
   oneOrMany,
   type Tree,
+  type TreeFields,
   textOf,
   textTree,
   withFields,
@@ -19,7 +19,7 @@ const NAMED = 'a named volume that both services mount';
 /** Gives a service the mounts of those in its `volumes_from`. */
 export const volumesFrom: Translation = {
   translate(given) {
-    const problems: Problem[] = [];
+    const problems: ComposeProblem[] = [];
     const known = new Map<string, readonly Tree[]>();
     const mountsOf = (name: string): readonly Tree[] => {
       const service = fieldAt(given, 'services', name);
@@ -55,7 +55,7 @@ export const volumesFrom: Translation = {
   },
 };
 
-function obstacleOf(tree: Fields, other: string, mounts: readonly Tree[]): string | undefined {
+function obstacleOf(tree: TreeFields, other: string, mounts: readonly Tree[]): string | undefined {
   if (fieldAt(tree, 'services', other) === undefined) return 'is not a service of this stack';
   const sourceOf = (mount: Tree) => textOf(fieldAt(mount, 'source')) ?? splitMount(textOf(mount) ?? '').source;
   const isShared = mounts.length > 0 && mounts.every((mount) => sourceOf(mount) !== undefined);

@@ -1,7 +1,7 @@
 import type { ComposeProblems } from '../problems.ts';
 import { needs } from '../variables/interpolate.ts';
 import { isBoolean, isValue } from './scalars.ts';
-import { type Fields, isNothing, mapTexts, type Text, type TreePath, unsetIn } from './tree.ts';
+import { isNothing, mapTexts, type TreeFields, type TreePath, type TreeText, unsetIn } from './tree.ts';
 
 /**
  * What Swarm needs at a place. Docker refuses everything else there.
@@ -62,7 +62,7 @@ const TYPES: Types = {
 };
 
 /** Gives each value the type that Swarm needs, also if it has quotes, or comes from a variable, which is always text. */
-export function withTypes(tree: Fields, problems: ComposeProblems): Fields {
+export function withTypes(tree: TreeFields, problems: ComposeProblems): TreeFields {
   return mapTexts(tree, (value, path) => {
     if (isNothing(value)) return value;
     const type = typeAt(path);
@@ -83,7 +83,7 @@ function typeAt(path: TreePath): Type {
   return typeof found === 'string' ? found : 'text';
 }
 
-function asText(value: Text, type: 'text' | 'scalar'): Text {
+function asText(value: TreeText, type: 'text' | 'scalar'): TreeText {
   if (!value.plain || !isValue(value.text)) return value;
   if (isBoolean(value.text)) return { ...value, text: value.text.toLowerCase(), plain: false };
   return type === 'text' ? { ...value, plain: false } : value;
@@ -109,13 +109,13 @@ export function bytesOf(text: string): number | undefined {
 
 /** Writes a value without quotes, so that Docker reads its type. */
 function asValue(
-  value: Text,
+  value: TreeText,
   type: 'integer' | 'number' | 'boolean' | 'bytes',
   path: TreePath,
   problems: ComposeProblems,
-): Text {
+): TreeText {
   const text = value.text.trim();
-  const refuse = (remedy: string): Text => {
+  const refuse = (remedy: string): TreeText => {
     const [unset] = unsetIn(value);
     const mistake = unset === undefined ? { found: 'has the wrong type', remedy } : needs(unset);
     problems.add(value.place, path, value.text, mistake.found, mistake.remedy);

@@ -1,7 +1,7 @@
-import type { Use } from '../variables/use.ts';
+import type { VariableUse } from '../variables/use.ts';
 
 /** Where something stands in a file. Line and column count from 1. */
-export interface Place {
+export interface FilePlace {
   /** The file as the user named it. */
   readonly file: string;
   readonly line: number;
@@ -12,49 +12,49 @@ export interface Place {
  * A Compose file after its aliases and merge keys were resolved. Scalars stay as typed (`0440`, `yes`, `1.10`), because
  * the Docker command line on the machine reads them by its own rules.
  */
-export type Tree = Text | List | Fields;
+export type Tree = TreeText | TreeList | TreeFields;
 
-export interface Text {
+export interface TreeText {
   readonly kind: 'text';
   readonly text: string;
   /** Typed without quotes. Then YAML decides whether it is text, a number, true, false or nothing. */
   readonly plain: boolean;
   /** What variables have given to it. */
-  readonly uses?: readonly Use[];
+  readonly uses?: readonly VariableUse[];
   /** Below `build`: why its variables could not be replaced. That only counts if the image is built. */
   readonly mistake?: { readonly found: string; readonly remedy: string };
-  readonly place: Place;
-  readonly merging?: Merging;
+  readonly place: FilePlace;
+  readonly merging?: MergeTag;
 }
 
-export interface List {
+export interface TreeList {
   readonly kind: 'list';
   readonly items: readonly Tree[];
-  readonly place: Place;
-  readonly merging?: Merging;
+  readonly place: FilePlace;
+  readonly merging?: MergeTag;
 }
 
-export interface Fields {
+export interface TreeFields {
   readonly kind: 'fields';
   readonly fields: ReadonlyMap<string, Tree>;
-  readonly place: Place;
-  readonly merging?: Merging;
+  readonly place: FilePlace;
+  readonly merging?: MergeTag;
 }
 
 /** Compose's tags for a file that overrides others: remove the field, or replace it as a whole. */
-export type Merging = 'reset' | 'override';
+export type MergeTag = 'reset' | 'override';
 
 export type TreePath = readonly (string | number)[];
 
-export function textTree(text: string, place: Place, plain = false): Text {
+export function textTree(text: string, place: FilePlace, plain = false): TreeText {
   return { kind: 'text', text, plain, place };
 }
 
-export function listTree(items: readonly Tree[], place: Place): List {
+export function listTree(items: readonly Tree[], place: FilePlace): TreeList {
   return { kind: 'list', items, place };
 }
 
-export function fieldsTree(fields: Iterable<readonly [string, Tree]>, place: Place): Fields {
+export function fieldsTree(fields: Iterable<readonly [string, Tree]>, place: FilePlace): TreeFields {
   return { kind: 'fields', fields: new Map(fields), place };
 }
 
@@ -90,7 +90,7 @@ export function textsOf(tree: Tree | undefined): readonly string[] {
 }
 
 /** All scalars in a value, in their order. */
-export function textsIn(tree: Tree): readonly Text[] {
+export function textsIn(tree: Tree): readonly TreeText[] {
   if (tree.kind === 'text') return [tree];
   return (tree.kind === 'list' ? tree.items : [...tree.fields.values()]).flatMap(textsIn);
 }
@@ -102,7 +102,7 @@ export function unsetIn(tree: Tree): readonly string[] {
 }
 
 /** A copy with only some of the fields. */
-export function filterFields(tree: Fields, keeps: (name: string) => boolean): Fields {
+export function filterFields(tree: TreeFields, keeps: (name: string) => boolean): TreeFields {
   return { ...tree, fields: new Map([...tree.fields].filter(([name]) => keeps(name))) };
 }
 
@@ -115,7 +115,7 @@ export function fieldAt(tree: Tree | undefined, ...path: TreePath): Tree | undef
 }
 
 /** A copy with other fields; a field that is `undefined` is removed. */
-export function withFields(tree: Fields, changes: Readonly<Record<string, Tree | undefined>>): Fields {
+export function withFields(tree: TreeFields, changes: Readonly<Record<string, Tree | undefined>>): TreeFields {
   const fields = new Map(tree.fields);
   for (const [name, value] of Object.entries(changes)) {
     if (value === undefined) fields.delete(name);
@@ -125,19 +125,19 @@ export function withFields(tree: Fields, changes: Readonly<Record<string, Tree |
 }
 
 /** A copy in which `change` has replaced each value of a mapping. */
-export function mapFields(tree: Fields, change: (value: Tree, name: string) => Tree): Fields {
+export function mapFields(tree: TreeFields, change: (value: Tree, name: string) => Tree): TreeFields {
   return { ...tree, fields: new Map([...tree.fields].map(([name, value]) => [name, change(value, name)])) };
 }
 
 /** The services that are mappings, by name. */
-export function servicesOf(tree: Fields): readonly (readonly [string, Fields])[] {
+export function servicesOf(tree: TreeFields): readonly (readonly [string, TreeFields])[] {
   return [...fieldsOf(tree.fields.get('services'))].flatMap(([name, service]) =>
     service.kind === 'fields' ? [[name, service] as const] : [],
   );
 }
 
 /** A copy in which `change` has replaced each service that is a mapping. */
-export function mapServices(tree: Fields, change: (service: Fields, name: string) => Tree): Fields {
+export function mapServices(tree: TreeFields, change: (service: TreeFields, name: string) => Tree): TreeFields {
   const services = tree.fields.get('services');
   if (services?.kind !== 'fields') return tree;
   const changed = mapFields(services, (service, name) => (service.kind === 'fields' ? change(service, name) : service));
@@ -145,7 +145,7 @@ export function mapServices(tree: Fields, change: (service: Fields, name: string
 }
 
 /** A copy with a value at a path. It creates the mappings on the way. */
-export function withPath(tree: Fields, [first, ...rest]: readonly [string, ...string[]], value: Tree): Fields {
+export function withPath(tree: TreeFields, [first, ...rest]: readonly [string, ...string[]], value: Tree): TreeFields {
   const [next, ...further] = rest;
   if (next === undefined) return withFields(tree, { [first]: value });
   const inner = tree.fields.get(first);
@@ -154,7 +154,7 @@ export function withPath(tree: Fields, [first, ...rest]: readonly [string, ...st
 }
 
 /** A copy in which `change` has replaced each scalar. */
-export function mapTexts(tree: Fields, change: (value: Text, path: TreePath) => Text): Fields {
+export function mapTexts(tree: TreeFields, change: (value: TreeText, path: TreePath) => TreeText): TreeFields {
   const visit = (value: Tree, path: TreePath): Tree => {
     if (value.kind === 'text') return change(value, path);
     if (value.kind === 'fields') return mapFields(value, (inner, name) => visit(inner, [...path, name]));

@@ -1,12 +1,12 @@
 import { MOST_IN_FILE, MOST_IN_VALUE, TOO_LONG } from '../limits.ts';
-import type { Problem } from '../problems.ts';
-import { bareUses, type Use, usesOfLine, usesOfText, type Variables, withUses } from './use.ts';
+import type { ComposeProblem } from '../problems.ts';
+import { bareUses, usesOfLine, usesOfText, type Variables, type VariableUse, withUses } from './use.ts';
 import { substitute } from './variables.ts';
 
 export interface DotEnv {
   readonly variables: Variables;
   /** By the name that a line sets, also if that stays unset. */
-  readonly uses: ReadonlyMap<string, readonly Use[]>;
+  readonly uses: ReadonlyMap<string, readonly VariableUse[]>;
   /** Of the file, and of what its references add. */
   readonly characters: number;
   /** The first references to variables without a value. They became empty texts, as in Compose. */
@@ -16,7 +16,7 @@ export interface DotEnv {
 interface Value {
   readonly value: string;
   /** `undefined` if it is as typed. */
-  readonly used: readonly Use[] | undefined;
+  readonly used: readonly VariableUse[] | undefined;
 }
 
 /** A line that Compose can't read either. */
@@ -34,7 +34,7 @@ export class DotEnvError extends Error {
     this.remedy = remedy;
   }
 
-  problemIn(file: string): Problem {
+  problemIn(file: string): ComposeProblem {
     return { place: { file, line: this.line, column: 1 }, path: [], found: this.found, remedy: this.remedy };
   }
 }
@@ -75,7 +75,7 @@ const ESCAPED: Readonly<Record<string, string>> = {
  */
 export function parseDotEnv(given: string, environment: Variables, earlier: Variables = {}): DotEnv {
   const text = given.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
-  const uses = new Map<string, readonly Use[]>();
+  const uses = new Map<string, readonly VariableUse[]>();
   const own: Record<string, string> = withUses(Object.create(null), uses);
   let characters = text.length;
   const empty: { readonly line: number; readonly name: string }[] = [];

@@ -1,6 +1,6 @@
 import { MOST_IN_VALUE, TOO_LONG } from '../limits.ts';
 import { MOST_TOLD, parseDotEnv } from './dotenv.ts';
-import { bareUses, type Use, usesOfText, type Variables } from './use.ts';
+import { bareUses, usesOfText, type Variables, type VariableUse } from './use.ts';
 
 interface Mistake {
   readonly line: number;
@@ -12,7 +12,7 @@ export interface EnvFile {
   /** The last line of a name counts. */
   readonly values: ReadonlyMap<string, string>;
   /** By the name that a line sets, also if that stays unset. */
-  readonly uses: ReadonlyMap<string, readonly Use[]>;
+  readonly uses: ReadonlyMap<string, readonly VariableUse[]>;
   /** The first lines that don't count, with the reason. */
   readonly mistakes: readonly Mistake[];
 }
@@ -40,7 +40,7 @@ function unquoted(typed: string): string {
  */
 export function parseEnvFile(text: string, environment: Variables): EnvFile {
   const values = new Map<string, string>();
-  const uses = new Map<string, readonly Use[]>();
+  const uses = new Map<string, readonly VariableUse[]>();
   const mistakes: Mistake[] = [];
   const lines = text.replace(/^\uFEFF/, '').split(/\r?\n/);
   for (const [index, whole] of lines.entries()) {

@@ -3,40 +3,46 @@ import { READING_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { createScale } from '../limits.ts';
 import { type LocalFiles, readNamedText } from '../local-files.ts';
-import type { Problem } from '../problems.ts';
+import type { ComposeProblem } from '../problems.ts';
 import { LAYERS } from '../read/merge.ts';
-import type { Reading, ReadingWish, ServiceUse } from '../results.ts';
+import type { EnvFileReading, ReadingWish, ServiceUse } from '../results.ts';
 import { hasForeignBraces, withBracesKept } from '../swarm/templates.ts';
 import type { Translation } from '../translation.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsOf,
   itemsOf,
   mapServices,
   servicesOf,
   type Tree,
+  type TreeFields,
   textOf,
   textsIn,
   withFields,
 } from '../values/tree.ts';
-import { composeEnvironment, type Environment, literalEnvironment, type Sources, textsByName } from './environment.ts';
+import {
+  composeEnvironment,
+  type EnvironmentSources,
+  literalEnvironment,
+  type ServiceEnvironment,
+  textsByName,
+} from './environment.ts';
 import { usesAt } from './service-uses.ts';
 
 const SETTING = ['x-everswarm', 'env_file'] as const;
-const settingFor = (reading: Reading): string => `\`${SETTING[0]}: { ${SETTING[1]}: ${reading} }\``;
+const settingFor = (reading: EnvFileReading): string => `\`${SETTING[0]}: { ${SETTING[1]}: ${reading} }\``;
 
 /** Only the setting changes the reading of a stack that runs. @param running its services */
 export function readingOf(
   { chosen, atFirst }: ReadingWish,
   running: readonly { readonly labels: Readonly<Record<string, string>> }[] = [],
-): Reading {
+): EnvFileReading {
   if (chosen !== undefined || running.length === 0) return chosen ?? atFirst;
   return running.some(({ labels }) => labels[READING_LABEL] === 'compose') ? 'compose' : 'literal';
 }
 
 interface Facts {
-  readonly texts: Sources['texts'];
+  readonly texts: EnvironmentSources['texts'];
   readonly running: LocalFiles['running'];
 }
 
@@ -86,7 +92,7 @@ export const environments: Translation<Facts> = {
 };
 
 /** A whole `env_file` counts as a variable, too: an optional one can be missing, and a script can leave one empty. */
-function usesOf(service: string, fields: Fields, { values, files }: Environment): readonly ServiceUse[] {
+function usesOf(service: string, fields: TreeFields, { values, files }: ServiceEnvironment): readonly ServiceUse[] {
   const texts = new Map<string, Tree>([...files.flatMap(({ unset }) => [...unset]), ...fieldsOf(values)]);
   const ofFiles = itemsOf(fields.fields.get('env_file')).map((entry): ServiceUse => {
     const name = textOf(fieldAt(entry, 'path')) ?? '';
@@ -96,7 +102,7 @@ function usesOf(service: string, fields: Fields, { values, files }: Environment)
   return [...[...texts].flatMap(([name, text]) => usesAt(service, ['environment', name], textsIn(text))), ...ofFiles];
 }
 
-async function readTexts(tree: Fields, files: LocalFiles): Promise<Sources['texts']> {
+async function readTexts(tree: TreeFields, files: LocalFiles): Promise<EnvironmentSources['texts']> {
   const texts = new Map<string, string>();
   const tried = new Set<string>();
   for (const [service, fields] of servicesOf(tree)) {
@@ -117,7 +123,10 @@ async function readTexts(tree: Fields, files: LocalFiles): Promise<Sources['text
   return texts;
 }
 
-function settingOf(tree: Fields): { readonly chosen: Reading | undefined; readonly problems: readonly Problem[] } {
+function settingOf(tree: TreeFields): {
+  readonly chosen: EnvFileReading | undefined;
+  readonly problems: readonly ComposeProblem[];
+} {
   const given = fieldAt(tree, ...SETTING);
   const all = tree.fields.get(SETTING[0]);
   if (all !== undefined && all.kind !== 'fields') {
@@ -142,13 +151,16 @@ function settingOf(tree: Fields): { readonly chosen: Reading | undefined; readon
 }
 
 interface Readings {
-  readonly service: Fields;
-  readonly literal: Environment;
-  readonly compose: Environment;
+  readonly service: TreeFields;
+  readonly literal: ServiceEnvironment;
+  readonly compose: ServiceEnvironment;
 }
 
 /** The names of the variables that the readings disagree about, by their file. None: Compose can't read the file. */
-function differencesOf(all: readonly Readings[], texts: Sources['texts']): ReadonlyMap<string, ReadonlySet<string>> {
+function differencesOf(
+  all: readonly Readings[],
+  texts: EnvironmentSources['texts'],
+): ReadonlyMap<string, ReadonlySet<string>> {
   const byFile = new Map<string, Set<string>>();
   const words = new Map(
     [...texts].map(([file, text]) => [file, new Set([...text.split(/[\s=]/), ...text.split(/[\s=:]/)])]),

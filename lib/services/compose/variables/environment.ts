@@ -1,8 +1,7 @@
-import { MOST_IN_FILE, type Weigh } from '../limits.ts';
-import type { Problem } from '../problems.ts';
+import { type CountSize, MOST_IN_FILE } from '../limits.ts';
+import type { ComposeProblem } from '../problems.ts';
 import { LAYERS, mergeServices, withoutResets } from '../read/merge.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsOf,
   fieldsTree,
@@ -10,18 +9,19 @@ import {
   isNothing,
   itemsOf,
   listTree,
-  type Text,
   type Tree,
+  type TreeFields,
+  type TreeText,
   textOf,
   textTree,
   withFields,
 } from '../values/tree.ts';
 import { DotEnvError, parseDotEnv, TooLongError } from './dotenv.ts';
 import { parseEnvFile } from './env-file.ts';
-import { bareUses, overlay, type Use, type Variables, valueIn } from './use.ts';
+import { bareUses, overlay, type Variables, type VariableUse, valueIn } from './use.ts';
 
 /** Makes a mapping of `environment`. A name without a value takes it from the variables, and stays unset without one. */
-export function withEnvironmentMapping(service: Fields, variables: Variables): Fields {
+export function withEnvironmentMapping(service: TreeFields, variables: Variables): TreeFields {
   const environment = service.fields.get('environment');
   if (environment === undefined) return service;
   const values = givenValues(environment).map(([name, value]) => {
@@ -45,24 +45,24 @@ function givenValues(environment: Tree): readonly (readonly [string, Tree])[] {
 }
 
 /** Remembers what this one file says, because the literal reading puts each `env_file` in place before the merge. */
-export function withLayer(service: Fields): Fields {
+export function withLayer(service: TreeFields): TreeFields {
   const layer = filterFields(service, (name) => name === 'environment' || name === 'env_file');
   return layer.fields.size === 0 ? service : withFields(service, { [LAYERS]: listTree([layer], service.place) });
 }
 
 /** What the readings need. */
-export interface Sources {
+export interface EnvironmentSources {
   /** By the path in the Compose file. */
   readonly texts: ReadonlyMap<string, string>;
   readonly variables: Variables;
   /** Gets each file, each time that it is read. */
-  readonly weigh: Weigh;
+  readonly weigh: CountSize;
 }
 
-export interface Environment {
+export interface ServiceEnvironment {
   /** `undefined` if the service has none. */
   readonly values: Tree | undefined;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ComposeProblem[];
   readonly notes: readonly string[];
   readonly files: readonly ReadFile[];
   /** A file has a problem because of its length. */
@@ -72,15 +72,15 @@ export interface Environment {
 /** What an `env_file` says. */
 export interface ReadFile {
   readonly name: string;
-  readonly values: ReadonlyMap<string, Text>;
+  readonly values: ReadonlyMap<string, TreeText>;
   /** The names alone that have no variable. Each text is empty. */
-  readonly unset: ReadonlyMap<string, Text>;
+  readonly unset: ReadonlyMap<string, TreeText>;
 }
 
 function readFileOf(
   { name: file, entry }: EnvFile,
   values: ReadonlyMap<string, string | undefined>,
-  uses: ReadonlyMap<string, readonly Use[]>,
+  uses: ReadonlyMap<string, readonly VariableUse[]>,
 ): ReadFile {
   const lines = (names: readonly string[]) =>
     new Map(
@@ -100,7 +100,7 @@ interface EnvFile {
   readonly entry: Tree;
 }
 
-function envFilesOf(service: Tree, { texts }: Sources): readonly EnvFile[] {
+function envFilesOf(service: Tree, { texts }: EnvironmentSources): readonly EnvFile[] {
   return itemsOf(fieldAt(service, 'env_file')).flatMap((entry) => {
     const name = textOf(fieldAt(entry, 'path')) ?? '';
     const text = texts.get(name);
@@ -108,7 +108,7 @@ function envFilesOf(service: Tree, { texts }: Sources): readonly EnvFile[] {
   });
 }
 
-function readLiterally(file: EnvFile, { variables, weigh }: Sources, problems: Problem[]): ReadFile {
+function readLiterally(file: EnvFile, { variables, weigh }: EnvironmentSources, problems: ComposeProblem[]): ReadFile {
   const { name, text, entry } = file;
   const { values, uses, mistakes } = parseEnvFile(text, variables);
   const characters = [...values.values()].reduce((sum, value) => sum + value.length, 0);
@@ -119,8 +119,8 @@ function readLiterally(file: EnvFile, { variables, weigh }: Sources, problems: P
 }
 
 /** As `docker stack deploy` reads it: values stay as typed, and a later file's `env_file` overrides all before it. */
-export function literalEnvironment(service: Fields, sources: Sources): Environment {
-  const problems: Problem[] = [];
+export function literalEnvironment(service: TreeFields, sources: EnvironmentSources): ServiceEnvironment {
+  const problems: ComposeProblem[] = [];
   const files: ReadFile[] = [];
   const layers = itemsOf(service.fields.get(LAYERS)).map((layer) => {
     const own = envFilesOf(layer, sources).map((file) => readLiterally(file, sources, problems));
@@ -137,7 +137,7 @@ export function literalEnvironment(service: Fields, sources: Sources): Environme
 }
 
 /** As `docker compose` reads it: with quotes, comments and references, and `environment` counts more than all files. */
-export function composeEnvironment(service: Fields, sources: Sources): Environment {
+export function composeEnvironment(service: TreeFields, sources: EnvironmentSources): ServiceEnvironment {
   const [written, envFile] = [service.fields.get('environment'), service.fields.get('env_file')];
   const files = envFilesOf(service, sources);
   const known = files.length === 0 ? {} : overlay(textsByName(fieldsOf(written)), sources.variables);
@@ -152,7 +152,7 @@ export function composeEnvironment(service: Fields, sources: Sources): Environme
     }
   };
   let isTooLong = false;
-  const [problems, notes]: [Problem[], string[]] = [[], []];
+  const [problems, notes]: [ComposeProblem[], string[]] = [[], []];
   for (const file of files) {
     const { name, text, entry } = file;
     if (textOf(fieldAt(entry, 'format')) === 'raw') {

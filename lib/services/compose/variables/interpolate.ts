@@ -1,8 +1,8 @@
 import type { Mask } from '../../../base/text/mask.ts';
 import { maskAsTyped } from '../leaks/secret-values.ts';
-import { TOO_LONG, type Weigh } from '../limits.ts';
+import { type CountSize, TOO_LONG } from '../limits.ts';
 import { type ComposeProblems, throwProblems } from '../problems.ts';
-import { type Fields, mapTexts, type Text, type TreePath } from '../values/tree.ts';
+import { mapTexts, type TreeFields, type TreePath, type TreeText } from '../values/tree.ts';
 import type { Variables } from './use.ts';
 import { substitute } from './variables.ts';
 
@@ -11,7 +11,7 @@ interface Known {
   /** Only for references without a default. */
   readonly fallbacks: Variables;
   /** Gets what the variables add. */
-  readonly weigh: Weigh;
+  readonly weigh: CountSize;
   readonly mask?: Mask | undefined;
 }
 
@@ -20,12 +20,12 @@ interface Known {
  * @throws SpecError if that makes a value or the files too long
  */
 export function interpolate(
-  file: Fields,
+  file: TreeFields,
   { variables, fallbacks, weigh, mask }: Known,
   problems: ComposeProblems,
-): { readonly tree: Fields; readonly lacksValues: boolean } {
+): { readonly tree: TreeFields; readonly lacksValues: boolean } {
   let lacksValues = false;
-  const tree = mapTexts(file, (value: Text, path: TreePath): Text => {
+  const tree = mapTexts(file, (value: TreeText, path: TreePath): TreeText => {
     if (!value.text.includes('$')) return value;
     const isBuild = path[0] === 'services' && path[2] === 'build';
     const first = substitute(value.text, variables);

@@ -4,14 +4,14 @@ import { mountOf } from '../mounts/binds.ts';
 import { LAYERS } from '../read/merge.ts';
 import type { ServiceUse } from '../results.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsOf,
   isNothing,
   itemsOf,
-  type Text,
   type Tree,
+  type TreeFields,
   type TreePath,
+  type TreeText,
   textOf,
   textsIn,
 } from '../values/tree.ts';
@@ -25,7 +25,7 @@ const AROUND = 12;
 export const bare = (text: string): string => text.replace(/[\s"'\\]+/g, '');
 
 /** The uses in texts that a service gets as one. */
-export function usesAt(service: string, path: TreePath, texts: readonly Text[]): readonly ServiceUse[] {
+export function usesAt(service: string, path: TreePath, texts: readonly TreeText[]): readonly ServiceUse[] {
   let whole = '';
   const found = texts.flatMap(({ text, place, uses = [] }) => {
     whole += text;
@@ -54,7 +54,7 @@ export function usesAt(service: string, path: TreePath, texts: readonly Text[]):
 }
 
 /** The entries at the top of the files that a service or a build refers to, each with the path of the reference. */
-export function objectsOf(user: Tree | undefined, tree: Fields) {
+export function objectsOf(user: Tree | undefined, tree: TreeFields) {
   return (['secrets', 'configs', 'volumes'] as const).flatMap((section) =>
     itemsOf(fieldAt(user, section)).flatMap((item, index) => {
       const key = section === 'volumes' ? mountOf(item).source : sourceOf(item);
@@ -68,7 +68,7 @@ const COMMANDS = /^(command|entrypoint|healthcheck\/test)$/;
 const MAPPINGS = /^(labels|deploy\/labels)$/;
 
 /** The uses of a service, without those of its environment: they depend on the reading of `env_file`. */
-export function usesOfService(service: string, tree: Fields, variables: Variables): readonly ServiceUse[] {
+export function usesOfService(service: string, tree: TreeFields, variables: Variables): readonly ServiceUse[] {
   const named = (name: string, { place }: Tree, path: TreePath): readonly ServiceUse[] =>
     bareUses(variables, name).map((use) => ({ ...use, service, path, place }));
   const argument = (value: Tree, key: string | number, path: TreePath): readonly ServiceUse[] => {

@@ -1,5 +1,5 @@
 /** What one variable has given to a text. */
-export interface Use {
+export interface VariableUse {
   readonly name: string;
   /**
    * - `value`: its value.
@@ -22,10 +22,10 @@ export interface Use {
 export const MOST_USES = 100;
 
 /** What is missing in the values of variables that files have set. */
-const GAPS = new WeakMap<Variables, (name: string) => readonly Use[]>();
+const GAPS = new WeakMap<Variables, (name: string) => readonly VariableUse[]>();
 
 /** Remembers which uses the lines of these variables have. */
-export function withUses<T extends Variables>(variables: T, uses: ReadonlyMap<string, readonly Use[]>): T {
+export function withUses<T extends Variables>(variables: T, uses: ReadonlyMap<string, readonly VariableUse[]>): T {
   GAPS.set(variables, (name) => (uses.get(name) ?? []).filter(({ gives }) => gives !== 'value'));
   return variables;
 }
@@ -43,24 +43,24 @@ export function valueIn(variables: Variables, name: string): string | undefined 
 }
 
 /** The uses of a text that is the value of this variable. */
-export function usesOf(variables: Variables, name: string): readonly Use[] {
+export function usesOf(variables: Variables, name: string): readonly VariableUse[] {
   const value = valueIn(variables, name);
   if (!value) return [{ name, gives: value === undefined ? 'unset' : 'empty', rest: 0 }];
   return [{ name, gives: 'value', value, rest: 0 }, ...(GAPS.get(variables)?.(name) ?? [])];
 }
 
 /** The same for a name alone. */
-export function bareUses(variables: Variables, name: string): readonly Use[] {
+export function bareUses(variables: Variables, name: string): readonly VariableUse[] {
   return usesOf(variables, name).map((use) => ({ ...use, isBare: true }));
 }
 
 /** Gives the uses in a line of a file the name that it sets. That of a reference may be the end of a password. */
-export function usesOfLine(name: string, uses: readonly Use[]): readonly Use[] {
+export function usesOfLine(name: string, uses: readonly VariableUse[]): readonly VariableUse[] {
   return uses.map((use) => ({ ...use, name, gives: ['unset', 'empty'].includes(use.gives) ? 'part' : use.gives }));
 }
 
 /** The same for a line without a reference. A script that writes `TOKEN=$TOKEN` into a file can leave it empty. */
-export function usesOfText(name: string, isEmpty: boolean): readonly Use[] {
+export function usesOfText(name: string, isEmpty: boolean): readonly VariableUse[] {
   return isEmpty ? [{ name, gives: 'empty', rest: 0 }] : [];
 }
 

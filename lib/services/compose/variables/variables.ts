@@ -1,11 +1,11 @@
 import { MOST_IN_VALUE } from '../limits.ts';
-import { MOST_USES, type Use, usesOf, type Variables, valueIn } from './use.ts';
+import { MOST_USES, usesOf, type Variables, type VariableUse, valueIn } from './use.ts';
 
 export interface Substitution {
   readonly text: string;
   /** Variables that the text needs, but that have no value. */
   readonly missing: readonly MissingVariable[];
-  readonly uses: readonly Use[];
+  readonly uses: readonly VariableUse[];
   /** A reference that can't be read, e.g. `${TAG`. */
   readonly invalid: string | undefined;
   /** Its variables make it longer than a value may be. Then `text` is empty. */
@@ -44,9 +44,9 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
   const parsed = parseTemplate(text);
   if (typeof parsed === 'string') return { text, missing: [], uses: [], invalid: parsed };
   const missing: MissingVariable[] = [];
-  const found = new Map<string, { readonly use: Use; readonly at: number }>();
+  const found = new Map<string, { readonly use: VariableUse; readonly at: number }>();
   let [whole, added, gaps] = ['', 0, 0];
-  const note = (uses: readonly Use[]): void => {
+  const note = (uses: readonly VariableUse[]): void => {
     for (const use of uses) {
       if (use.gives !== 'value' && ++gaps > MOST_USES) return;
       const at = whole.length - use.rest;

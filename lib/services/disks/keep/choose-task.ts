@@ -3,11 +3,11 @@ import { OperateError } from '../../../operate/errors.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { mountsOf } from '../../docker/service-spec.ts';
 import { givenUpBy, risksOf } from '../../rules/data/at-risk.ts';
-import { containersOf, type Look, lookIntoTasks } from '../../swarm/look.ts';
+import { type AskEngines, containersOf, lookIntoTasks } from '../../swarm/look.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
 
-export interface Asking {
-  readonly look: Look;
+export interface TaskChoiceOptions {
+  readonly look: AskEngines;
   /** With all volumes of the folders, a person does without the data of the further replicas. */
   readonly skip: readonly string[];
 }
@@ -17,7 +17,11 @@ export interface Asking {
  * @param volumes by path
  * @throws OperateError `UnfitDisk`, `NeedsDeploy`
  */
-export async function taskWithData(user: VolumeUser, volumes: ReadonlyMap<string, string>, { look, skip }: Asking) {
+export async function taskWithData(
+  user: VolumeUser,
+  volumes: ReadonlyMap<string, string>,
+  { look, skip }: TaskChoiceOptions,
+) {
   const { name, service, guarded } = user;
   const paths = [...volumes.keys()];
   const isKept = (file: string): boolean => paths.some((path) => below(path, file) !== undefined);

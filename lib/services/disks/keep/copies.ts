@@ -5,7 +5,7 @@ import { mountOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
 
 /** A machine's local volume. */
-export interface Copy {
+export interface LocalVolumeCopy {
   readonly machine: MachineNow;
   /** E.g. `10.42.0.10 (in use)`. */
   readonly words: string;
@@ -14,10 +14,10 @@ export interface Copy {
 }
 
 /** The machines that are known to have a local volume: by the tasks that Swarm remembers, and by the controller. */
-export function copiesOf(volume: string, users: readonly VolumeUser[], facts: VolumeFacts): readonly Copy[] {
+export function copiesOf(volume: string, users: readonly VolumeUser[], facts: VolumeFacts): readonly LocalVolumeCopy[] {
   const ran = users.filter((user) => mountOf(user, volume) !== undefined).flatMap((user) => user.ran);
   const reported = facts.records.get(volume)?.obstacle?.localOn ?? [];
-  return facts.machines.flatMap((machine): readonly Copy[] => {
+  return facts.machines.flatMap((machine): readonly LocalVolumeCopy[] => {
     const idle = ran.filter(({ instanceId }) => instanceId === machine.instanceId).map(({ idleMs = -1 }) => idleMs);
     if (idle.length === 0)
       return reported.includes(machine.instanceId) ? [{ machine, words: machine.name, isClaimed: true }] : [];
@@ -35,7 +35,7 @@ export function machineNamed(name: string, { machines }: VolumeFacts): MachineNo
 }
 
 /** The only copy. The one in use may be the empty one that a moved task began, so it doesn't win. */
-export function onlyCopy(volume: string, [copy, ...more]: readonly Copy[]): MachineNow {
+export function onlyCopy(volume: string, [copy, ...more]: readonly LocalVolumeCopy[]): MachineNow {
   if (copy !== undefined && more.length === 0) return copy.machine;
   const remedy = 'Name the machine that has the data with --from, or begin without data with --empty.';
   if (copy === undefined)

@@ -8,14 +8,14 @@ import { type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { volumeFor, withVolumes } from '../../rules/unnamed/mounts.ts';
 import { stayWithDisk } from '../../rules/unnamed/stay-with-disk.ts';
-import { type CopyRequest, copyOut } from '../../swarm/manager.ts';
+import { copyOut, type FolderCopyRequest } from '../../swarm/manager.ts';
 import { onMachine } from '../../swarm/session.ts';
 import { mountOf, outlineOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
-import { type Asking, taskWithData } from './choose-task.ts';
+import { type TaskChoiceOptions, taskWithData } from './choose-task.ts';
 
 /** Folders of a container that get disks. Each becomes a local volume first, and then goes the way of one. */
-export interface Folders {
+export interface FoldersToKeep {
   /** The full name. */
   readonly service: string;
   /** The volumes by path. */
@@ -27,7 +27,7 @@ export interface Folders {
  * @returns `undefined` for the name of one volume
  * @throws OperateError
  */
-export function foldersNamed(operands: readonly string[], users: readonly VolumeUser[]): Folders | undefined {
+export function foldersNamed(operands: readonly string[], users: readonly VolumeUser[]): FoldersToKeep | undefined {
   const named = operands.flatMap((operand) => {
     const [, service, path] = /^([^:]+):(.*)$/s.exec(operand) ?? [];
     return service === undefined || path === undefined ? [] : [{ service, path: normal(path) }];
@@ -62,7 +62,7 @@ export function foldersNamed(operands: readonly string[], users: readonly Volume
 }
 
 /** The service as if it had these folders as local volumes. */
-export function withFolders(user: VolumeUser, folders: Folders | undefined): VolumeUser {
+export function withFolders(user: VolumeUser, folders: FoldersToKeep | undefined): VolumeUser {
   if (folders?.service !== user.name) return user;
   const isBegun = [...folders.volumes.values()].every((volume) => mountOf(user, volume));
   const stack = user.labels[STACK_LABEL] ?? '';
@@ -84,7 +84,7 @@ export function withFolders(user: VolumeUser, folders: Folders | undefined): Vol
 }
 
 /** A copy out of a container. */
-export interface CopyOut extends CopyRequest {
+export interface CopyOut extends FolderCopyRequest {
   readonly machine: string;
 }
 
@@ -93,9 +93,9 @@ export interface CopyOut extends CopyRequest {
  * @throws OperateError `UnfitDisk`
  */
 export async function copyOutOf(
-  folders: Folders,
+  folders: FoldersToKeep,
   users: readonly VolumeUser[],
-  { facts, ...asking }: Asking & { readonly facts: VolumeFacts },
+  { facts, ...asking }: TaskChoiceOptions & { readonly facts: VolumeFacts },
 ): Promise<CopyOut | undefined> {
   const user = users.find(({ name }) => name === folders.service);
   const left = [...folders.volumes].filter(

@@ -2,21 +2,21 @@ import { STACK_LABEL } from '../../../base/names.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { shortName } from '../../docker/service-spec.ts';
-import { givenUpBy, type Risk, rescueCommand, risksInWords, risksOf } from '../../rules/data/at-risk.ts';
+import { type DataRisk, givenUpBy, rescueCommand, risksInWords, risksOf } from '../../rules/data/at-risk.ts';
 import { volumeFor } from '../../rules/unnamed/mounts.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
 import type { KeepPlan } from './plan-keep.ts';
 import { needsWrite } from './rewrite.ts';
 
 /** The data without a disk in the tasks that `volumes keep` ends, apart from the folders that it keeps. */
-export function otherData(plan: KeepPlan): readonly { readonly user: VolumeUser; readonly risk: Risk }[] {
+export function otherData(plan: KeepPlan): readonly { readonly user: VolumeUser; readonly risk: DataRisk }[] {
   const { users, seen, folders } = plan;
   return users
     .filter((user) => needsWrite(user, plan))
     .flatMap((user) => {
       const kept = folders?.service === user.name ? [...folders.volumes.keys()] : [];
       // The copy of a folder leaves out the mounts inside it.
-      const isKept = (risk: Risk) =>
+      const isKept = (risk: DataRisk) =>
         kept.some((path) => below(path, risk.path) !== undefined && !below(path, risk.place));
       return risksOf(user.service.Spec, seen?.get(user.name) ?? [], givenUpBy(user.service.Spec))
         .filter((risk) => risk.file !== undefined && !isKept(risk))

@@ -7,14 +7,14 @@ import { OperateError } from '../../../operate/errors.ts';
 import { shortName } from '../../docker/service-spec.ts';
 import { type HomeNow, type MachineNow, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { rivalInWords, rivalsOf } from '../../rules/data/one-writer.ts';
-import { fittingHomes, type Need, whyNoHome } from '../../rules/disks/fit.ts';
+import { fittingHomes, type HomeRequirements, whyNoHome } from '../../rules/disks/fit.ts';
 import { usersOf } from '../../rules/disks/services.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
 import { mayLose, mountOf, tiedVolumes, volumesOf, wishOf } from '../../swarm/specs/mounts.ts';
 import { whyCrowded } from '../../swarm/specs/sharing.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
-import { type Copy, copiesOf, machineNamed, onlyCopy } from './copies.ts';
-import type { Folders } from './folders.ts';
+import { copiesOf, type LocalVolumeCopy, machineNamed, onlyCopy } from './copies.ts';
+import type { FoldersToKeep } from './folders.ts';
 
 export interface KeepRequest {
   readonly volume: string;
@@ -30,7 +30,7 @@ export interface NewCopy extends DiskWish {
   /** `undefined`: the disk begins empty. */
   readonly from: MachineNow | undefined;
   /** All that are known, also the one in `from`. */
-  readonly copies: readonly Copy[];
+  readonly copies: readonly LocalVolumeCopy[];
 }
 
 export interface KeepPlan {
@@ -45,7 +45,7 @@ export interface KeepPlan {
   readonly wishes: readonly DiskWish[];
   readonly users: readonly VolumeUser[];
   /** @default all are named volumes already */
-  readonly folders?: Folders | undefined;
+  readonly folders?: FoldersToKeep | undefined;
   /** The tasks of the users, by their full names. @default no machine was asked */
   readonly seen?: ReadonlyMap<string, readonly TaskSeen[]>;
 }
@@ -167,7 +167,7 @@ function sizeOf(volume: string, request: KeepRequest, users: readonly VolumeUser
 }
 
 interface Placing {
-  readonly need: Need;
+  readonly need: HomeRequirements;
   readonly volumes: readonly string[];
   /** The homes of those that have a disk. */
   readonly fixed: readonly string[];

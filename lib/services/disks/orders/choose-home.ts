@@ -11,14 +11,14 @@ import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { copiedBy } from '../../rules/disks/copy-steps.ts';
 import { fittingHomes, unmetConstraint, whyNoHome } from '../../rules/disks/fit.ts';
-import type { Known } from '../../swarm/answers.ts';
+import type { SwarmInventory } from '../../swarm/answers.ts';
 import { readKnown } from '../../swarm/manager.ts';
 import { withSession } from '../../swarm/session.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { followedVolume, tiedVolumes } from '../../swarm/specs/mounts.ts';
 
 /** Volumes that must have the same home, because services connect them. */
-export interface Household {
+export interface ConnectedVolumes {
   /** The one that a person named comes first. */
   readonly volumes: readonly string[];
   /** All that run beside these disks. */
@@ -28,14 +28,14 @@ export interface Household {
 }
 
 /** Asks a manager for the constraints of the services, if the volume has any. @throws OperateError `NoWorkingManager` */
-export async function readHousehold(operator: Operator, cluster: Cluster, volume: string): Promise<Household> {
+export async function readHousehold(operator: Operator, cluster: Cluster, volume: string): Promise<ConnectedVolumes> {
   if (servicesOf(cluster, volume)?.length === 0) return { volumes: [volume], services: [] };
   const { services } = await withSession(operator, readKnown);
   return { ...householdOf(services, volume), steps: stepsBeside(services, volume) };
 }
 
-/** `Household.steps` */
-export function stepsBeside(all: Known['services'], volume: string): NonNullable<Household['steps']> {
+/** `ConnectedVolumes.steps` */
+export function stepsBeside(all: SwarmInventory['services'], volume: string): NonNullable<ConnectedVolumes['steps']> {
   const users = all.filter(({ constraints }) => constraints.some((one) => followedVolume(one) === volume));
   return all
     .filter(({ labels }) => users.some((user) => user.labels[STACK_LABEL] === labels[STACK_LABEL]))
@@ -43,8 +43,8 @@ export function stepsBeside(all: Known['services'], volume: string): NonNullable
     .map(({ name, labels: Labels }) => ({ name, runsOnce: runsOnce({ Labels }) }));
 }
 
-export function householdOf(all: Household['services'], volume: string): Household {
-  const volumesOf = ({ constraints }: Household['services'][number]) =>
+export function householdOf(all: ConnectedVolumes['services'], volume: string): ConnectedVolumes {
+  const volumesOf = ({ constraints }: ConnectedVolumes['services'][number]) =>
     constraints.flatMap((one) => followedVolume(one) ?? []);
   const volumes = tiedVolumes(volume, all.map(volumesOf));
   const services = all
@@ -54,7 +54,7 @@ export function householdOf(all: Household['services'], volume: string): Househo
 }
 
 /** The home that a person named. @throws OperateError `UnfitHome` if it can't take these volumes */
-export function namedHome(cluster: Cluster, logicalId: string, household: Household): Home {
+export function namedHome(cluster: Cluster, logicalId: string, household: ConnectedVolumes): Home {
   const homes = homesOf(cluster.committed);
   const home = homes.find((one) => one.logicalId === logicalId);
   const fitting = homesFor(cluster, household).map((one) => `${one.logicalId} (${one.zone})`);
@@ -73,7 +73,7 @@ export function namedHome(cluster: Cluster, logicalId: string, household: Househ
 }
 
 /** The homes that can take these volumes, the best first. */
-export function homesFor(cluster: Cluster, household: Household): readonly Home[] {
+export function homesFor(cluster: Cluster, household: ConnectedVolumes): readonly Home[] {
   const homes = homesOf(cluster.committed).map((home) => ({
     ...home,
     instanceId: liveMachineAt(cluster, home.logicalId)?.id,
@@ -82,17 +82,17 @@ export function homesFor(cluster: Cluster, household: Household): readonly Home[
 }
 
 /** Why no home fits, as a remedy. */
-export function noHome(homes: readonly Home[], household: Household): string {
+export function noHome(homes: readonly Home[], household: ConnectedVolumes): string {
   const { found, remedy } = whyNoHome(homes, needOf(household));
   return `No home fits: ${found}. First ${remedy}.`;
 }
 
-function needOf({ volumes, services }: Household) {
+function needOf({ volumes, services }: ConnectedVolumes) {
   return { constraints: services.flatMap(({ constraints }) => constraints), architectures: [], disks: volumes.length };
 }
 
 /** The home of each other disk. One that moves counts at both. */
-function takenHomes({ records }: Cluster, { volumes }: Household): readonly string[] {
+function takenHomes({ records }: Cluster, { volumes }: ConnectedVolumes): readonly string[] {
   return [...(records.disks?.values() ?? [])]
     .filter(({ volume, state }) => state !== 'ended' && !volumes.includes(volume))
     .flatMap(({ volume, home }) => {

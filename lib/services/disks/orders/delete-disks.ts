@@ -9,8 +9,8 @@ import { recordOf } from '../../../operate/disks/disk-situation.ts';
 import { OperateError, refuseUnreadable } from '../../../operate/errors.ts';
 import { logDecision, type Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
-import type { Deletion } from './propose-deletion.ts';
-import { awaitSnapshots, takeSnapshot, type Watcher } from './take-snapshots.ts';
+import type { VolumeDeletion } from './propose-deletion.ts';
+import { awaitSnapshots, type SnapshotWatcher, takeSnapshot } from './take-snapshots.ts';
 
 /** AWS recommends smaller requests than the 1,000 ids that CreateTags takes. */
 const IDS_PER_CALL = 200;
@@ -23,7 +23,7 @@ const LAST = { kind: 'last' } as const;
  */
 export async function checkRights(
   { aws: { ec2 }, cluster }: Operator,
-  { volume, disks, backups }: Deletion,
+  { volume, disks, backups }: VolumeDeletion,
 ): Promise<void> {
   const trial = { DryRun: true } as const;
   const [backup] = backups;
@@ -59,8 +59,8 @@ export async function checkRights(
  */
 export async function deleteDisks(
   operator: Operator,
-  deletion: Deletion,
-  watcher: Watcher,
+  deletion: VolumeDeletion,
+  watcher: SnapshotWatcher,
 ): Promise<readonly string[] | undefined> {
   const { volume, disks, backups, isWhole, isLost } = deletion;
   // The order of an interrupted run may be open, which is no new use of the volume.
@@ -93,7 +93,10 @@ export async function deleteDisks(
 }
 
 /** A snapshot can take hours. Meanwhile somebody may restore the volume, or deploy a service with it. */
-async function refuseTakenAgain(operator: Operator, { volume, disks, isWhole, isAwaited }: Deletion): Promise<void> {
+async function refuseTakenAgain(
+  operator: Operator,
+  { volume, disks, isWhole, isAwaited }: VolumeDeletion,
+): Promise<void> {
   const memory = await loadMemory(operator);
   refuseUnreadable(memory.records, OF_VOLUMES, volume);
   const record = recordOf(memory, volume);

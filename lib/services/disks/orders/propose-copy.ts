@@ -13,7 +13,7 @@ import type { PlannedOrders } from './proposal.ts';
 import { apartOf, namedBackup, type RestoreRequest, refuseRestore, switchOf } from './propose-restore.ts';
 import type { NamedDisk } from './take-snapshots.ts';
 
-export interface CopyRequest extends Omit<RestoreRequest, 'disk'> {
+export interface VolumeCopyRequest extends Omit<RestoreRequest, 'disk'> {
   /** The volume that has the data. `backup` names one of its backups. */
   readonly from: string;
 }
@@ -28,7 +28,7 @@ export interface PlannedCopy extends Omit<PlannedOrders, 'orders'> {
  * Proposes to give a volume the data of another one: that of this moment, unless the other one has no disk.
  * @throws OperateError `UnknownVolume`, and as `proposeVolumeRestore`
  */
-export function proposeCopy(situation: DiskSituation, request: CopyRequest): PlannedCopy {
+export function proposeCopy(situation: DiskSituation, request: VolumeCopyRequest): PlannedCopy {
   const { cluster } = situation;
   const { volume, from, household } = request;
   if (!isVolumeName(volume)) {
@@ -72,7 +72,7 @@ export async function refuseOlderController(operator: Operator): Promise<void> {
   }
 }
 
-function sourceOf(situation: DiskSituation, { from, backup: named }: CopyRequest) {
+function sourceOf(situation: DiskSituation, { from, backup: named }: VolumeCopyRequest) {
   const { cluster } = situation;
   const record = recordOf(cluster, from);
   const disk = record?.state === 'used' ? diskById(cluster, record.diskId) : undefined;
@@ -90,7 +90,7 @@ function sourceOf(situation: DiskSituation, { from, backup: named }: CopyRequest
 }
 
 /** A person may have swapped the two names, or mistyped one. */
-function fateOfPresent({ cluster }: DiskSituation, { volume, from }: CopyRequest): readonly string[] {
+function fateOfPresent({ cluster }: DiskSituation, { volume, from }: VolumeCopyRequest): readonly string[] {
   const record = recordOf(cluster, volume);
   if (record?.diskId !== undefined) return [`The copy takes the place of all data that ${volume} has now.`];
   if (record !== undefined) return [];

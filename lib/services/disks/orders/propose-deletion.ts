@@ -20,7 +20,7 @@ import { ELECTION_MS } from '../../swarm/session.ts';
 import type { VolumePlan } from './proposal.ts';
 
 /** What `everswarm volumes delete` will do. */
-export interface Deletion extends VolumePlan {
+export interface VolumeDeletion extends VolumePlan {
   readonly volume: string;
   /** False if only one unused disk goes, and the volume stays. */
   readonly isWhole: boolean;
@@ -53,7 +53,7 @@ export async function planDeletion(
   operator: Operator,
   request: DeletionRequest,
   tell: (progress: string) => void,
-): Promise<{ readonly situation: DiskSituation; readonly deletion: Deletion | undefined }> {
+): Promise<{ readonly situation: DiskSituation; readonly deletion: VolumeDeletion | undefined }> {
   const { clock } = operator;
   const giveUpAt = clock.monotonic() + ELECTION_MS;
   for (let isFirst = true; ; isFirst = false) {
@@ -74,7 +74,7 @@ export async function planDeletion(
  * @returns `undefined` if the volume is deleted already
  * @throws OperateError `VolumeInUse`, `OrderOpen`, `UnfitDisk`, `NoWorkingManager`
  */
-export function proposeDeletion(situation: DiskSituation, request: DeletionRequest): Deletion | undefined {
+export function proposeDeletion(situation: DiskSituation, request: DeletionRequest): VolumeDeletion | undefined {
   const { cluster, snapshots } = situation;
   const { volume, disk: only, own } = request;
   if (openOrder(cluster.records, volume)?.what !== 'release') refuseOpenOrders(cluster.records, [volume]);

@@ -10,11 +10,11 @@ import { diskPrice } from '../../../spec/cost/disk-items.ts';
 import { dollars } from '../../../spec/cost/dollars.ts';
 import type { OwnPrices } from '../../../spec/cost/prices.ts';
 import { architectureOf } from '../../../spec/groups/instance-type.ts';
-import { absenceOf, type Household, namedHome } from './choose-home.ts';
+import { absenceOf, type ConnectedVolumes, namedHome } from './choose-home.ts';
 import { type PlannedOrders, SERVICES_START } from './proposal.ts';
 
 export interface MoveRequest {
-  readonly household: Household;
+  readonly household: ConnectedVolumes;
   readonly to: string;
   /** Whether the new home gets the newest backup, because the disk is out of reach. */
   readonly fromBackup: boolean;

@@ -15,13 +15,13 @@ import { diskPrice } from '../../../spec/cost/disk-items.ts';
 import { dollars } from '../../../spec/cost/dollars.ts';
 import type { OwnPrices } from '../../../spec/cost/prices.ts';
 import { followedVolume } from '../../swarm/specs/mounts.ts';
-import { absenceOf, type Household, homesFor, namedHome, noHome } from './choose-home.ts';
+import { absenceOf, type ConnectedVolumes, homesFor, namedHome, noHome } from './choose-home.ts';
 import { type PlannedOrders, SERVICES_START } from './proposal.ts';
 import { staysBehind } from './propose-move.ts';
 
 export interface RestoreRequest {
   readonly volume: string;
-  readonly household: Household;
+  readonly household: ConnectedVolumes;
   /** The id of a snapshot. @default the disk of an earlier deployment, or else the newest backup */
   readonly backup?: string | undefined;
   /** The id of a disk. */
@@ -209,7 +209,7 @@ function bySnapshot({ name }: Cluster, volume: string, diskId: string): string {
 }
 
 /** A warning if the volume's services have other volumes. */
-export function apartOf({ volumes }: Household, volume: string): readonly string[] {
+export function apartOf({ volumes }: ConnectedVolumes, volume: string): readonly string[] {
   const partners = volumes.filter((one) => one !== volume);
   return partners.length === 0
     ? []

@@ -7,7 +7,7 @@ import { logDecision, type Operator } from '../../../operate/operator.ts';
 const POLL_INTERVAL_MS = 5_000;
 
 /** How the caller follows work on snapshots. */
-export interface Watcher {
+export interface SnapshotWatcher {
   tell(progress: string): void;
   /** Waits a moment. @returns false if the caller waits no longer */
   pause(milliseconds: number): Promise<boolean>;
@@ -26,7 +26,7 @@ export interface NamedDisk {
 export async function takeSnapshot(
   { aws, cluster }: Operator,
   { volume, id, kind }: NamedDisk & { readonly kind: 'backup' | 'last' },
-  watcher: Watcher,
+  watcher: SnapshotWatcher,
 ): Promise<string | undefined> {
   for (let attempt = 0; ; attempt++) {
     try {
@@ -45,7 +45,7 @@ export async function takeSnapshot(
  * @returns its id. It may still be pending.
  * @throws OperateError `NoBackup` if the watcher gave up; AWS's errors
  */
-export async function takeBackup(operator: Operator, disk: NamedDisk, watcher: Watcher): Promise<string> {
+export async function takeBackup(operator: Operator, disk: NamedDisk, watcher: SnapshotWatcher): Promise<string> {
   const { volume } = disk;
   const id = await takeSnapshot(operator, { ...disk, kind: 'backup' }, watcher);
   if (id === undefined) {
@@ -65,7 +65,7 @@ export async function takeBackup(operator: Operator, disk: NamedDisk, watcher: W
 export async function awaitSnapshots(
   { aws, cluster }: Operator,
   { volume, ids, ifFailed }: { readonly volume: string; readonly ids: readonly string[]; readonly ifFailed: string },
-  watcher: Watcher,
+  watcher: SnapshotWatcher,
 ): Promise<boolean> {
   for (let pause = 1_000; ; pause = Math.min(2 * pause, POLL_INTERVAL_MS)) {
     const own = (await readDiskSnapshots(aws.ec2, cluster, volume)).filter(({ id }) => ids.includes(id));

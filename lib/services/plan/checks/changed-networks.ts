@@ -1,14 +1,22 @@
 import { shortList } from '../../../base/text/few.ts';
 import { labelsIn } from '../../compose/labels.ts';
 import { isUsed, networksOf } from '../../compose/swarm/networks.ts';
-import { type Fields, fieldAt, fieldsOf, itemsOf, servicesOf, type Tree, textOf } from '../../compose/values/tree.ts';
+import {
+  fieldAt,
+  fieldsOf,
+  itemsOf,
+  servicesOf,
+  type Tree,
+  type TreeFields,
+  textOf,
+} from '../../compose/values/tree.ts';
 import { externalsOf } from '../../project/externals.ts';
-import type { Known } from '../../swarm/answers.ts';
+import type { SwarmInventory } from '../../swarm/answers.ts';
 
-type Settings = NonNullable<Known['networks'][number]['settings']>;
+type Settings = NonNullable<SwarmInventory['networks'][number]['settings']>;
 
 /** Docker can't change a network, and `docker stack deploy` skips one that exists without a word. */
-export function changedNetworks(stack: string, tree: Fields, known: Known): readonly string[] {
+export function changedNetworks(stack: string, tree: TreeFields, known: SwarmInventory): readonly string[] {
   const externals = externalsOf({ tree }).flatMap(({ section, key }) => (section === 'networks' ? [key] : []));
   const keys = new Set([...fieldsOf(tree.fields.get('networks')).keys(), 'default']);
   return [...keys].flatMap((key) => {

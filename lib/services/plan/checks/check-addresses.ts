@@ -10,7 +10,7 @@ import { portsOf } from '../../compose/ports.ts';
 import { fieldAt, fieldsOf, itemsOf, type Tree, textOf } from '../../compose/values/tree.ts';
 import type { PlanOptions } from '../../model/stack-plan.ts';
 import { addressedServiceOf, addressLabels } from '../../swarm/addressed-service.ts';
-import type { Known } from '../../swarm/answers.ts';
+import type { SwarmInventory } from '../../swarm/answers.ts';
 
 /** Stands for a port that Swarm chooses when it creates the service. It chooses from 30000 on. */
 const CHOSEN_BY_SWARM = 30_000;
@@ -23,7 +23,7 @@ const NOT_CREATED = Number.MAX_SAFE_INTEGER / 2;
  */
 export function checkAddresses(
   { tree, stack, problems }: Pick<Bundle, 'tree' | 'stack' | 'problems'>,
-  known: Pick<Known, 'addressed'>,
+  known: Pick<SwarmInventory, 'addressed'>,
   { prune, balancer, secureHosts, redirects }: PlanOptions,
 ): void {
   const declared = [...fieldsOf(tree.fields.get('services'))].map(([key, service]) => {

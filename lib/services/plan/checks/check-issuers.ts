@@ -1,6 +1,6 @@
 import { outsidePorts } from '../../../spec/flavors/outside-ports.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
-import type { Issuer } from '../../compose/results.ts';
+import type { CertificateIssuer } from '../../compose/results.ts';
 
 /** A certificate authority checks a domain at one of these. */
 const ACME_PORTS = [80, 443];
@@ -8,7 +8,7 @@ const ACME_PORTS = [80, 443];
 /** Corrects the warnings about proxies that get their own certificates: only the spec knows whether they can. */
 export function withIssuers(
   warnings: readonly string[],
-  issuers: readonly Issuer[],
+  issuers: readonly CertificateIssuer[],
   cluster: ClusterSpec | undefined,
 ): readonly string[] {
   const isReached = (cluster === undefined ? [] : outsidePorts(cluster)).some(

@@ -5,7 +5,7 @@ import { fieldsOf } from '../../compose/values/tree.ts';
 import type { PlanOptions } from '../../model/stack-plan.ts';
 import { externalsOf } from '../../project/externals.ts';
 import { checkSource } from '../../project/secrets/check-source.ts';
-import type { Known } from '../../swarm/answers.ts';
+import type { SwarmInventory } from '../../swarm/answers.ts';
 import { checkAddresses } from './check-addresses.ts';
 
 const CREATE = {
@@ -15,7 +15,7 @@ const CREATE = {
 } as const;
 
 /** Reports what the files need and the Swarm lacks, and ports that other services have. */
-export function checkAgainstSwarm(bundle: Bundle, known: Known, options: PlanOptions): void {
+export function checkAgainstSwarm(bundle: Bundle, known: SwarmInventory, options: PlanOptions): void {
   checkSource(bundle, known);
   const { prune } = options;
   const { problems, ports, stack, tree } = bundle;

@@ -6,7 +6,7 @@ import { isNotBuilt } from '../../docker/stand-in.ts';
 import type { FindImage, ServiceProblem } from '../../model/stack-plan.ts';
 import type { PlannedService } from '../../rules/adjust-specs.ts';
 import { hasNewImage } from '../../rules/updates/check-images.ts';
-import type { Facts } from '../../swarm/answers.ts';
+import type { SwarmFacts } from '../../swarm/answers.ts';
 
 const NOT_FOUND = 404;
 
@@ -14,7 +14,7 @@ const NOT_FOUND = 404;
  * Before Docker 25, the engine reports a mirror's 404, although a pull would then try Docker Hub.
  * Source: github.com/moby/moby/pull/47023
  */
-function asksOnlyMirror(engine: Facts['engine'], image: string): boolean {
+function asksOnlyMirror(engine: SwarmFacts['engine'], image: string): boolean {
   const namesRegistry = /^[^/]*[.:][^/]*\//.test(image);
   return engine?.hasMirrors === true && Number.parseInt(engine.version, 10) < 25 && !namesRegistry;
 }
@@ -22,7 +22,7 @@ function asksOnlyMirror(engine: Facts['engine'], image: string): boolean {
 /** Refuses a new image that its registry reports missing and that no machine has. */
 export async function missingImage(
   service: PlannedService,
-  { unresolved, nodes, engine }: Facts,
+  { unresolved, nodes, engine }: SwarmFacts,
   findImage: FindImage,
 ): Promise<readonly ServiceProblem[]> {
   const image = imageOf(service.spec);
@@ -35,7 +35,7 @@ export async function missingImage(
 }
 
 /** Says why the manager got no digest for the images of these services. Images with one reason share a note. */
-export function unresolvedNotes(services: readonly PlannedService[], { unresolved }: Facts): readonly string[] {
+export function unresolvedNotes(services: readonly PlannedService[], { unresolved }: SwarmFacts): readonly string[] {
   const images = new Set(services.map(({ spec }) => imageOf(spec)));
   const failed = Object.entries(unresolved).filter(([image]) => images.has(image) && !isNotBuilt(image));
   const reasons = Map.groupBy(failed, ([, answer]) => reasonOf(answer));
@@ -48,7 +48,7 @@ export function unresolvedNotes(services: readonly PlannedService[], { unresolve
   );
 }
 
-function reasonOf({ status, message }: Facts['unresolved'][string]): string {
+function reasonOf({ status, message }: SwarmFacts['unresolved'][string]): string {
   if (status === 429 || isPullLimit(message)) return `not checked, because ${PULL_LIMIT}`;
   if (status === NOT_FOUND) return 'not in the registry, so only machines that have the image can run it';
   if (status === 401 || status === 403) {

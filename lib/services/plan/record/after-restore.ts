@@ -1,16 +1,16 @@
 /** Finds the migrations and release steps whose work a restored disk lacks. */
 import { type DiskSnapshot, readDiskSnapshots } from '../../../aws/ec2/disk-snapshots.ts';
-import { type Needs, reachedFrom } from '../../compose/order/needs.ts';
+import { reachedFrom, type ServiceNeeds } from '../../compose/order/needs.ts';
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import type { StackNow } from '../../model/stack-plan.ts';
-import type { Deployment } from '../../model/tools.ts';
-import type { Run } from '../../swarm/about.ts';
-import type { Kept } from '../../swarm/answers.ts';
+import type { DeployContext } from '../../model/tools.ts';
+import type { StepRun } from '../../swarm/about.ts';
+import type { ReleaseRecord } from '../../swarm/answers.ts';
 import { readPrevious, readState } from '../../swarm/manager.ts';
-import { type Disks, disksOf, hasStep, isRunOf, runsIn, stepsIn, versionOf, volumesIn } from './runs.ts';
+import { disksOf, hasStep, isRunOf, runsIn, type StepDiskFacts, stepsIn, versionOf, volumesIn } from './runs.ts';
 
 /** A step that has succeeded, and a volume that has got another disk since. */
-export interface Restored {
+export interface RestoredStep {
   /** Without the stack's name. */
   readonly name: string;
   readonly spec: ServiceSpec;
@@ -21,10 +21,14 @@ export interface Restored {
 
 /** Only a disk that has changed costs requests. @throws SessionError, AWS's errors */
 export async function readRestored(
-  { session, operator }: Deployment,
+  { session, operator }: DeployContext,
   now: StackNow,
-  { runs, facts, needs }: { readonly runs: readonly Run[]; readonly facts: Disks; readonly needs: Needs },
-): Promise<readonly Restored[]> {
+  {
+    runs,
+    facts,
+    needs,
+  }: { readonly runs: readonly StepRun[]; readonly facts: StepDiskFacts; readonly needs: ServiceNeeds },
+): Promise<readonly RestoredStep[]> {
   const short = (spec: ServiceSpec): string => shortName(nameOf({ Spec: spec }), now.stack);
   const specs = now.services.map(({ Spec }) => Spec);
   const changed = stepsIn(now).flatMap(({ Spec: spec }) =>
@@ -52,14 +56,14 @@ export async function readRestored(
 }
 
 /** From when on a history has every run: it has no gap, and no release of an earlier version of Everswarm. */
-function recordedSince(kept: readonly Kept[]): number {
+function recordedSince(kept: readonly ReleaseRecord[]): number {
   const newest = kept[0]?.about?.number ?? 0;
   const gap = kept.findIndex(({ about }, index) => about?.runs === undefined || about.number !== newest - index);
   return kept[(gap === -1 ? kept.length : gap) - 1]?.beganAt ?? Infinity;
 }
 
 /** A migration has ended with its task, and a release step before the tasks of its service. */
-function withEnd(run: Run, { services, tasks }: Awaited<ReturnType<typeof readState>>): Run {
+function withEnd(run: StepRun, { services, tasks }: Awaited<ReturnType<typeof readState>>): StepRun {
   const service = services.find(({ Spec }) => isRunOf(run, Spec));
   if (service === undefined || run.awaits !== undefined) return run;
   const own = tasks.filter((task) => task.service === service.ID && !task.isOutdated);
@@ -79,7 +83,11 @@ interface Origin {
 
 function originOf(
   id: string,
-  known: { readonly facts: Disks; readonly snapshots: readonly DiskSnapshot[]; readonly kept: readonly Kept[] },
+  known: {
+    readonly facts: StepDiskFacts;
+    readonly snapshots: readonly DiskSnapshot[];
+    readonly kept: readonly ReleaseRecord[];
+  },
 ): Origin {
   const disk = known.facts.disks.find((one) => one.id === id);
   const snapshot = known.snapshots.find((one) => one.id === disk?.snapshotId);
@@ -95,14 +103,14 @@ function originOf(
 interface Witnesses {
   readonly spec: ServiceSpec;
   /** The runs of this spec. */
-  readonly own: readonly Run[];
+  readonly own: readonly StepRun[];
   /** All runs of each other stack. */
-  readonly others: readonly { readonly since: number; readonly runs: readonly Run[] }[];
+  readonly others: readonly { readonly since: number; readonly runs: readonly StepRun[] }[];
 }
 
-function workIn({ until, isWhole }: Origin, { spec, own, others }: Witnesses): Restored['work'] {
+function workIn({ until, isWhole }: Origin, { spec, own, others }: Witnesses): RestoredStep['work'] {
   const { code, settings } = versionOf(spec);
-  const backupOf = ({ disks }: Run): number => Math.max(0, ...Object.values(disks).map((id) => until.get(id) ?? 0));
+  const backupOf = ({ disks }: StepRun): number => Math.max(0, ...Object.values(disks).map((id) => until.get(id) ?? 0));
   const alike = [...own, ...others.flatMap(({ runs }) => runs)].filter((run) => run.code === code);
   if (alike.some((run) => run.settings === settings && (run.before ?? Infinity) <= backupOf(run))) return 'present';
   // It was under way, or another stack ran it with other variables.

@@ -5,8 +5,8 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import * as z from 'zod';
 import { CONTAINER, containerOf, SERVICE_SPEC, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
-import type { Kept } from '../../swarm/answers.ts';
-import type { Previous } from '../../swarm/manager.ts';
+import type { ReleaseRecord } from '../../swarm/answers.ts';
+import type { PreviousSpecs } from '../../swarm/manager.ts';
 
 export interface KeptService {
   readonly spec: ServiceSpec;
@@ -22,17 +22,17 @@ const CONTENT = z.array(
   }),
 );
 
-function entriesIn({ data }: Pick<Kept, 'data'>) {
+function entriesIn({ data }: Pick<ReleaseRecord, 'data'>) {
   return CONTENT.parse(JSON.parse(gunzipSync(Buffer.from(data, 'base64')).toString('utf8')));
 }
 
 /** What ran before a release, with all that people had changed by hand. */
-export function servicesIn(release: Pick<Kept, 'data'>): readonly KeptService[] {
+export function servicesIn(release: Pick<ReleaseRecord, 'data'>): readonly KeptService[] {
   return entriesIn(release).flatMap(({ spec, isFinished }) => (spec === undefined ? [] : { spec, isFinished }));
 }
 
 /** What a release asked for. Empty for `restart`, `scale` and earlier versions of Everswarm. */
-export function askedIn(release: Pick<Kept, 'data'> | undefined): readonly ServiceSpec[] {
+export function askedIn(release: Pick<ReleaseRecord, 'data'> | undefined): readonly ServiceSpec[] {
   return release === undefined ? [] : entriesIn(release).flatMap(({ asked }) => asked);
 }
 
@@ -49,7 +49,7 @@ export function packed(before: readonly KeptService[], asked: readonly ServiceSp
 }
 
 /** A release records its specs before their secrets exist. And a person may create an external one again. */
-export function withIds(spec: ServiceSpec, ids: Pick<Previous, 'secrets' | 'configs'>): ServiceSpec {
+export function withIds(spec: ServiceSpec, ids: Pick<PreviousSpecs, 'secrets' | 'configs'>): ServiceSpec {
   const { Secrets, Configs } = containerOf(spec);
   const secrets = Secrets?.map((one) => withValue(one, ['SecretID'], ids.secrets[one.SecretName ?? '']));
   const configs = Configs?.map((one) => withValue(one, ['ConfigID'], ids.configs[one.ConfigName ?? '']));

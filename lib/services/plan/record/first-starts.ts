@@ -9,7 +9,7 @@ import { loadMemory } from '../../../operate/situation.ts';
 import { nameOf, shortName } from '../../docker/service-spec.ts';
 import { forTasks, replicasOf } from '../../docker/spec-parts.ts';
 import { type StackNow, type StackPlan, writtenServices } from '../../model/stack-plan.ts';
-import type { Deployment } from '../../model/tools.ts';
+import type { DeployContext } from '../../model/tools.ts';
 import type { FirstStart } from '../../swarm/about.ts';
 import { readPrevious, runDocker } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
@@ -25,7 +25,7 @@ export interface SeenStart extends FirstStart {
   readonly stage: 'idle' | 'waiting' | 'starting' | 'cut';
 }
 
-type Reader = Pick<Deployment, 'session' | 'containers'>;
+type Reader = Pick<DeployContext, 'session' | 'containers'>;
 type Stack = Pick<StackNow, 'stack' | 'kept'> & Partial<Pick<StackNow, 'services'>>;
 
 /** The first starts of a stack that have not ended well. Only those cost a request. */
@@ -119,7 +119,7 @@ function cutWarning(name: string, volumes: readonly string[]): string {
 }
 
 /** A stack's history ends with it, so its open first starts become marks. */
-export async function startsBeforeRemoval(reader: Reader & Pick<Deployment, 'operator'>, stack: string) {
+export async function startsBeforeRemoval(reader: Reader & Pick<DeployContext, 'operator'>, stack: string) {
   const [{ kept }, { records }] = await Promise.all([readPrevious(reader.session, stack), loadMemory(reader.operator)]);
   const cut = (await readFirstStarts(reader, { stack, kept }, records.disks)).filter(({ stage }) => stage !== 'idle');
   const marks = cut.flatMap(({ volumes }) => volumes.flatMap((volume) => markOf(records.disks, volume) ?? []));

@@ -1,18 +1,22 @@
 /** What each command finds out about the releases before it, and what its own release passes on. */
 import { type PlanOptions, type StackPlan, writtenServices } from '../../model/stack-plan.ts';
-import type { Deployment } from '../../model/tools.ts';
+import type { DeployContext } from '../../model/tools.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import type { DiskRecords } from '../plan-snapshots.ts';
 import { cutWarnings, incompleteWarning, markOf, nextFirstStarts, readFirstStarts } from './first-starts.ts';
-import { type Disks, hasStep, presentRuns, stepsIn, volumesIn } from './runs.ts';
+import { hasStep, presentRuns, type StepDiskFacts, stepsIn, volumesIn } from './runs.ts';
 import { settle } from './settle.ts';
 
 type Around = Pick<PlanOptions, 'skip' | 'readVolumes'> & { readonly records: DiskRecords };
 
-export type Past = Awaited<ReturnType<typeof readPast>>;
+export type StackPast = Awaited<ReturnType<typeof readPast>>;
 
 /** After a release that has ended well, this asks no manager. */
-export async function readPast(deployment: Deployment, plan: StackPlan, { records, skip = [], readVolumes }: Around) {
+export async function readPast(
+  deployment: DeployContext,
+  plan: StackPlan,
+  { records, skip = [], readVolumes }: Around,
+) {
   const { before } = plan;
   const settles = await settle(deployment.session, before);
   const starts = await readFirstStarts(deployment, before, records);
@@ -23,7 +27,7 @@ export async function readPast(deployment: Deployment, plan: StackPlan, { record
   const volumes = volumesIn(specs);
   const hasSteps = stepsIn(before).length > 0 || specs.some((spec) => hasStep(spec) || runsOnce(spec));
   const read = volumes.length > 0 && hasSteps ? await readVolumes?.() : undefined;
-  const facts: Disks = read ?? { records: records ?? new Map(), disks: [] };
+  const facts: StepDiskFacts = read ?? { records: records ?? new Map(), disks: [] };
   const runs = read === undefined ? [] : [...presentRuns(before, facts)];
 
   const cut = starts.flatMap((start) => (start.stage === 'cut' ? start.volumes : []));

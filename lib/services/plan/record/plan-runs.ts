@@ -4,16 +4,16 @@ import type { StartOrder } from '../../compose/results.ts';
 import { nameOf, shortName } from '../../docker/service-spec.ts';
 import type { DeployOptions } from '../../model/options.ts';
 import { type StackChange, type StackPlan, writtenServices } from '../../model/stack-plan.ts';
-import type { Deployment } from '../../model/tools.ts';
+import type { DeployContext } from '../../model/tools.ts';
 import { isCopyStep } from '../../rules/disks/copy-steps.ts';
-import type { Run } from '../../swarm/about.ts';
+import type { StepRun } from '../../swarm/about.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
-import { type Restored, readRestored } from './after-restore.ts';
-import type { Past } from './past.ts';
+import { type RestoredStep, readRestored } from './after-restore.ts';
+import type { StackPast } from './past.ts';
 import { disksOf, hasStep, stepsIn, versionOf } from './runs.ts';
 
 interface Wishes extends Pick<DeployOptions, 'skip' | 'rerun'> {
-  readonly past: Past;
+  readonly past: StackPast;
   readonly order: StartOrder | undefined;
 }
 
@@ -22,7 +22,7 @@ interface Wishes extends Pick<DeployOptions, 'skip' | 'rerun'> {
  * @returns `again`: as in `PlanOptions`. `accepted`: the runs that now count for another disk, too
  * @throws OperateError `UnknownService`
  */
-export async function planRuns(deployment: Deployment, plan: StackPlan, wishes: Wishes) {
+export async function planRuns(deployment: DeployContext, plan: StackPlan, wishes: Wishes) {
   const { past, skip, rerun = [], order = NO_ORDER } = wishes;
   const { stack, before, unchanged } = plan;
   const { facts, intent } = past;
@@ -42,7 +42,7 @@ export async function planRuns(deployment: Deployment, plan: StackPlan, wishes: 
     );
   }
   const all = await readRestored(deployment, before, { runs: intent.runs, facts, needs: order.needs });
-  const isAccepted = ({ work, volume }: Restored) =>
+  const isAccepted = ({ work, volume }: RestoredStep) =>
     work === 'present' || (work === 'unknown' && skip.includes(volume));
   const again = new Map(chosen.map((name) => [name, 'because of --rerun']));
   for (const { name, volume, work } of all) {
@@ -59,11 +59,11 @@ export async function planRuns(deployment: Deployment, plan: StackPlan, wishes: 
     ],
     accepted: idle
       .filter(isAccepted)
-      .map(({ spec, volume }): Run => ({ ...versionOf(spec), disks: disksOf([volume], facts), after: 0 })),
+      .map(({ spec, volume }): StepRun => ({ ...versionOf(spec), disks: disksOf([volume], facts), after: 0 })),
   };
 }
 
-function unknownWarning(volume: string, steps: readonly Restored[]): string {
+function unknownWarning(volume: string, steps: readonly RestoredStep[]): string {
   const names = steps.map(({ name, spec }) => (hasStep(spec) ? `the release step of ${name}` : name));
   return (
     `${volume} was restored, and it is unknown whether its data needs ${names.join(' or ')}. None runs until you ` +
@@ -93,7 +93,7 @@ function runningIn(plan: StackPlan, order: StartOrder | undefined): readonly Sta
 }
 
 /** The runs that a release is about to start. A stack without disks needs no record of them. */
-export function comingRuns(plan: StackPlan, release: string, { past, order }: Wishes): readonly Run[] {
+export function comingRuns(plan: StackPlan, release: string, { past, order }: Wishes): readonly StepRun[] {
   const disks = disksOf(past.volumes, past.facts);
   return (past.volumes.length === 0 ? [] : runningIn(plan, order)).map(({ spec = {} }) => ({
     ...{ ...versionOf(spec), disks, release },

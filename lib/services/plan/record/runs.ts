@@ -5,13 +5,13 @@ import { containerOf, imageOf, nameOf, type Service, type ServiceSpec, shortName
 import type { StackNow } from '../../model/stack-plan.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
 import { copiedBy } from '../../rules/disks/copy-steps.ts';
-import type { Run } from '../../swarm/about.ts';
-import type { Kept } from '../../swarm/answers.ts';
+import type { StepRun } from '../../swarm/about.ts';
+import type { ReleaseRecord } from '../../swarm/answers.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 
-export type Disks = Pick<VolumeFacts, 'records' | 'disks'> & Partial<Pick<VolumeFacts, 'orders'>>;
-type Version = Pick<Run, 'service' | 'code' | 'settings'>;
+export type StepDiskFacts = Pick<VolumeFacts, 'records' | 'disks'> & Partial<Pick<VolumeFacts, 'orders'>>;
+type Version = Pick<StepRun, 'service' | 'code' | 'settings'>;
 
 /** The hashes don't depend on the stack, because a copy takes its data to another one. */
 export function versionOf(spec: ServiceSpec): Version {
@@ -48,15 +48,15 @@ export const volumesIn = (specs: readonly ServiceSpec[]): readonly string[] => [
   ),
 ];
 
-/** `Run.disks` of this moment. */
-export function disksOf(volumes: readonly string[], { records }: Disks): Run['disks'] {
+/** `StepRun.disks` of this moment. */
+export function disksOf(volumes: readonly string[], { records }: StepDiskFacts): StepRun['disks'] {
   return Object.fromEntries(volumes.map((volume) => [volume, records.get(volume)?.diskId ?? '']));
 }
 
 /** EC2 and the managers have different clocks. */
 const SKEW_MS = 60_000;
 
-function withFirstDisks(run: Run, { disks }: Disks): Run {
+function withFirstDisks(run: StepRun, { disks }: StepDiskFacts): StepRun {
   const first = disks
     .filter(({ isRestored, createdAt = 0 }) => !isRestored && createdAt > (run.after ?? 0) - SKEW_MS)
     .toSorted((a, b) => (a.createdAt ?? 0) - (b.createdAt ?? 0));
@@ -65,10 +65,10 @@ function withFirstDisks(run: Run, { disks }: Disks): Run {
 }
 
 /** The runs in the history of one stack, the oldest first, with what their releases could not know at their start. */
-export function runsIn(kept: readonly Kept[], facts: Disks): readonly Run[] {
+export function runsIn(kept: readonly ReleaseRecord[], facts: StepDiskFacts): readonly StepRun[] {
   const newest = kept.find(({ about }) => about?.runs !== undefined);
   const all = kept.map((release, index) =>
-    (release.about?.runs ?? []).flatMap(({ awaits, ...given }): Run[] => {
+    (release.about?.runs ?? []).flatMap(({ awaits, ...given }): StepRun[] => {
       const run = withFirstDisks({ ...given, after: given.after ?? release.beganAt }, facts);
       if (awaits === undefined) return [{ ...run, before: run.before ?? release.beganAt }];
       const hasSucceeded = release.end === 'good' && release.about?.id === run.release;
@@ -80,12 +80,12 @@ export function runsIn(kept: readonly Kept[], facts: Disks): readonly Run[] {
 }
 
 /** The runs of the versions that a stack has now. The Swarm tells the result of those that no command saw end. */
-export function presentRuns(now: StackNow, facts: Disks): readonly Run[] {
+export function presentRuns(now: StackNow, facts: StepDiskFacts): readonly StepRun[] {
   const [recorded, steps] = [runsIn(now.kept, facts), stepsIn(now)];
   const present = disksOf(volumesIn(now.services.map(({ Spec }) => Spec)), facts);
   return now.services.flatMap((service) => {
     const { Spec, UpdatedAt } = service;
-    const own = recorded.flatMap(({ awaits, ...run }): Run[] => {
+    const own = recorded.flatMap(({ awaits, ...run }): StepRun[] => {
       if (!isRunOf(run, Spec)) return [];
       if (awaits === undefined) return [run];
       const isWritten = (Spec.TaskTemplate?.ForceUpdate ?? 0) >= awaits && Date.parse(UpdatedAt) >= (run.after ?? 0);
@@ -103,7 +103,7 @@ export function presentRuns(now: StackNow, facts: Disks): readonly Run[] {
 }
 
 /** An earlier version of Everswarm ran it, at an unknown time, and not on a disk that was restored since. */
-function unrecordedRun({ Spec, UpdatedAt }: Service, present: Run['disks'], facts: Disks): Run {
+function unrecordedRun({ Spec, UpdatedAt }: Service, present: StepRun['disks'], facts: StepDiskFacts): StepRun {
   const isNewer = (id: string): boolean =>
     facts.disks.some((disk) => disk.id === id && disk.isRestored && (disk.createdAt ?? 0) > Date.parse(UpdatedAt));
   const disks = Object.fromEntries(Object.entries(present).map(([volume, id]) => [volume, isNewer(id) ? '' : id]));

@@ -2,14 +2,14 @@ import { type DiskSnapshot, readDiskSnapshots } from '../../../aws/ec2/disk-snap
 import { compareText } from '../../../base/text/text-order.ts';
 import { shortName } from '../../docker/service-spec.ts';
 import type { DataOffer } from '../../model/data-return.ts';
-import type { Deployment } from '../../model/tools.ts';
+import type { DeployContext } from '../../model/tools.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import type { ReturnPlan } from './plan-return.ts';
-import type { Target, TargetChoice } from './target.ts';
+import type { RollbackTarget, TargetChoice } from './target.ts';
 
 /** The names of the target's services that mount a disk, without the stack's name. */
 export function servicesWithDisks(
-  { stack, services }: Target,
+  { stack, services }: RollbackTarget,
   plan?: Pick<ReturnPlan, 'untouched'>,
 ): readonly string[] {
   return services
@@ -19,14 +19,17 @@ export function servicesWithDisks(
 }
 
 /** The usable snapshots that the undone releases took, by volume, the newest first. */
-export function snapshotsOf({ undone }: Pick<Target, 'undone'>, all: readonly DiskSnapshot[]): readonly DiskSnapshot[] {
+export function snapshotsOf(
+  { undone }: Pick<RollbackTarget, 'undone'>,
+  all: readonly DiskSnapshot[],
+): readonly DiskSnapshot[] {
   const taken = all.filter(({ release, state }) => undone.includes(release?.id ?? '') && state !== 'error');
   return taken.toSorted((a, b) => compareText(a.volume, b.volume) || b.takenAt - a.takenAt);
 }
 
 /** For each volume, the snapshot from the end of the target's time, or the nearest one. */
 export function snapshotsBefore(
-  target: Pick<Target, 'undone' | 'harmless'>,
+  target: Pick<RollbackTarget, 'undone' | 'harmless'>,
   all: readonly DiskSnapshot[],
 ): ReadonlyMap<string, DiskSnapshot> {
   const taken = snapshotsOf(target, all);
@@ -43,8 +46,8 @@ export function returnCommand({ stack, earlier, to }: TargetChoice, volumes: rea
 
 /** What `--restore` could add to a rollback. It needs only the rights of `grantDeploy`. @throws AWS's errors */
 export async function readOffers(
-  { operator }: Deployment,
-  target: Target,
+  { operator }: DeployContext,
+  target: RollbackTarget,
   choice: TargetChoice,
 ): Promise<readonly DataOffer[]> {
   if (servicesWithDisks(target).length === 0) return [];

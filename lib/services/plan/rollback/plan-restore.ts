@@ -8,12 +8,12 @@ import { OperateError, refuseUnreadable } from '../../../operate/errors.ts';
 import { absenceOf, householdOf, stepsBeside } from '../../disks/orders/choose-home.ts';
 import { refuseRestore, switchOf } from '../../disks/orders/propose-restore.ts';
 import { isDue, type VolumeReturn } from '../../model/data-return.ts';
-import type { Deployment } from '../../model/tools.ts';
+import type { DeployContext } from '../../model/tools.ts';
 import { readKnown } from '../../swarm/manager.ts';
 import { snapshotsBefore, snapshotsOf } from './offers.ts';
-import type { Target } from './target.ts';
+import type { RollbackTarget } from './target.ts';
 
-/** `About.replacedDisks` */
+/** `ReleaseMetadata.replacedDisks` */
 export function replacedDisks(volumes: readonly VolumeReturn[]): Record<string, string> | undefined {
   const entries = volumes.flatMap((one) => (one.stage === 'new' ? [[one.volume, one.diskId] as const] : []));
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
@@ -24,8 +24,8 @@ export function replacedDisks(volumes: readonly VolumeReturn[]): Record<string, 
  * @throws OperateError `MayNotOrder`, `NoBackup`, `NotRestorable`, `OrderOpen`, `UnfitHome`; AWS's errors
  */
 export async function planRestore(
-  { operator, session, prices }: Deployment,
-  target: Target,
+  { operator, session, prices }: DeployContext,
+  target: RollbackTarget,
   { volumes, backups = [] }: { readonly volumes: readonly string[]; readonly backups?: readonly string[] | undefined },
 ): Promise<readonly VolumeReturn[]> {
   if (volumes.length === 0) return [];
@@ -71,7 +71,7 @@ export async function planRestore(
  */
 export function hasReturned(
   { cluster }: Pick<DiskSituation, 'cluster'>,
-  target: Pick<Target, 'history' | 'holder'>,
+  target: Pick<RollbackTarget, 'history' | 'holder'>,
   { id, volume }: DiskSnapshot,
 ): boolean {
   const present = diskById(cluster, recordOf(cluster, volume)?.diskId);
@@ -80,7 +80,7 @@ export function hasReturned(
 }
 
 /** The last run of this rollback that has begun to restore the volume, unless other code was deployed since. */
-function earlierRun({ history, holder }: Pick<Target, 'history' | 'holder'>, volume: string) {
+function earlierRun({ history, holder }: Pick<RollbackTarget, 'history' | 'holder'>, volume: string) {
   for (const { about } of history) {
     if (about?.from !== holder.number && !about?.isSame) return undefined;
     if (about.replacedDisks?.[volume] !== undefined) return about;
@@ -106,7 +106,7 @@ function refuseBackups(ids: readonly string[], usable: readonly DiskSnapshot[]):
 }
 
 /** A warning if an undone deployment came before the snapshot. Also a failed migration may have changed data. */
-function gapOf({ history, holder }: Target, { volume, release }: DiskSnapshot): readonly string[] {
+function gapOf({ history, holder }: RollbackTarget, { volume, release }: DiskSnapshot): readonly string[] {
   const earlier = history
     .filter(
       ({ number, about }) =>

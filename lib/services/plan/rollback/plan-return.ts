@@ -16,7 +16,7 @@ import { FORCE_UPDATE, replicasOf } from '../../docker/spec-parts.ts';
 import { hasServed, type PlanOptions, type StackChange, type StackPlan } from '../../model/stack-plan.ts';
 import { copiedBy } from '../../rules/disks/copy-steps.ts';
 import { unsafeMount } from '../../rules/updates/safe-updates.ts';
-import { networkNames, type PlanAnswer, type Write } from '../../swarm/answers.ts';
+import { type DockerWrite, networkNames, type PlanAnswer } from '../../swarm/answers.ts';
 import { askForPlan } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import { compareSpecs, NEWER_BUILD } from '../../swarm/specs/compare-specs.ts';
@@ -25,7 +25,7 @@ import { publishedPorts } from '../order-changes.ts';
 import { failureOf, OLD_VERSION } from '../plan-answer.ts';
 import { planOf } from '../plan-changes.ts';
 import { withIds } from '../record/content.ts';
-import type { Target } from './target.ts';
+import type { RollbackTarget } from './target.ts';
 
 export interface ReturnOptions extends PlanOptions {
   /** The volumes whose data returns, too. @default none */
@@ -48,7 +48,11 @@ export interface ReturnPlan extends StackPlan {
  * credentials for their registries. Then the kept specs take the place of Docker's.
  * @throws OperateError `NoWayBack` if the return is sure to fail; SessionError
  */
-export async function planReturn(session: ManagerSession, target: Target, options: ReturnOptions): Promise<ReturnPlan> {
+export async function planReturn(
+  session: ManagerSession,
+  target: RollbackTarget,
+  options: ReturnOptions,
+): Promise<ReturnPlan> {
   const { stack } = target;
   const short = (spec: ServiceSpec): string => shortName(nameOf({ Spec: spec }), stack);
   const services = Object.fromEntries(target.services.map(({ spec }) => [short(spec), { image: imageOf(spec) }]));
@@ -64,7 +68,7 @@ export async function planReturn(session: ManagerSession, target: Target, option
     ({ spec, isFinished }) =>
       copiedBy(spec) === undefined && (isFinished || isJob(spec) || runsOnce(spec) || hasEnded(spec)),
   );
-  const wanted = answer.writes.flatMap((write): readonly Write[] => {
+  const wanted = answer.writes.flatMap((write): readonly DockerWrite[] => {
     const service = kept.get(nameOf({ Spec: write.current?.Spec ?? write.body ?? {} }));
     if (!write.path.startsWith('/services')) return [];
     if (write.method === 'DELETE') return service === undefined ? [write] : [];
@@ -73,8 +77,8 @@ export async function planReturn(session: ManagerSession, target: Target, option
     return [{ ...write, refusal: undefined, body: withValue(withIds(service.spec, target.now), FORCE_UPDATE, forced) }];
   });
   const { spared = new Map<string, string>(), failed } = options;
-  const nameIn = ({ current, body }: Write): string => short(current?.Spec ?? body ?? {});
-  const differs = ({ current }: Write, spec: ServiceSpec | null | undefined): boolean =>
+  const nameIn = ({ current, body }: DockerWrite): string => short(current?.Spec ?? body ?? {});
+  const differs = ({ current }: DockerWrite, spec: ServiceSpec | null | undefined): boolean =>
     compareSpecs(current?.Spec ?? {}, spec ?? {}, networkNames(answer.known)).length > 0;
   const own = wanted.filter(
     (write) =>
@@ -137,7 +141,7 @@ function noWayBack(stack: string, reasons: readonly string[]): OperateError {
 }
 
 /** What a kept spec refers to, and the Swarm no longer has for it. */
-function lacksOf(spec: ServiceSpec, { stack }: Target, { known }: PlanAnswer): readonly string[] {
+function lacksOf(spec: ServiceSpec, { stack }: RollbackTarget, { known }: PlanAnswer): readonly string[] {
   const { Secrets, Configs } = containerOf(spec);
   const objects = [
     ...(Secrets ?? []).flatMap(({ SecretID, SecretName }) => (SecretID ? [] : `the secret ${SecretName}`)),

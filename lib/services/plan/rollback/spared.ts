@@ -1,19 +1,19 @@
 /** What a rollback doesn't cut unasked: a first start on a new disk, and a migration. */
 import { reachedFrom } from '../../compose/order/needs.ts';
 import { nameOf, ONE_COMMAND_LABEL, shortName } from '../../docker/service-spec.ts';
-import type { Deployment } from '../../model/tools.ts';
+import type { DeployContext } from '../../model/tools.ts';
 import { servesDisk } from '../../rules/start/disk-defaults.ts';
 import { needsIn } from '../../swarm/about.ts';
 import { readState } from '../../swarm/manager.ts';
 import type { DiskRecords } from '../plan-snapshots.ts';
 import { readFirstStarts } from '../record/first-starts.ts';
 import type { ReturnOptions } from './plan-return.ts';
-import type { Target } from './target.ts';
+import type { RollbackTarget } from './target.ts';
 
 /** @returns `spared`: as in `ReturnOptions`. `running`: the whole names of the services that run a migration */
 export async function readSpared(
-  deployment: Deployment,
-  target: Target,
+  deployment: DeployContext,
+  target: RollbackTarget,
   { records, skip = [], stopsCode }: ReturnOptions & { readonly records: DiskRecords; readonly stopsCode: boolean },
 ) {
   const { stack, history } = target;
@@ -41,7 +41,7 @@ export async function readSpared(
 
 const ENDED: ReadonlySet<string> = new Set(['complete', 'failed', 'rejected', 'shutdown', 'orphaned']);
 
-async function readMigrations({ session }: Deployment, { stack, history, now }: Target) {
+async function readMigrations({ session }: DeployContext, { stack, history, now }: RollbackTarget) {
   const names = history.flatMap(({ about, end }) => (end === 'good' ? [] : (about?.migrations ?? [])));
   if (!now.isBusy && names.length === 0) return [];
   const { services, tasks } = await readState(session);

@@ -1,29 +1,29 @@
 import { suggest } from '../../../base/text/suggest.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import { historyOf, holderOf, type Release, replacedBy, successorOf, waysBack } from '../../swarm/history.ts';
-import { type Previous, readPrevious } from '../../swarm/manager.ts';
+import { historyOf, holderOf, type NumberedRelease, replacedBy, successorOf, waysBack } from '../../swarm/history.ts';
+import { type PreviousSpecs, readPrevious } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import { readServices } from '../../swarm/stack-state.ts';
 import { askedIn, type KeptService, servicesIn } from '../record/content.ts';
 import { isSameVersion } from '../record/settle.ts';
 
 /** The specs to which a stack can return. */
-export interface Target {
+export interface RollbackTarget {
   readonly stack: string;
   readonly services: readonly KeptService[];
   /** The release that replaced them. */
-  readonly holder: Release;
+  readonly holder: NumberedRelease;
   /** The release that they belong to; `undefined` if the history no longer has it. */
-  readonly release: Release | undefined;
+  readonly release: NumberedRelease | undefined;
   /** The ids of the releases that came after them, the oldest first. */
   readonly undone: readonly string[];
   /** The ids of those that failed, after which the target served on. */
   readonly harmless: readonly string[];
   /** The holder of the specs that `--earlier` would choose. */
-  readonly earlier: Release | undefined;
-  readonly history: readonly Release[];
+  readonly earlier: NumberedRelease | undefined;
+  readonly history: readonly NumberedRelease[];
   /** Also the ids that secrets and configs have now. */
-  readonly now: Omit<Previous, 'kept'>;
+  readonly now: Omit<PreviousSpecs, 'kept'>;
 }
 
 export interface TargetChoice {
@@ -35,7 +35,7 @@ export interface TargetChoice {
 }
 
 /** @throws OperateError `NoWayBack`, `UnknownTarget`; SessionError */
-export async function readTarget(session: ManagerSession, choice: TargetChoice): Promise<Target> {
+export async function readTarget(session: ManagerSession, choice: TargetChoice): Promise<RollbackTarget> {
   const { stack, to } = choice;
   const previous = await readPrevious(session, stack, true);
   const target = targetIn(previous, choice);
@@ -46,7 +46,10 @@ export async function readTarget(session: ManagerSession, choice: TargetChoice):
 }
 
 /** `undefined` if the Swarm keeps no such specs. */
-export function targetIn({ kept, ...now }: Previous, { stack, earlier, to }: TargetChoice): Target | undefined {
+export function targetIn(
+  { kept, ...now }: PreviousSpecs,
+  { stack, earlier, to }: TargetChoice,
+): RollbackTarget | undefined {
   const history = historyOf(kept);
   const ways = waysWithServices(history);
   const holder = to === undefined ? ways[earlier ? 1 : 0] : holderOf(history, to);
@@ -68,7 +71,7 @@ export function targetIn({ kept, ...now }: Previous, { stack, earlier, to }: Tar
   };
 }
 
-function harmlessOf(undone: readonly Release[], before: readonly KeptService[]): readonly string[] {
+function harmlessOf(undone: readonly NumberedRelease[], before: readonly KeptService[]): readonly string[] {
   const all = undone.filter(({ about }) => !about?.isByHand).toReversed();
   const end = all.findIndex((release, index) => {
     const next = all[index + 1];
@@ -80,11 +83,11 @@ function harmlessOf(undone: readonly Release[], before: readonly KeptService[]):
 }
 
 /** Before its first deployment, a stack had no services. */
-function waysWithServices(history: readonly Release[]): readonly Release[] {
+function waysWithServices(history: readonly NumberedRelease[]): readonly NumberedRelease[] {
   return waysBack(history).filter((one) => servicesIn(one).length > 0);
 }
 
-function noRelease(stack: string, history: readonly Release[], to: number): OperateError {
+function noRelease(stack: string, history: readonly NumberedRelease[], to: number): OperateError {
   const { end } = history.find(({ number }) => number === to) ?? {};
   const good = history.flatMap(({ number, about }) => (!about?.isByHand && holderOf(history, number) ? [number] : []));
   const remedy = `${good.length === 0 ? 'See' : `The good ones are: ${good.join(', ')}. See`} \`everswarm releases ${stack}\`.`;

@@ -1,19 +1,19 @@
 import { OperateError } from '../../../operate/errors.ts';
-import type { Recipe } from '../../compose/build/recipe.ts';
+import type { BuildRecipe } from '../../compose/build/recipe.ts';
 import type { Bundle } from '../../compose/bundle.ts';
 import type { PlannedDeployment } from '../../model/planned.ts';
-import type { Deployment } from '../../model/tools.ts';
-import type { Known } from '../../swarm/answers.ts';
-import { RecordedUseError, recordedUse, recordUse, type Use } from './swarm-record.ts';
+import type { DeployContext } from '../../model/tools.ts';
+import type { SwarmInventory } from '../../swarm/answers.ts';
+import { RecordedUseError, recordedUse, recordUse, type StoredSecretsUse } from './swarm-record.ts';
 import { valuesIn } from './variables.ts';
 
-function useOf({ stack, results }: Bundle): Use | undefined {
+function useOf({ stack, results }: Bundle): StoredSecretsUse | undefined {
   const stored = results.secrets?.stored;
   return stored && (stored.of === stack ? 'own' : 'borrowed');
 }
 
 /** @throws RecordedUseError if the Swarm knows of stored secrets that the files were read without */
-export function checkSource(bundle: Bundle, known: Known): void {
+export function checkSource(bundle: Bundle, known: SwarmInventory): void {
   const [recorded, use] = [recordedUse(known, bundle.stack), useOf(bundle)];
   if (bundle.results.secrets === undefined || recorded === undefined || recorded === use || use === 'own') return;
   throw new RecordedUseError(bundle.stack, recorded);
@@ -23,7 +23,7 @@ export function checkSource(bundle: Bundle, known: Known): void {
  * A build or another release can take long. Older secrets must not replace those that a colleague has deployed meanwhile.
  * @throws OperateError `SecretsChanged`; AWS's errors
  */
-export async function checkVersion({ secrets }: Deployment, { results }: Bundle): Promise<void> {
+export async function checkVersion({ secrets }: DeployContext, { results }: Bundle): Promise<void> {
   const stored = results.secrets?.stored;
   const record = stored && (await secrets?.record(stored.of));
   if (stored === undefined || record === undefined || record.version <= stored.version) return;
@@ -32,7 +32,7 @@ export async function checkVersion({ secrets }: Deployment, { results }: Bundle)
 }
 
 /** Gives the Swarm its record if it lacks it, e.g. after a restore. @throws as `recordUse` */
-export async function recordSource({ session }: Deployment, { bundle, known }: PlannedDeployment): Promise<void> {
+export async function recordSource({ session }: DeployContext, { bundle, known }: PlannedDeployment): Promise<void> {
   const use = useOf(bundle);
   if (use === undefined || (known !== undefined && recordedUse(known, bundle.stack) === use)) return;
   await recordUse(session, bundle.stack, use);
@@ -42,7 +42,7 @@ export async function recordSource({ session }: Deployment, { bundle, known }: P
 export function buildsWithLocalValues({ results: { secrets, builds } }: Bundle): boolean {
   if (secrets === undefined || secrets.stored !== undefined) return false;
   const values = secrets.local.flatMap(({ file }) => (file?.hasVariables ? [...valuesIn(file.content).values()] : []));
-  const takesOne = ({ args, secrets: own }: Recipe): boolean =>
+  const takesOne = ({ args, secrets: own }: BuildRecipe): boolean =>
     own.length > 0 || args.some(([, arg]) => values.some((value) => value !== '' && arg.includes(value)));
   return [...(builds?.values() ?? [])].some(({ recipe }) => takesOne(recipe));
 }

@@ -9,12 +9,12 @@ import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
 import type { ComposeFiles } from '../../model/options.ts';
 import { bundleStack } from '../read-stack.ts';
 import { folderOf, onlyHere, readLocal, SecretFiles } from './local-secrets.ts';
-import type { Disk } from './overlay.ts';
+import type { LocalFileReader } from './overlay.ts';
 import { fileOfVariables, keyOf, type StoredFiles } from './stored-files.ts';
 import { mistakeIn } from './variables.ts';
 
 /** What the Compose files of this computer say about secrets. */
-export interface SecretsProject extends Disk {
+export interface SecretsProject extends LocalFileReader {
   readonly folder: string;
   /** @default this directory has no Compose file that can be read */
   readonly bundle?: Bundle | undefined;
@@ -28,7 +28,7 @@ export interface SecretsProject extends Disk {
 }
 
 /** Mistakes in the files don't matter here: a missing secret is one of them. */
-export async function readSecretsProject(files: ComposeFiles, disk: Disk): Promise<SecretsProject> {
+export async function readSecretsProject(files: ComposeFiles, disk: LocalFileReader): Promise<SecretsProject> {
   const seen = new SecretFiles(files);
   const touched = new Set<string>();
   const read = (path: string) => {

@@ -3,17 +3,17 @@ import type { StoredFile } from '../../compose/secret-source.ts';
 import type { StoredFiles } from './stored-files.ts';
 import { entriesIn } from './variables.ts';
 
-export type Verb = 'added' | 'changed' | 'removed';
+export type ChangeVerb = 'added' | 'changed' | 'removed';
 
 /** How a file differs from another one of its name. It has no value. */
-export interface FileChange {
+export interface SecretFileChange {
   readonly file: string;
-  readonly verb: Verb;
+  readonly verb: ChangeVerb;
   /** None if the file has no variables, or differs only in other lines. */
-  readonly variables: readonly { readonly name: string; readonly verb: Verb }[];
+  readonly variables: readonly { readonly name: string; readonly verb: ChangeVerb }[];
 }
 
-export function changesBetween(before: StoredFiles, after: StoredFiles): readonly FileChange[] {
+export function changesBetween(before: StoredFiles, after: StoredFiles): readonly SecretFileChange[] {
   return verbsOf(before, after, isSame).map(({ name: file, verb }) => {
     const variables = verbsOf(variablesOf(before.get(file)), variablesOf(after.get(file)), (a, b) => a === b);
     return { file, verb, variables };
@@ -28,7 +28,7 @@ const isSame = (a: StoredFile, b: StoredFile): boolean => Buffer.compare(a.conte
 
 function verbsOf<T>(before: ReadonlyMap<string, T>, after: ReadonlyMap<string, T>, same: (a: T, b: T) => boolean) {
   const names = [...new Set([...before.keys(), ...after.keys()])].toSorted(compareText);
-  return names.flatMap((name): FileChange['variables'] => {
+  return names.flatMap((name): SecretFileChange['variables'] => {
     const [old, fresh] = [before.get(name), after.get(name)];
     if (old === undefined) return [{ name, verb: 'added' }];
     if (fresh === undefined) return [{ name, verb: 'removed' }];
@@ -37,24 +37,24 @@ function verbsOf<T>(before: ReadonlyMap<string, T>, after: ReadonlyMap<string, T
 }
 
 /** Whether both touch the same variable, or one of them a whole file of the other. */
-export function overlap(ours: readonly FileChange[], theirs: readonly FileChange[]): boolean {
-  const isWhole = ({ verb, variables }: FileChange): boolean => verb === 'removed' || variables.length === 0;
-  const meet = (a: FileChange, b: FileChange): boolean =>
+export function overlap(ours: readonly SecretFileChange[], theirs: readonly SecretFileChange[]): boolean {
+  const isWhole = ({ verb, variables }: SecretFileChange): boolean => verb === 'removed' || variables.length === 0;
+  const meet = (a: SecretFileChange, b: SecretFileChange): boolean =>
     isWhole(a) || isWhole(b) || a.variables.some(({ name }) => b.variables.some((other) => other.name === name));
   return ours.some((one) => theirs.some((other) => other.file === one.file && meet(one, other)));
 }
 
 /** Whether a value is replaced or removed. */
-export function losesValues(changes: readonly FileChange[]): boolean {
-  const onlyAdds = ({ variables }: FileChange) =>
+export function losesValues(changes: readonly SecretFileChange[]): boolean {
+  const onlyAdds = ({ variables }: SecretFileChange) =>
     variables.length > 0 && variables.every(({ verb }) => verb === 'added');
   return changes.some((one) => one.verb !== 'added' && !onlyAdds(one));
 }
 
 /** E.g. `A, B added; C changed`. */
 export function variablesInWords(
-  { variables }: FileChange,
-  words: Readonly<Record<Verb, string>> = { changed: 'changed', added: 'added', removed: 'removed' },
+  { variables }: SecretFileChange,
+  words: Readonly<Record<ChangeVerb, string>> = { changed: 'changed', added: 'added', removed: 'removed' },
 ): string {
   return Object.entries(words)
     .map(([verb, word]) => ({ word, names: variables.filter((one) => one.verb === verb).map(({ name }) => name) }))
@@ -63,8 +63,8 @@ export function variablesInWords(
 }
 
 /** E.g. `.env: A changed. key.pem added`. */
-export function changesInWords(changes: readonly FileChange[]): string {
-  const inWords = (one: FileChange): string =>
+export function changesInWords(changes: readonly SecretFileChange[]): string {
+  const inWords = (one: SecretFileChange): string =>
     one.verb === 'changed' && one.variables.length > 0
       ? `${one.file}: ${variablesInWords(one)}`
       : `${one.file} ${one.verb}`;

@@ -12,10 +12,10 @@ import { fieldAt, fieldsOf, textOf } from '../../compose/values/tree.ts';
 import { containerOf, fileOf, nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { type StackPlan, writtenServices } from '../../model/stack-plan.ts';
 import { splitFiles } from '../../swarm/specs/compare-files.ts';
-import type { Disk } from './overlay.ts';
+import type { LocalFileReader } from './overlay.ts';
 import { keyOf } from './stored-files.ts';
 
-interface Folder extends Pick<Disk, 'inspect'> {
+interface Folder extends Pick<LocalFileReader, 'inspect'> {
   readonly folder: string;
 }
 

@@ -4,7 +4,7 @@ import { inspectByReading, type SecretUse } from '../../compose/local-files.ts';
 import { STANDARD_INPUT } from '../../compose/read/parse-files.ts';
 import type { ProjectOptions } from '../../compose/read/project.ts';
 import type { LocalSecrets, StoredFile } from '../../compose/secret-source.ts';
-import type { Disk } from './overlay.ts';
+import type { LocalFileReader } from './overlay.ts';
 import { fileOfVariables, keyOf } from './stored-files.ts';
 
 /** The files that this computer has, and Git lacks. */
@@ -15,7 +15,10 @@ export async function onlyHere(all: readonly LocalSecrets[]): Promise<readonly L
 
 export const folderOf = ({ paths }: Pick<ProjectOptions, 'paths'>): string => dirname(resolve(paths[0]));
 
-export function diskOf({ read, inspect = inspectByReading(read) }: Pick<ProjectOptions, 'read' | 'inspect'>): Disk {
+export function diskOf({
+  read,
+  inspect = inspectByReading(read),
+}: Pick<ProjectOptions, 'read' | 'inspect'>): LocalFileReader {
   return { read, inspect };
 }
 
@@ -63,7 +66,7 @@ export class SecretFiles {
 
 /** A file of this computer as the store would have it. @returns `undefined` if there is none that the user may read */
 export async function readLocal(
-  { read, inspect }: Disk,
+  { read, inspect }: LocalFileReader,
   { folder, path, hasVariables }: { readonly folder: string; readonly path: string; readonly hasVariables: boolean },
 ): Promise<StoredFile | undefined> {
   const entry = await inspect(path);

@@ -1,10 +1,10 @@
 import { errorMessage } from '../../../aws/errors.ts';
-import type { Tools } from '../../model/tools.ts';
+import type { DeployTools } from '../../model/tools.ts';
 import { maskFiles } from './mask-files.ts';
 import { filesOf, readRecord, readStored } from './store.ts';
 
 /** Gives a mask the stored secrets, for a command without Compose files. That may be urgent, so a failure is a note. */
-export async function maskStored({ connect, mask, person }: Tools, stack: string): Promise<void> {
+export async function maskStored({ connect, mask, person }: DeployTools, stack: string): Promise<void> {
   const { operator, secrets } = await connect();
   if (mask === undefined || secrets === undefined) return;
   const store = { stack, operator, secrets };

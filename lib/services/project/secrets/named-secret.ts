@@ -14,7 +14,7 @@ import type { StackStore } from './store.ts';
 import { keyOf, type StoredFiles } from './stored-files.ts';
 
 /** A name can mean both. Then neither may keep a leaked value. */
-export interface Named {
+export interface NamedSecret {
   readonly variables: readonly string[];
   /** The key of a file whose whole content is the secret. */
   readonly file?: string | undefined;
@@ -25,7 +25,7 @@ export async function findNamed(
   name: string,
   project: SecretsProject,
   store: StackStore & { readonly files: StoredFiles },
-): Promise<Named> {
+): Promise<NamedSecret> {
   const { bundle, folder, used } = project;
   const existing = [...store.files.values()].some((file) => variablesOf(file).has(name)) ? [name] : [];
   const key = keyOf(folder, name.replaceAll('\\', '/'));

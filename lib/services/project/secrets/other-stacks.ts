@@ -10,7 +10,7 @@ import type { StoredFile } from '../../compose/secret-source.ts';
 import { servicesOf } from '../../compose/values/tree.ts';
 import { containerOf, nameOf, type Service, type ServiceSpec } from '../../docker/service-spec.ts';
 import type { StackPlan } from '../../model/stack-plan.ts';
-import type { Known } from '../../swarm/answers.ts';
+import type { SwarmInventory } from '../../swarm/answers.ts';
 import { readState } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import { onlyHere } from './local-secrets.ts';
@@ -22,7 +22,7 @@ const TELLING_LENGTH = 12;
 interface Planned {
   readonly bundle: Bundle;
   readonly plan: StackPlan;
-  readonly known: Known;
+  readonly known: SwarmInventory;
 }
 
 /** It asks the manager only if another stack may come from the same files. @throws as `ManagerSession.ask` */

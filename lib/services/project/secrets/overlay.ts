@@ -4,9 +4,9 @@ import type { GitFacts, LocalEntry, LocalFiles } from '../../compose/local-files
 import type { StoredFile } from '../../compose/secret-source.ts';
 import type { StoredFiles } from './stored-files.ts';
 
-export type Disk = Pick<LocalFiles, 'read' | 'inspect'>;
+export type LocalFileReader = Pick<LocalFiles, 'read' | 'inspect'>;
 
-export interface Overlay extends Disk {
+export interface SecretsOverlay extends LocalFileReader {
   /** Where it shows stored files. */
   readonly paths: readonly string[];
   /** The key of the stored file that counts at this path. */
@@ -14,7 +14,7 @@ export interface Overlay extends Disk {
 }
 
 /** This computer as it would be with the stored files in the project's folder. Nothing is written to it. */
-export async function overlay(disk: Disk, folder: string, files: StoredFiles): Promise<Overlay> {
+export async function overlay(disk: LocalFileReader, folder: string, files: StoredFiles): Promise<SecretsOverlay> {
   const real = (await disk.inspect(folder))?.realPath ?? folder;
   const places = new Map<string, { readonly key: string; readonly file: StoredFile; readonly realPath: string }>();
   const folders = new Map<string, { readonly names: Set<string>; readonly realPath: string }>();

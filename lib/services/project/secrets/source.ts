@@ -10,14 +10,14 @@ import { parseFiles } from '../../compose/read/parse-files.ts';
 import { readVariables } from '../../compose/read/project.ts';
 import { nameOfStack } from '../../compose/read/stack-name.ts';
 import type { ComposeFiles, SourceOptions } from '../../model/options.ts';
-import type { Tools } from '../../model/tools.ts';
+import type { DeployTools } from '../../model/tools.ts';
 import { readKnown } from '../../swarm/manager.ts';
 import { withSession } from '../../swarm/session.ts';
 import { type ReadFiles, read, STACK_NAME } from '../read-stack.ts';
 import { diskOf, folderOf, SecretFiles } from './local-secrets.ts';
 import { maskFiles } from './mask-files.ts';
-import { readRecord, readStored, type StackStore, type Stored, unread } from './store.ts';
-import { RecordedUseError, recordedUse, type Use } from './swarm-record.ts';
+import { readRecord, readStored, type StackStore, type StoredSecrets, unread } from './store.ts';
+import { RecordedUseError, recordedUse, type StoredSecretsUse } from './swarm-record.ts';
 import { withLocalSecrets, withStoredSecrets } from './with-source.ts';
 
 /**
@@ -27,7 +27,7 @@ import { withLocalSecrets, withStoredSecrets } from './with-source.ts';
  * @throws OperateError `SecretsUnread`, `SecretsRefused`; as `read`
  */
 export async function withSecrets<T>(
-  tools: Tools,
+  tools: DeployTools,
   { files, secretsOf }: SourceOptions,
   steps: (files: ReadFiles) => Promise<T>,
 ): Promise<T> {
@@ -49,7 +49,7 @@ export async function withSecrets<T>(
   });
   if (found === undefined) return await steps(await read(local));
   const { store, record } = found;
-  const withStored = async (owner: StackStore & Stored): Promise<T> => {
+  const withStored = async (owner: StackStore & StoredSecrets): Promise<T> => {
     try {
       return await steps(await readWith(files, stack, owner));
     } catch (error) {
@@ -79,7 +79,7 @@ export async function withSecrets<T>(
   return await withStored({ ...store, ...(await readStored(store, record)) });
 }
 
-async function findStore({ connect }: Tools, stack: string) {
+async function findStore({ connect }: DeployTools, stack: string) {
   if (!STACK_NAME.test(stack)) return undefined;
   const { operator, secrets } = await connect();
   const store = secrets && { stack, operator, secrets };
@@ -87,7 +87,7 @@ async function findStore({ connect }: Tools, stack: string) {
 }
 
 /** Without an answer, the mistakes in the files stop the deployment anyway. */
-function askSwarm({ operator, stack }: StackStore): Promise<Use | undefined> {
+function askSwarm({ operator, stack }: StackStore): Promise<StoredSecretsUse | undefined> {
   return withSession(operator, readKnown).then(
     (known) => recordedUse(known, stack),
     () => undefined,
@@ -104,7 +104,7 @@ async function nameOf(files: ComposeFiles): Promise<string> {
   return nameOfStack(parsed, { ...unheard, variables: await readVariables(envFiles, files.environment, unheard) });
 }
 
-async function readWith(files: ComposeFiles, stack: string, owner: StackStore & Stored): Promise<ReadFiles> {
+async function readWith(files: ComposeFiles, stack: string, owner: StackStore & StoredSecrets): Promise<ReadFiles> {
   const { newest, operator } = owner;
   if (newest === undefined || newest.hasLeft) {
     const reason = newest

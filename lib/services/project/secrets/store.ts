@@ -6,8 +6,8 @@ import { askForPolicy } from '../../../base/team-policies.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { fromTable } from '../../../operate/lost-table.ts';
 import { logDecision, type Operator } from '../../../operate/operator.ts';
-import { changesBetween, changesInWords, type FileChange, overlap } from './differences.ts';
-import { pack, type StoredFiles, unpack, type Version } from './stored-files.ts';
+import { changesBetween, changesInWords, overlap, type SecretFileChange } from './differences.ts';
+import { pack, type SecretsVersion, type StoredFiles, unpack } from './stored-files.ts';
 
 /** The stored secrets of one stack. */
 export interface StackStore {
@@ -16,10 +16,10 @@ export interface StackStore {
   readonly secrets: SecretStore;
 }
 
-export interface Stored {
+export interface StoredSecrets {
   readonly record: SecretsRecord | undefined;
   /** `undefined` if Secrets Manager has none. */
-  readonly newest: Version | undefined;
+  readonly newest: SecretsVersion | undefined;
 }
 
 /** Calls only the table. @throws OperateError `NoTable`; AWS's errors */
@@ -28,7 +28,7 @@ export function readRecord({ stack, operator, secrets }: StackStore): Promise<Se
 }
 
 /** @throws OperateError `SecretsUnread`; AWS's errors */
-export async function readStored(store: StackStore, record: SecretsRecord | undefined): Promise<Stored> {
+export async function readStored(store: StackStore, record: SecretsRecord | undefined): Promise<StoredSecrets> {
   const current = await readVersion(store);
   // Secrets Manager may need a moment until a new version is the current one.
   if (current === undefined || record === undefined || current.version >= record.version)
@@ -37,7 +37,7 @@ export async function readStored(store: StackStore, record: SecretsRecord | unde
 }
 
 /** @param version @default the current one @throws OperateError `SecretsUnread`; AWS's errors */
-export async function readVersion(store: StackStore, version?: number): Promise<Version | undefined> {
+export async function readVersion(store: StackStore, version?: number): Promise<SecretsVersion | undefined> {
   const { stack, operator, secrets } = store;
   const name = stackSecretName(operator.cluster, stack);
   const text = await secrets.read(stack, version).catch((error: unknown) => {
@@ -68,24 +68,28 @@ export function unread({ stack }: StackStore, reason: string, remedy: string): O
 }
 
 /** The newest version and those before it, as far as Secrets Manager has them. */
-export async function readHistory(store: StackStore, newest: Version, most: number): Promise<readonly Version[]> {
+export async function readHistory(
+  store: StackStore,
+  newest: SecretsVersion,
+  most: number,
+): Promise<readonly SecretsVersion[]> {
   const numbers = Array.from({ length: Math.min(most, newest.version) - 1 }, (_, index) => newest.version - 1 - index);
   const earlier = await Promise.all(numbers.map((number) => readVersion(store, number)));
   return [newest, ...earlier.filter((one) => one !== undefined)];
 }
 
-export const filesOf = (version: Version | undefined): StoredFiles => version?.files ?? new Map();
+export const filesOf = (version: SecretsVersion | undefined): StoredFiles => version?.files ?? new Map();
 
-export interface Change {
+export interface SecretsChange {
   /** It may be called again with the files of a colleague who was faster. */
   apply(files: StoredFiles): StoredFiles;
   /** @default the stack uses the store afterwards */
   readonly leaves?: boolean;
 }
 
-export interface Written {
+export interface WrittenSecrets {
   readonly version: number;
-  readonly changes: readonly FileChange[];
+  readonly changes: readonly SecretFileChange[];
 }
 
 const MOST_TRIES = 10;
@@ -95,7 +99,11 @@ const MOST_TRIES = 10;
  * same change to that version.
  * @throws OperateError `SecretsChanged`, `SecretsRefused`; AWS's errors
  */
-export async function writeChange(store: StackStore, { record, newest }: Stored, change: Change): Promise<Written> {
+export async function writeChange(
+  store: StackStore,
+  { record, newest }: StoredSecrets,
+  change: SecretsChange,
+): Promise<WrittenSecrets> {
   const { stack, operator, secrets } = store;
   const { apply, leaves = false } = change;
   const seen = filesOf(newest);
@@ -125,4 +133,5 @@ export async function writeChange(store: StackStore, { record, newest }: Stored,
 }
 
 /** Two writers may both add the same file, each for a variable of their own. */
-const variablesOf = (changes: readonly FileChange[]) => changes.map(({ file, variables }) => ({ file, variables }));
+const variablesOf = (changes: readonly SecretFileChange[]) =>
+  changes.map(({ file, variables }) => ({ file, variables }));

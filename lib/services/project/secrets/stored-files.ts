@@ -13,7 +13,7 @@ import { FILE_FACTS, type StoredFile } from '../../compose/secret-source.ts';
 /** By `keyOf`. */
 export type StoredFiles = ReadonlyMap<string, StoredFile>;
 
-export interface Version extends Readonly<Omit<z.output<typeof PACKED>, 'files'>> {
+export interface SecretsVersion extends Readonly<Omit<z.output<typeof PACKED>, 'files'>> {
   readonly files: StoredFiles;
 }
 
@@ -41,7 +41,7 @@ export function fileOfVariables(text: string): StoredFile {
 }
 
 /** The text of the secret. @throws OperateError `SecretsRefused` if it is too long */
-export function pack({ files, ...about }: Version): string {
+export function pack({ files, ...about }: SecretsVersion): string {
   const packed = [...files].map(([key, { content, ...file }]) => {
     const bytes = Buffer.from(content);
     const isText = isUtf8(bytes) && !bytes.includes(0);
@@ -57,7 +57,7 @@ export function pack({ files, ...about }: Version): string {
 }
 
 /** @returns `undefined` if this program did not write the text. A parser's error would quote it. */
-export function unpack(text: string): Version | undefined {
+export function unpack(text: string): SecretsVersion | undefined {
   let json: unknown;
   try {
     json = JSON.parse(text);

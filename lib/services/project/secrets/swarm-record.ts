@@ -6,23 +6,27 @@
 import { createHash } from 'node:crypto';
 import { STACK_LABEL } from '../../../base/names.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import type { Known } from '../../swarm/answers.ts';
+import type { SwarmInventory } from '../../swarm/answers.ts';
 import { readKnown, runDocker } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 
 /** `own`: the stack has stored secrets. `borrowed`: it was deployed with those of another stack. */
-export type Use = 'own' | 'borrowed';
+export type StoredSecretsUse = 'own' | 'borrowed';
 
-function nameOf(stack: string, use: Use): string {
+function nameOf(stack: string, use: StoredSecretsUse): string {
   return `everswarm-${use}-secrets-${createHash('sha256').update(stack).digest('hex').slice(0, 16)}`;
 }
 
-export function recordedUse({ configs }: Pick<Known, 'configs'>, stack: string): Use | undefined {
+export function recordedUse({ configs }: Pick<SwarmInventory, 'configs'>, stack: string): StoredSecretsUse | undefined {
   return (['own', 'borrowed'] as const).find((use) => configs.includes(nameOf(stack, use)));
 }
 
 /** @param use `undefined` removes the record @throws OperateError `EngineRefused`; as `ManagerSession.ask` */
-export async function recordUse(session: ManagerSession, stack: string, use: Use | undefined): Promise<void> {
+export async function recordUse(
+  session: ManagerSession,
+  stack: string,
+  use: StoredSecretsUse | undefined,
+): Promise<void> {
   // `everswarm remove` takes a config with this label along. A stack's own secrets outlive it.
   const labels = use === 'borrowed' ? ['--label', `${STACK_LABEL}=${stack}`] : [];
   const words =
@@ -39,8 +43,8 @@ export async function recordUse(session: ManagerSession, stack: string, use: Use
 /** Ends a plan that was made from local files, although the Swarm has a record. */
 export class RecordedUseError extends Error {
   readonly code = 'RecordedUse';
-  readonly use: Use;
-  constructor(stack: string, use: Use) {
+  readonly use: StoredSecretsUse;
+  constructor(stack: string, use: StoredSecretsUse) {
     super(`${stack} uses stored secrets`);
     this.name = 'RecordedUseError';
     this.use = use;

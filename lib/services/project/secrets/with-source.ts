@@ -12,9 +12,9 @@ import type { Variables } from '../../compose/variables/use.ts';
 import type { ComposeFiles } from '../../model/options.ts';
 import { changesBetween, variablesInWords } from './differences.ts';
 import { diskOf, folderOf, onlyHere, readLocal, SecretFiles } from './local-secrets.ts';
-import { type Disk, overlay } from './overlay.ts';
+import { type LocalFileReader, overlay } from './overlay.ts';
 import { unreadNotes } from './readers.ts';
-import type { Version } from './stored-files.ts';
+import type { SecretsVersion } from './stored-files.ts';
 import { valuesIn } from './variables.ts';
 
 export function withLocalSecrets(files: ComposeFiles, seen: SecretFiles): ComposeFiles {
@@ -42,7 +42,11 @@ function unnamedNotes({ envFiles = [] }: ComposeFiles, local: readonly LocalSecr
 }
 
 /** @param of the stack that owns the secrets */
-export async function withStoredSecrets(files: ComposeFiles, of: string, newest: Version): Promise<ComposeFiles> {
+export async function withStoredSecrets(
+  files: ComposeFiles,
+  of: string,
+  newest: SecretsVersion,
+): Promise<ComposeFiles> {
   const [disk, folder, seen] = [diskOf(files), folderOf(files), new SecretFiles(files)];
   const laid = await overlay(disk, folder, newest.files);
   const touched = new Set<string | undefined>();
@@ -134,7 +138,7 @@ function withContents(
 const HERE = { changed: 'with another value', added: 'only here', removed: 'only in the store' } as const;
 
 async function differenceNotes(
-  disk: Disk,
+  disk: LocalFileReader,
   folder: string,
   [key, stored]: readonly [string, StoredFile],
 ): Promise<readonly string[]> {

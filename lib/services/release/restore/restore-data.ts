@@ -10,9 +10,9 @@ import { fateOf, giveDiskOrders, stageOf } from '../../../operate/disks/disk-ord
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
-import { awaitSnapshots, type Watcher } from '../../disks/orders/take-snapshots.ts';
+import { awaitSnapshots, type SnapshotWatcher } from '../../disks/orders/take-snapshots.ts';
 import type { DataReturn } from '../../model/data-return.ts';
-import type { Deployment } from '../../model/tools.ts';
+import type { DeployContext } from '../../model/tools.ts';
 import { readPrevious } from '../../swarm/manager.ts';
 import { mayPass } from '../../swarm/session.ts';
 import { stopServices } from './stop-services.ts';
@@ -26,7 +26,7 @@ const RENEW_MS = 10_000;
  * @param timeout milliseconds
  * @throws OperateError `Interrupted`, `StackUnfinished`, `StackFailed`, `StackChanged`, `UnfitDisk`; AWS's errors
  */
-export async function restoreData(deployment: Deployment, planned: DataReturn, timeout: number): Promise<void> {
+export async function restoreData(deployment: DeployContext, planned: DataReturn, timeout: number): Promise<void> {
   const { operator, session, person } = deployment;
   const { stack, volumes, command } = planned;
   const signal = person.interruption();
@@ -59,9 +59,9 @@ export async function restoreData(deployment: Deployment, planned: DataReturn, t
 
 /** Tells each line once, and keeps the lock while it pauses. */
 export function watcherOf(
-  { clock, person, session }: Deployment,
+  { clock, person, session }: DeployContext,
   { stack, timeout, signal }: { readonly stack: string; readonly timeout: number; readonly signal: AbortSignal },
-): Watcher {
+): SnapshotWatcher {
   const began = clock.monotonic();
   const told = new Set<string>();
   let renewedAt = began;
@@ -90,7 +90,7 @@ export function watcherOf(
 async function awaitOrders(
   operator: Operator,
   { stack, orders }: { readonly stack: string; readonly orders: readonly DiskOrder[] },
-  watcher: Watcher,
+  watcher: SnapshotWatcher,
 ): Promise<boolean> {
   for (;;) {
     const [{ records }, status] = await Promise.all([loadMemory(operator), operator.store.status()]);

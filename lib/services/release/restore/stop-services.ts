@@ -4,7 +4,7 @@
  */
 
 import { JOB_LABELS, RUN_LABEL, STACK_LABEL } from '../../../base/names.ts';
-import type { Watcher } from '../../disks/orders/take-snapshots.ts';
+import type { SnapshotWatcher } from '../../disks/orders/take-snapshots.ts';
 import {
   CONSTRAINTS,
   constraintsOf,
@@ -16,7 +16,7 @@ import {
   withValue,
 } from '../../docker/service-spec.ts';
 import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
-import type { Stops } from '../../model/data-return.ts';
+import type { StoppedServices } from '../../model/data-return.ts';
 import { readState, runDocker, type StoredService, writeService } from '../../swarm/manager.ts';
 import { type ManagerSession, mayPass, SessionError } from '../../swarm/session.ts';
 import { STOPPED_AT_LABEL, STOPPED_LABEL } from '../../swarm/specs/condition.ts';
@@ -44,7 +44,7 @@ function isStopped(spec: ServiceSpec): boolean {
   return isMarked(spec) && !isScheduled(spec) && (replicasOf(spec) === 0 || constraintsOf(spec).includes(NOWHERE));
 }
 
-export interface StopRequest extends Stops {
+export interface StopRequest extends StoppedServices {
   readonly stack: string;
   readonly volumes: readonly string[];
 }
@@ -54,7 +54,11 @@ export interface StopRequest extends Stops {
  * @returns false if the watcher gave up
  * @throws OperateError `StackChanged`
  */
-export async function stopServices(session: ManagerSession, request: StopRequest, watcher: Watcher): Promise<boolean> {
+export async function stopServices(
+  session: ManagerSession,
+  request: StopRequest,
+  watcher: SnapshotWatcher,
+): Promise<boolean> {
   for (;;) {
     try {
       const left = await stopOnce(session, request);

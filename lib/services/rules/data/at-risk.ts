@@ -14,7 +14,7 @@ import type { TaskSeen } from '../../swarm/look.ts';
 import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 
 /** Data that ends with a task. */
-export interface Risk {
+export interface DataRisk {
   /** The folder that needs a disk. */
   readonly path: string;
   /** A file that shows it. `undefined`: the folder is empty yet, but hides a part of a disk. */
@@ -43,12 +43,12 @@ export function risksOf(
   spec: ServiceSpec,
   tasks: readonly TaskSeen[],
   givesUp: GivesUp = () => false,
-): readonly Risk[] {
+): readonly DataRisk[] {
   const found = tasks
     .flatMap(({ container, roots = [] }) => (container === undefined ? [] : risksIn(spec, container, roots)))
     .filter(({ path, file = path }) => !givesUp(path) && !givesUp(file))
     .sort((a, b) => compareText(a.path, b.path) || Number(b.isDatabase) - Number(a.isDatabase));
-  const outerOf = (risk: Risk): Risk =>
+  const outerOf = (risk: DataRisk): DataRisk =>
     found.find(({ place, path }) => place === risk.place && below(path, risk.path) !== undefined) ?? risk;
   return [...Map.groupBy(found, outerOf)].map(([outer, all]) => ({
     ...outer,
@@ -57,7 +57,7 @@ export function risksOf(
   }));
 }
 
-function risksIn(spec: ServiceSpec, container: ContainerSeen, roots: readonly string[]): readonly Risk[] {
+function risksIn(spec: ServiceSpec, container: ContainerSeen, roots: readonly string[]): readonly DataRisk[] {
   const { mounted = {}, unnamed } = container;
   const isBelow = (paths: readonly string[], file: string): boolean => paths.some((path) => below(path, file));
   // Compose would lose these, too. So names must accuse them.
@@ -66,7 +66,7 @@ function risksIn(spec: ServiceSpec, container: ContainerSeen, roots: readonly st
     // Programs also keep tables of their own in folders called `data` or `files`.
     return isDatabase || isForUploads(folder) || (container.folder !== '/' && below(container.folder, folder));
   });
-  const inOwnFiles = (one: Written): Risk => ({
+  const inOwnFiles = (one: Written): DataRisk => ({
     ...riskOf('/', one.folder ?? '/', one),
     isGuarded: isBelow(roots, one.file),
   });
@@ -81,7 +81,7 @@ function risksIn(spec: ServiceSpec, container: ContainerSeen, roots: readonly st
 /** Only a file below a mounted path has `part`. */
 type Written = WrittenFile & Partial<Pick<MountedFile, 'part'>>;
 
-function riskOf(place: string, path: string, { file, part = path, isDatabase = false }: Partial<Written>): Risk {
+function riskOf(place: string, path: string, { file, part = path, isDatabase = false }: Partial<Written>): DataRisk {
   return { path, file, parts: [part], place, isGuarded: true, isDatabase };
 }
 
@@ -89,7 +89,7 @@ function inUnnamed(
   { path, files }: { readonly path: string; readonly files: readonly Written[] },
   spec: ServiceSpec,
   { image, byHostName }: ContainerSeen,
-): readonly Risk[] {
+): readonly DataRisk[] {
   const { mounts } = outlineOf(spec);
   const hides = volumeAbove(mounts, path)?.volume;
   const known = recognise(imageOf(spec), image);
@@ -115,24 +115,24 @@ function volumeAbove(mounts: readonly VolumeMount[], path: string): VolumeMount 
 }
 
 /** E.g. `data in /srv/data, such as orders.db, which ends with its task`. */
-export function riskInWords({ path, file, isDatabase, hides }: Risk): string {
+export function riskInWords({ path, file, isDatabase, hides }: DataRisk): string {
   const hidden = hides === undefined ? '' : `. A volume without a name hides that part of ${hides}`;
   if (file === undefined) return `no disk at ${path}, so what it writes there ends with its task${hidden}`;
   const what = isDatabase ? 'a database' : 'data';
   return `${what} in ${path} (${below(path, file) || file}), which ends with its task${hidden}`;
 }
 
-export function risksInWords(risks: readonly Risk[]): string {
+export function risksInWords(risks: readonly DataRisk[]): string {
   return risks.map(riskInWords).join(', and ');
 }
 
 /** The lines that give up this data, and no other. @param name without the stack's */
-export function skipLines(name: string, risks: readonly Risk[]): string {
+export function skipLines(name: string, risks: readonly DataRisk[]): string {
   return risks.flatMap(({ parts }) => parts.map((part) => unnamedLine(name, part, 'skip'))).join(' and ');
 }
 
 /** The command that gives all these folders disks. They go together, because it ends the task. */
-export function rescueCommand(spec: ServiceSpec, risks: readonly Pick<Risk, 'path'>[]): string {
+export function rescueCommand(spec: ServiceSpec, risks: readonly Pick<DataRisk, 'path'>[]): string {
   return `\`everswarm volumes keep ${risks.map(({ path }) => shellWord(`${nameOf({ Spec: spec })}:${path}`)).join(' ')}\``;
 }
 

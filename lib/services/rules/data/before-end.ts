@@ -6,22 +6,22 @@ import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
 import { outlineOf, whySeveral } from '../../swarm/specs/mounts.ts';
-import type { Adjusted, Change, Surroundings } from '../adjust-specs.ts';
+import type { RuleContext, RuleResult, TaskChange } from '../adjust-specs.ts';
 import { fittingHomes, whyNoHome } from '../disks/fit.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
 import { volumeFor } from '../unnamed/mounts.ts';
-import { type Advice, refusedUnlessSkipped, together, warnOf } from '../verdicts.ts';
-import { givenUpBy, hostNameInUse, type Risk, rescueCommand, risksInWords, risksOf, skipLines } from './at-risk.ts';
+import { type DataAdvice, refusedUnlessSkipped, together, warnOf } from '../verdicts.ts';
+import { type DataRisk, givenUpBy, hostNameInUse, rescueCommand, risksInWords, risksOf, skipLines } from './at-risk.ts';
 
 /** A service that runs. `spec` is `undefined` if the deployment removes it. */
-export interface Running {
+export interface ServiceBeforeEnd {
   readonly name: string;
   readonly current: ServiceSpec;
   readonly spec: ServiceSpec | undefined;
 }
 
 /** Safety 31: looks before a task ends. */
-export function judgeEnd(service: Running, change: Change, surroundings: Surroundings): Adjusted {
+export function judgeEnd(service: ServiceBeforeEnd, change: TaskChange, surroundings: RuleContext): RuleResult {
   const silent = change.tasks.flatMap(({ machine, container }) => (container ? [] : [printableLine(machine)]));
   const unseen = `${shortList([...new Set(silent)])} did not answer, so ${service.name} may lose data there`;
   const isHalfSeen = change.tasks.some(
@@ -37,7 +37,11 @@ export function judgeEnd(service: Running, change: Change, surroundings: Surroun
 }
 
 /** The data of a running service that no line or label gives up. */
-function openRisks({ name, current }: Running, { tasks }: Pick<Change, 'tasks'>, around: Surroundings): Risk[] {
+function openRisks(
+  { name, current }: ServiceBeforeEnd,
+  { tasks }: Pick<TaskChange, 'tasks'>,
+  around: RuleContext,
+): DataRisk[] {
   const { tree, results, stack, options } = around;
   const skipped = results?.storage?.get(name)?.skipped;
   const inMemory = (results?.additions ?? []).flatMap((one) =>
@@ -49,7 +53,7 @@ function openRisks({ name, current }: Running, { tasks }: Pick<Change, 'tasks'>,
   );
 }
 
-function judgeRisks(service: Running, change: Change, surroundings: Surroundings): Adjusted {
+function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, surroundings: RuleContext): RuleResult {
   const { name, current, spec } = service;
   const { stack, tree, options } = surroundings;
   const isRollback = tree === undefined && !options.isByHand;
@@ -79,7 +83,7 @@ function judgeRisks(service: Running, change: Change, surroundings: Surroundings
 }
 
 /** The command that keeps this data, and what it does. @param facts `undefined`: a home is likely */
-export function wayToKeep(spec: ServiceSpec, risks: readonly Risk[], facts: VolumeFacts | undefined) {
+export function wayToKeep(spec: ServiceSpec, risks: readonly DataRisk[], facts: VolumeFacts | undefined) {
   const obstacle = whyNoDisk(spec, risks, facts);
   if (obstacle === undefined) {
     const effect = `moves the data to a disk${whySeveral(spec) ? ', and leaves one replica' : ''}`;
@@ -93,7 +97,7 @@ export function wayToKeep(spec: ServiceSpec, risks: readonly Risk[], facts: Volu
   };
 }
 
-function whyNoDisk(spec: ServiceSpec, risks: readonly Risk[], facts: VolumeFacts | undefined): string | undefined {
+function whyNoDisk(spec: ServiceSpec, risks: readonly DataRisk[], facts: VolumeFacts | undefined): string | undefined {
   if (replicasOf(spec) === undefined && whySeveral(spec)) return `it ${whySeveral(spec)}`;
   if (facts === undefined || servesDisk(spec)) return undefined;
   const need = { constraints: outlineOf(spec).constraints, architectures: [], disks: risks.length };
@@ -102,7 +106,7 @@ function whyNoDisk(spec: ServiceSpec, risks: readonly Risk[], facts: VolumeFacts
 }
 
 /** For a service that began without a fixed host name. */
-export function hostNameInWords(name: string, { hostname, path }: { hostname: string; path: string }): Advice {
+export function hostNameInWords(name: string, { hostname, path }: { hostname: string; path: string }): DataAdvice {
   return {
     what: `${name} files its data in ${path} under its host name, and its next task gets another one`,
     remedy: `To keep the data, deploy it with \`hostname: "${hostname}"\``,
@@ -110,10 +114,10 @@ export function hostNameInWords(name: string, { hostname, path }: { hostname: st
 }
 
 export function judgeHostName(
-  { name, current, spec }: Running,
-  change: Pick<Change, 'tasks' | 'endsTasks'>,
-  surroundings: Surroundings,
-): Adjusted {
+  { name, current, spec }: ServiceBeforeEnd,
+  change: Pick<TaskChange, 'tasks' | 'endsTasks'>,
+  surroundings: RuleContext,
+): RuleResult {
   if (spec === undefined || !servesDisk(current) || !servesDisk(spec)) return {};
   const disks = outlineOf(current).mounts.filter(({ kind, isReadOnly }) => kind === 'disk' && !isReadOnly);
   const [before, after] = [containerOf(current).Hostname, containerOf(spec).Hostname];

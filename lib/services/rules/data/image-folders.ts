@@ -6,7 +6,7 @@ import { containerOf, MOUNTS, mountsOf, type ServiceSpec, withValue } from '../.
 import { imageIn } from '../../swarm/look.ts';
 import { mountOf, outlineOf } from '../../swarm/specs/mounts.ts';
 import type { ChangeRule } from '../adjust-specs.ts';
-import type { Default } from '../defaults.ts';
+import type { ServiceDefault } from '../defaults.ts';
 import { getsImage } from '../updates/check-images.ts';
 
 const kindAt = ({ Labels }: ServiceSpec, path: string) =>
@@ -21,7 +21,7 @@ function withoutCopy(spec: ServiceSpec, paths: readonly string[]): ServiceSpec {
 }
 
 /** A new disk belongs to the user of its service. `giveDisks` tells its home. */
-export const diskOwners: Default = {
+export const diskOwners: ServiceDefault = {
   waitsFor: 'tasks',
   keep({ spec, current }) {
     const paths = mountsOf(current).flatMap((one) => (one.Source && one.VolumeOptions?.NoCopy && one.Target) || []);

@@ -1,4 +1,4 @@
-import { hasCodeAt, type ImageSeen } from '../../compose/mounts/evidence/image.ts';
+import { hasCodeAt, type InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import { deployedIn } from '../../compose/mounts/labels.ts';
 import { below, normal, volumeKeyOf } from '../../compose/mounts/paths.ts';
 import { recognise } from '../../compose/mounts/unnamed/known-images.ts';
@@ -7,7 +7,7 @@ import { fieldAt, fieldsOf, textOf } from '../../compose/values/tree.ts';
 import { imageOf, mountsOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { isNotBuilt } from '../../docker/stand-in.ts';
 import { knownOutline, mayLose, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Adjustment, PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
 import { keptPaths } from '../unnamed/mounts.ts';
 import { getsImage } from '../updates/check-images.ts';
 import { refusedUnlessSkipped, together } from '../verdicts.ts';
@@ -26,13 +26,13 @@ export const keepDisks: Adjustment = (service, surroundings) => {
 };
 
 /** A disk that the controller is still to make has none. */
-function hasData({ kind, volume }: VolumeMount, { options: { volumes } }: Surroundings): boolean {
+function hasData({ kind, volume }: VolumeMount, { options: { volumes } }: RuleContext): boolean {
   const record = volumes?.records.get(volume);
   const isToCome = record?.state === 'wanted' && record.isLost !== true && !volumes?.orders.has(volume);
   return kind === 'local' || (kind === 'disk' && !isToCome);
 }
 
-function judgeMount(former: VolumeMount, service: PlannedService, surroundings: Surroundings): Adjusted {
+function judgeMount(former: VolumeMount, service: PlannedService, surroundings: RuleContext): RuleResult {
   const { name, spec, current = {} } = service;
   const { volume, target } = former;
   const { mounts } = outlineOf(spec);
@@ -64,14 +64,14 @@ function subpathOf(spec: ServiceSpec, { index }: VolumeMount): string {
   return mountsOf(spec)[index]?.VolumeOptions?.Subpath ?? '';
 }
 
-function isStillUsed(volume: string, { planned, known }: Surroundings): boolean {
+function isStillUsed(volume: string, { planned, known }: RuleContext): boolean {
   const written = planned.map(({ spec }) => outlineOf(spec));
   const others = known.services.filter(({ name }) => !written.some((one) => one.name === name)).map(knownOutline);
   return volumesOf([...written, ...others]).includes(volume);
 }
 
 /** `postgres:18` wants the disk one folder higher than 17. And a disk with sources must leave their place. */
-function mayMove({ from, to }: { from: string; to: string }, service: PlannedService, around: Surroundings) {
+function mayMove({ from, to }: { from: string; to: string }, service: PlannedService, around: RuleContext) {
   const { name, spec } = service;
   const image = around.evidence?.images.get(name);
   const volumes = image?.volumes ?? [recognise(imageOf(spec), undefined)?.folder];
@@ -79,7 +79,7 @@ function mayMove({ from, to }: { from: string; to: string }, service: PlannedSer
 }
 
 /** Whether a disk at this path has a part of the sources whose mount is left out. */
-function hasSources(path: string, { name }: PlannedService, { results, evidence }: Surroundings): boolean {
+function hasSources(path: string, { name }: PlannedService, { results, evidence }: RuleContext): boolean {
   const roots = (results?.leftOut ?? []).flatMap(({ service, target, isPlain }) =>
     service === name && !isPlain ? [target] : [],
   );
@@ -88,7 +88,7 @@ function hasSources(path: string, { name }: PlannedService, { results, evidence 
 }
 
 /** Whether a line of the files names the folder or the path that has this volume, and gives it up. */
-function isDeclined({ target }: VolumeMount, { name, current }: PlannedService, { results }: Surroundings): boolean {
+function isDeclined({ target }: VolumeMount, { name, current }: PlannedService, { results }: RuleContext): boolean {
   const folder = deployedIn(current?.Labels).find((one) => one.target === target)?.name;
   const isSkipped = results?.unnamed?.get(name)?.skipped.includes(target) === true;
   return isSkipped || (folder !== undefined && results?.declined?.includes(folder) === true);
@@ -97,7 +97,7 @@ function isDeclined({ target }: VolumeMount, { name, current }: PlannedService, 
 function lineThatKeeps(
   { former: { volume, target }, next }: { readonly former: VolumeMount; readonly next: VolumeMount | undefined },
   { spec, current }: PlannedService,
-  { stack, tree, planned }: Surroundings,
+  { stack, tree, planned }: RuleContext,
 ): string {
   const declared = [...fieldsOf(fieldAt(tree, 'volumes'))];
   const keyOf = (name: string): string | undefined =>
@@ -131,7 +131,7 @@ function onlyReplaces({ volume }: VolumeMount, former: string, planned: readonly
 }
 
 /** A volume inside a disk hides what the disk has there. One without a name also loses all that follows. */
-function judgeInnerPaths(service: PlannedService, surroundings: Surroundings): readonly Adjusted[] {
+function judgeInnerPaths(service: PlannedService, surroundings: RuleContext): readonly RuleResult[] {
   const { name, spec, current = {} } = service;
   const { evidence, results } = surroundings;
   const containers = (evidence?.tasks.get(name) ?? []).flatMap(({ container }) => container ?? []);
@@ -161,7 +161,7 @@ function judgeInnerPaths(service: PlannedService, surroundings: Surroundings): r
 }
 
 /** `volumes keep` saves a database among the sources together with them. They must not hide the next build. */
-function judgeSources(path: string, service: PlannedService, surroundings: Surroundings): Adjusted {
+function judgeSources(path: string, service: PlannedService, surroundings: RuleContext): RuleResult {
   const { name, spec } = service;
   const isMounted = outlineOf(spec).mounts.some(({ target }) => target === path);
   const getsSources = getsImage(service) && !isNotBuilt(imageOf(spec));
@@ -180,7 +180,7 @@ export function targetsOf(spec: ServiceSpec | undefined): readonly string[] {
 }
 
 /** The paths inside the service's disks at which it will have another mount. */
-export function newInnerPaths({ spec, current }: PlannedService, image: ImageSeen | undefined): readonly string[] {
+export function newInnerPaths({ spec, current }: PlannedService, image: InspectedImage | undefined): readonly string[] {
   const before = outlineOf(current ?? {}).mounts;
   const after = [...targetsOf(spec), ...(image?.volumes ?? [])];
   return [...new Set(after)].filter(

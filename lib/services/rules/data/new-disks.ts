@@ -4,11 +4,11 @@ import { shortList } from '../../../base/text/few.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { databaseWarnings } from '../../compose/mounts/unnamed/words.ts';
 import { compareMarks, readMarks } from '../../compose/read/origin.ts';
-import type { LocalData } from '../../compose/results.ts';
+import type { LocalDataFile } from '../../compose/results.ts';
 import { imageOf, shortName } from '../../docker/service-spec.ts';
 import { isBuiltFor } from '../../docker/stand-in.ts';
 import { knownOutline, mountOf, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Adjustment, PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
 import { copiedBy } from '../disks/copy-steps.ts';
 import { isOfStack } from '../disks/services.ts';
 import { together } from '../verdicts.ts';
@@ -29,14 +29,14 @@ export const judgeNewDisks: Adjustment = (service, surroundings) => {
   return { ...verdict, newDisks: written.map(({ volume }) => volume) };
 };
 
-function isNewDisk({ kind, volume }: VolumeMount, { options: { volumes } }: Surroundings): boolean {
+function isNewDisk({ kind, volume }: VolumeMount, { options: { volumes } }: RuleContext): boolean {
   if (kind !== 'disk' || volumes === undefined || volumes.orders.has(volume)) return false;
   const state = volumes.records.get(volume)?.state;
   return state === 'wanted' || (state === undefined && !volumes.disks.some((disk) => disk.volume === volume));
 }
 
 /** The files of this computer that the service's image has where the volume is. */
-function localDataAt({ target }: VolumeMount, { name, spec }: PlannedService, surroundings: Surroundings) {
+function localDataAt({ target }: VolumeMount, { name, spec }: PlannedService, surroundings: RuleContext) {
   const { stack, results, evidence } = surroundings;
   if (!isBuiltFor(imageOf(spec), `${stack}_${name}`)) return [];
   const inImage = (evidence?.images.get(name)?.files ?? []).filter((file) => below(target, file));
@@ -46,7 +46,11 @@ function localDataAt({ target }: VolumeMount, { name, spec }: PlannedService, su
   );
 }
 
-function judgeLocalData({ volume, target, index }: VolumeMount, isNew: boolean, data: readonly LocalData[]): Adjusted {
+function judgeLocalData(
+  { volume, target, index }: VolumeMount,
+  isNew: boolean,
+  data: readonly LocalDataFile[],
+): RuleResult {
   if (data.length === 0) return {};
   const files = `${shortList(data.map(({ file }) => file))} from this computer`;
   const lines = [...new Set(data.map(({ line }) => `\`${line}\``))];
@@ -64,8 +68,8 @@ function judgeLocalData({ volume, target, index }: VolumeMount, isNew: boolean, 
 function judgeLeftOver(
   { volume, target }: VolumeMount,
   { name, spec }: PlannedService,
-  surroundings: Surroundings,
-): Adjusted {
+  surroundings: RuleContext,
+): RuleResult {
   const { stack, known, planned, options } = surroundings;
   const running = known.services.map(knownOutline);
   const own = running.filter((one) => isOfStack(one, stack));
@@ -85,7 +89,7 @@ function judgeLeftOver(
 }
 
 /** A renamed folder names a second stack, which begins without the data of the first. */
-function judgeFormerFolder({ volume }: VolumeMount, { name }: PlannedService, around: Surroundings): Adjusted {
+function judgeFormerFolder({ volume }: VolumeMount, { name }: PlannedService, around: RuleContext): RuleResult {
   const { stack, known, results } = around;
   const running = known.services.map(knownOutline);
   if (!results?.origin?.isNamedByFolder || running.some((one) => isOfStack(one, stack))) return {};

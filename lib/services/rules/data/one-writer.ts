@@ -1,28 +1,32 @@
 import { SHARED_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { normal } from '../../compose/mounts/paths.ts';
-import { knownOutline, type Outline, outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
+import { knownOutline, outlineOf, type ServiceOutline, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import type { Adjustment } from '../adjust-specs.ts';
-import { type Advice, together, warnOf } from '../verdicts.ts';
+import { type DataAdvice, together, warnOf } from '../verdicts.ts';
 
 const SHARED = `the label \`${SHARED_LABEL.key}: ${SHARED_LABEL.value}\` under \`deploy.labels\``;
 
 /** A service of another stack that writes to a service's disk, although no file asks for that. */
-export interface Rival {
+export interface RivalWriter {
   readonly mount: VolumeMount;
   readonly other: string;
 }
 
-const stackOf = ({ labels }: Outline): string | undefined => labels[STACK_LABEL];
-const asksToShare = ({ labels }: Outline): boolean => labels[SHARED_LABEL.key] === SHARED_LABEL.value;
+const stackOf = ({ labels }: ServiceOutline): string | undefined => labels[STACK_LABEL];
+const asksToShare = ({ labels }: ServiceOutline): boolean => labels[SHARED_LABEL.key] === SHARED_LABEL.value;
 
 /**
  * Two programs at the same path are mostly the same server, so `external` asks to share only at another path.
  * @param isNew whether the service is still to get this mount. Then only its own file can ask.
  */
-export function rivalsOf(own: Outline, all: readonly Outline[], isNew: (mount: VolumeMount) => boolean): Rival[] {
+export function rivalsOf(
+  own: ServiceOutline,
+  all: readonly ServiceOutline[],
+  isNew: (mount: VolumeMount) => boolean,
+): RivalWriter[] {
   const others = all.filter((one) => stackOf(one) !== undefined && stackOf(one) !== stackOf(own));
   return own.mounts.flatMap((mount) => {
-    const isRival = (other: Outline): boolean =>
+    const isRival = (other: ServiceOutline): boolean =>
       other.mounts.some((one) => {
         if (one.volume !== mount.volume || one.isReadOnly) return false;
         const isElsewhere = normal(one.target) !== normal(mount.target);
@@ -35,7 +39,7 @@ export function rivalsOf(own: Outline, all: readonly Outline[], isNew: (mount: V
 }
 
 /** For a service that runs so already. */
-export function rivalInWords(name: string, { mount: { volume }, other }: Rival): Advice {
+export function rivalInWords(name: string, { mount: { volume }, other }: RivalWriter): DataAdvice {
   return {
     what: `${name} and ${other} both write to the disk of ${volume}, and two servers destroy each other's data`,
     remedy:

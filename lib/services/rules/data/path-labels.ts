@@ -4,8 +4,8 @@ import { below } from '../../compose/mounts/paths.ts';
 import { type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
-import type { PlannedService, Surroundings } from '../adjust-specs.ts';
-import type { Default } from '../defaults.ts';
+import type { PlannedService, RuleContext } from '../adjust-specs.ts';
+import type { ServiceDefault } from '../defaults.ts';
 import { risksOf } from './at-risk.ts';
 
 /** The key of a left-out mount ends with a slash. So does that of a `skip` for a copied folder, whose key is taken. */
@@ -19,7 +19,7 @@ function withMark(given: ServiceSpec, mark: PathMark, paths: readonly string[]):
 
 function withLabels(
   { name, spec }: PlannedService,
-  { results }: Surroundings,
+  { results }: RuleContext,
   counts: (path: string, mark: PathMark) => boolean,
 ): { readonly spec: ServiceSpec } {
   if (runsOnce(spec) || isScheduled(spec)) return { spec };
@@ -43,7 +43,7 @@ function withLabels(
  * `doctor`, `restart`, `scale` and `remove` have no files. So labels tell them of the `skip` lines, and of the mounts
  * that are left out. Alone, a new label is worth a write only for data.
  */
-export const pathLabels: Default = {
+export const pathLabels: ServiceDefault = {
   waitsFor: 'tasks',
   keep(service, around) {
     const { Labels } = service.current;

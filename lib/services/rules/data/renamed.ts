@@ -4,7 +4,7 @@ import { below, volumeKeyOf } from '../../compose/mounts/paths.ts';
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { guardedIn } from '../../swarm/specs/guarded.ts';
 import { outlineOf, takesDiskOf, volumesOf } from '../../swarm/specs/mounts.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Adjustment, PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
 import { copiedBy } from '../disks/copy-steps.ts';
 import { keptPaths, volumeFor } from '../unnamed/mounts.ts';
 import { refusedUnlessSkipped, together } from '../verdicts.ts';
@@ -28,8 +28,8 @@ export const takeOver: Adjustment = (service, around) => {
 function judgeKeptPaths(
   { name, spec }: PlannedService,
   former: { readonly name: string; readonly current: ServiceSpec },
-  around: Surroundings,
-): readonly Adjusted[] {
+  around: RuleContext,
+): readonly RuleResult[] {
   const { stack, results, planned } = around;
   const leftOut = (results?.leftOut ?? []).flatMap(({ service, target }) => (service === name ? [target] : []));
   const roots = [...guardedIn(spec).roots, ...leftOut, ...deployedIn(spec.Labels).map(({ target }) => target)];

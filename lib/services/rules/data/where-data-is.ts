@@ -1,13 +1,13 @@
 import { unnamedIn } from '../../compose/mounts/unnamed/unnamed-volumes.ts';
-import type { Results } from '../../compose/results.ts';
+import type { TranslationResults } from '../../compose/results.ts';
 import type { PlanSource } from '../../model/stack-plan.ts';
-import type { Evidence } from '../../swarm/look.ts';
+import type { EngineEvidence } from '../../swarm/look.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { guardedIn } from '../../swarm/specs/guarded.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
-import type { PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { PlannedService, RuleContext } from '../adjust-specs.ts';
 import { getsImage } from '../updates/check-images.ts';
 import { risksOf } from './at-risk.ts';
 
@@ -18,8 +18,8 @@ import { risksOf } from './at-risk.ts';
 export function withEvidence(
   { tree, results = {} }: PlanSource,
   planned: readonly PlannedService[],
-  { images, tasks }: Evidence,
-): Results {
+  { images, tasks }: EngineEvidence,
+): TranslationResults {
   const unnamed = new Map(results.unnamed);
   for (const service of planned) {
     const { name, current } = service;
@@ -36,7 +36,7 @@ export function withEvidence(
 }
 
 /** Whether only a look after its start can tell where a service keeps data. */
-export function needsSecondLook(service: PlannedService, { evidence }: Surroundings): boolean {
+export function needsSecondLook(service: PlannedService, { evidence }: RuleContext): boolean {
   const image = evidence?.images.get(service.name);
   const mounted = outlineOf(service.spec).mounts.map(({ target }) => target);
   if (!getsImage(service) || runsOnce(service.spec) || isScheduled(service.spec)) return false;

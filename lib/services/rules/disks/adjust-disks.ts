@@ -6,22 +6,22 @@ import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { unlocked } from '../../swarm/specs/lock-port.ts';
 import { isTemplate, mountOf, outlineOf, volumesOf, wishOf } from '../../swarm/specs/mounts.ts';
 import { uploadsHint } from '../../swarm/specs/sharing.ts';
-import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
 import { adjustCopies, copiedBy } from './copy-steps.ts';
 import { unmetConstraint } from './fit.ts';
 import { diskInWords } from './kinds.ts';
-import { type Decided, placeVolumes } from './place.ts';
+import { placeVolumes, type VolumeDecisions } from './place.ts';
 import { type DiskMount, diskMounts, refusalsOf } from './refusals.ts';
-import { isOfStack, servicesOf, usersOf, type Written } from './services.ts';
+import { isOfStack, servicesOf, usersOf, type WrittenService } from './services.ts';
 import { disksLeft } from './staying.ts';
 import { restartNotes, withDisks, withRunningSizes } from './with-disks.ts';
 import { backupWords, diskCost, sumWords } from './words.ts';
 
 /** All services of a deployment get the same surroundings, and so share one decision. */
-const DECIDED = new WeakMap<Surroundings, Decided>();
+const DECIDED = new WeakMap<RuleContext, VolumeDecisions>();
 
 /** Gives a service's named volumes their disks, and warns of those that stay local (docs/apps/volumes.md). */
-export function adjustVolumes({ name, spec, current, entry }: PlannedService, surroundings: Surroundings): Adjusted {
+export function adjustVolumes({ name, spec, current, entry }: PlannedService, surroundings: RuleContext): RuleResult {
   const decided = decide(surroundings);
   if (decided === undefined) return { notes: givenUp(current) };
   const service = decided.services.written.find(({ short }) => short === name);
@@ -53,7 +53,7 @@ export function adjustVolumes({ name, spec, current, entry }: PlannedService, su
 }
 
 /** One note for all services with disks and the same condition. A service for whose end others wait is no server. */
-function sharedRestartNotes({ planned, results }: Surroundings, decided: Decided): readonly string[] {
+function sharedRestartNotes({ planned, results }: RuleContext, decided: VolumeDecisions): readonly string[] {
   const ending = endingServices(results?.order);
   const withDisk = decided.services.written.filter((service) => diskMounts(service, decided).length > 0);
   const all = planned
@@ -70,7 +70,7 @@ function givenUp(current: PlannedService['current']): readonly string[] {
   return disks.map(({ volume }) => `${volume} keeps its disk; to delete it: \`everswarm volumes delete ${volume}\``);
 }
 
-function decide(surroundings: Surroundings): Decided | undefined {
+function decide(surroundings: RuleContext): VolumeDecisions | undefined {
   const facts = surroundings.options.volumes;
   if (facts === undefined) return undefined;
   const known = DECIDED.get(surroundings);
@@ -82,7 +82,7 @@ function decide(surroundings: Surroundings): Decided | undefined {
 }
 
 /** A service keeps the wish that it has, unless it asks for more. So a move or a restore changes no service. */
-function wishFor(service: Written, { volume, placed, sizeGiB: labelled }: DiskMount): DiskWish {
+function wishFor(service: WrittenService, { volume, placed, sizeGiB: labelled }: DiskMount): DiskWish {
   const running = service.before && wishOf(service.before, volume);
   const asked = labelled ?? wishOf(service, volume)?.sizeGiB;
   const isKnown = placed.kind === 'disk' || (placed.kind === 'found' && placed.disk.attachedAt !== undefined);
@@ -96,7 +96,7 @@ function presentSize(placed: DiskMount['placed']): number | undefined {
   return placed.kind === 'disk' ? placed.sizeGiB : placed.disk.sizeGiB;
 }
 
-function linesOf(service: Written, disk: DiskMount, { services, facts }: Decided): readonly string[] {
+function linesOf(service: WrittenService, disk: DiskMount, { services, facts }: VolumeDecisions): readonly string[] {
   const { volume, placed } = disk;
   const { sizeGiB } = wishFor(service, disk);
   const [first] = usersOf(services.written, volume);
@@ -114,7 +114,11 @@ function linesOf(service: Written, disk: DiskMount, { services, facts }: Decided
   return hasIt ? grows : [`uses the disk of ${volume} with its data: ${present} GiB at ${placed.home}`, ...grows];
 }
 
-function notesOf({ short, constraints }: Written, disk: DiskMount, { facts }: Decided): readonly string[] {
+function notesOf(
+  { short, constraints }: WrittenService,
+  disk: DiskMount,
+  { facts }: VolumeDecisions,
+): readonly string[] {
   const { volume, placed, sizeGiB: asked } = disk;
   const present = presentSize(placed) ?? 0;
   const home = facts.homes.find(({ logicalId }) => logicalId === placed.home);
@@ -131,7 +135,7 @@ function notesOf({ short, constraints }: Written, disk: DiskMount, { facts }: De
   ];
 }
 
-function warningOf(volume: string, { placed, services }: Decided): string | undefined {
+function warningOf(volume: string, { placed, services }: VolumeDecisions): string | undefined {
   const local = placed.get(volume);
   if (local?.kind !== 'local') return undefined;
   const users = usersOf(services.written, volume);
@@ -151,7 +155,7 @@ function warningOf(volume: string, { placed, services }: Decided): string | unde
 }
 
 /** On a laptop, all services see one folder. */
-function unshared(volume: string, { placed, services }: Decided): readonly string[] {
+function unshared(volume: string, { placed, services }: VolumeDecisions): readonly string[] {
   const users = usersOf(services.written, volume);
   const mounts = users.flatMap((user) => mountOf(user, volume) ?? []);
   const isLocal = mounts.every(({ kind, isExternal }) => kind === 'local' && !isExternal);
@@ -164,7 +168,7 @@ function unshared(volume: string, { placed, services }: Decided): readonly strin
 /** So many new disks get their sum. */
 const MANY_DISKS = 4;
 
-function manyDisks(decided: Decided): readonly string[] {
+function manyDisks(decided: VolumeDecisions): readonly string[] {
   const { services, facts } = decided;
   const wishes = services.written.flatMap((service) =>
     diskMounts(service, decided).flatMap((disk) => (disk.placed.kind === 'new' ? wishFor(service, disk) : [])),
@@ -174,7 +178,7 @@ function manyDisks(decided: Decided): readonly string[] {
 }
 
 /** The disks whose last mount the deployment removes. */
-function unusedDisks({ services, facts }: Decided): readonly string[] {
+function unusedDisks({ services, facts }: VolumeDecisions): readonly string[] {
   const before = services.running.filter((one) => isOfStack(one, services.stack));
   return disksLeft(before, [...services.written, ...services.others], facts).map(({ words }) => words);
 }

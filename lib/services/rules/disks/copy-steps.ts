@@ -8,14 +8,14 @@ import {
   FILE_LISTS,
   fileOf,
   mountsOf,
-  type Reference,
+  type ObjectReference,
   type ServiceSpec,
   withValue,
 } from '../../docker/service-spec.ts';
 import type { StackChange } from '../../model/stack-plan.ts';
 import { outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
-import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
-import type { Default } from '../defaults.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
+import type { ServiceDefault } from '../defaults.ts';
 
 /** The folder of the project that a service copies into a volume, if it is such a step. */
 export function copiedBy(spec: ServiceSpec | undefined): string | undefined {
@@ -32,14 +32,14 @@ export function filesOf(spec: ServiceSpec | undefined): readonly string[] {
 }
 
 /** For a service with a `writable` folder, and for its step. Its spec must have its disks already. */
-export function adjustCopies(service: PlannedService, surroundings: Surroundings): Adjusted {
+export function adjustCopies(service: PlannedService, surroundings: RuleContext): RuleResult {
   return (copiedBy(service.spec) === undefined ? mountWithoutDisk : followRestore)(service, surroundings);
 }
 
 const RESTORED_LABEL = 'everswarm.restored';
 
 /** A backup has the files of its time. A new label runs the step again. */
-function followRestore({ spec, current }: PlannedService, { options }: Surroundings): Adjusted {
+function followRestore({ spec, current }: PlannedService, { options }: RuleContext): RuleResult {
   const [volume] = volumesOf([outlineOf(spec)]);
   const id = options.volumes?.disks.find((one) => one.volume === volume && one.isCurrent && one.isRestored)?.id;
   const isOther = current !== undefined && current.Labels?.[RESTORED_LABEL] !== id;
@@ -50,7 +50,7 @@ function followRestore({ spec, current }: PlannedService, { options }: Surroundi
 }
 
 /** Without a disk, the step fills only the volume of its own machine. So the service then mounts the files itself. */
-function mountWithoutDisk({ name, spec: given }: PlannedService, { planned, tree }: Surroundings): Adjusted {
+function mountWithoutDisk({ name, spec: given }: PlannedService, { planned, tree }: RuleContext): RuleResult {
   const { mounts } = outlineOf(given);
   const lacking = deployedIn(given.Labels).filter(
     ({ kind, target }) => kind === 'writable' && mounts.some((one) => one.target === target && one.kind !== 'disk'),
@@ -62,7 +62,7 @@ function mountWithoutDisk({ name, spec: given }: PlannedService, { planned, tree
     const step = planned.find((one) => copiedBy(one.spec) === folder)?.spec;
     const targets = mountsOf(spec).map((mount) => mount.Target ?? '');
     const taken = [...targets, ...filesOf(spec)].filter((other) => below(target, other));
-    const moved = (reference: Reference): readonly Reference[] => {
+    const moved = (reference: ObjectReference): readonly ObjectReference[] => {
       const rest = below(STEP_FOLDERS.project, fileOf(reference));
       // The parts of a large file stay where its template names them.
       if (rest === undefined) return [reference];
@@ -95,7 +95,7 @@ const COMMAND = [...CONTAINER, 'Args'] as const;
 const settingsOf = (spec: ServiceSpec): string => `${containerOf(spec).Args?.slice(STEP_WORDS - 2, STEP_WORDS)}`;
 
 /** Safety 31: a step deletes only the files that its command names. */
-export const copyCommand: Default = {
+export const copyCommand: ServiceDefault = {
   waitsFor: 'tasks',
   keep({ spec, current }) {
     const isSame = copiedBy(spec) !== undefined && settingsOf(spec) === settingsOf(current);

@@ -24,7 +24,7 @@ export function unmetConstraint(constraints: readonly string[], { spec, zone, lo
 }
 
 /** What volumes that belong together need of their home. */
-export interface Need {
+export interface HomeRequirements {
   /** Of all their services. */
   readonly constraints: readonly string[];
   /** For each service, the processors that its image has in Docker's words; none if unknown. */
@@ -34,7 +34,7 @@ export interface Need {
 }
 
 /** @param reported what its node says, which knows it better than the name of an instance type does */
-export function runsImages({ spec }: Home, { architectures }: Need, reported?: string): boolean {
+export function runsImages({ spec }: Home, { architectures }: HomeRequirements, reported?: string): boolean {
   const arm = ['arm64', 'aarch64'];
   const own = arm.includes(reported || architectureOf(spec.instanceType)) ? arm : ['amd64', 'x86_64'];
   // Docker leaves out the processor of 32-bit ARM, and Swarm then takes any node.
@@ -45,7 +45,11 @@ export function runsImages({ spec }: Home, { architectures }: Need, reported?: s
  * The homes that can take these disks, the best first: workers before managers, then those with few disks.
  * @param taken the home of each disk that the cluster has
  */
-export function fittingHomes(homes: readonly HomeNow[], need: Need, taken: readonly string[]): readonly HomeNow[] {
+export function fittingHomes(
+  homes: readonly HomeNow[],
+  need: HomeRequirements,
+  taken: readonly string[],
+): readonly HomeNow[] {
   const disksAt = ({ logicalId }: Home): number => taken.filter((home) => home === logicalId).length;
   const isManager = ({ spec }: Home): boolean => spec.flavor === 'swarm-manager';
   return homes
@@ -61,7 +65,10 @@ export function fittingHomes(homes: readonly HomeNow[], need: Need, taken: reado
 }
 
 /** Why `fittingHomes` found none, and what would help. */
-export function whyNoHome(homes: readonly Home[], { constraints }: Need): { found: string; remedy: string } {
+export function whyNoHome(
+  homes: readonly Home[],
+  { constraints }: HomeRequirements,
+): { found: string; remedy: string } {
   const group = 'a group of workers with `logicalIds`';
   if (homes.length === 0)
     return { found: 'no logical ID runs services on a Nitro instance type', remedy: `add ${group} to the spec` };

@@ -2,10 +2,10 @@ import { age } from '../../../base/text/words.ts';
 import { type DiskWish, isVolumeName } from '../../../cluster/disks/labels.ts';
 import { type DiskFound, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { isTemplate, mayLose, mountOf, wishOf } from '../../swarm/specs/mounts.ts';
-import { type Services, usersOf, type Written } from './services.ts';
+import { type SwarmServices, usersOf, type WrittenService } from './services.ts';
 
 /** What stands in the way, and what a person can do. Both are parts of a sentence. */
-export interface Trouble {
+export interface VolumeTrouble {
   readonly found: string;
   readonly remedy: string;
 }
@@ -19,21 +19,21 @@ export type VolumeKind =
   /** It gets a disk if a home fits. */
   | { readonly kind: 'new' }
   /** Its data can be lost. */
-  | ({ readonly kind: 'local' } & Trouble)
+  | ({ readonly kind: 'local' } & VolumeTrouble)
   /** Its data may be lost, or the user's own driver keeps it. */
   | { readonly kind: 'untouched' }
-  | ({ readonly kind: 'refused' } & Trouble);
+  | ({ readonly kind: 'refused' } & VolumeTrouble);
 
 export function keepCommand(volume: string): string {
   return `\`everswarm volumes keep ${volume}\``;
 }
 
 /** For a shared volume whose service has more tasks than its home can take. */
-export function crowdedHome({ short, multiTaskConflict }: Written): Trouble {
+export function crowdedHome({ short, multiTaskConflict }: WrittenService): VolumeTrouble {
   return { found: `is shared at one home, but ${short} ${multiTaskConflict}`, remedy: 'one replica' };
 }
 
-export function kindOf(volume: string, services: Services, facts: VolumeFacts): VolumeKind {
+export function kindOf(volume: string, services: SwarmServices, facts: VolumeFacts): VolumeKind {
   const wish = services.running.flatMap((service) => wishOf(service, volume) ?? [])[0];
   const recorded = recordedDisk(facts, volume);
   const runsLocally = wish === undefined && services.running.some((one) => mountOf(one, volume)?.kind === 'local');
@@ -83,7 +83,7 @@ export function diskInWords({ id, sizeGiB, createdAt }: DiskFound, { now }: Pick
   return `${id} (${sizeGiB} GiB${createdAt === undefined ? '' : `, ${age(now - createdAt)} old`})`;
 }
 
-function withoutDisk(volume: string, services: Services, runsLocally: boolean): VolumeKind {
+function withoutDisk(volume: string, services: SwarmServices, runsLocally: boolean): VolumeKind {
   const users = usersOf(services.written, volume);
   const mounts = users.flatMap((user) => mountOf(user, volume) ?? []);
   const isDisposable = users.every((user) => user.mounts.some((one) => one.volume === volume && mayLose(user, one)));

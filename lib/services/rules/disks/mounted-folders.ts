@@ -1,9 +1,9 @@
 import { deployedIn } from '../../compose/mounts/labels.ts';
 import { MOUNTS, type Mount, mountsOf, withValue } from '../../docker/service-spec.ts';
-import type { Adjusted, PlannedService } from '../adjust-specs.ts';
+import type { PlannedService, RuleResult } from '../adjust-specs.ts';
 
 /** Sets what `docker stack deploy` can't say about the folder below mounted files: it starts empty, with a usual mode. */
-export function adjustFolders({ spec }: PlannedService): Adjusted {
+export function adjustFolders({ spec }: PlannedService): RuleResult {
   const targets = deployedIn(spec.Labels).map(({ target }) => target);
   const adjust = (mount: Mount): Mount => {
     if (!targets.includes(mount.Target ?? '') || mount.Source) return mount;

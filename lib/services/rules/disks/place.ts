@@ -1,19 +1,26 @@
 import { DRAINED_LABEL } from '../../../base/names.ts';
 import { DISK_LIMITS } from '../../../cluster/disks/labels.ts';
 import { type DiskFound, type HomeNow, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
-import { followedVolume, mayLose, mountOf, type Outline, tiedVolumes, volumesOf } from '../../swarm/specs/mounts.ts';
-import { fittingHomes, type Need, runsImages, whyNoHome } from './fit.ts';
-import { diskInWords, keepCommand, kindOf, type Trouble, type VolumeKind } from './kinds.ts';
-import { type Services, usersOf, type Written } from './services.ts';
+import {
+  followedVolume,
+  mayLose,
+  mountOf,
+  type ServiceOutline,
+  tiedVolumes,
+  volumesOf,
+} from '../../swarm/specs/mounts.ts';
+import { fittingHomes, type HomeRequirements, runsImages, whyNoHome } from './fit.ts';
+import { diskInWords, keepCommand, kindOf, type VolumeKind, type VolumeTrouble } from './kinds.ts';
+import { type SwarmServices, usersOf, type WrittenService } from './services.ts';
 
 /** What a deployment does with a volume. */
-export type Placed =
+export type VolumePlacement =
   | Exclude<VolumeKind, { kind: 'new' | 'found' }>
   | { readonly kind: 'new'; readonly home: string }
   | { readonly kind: 'found'; readonly home: string; readonly disk: DiskFound };
 
 /** Decides for each volume of the Swarm's services whether it has a disk, and where. */
-export function placeVolumes(services: Services, facts: VolumeFacts): ReadonlyMap<string, Placed> {
+export function placeVolumes(services: SwarmServices, facts: VolumeFacts): ReadonlyMap<string, VolumePlacement> {
   const all = [...services.written, ...services.others];
   const own = volumesOf(services.written);
   const kinds = new Map<string, VolumeKind>();
@@ -22,7 +29,7 @@ export function placeVolumes(services: Services, facts: VolumeFacts): ReadonlyMa
     if (own.includes(volume) || kind.kind === 'disk') kinds.set(volume, kind);
   }
   for (const volume of own) keepWithLocalData(volume, kinds, services);
-  const placed = new Map<string, Placed>();
+  const placed = new Map<string, VolumePlacement>();
   for (const [volume, kind] of kinds) {
     if (kind.kind !== 'new' && kind.kind !== 'found') placed.set(volume, kind);
   }
@@ -37,12 +44,12 @@ export function placeVolumes(services: Services, facts: VolumeFacts): ReadonlyMa
 }
 
 /** The volumes that a service mounts, and those that it follows by a constraint. */
-function tiesOf(service: Outline): readonly string[] {
+function tiesOf(service: ServiceOutline): readonly string[] {
   return [...volumesOf([service]), ...service.constraints.flatMap((one) => followedVolume(one) ?? [])];
 }
 
 /** A running service would leave its local data behind if it went to the home of a new disk. */
-function keepWithLocalData(volume: string, kinds: Map<string, VolumeKind>, { written }: Services): void {
+function keepWithLocalData(volume: string, kinds: Map<string, VolumeKind>, { written }: SwarmServices): void {
   if (kinds.get(volume)?.kind !== 'new') return;
   for (const user of usersOf(written, volume)) {
     const other = leftBehind(user, kinds);
@@ -53,7 +60,10 @@ function keepWithLocalData(volume: string, kinds: Map<string, VolumeKind>, { wri
 }
 
 /** A volume with local data that a service uses now, and would lose at its first home. */
-export function leftBehind(user: Written, kinds: ReadonlyMap<string, { readonly kind: string }>): string | undefined {
+export function leftBehind(
+  user: WrittenService,
+  kinds: ReadonlyMap<string, { readonly kind: string }>,
+): string | undefined {
   const { before } = user;
   if (before === undefined || before.mounts.some(({ kind }) => kind === 'disk')) return undefined;
   return user.mounts.find(
@@ -62,10 +72,13 @@ export function leftBehind(user: Written, kinds: ReadonlyMap<string, { readonly 
 }
 
 /** Gives one home to the new and found disks among volumes that belong together. */
-function placeGroup(group: ReadonlyMap<string, VolumeKind>, soFar: Decided): readonly (readonly [string, Placed])[] {
+function placeGroup(
+  group: ReadonlyMap<string, VolumeKind>,
+  soFar: VolumeDecisions,
+): readonly (readonly [string, VolumePlacement])[] {
   const open = [...group].filter(([, { kind }]) => kind === 'new' || kind === 'found');
   const home = homeFor(group, open.length, soFar);
-  return open.map(([volume, one]): [string, Placed] => {
+  return open.map(([volume, one]): [string, VolumePlacement] => {
     if (one.kind !== 'found') {
       if (typeof home === 'string') return [volume, { kind: 'new', home }];
       // An earlier deployment gave it a disk, and this one returns to it.
@@ -84,7 +97,11 @@ function placeGroup(group: ReadonlyMap<string, VolumeKind>, soFar: Decided): rea
   });
 }
 
-function homeFor(group: ReadonlyMap<string, VolumeKind>, disks: number, soFar: Decided): string | Trouble {
+function homeFor(
+  group: ReadonlyMap<string, VolumeKind>,
+  disks: number,
+  soFar: VolumeDecisions,
+): string | VolumeTrouble {
   const { services, facts, placed } = soFar;
   const kinds = [...group.values()];
   const found = kinds.flatMap((one) => (one.kind === 'found' ? [one.disk] : []));
@@ -103,8 +120,8 @@ function homeFor(group: ReadonlyMap<string, VolumeKind>, disks: number, soFar: D
     const remedy = 'delete a disk with `everswarm volumes delete`';
     return { found: `a cluster has ${DISK_LIMITS.inCluster} disks at most`, remedy };
   }
-  const isUser = (service: Outline): boolean => tiesOf(service).some((volume) => group.has(volume));
-  const need: Need = {
+  const isUser = (service: ServiceOutline): boolean => tiesOf(service).some((volume) => group.has(volume));
+  const need: HomeRequirements = {
     constraints: [...services.written, ...services.others].filter(isUser).flatMap(({ constraints }) => constraints),
     architectures: services.written.filter(isUser).map(({ architectures }) => architectures),
     disks,
@@ -122,9 +139,9 @@ function homeFor(group: ReadonlyMap<string, VolumeKind>, disks: number, soFar: D
 /** The best of these homes on which the tasks can run. With a disk at another one, they would wait forever. */
 function workingHome(
   homes: readonly HomeNow[],
-  { need, isUser }: { readonly need: Need; readonly isUser: (one: Outline) => boolean },
-  soFar: Decided,
-): string | Trouble {
+  { need, isUser }: { readonly need: HomeRequirements; readonly isUser: (one: ServiceOutline) => boolean },
+  soFar: VolumeDecisions,
+): string | VolumeTrouble {
   const add = (workers: string): string => `add a group of ${workers} with \`logicalIds\` to the spec`;
   const { nodes } = soFar.services;
   const nodeOf = ({ instanceId = '' }: HomeNow) => nodes.get(instanceId);
@@ -146,9 +163,14 @@ function workingHome(
 }
 
 /** Whether a home has what these services reserve, beside those that the deployment already sends there. */
-function hasRoom({ instanceId = '', logicalId }: HomeNow, isUser: (one: Outline) => boolean, soFar: Decided): boolean {
+function hasRoom(
+  { instanceId = '', logicalId }: HomeNow,
+  isUser: (one: ServiceOutline) => boolean,
+  soFar: VolumeDecisions,
+): boolean {
   const { services, placed } = soFar;
-  const isThere = (one: Placed | undefined): boolean => one !== undefined && 'home' in one && one.home === logicalId;
+  const isThere = (one: VolumePlacement | undefined): boolean =>
+    one !== undefined && 'home' in one && one.home === logicalId;
   const coming = services.written.filter((one) => isUser(one) || tiesOf(one).some((name) => isThere(placed.get(name))));
   const free = services.nodes.get(instanceId);
   return (['cpus', 'memory'] as const).every((what) => {
@@ -158,8 +180,8 @@ function hasRoom({ instanceId = '', logicalId }: HomeNow, isUser: (one: Outline)
 }
 
 /** All that is decided about the volumes of a deployment. */
-export interface Decided {
-  readonly services: Services;
+export interface VolumeDecisions {
+  readonly services: SwarmServices;
   readonly facts: VolumeFacts;
-  readonly placed: ReadonlyMap<string, Placed>;
+  readonly placed: ReadonlyMap<string, VolumePlacement>;
 }

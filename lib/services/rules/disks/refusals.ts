@@ -6,14 +6,14 @@ import type { ServiceProblem } from '../../model/stack-plan.ts';
 import { followedVolume, mountOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import { uploadsHint } from '../../swarm/specs/sharing.ts';
 import { unmetConstraint } from './fit.ts';
-import { crowdedHome, keepCommand, type Trouble } from './kinds.ts';
-import { type Decided, leftBehind, type Placed } from './place.ts';
-import { isOfStack, type Written } from './services.ts';
+import { crowdedHome, keepCommand, type VolumeTrouble } from './kinds.ts';
+import { leftBehind, type VolumeDecisions, type VolumePlacement } from './place.ts';
+import { isOfStack, type WrittenService } from './services.ts';
 
 /** A service's mount of a volume that has a disk or gets one. */
-export type DiskMount = VolumeMount & { readonly placed: Extract<Placed, { home: string }> };
+export type DiskMount = VolumeMount & { readonly placed: Extract<VolumePlacement, { home: string }> };
 
-export function diskMounts({ mounts }: Written, { placed: all }: Decided): readonly DiskMount[] {
+export function diskMounts({ mounts }: WrittenService, { placed: all }: VolumeDecisions): readonly DiskMount[] {
   return mounts.flatMap((mount) => {
     const placed = all.get(mount.volume);
     return placed !== undefined && 'home' in placed ? [{ ...mount, placed }] : [];
@@ -21,9 +21,9 @@ export function diskMounts({ mounts }: Written, { placed: all }: Decided): reado
 }
 
 /** What would start a service without its data, or never, or beside another one on its disk. */
-export function refusalsOf(service: Written, decided: Decided): readonly ServiceProblem[] {
+export function refusalsOf(service: WrittenService, decided: VolumeDecisions): readonly ServiceProblem[] {
   const disks = diskMounts(service, decided);
-  const troubleOf = (mount: VolumeMount): Trouble | undefined => {
+  const troubleOf = (mount: VolumeMount): VolumeTrouble | undefined => {
     const placed = decided.placed.get(mount.volume);
     if (placed?.kind === 'refused') return placed;
     const disk = disks.find(({ index }) => index === mount.index);
@@ -37,7 +37,7 @@ export function refusalsOf(service: Written, decided: Decided): readonly Service
   });
 }
 
-function leavesDisk(service: Written, disk: DiskMount): Trouble | undefined {
+function leavesDisk(service: WrittenService, disk: DiskMount): VolumeTrouble | undefined {
   const [{ short, multiTaskConflict }, { volume, kind, isDisposable, isShared }] = [service, disk];
   const giveUp = `To give up the data, remove the service, and run \`everswarm volumes delete ${volume}\``;
   if (multiTaskConflict !== undefined) {
@@ -56,7 +56,7 @@ function leavesDisk(service: Written, disk: DiskMount): Trouble | undefined {
   return { found: `has a disk, so it can't become ${value}`, remedy: `the volume without the label ${key}. ${giveUp}` };
 }
 
-function missesHome(service: Written, disk: DiskMount, decided: Decided): Trouble | undefined {
+function missesHome(service: WrittenService, disk: DiskMount, decided: VolumeDecisions): VolumeTrouble | undefined {
   const { short, constraints, before } = service;
   const { volume, placed } = disk;
   const move = `\`everswarm volumes move ${volume} HOME\` first`;
@@ -85,10 +85,10 @@ function missesHome(service: Written, disk: DiskMount, decided: Decided): Troubl
 
 /** A service with a new name would start while the old one still writes. With `--prune`, it waits (`applyPlan`). */
 function joinsOrphan(
-  { short, before, labels, shares }: Written,
+  { short, before, labels, shares }: WrittenService,
   disk: DiskMount,
-  { services }: Decided,
-): Trouble | undefined {
+  { services }: VolumeDecisions,
+): VolumeTrouble | undefined {
   if (before !== undefined || shares || disk.isReadOnly || labels[STEP_LABEL] !== undefined) return undefined;
   const { stack, others } = services;
   const orphan = others.find((one) => {

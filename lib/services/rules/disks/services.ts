@@ -3,36 +3,36 @@ import { deployedIn, STEP_LABEL } from '../../compose/mounts/labels.ts';
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import type { NodeFacts } from '../../swarm/answers.ts';
 import { chooseLockPorts, lockPortOf, ownUdpPorts } from '../../swarm/specs/lock-port.ts';
-import { knownOutline, mountOf, type Outline, outlineOf } from '../../swarm/specs/mounts.ts';
+import { knownOutline, mountOf, outlineOf, type ServiceOutline } from '../../swarm/specs/mounts.ts';
 import { dissentOf, isSharing, mayShare, whyCrowded } from '../../swarm/specs/sharing.ts';
-import type { Surroundings } from '../adjust-specs.ts';
+import type { RuleContext } from '../adjust-specs.ts';
 
 /** In billionths of a processor, and in bytes. */
-export type Resources = Pick<NodeFacts, 'cpus' | 'memory'>;
+export type NodeResources = Pick<NodeFacts, 'cpus' | 'memory'>;
 
 /** A service that the deployment writes. */
-export interface Written extends Outline {
+export interface WrittenService extends ServiceOutline {
   /** The name without the stack's. */
   readonly short: string;
   /** The service as it runs now. */
-  readonly before: Outline | undefined;
+  readonly before: ServiceOutline | undefined;
   /** Several of its tasks may use its disks at once. */
   readonly shares: boolean;
   /** Why several tasks rule out a disk. */
   readonly multiTaskConflict: string | undefined;
   readonly architectures: readonly string[];
   /** What its tasks will take from a machine. Running tasks have their share already. */
-  readonly reserves: Resources;
+  readonly reserves: NodeResources;
 }
 
 /** All services of the Swarm, before and after a deployment. */
-export interface Services {
+export interface SwarmServices {
   readonly stack: string;
-  readonly written: readonly Written[];
+  readonly written: readonly WrittenService[];
   /** All that run now. */
-  readonly running: readonly Outline[];
+  readonly running: readonly ServiceOutline[];
   /** Those that run, and that the deployment neither writes nor removes. */
-  readonly others: readonly Outline[];
+  readonly others: readonly ServiceOutline[];
   /** True if the stack returns to its previous deployment. */
   readonly isReturn: boolean;
   /** The port that a written service needs if it has a disk, by its full name. */
@@ -42,7 +42,10 @@ export interface Services {
 }
 
 /** The full names of the services of inactive profiles, and of their copy steps. They are in the files, and stay. */
-export function restingServices({ stack, results }: Pick<Surroundings, 'stack' | 'results'>, all: readonly Outline[]) {
+export function restingServices(
+  { stack, results }: Pick<RuleContext, 'stack' | 'results'>,
+  all: readonly ServiceOutline[],
+) {
   const own = all.filter((one) => isOfStack(one, stack));
   const inactive = own.filter(({ name }) => results?.inactive?.includes(shortName(name, stack)));
   const folders = inactive.flatMap(({ labels }) => deployedIn(labels).map(({ name }) => name));
@@ -50,7 +53,7 @@ export function restingServices({ stack, results }: Pick<Surroundings, 'stack' |
   return new Set([...inactive, ...steps].map(({ name }) => name));
 }
 
-export function servicesOf(around: Surroundings): Services {
+export function servicesOf(around: RuleContext): SwarmServices {
   const { stack, planned, known, options, tree, nodes = [] } = around;
   const outlines = planned.map(({ spec }) => outlineOf(spec));
   const left = known.services.map(knownOutline).filter(({ name }) => !outlines.some((one) => one.name === name));
@@ -83,7 +86,7 @@ export function servicesOf(around: Surroundings): Services {
   };
 }
 
-function lockPortsOf(planned: Surroundings['planned'], { ports }: Surroundings['known']): Services['lockPortFor'] {
+function lockPortsOf(planned: RuleContext['planned'], { ports }: RuleContext['known']): SwarmServices['lockPortFor'] {
   const present = new Map(planned.map(({ spec, current }) => [nameOf({ Spec: spec }), lockPortOf(current)]));
   const others = ports.filter(
     ({ service, protocol, published }) => protocol === 'udp' && present.get(service) !== published,
@@ -92,17 +95,17 @@ function lockPortsOf(planned: Surroundings['planned'], { ports }: Surroundings['
   return chooseLockPorts(present, taken);
 }
 
-function reservedBy(spec: ServiceSpec): Resources {
+function reservedBy(spec: ServiceSpec): NodeResources {
   const { NanoCPUs, MemoryBytes } = spec.TaskTemplate?.Resources?.Reservations ?? {};
   const tasks = spec.Mode?.Replicated?.Replicas || 1;
   return { cpus: tasks * (NanoCPUs ?? 0), memory: tasks * (MemoryBytes ?? 0) };
 }
 
-export function isOfStack({ labels }: Pick<Outline, 'labels'>, stack: string): boolean {
+export function isOfStack({ labels }: Pick<ServiceOutline, 'labels'>, stack: string): boolean {
   return labels[STACK_LABEL] === stack;
 }
 
 /** Those that mount the volume. */
-export function usersOf<T extends Outline>(services: readonly T[], volume: string): readonly T[] {
+export function usersOf<T extends ServiceOutline>(services: readonly T[], volume: string): readonly T[] {
   return services.filter((service) => mountOf(service, volume) !== undefined);
 }

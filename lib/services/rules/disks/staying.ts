@@ -1,6 +1,6 @@
 import { diskPrice } from '../../../spec/cost/disk-items.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
-import { type Outline, volumesOf } from '../../swarm/specs/mounts.ts';
+import { type ServiceOutline, volumesOf } from '../../swarm/specs/mounts.ts';
 import { stayingDisk } from './words.ts';
 
 /** A disk that outlives its last service. */
@@ -14,7 +14,11 @@ export interface StayingDisk {
 }
 
 /** The disks that only services in `before` mount. */
-export function disksLeft(before: readonly Outline[], after: readonly Outline[], facts: VolumeFacts): StayingDisk[] {
+export function disksLeft(
+  before: readonly ServiceOutline[],
+  after: readonly ServiceOutline[],
+  facts: VolumeFacts,
+): StayingDisk[] {
   const used = volumesOf(after);
   return volumesOf(before).flatMap((volume) => {
     const record = facts.records.get(volume);

@@ -1,6 +1,6 @@
 import { TRANSLATED_LABEL } from '../../../base/names.ts';
 import { ONCE_REFUSED } from '../../compose/fates/table.ts';
-import type { Addition } from '../../compose/results.ts';
+import type { SpecAddition } from '../../compose/results.ts';
 import {
   CONTAINER,
   containerOf,
@@ -70,7 +70,7 @@ const withAdditions: Adjustment = ({ name, spec, current }, surroundings) => {
   return { spec: former, notes: [...notes, note] };
 };
 
-function wasIgnored(addition: Addition, current: ServiceSpec): boolean {
+function wasIgnored(addition: SpecAddition, current: ServiceSpec): boolean {
   // Newer releases of Docker understand both spellings.
   if (addition.kind === 'host') return !containerOf(current).Hosts?.includes(addition.entry);
   return !['host network', 'no network'].includes(addition.kind) && !ONCE_REFUSED.has(`services.*.${addition.field}`);
@@ -91,14 +91,14 @@ function withMode(spec: ServiceSpec, target: string, mode: number | undefined): 
   return withValue(spec, MOUNTS, mounts);
 }
 
-function withAddition(spec: ServiceSpec, addition: Addition): ServiceSpec {
+function withAddition(spec: ServiceSpec, addition: SpecAddition): ServiceSpec {
   if (addition.kind === 'mode') return withMode(spec, addition.target, addition.mode);
   return addition.kind === 'setting' ? withValue(spec, [...CONTAINER, ...addition.path], addition.value) : spec;
 }
 
 const without = (all: readonly string[] | null | undefined, one: string) => all?.filter((other) => other !== one) ?? [];
 
-function withoutAddition(spec: ServiceSpec, addition: Addition): ServiceSpec {
+function withoutAddition(spec: ServiceSpec, addition: SpecAddition): ServiceSpec {
   switch (addition.kind) {
     case 'alias': {
       const networks = networksOf(spec).map((one) => ({ ...one, Aliases: without(one.Aliases, addition.name) }));

@@ -2,7 +2,7 @@ import { JOB_LABELS } from '../../../base/names.ts';
 import { JOB_LIMITS } from '../../../cluster/jobs/limits.ts';
 import { nameOf } from '../../docker/service-spec.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
-import type { Adjustment, Surroundings } from '../adjust-specs.ts';
+import type { Adjustment, RuleContext } from '../adjust-specs.ts';
 import { isOfStack } from '../disks/services.ts';
 import { eligibleGroups, eligibleNodes } from '../places.ts';
 
@@ -30,7 +30,7 @@ export const checkJobs: Adjustment = ({ name, spec, current }, surroundings) => 
 };
 
 /** The jobs of the cluster after the deployment. */
-function countJobs({ stack, planned, known, options }: Surroundings): number {
+function countJobs({ stack, planned, known, options }: RuleContext): number {
   const written = new Set(planned.map(({ spec }) => nameOf({ Spec: spec })));
   const staying = known.services.filter((one) => !written.has(one.name) && !(options.prune && isOfStack(one, stack)));
   const others = staying.filter(({ labels }) => JOB_LABELS.schedule in labels);

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { hasPublicName, hasSecretName, isSecret } from '../../compose/leaks/secret-values.ts';
 import { containerOf, fileOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { recordedUse } from '../../project/secrets/swarm-record.ts';
-import type { Known } from '../../swarm/answers.ts';
+import type { SwarmInventory } from '../../swarm/answers.ts';
 import type { Adjustment } from '../adjust-specs.ts';
 import { recordOf } from './keep-values.ts';
 
@@ -17,7 +17,7 @@ export const checkFormerSecrets: Adjustment = ({ name, spec, current }, { stack,
 export function formerSecretWarnings(
   service: string,
   specs: { readonly former: ServiceSpec; readonly newer: ServiceSpec },
-  { stack, known }: { readonly stack: string; readonly known: Known | undefined },
+  { stack, known }: { readonly stack: string; readonly known: SwarmInventory | undefined },
 ): readonly string[] {
   const [former, newer] = [containerOf(specs.former), containerOf(specs.newer)];
   // People store secrets under any name.

@@ -7,7 +7,7 @@ import { compareMarks, readMarks } from '../../compose/read/origin.ts';
 import { fieldAt, textOf } from '../../compose/values/tree.ts';
 import { networksOf, portsOf, variableOf } from '../../docker/service-spec.ts';
 import { CREDENTIALS_VARIABLE, type RoleAccess, rivalOfRole, withRole } from '../../swarm/specs/role-variables.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { Adjustment, PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
 import { eligibleNodes } from '../places.ts';
 
 const path = ['deploy', 'labels', ROLE_LABEL];
@@ -51,7 +51,7 @@ export const checkRoleMachines: Adjustment = ({ name, spec, entry }, { nodes = [
   return { problems: [{ path, value: role, found: `needs newer machines: ${which}`, remedy }] };
 };
 
-function unknownRole(role: string, { options }: Surroundings) {
+function unknownRole(role: string, { options }: RuleContext) {
   const known = Object.keys(options.cluster?.roles ?? {});
   const near = suggest(role, known);
   const found = `is no role of this cluster${near === undefined ? '' : ` (did you mean \`${near}\`?)`}`;
@@ -60,7 +60,7 @@ function unknownRole(role: string, { options }: Surroundings) {
 }
 
 /** One Compose file serves all environments, so a preview easily gets the role of production. */
-function sharedRole(role: string, { stack, known, results, planned, roles }: Surroundings): readonly string[] {
+function sharedRole(role: string, { stack, known, results, planned, roles }: RuleContext): readonly string[] {
   const holders = known.services.filter(({ labels }) => labels[ROLE_LABEL] === role);
   if (holders.some(({ labels }) => labels[STACK_LABEL] === stack)) return [];
   const others = holders.flatMap(({ name, labels }) => {
@@ -88,7 +88,7 @@ function overwritten({ name, spec }: PlannedService, access: RoleAccess): readon
 }
 
 /** A machine answers only requests that come over one of Docker's bridges. */
-function networkProblems({ spec, entry }: PlannedService, { tree }: Surroundings): NonNullable<Adjusted['problems']> {
+function networkProblems({ spec, entry }: PlannedService, { tree }: RuleContext): NonNullable<RuleResult['problems']> {
   if (networksOf(spec).some(({ Target }) => Target === 'host')) {
     const found = "has no effect in the machine's network, where only the machine's own role is offered";
     return [{ path, found, remedy: 'a network of the stack, with `ports` in the mode `host` if you need them' }];

@@ -1,12 +1,12 @@
 import { shortList } from '../../../base/text/few.ts';
 import { OPEN_TO } from '../../compose/loopback-ports.ts';
 import { portKey } from '../../compose/ports.ts';
-import { PORTS, type Port, portsOf, withValue } from '../../docker/service-spec.ts';
+import { type EndpointPort, PORTS, portsOf, withValue } from '../../docker/service-spec.ts';
 import type { Adjustment } from '../adjust-specs.ts';
 
-const publishedOf = (port: Port): number | undefined => port.PublishedPort || undefined;
+const publishedOf = (port: EndpointPort): number | undefined => port.PublishedPort || undefined;
 
-function keyOf(port: Port): string {
+function keyOf(port: EndpointPort): string {
   const protocol = port.Protocol ?? 'tcp';
   return `${port.TargetPort} ${portKey({ published: publishedOf(port), protocol })}`;
 }
@@ -21,7 +21,7 @@ export const keepPublishedPorts: Adjustment = ({ name, spec, current }, { stack,
   if (first === undefined) return {};
   // In the order that they have now. Another one would count as a change.
   const order = new Map(portsOf(current).map((port, index) => [keyOf(port), index]));
-  const placeOf = (port: Port): number => order.get(keyOf(port)) ?? order.size;
+  const placeOf = (port: EndpointPort): number => order.get(keyOf(port)) ?? order.size;
   const all = [...own, ...kept].sort((a, b) => placeOf(a) - placeOf(b));
   const numbers = shortList(kept.map((port) => `${publishedOf(port) ?? port.TargetPort}`));
   const forward = `everswarm forward ${stack}_${name} ${first.TargetPort}`;

@@ -4,8 +4,8 @@ import * as z from 'zod';
 import { VARIABLES_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { formatPath } from '../../../spec/read/problems.ts';
-import type { Problem } from '../../compose/problems.ts';
-import type { Results, ServiceUse } from '../../compose/results.ts';
+import type { ComposeProblem } from '../../compose/problems.ts';
+import type { ServiceUse, TranslationResults } from '../../compose/results.ts';
 import { bare, EDGE } from '../../compose/variables/service-uses.ts';
 import { containerOf, type ServiceSpec, variableOf, withValue } from '../../docker/service-spec.ts';
 import { textInSpec } from '../../swarm/specs/text-in-spec.ts';
@@ -51,25 +51,29 @@ export const keepValues: Adjustment = ({ name, spec, current }, { results }) => 
 };
 
 /** The same refusals for the image of a service, before it is built. */
-export function lostByBuild(name: string, results: Results, current: ServiceSpec | undefined): readonly Problem[] {
+export function lostByBuild(
+  name: string,
+  results: TranslationResults,
+  current: ServiceSpec | undefined,
+): readonly ComposeProblem[] {
   return usesOfBuild(name, results)
     .filter((use) => current !== undefined && verdictOn(use, current, {}) === 'lost')
     .map((use) => ({ place: use.place, path: ['services', use.service, ...use.path], ...refusalOf(use) }));
 }
 
 /** Whether `lostByBuild` may refuse a build. Only the Swarm knows. */
-export function buildLacksValues({ uses = [] }: Results): boolean {
+export function buildLacksValues({ uses = [] }: TranslationResults): boolean {
   return uses.some((use) => isOfBuild(use) && isGuarded(use) && use.gives !== 'value' && use.gives !== 'default');
 }
 
 const isGuarded = ({ path }: ServiceUse): boolean => GUARDED.test(path.join('/'));
 
-function usesOfTasks(name: string, { uses = [] }: Results): readonly ServiceUse[] {
+function usesOfTasks(name: string, { uses = [] }: TranslationResults): readonly ServiceUse[] {
   return uses.filter((use) => use.service === name && !isOfBuild(use) && isGuarded(use));
 }
 
 /** With those of the images on which it is built. */
-function usesOfBuild(name: string, { uses = [], builds }: Results): readonly ServiceUse[] {
+function usesOfBuild(name: string, { uses = [], builds }: TranslationResults): readonly ServiceUse[] {
   const owners = new Set([builds?.get(name)?.owner ?? name]);
   for (const one of owners) for (const [, base] of builds?.get(one)?.recipe.bases ?? []) owners.add(base);
   return uses.filter((use) => owners.has(use.service) && isOfBuild(use) && isGuarded(use));
@@ -130,7 +134,7 @@ function goneVariables(current: ServiceSpec, spec: ServiceSpec): readonly string
 
 const placeOf = ({ service, path }: ServiceUse): string => formatPath(['services', service, ...path]);
 
-function refusalOf(use: ServiceUse): Pick<Problem, 'found' | 'remedy'> {
+function refusalOf(use: ServiceUse): Pick<ComposeProblem, 'found' | 'remedy'> {
   const { name, gives, file, isBare, path } = use;
   const running = isOfBuild(use) ? 'the running image was built with one' : 'the running service has one';
   const lacks = gives === 'empty' ? 'is empty' : 'has no value';

@@ -5,7 +5,7 @@ import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/se
 import { isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import type { Adjustment } from '../adjust-specs.ts';
-import type { Default } from '../defaults.ts';
+import type { ServiceDefault } from '../defaults.ts';
 
 const POLICY = ['TaskTemplate', 'RestartPolicy'] as const;
 
@@ -64,7 +64,7 @@ const paused = (spec: ServiceSpec): ServiceSpec =>
  * again, in any order. The next leader takes the last report for the newest task, and replaces that task if it has an
  * older spec (swarmkit, `UpdatableTasksInSlot` in manager/orchestrator/restart/restart.go).
  */
-export const stayFinished: Default = {
+export const stayFinished: ServiceDefault = {
   waitsFor: 'tasks',
   keep: ({ spec, current }) => (runsOnce(spec) && current.UpdateConfig?.Monitor === WATCHED ? paused(spec) : spec),
   add: ({ spec, current }) => (runsOnce(spec) && current !== undefined ? { spec: paused(spec) } : {}),

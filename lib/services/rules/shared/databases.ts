@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
+import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import { evidentData } from '../../compose/mounts/evidence/signs.ts';
 import { below, normal } from '../../compose/mounts/paths.ts';
 import { recognise } from '../../compose/mounts/unnamed/known-images.ts';
@@ -8,12 +8,12 @@ import { containerOf, imageOf, type ServiceSpec } from '../../docker/service-spe
 import type { TaskSeen } from '../../swarm/look.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { SHARED_WORDS } from '../../swarm/specs/sharing.ts';
-import type { Advice } from '../verdicts.ts';
+import type { DataAdvice } from '../verdicts.ts';
 
 /** A service, and what the engines say about it. */
-export interface Witness {
+export interface DatabaseEvidence {
   readonly spec: ServiceSpec;
-  readonly image: ImageSeen | undefined;
+  readonly image: InspectedImage | undefined;
   readonly tasks: readonly TaskSeen[];
 }
 
@@ -29,7 +29,7 @@ const OF_A_SERVER = new RegExp(`/${anyDatabase('serverFiles')}$`);
 const overlaps = (one: string, other: string): boolean => (below(one, other) ?? below(other, one)) !== undefined;
 
 /** What shows that these services keep a database in a volume. A server's comes first. */
-export function databaseIn(volume: string, witnesses: readonly Witness[]): DatabaseSign | undefined {
+export function databaseIn(volume: string, witnesses: readonly DatabaseEvidence[]): DatabaseSign | undefined {
   const signs = witnesses.flatMap((witness) =>
     outlineOf(witness.spec)
       .mounts.filter((mount) => mount.volume === volume && !mount.isReadOnly)
@@ -38,7 +38,7 @@ export function databaseIn(volume: string, witnesses: readonly Witness[]): Datab
   return signs.find(({ isServer }) => isServer) ?? signs[0];
 }
 
-function signsAt(target: string, volume: string, { spec, image, tasks }: Witness): readonly DatabaseSign[] {
+function signsAt(target: string, volume: string, { spec, image, tasks }: DatabaseEvidence): readonly DatabaseSign[] {
   const known = recognise(imageOf(spec), image);
   const { Env, Command, Args } = containerOf(spec);
   const variables = (Env ?? []).map((one) => ({
@@ -67,7 +67,7 @@ function signsAt(target: string, volume: string, { spec, image, tasks }: Witness
 }
 
 /** For a shared volume. */
-export function databaseInWords(volume: string, { words, isServer }: DatabaseSign): Advice {
+export function databaseInWords(volume: string, { words, isServer }: DatabaseSign): DataAdvice {
   const harm = isServer
     ? "Two servers destroy each other's data"
     : 'Two versions write to it at once, and a rollback starts the old one on what the new one has migrated';

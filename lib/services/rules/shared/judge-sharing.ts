@@ -7,12 +7,12 @@ import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { lockPortOf } from '../../swarm/specs/lock-port.ts';
 import { knownOutline, mountOf, outlineOf, type VolumeMount, whySeveral } from '../../swarm/specs/mounts.ts';
 import { dissentOf, isSharing, SHARED_WORDS, sharingLine, unsharedMounts } from '../../swarm/specs/sharing.ts';
-import type { Adjusted, Change, PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { PlannedService, RuleContext, RuleResult, TaskChange } from '../adjust-specs.ts';
 import { isOfStack } from '../disks/services.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
 import { unsafeMount } from '../updates/safe-updates.ts';
 import { together, warnOf } from '../verdicts.ts';
-import { databaseIn, databaseInWords, type Witness } from './databases.ts';
+import { type DatabaseEvidence, databaseIn, databaseInWords } from './databases.ts';
 
 /** The volumes in which a look at a running service should search for a database. */
 export function doubtfulVolumes({ spec, current }: Pick<PlannedService, 'spec' | 'current'>): readonly VolumeMount[] {
@@ -25,7 +25,7 @@ export function doubtfulVolumes({ spec, current }: Pick<PlannedService, 'spec' |
 const hasAddress = (spec: ServiceSpec): boolean => spec.Labels?.[ADDRESS_LABELS.host] !== undefined;
 
 /** Says what the label of a shared volume does to a service, where it is a danger, and where it would help. */
-export function judgeSharing(service: PlannedService, { getsTasks }: Change, around: Surroundings): Adjusted {
+export function judgeSharing(service: PlannedService, { getsTasks }: TaskChange, around: RuleContext): RuleResult {
   const witnesses = around.planned.map(({ name, spec }) => ({
     spec,
     image: around.evidence?.images.get(name),
@@ -47,7 +47,7 @@ export function judgeSharing(service: PlannedService, { getsTasks }: Change, aro
   return { ...verdict, lines: linesOf(service), notes };
 }
 
-const isRollback = ({ tree, options }: Surroundings): boolean => tree === undefined && !options.isByHand;
+const isRollback = ({ tree, options }: RuleContext): boolean => tree === undefined && !options.isByHand;
 
 /** A rollback is never refused, and has no file from which to remove the label. */
 function oneAtATime(given: ServiceSpec): ServiceSpec {
@@ -73,8 +73,8 @@ function judgeDatabase(
     witnesses,
     around,
     getsTasks,
-  }: Pick<Change, 'getsTasks'> & { readonly witnesses: readonly Witness[]; readonly around: Surroundings },
-): Adjusted {
+  }: Pick<TaskChange, 'getsTasks'> & { readonly witnesses: readonly DatabaseEvidence[]; readonly around: RuleContext },
+): RuleResult {
   const sign = isReadOnly ? undefined : databaseIn(volume, witnesses);
   if (sign === undefined) return {};
   const isNew = mountOf(outlineOf(service.current ?? {}), volume)?.isShared !== true;
@@ -87,7 +87,7 @@ function judgeDatabase(
 }
 
 /** Both sides hear of it, whichever deploys. */
-function dissentWarnings({ spec }: PlannedService, { planned, known, options, stack }: Surroundings): string[] {
+function dissentWarnings({ spec }: PlannedService, { planned, known, options, stack }: RuleContext): string[] {
   const [own, written] = [outlineOf(spec), planned.map((one) => outlineOf(one.spec))];
   const others = known.services
     .map(knownOutline)
@@ -141,7 +141,11 @@ function whyNoEffect({ name, spec }: PlannedService): readonly string[] {
 const FOR_A_DATABASE = /^\/(var\/lib|bitnami)\/|[/_.-](db|databases?|sqlite3?|pgdata|prometheus)($|[/_.-])/i;
 
 /** Only the person knows the program, so this never sets the label. */
-function proposalFor({ name, spec }: PlannedService, witnesses: readonly Witness[], around: Surroundings): string[] {
+function proposalFor(
+  { name, spec }: PlannedService,
+  witnesses: readonly DatabaseEvidence[],
+  around: RuleContext,
+): string[] {
   const mounts = unsharedMounts(outlineOf(spec));
   if (around.tree === undefined || !hasAddress(spec) || mounts.length === 0) return [];
   const usesSqlite = (containerOf(spec).Env ?? []).some((one) => /sqlite/i.test(one));

@@ -1,6 +1,6 @@
 import { ROUTINE } from '../../../base/text/remarks.ts';
 import { age } from '../../../base/text/words.ts';
-import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
+import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import { containerOf, HOSTNAME, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import {
   checkOf,
@@ -13,9 +13,9 @@ import {
 } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
-import type { Adjusted, Change, PlannedService } from '../adjust-specs.ts';
-import type { Default } from '../defaults.ts';
-import { type Advice, warnOf } from '../verdicts.ts';
+import type { PlannedService, RuleResult, TaskChange } from '../adjust-specs.ts';
+import type { ServiceDefault } from '../defaults.ts';
+import { type DataAdvice, warnOf } from '../verdicts.ts';
 
 /** Whether a service keeps running on a disk. */
 export function servesDisk(spec: ServiceSpec): boolean {
@@ -24,7 +24,7 @@ export function servesDisk(spec: ServiceSpec): boolean {
 }
 
 /** The milliseconds after which Swarm kills a task that has never been healthy; `undefined` without a known check. */
-export function startLimitOf(spec: ServiceSpec, image: ImageSeen | undefined): number | undefined {
+export function startLimitOf(spec: ServiceSpec, image: InspectedImage | undefined): number | undefined {
   const of = (name: Parameters<typeof settingOf>[2]): number => settingOf(spec, image, name);
   return hasCheck(spec, image) ? (of('StartPeriod') + of('Retries') * of('Interval')) / 1e6 : undefined;
 }
@@ -32,12 +32,12 @@ export function startLimitOf(spec: ServiceSpec, image: ImageSeen | undefined): n
 /** Swarm starts a service's rollback only when it kills the task. */
 const keepsLimits = (spec: ServiceSpec): boolean => spec.UpdateConfig?.FailureAction === 'rollback';
 
-export function lacksStartPeriod(spec: ServiceSpec, image: ImageSeen | undefined): boolean {
+export function lacksStartPeriod(spec: ServiceSpec, image: InspectedImage | undefined): boolean {
   if (!servesDisk(spec) || keepsLimits(spec)) return false;
   return hasCheck(spec, image) !== false && settingOf(spec, image, 'StartPeriod') < LONG_START;
 }
 
-export function withStartPeriod(spec: ServiceSpec, image: ImageSeen | undefined): ServiceSpec {
+export function withStartPeriod(spec: ServiceSpec, image: InspectedImage | undefined): ServiceSpec {
   if (!lacksStartPeriod(spec, image)) return spec;
   const keepsPace = !hasCheck(spec, image) || checkOf(spec).StartInterval || settingOf(spec, image, 'StartPeriod') > 0;
   // In a start period, newer engines check every 5 s. Only with the pace of `earlyChecks` does `deploy` doubt that.
@@ -45,7 +45,7 @@ export function withStartPeriod(spec: ServiceSpec, image: ImageSeen | undefined)
 }
 
 /** For a service that runs without the start period. */
-export function shortStartInWords(name: string, limit: number): Advice {
+export function shortStartInWords(name: string, limit: number): DataAdvice {
   return {
     what: `Swarm kills ${name} if a start takes more than ${age(limit)}, also in the middle of a recovery`,
     remedy:
@@ -54,7 +54,7 @@ export function shortStartInWords(name: string, limit: number): Advice {
 }
 
 /** Safety 33 and 34: a service with a disk gets time to start, and one host name. */
-export const diskDefaults: Default = {
+export const diskDefaults: ServiceDefault = {
   waitsFor: 'tasks',
   keep({ spec: given, current }) {
     if (!servesDisk(current) || !servesDisk(given)) return given;
@@ -71,12 +71,12 @@ export const diskDefaults: Default = {
   },
 };
 
-/** `Watch.startLimit` */
-function askedLimit(spec: ServiceSpec, { asked, image, rollsBack }: Change): number | undefined {
+/** `StartWatch.startLimit` */
+function askedLimit(spec: ServiceSpec, { asked, image, rollsBack }: TaskChange): number | undefined {
   return rollsBack || keepsLimits(spec) ? undefined : startLimitOf(withAskedStart(spec, asked), image);
 }
 
-function addTimeAndHostName({ name, spec, current }: PlannedService, change: Change): Adjusted {
+function addTimeAndHostName({ name, spec, current }: PlannedService, change: TaskChange): RuleResult {
   if (!servesDisk(spec)) return {};
   const { asked, image, rollsBack } = change;
   const own = withAskedStart(spec, asked);

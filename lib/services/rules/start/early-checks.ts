@@ -1,5 +1,5 @@
 import { ROUTINE } from '../../../base/text/remarks.ts';
-import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
+import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
 import {
   checkOf,
@@ -12,8 +12,8 @@ import {
   withAskedStart,
   withStart,
 } from '../../swarm/specs/check-settings.ts';
-import type { Adjusted, Change, PlannedService, Surroundings } from '../adjust-specs.ts';
-import type { Default } from '../defaults.ts';
+import type { PlannedService, RuleContext, RuleResult, TaskChange } from '../adjust-specs.ts';
+import type { ServiceDefault } from '../defaults.ts';
 import { servesDisk } from './disk-defaults.ts';
 
 /** With such an interval, a task is found soon enough. */
@@ -34,13 +34,13 @@ function knowsPace(version = ''): boolean {
  * The time of the first check whose failure would count anyway. With this start period, Swarm kills a bad task when it
  * would have without early checks. Source: moby's daemon/health.go
  */
-function periodOf(spec: ServiceSpec, image: ImageSeen | undefined): number {
+function periodOf(spec: ServiceSpec, image: InspectedImage | undefined): number {
   const [period, interval] = [settingOf(spec, image, 'StartPeriod'), settingOf(spec, image, 'Interval')];
   return period === LONG_START ? period : interval * Math.max(1, Math.ceil(period / interval));
 }
 
 /** Swarm resolves a service's name only after a good check. So a task that starts is checked early. */
-export const earlyChecks: Default = {
+export const earlyChecks: ServiceDefault = {
   waitsFor: 'tasks',
   keep({ name, spec, current }, { evidence }) {
     if (checkOf(current).StartInterval !== EARLY || checkOf(spec).StartInterval) return spec;
@@ -53,9 +53,9 @@ export const earlyChecks: Default = {
 
 function addEarlyChecks(
   { spec, current }: PlannedService,
-  { asked, image }: Change,
-  { engine }: Surroundings,
-): Adjusted {
+  { asked, image }: TaskChange,
+  { engine }: RuleContext,
+): RuleResult {
   if (!staysUp(spec)) return {};
   const own = servesDisk(spec) ? spec : withAskedStart(spec, asked);
   // An unknown image may have a longer start period.

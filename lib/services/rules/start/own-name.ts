@@ -1,4 +1,4 @@
-import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
+import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import { hostsIn, withHost } from '../../compose/order/hosts.ts';
 import {
   containerOf,
@@ -11,8 +11,8 @@ import {
 } from '../../docker/service-spec.ts';
 import { checkOf, staysUp, TEST, testOf } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
-import type { Adjusted, Change, PlannedService } from '../adjust-specs.ts';
-import type { Default } from '../defaults.ts';
+import type { PlannedService, RuleResult, TaskChange } from '../adjust-specs.ts';
+import type { ServiceDefault } from '../defaults.ts';
 import { servesDisk } from './disk-defaults.ts';
 
 const LOOPBACK = '127.0.0.1';
@@ -28,7 +28,7 @@ function namesOf({ name, spec }: PlannedService): readonly string[] {
 }
 
 /** The name of its own that a service's check asks for, also through a variable. */
-function askedName(service: PlannedService, image: ImageSeen | undefined): string | undefined {
+function askedName(service: PlannedService, image: InspectedImage | undefined): string | undefined {
   const { spec } = service;
   if (!staysUp(spec) || usesHostNetwork(spec)) return undefined;
   const command = (testOf(spec, image) ?? [])
@@ -46,7 +46,7 @@ function onLoopback(spec: ServiceSpec, name: string): ServiceSpec {
  * Lets a check reach its own task by the service's name, as under Compose. As the host name, that name leads to the
  * task's own address, so a server that listens there stays reachable.
  */
-export const ownName: Default = {
+export const ownName: ServiceDefault = {
   waitsFor: 'tasks',
   keep(service, { evidence }) {
     const { spec, current } = service;
@@ -60,7 +60,7 @@ export const ownName: Default = {
   add: answerOwnName,
 };
 
-function answerOwnName(service: PlannedService, { image }: Change): Adjusted {
+function answerOwnName(service: PlannedService, { image }: TaskChange): RuleResult {
   const { spec, current } = service;
   const [name, hostname] = [askedName(service, image), containerOf(spec).Hostname];
   if (name === undefined || name === hostname) return {};

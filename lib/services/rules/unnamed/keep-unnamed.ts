@@ -3,14 +3,14 @@ import { addVolume, lossWarning, withoutDisk } from '../../compose/mounts/unname
 import { modeOf } from '../../docker/spec-parts.ts';
 import { recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { outlineOf, volumesOf, whySeveral, wishOf } from '../../swarm/specs/mounts.ts';
-import type { Adjusted, Adjustment, PlannedService, Surroundings } from '../adjust-specs.ts';
-import type { Trouble } from '../disks/kinds.ts';
+import type { Adjustment, PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
+import type { VolumeTrouble } from '../disks/kinds.ts';
 import { inRunningOrder, keptPaths, mountAt, volumeFor, withVolumes } from './mounts.ts';
 import { conflictWithDisk, noPlace, tryOut } from './obstacles.ts';
 import { stayWithDisk } from './stay-with-disk.ts';
 
 /** The volumes of all services compete for the homes, so one decision serves them all. */
-const DECIDED = new WeakMap<Surroundings, ReadonlyMap<string, Adjusted>>();
+const DECIDED = new WeakMap<RuleContext, ReadonlyMap<string, RuleResult>>();
 
 /**
  * Names the volumes in which a new service keeps data without a name, so that they get disks. A service that runs
@@ -32,7 +32,7 @@ interface Choice {
   readonly warnings: readonly string[];
 }
 
-function decide(surroundings: Surroundings): ReadonlyMap<string, Adjusted> {
+function decide(surroundings: RuleContext): ReadonlyMap<string, RuleResult> {
   const choices = surroundings.planned.map((service) => withFormerDisks(service, surroundings));
   for (const [index, choice] of choices.entries()) {
     if (choice.open.length > 0) choices[index] = withNewDisks(choice, choices, surroundings);
@@ -41,7 +41,7 @@ function decide(surroundings: Surroundings): ReadonlyMap<string, Adjusted> {
 }
 
 /** Data on a disk stays in use, also without evidence in the files. Only a line or another mount gives it up. */
-function withFormerDisks(service: PlannedService, surroundings: Surroundings): Choice {
+function withFormerDisks(service: PlannedService, surroundings: RuleContext): Choice {
   const { stack, results, options } = surroundings;
   const { name, current } = service;
   const { paths = [], skipped = [] } = results?.unnamed?.get(name) ?? {};
@@ -84,17 +84,17 @@ function homeOf(volume: string, { current }: PlannedService, facts: VolumeFacts 
   return facts?.homes.find(({ logicalId }) => logicalId === home);
 }
 
-const RUNS: Trouble = { found: 'it began without a disk', remedy: '' };
-const UNREAD: Trouble = {
+const RUNS: VolumeTrouble = { found: 'it began without a disk', remedy: '' };
+const UNREAD: VolumeTrouble = {
   found: "you may not read the cluster's disks",
   remedy: 'get the IAM policy for deploying (`everswarm docs team`)',
 };
 
-function withNewDisks(choice: Choice, all: readonly Choice[], surroundings: Surroundings): Choice {
+function withNewDisks(choice: Choice, all: readonly Choice[], surroundings: RuleContext): Choice {
   const { service, kept, open } = choice;
   const { name, current } = service;
   const changed = { ...service, spec: withVolumes(service, open, surroundings) };
-  const placeFor = (facts: VolumeFacts): Trouble | undefined => {
+  const placeFor = (facts: VolumeFacts): VolumeTrouble | undefined => {
     const before = all.map((one) => one.service);
     const after = before.map((one) => (one === service ? changed : one));
     const volumes = open.map((target) => volumeFor(surroundings.stack, name, target));
@@ -114,7 +114,7 @@ function withNewDisks(choice: Choice, all: readonly Choice[], surroundings: Surr
   return { ...choice, warnings: [...choice.warnings, ...warnings] };
 }
 
-function adjustedOf({ service: { name, spec }, kept, warnings }: Choice, { stack, results }: Surroundings): Adjusted {
+function adjustedOf({ service: { name, spec }, kept, warnings }: Choice, { stack, results }: RuleContext): RuleResult {
   const rest = (results?.unnamed?.get(name)?.paths ?? []).filter(({ target }) => !kept.includes(target));
   const lost = withoutDisk(name, rest);
   const lines = kept.flatMap((target) => [

@@ -6,7 +6,7 @@ import { unnamedKey } from '../../compose/mounts/unnamed/names.ts';
 import { fieldAt, textOf } from '../../compose/values/tree.ts';
 import { MOUNTS, type Mount, mountsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
-import type { PlannedService, Surroundings } from '../adjust-specs.ts';
+import type { PlannedService, RuleContext } from '../adjust-specs.ts';
 
 /** Its name in Docker. */
 export function volumeFor(stack: string, service: string, target: string): string {
@@ -25,7 +25,7 @@ function isAt(mount: Mount, target: string): boolean {
 }
 
 /** What a service mounts at a path, unless a disk can take its place: a volume without a name, or a copied folder. */
-export function mountAt({ name, spec }: PlannedService, target: string, { results }: Surroundings): Mount | undefined {
+export function mountAt({ name, spec }: PlannedService, target: string, { results }: RuleContext): Mount | undefined {
   const found = mountsOf(spec).find((mount) => isAt(mount, target));
   if (!found?.Source && isCopyAt(spec.Labels, target)) return found?.ReadOnly ? found : undefined;
   // A `tmpfs` with `exec` has no name either.
@@ -46,7 +46,7 @@ export function inRunningOrder(spec: ServiceSpec, current: ServiceSpec | undefin
 export function withVolumes(
   { name, spec }: Pick<PlannedService, 'name' | 'spec'>,
   targets: readonly string[],
-  { stack, tree }: Pick<Surroundings, 'stack' | 'tree'>,
+  { stack, tree }: Pick<RuleContext, 'stack' | 'tree'>,
 ): ServiceSpec {
   return targets.toSorted().reduce((result, target) => {
     const mounts = mountsOf(result);

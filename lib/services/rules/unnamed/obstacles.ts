@@ -4,9 +4,9 @@ import type { VolumeFacts } from '../../model/volume-facts.ts';
 import { isJob } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { mayShare, whyCrowded } from '../../swarm/specs/sharing.ts';
-import type { PlannedService, Surroundings } from '../adjust-specs.ts';
-import type { Trouble } from '../disks/kinds.ts';
-import { type Decided, placeVolumes } from '../disks/place.ts';
+import type { PlannedService, RuleContext } from '../adjust-specs.ts';
+import type { VolumeTrouble } from '../disks/kinds.ts';
+import { placeVolumes, type VolumeDecisions } from '../disks/place.ts';
 import { refusalsOf } from '../disks/refusals.ts';
 import { servicesOf } from '../disks/services.ts';
 
@@ -14,7 +14,7 @@ import { servicesOf } from '../disks/services.ts';
  * What the files ask of a service, and a disk would forbid. An empty remedy means that `x-everswarm …: volume`
  * overrides the conflict.
  */
-export function conflictWithDisk({ name, spec }: PlannedService, surroundings: Surroundings): Trouble | undefined {
+export function conflictWithDisk({ name, spec }: PlannedService, surroundings: RuleContext): VolumeTrouble | undefined {
   const [several, shares] = [whyCrowded(spec), mayShare(outlineOf(spec))];
   if (!shares && spec.Labels?.[REPLICA_LABELS.range] !== undefined) {
     return {
@@ -35,7 +35,7 @@ export function conflictWithDisk({ name, spec }: PlannedService, surroundings: S
 }
 
 /** Swarm keeps such services on different machines, which it can't do for one with a home. */
-function sharedHostPort(spec: ServiceSpec, { planned, known }: Surroundings): number | undefined {
+function sharedHostPort(spec: ServiceSpec, { planned, known }: RuleContext): number | undefined {
   const others = [
     ...planned.flatMap((one) => (one.spec.Name === spec.Name ? [] : hostPortsOf(one.spec))),
     ...known.ports.flatMap(({ service, mode, published }) =>
@@ -46,13 +46,21 @@ function sharedHostPort(spec: ServiceSpec, { planned, known }: Surroundings): nu
 }
 
 /** What the deployment would do with the volumes of these services. */
-export function tryOut(planned: readonly PlannedService[], surroundings: Surroundings, facts: VolumeFacts): Decided {
+export function tryOut(
+  planned: readonly PlannedService[],
+  surroundings: RuleContext,
+  facts: VolumeFacts,
+): VolumeDecisions {
   const services = servicesOf({ ...surroundings, planned });
   return { services, facts, placed: placeVolumes(services, facts) };
 }
 
 /** Why these volumes get no disks, or what else they would spoil. */
-export function noPlace(volumes: readonly string[], before: Decided, after: Decided): Trouble | undefined {
+export function noPlace(
+  volumes: readonly string[],
+  before: VolumeDecisions,
+  after: VolumeDecisions,
+): VolumeTrouble | undefined {
   const lost = [...before.placed].flatMap(([volume, placed]) => ('home' in placed ? [volume] : []));
   for (const volume of [...volumes, ...lost]) {
     const placed = after.placed.get(volume);
@@ -61,7 +69,8 @@ export function noPlace(volumes: readonly string[], before: Decided, after: Deci
     // The rest of the remedy is for a volume that exists.
     return { found: placed.found, remedy: placed.remedy.replace(/, then .*/, '') };
   }
-  const refusals = (decided: Decided) => decided.services.written.flatMap((service) => refusalsOf(service, decided));
+  const refusals = (decided: VolumeDecisions) =>
+    decided.services.written.flatMap((service) => refusalsOf(service, decided));
   const known = refusals(before).map(({ value }) => value);
   const refusal = refusals(after).find(({ value }) => !known.includes(value));
   return refusal && { found: `with a disk, ${refusal.value} ${refusal.found}`, remedy: `use ${refusal.remedy}` };

@@ -3,7 +3,7 @@ import { STACK_LABEL } from '../../../base/names.ts';
 import type { ObjectSpec } from '../../docker/service-spec.ts';
 import { modeOf } from '../../docker/spec-parts.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
-import type { Facts } from '../../swarm/answers.ts';
+import type { SwarmFacts } from '../../swarm/answers.ts';
 import type { Adjustment } from '../adjust-specs.ts';
 
 /** Refuses what the engine notices only after it has accepted a spec: a name that is taken, or another mode. */
@@ -55,7 +55,7 @@ const LOCAL_DRIVERS: ReadonlySet<string> = new Set(['bridge', 'host', 'null', 'm
 /** From this release on, the engine refuses a subnet whose address is not its first one. */
 const STRICT_RELEASE = 25;
 
-type Engine = NonNullable<Facts['engine']>;
+type Engine = NonNullable<SwarmFacts['engine']>;
 
 /** What the engine would refuse about a new network, secret or config. Paths begin at its entry in the files. */
 export function objectProblems(

@@ -8,7 +8,7 @@ import type { NodeFacts } from '../../swarm/answers.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import type { Adjustment, PlannedService } from '../adjust-specs.ts';
 import { eligibleGroups, eligibleNodes } from '../places.ts';
-import type { Situation } from '../situation.ts';
+import type { SwarmSituation } from '../situation.ts';
 
 /** Engines and EC2 name processors in another way than images do. */
 const PROCESSORS: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64' };
@@ -39,7 +39,7 @@ export function platformsOf(spec: ServiceSpec, all: readonly NodeFacts[], cluste
 }
 
 /** Refuses a new image that Swarm could place on no machine, because it was built for other processors. */
-export function checkProcessor({ facts }: Situation): Adjustment {
+export function checkProcessor({ facts }: SwarmSituation): Adjustment {
   return (service, { options }) => {
     const { spec } = service;
     const built = (spec.TaskTemplate?.Placement?.Platforms ?? [])

@@ -7,13 +7,13 @@ import { scalingOf, withNumber } from '../../swarm/specs/scaling-of.ts';
 import type { Adjustment } from '../adjust-specs.ts';
 import { changes } from '../defaults.ts';
 import { eligibleGroups, eligibleNodes, hasHome, hasRoomForAnother } from '../places.ts';
-import type { Situation } from '../situation.ts';
+import type { SwarmSituation } from '../situation.ts';
 
 /**
  * Gives up replicas for an update if scaling has filled the machines. Swarm waits forever for a new task without a
  * machine, and the controller waits for the update. Afterwards it adds them again.
  */
-export function makeRoom({ facts }: Situation, services: readonly Service[]): Adjustment {
+export function makeRoom({ facts }: SwarmSituation, services: readonly Service[]): Adjustment {
   return ({ spec, current }, { known, options: { cluster } }) => {
     const [scaling, number] = [scalingOf(spec), replicasOf(spec)];
     if (current === undefined || scaling === undefined || number === undefined) return {};

@@ -7,10 +7,10 @@ import { hasCheck, staysUp } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
-import type { Adjusted, PlannedService, Surroundings } from '../adjust-specs.ts';
-import type { Default } from '../defaults.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
+import type { ServiceDefault } from '../defaults.ts';
 import { hasRoomForAnother } from '../places.ts';
-import type { Situation } from '../situation.ts';
+import type { SwarmSituation } from '../situation.ts';
 
 /**
  * How long Swarm watches a new task, in nanoseconds. Its own 5 s miss a program that gives up on its database. Each update
@@ -38,7 +38,7 @@ const DEFAULTS: readonly Setting[] = [
 ];
 
 /** Keeps the old version serving until the new one works, wherever the files don't say otherwise. */
-export function safeUpdates(situation: Situation): Default {
+export function safeUpdates(situation: SwarmSituation): ServiceDefault {
   return {
     // Swarm takes these settings from the new spec, so the next update has them in time.
     waitsFor: 'write',
@@ -50,7 +50,7 @@ export function safeUpdates(situation: Situation): Default {
   };
 }
 
-function addSafeUpdates(service: PlannedService, surroundings: Surroundings, situation: Situation): Adjusted {
+function addSafeUpdates(service: PlannedService, surroundings: RuleContext, situation: SwarmSituation): RuleResult {
   const { spec } = service;
   if (!staysUp(spec)) return {};
   const notes = hasAddress(spec) && !hasCheck(spec) ? [noHealthcheck(service.name)] : [];
@@ -76,7 +76,7 @@ function addSafeUpdates(service: PlannedService, surroundings: Surroundings, sit
 }
 
 /** Whether a service gets `failure_action: rollback` as a default with its next change. */
-export function getsRollback(service: PlannedService, { results }: Surroundings, situation: Situation): boolean {
+export function getsRollback(service: PlannedService, { results }: RuleContext, situation: SwarmSituation): boolean {
   const { name, spec } = service;
   if (!staysUp(spec) || spec.UpdateConfig?.FailureAction || unsafeMount(spec) !== undefined) return false;
   return !endingServices(results?.order).has(name) && mayRollBack(service, situation);
@@ -95,9 +95,9 @@ function withDefaults(spec: ServiceSpec, settings: readonly Setting[]): ServiceS
 
 function orderOf(
   { name, spec, current }: PlannedService,
-  { planned, options }: Surroundings,
-  { facts }: Situation,
-): Pick<Adjusted, 'lines' | 'notes'> & { readonly startsFirst?: true } {
+  { planned, options }: RuleContext,
+  { facts }: SwarmSituation,
+): Pick<RuleResult, 'lines' | 'notes'> & { readonly startsFirst?: true } {
   const didStartFirst = current?.UpdateConfig?.Order === 'start-first';
   if (spec.UpdateConfig?.Order || !(hasAddress(spec) || didStartFirst || isSharing(spec))) return {};
   const stopsFirst = (why: string) => ({ lines: [`an update stops the old task first, because ${why}`] });
@@ -123,7 +123,7 @@ function orderOf(
   return { notes: hasRoom ? [note] : [] };
 }
 
-function mayRollBack({ name, spec, current }: PlannedService, { conditions }: Situation): boolean {
+function mayRollBack({ name, spec, current }: PlannedService, { conditions }: SwarmSituation): boolean {
   // Swarm would return to the spec of the paused update, and stop the older tasks that still serve.
   if (conditions.get(name) === 'paused' && current?.RollbackConfig?.Order !== 'start-first') return false;
   // Swarm takes a task that ends for a failure, even with exit code 0. It would run the former migration again.

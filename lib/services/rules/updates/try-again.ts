@@ -5,7 +5,7 @@ import type { StackChange } from '../../model/stack-plan.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import type { Adjustment, PlannedService } from '../adjust-specs.ts';
-import type { Situation } from '../situation.ts';
+import type { SwarmSituation } from '../situation.ts';
 
 const REASONS = { paused: 'because Swarm paused its last update', failed: 'because its tasks fail' } as const;
 
@@ -19,7 +19,7 @@ const forcedOf = (spec: ServiceSpec | undefined): number => spec?.TaskTemplate?.
  * - Its migration or release step must run again.
  * - It needs another service with `restart: true`, and that one gets new tasks.
  */
-export function tryAgain({ conditions, unscaled, compare }: Situation): Adjustment {
+export function tryAgain({ conditions, unscaled, compare }: SwarmSituation): Adjustment {
   const changesTasks = ({ spec, current }: PlannedService): boolean =>
     current !== undefined && compare(onlyTemplate(current), onlyTemplate(spec)).length > 0;
   const changesOnce = ({ spec, current }: PlannedService): boolean =>

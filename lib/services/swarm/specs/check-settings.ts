@@ -1,4 +1,4 @@
-import type { ImageSeen } from '../../compose/mounts/evidence/image.ts';
+import type { InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import { CONTAINER, containerOf, type Healthcheck, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { isJob, runsOnce } from './condition.ts';
 import { isScheduled } from './job-template.ts';
@@ -24,19 +24,19 @@ export function staysUp(spec: ServiceSpec): boolean {
 export const checkOf = (spec: ServiceSpec | undefined): Healthcheck => containerOf(spec).Healthcheck ?? {};
 
 /** The command of its check, e.g. `['CMD', 'pg_isready']`. `undefined`: only its image could tell. */
-export function testOf(spec: ServiceSpec, image: ImageSeen | undefined): readonly string[] | undefined {
+export function testOf(spec: ServiceSpec, image: InspectedImage | undefined): readonly string[] | undefined {
   const own = checkOf(spec).Test ?? [];
   return own.length > 0 ? own : image && (image.check?.Test ?? []);
 }
 
 /** `undefined`: only its image could tell. */
-export function hasCheck(spec: ServiceSpec, image?: ImageSeen): boolean | undefined {
+export function hasCheck(spec: ServiceSpec, image?: InspectedImage): boolean | undefined {
   const test = testOf(spec, image);
   return test && (test[0] ?? 'NONE') !== 'NONE';
 }
 
 /** The engine takes each setting from the service, or else from the image. */
-export function settingOf(spec: ServiceSpec, image: ImageSeen | undefined, name: keyof typeof DOCKERS): number {
+export function settingOf(spec: ServiceSpec, image: InspectedImage | undefined, name: keyof typeof DOCKERS): number {
   return checkOf(spec)[name] || image?.check?.[name] || DOCKERS[name];
 }
 

@@ -8,27 +8,30 @@ import {
   containerOf,
   FILE_LISTS,
   fileOf,
-  type Reference,
+  type ObjectReference,
   type ServiceSpec,
   withValue,
 } from '../../docker/service-spec.ts';
-import type { Difference } from '../../docker/spec-parts.ts';
+import type { SpecDifference } from '../../docker/spec-parts.ts';
 
 /** So many files get a line each. */
 const MOST_NAMED = 8;
 
 /** A spec without the configs and secrets that carry mounted files, and those by the path of their file. */
-export function splitFiles(spec: ServiceSpec): { rest: ServiceSpec; files: ReadonlyMap<string, readonly Reference[]> } {
+export function splitFiles(spec: ServiceSpec): {
+  rest: ServiceSpec;
+  files: ReadonlyMap<string, readonly ObjectReference[]>;
+} {
   const folder = spec.Labels?.[STEP_LABEL];
   const mounts =
     folder === undefined
       ? deployedIn(spec.Labels).filter(({ kind }) => kind !== 'volume' && kind !== 'empty')
       : [{ target: STEP_FOLDERS.project }];
-  const files = new Map<string, readonly Reference[]>();
+  const files = new Map<string, readonly ObjectReference[]>();
   let rest = spec;
   for (const list of mounts.length === 0 ? [] : FILE_LISTS) {
-    const all: readonly Reference[] = containerOf(spec)[list] ?? [];
-    const others: Reference[] = [];
+    const all: readonly ObjectReference[] = containerOf(spec)[list] ?? [];
+    const others: ObjectReference[] = [];
     // Docker's own order can be random.
     for (const reference of all.toSorted((a, b) => compareText(fileOf(a), fileOf(b)))) {
       const part = below(PARTS_FOLDER, fileOf(reference));
@@ -46,7 +49,7 @@ export function splitFiles(spec: ServiceSpec): { rest: ServiceSpec; files: Reado
 type Split = ReturnType<typeof splitFiles>;
 
 /** Paths only, because a content can be a secret. */
-export function fileChanges({ files: old }: Split, { files: fresh, rest }: Split): readonly Difference[] {
+export function fileChanges({ files: old }: Split, { files: fresh, rest }: Split): readonly SpecDifference[] {
   const isIn = (folder: string) => (path: string) => below(folder, path) !== undefined;
   const copied = deployedIn(rest.Labels).filter(
     ({ kind, target }) =>

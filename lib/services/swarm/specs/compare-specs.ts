@@ -4,11 +4,11 @@ import { JOB_LABELS, PROJECT_LABEL, TRANSLATED_LABEL, VARIABLES_LABEL } from '..
 import { COPIED_LABEL_PREFIX, MOUNT_LABEL_PREFIX } from '../../compose/mounts/labels.ts';
 import { containerOf, imageOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import {
-  type Difference,
   FORCE_UPDATE,
   modeOf,
   REPLICAS,
   replicasOf,
+  type SpecDifference,
   withNamedNetworks,
   withoutDigest,
 } from '../../docker/spec-parts.ts';
@@ -62,10 +62,10 @@ export function compareSpecs(
   from: ServiceSpec,
   to: ServiceSpec,
   networks: ReadonlyMap<string, string>,
-): readonly Difference[] {
+): readonly SpecDifference[] {
   const [had, gets] = [splitFiles(from), splitFiles(to)];
   const [before, after] = [withNamedNetworks(had.rest, networks), withNamedNetworks(gets.rest, networks)];
-  const differences: Difference[] = [];
+  const differences: SpecDifference[] = [];
   const [oldImage, newImage] = [imageOf(before), imageOf(after)];
   // Without a digest, the registry did not answer. That is no reason to replace the containers.
   if (oldImage !== newImage && withoutDigest(oldImage) !== newImage) {
@@ -103,14 +103,14 @@ function wordFor(path: string): string {
 export const NEWER_BUILD = 'a newer build of it';
 
 /** An image without its digest, unless only the digest differs. */
-function imageChange(from: string, to: string): Pick<Difference, 'from' | 'to'> {
+function imageChange(from: string, to: string): Pick<SpecDifference, 'from' | 'to'> {
   const [oldName, newName] = [withoutDigest(from), withoutDigest(to)];
   if (oldName !== newName) return { from: oldName, to: newName };
   return { from: oldName, to: from === oldName ? 'the build that the registry has now' : NEWER_BUILD };
 }
 
 /** Names only, because a value can be a secret. */
-function variableChanges(from: ServiceSpec, to: ServiceSpec): readonly Difference[] {
+function variableChanges(from: ServiceSpec, to: ServiceSpec): readonly SpecDifference[] {
   const [old, fresh] = [variablesOf(from), variablesOf(to)];
   return [...new Set([...old.keys(), ...fresh.keys()])]
     .filter((name) => old.get(name) !== fresh.get(name))

@@ -15,12 +15,16 @@ export const STOPPED_AT_LABEL = 'everswarm.stopped-at';
  * - `failed`: its tasks fail, and none runs or Swarm has given one up.
  * - `fine`: it runs, or Swarm is starting it.
  */
-export type Condition = 'fine' | 'finished' | 'paused' | 'failed';
+export type PriorCondition = 'fine' | 'finished' | 'paused' | 'failed';
 
 /** By the name of a service without the stack's. */
-export type Conditions = ReadonlyMap<string, Condition>;
+export type PriorConditions = ReadonlyMap<string, PriorCondition>;
 
-export function conditionsOf(stack: string, services: readonly Service[], tasks: readonly TaskFacts[]): Conditions {
+export function conditionsOf(
+  stack: string,
+  services: readonly Service[],
+  tasks: readonly TaskFacts[],
+): PriorConditions {
   return new Map(
     services.map((service) => {
       const own = tasks.filter((task) => task.service === service.ID);
@@ -33,7 +37,7 @@ const ENDED: ReadonlySet<string> = new Set(['complete', 'failed', 'rejected']);
 const WANTED: ReadonlySet<string> = new Set(['ready', 'running', 'complete']);
 
 /** @param tasks the newest first */
-function conditionOf({ Spec, UpdateStatus }: Service, tasks: readonly TaskFacts[]): Condition {
+function conditionOf({ Spec, UpdateStatus }: Service, tasks: readonly TaskFacts[]): PriorCondition {
   const replicas = replicasOf(Spec);
   if (replicas === 0) return 'fine';
   const wanted = tasks.filter(({ desired, state }) => WANTED.has(desired) && !ENDED.has(state));

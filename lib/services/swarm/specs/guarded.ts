@@ -4,17 +4,17 @@ import { normal } from '../../compose/mounts/paths.ts';
 import { mountsOf, type ServiceSpec } from '../../docker/service-spec.ts';
 
 /** Where all that a task writes is data, and ends with it. */
-export interface Guarded {
+export interface GuardedPaths {
   /** The paths that the Compose file mounts writable, and that have no named volume. */
   readonly roots: readonly string[];
   /** What lines give up. A machine reports it apart, so that it hides nothing beside it. */
   readonly skipped: readonly string[];
 }
 
-export const UNGUARDED: Guarded = { roots: [], skipped: [] };
+export const UNGUARDED: GuardedPaths = { roots: [], skipped: [] };
 
 /** @param inFiles what the Compose files add to the labels of the running service */
-export function guardedIn(spec: ServiceSpec, inFiles: Guarded = UNGUARDED): Guarded {
+export function guardedIn(spec: ServiceSpec, inFiles: GuardedPaths = UNGUARDED): GuardedPaths {
   const mounts = mountsOf(spec).map((mount) => ({ ...mount, path: normal(mount.Target ?? '') }));
   const nameless = mounts.filter(
     ({ Type, Source, ReadOnly, path }) =>

@@ -1,7 +1,7 @@
 import { JOB_LABELS, RUN_LABEL } from '../../../base/names.ts';
 import { dueOfRun } from '../../../spec/jobs/run-name.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
-import type { Difference } from '../../docker/spec-parts.ts';
+import type { SpecDifference } from '../../docker/spec-parts.ts';
 
 /** Whether a service is the template of a job. */
 export function isScheduled(spec: ServiceSpec): boolean {
@@ -36,8 +36,8 @@ const WORDS = [
 ] as const;
 
 /** How the labels of a job differ between two specs. */
-export function scheduleChanges(before: ServiceSpec, after: ServiceSpec): readonly Difference[] {
-  return WORDS.flatMap(([label, what]): readonly Difference[] => {
+export function scheduleChanges(before: ServiceSpec, after: ServiceSpec): readonly SpecDifference[] {
+  return WORDS.flatMap(([label, what]): readonly SpecDifference[] => {
     const [from, to] = [before, after].map((spec) => spec.Labels?.[label]);
     if (from === to) return [];
     if (from === undefined || to === undefined) return [{ what, to: to === undefined ? 'removed' : 'added' }];

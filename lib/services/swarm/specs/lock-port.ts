@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { compareText } from '../../../base/text/text-order.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import { PORTS, type Port, portsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { type EndpointPort, PORTS, portsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 
 /**
  * A service with a disk publishes one UDP port in host mode, as a lock. Swarm assigns no second task with that port to a
@@ -12,7 +12,7 @@ export const LOCK_NAME = 'everswarm.lock';
 /** Above the ports that Swarm and Linux choose by themselves. */
 export const LOCK_PORTS = { first: 62_000, count: 3_000 } as const;
 
-function isLock(port: Port): boolean {
+function isLock(port: EndpointPort): boolean {
   return port.Name === LOCK_NAME;
 }
 
@@ -45,7 +45,7 @@ const OPEN_LOCK = {
  */
 export function unlocked(given: ServiceSpec, current: ServiceSpec | undefined): ServiceSpec {
   const spec = withoutLock(given);
-  const isChosen = ({ PublishMode, PublishedPort }: Port): boolean => PublishMode !== 'host' && !PublishedPort;
+  const isChosen = ({ PublishMode, PublishedPort }: EndpointPort): boolean => PublishMode !== 'host' && !PublishedPort;
   const isNeeded = portsOf(current).some(isLock) && portsOf(spec).some(isChosen);
   return isNeeded ? withValue(spec, PORTS, [...portsOf(spec), OPEN_LOCK]) : spec;
 }

@@ -1,7 +1,7 @@
 import { DISK_LABEL_PREFIX, DISK_LINKS, STACK_LABEL, VOLUME_LABELS } from '../../../base/names.ts';
 import { type DiskWish, diskLabel, readWish } from '../../../cluster/disks/labels.ts';
 import { constraintsOf, type Labels, type Mount, mountsOf, type ServiceSpec } from '../../docker/service-spec.ts';
-import type { Known } from '../answers.ts';
+import type { SwarmInventory } from '../answers.ts';
 import { readSize } from './disk-size.ts';
 
 /** How a service mounts a named volume. */
@@ -25,7 +25,7 @@ export interface VolumeMount {
 }
 
 /** A service, as far as its volumes depend on it. */
-export interface Outline {
+export interface ServiceOutline {
   /** The full name. */
   readonly name: string;
   readonly labels: Labels;
@@ -33,7 +33,7 @@ export interface Outline {
   readonly constraints: readonly string[];
 }
 
-export function outlineOf(spec: ServiceSpec): Outline {
+export function outlineOf(spec: ServiceSpec): ServiceOutline {
   return {
     name: spec.Name ?? '',
     labels: spec.Labels ?? {},
@@ -42,7 +42,7 @@ export function outlineOf(spec: ServiceSpec): Outline {
   };
 }
 
-export function knownOutline(service: Known['services'][number]): Outline {
+export function knownOutline(service: SwarmInventory['services'][number]): ServiceOutline {
   return { ...service, mounts: volumeMounts(service.mounts) };
 }
 
@@ -85,20 +85,20 @@ function saysDisposable(labels: Labels): boolean {
 }
 
 /** Whether the data may be lost. The service's own label covers all its local volumes, also external ones. */
-export function mayLose({ labels }: Outline, { isDisposable }: VolumeMount): boolean {
+export function mayLose({ labels }: ServiceOutline, { isDisposable }: VolumeMount): boolean {
   return isDisposable || saysDisposable(labels);
 }
 
-export function mountOf({ mounts }: Outline, volume: string): VolumeMount | undefined {
+export function mountOf({ mounts }: ServiceOutline, volume: string): VolumeMount | undefined {
   return mounts.find((one) => one.volume === volume);
 }
 
-export function wishOf({ labels }: Pick<Outline, 'labels'>, volume: string): DiskWish | undefined {
+export function wishOf({ labels }: Pick<ServiceOutline, 'labels'>, volume: string): DiskWish | undefined {
   return readWish(diskLabel(volume), labels[diskLabel(volume)] ?? '');
 }
 
 /** The names of the volumes that these services mount, each once. */
-export function volumesOf(services: readonly Outline[]): readonly string[] {
+export function volumesOf(services: readonly ServiceOutline[]): readonly string[] {
   return [...new Set(services.flatMap(({ mounts }) => mounts.map(({ volume }) => volume)))];
 }
 

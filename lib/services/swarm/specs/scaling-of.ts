@@ -1,7 +1,7 @@
 import { type ReplicaReading, type ReplicaWish, readReplicaLabels } from '../../../cluster/replicas/labels.ts';
 import { type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
-import type { Bounds } from '../manager.ts';
+import type { ReplicaBounds } from '../manager.ts';
 import { isJob } from './condition.ts';
 
 /** Reads the labels of a spec as the controller does. @returns `undefined` if it has none for replicas */
@@ -25,12 +25,12 @@ export function mostReplicas(spec: ServiceSpec): number {
   return scalingOf(spec)?.max ?? replicasOf(spec) ?? 0;
 }
 
-export function nearest(number: number, { min, max }: Bounds): number {
+export function nearest(number: number, { min, max }: ReplicaBounds): number {
   return Math.min(Math.max(number, min), max);
 }
 
 /** A spec with this many replicas, or the nearest number within the bounds. */
-export function withNumber(spec: ServiceSpec, number: number, bounds: Bounds): ServiceSpec {
+export function withNumber(spec: ServiceSpec, number: number, bounds: ReplicaBounds): ServiceSpec {
   return withValue(spec, REPLICAS, nearest(number, bounds));
 }
 

@@ -2,17 +2,17 @@ import { ADDRESS_LABELS, RUN_LABEL, STACK_LABEL, VOLUME_LABELS } from '../../../
 import { fieldAt, fieldsOf, type Tree, textOf } from '../../compose/values/tree.ts';
 import { hostPortsOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { lockPortOf } from './lock-port.ts';
-import { type Outline, outlineOf, type VolumeMount, whySeveral } from './mounts.ts';
+import { outlineOf, type ServiceOutline, type VolumeMount, whySeveral } from './mounts.ts';
 
 export const SHARED_WORDS = `\`${VOLUME_LABELS.shared.key}: ${VOLUME_LABELS.shared.value}\``;
 
 /** The volumes without the label that hold a service to one task. The others never get a disk, or it only reads them. */
-export function unsharedMounts({ mounts }: Outline): readonly VolumeMount[] {
+export function unsharedMounts({ mounts }: ServiceOutline): readonly VolumeMount[] {
   return mounts.filter((one) => !one.isShared && !one.isReadOnly && !one.isDisposable && one.kind !== 'other');
 }
 
 /** Whether the labels of its volumes allow several tasks at once: the exception of Safety 22. */
-export function mayShare(service: Outline): boolean {
+export function mayShare(service: ServiceOutline): boolean {
   return service.mounts.some(({ isShared }) => isShared) && unsharedMounts(service).length === 0;
 }
 
@@ -24,13 +24,13 @@ export function isSharing(spec: ServiceSpec | undefined): boolean {
 }
 
 /** Another service that writes to the same volume, and whose files lack the label. */
-export interface Dissent {
+export interface DissentingWriter {
   readonly volume: string;
   readonly other: string;
 }
 
 /** An `external` volume can't have the label, and a run only repeats its service. So neither has a say. */
-export function dissentOf(own: Outline, others: readonly Outline[]): Dissent | undefined {
+export function dissentOf(own: ServiceOutline, others: readonly ServiceOutline[]): DissentingWriter | undefined {
   const shared = own.mounts.flatMap(({ volume, isShared, isReadOnly }) => (isShared && !isReadOnly ? [volume] : []));
   return others
     .filter(({ labels }) => labels[STACK_LABEL] !== undefined && labels[RUN_LABEL] === undefined)
@@ -42,7 +42,7 @@ export function dissentOf(own: Outline, others: readonly Outline[]): Dissent | u
 }
 
 /** Why a service has more tasks than a disk's home can take, e.g. `has 3 replicas`. */
-export function whyCrowded(spec: ServiceSpec, dissent?: Dissent): string | undefined {
+export function whyCrowded(spec: ServiceSpec, dissent?: DissentingWriter): string | undefined {
   const [several, service] = [whySeveral(spec), outlineOf(spec)];
   const { Global, GlobalJob, Replicated } = spec.Mode ?? {};
   if (several === undefined || Global || GlobalJob || !service.mounts.some(({ isShared }) => isShared)) return several;
@@ -67,7 +67,7 @@ export function sharingLine(volume: string, { stack, tree }: { stack: string; tr
 }
 
 /** For a message about replicas that a disk forbids. Only a service with an address gets this hint. */
-export function uploadsHint({ labels }: Outline, { isShared, isExternal }: VolumeMount): string {
+export function uploadsHint({ labels }: ServiceOutline, { isShared, isExternal }: VolumeMount): string {
   if (labels[ADDRESS_LABELS.host] === undefined || isShared || isExternal) return '';
   return `. If it has only files such as uploads, and no database, give the volume the label ${SHARED_WORDS}`;
 }

@@ -3,7 +3,7 @@ const WINDOW = 262_144;
 const CHUNK = 16_384;
 
 /** How much more this end may send. */
-export class Credit {
+export class SendCredit {
   #left = WINDOW;
   #more = Promise.withResolvers<void>();
 

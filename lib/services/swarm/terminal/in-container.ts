@@ -26,7 +26,7 @@ export type PlannedCommand = Omit<ContainerCommand, 'service'> & {
 };
 
 /** Runs commands in the containers of a cluster. */
-export interface Containers {
+export interface ContainerRunner {
   /** `executeInTask` */
   execute(command: ContainerCommand & { readonly task: string }, streams: OperatorStreams): Promise<number>;
   /** `runOnce` */
@@ -39,7 +39,7 @@ export interface Containers {
   examine(place: ContainerPlace): Promise<ContainerFacts>;
 }
 
-export function containersOf(operator: Operator): Containers {
+export function containersOf(operator: Operator): ContainerRunner {
   return {
     execute: (command, streams) => executeInTask(operator, command, streams),
     runOnce: (command, streams, waiting) => runOnce(operator, command, streams, waiting),

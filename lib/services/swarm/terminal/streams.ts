@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { errorMessage } from '../../../aws/errors.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import { Credit } from './credit.ts';
+import { SendCredit } from './credit.ts';
 import type { MachineTerminal } from './open-terminal.ts';
 
 /** The operator's side of a command: a terminal, or pipes. */
@@ -47,7 +47,7 @@ export class NoShellError extends OperateError {
 
 /** Passes the streams of a command that has started. Resolves with its exit code. @throws OperateError */
 export async function passStreams(terminal: MachineTerminal, streams: OperatorStreams): Promise<number> {
-  const credit = new Credit();
+  const credit = new SendCredit();
   // If the session has ended, `receive` says so after its last frame.
   const tell = (kind: string, content: string | object): void => void terminal.send(kind, content).catch(() => {});
   const stopResizing = streams.onResize(() => tell('W', streams.size()));
@@ -94,7 +94,7 @@ export function refusal(content: Buffer): OperateError {
 }
 
 /** Stops when the session has ended. @throws the input's error */
-async function passInput(terminal: MachineTerminal, input: AsyncIterable<Buffer>, credit: Credit): Promise<void> {
+async function passInput(terminal: MachineTerminal, input: AsyncIterable<Buffer>, credit: SendCredit): Promise<void> {
   const isSent = (kind: string, content?: Buffer) =>
     terminal.send(kind, content).then(
       () => true,

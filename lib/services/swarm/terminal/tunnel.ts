@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { printableLine } from '../../../base/text/printable.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
-import { Credit } from './credit.ts';
+import { SendCredit } from './credit.ts';
 import type { Frame } from './frames.ts';
 import { type MachineTerminal, openTerminal } from './open-terminal.ts';
 import { accepted, askManager } from './requests.ts';
@@ -15,7 +15,7 @@ const NAME = 4;
 
 interface Passing {
   readonly socket: Socket;
-  readonly credit: Credit;
+  readonly credit: SendCredit;
   refused(reason: string): void;
 }
 
@@ -47,7 +47,7 @@ export class Tunnel {
       return;
     }
     const id = ++this.#count;
-    const credit = new Credit();
+    const credit = new SendCredit();
     this.#open.set(id, { socket, credit, refused });
     this.#send('B', id, String(port));
     socket.once('close', () => {
@@ -62,7 +62,7 @@ export class Tunnel {
     this.#terminal.close();
   }
 
-  async #passInput(id: number, socket: Socket, credit: Credit): Promise<void> {
+  async #passInput(id: number, socket: Socket, credit: SendCredit): Promise<void> {
     try {
       for await (const chunk of credit.pace(socket.iterator({ destroyOnReturn: false }))) this.#send('I', id, chunk);
     } catch {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  type Acquisition,
   type EventRecord,
   type Lease,
+  type LeaseAcquisition,
   SpecConflictError,
   type Store,
 } from '../../../../lib/aws/store/store.ts';
@@ -33,7 +33,7 @@ export function handClock(start = 1_790_000_000_000): HandClock {
 /** Creates an empty store that uses the clock. */
 export type MakeStore = (clock: Clock) => Promise<Store>;
 
-export async function held(acquisition: Promise<Acquisition>): Promise<{ lease: Lease; wanted: number }> {
+export async function held(acquisition: Promise<LeaseAcquisition>): Promise<{ lease: Lease; wanted: number }> {
   const result = await acquisition;
   if (!result.acquired) throw new Error(`not acquired: held by ${result.owner}`);
   return result;

@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { GarbledItemError } from '../../../../lib/aws/store/errors.ts';
 import {
-  type Item,
   readCommitted,
   readDecisions,
   readEvent,
   readLease,
   readStatus,
   storable,
+  type TableItem,
   writeCommitted,
 } from '../../../../lib/aws/store/items.ts';
 import { readRecord } from '../../../../lib/aws/store/record-kinds.ts';
@@ -21,7 +21,11 @@ import { launchRecord, nextSpec } from './records.ts';
 import { batch, sizeOf } from './thousand.ts';
 
 const KEY = { pk: 'CLUSTER#demo', sk: 'STATE#SPEC' };
-const SAMPLES: readonly { readonly name: string; readonly read: (item: Item) => unknown; readonly whole: Item }[] = [
+const SAMPLES: readonly {
+  readonly name: string;
+  readonly read: (item: TableItem) => unknown;
+  readonly whole: TableItem;
+}[] = [
   {
     name: 'lease',
     read: (item) => readLease(KEY, item),
@@ -30,7 +34,7 @@ const SAMPLES: readonly { readonly name: string; readonly read: (item: Item) => 
   { name: 'spec', read: (item) => readCommitted(KEY, item), whole: writeCommitted({ ...nextSpec(), version: 1 }) },
   ...RECORD_KINDS.map((kind) => ({
     name: kind,
-    read: (item: Item) => readRecord(kind, KEY, item),
+    read: (item: TableItem) => readRecord(kind, KEY, item),
     whole: RECORD_SAMPLES[kind].item,
   })),
   { name: 'decisions', read: (item) => readDecisions(KEY, item), whole: { decisions: 3 } },

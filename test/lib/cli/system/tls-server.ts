@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { CertificateProblem } from '../../../../lib/operate/addresses/certificate.ts';
-import type { Page, PageAnswer } from '../../../../lib/services/model/page.ts';
+import type { PageAnswer, ServicePage } from '../../../../lib/services/model/page.ts';
 
 const run = promisify(execFile);
 const KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
@@ -43,7 +43,7 @@ export class TlsServer implements AsyncDisposable {
 
   /** Requests a page in a process of its own, because Node.js reads the trusted certificates when it starts. */
   async ask(
-    page: Omit<Page, 'balancer'>,
+    page: Omit<ServicePage, 'balancer'>,
     { isTrusted = true }: { readonly isTrusted?: boolean } = {},
   ): Promise<PageAnswer | CertificateProblem | undefined> {
     const balancer = `127.0.0.1:${(this.server.address() as AddressInfo).port}`;

@@ -1,5 +1,5 @@
 import type { ListedService } from '../../../../lib/cluster/seen/service-list.ts';
-import { type Check, judgeServices } from '../../../../lib/cluster/services/judge.ts';
+import { judgeServices, type ServicesCheck } from '../../../../lib/cluster/services/judge.ts';
 import type { WatchedService } from '../../../../lib/cluster/services/records.ts';
 import { serviceEventsOf } from '../../../../lib/controller/loop/events/service-events.ts';
 
@@ -10,7 +10,7 @@ export const WORKS: ListedService = {
 };
 
 /** What a check finds of the service `web`. `undefined`: no manager answers. */
-export type Found = (Partial<ListedService> & Partial<Omit<Check, 'now'>>) | undefined;
+export type Found = (Partial<ListedService> & Partial<Omit<ServicesCheck, 'now'>>) | undefined;
 
 /** Checks once a minute. @returns the events, with their minute */
 export function heard(minutes: number, found: (minute: number) => Found): readonly string[] {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { LIMITS } from '../../../../lib/cluster/limits.ts';
 import { Pace } from '../../../../lib/controller/loop/pace.ts';
-import type { Performed } from '../../../../lib/controller/loop/pass.ts';
+import type { PerformedAction } from '../../../../lib/controller/loop/pass.ts';
 import type { Action, Plan } from '../../../../lib/controller/plan/action.ts';
 import { type ActionOutcome, done, failed } from '../../../../lib/controller/plan/action-outcome.ts';
 
@@ -48,7 +48,7 @@ describe('the pause between two passes', () => {
   it('stays at half a second while services are down until the next step, unless calls fail', () => {
     const pace = new Pace();
     const pressing = { ...WAITING, isPressing: true };
-    const last = (performed: readonly Performed[]) =>
+    const last = (performed: readonly PerformedAction[]) =>
       times(12, 0)
         .map(() => pace.next(pressing, performed, 0, 600_000))
         .at(-1);

@@ -4,7 +4,7 @@ import {
   type SwarmEventDetail,
   type SwarmEventType,
 } from '../../../../lib/cluster/swarm-events.ts';
-import type { Message } from '../../../../lib/controller/notify/message.ts';
+import type { NotifyMessage } from '../../../../lib/controller/notify/message.ts';
 import { messageOf } from '../../../../lib/controller/notify/read-event.ts';
 
 export const PLACE = { cluster: 'demo', region: 'eu-west-1' };
@@ -34,7 +34,7 @@ export function serviceEvent(given: Partial<SwarmEventDetail> = {}, type: SwarmE
   return { source: 'everswarm', 'detail-type': type, detail };
 }
 
-export function messageFor(event: unknown = serviceEvent()): Message {
+export function messageFor(event: unknown = serviceEvent()): NotifyMessage {
   const message = messageOf(event, PLACE);
   if (message === undefined) throw new Error('the event gives no message');
   return message;

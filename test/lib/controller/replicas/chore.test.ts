@@ -4,7 +4,7 @@ import type { ClusterWithQuorum } from '../../../../lib/cluster/cluster.ts';
 import { REPLICA_LIMITS } from '../../../../lib/cluster/replicas/labels.ts';
 import type { ScaleOutcome } from '../../../../lib/controller/replicas/act.ts';
 import { ReplicaChore } from '../../../../lib/controller/replicas/chore.ts';
-import type { Readings } from '../../../../lib/controller/replicas/plan/readings.ts';
+import type { ReplicaReadings } from '../../../../lib/controller/replicas/plan/readings.ts';
 import { planReplicas } from '../../../../lib/controller/replicas/plan/replicas.ts';
 import { stage } from '../stage.ts';
 import { MINUTE, readingsOf, times } from './plan/scene.ts';
@@ -22,7 +22,7 @@ async function scene() {
   const commands: number[] = [];
   let wakes = 0;
   async function check(
-    readings: Readings,
+    readings: ReplicaReadings,
     { outcome = { kind: 'scaled' }, mayAct = true, size, meanwhile }: Check = {},
   ) {
     await clock.advance(MINUTE);

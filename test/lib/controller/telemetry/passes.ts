@@ -4,7 +4,7 @@ import { isNetworkKnown } from '../../../../lib/cluster/health/tasks-network.ts'
 import type { PlanInput } from '../../../../lib/cluster/input.ts';
 import { strangersOf } from '../../../../lib/cluster/swarm/strangers.ts';
 import { noteMachines } from '../../../../lib/controller/loop/events/losses.ts';
-import type { Performed } from '../../../../lib/controller/loop/pass.ts';
+import type { PerformedAction } from '../../../../lib/controller/loop/pass.ts';
 import type { PassReport } from '../../../../lib/controller/loop/reconcile.ts';
 import { statusOf } from '../../../../lib/controller/loop/status.ts';
 import { plan } from '../../../../lib/controller/plan/plan.ts';
@@ -55,9 +55,9 @@ export function byName(measurements: readonly Measurement[]): Figures {
 }
 
 export function performed(
-  action: Performed['action'],
+  action: PerformedAction['action'],
   failure?: { code: string; retry: 'soon' | 'backoff' },
-): Performed {
+): PerformedAction {
   if (failure === undefined) return { action, outcome: { ok: true, detail: 'done' } };
   return { action, outcome: { ok: false, message: 'no', ...failure } };
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { type ImageSeen, whyMissing } from '../../../../lib/services/build/choose.ts';
+import { type BuildableImage, whyMissing } from '../../../../lib/services/build/choose.ts';
 
 const DIGEST = `@sha256:${'0'.repeat(64)}`;
-const CASES: readonly (readonly [what: string, seen: Partial<ImageSeen>, isBuilt: boolean])[] = [
+const CASES: readonly (readonly [what: string, seen: Partial<BuildableImage>, isBuilt: boolean])[] = [
   ['its registry has it', { status: undefined, runsBuilt: true }, false],
   ['its registry lacks it', {}, true],
   ['Docker Hub denies access', { status: 403 }, true],

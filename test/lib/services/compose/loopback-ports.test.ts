@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { portsOf, splitAddress } from '../../../../lib/services/compose/ports.ts';
 import { textTree } from '../../../../lib/services/compose/values/tree.ts';
-import { adjustSpecs, type Surroundings } from '../../../../lib/services/rules/adjust-specs.ts';
+import { adjustSpecs, type RuleContext } from '../../../../lib/services/rules/adjust-specs.ts';
 import { keepPublishedPorts } from '../../../../lib/services/rules/settings/keep-ports.ts';
 import { bundleOf } from '../samples.ts';
 import { configOf, problemsOf, webOf } from './reading.ts';
@@ -69,7 +69,7 @@ describe('a port for the loopback', () => {
     const port = (TargetPort: number, PublishedPort: number) => ({ Protocol: 'tcp', TargetPort, PublishedPort });
     const current = { EndpointSpec: { Ports: [port(5432, 5432), port(80, 8080)] } };
     const planned = [{ name: 'web', entry: undefined, current, spec: { EndpointSpec: { Ports: [port(80, 8080)] } } }];
-    const [web] = adjustSpecs([keepPublishedPorts], { stack: 'shop', results, planned } as unknown as Surroundings);
+    const [web] = adjustSpecs([keepPublishedPorts], { stack: 'shop', results, planned } as unknown as RuleContext);
     assert.deepEqual(web?.spec, current);
     assert.match(web?.warnings.join() ?? '', /^web: port 5432 is meant for 127.0.0.1, but is published already/);
   });

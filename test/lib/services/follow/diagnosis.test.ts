@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { diagnose, type Evidence, whyDeaf } from '../../../../lib/services/follow/diagnosis.ts';
+import { diagnose, type TaskEvidence, whyDeaf } from '../../../../lib/services/follow/diagnosis.ts';
 import type { ContainerFacts } from '../../../../lib/services/swarm/terminal/examine.ts';
 import { containerFacts } from '../samples.ts';
 
 const UNHEALTHY = { state: 'failed', error: 'task: non-zero exit (143): dockerexec: unhealthy container' };
 
-function diagnosis(facts: Partial<ContainerFacts> | undefined, more: Partial<Evidence> = {}) {
+function diagnosis(facts: Partial<ContainerFacts> | undefined, more: Partial<TaskEvidence> = {}) {
   const common = { service: { name: 'shop_api', stack: 'shop' }, task: { state: 'failed', error: 'exit code 1' } };
   return diagnose({ ...common, lines: [], facts: facts && containerFacts(facts), ...more });
 }

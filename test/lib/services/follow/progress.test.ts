@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { progressOf } from '../../../../lib/services/follow/progress.ts';
-import type { Room } from '../../../../lib/services/follow/room.ts';
+import type { RoomOutlook } from '../../../../lib/services/follow/room.ts';
 import type { ServiceState, TaskState } from '../../../../lib/services/swarm/stack-state.ts';
 
 /** The deployment began at 0. */
@@ -26,7 +26,7 @@ function task(change: Partial<TaskState> = {}): TaskState {
 const failed = (change: Partial<TaskState> = {}) =>
   task({ state: 'failed', wanted: false, error: 'exit code 1', ...change });
 
-function progress(change: Partial<ServiceState>, now = NOW, room?: Room) {
+function progress(change: Partial<ServiceState>, now = NOW, room?: RoomOutlook) {
   const service: ServiceState = {
     id: 's1',
     name: 'shop_web',

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Need } from '../../../../lib/services/compose/order/needs.ts';
+import type { ServiceNeed } from '../../../../lib/services/compose/order/needs.ts';
 import { progressOf } from '../../../../lib/services/follow/progress.ts';
-import { Readiness } from '../../../../lib/services/follow/readiness.ts';
+import { StackReadiness } from '../../../../lib/services/follow/readiness.ts';
 import type { StackChange } from '../../../../lib/services/model/stack-plan.ts';
 import { verdictOf } from '../../../../lib/services/release/gates.ts';
 import { checkStateOf } from '../../../../lib/services/swarm/specs/check-state.ts';
@@ -30,7 +30,7 @@ const checkOf = (command: string, more = {}) =>
   });
 
 interface Given {
-  readonly until?: Need['until'];
+  readonly until?: ServiceNeed['until'];
   /** The second at which db listens beyond its own container; `null`: its machine doesn't answer. */
   readonly opensAt: number | null;
   readonly Env?: readonly string[];
@@ -43,7 +43,7 @@ function sceneOf({ until, opensAt, Env = [], newDisks = [] }: Given) {
   const spec = { TaskTemplate: { ContainerSpec: { Env } } };
   const changes = [change('db', { watch: { newDisks } }), change('app', { spec })];
   const needs = new Map(until ? [['app', [{ service: 'db', until, isRequired: true, restarts: false }]]] : []);
-  const readiness = new Readiness({ stack: 'shop', changes }, needs, async () => {
+  const readiness = new StackReadiness({ stack: 'shop', changes }, needs, async () => {
     scene.questions++;
     if (opensAt === null) return {};
     const address = scene.now >= opensAt * S ? '0.0.0.0' : '127.0.0.1';

@@ -5,13 +5,13 @@ import fc from 'fast-check';
 import type { StackChange, StackNow } from '../../../../lib/services/model/stack-plan.ts';
 import { nextRelease } from '../../../../lib/services/plan/next-release.ts';
 import { servicesIn } from '../../../../lib/services/plan/record/content.ts';
-import type { Kept } from '../../../../lib/services/swarm/answers.ts';
+import type { ReleaseRecord } from '../../../../lib/services/swarm/answers.ts';
 import { historyOf, holderOf, waysBack } from '../../../../lib/services/swarm/history.ts';
 import { web } from '../rules/updates/planning.ts';
 import { service } from '../samples.ts';
 
 /** As an earlier version of Everswarm wrote it. */
-const kept = (name: string, end: Kept['end']): Kept => ({
+const kept = (name: string, end: ReleaseRecord['end']): ReleaseRecord => ({
   ...{ name, end, stack: 'shop', version: 1, beganAt: 0 },
   ...{ about: undefined, isOpen: false, data: '' },
 });
@@ -21,7 +21,7 @@ const change = (what: string, to?: string): StackChange => ({
 });
 const INTENT = { id: 'id', by: 'ana', migrations: [], changes: [change('image', 'nginx:2')] };
 
-function stackWith(records: readonly Kept[], more: object = {}, condition = 'fine'): StackNow {
+function stackWith(records: readonly ReleaseRecord[], more: object = {}, condition = 'fine'): StackNow {
   const conditions = new Map([['web', condition]]) as StackNow['conditions'];
   const networks = new Map([['n1', 'shop_default']]);
   return { stack: 'shop', services: [service('web', { more })], conditions, networks, kept: records };
@@ -82,16 +82,16 @@ describe('the next release of a stack', () => {
 });
 
 describe('the history of a stack', () => {
-  const imageIn = (holder: Kept | undefined) =>
+  const imageIn = (holder: ReleaseRecord | undefined) =>
     holder && servicesIn(holder)[0]?.spec.TaskTemplate?.ContainerSpec?.Image;
   const STEP = fc.record({
     kind: fc.constantFrom('deploy', 'deploy', 'unchanged', 'rollback', 'to'),
-    end: fc.constantFrom<Kept['end']>('good', 'good', 'failed', 'timeout', 'interrupted', 'unfinished'),
+    end: fc.constantFrom<ReleaseRecord['end']>('good', 'good', 'failed', 'timeout', 'interrupted', 'unfinished'),
     back: fc.integer({ min: 0, max: 10 }),
   });
 
   it('keeps the ways back for `rollback` and for `--earlier`, however many releases fail', () => {
-    let records: readonly Kept[] = [];
+    let records: readonly ReleaseRecord[] = [];
     for (let runs = 0; runs < 20; runs++) {
       const { name, about, data, drop } = next(stackWith(records, { Spec: web({ 'Container.Image': `v${runs}` }) }));
       const newest = { ...kept(name, runs < 3 ? 'good' : 'failed'), about, data };
@@ -102,7 +102,7 @@ describe('the history of a stack', () => {
 
   it('leads back to the last good version, and to each good one of the last ten, after any events', () => {
     const property = fc.property(fc.array(STEP, { maxLength: 50, size: 'max' }), (steps) => {
-      let records: readonly Kept[] = [];
+      let records: readonly ReleaseRecord[] = [];
       const good = new Map([[1, 'v0']]);
       let [runs, isGood] = ['v0', true];
       let previous: string | undefined;

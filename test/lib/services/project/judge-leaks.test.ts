@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { judgeLeaks, sentBy } from '../../../../lib/services/project/judge-leaks.ts';
-import type { About } from '../../../../lib/services/swarm/about.ts';
-import { KEPT, type Kept } from '../../../../lib/services/swarm/answers.ts';
+import type { ReleaseMetadata } from '../../../../lib/services/swarm/about.ts';
+import { KEPT, type ReleaseRecord } from '../../../../lib/services/swarm/answers.ts';
 import { bundleOf, service } from '../samples.ts';
 
 const bundleWith = (fields: string, more = '') =>
@@ -14,10 +14,10 @@ const CLEAN = { sent: sentBy(await bundleWith('')) };
 const ALLOWED = { sent: sentBy(await bundleWith(LEAK, 'x-everswarm ../a.env: send')) };
 const EARLIER_VERSION = {};
 
-type Release = Partial<About> & { readonly end?: Kept['end'] };
+type Release = Partial<ReleaseMetadata> & { readonly end?: ReleaseRecord['end'] };
 
 /** @param releases the oldest first */
-function keptOf(releases: readonly Release[]): readonly Kept[] {
+function keptOf(releases: readonly Release[]): readonly ReleaseRecord[] {
   const all = releases.map(({ end = 'good', ...more }, at) => {
     const about = { number: at + 1, id: '', by: '', changes: [], hasSpecs: true, isSame: false, migrations: [] };
     const Labels = { 'everswarm.kept': end, 'everswarm.kept.about': JSON.stringify({ ...about, ...more }) };

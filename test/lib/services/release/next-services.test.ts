@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Need } from '../../../../lib/services/compose/order/needs.ts';
+import type { ServiceNeed } from '../../../../lib/services/compose/order/needs.ts';
 import type { ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 import type { StackChange } from '../../../../lib/services/model/stack-plan.ts';
 import { isInTheWay, nextWave, withHandovers } from '../../../../lib/services/release/next-services.ts';
@@ -8,7 +8,7 @@ import { service, serviceSpec } from '../samples.ts';
 
 const PORT = { EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 80 }] } };
 const DATA = { TaskTemplate: { ContainerSpec: { Mounts: [{ Type: 'volume', Source: 'shop_data' }] } } };
-const healthy = (name: string): Need => ({ service: name, until: 'healthy', isRequired: true, restarts: false });
+const healthy = (name: string): ServiceNeed => ({ service: name, until: 'healthy', isRequired: true, restarts: false });
 
 function change(name: string, more: ServiceSpec = {}): StackChange {
   const spec = { ...serviceSpec(name), ...more };
@@ -23,7 +23,7 @@ function planOf(old: ServiceSpec, changes: readonly StackChange[]) {
 }
 
 describe('the schedule of a deployment', () => {
-  const readyOf = (needs: [string, Need[]][]) =>
+  const readyOf = (needs: [string, ServiceNeed[]][]) =>
     nextWave(
       withHandovers(new Map(needs), planOf(PORT, [change('old'), change('proxy', PORT), change('db')])),
       new Set(['old', 'proxy', 'db']),

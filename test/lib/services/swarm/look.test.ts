@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { Looks } from '../../../../lib/services/swarm/look.ts';
+import { EngineInspector } from '../../../../lib/services/swarm/look.ts';
 import { createOperateWorld } from '../../operate/world.ts';
 import { managersThat } from '../release/managers.ts';
 
@@ -15,7 +15,7 @@ async function machineAndLooks() {
   const pass = (milliseconds: number) => {
     now += milliseconds;
   };
-  return { machine, pass, looks: new Looks({ ...operator, clock: own, run: machine.run }) };
+  return { machine, pass, looks: new EngineInspector({ ...operator, clock: own, run: machine.run }) };
 }
 
 describe('the sessions that open before a plan', () => {

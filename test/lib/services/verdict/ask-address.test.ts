@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ServiceAddress } from '../../../../lib/cluster/addresses/service-address.ts';
-import type { Page } from '../../../../lib/services/model/page.ts';
+import type { ServicePage } from '../../../../lib/services/model/page.ts';
 import { askAddress } from '../../../../lib/services/verdict/ask-address.ts';
 import { route } from '../../../support/balancer.ts';
 import { INGRESS } from '../../../support/ingress.ts';
@@ -15,7 +15,7 @@ describe('the check of an address', () => {
     const address = { ...common, hosts: ['a.example.com'], path: '', healthPath: '/up', ...change };
     const seen = { service: 'shop_web', urls: [], state: 'open', targets: undefined, reason: undefined } as const;
     const pages: string[] = [];
-    const requestPage = async ({ host, path }: Page) => void pages.push(host + path);
+    const requestPage = async ({ host, path }: ServicePage) => void pages.push(host + path);
     await askAddress({ requestPage }, { address, seen }, INGRESS);
     return pages;
   }

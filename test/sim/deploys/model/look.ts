@@ -1,16 +1,16 @@
 import { posix } from 'node:path';
-import type { ImageSeen } from '../../../../lib/services/compose/mounts/evidence/image.ts';
+import type { InspectedImage } from '../../../../lib/services/compose/mounts/evidence/image.ts';
 import { SIGNS } from '../../../../lib/services/compose/mounts/evidence/signs.ts';
 import type { ContainerSeen, MountedFile, WrittenFile } from '../../../../lib/services/swarm/answers.ts';
-import type { Look } from '../../../../lib/services/swarm/look.ts';
+import type { AskEngines } from '../../../../lib/services/swarm/look.ts';
 import { type Container, foldersOf, isInside, type Mounted, pathsIn, read } from './container.ts';
 import type { Image } from './images.ts';
 import type { Swarm } from './swarm.ts';
 
 /** `templates/programs/look.py` on the model. */
-export function lookOf(swarm: Swarm): Look {
+export function lookOf(swarm: Swarm): AskEngines {
   return async (questions) => {
-    const [images, containers] = [new Map<string, ImageSeen>(), new Map<string, ContainerSeen>()];
+    const [images, containers] = [new Map<string, InspectedImage>(), new Map<string, ContainerSeen>()];
     const all = swarm.servicesOf(null).flatMap((service) => service.containers);
     for (const question of questions.filter(({ machine }) => !swarm.silent.has(machine))) {
       if ('image' in question) {
@@ -30,7 +30,7 @@ export function lookOf(swarm: Swarm): Look {
   };
 }
 
-function imageSeen({ volumes, command, variables = {}, files = [] }: Image, paths: readonly string[]): ImageSeen {
+function imageSeen({ volumes, command, variables = {}, files = [] }: Image, paths: readonly string[]): InspectedImage {
   const listed = files.filter((file) => [...volumes, ...paths].some((path) => isInside(path, file)));
   return { volumes: [...volumes], command: command.split(' '), paths: variables, check: null, files: listed };
 }

@@ -1,5 +1,5 @@
 import type { LocalFiles } from '../../../../lib/services/compose/local-files.ts';
-import type { Marks } from '../../../../lib/services/compose/read/origin.ts';
+import type { OriginMarks } from '../../../../lib/services/compose/read/origin.ts';
 import type { ProjectOptions } from '../../../../lib/services/compose/read/project.ts';
 import { KINDS, type Project, textOf } from './project.ts';
 
@@ -9,7 +9,7 @@ export type Clone = 'own' | 'colleague' | 'shallow';
 const HOMES = { own: '/home/ann', colleague: '/Users/bob/src', shallow: '/builds' };
 const FOLDERS = Object.values(KINDS).flatMap(({ folders }) => folders.map((folder) => folder.slice('./'.length)));
 
-function marksOf({ origin }: Project, clone: Clone): Marks {
+function marksOf({ origin }: Project, clone: Clone): OriginMarks {
   const names = [clone === 'colleague' ? origin.replace(/.*\//, 'bob/') : origin];
   return { path: '/', names, roots: clone === 'shallow' ? [] : [Buffer.from(origin).toString('hex')] };
 }

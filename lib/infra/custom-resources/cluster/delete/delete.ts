@@ -8,11 +8,11 @@ import {
   physicalIdPrefix,
   refuseOtherCluster,
 } from '../../cloudformation/request.ts';
-import { loadStored, readableVersion, type Stored, unreadableSpec } from '../stored.ts';
+import { loadStored, readableVersion, type StoredCluster, unreadableSpec } from '../stored.ts';
 import type { DeploymentTools, TimeLimit } from '../tools.ts';
 import type { VerifiedRequest } from '../verify-request.ts';
 import { notTerminated } from './instances.ts';
-import { type Kept, NOTHING_KEPT } from './kept-ebs-volumes.ts';
+import { type KeptVolumes, NOTHING_KEPT } from './kept-ebs-volumes.ts';
 import { removeAddresses } from './remove-addresses.ts';
 import { tearDown } from './tear-down.ts';
 
@@ -26,7 +26,7 @@ export async function handleDelete(
   verified: VerifiedRequest,
   tools: DeploymentTools,
   limit: TimeLimit,
-): Promise<Kept> {
+): Promise<KeptVolumes> {
   const named = request.ResourceProperties['Cluster'];
   const stored = await loadStored(tools.store);
   const id = await resourceOf(request, verified, tools);
@@ -68,7 +68,7 @@ async function resourceOf(
 function whyKept(
   id: string | undefined,
   { isUpdate, other }: VerifiedRequest,
-  { committed, unreadable }: Stored,
+  { committed, unreadable }: StoredCluster,
 ): string | undefined {
   if (!isUpdate) return undefined;
   if (other !== undefined) return `resource ${other} of the stack now has the cluster, so its machines stay`;

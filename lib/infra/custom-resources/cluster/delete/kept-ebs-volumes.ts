@@ -9,20 +9,24 @@ import { PRICE_LIST, UNIT_PRICES } from '../../../../spec/cost/prices.ts';
 import type { AdoptedStateVolumes } from '../../../../spec/groups/adoption.ts';
 
 /** What stays of a cluster's volumes when its stack is deleted. */
-export interface Kept {
+export interface KeptVolumes {
   /** Ids of the logical IDs' volumes, sorted: adopted ones, and those that the controller created for lost ones. */
   readonly volumes: readonly string[];
   /** The disks of the services' volumes with their price, in words; `undefined` if there are none. */
   readonly disks: string | undefined;
 }
 
-export const NOTHING_KEPT: Kept = { volumes: [], disks: undefined };
+export const NOTHING_KEPT: KeptVolumes = { volumes: [], disks: undefined };
 
 /** The answer to CloudFormation has 4 KB, and a name can have 128 characters. */
 const MOST_CHARACTERS = 1_000;
 
 /** @throws ObservationError */
-export async function keptEbsVolumes(ec2: EC2Client, cluster: string, adopted: AdoptedStateVolumes): Promise<Kept> {
+export async function keptEbsVolumes(
+  ec2: EC2Client,
+  cluster: string,
+  adopted: AdoptedStateVolumes,
+): Promise<KeptVolumes> {
   const adoptedIds = new Set(Object.values(adopted));
   const all = await readEbsVolumes(ec2, cluster);
   const volumes = all.filter(

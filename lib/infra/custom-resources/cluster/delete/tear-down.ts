@@ -11,7 +11,7 @@ import { awaitLease, releaseLease } from '../lease.ts';
 import { loadStored } from '../stored.ts';
 import type { DeploymentTools, TimeLimit } from '../tools.ts';
 import { notTerminated, terminate } from './instances.ts';
-import { type Kept, keptEbsVolumes } from './kept-ebs-volumes.ts';
+import { type KeptVolumes, keptEbsVolumes } from './kept-ebs-volumes.ts';
 import { pendingLaunches } from './pending-launches.ts';
 
 const POLL_INTERVAL = 3_000;
@@ -29,7 +29,7 @@ const EMPTY_CHECKS = 2;
  * @returns the volumes with state that no stack deletes
  * @throws DeploymentError when the time is up; AWS's own errors when it refuses
  */
-export async function tearDown(tools: DeploymentTools, limit: TimeLimit): Promise<Kept> {
+export async function tearDown(tools: DeploymentTools, limit: TimeLimit): Promise<KeptVolumes> {
   for (;;) {
     const lease = await stopController(tools, limit);
     try {
@@ -65,7 +65,7 @@ async function stopController(tools: DeploymentTools, limit: TimeLimit): Promise
   }
 }
 
-async function terminateMachines(lease: Lease, tools: DeploymentTools, limit: TimeLimit): Promise<Kept> {
+async function terminateMachines(lease: Lease, tools: DeploymentTools, limit: TimeLimit): Promise<KeptVolumes> {
   const { store, clock, cluster } = tools;
   const at = clock.now();
   const reason = 'CloudFormation removes the cluster';
@@ -91,7 +91,7 @@ async function terminateMachines(lease: Lease, tools: DeploymentTools, limit: Ti
   return await logKeptVolumes(lease, tools);
 }
 
-async function logKeptVolumes(lease: Lease, { store, ec2, clock, cluster }: DeploymentTools): Promise<Kept> {
+async function logKeptVolumes(lease: Lease, { store, ec2, clock, cluster }: DeploymentTools): Promise<KeptVolumes> {
   const { committed, unreadable } = await loadStored(store);
   const kept = await keptEbsVolumes(ec2, cluster, (committed ?? unreadable)?.deployment?.adoptedVolumes ?? {});
   const event = { at: clock.now(), kind: 'action', subject: cluster, fence: lease.fence } as const;

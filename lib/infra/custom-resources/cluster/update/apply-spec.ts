@@ -8,9 +8,16 @@ import { SpecConflictError, type Store } from '../../../../aws/store/store.ts';
 import { wakeReconciler } from '../../../../aws/wake.ts';
 import { unreadableOf } from '../../../../cluster/unreadable.ts';
 import type { ClusterSpec, CommittedSpec } from '../../../../spec/spec.ts';
-import type { Declared } from '../../cloudformation/request.ts';
+import type { DeclaredCluster } from '../../cloudformation/request.ts';
 import { awaitLease, releaseLease } from '../lease.ts';
-import { launchedSlots, loadStored, newestVersion, readableVersion, type Stored, unreadableSpec } from '../stored.ts';
+import {
+  launchedSlots,
+  loadStored,
+  newestVersion,
+  readableVersion,
+  type StoredCluster,
+  unreadableSpec,
+} from '../stored.ts';
 import type { DeploymentTools, TimeLimit } from '../tools.ts';
 import { refuseAdoptionChange, refuseUnusableStateVolumes } from './adopt.ts';
 import { retireLeftStateVolumes } from './left-state-volumes.ts';
@@ -30,7 +37,7 @@ export interface AppliedSpec {
 }
 
 export interface ApplyContext {
-  readonly former: Declared | undefined;
+  readonly former: DeclaredCluster | undefined;
   readonly hadIngress: boolean;
   readonly isRollback: boolean;
   /** Whether the user keeps the volumes of a deleted stack. */
@@ -46,7 +53,7 @@ export interface ApplyContext {
  * @throws DeploymentError, ImageError; nothing was stored if the spec itself was refused
  */
 export async function applySpec(
-  declared: Declared,
+  declared: DeclaredCluster,
   context: ApplyContext,
   tools: DeploymentTools,
   limit: TimeLimit,
@@ -58,7 +65,7 @@ export async function applySpec(
 }
 
 async function commit(
-  declared: Declared,
+  declared: DeclaredCluster,
   context: ApplyContext,
   tools: DeploymentTools,
   limit: TimeLimit,
@@ -116,8 +123,8 @@ async function commit(
 
 /** Refuses a change that would harm the machines, or leave them without successors. @throws DeploymentError */
 async function refuseHarm(
-  declared: Declared,
-  { committed, records, unreadable }: Stored,
+  declared: DeclaredCluster,
+  { committed, records, unreadable }: StoredCluster,
   { former, isRollback }: ApplyContext,
   tools: DeploymentTools,
 ): Promise<void> {

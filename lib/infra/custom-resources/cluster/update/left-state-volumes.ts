@@ -3,7 +3,7 @@ import { TAG } from '../../../../base/names.ts';
 import type { VolumeMark } from '../../../../cluster/seen/observation.ts';
 import { readEbsVolumes } from '../../../../controller/observe/ec2/ebs-volumes.ts';
 import { declaredLogicalIds } from '../../../../spec/groups/groups.ts';
-import type { Declared } from '../../cloudformation/request.ts';
+import type { DeclaredCluster } from '../../cloudformation/request.ts';
 import type { DeploymentTools } from '../tools.ts';
 import { adoptedBy } from './adopt.ts';
 
@@ -14,7 +14,7 @@ import { adoptedBy } from './adopt.ts';
  * missing `adoptVolumes` is probably a mistake.
  */
 export async function retireLeftStateVolumes(
-  declared: Declared,
+  declared: DeclaredCluster,
   { ec2, cluster }: Pick<DeploymentTools, 'ec2' | 'cluster'>,
 ): Promise<void> {
   const adopted = new Set(Object.values(adoptedBy(declared)));

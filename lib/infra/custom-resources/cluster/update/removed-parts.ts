@@ -1,7 +1,7 @@
 import { slotOfLogicalId } from '../../../../cluster/groups/groups.ts';
 import { declaredLogicalIds, declaredSizes } from '../../../../spec/groups/groups.ts';
 import type { ClusterSpec } from '../../../../spec/spec.ts';
-import type { Launched } from '../stored.ts';
+import type { LaunchedSlots } from '../stored.ts';
 
 /** What the spec no longer declares: the load balancer, and that for which machines were ever launched. */
 export interface RemovedParts {
@@ -17,7 +17,7 @@ export interface RemovedParts {
  * @param before all specs that this one may replace: the one that CloudFormation had, and the one in force. They differ
  * if somebody else committed in between, or if a request arrives twice.
  */
-export function removedFrom(before: readonly ClusterSpec[], after: ClusterSpec, launches: Launched): RemovedParts {
+export function removedFrom(before: readonly ClusterSpec[], after: ClusterSpec, launches: LaunchedSlots): RemovedParts {
   const declared = new Set(declaredLogicalIds(after).map(({ logicalId }) => logicalId));
   const launched = new Set([...launches.values()].map(({ group }) => group));
   const logicalIds = before
@@ -33,7 +33,7 @@ export function removedFrom(before: readonly ClusterSpec[], after: ClusterSpec, 
 }
 
 /** The same without an earlier spec: all that ever had a launch, and is not declared. */
-export function undeclaredParts(after: ClusterSpec, launches: Launched, hadIngress: boolean): RemovedParts {
+export function undeclaredParts(after: ClusterSpec, launches: LaunchedSlots, hadIngress: boolean): RemovedParts {
   const declared = new Set(declaredLogicalIds(after).map(({ logicalId }) => logicalId));
   const groups = [...launches.values()].flatMap(({ group }) => group ?? []);
   return {

@@ -6,7 +6,7 @@ import type { Records } from '../../../../cluster/records.ts';
 import { declaredLogicalIds, declaredSizes } from '../../../../spec/groups/groups.ts';
 import { zoneOf } from '../../../../spec/settings/network.ts';
 import type { ClusterSpec, Deployment } from '../../../../spec/spec.ts';
-import type { Launched } from '../stored.ts';
+import type { LaunchedSlots } from '../stored.ts';
 
 interface Placed {
   readonly spec: ClusterSpec;
@@ -23,7 +23,7 @@ interface Placed {
  *
  * @throws DeploymentError `MachinesUprooted`
  */
-export function refuseResourceLoss(before: Placed, after: Placed, launches: Launched): void {
+export function refuseResourceLoss(before: Placed, after: Placed, launches: LaunchedSlots): void {
   const uprooted = [
     ...declaredLogicalIds(before.spec)
       .filter(({ logicalId }) => launches.has(slotOfLogicalId(logicalId)))
@@ -68,7 +68,7 @@ function reasonOfLoss(logicalId: string, before: Placed, after: Placed): string 
 }
 
 /** Groups that change from `size` to `logicalIds`. The planner would no longer know their machines. */
-function changedAllocations(before: ClusterSpec, after: ClusterSpec, launches: Launched): string[] {
+function changedAllocations(before: ClusterSpec, after: ClusterSpec, launches: LaunchedSlots): string[] {
   const launched = new Set([...launches.values()].map(({ group }) => group));
   return declaredSizes(before)
     .filter(({ group }) => launched.has(group) && after.groups[group]?.allocation.kind === 'logicalIds')

@@ -6,7 +6,7 @@ import { readEbsVolumes } from '../../../../controller/observe/ec2/ebs-volumes.t
 import { readInstances } from '../../../../controller/observe/ec2/instances.ts';
 import { configHash } from '../../../../spec/groups/config-hash.ts';
 import type { PinnedImage } from '../../../../spec/spec.ts';
-import type { Declared } from '../../cloudformation/request.ts';
+import type { DeclaredCluster } from '../../cloudformation/request.ts';
 import { awaitLease, releaseLease } from '../lease.ts';
 import type { DeploymentTools, TimeLimit } from '../tools.ts';
 
@@ -32,7 +32,7 @@ export interface TakenOver {
  * @throws ObservationError, AWS's errors
  */
 export async function takeOver(
-  declared: Declared,
+  declared: DeclaredCluster,
   tools: DeploymentTools,
   limit: TimeLimit,
 ): Promise<TakenOver | undefined> {
@@ -48,7 +48,7 @@ export async function takeOver(
 }
 
 /** Only the images, for a cluster that still has its records. @throws ObservationError, AWS's errors */
-export async function runningImages(declared: Declared, { ec2, cluster }: DeploymentTools): Promise<TakenOver> {
+export async function runningImages(declared: DeclaredCluster, { ec2, cluster }: DeploymentTools): Promise<TakenOver> {
   const live = (await readInstances(ec2, cluster)).instances.filter(isLive);
   return { images: imagesOf(await describe(ec2, live), declared) };
 }
@@ -66,7 +66,7 @@ async function describe(ec2: EC2Client, live: readonly InstanceSeen[]): Promise<
   });
 }
 
-function imagesOf(machines: readonly Machine[], { spec }: Declared): TakenOver['images'] {
+function imagesOf(machines: readonly Machine[], { spec }: DeclaredCluster): TakenOver['images'] {
   const pins = Object.entries(spec.groups).flatMap(([name, group]) => {
     const own = machines.filter(({ seen }) => seen.group === name);
     const pin = own
@@ -84,7 +84,7 @@ function imagesOf(machines: readonly Machine[], { spec }: Declared): TakenOver['
 function launchesOf(
   machines: readonly Machine[],
   volumes: readonly EbsVolumeSeen[],
-  declared: Declared,
+  declared: DeclaredCluster,
 ): readonly LaunchRecord[] {
   const slots = Map.groupBy(machines, ({ seen: { logicalId, group = '', zone } }) =>
     logicalId === undefined ? slotOfZone(group, zone) : slotOfLogicalId(logicalId),
@@ -102,7 +102,7 @@ function recordOf(
   { seen, described }: Machine,
   launch: readonly Machine[],
   volumes: readonly EbsVolumeSeen[],
-  { deployment }: Declared,
+  { deployment }: DeclaredCluster,
 ): LaunchRecord {
   const { group = '', generation = 0, logicalId, launchedAt, subnetId = '' } = seen;
   const volumeId = volumes.find((one) => one.attachedTo === seen.id && one.logicalId === logicalId)?.id;

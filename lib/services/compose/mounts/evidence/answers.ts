@@ -1,6 +1,6 @@
-import type { Problem } from '../../problems.ts';
-import { type Fields, fieldAt, type Place, textOf } from '../../values/tree.ts';
-import { locate, normal, type Origin } from '../paths.ts';
+import type { ComposeProblem } from '../../problems.ts';
+import { type FilePlace, fieldAt, type TreeFields, textOf } from '../../values/tree.ts';
+import { locate, normal, type PathOrigin } from '../paths.ts';
 
 /** A top-level key with this prefix says what a path is. `docker compose` ignores each key that begins with `x-`. */
 export const ANSWER_PREFIX = 'x-everswarm ';
@@ -13,22 +13,25 @@ const MEANINGS = {
   skip: 'to leave the mount out',
   machine: "for that path on the task's machine",
 } as const;
-export type Answer = keyof typeof MEANINGS;
-const ANSWERS = Object.keys(MEANINGS) as readonly Answer[];
+export type MountAnswer = keyof typeof MEANINGS;
+const ANSWERS = Object.keys(MEANINGS) as readonly MountAnswer[];
 
 /** It is no kind of mount. It allows a `Leak`. */
 const SEND = 'send';
 
-export interface Answers {
-  /** By `Source.name`. */
-  readonly given: ReadonlyMap<string, { readonly answer: Answer; readonly key: string; readonly place: Place }>;
-  /** What the lines with `send` name: each as a `Source.name`, and as a variable if it can be one. */
+export interface MountAnswers {
+  /** By `MountSource.name`. */
+  readonly given: ReadonlyMap<
+    string,
+    { readonly answer: MountAnswer; readonly key: string; readonly place: FilePlace }
+  >;
+  /** What the lines with `send` name: each as a `MountSource.name`, and as a variable if it can be one. */
   readonly sent: ReadonlySet<string>;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ComposeProblem[];
 }
 
 /** What a line such as `x-everswarm db:/data` is about. */
-export function pathInService(key: string, tree: Fields): { service: string; target: string } | undefined {
+export function pathInService(key: string, tree: TreeFields): { service: string; target: string } | undefined {
   const rest = key.startsWith(ANSWER_PREFIX) ? key.slice(ANSWER_PREFIX.length).trim() : '';
   const [, service, target] = /^(\w[\w.-]*):(\/.+)$/.exec(rest) ?? [];
   if (service === undefined || target === undefined) return undefined;
@@ -37,20 +40,20 @@ export function pathInService(key: string, tree: Fields): { service: string; tar
 }
 
 /** Whether a top-level key is a line about a path of this computer or of the machines. */
-export function isAboutSource(key: string, tree: Fields): boolean {
+export function isAboutSource(key: string, tree: TreeFields): boolean {
   return key.startsWith(ANSWER_PREFIX) && pathInService(key, tree) === undefined;
 }
 
 /** The variable that a line such as `x-everswarm AWS_SECRET_ACCESS_KEY: send` can name. */
-export function variableIn(key: string, tree: Fields): string | undefined {
+export function variableIn(key: string, tree: TreeFields): string | undefined {
   const rest = key.slice(ANSWER_PREFIX.length).trim();
   return textOf(tree.fields.get(key)) === SEND && /^[A-Za-z_]\w*$/.test(rest) ? rest : undefined;
 }
 
-export function answersOf(tree: Fields, origin: Origin): Answers {
-  const given = new Map<string, { answer: Answer; key: string; place: Place }>();
+export function answersOf(tree: TreeFields, origin: PathOrigin): MountAnswers {
+  const given = new Map<string, { answer: MountAnswer; key: string; place: FilePlace }>();
   const sent = new Set<string>();
-  const problems: Problem[] = [];
+  const problems: ComposeProblem[] = [];
   for (const [key, value] of tree.fields) {
     if (!isAboutSource(key, tree)) continue;
     const { place } = value;
@@ -67,13 +70,13 @@ export function answersOf(tree: Fields, origin: Origin): Answers {
 }
 
 /** The line to paste, in backticks. */
-export function answerLine(name: string, answer: Answer | typeof SEND): string {
+export function answerLine(name: string, answer: MountAnswer | typeof SEND): string {
   const key = `${ANSWER_PREFIX}${name}`;
   return `\`${/^([\w ./~-]|:\/)*[\w./~-]$/.test(key) ? key : JSON.stringify(key)}: ${answer}\``;
 }
 
 /** A remedy that offers these lines. */
-export function askFor(name: string, answers: readonly Answer[]): string {
+export function askFor(name: string, answers: readonly MountAnswer[]): string {
   const lines = answers.map((answer) => `${answerLine(name, answer)} ${MEANINGS[answer]}`);
   return `one more line at the end of the file, not indented: ${lines.join(', or ')}`;
 }

@@ -1,29 +1,29 @@
 import { isRemote } from '../../build/recipe.ts';
 import type { LocalFiles } from '../../local-files.ts';
-import type { Builds } from '../../results.ts';
-import type { Bind } from '../binds.ts';
+import type { ServiceBuilds } from '../../results.ts';
+import type { BindMount } from '../binds.ts';
 import { hintOf, isHandWritten, isPlaceholder } from '../hints.ts';
 import { hintFor } from '../judge.ts';
 import { below, normal } from '../paths.ts';
-import { copiesSources, hasCopy, type Image, readDockerfile } from './dockerfile.ts';
-import type { Survey } from './survey.ts';
+import { copiesSources, type DockerfileImage, hasCopy, readDockerfile } from './dockerfile.ts';
+import type { SourceSurvey } from './survey.ts';
 
-export interface Built {
+export interface BuildEvidence {
   readonly context: string;
   /** Absolute. */
   readonly dockerfile: string;
   /** Both are `undefined` without a Dockerfile. */
   readonly text: string | undefined;
-  readonly image: Image | undefined;
+  readonly image: DockerfileImage | undefined;
 }
 
 /** Reads the Dockerfiles of those services that are built from a folder. @returns by service */
 export async function readBuilt(
-  builds: Builds | undefined,
+  builds: ServiceBuilds | undefined,
   services: readonly string[],
   { read, inspect }: LocalFiles,
-): Promise<ReadonlyMap<string, Built>> {
-  const built = new Map<string, Built>();
+): Promise<ReadonlyMap<string, BuildEvidence>> {
+  const built = new Map<string, BuildEvidence>();
   for (const service of new Set(services)) {
     const recipe = builds?.get(service)?.recipe;
     if (recipe === undefined || isRemote(recipe.context)) continue;
@@ -41,7 +41,7 @@ export async function readBuilt(
 }
 
 /** Whether a mount puts the whole context over an image that was built from its sources. */
-export function mountsContext({ source, target }: Bind, { context, image }: Built): boolean {
+export function mountsContext({ source, target }: BindMount, { context, image }: BuildEvidence): boolean {
   const copies = image?.copies;
   if (below(source.path, context) === undefined) return false;
   if (copies === undefined || (source.path === context && hasCopy(copies, '', target))) return true;
@@ -50,7 +50,11 @@ export function mountsContext({ source, target }: Bind, { context, image }: Buil
 }
 
 /** Whether a mount is a folder of the context with sources, which the image has at the same path. */
-export function mountsSources(bind: Bind, { context, image }: Built, { kind, files }: Survey): boolean {
+export function mountsSources(
+  bind: BindMount,
+  { context, image }: BuildEvidence,
+  { kind, files }: SourceSurvey,
+): boolean {
   const folder = below(context, bind.source.path);
   if (kind !== 'folder' || folder === undefined || !hasCopy(image?.copies ?? [], folder, bind.target)) return false;
   if (hintFor({ source: bind.source, binds: [bind] }) !== undefined) return false;

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { below, normal } from '../paths.ts';
 
 /** What a `COPY` or `ADD` takes from the context of a build. */
-export interface Copy {
+export interface DockerfileCopy {
   /** Below the context; empty for all of it. */
   readonly from: string;
   /** Its path in the image. `undefined` if only an earlier stage has it, or if the Dockerfile doesn't say. */
@@ -10,7 +10,7 @@ export interface Copy {
 }
 
 /** A source of a `COPY` or `ADD`. */
-export interface Taken {
+export interface CopySource {
   /** The name of another context than the main one. It may be that of an image. */
   readonly context: string | undefined;
   /** Below the context; empty for all of it. It may have wildcards, also in the place of unknown variables. */
@@ -20,20 +20,20 @@ export interface Taken {
 }
 
 /** How files get into a stage. */
-export interface Move extends Pick<Taken, 'context' | 'from'> {
+export interface StageCopy extends Pick<CopySource, 'context' | 'from'> {
   /** The moves of the stage that has the files; `undefined` if a context has them. */
-  readonly stage: readonly Move[] | undefined;
+  readonly stage: readonly StageCopy[] | undefined;
   /** `undefined` if the Dockerfile doesn't say. */
   readonly to: string | undefined;
 }
 
 /** What a Dockerfile says about its image. */
-export interface Image {
+export interface DockerfileImage {
   /** What it gets from its context. */
-  readonly copies: readonly Copy[];
+  readonly copies: readonly DockerfileCopy[];
   /** What it copies, or a stage that it needs. */
-  readonly taken: readonly Taken[];
-  readonly moves: readonly Move[];
+  readonly taken: readonly CopySource[];
+  readonly moves: readonly StageCopy[];
   /** The image that it is built on. */
   readonly base: string;
   /** The paths of its own `VOLUME` instructions. */
@@ -46,7 +46,7 @@ export interface Image {
   readonly hasPort?: true;
 }
 
-interface Stage extends Omit<Image, 'taken'> {
+interface Stage extends Omit<DockerfileImage, 'taken'> {
   readonly name: string | undefined;
   readonly volumes: string[];
   command: string;
@@ -55,9 +55,9 @@ interface Stage extends Omit<Image, 'taken'> {
   /** `undefined`: that of the base image. */
   folder: string | undefined;
   readonly variables: Map<string, string>;
-  readonly copies: Copy[];
-  readonly taken: Set<Taken>;
-  readonly moves: Move[];
+  readonly copies: DockerfileCopy[];
+  readonly taken: Set<CopySource>;
+  readonly moves: StageCopy[];
 }
 
 const EMPTY = {
@@ -76,7 +76,11 @@ type Values = ReadonlyMap<string, string>;
  * The result is evidence, so it skips what it can't read.
  * @param args those of the build
  */
-export function readDockerfile(dockerfile: string, target: string | undefined, args: Values = new Map()): Image {
+export function readDockerfile(
+  dockerfile: string,
+  target: string | undefined,
+  args: Values = new Map(),
+): DockerfileImage {
   const stages: Stage[] = [];
   // Each `FROM` sees only the arguments above the first one.
   const global = new Map<string, string>();
@@ -132,7 +136,7 @@ function wordsOf(instruction: string, all: readonly string[]): readonly string[]
 const COPIES = /^(COPY|ADD)$/;
 
 /** `ONBUILD` counts at once, because a later stage may build on this one. */
-function takenBy(instruction: string, all: readonly string[], variables: Values): readonly Taken[] {
+function takenBy(instruction: string, all: readonly string[], variables: Values): readonly CopySource[] {
   if (instruction === 'ONBUILD') return takenBy(all[0]?.toUpperCase() ?? '', all.slice(1), variables);
   if (!COPIES.test(instruction)) return [];
   const option = (name: string): string[] =>
@@ -207,7 +211,7 @@ function apply(stage: Stage, instruction: string, words: readonly string[], line
 }
 
 /** Whether the image has this folder of the context at that path. */
-export function hasCopy(copies: readonly Copy[], folder: string, target: string): boolean {
+export function hasCopy(copies: readonly DockerfileCopy[], folder: string, target: string): boolean {
   return copies.some(({ from, to }) => {
     const rest = below(`/${from}`, `/${folder}`);
     return rest !== undefined && to !== undefined && posix.join(to, rest) === target;
@@ -218,6 +222,6 @@ export function hasCopy(copies: readonly Copy[], folder: string, target: string)
 const NO_SOURCE =
   /^(package|requirements|gemfile|pipfile|pyproject|composer|go\.(mod|sum)|cargo|\.)|lock|entrypoint|\.(ini|conf)$/i;
 
-export function copiesSources(copies: readonly Copy[]): boolean {
+export function copiesSources(copies: readonly DockerfileCopy[]): boolean {
   return copies.some(({ from }) => !NO_SOURCE.test(posix.basename(from)) || from === 'packages');
 }

@@ -46,9 +46,9 @@ export const IMAGE_SEEN = z.object({
     )
     .optional(),
 });
-export type ImageSeen = z.output<typeof IMAGE_SEEN>;
+export type InspectedImage = z.output<typeof IMAGE_SEEN>;
 
 /** Whether a disk at this path would keep a part of the program as it is today. */
-export function hasCodeAt(image: ImageSeen | undefined, path: string): boolean {
+export function hasCodeAt(image: InspectedImage | undefined, path: string): boolean {
   return image?.files.some((file) => below(path, file) !== undefined && isCode(file)) === true;
 }

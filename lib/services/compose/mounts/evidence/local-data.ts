@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import type { LocalFiles } from '../../local-files.ts';
-import type { LocalData } from '../../results.ts';
+import type { LocalDataFile } from '../../results.ts';
 import { isHandWritten, isPlaceholder } from '../hints.ts';
 import { below } from '../paths.ts';
-import type { Built } from './built.ts';
+import type { BuildEvidence } from './built.ts';
 import { readIgnoreFile } from './ignore-file.ts';
 import { evidentData, isScratch } from './signs.ts';
 import { survey } from './survey.ts';
@@ -17,11 +17,11 @@ export interface VolumeTarget {
 
 /** Finds the data that Docker would copy from a built image into a new volume. */
 export async function localDataOf(
-  built: Built,
+  built: BuildEvidence,
   volumes: readonly VolumeTarget[],
   files: LocalFiles,
-): Promise<readonly LocalData[]> {
-  const found: LocalData[] = [];
+): Promise<readonly LocalDataFile[]> {
+  const found: LocalDataFile[] = [];
   const ignored = await readIgnoreFile(built, files);
   for (const { target, isFolder } of volumes.filter((one) => !isScratch(one.target))) {
     for (const { from, to, isCertain } of copiesInto(target, built)) {
@@ -44,7 +44,7 @@ export async function localDataOf(
 }
 
 /** The parts of the context that get into this folder of the image. */
-function copiesInto(target: string, { image }: Built) {
+function copiesInto(target: string, { image }: BuildEvidence) {
   return (image?.copies ?? []).flatMap(({ from, to }) => {
     if (to === undefined) {
       const guess = posix.basename(from) === posix.basename(target) ? from : posix.join(from, posix.basename(target));

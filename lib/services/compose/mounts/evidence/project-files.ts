@@ -1,10 +1,13 @@
 import type { LocalFiles } from '../../local-files.ts';
 import type { ProjectFiles } from '../../results.ts';
-import type { Bind } from '../binds.ts';
+import type { BindMount } from '../binds.ts';
 import { below, normal } from '../paths.ts';
 import { digestOf } from './signs.ts';
 
-export function projectFiles(binds: readonly Bind[], { inspect, read, folder: project }: LocalFiles): ProjectFiles {
+export function projectFiles(
+  binds: readonly BindMount[],
+  { inspect, read, folder: project }: LocalFiles,
+): ProjectFiles {
   return {
     async digestAt(service, named) {
       // A machine has named this path, and must not lead out of the mounted folder.

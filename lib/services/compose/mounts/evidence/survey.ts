@@ -3,7 +3,7 @@ import { isOfProgram } from '../hints.ts';
 import { below, normal } from '../paths.ts';
 
 /** A file that a mount would show. */
-export interface Found {
+export interface SurveyedFile {
   /** Below the mounted folder; empty if the file itself is mounted. */
   readonly path: string;
   readonly mode: number;
@@ -15,11 +15,11 @@ export interface Found {
 }
 
 /** What this computer has at the source of a mount. It has no contents. */
-export interface Survey {
+export interface SourceSurvey {
   readonly kind: 'missing' | 'file' | 'folder' | 'other';
   /** Without symbolic links. */
   readonly realPath?: string;
-  readonly files: readonly Found[];
+  readonly files: readonly SurveyedFile[];
   /** What never travels, although the container would see it. */
   readonly leftOut: readonly { readonly path: string; readonly why: string }[];
   /** Whether it has more files than the survey lists. */
@@ -28,13 +28,13 @@ export interface Survey {
   readonly closed: readonly string[];
 }
 
-export const NOTHING: Survey = { kind: 'missing', files: [], leftOut: [], isCut: false, closed: [] };
+export const NOTHING: SourceSurvey = { kind: 'missing', files: [], leftOut: [], isCut: false, closed: [] };
 
 /** More than may travel. It applies to the files that Git tracks, and again to the others. */
 const MOST_ENTRIES = 2000;
 const LITTER: ReadonlySet<string> = new Set(['.git', '.DS_Store', 'Thumbs.db', 'desktop.ini', '__pycache__']);
 
-export async function survey(path: string, files: Pick<LocalFiles, 'inspect' | 'folder'>): Promise<Survey> {
+export async function survey(path: string, files: Pick<LocalFiles, 'inspect' | 'folder'>): Promise<SourceSurvey> {
   const top = await files.inspect(path);
   if (top === undefined) return NOTHING;
   if (top.kind === 'other') return { ...NOTHING, kind: 'other' };
@@ -44,7 +44,7 @@ export async function survey(path: string, files: Pick<LocalFiles, 'inspect' | '
   // Git refuses a path behind a link.
   const realOf = ({ realPath }: LocalEntry): string => below(normal(top.realPath), normal(realPath)) ?? '';
   const ignored = await git?.ignored([...entries.values()].map(realOf));
-  const found = [...entries].map(([path, entry]): Found => {
+  const found = [...entries].map(([path, entry]): SurveyedFile => {
     const [own, { mode, bytes }] = [realOf(entry), entry];
     const state = git?.tracked.has(own) ? 'tracked' : ignored?.has(own) ? 'ignored' : 'new';
     return { path, mode, bytes, git: state, isScript: git?.tracked.get(own) === 'executable' };
@@ -84,7 +84,7 @@ function withParents(path: string): readonly string[] {
 }
 
 /** The same without what lies in these folders of it. */
-export function without(all: Survey, folders: readonly string[]): Survey {
+export function without(all: SourceSurvey, folders: readonly string[]): SourceSurvey {
   const isOutside = (path: string): boolean => folders.every((folder) => below(folder, path) === undefined);
   return {
     ...all,
@@ -95,8 +95,8 @@ export function without(all: Survey, folders: readonly string[]): Survey {
 }
 
 /** What Git ignores doesn't count, so that each clone gets the same answer. */
-export function holdsCode({ files }: Survey): boolean {
-  const isProgram = ({ path, mode, isScript }: Found): boolean =>
+export function holdsCode({ files }: SourceSurvey): boolean {
+  const isProgram = ({ path, mode, isScript }: SurveyedFile): boolean =>
     isOfProgram(path) || (!path.includes('.') && (isScript || (mode !== 0o777 && (mode & 0o111) !== 0)));
   return files.some((one) => one.git !== 'ignored' && isProgram(one));
 }

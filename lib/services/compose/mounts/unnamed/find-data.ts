@@ -1,8 +1,8 @@
 import type { KnownImage } from '../../../docker/programs.ts';
-import { type Fields, fieldAt, isNothing, textOf, textsOf } from '../../values/tree.ts';
-import type { Mount } from '../binds.ts';
-import type { Image } from '../evidence/dockerfile.ts';
-import { hasCodeAt, type ImageSeen } from '../evidence/image.ts';
+import { fieldAt, isNothing, type TreeFields, textOf, textsOf } from '../../values/tree.ts';
+import type { ComposeMount } from '../binds.ts';
+import type { DockerfileImage } from '../evidence/dockerfile.ts';
+import { hasCodeAt, type InspectedImage } from '../evidence/image.ts';
 import { isScratch } from '../evidence/signs.ts';
 import { hintOf } from '../hints.ts';
 import { below, normal } from '../paths.ts';
@@ -20,22 +20,22 @@ export interface UnnamedPath {
   readonly kind: 'data' | 'unclear' | 'release' | 'cache';
 }
 
-export interface Evidence {
-  readonly service: Fields;
+export interface DataEvidence {
+  readonly service: TreeFields;
   /** The targets of its writable volumes without a name. */
   readonly nameless: readonly string[];
   /** All its other mounts. */
-  readonly others: readonly Mount[];
+  readonly others: readonly ComposeMount[];
   /** What its Dockerfile says. `undefined` if it has no `build`. */
-  readonly built: Image | undefined;
+  readonly built: DockerfileImage | undefined;
   /** What an engine says about its image. @default only the table of images and the Dockerfile tell */
-  readonly image?: ImageSeen | undefined;
+  readonly image?: InspectedImage | undefined;
 }
 
 /** Options with which the known servers keep their data elsewhere. */
 const MOVED = /(?:^|\s)(?:--datadir|--dbpath|--storage(?:\.tsdb)?\.path|-D|data_directory)[= ](\/\S+)/;
 
-export function findData(evidence: Evidence): readonly UnnamedPath[] {
+export function findData(evidence: DataEvidence): readonly UnnamedPath[] {
   const { service, nameless, others, built, image } = evidence;
   const known = recognise(built === undefined ? (textOf(service.fields.get('image')) ?? '') : built.base, image);
   const command = textsOf(service.fields.get('command')).join(' ').trim() || (built?.command ?? '');
@@ -64,7 +64,7 @@ export function findData(evidence: Evidence): readonly UnnamedPath[] {
   return [hidesVolume(ofServer.target) ? { ...ofServer, kind: 'data' } : ofServer, ...rest];
 }
 
-function serverData(known: KnownImage, command: string, evidence: Evidence): UnnamedPath | undefined {
+function serverData(known: KnownImage, command: string, evidence: DataEvidence): UnnamedPath | undefined {
   const { service, nameless, others, built, image } = evidence;
   const { folder, variable = '' } = known;
   const typed =
@@ -90,7 +90,7 @@ function serverData(known: KnownImage, command: string, evidence: Evidence): Unn
 
 function kindOf(
   known: KnownImage,
-  { command, built }: { command: string; built: Image | undefined },
+  { command, built }: { command: string; built: DockerfileImage | undefined },
 ): UnnamedPath['kind'] {
   if (known.isUnsure) return 'release';
   if (known.isCache) return /--appendonly ["']?yes/.test(command) ? 'data' : 'cache';

@@ -1,5 +1,5 @@
 import { IMAGES, type KnownImage } from '../../../docker/programs.ts';
-import type { ImageSeen } from '../evidence/image.ts';
+import type { InspectedImage } from '../evidence/image.ts';
 
 /** Docker Hub, and the registries that have its images under the same names. */
 const HUB = /^((index\.|registry-1\.)?docker\.io\/|mirror\.gcr\.io\/|public\.ecr\.aws\/docker\/)?(library\/)?/;
@@ -20,7 +20,7 @@ const ROWS = Object.values(IMAGES).flatMap((row) =>
 );
 
 /** The same by what an engine says, which also finds a copy or a descendant under another name. */
-export function recognise(name: string, image: ImageSeen | undefined): KnownImage | undefined {
+export function recognise(name: string, image: InspectedImage | undefined): KnownImage | undefined {
   const named = knownImage(name);
   if (image === undefined || image.volumes.length === 0) return named;
   if (named !== undefined && !named.isUnsure && image.volumes.includes(named.folder)) return named;

@@ -1,33 +1,33 @@
 import { labelsIn } from '../../labels.ts';
 import type { LocalFiles } from '../../local-files.ts';
-import type { Problem } from '../../problems.ts';
-import type { Results, Storage, Unnamed } from '../../results.ts';
+import type { ComposeProblem } from '../../problems.ts';
+import type { StorageEvidence, TranslationResults, UnnamedData } from '../../results.ts';
 import type { Translation } from '../../translation.ts';
 import {
-  type Fields,
+  type FilePlace,
   fieldAt,
   fieldsOf,
   itemsOf,
   listTree,
-  type Place,
   servicesOf,
   type Tree,
+  type TreeFields,
   textOf,
   withFields,
   withPath,
 } from '../../values/tree.ts';
 import { treeOf } from '../as-objects.ts';
-import { isDisposable, type Mount, mountOf } from '../binds.ts';
+import { type ComposeMount, isDisposable, mountOf } from '../binds.ts';
 import { pathInService } from '../evidence/answers.ts';
-import { type Built, readBuilt } from '../evidence/built.ts';
-import type { ImageSeen } from '../evidence/image.ts';
+import { type BuildEvidence, readBuilt } from '../evidence/built.ts';
+import type { InspectedImage } from '../evidence/image.ts';
 import { localDataOf } from '../evidence/local-data.ts';
 import { MOUNT_LABEL_PREFIX } from '../labels.ts';
 import { below } from '../paths.ts';
 import { findData } from './find-data.ts';
 import { unnamedKey } from './names.ts';
 
-type Gathered = ReadonlyMap<string, Built & Pick<Storage, 'localData'>>;
+type Gathered = ReadonlyMap<string, BuildEvidence & Pick<StorageEvidence, 'localData'>>;
 
 interface Line {
   readonly key: string;
@@ -49,7 +49,7 @@ export const unnamedVolumes: Translation<Gathered> = {
     );
     const saying = (answer: string) => lines.filter((line) => textOf(line.value) === answer && !unused.includes(line));
     const tree = saying('volume').reduce(withVolume, given);
-    const storage = servicesOf(tree).map(([name, service]): [string, Storage] => {
+    const storage = servicesOf(tree).map(([name, service]): [string, StorageEvidence] => {
       const skipped = saying('skip').flatMap((line) => (line.service === name ? [line.target] : []));
       const { image, localData = [] } = built.get(name) ?? {};
       const evidence = { service, ...mountsOf(name, service, project.results), built: image };
@@ -78,14 +78,14 @@ export const unnamedVolumes: Translation<Gathered> = {
   },
 };
 
-function linesOf(tree: Fields): readonly Line[] {
+function linesOf(tree: TreeFields): readonly Line[] {
   return [...tree.fields].flatMap(([key, value]): Line[] => {
     const path = pathInService(key, tree);
     return path === undefined ? [] : [{ key, ...path, value }];
   });
 }
 
-async function gather(tree: Fields, files: LocalFiles, results: Results): Promise<Gathered> {
+async function gather(tree: TreeFields, files: LocalFiles, results: TranslationResults): Promise<Gathered> {
   const all = await readBuilt(results.builds, [...(results.builds?.keys() ?? [])], files);
   const gathered = servicesOf(tree).map(async ([name, service]) => {
     const built = all.get(name);
@@ -107,8 +107,8 @@ async function gather(tree: Fields, files: LocalFiles, results: Results): Promis
 export function unnamedIn(
   tree: Tree,
   name: string,
-  storage: Storage & { readonly image?: ImageSeen | undefined },
-): Unnamed {
+  storage: StorageEvidence & { readonly image?: InspectedImage | undefined },
+): UnnamedData {
   const { evidence, skipped, image } = storage;
   const paths = findData({ ...evidence, image }).filter(({ target }) => !mayBeLost(tree, { name, target, skipped }));
   return { paths, skipped };
@@ -117,7 +117,7 @@ export function unnamedIn(
 /** Whether a line or a label of the files gives up what a service has at a path without a named volume. */
 export function mayBeLost(
   tree: Tree,
-  { name, target, skipped }: { readonly name: string; readonly target: string } & Pick<Storage, 'skipped'>,
+  { name, target, skipped }: { readonly name: string; readonly target: string } & Pick<StorageEvidence, 'skipped'>,
 ): boolean {
   return (
     skipped.some((path) => below(path, target) !== undefined) ||
@@ -126,7 +126,7 @@ export function mayBeLost(
   );
 }
 
-function mistakesIn({ key, value }: Line): readonly Problem[] {
+function mistakesIn({ key, value }: Line): readonly ComposeProblem[] {
   if (['volume', 'skip'].includes(textOf(value) ?? '')) return [];
   const remedy = 'volume for a lasting volume, or skip if the data may be lost';
   return [
@@ -134,7 +134,7 @@ function mistakesIn({ key, value }: Line): readonly Problem[] {
   ];
 }
 
-function isNameless({ type, source, isReadOnly }: Mount): boolean {
+function isNameless({ type, source, isReadOnly }: ComposeMount): boolean {
   return type === 'volume' && source === '' && !isReadOnly;
 }
 
@@ -143,7 +143,7 @@ function hasFiles(service: Tree | undefined, target: string): boolean {
   return labelsIn(fieldAt(service, 'deploy', 'labels')).has(`${MOUNT_LABEL_PREFIX}${target}`);
 }
 
-function isMounted(tree: Fields, { service, target, value }: Line): boolean {
+function isMounted(tree: TreeFields, { service, target, value }: Line): boolean {
   const own = fieldAt(tree, 'services', service);
   const mounts = itemsOf(fieldAt(own, 'volumes')).map(mountOf);
   // What a task adds to a copied folder can be given up.
@@ -152,7 +152,7 @@ function isMounted(tree: Fields, { service, target, value }: Line): boolean {
   return mounts.some((one) => one.target === target && !isNameless(one));
 }
 
-function mountsOf(name: string, service: Fields, { additions = [] }: Results) {
+function mountsOf(name: string, service: TreeFields, { additions = [] }: TranslationResults) {
   // A `tmpfs` with `exec` has become a volume without a name.
   const inMemory = additions.flatMap((one) => (one.service === name && one.kind === 'mount' ? [one.target] : []));
   const mounts = itemsOf(service.fields.get('volumes')).map(mountOf);
@@ -162,8 +162,8 @@ function mountsOf(name: string, service: Fields, { additions = [] }: Results) {
   return { nameless: own.map(({ target }) => target), others: mounts.filter((one) => !own.includes(one)) };
 }
 
-function withVolume(tree: Fields, { service, target, value }: Line): Fields {
-  const place: Place = value.place;
+function withVolume(tree: TreeFields, { service, target, value }: Line): TreeFields {
+  const place: FilePlace = value.place;
   const key = unnamedKey(service, target);
   const others = itemsOf(fieldAt(tree, 'services', service, 'volumes')).filter((one) => mountOf(one).target !== target);
   const mounts = listTree([...others, treeOf({ type: 'volume', source: key, target }, place)], place);

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { answerLine } from '../evidence/answers.ts';
 import { isNamedLikeFile } from '../hints.ts';
-import type { Deployed } from '../labels.ts';
+import type { DeployedMount } from '../labels.ts';
 import { below } from '../paths.ts';
 
 /** What programs say when they write to a config, rename over it, or unpack over it. */
@@ -12,7 +12,7 @@ const REFUSED = /read-only file ?system|resource busy|\bE(ROFS|BUSY)\b|is not wr
  * @param mounts `deployedIn` the labels of its service
  * @param lines what it wrote last
  */
-export function whyReadOnly(mounts: readonly Deployed[], lines: readonly string[]): string | undefined {
+export function whyReadOnly(mounts: readonly DeployedMount[], lines: readonly string[]): string | undefined {
   const errors = lines.filter((line) => REFUSED.test(line));
   const copies = mounts.filter(({ kind }) => kind === 'files' || kind === 'both');
   const longestFirst = copies.toSorted((a, b) => b.target.length - a.target.length);

@@ -4,23 +4,23 @@ import { DNS_NAME } from '../../checks/check-names.ts';
 import { labelsIn } from '../../labels.ts';
 import type { ServiceLine } from '../../translation.ts';
 import {
-  type Fields,
   fieldAt,
   fieldsOf,
   fieldsTree,
   listTree,
   type Tree,
+  type TreeFields,
   textOf,
   textsOf,
   textTree,
   withFields,
   withPath,
 } from '../../values/tree.ts';
-import { carriersOf, isPrivate, type SentFile, treeOf } from '../as-objects.ts';
-import type { Fated } from '../fates.ts';
-import type { Gathered } from '../gather.ts';
+import { carriersOf, isPrivate, type MountedLocalFile, treeOf } from '../as-objects.ts';
+import type { BindWithFate } from '../fates.ts';
+import type { GatheredMounts } from '../gather.ts';
 import { COPIED_LABEL_PREFIX, STEP_LABEL } from '../labels.ts';
-import { type Source, shortHash, volumeKeyOf } from '../paths.ts';
+import { type MountSource, shortHash, volumeKeyOf } from '../paths.ts';
 import { filesOf, withCarriers } from '../rewrite.ts';
 import { COPY_SCRIPT, STEP_FOLDERS } from './script.ts';
 
@@ -30,7 +30,7 @@ const IMAGE = 'busybox';
 const USUAL_OWNER = '1000:1000';
 
 /** Adds a step for each `writable` folder, which copies its files into the volume before its services start. */
-export function withCopySteps(given: Fields, fated: readonly Fated[], facts: Gathered) {
+export function withCopySteps(given: TreeFields, fated: readonly BindWithFate[], facts: GatheredMounts) {
   const writable = fated.filter(({ fate }) => fate.kind === 'writable');
   const lines: ServiceLine[] = [];
   let tree = given;
@@ -49,7 +49,7 @@ export function withCopySteps(given: Fields, fated: readonly Fated[], facts: Gat
 }
 
 /** E.g. `copy-wp-content`. */
-function stepName({ name }: Source, tree: Fields, stack: string): string {
+function stepName({ name }: MountSource, tree: TreeFields, stack: string): string {
   const plain = ['copy', ...(name.match(/[A-Za-z0-9]+/g) ?? ['project'])].join('-');
   const room = DNS_NAME.most - stack.length - 1;
   if (plain.length <= room && fieldAt(tree, 'services', plain) === undefined) return plain;
@@ -57,7 +57,7 @@ function stepName({ name }: Source, tree: Fields, stack: string): string {
 }
 
 /** The `user` of all services that write, if it is one number. A program that starts as root can become anybody. */
-function onlyWriter(mounts: readonly Fated[], tree: Fields): string | undefined {
+function onlyWriter(mounts: readonly BindWithFate[], tree: TreeFields): string | undefined {
   const writers = mounts.filter(({ isReadOnly }) => !isReadOnly);
   const [user = '', ...others] = new Set(
     writers.map(({ service }) => textOf(fieldAt(tree, 'services', service, 'user'))),
@@ -66,17 +66,18 @@ function onlyWriter(mounts: readonly Fated[], tree: Fields): string | undefined 
 }
 
 interface Copy {
-  readonly mount: Fated;
-  readonly files: readonly SentFile[];
+  readonly mount: BindWithFate;
+  readonly files: readonly MountedLocalFile[];
   /** `undefined`: each user may write, as with Docker Desktop. */
   readonly user: string | undefined;
 }
 
-function withStep(tree: Fields, name: string, { mount: { source, entry }, files, user }: Copy): Fields {
+function withStep(tree: TreeFields, name: string, { mount: { source, entry }, files, user }: Copy): TreeFields {
   const { place } = entry;
   const owner = user ?? USUAL_OWNER;
   // MySQL ignores settings that everybody may write.
-  const isOpen = (file: SentFile): boolean => user === undefined && !isPrivate(file) && !file.name.endsWith('.cnf');
+  const isOpen = (file: MountedLocalFile): boolean =>
+    user === undefined && !isPrivate(file) && !file.name.endsWith('.cnf');
   const carriers = files.flatMap((file) =>
     carriersOf({ ...file, mode: file.mode | (isOpen(file) ? 0o666 : 0o200) }, owner),
   );
@@ -99,7 +100,7 @@ function withStep(tree: Fields, name: string, { mount: { source, entry }, files,
 }
 
 /** A file can be a secret, so the hash is slow. */
-function versionOf(files: readonly SentFile[], salt: string): string {
+function versionOf(files: readonly MountedLocalFile[], salt: string): string {
   const all = createHash('sha256');
   for (const { target, mode, content } of files) {
     all.update(`${target}\0${mode & 0o100}\0${content.length}\0`).update(content);
@@ -108,7 +109,11 @@ function versionOf(files: readonly SentFile[], salt: string): string {
 }
 
 /** Most programs read their files only at the start. So a label gives the service new tasks when a file changes. */
-function withWaiting(tree: Fields, mount: Fated, step: { readonly name: string; readonly version: string }): Fields {
+function withWaiting(
+  tree: TreeFields,
+  mount: BindWithFate,
+  step: { readonly name: string; readonly version: string },
+): TreeFields {
   const service = fieldAt(tree, 'services', mount.service);
   if (service?.kind !== 'fields') return tree;
   const { place } = mount.entry;

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OutputClosedError } from '../../../../../lib/cli/terminal/own-streams.ts';
 import { OperateError } from '../../../../../lib/operate/errors.ts';
-import type { Containers } from '../../../../../lib/services/swarm/terminal/in-container.ts';
+import type { ContainerRunner } from '../../../../../lib/services/swarm/terminal/in-container.ts';
 import { createCliWorld } from '../../world.ts';
 
 /** The command line with containers in which each command writes `hello` and ends with 7. */
-async function createWorld(containers: Partial<Containers> = {}) {
+async function createWorld(containers: Partial<ContainerRunner> = {}) {
   const commands: object[] = [];
   const it = await createCliWorld(undefined, {
     containers: {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ClusterStatus } from '../../../../../lib/aws/store/store.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
-import type { Containers } from '../../../../../lib/services/swarm/terminal/in-container.ts';
+import type { ContainerRunner } from '../../../../../lib/services/swarm/terminal/in-container.ts';
 import { DB, deploy, FIRST, mount, REPLICAS, recordsOf, specOf } from '../../../services/rules/disks/samples.ts';
 import { containerFacts, planned, service, write } from '../../../services/samples.ts';
 import { createServicesWorld, task } from '../../services-world.ts';
@@ -17,7 +17,7 @@ const HELD = { held: [{ rule: 'disk', subject, reason: 'i-1 has a local volume w
 async function createWorld(
   said: (seconds: number) => Partial<ClusterStatus>,
   spec = DB,
-  containers: Partial<Containers> = {},
+  containers: Partial<ContainerRunner> = {},
 ) {
   const running = service('db', { more: { Spec: deploy([spec]).specs[0] } });
   const tasks = [task('db', 'pending', { desired: 'running', error: UNPLACED })];
@@ -53,7 +53,7 @@ describe('a deployment with a volume', () => {
 
   it('ends a first release step whose disk is held', async () => {
     const spec = specOf('db', [mount('shop_data')], { 'Labels.everswarm.release': './migrate' });
-    const runOnce: Containers['runOnce'] = (_, streams, waiting) => {
+    const runOnce: ContainerRunner['runOnce'] = (_, streams, waiting) => {
       waiting(UNPLACED);
       return new Promise((resolve) => streams.onInterrupt(() => resolve(130)));
     };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Containers } from '../../../../../lib/services/swarm/terminal/in-container.ts';
+import type { ContainerRunner } from '../../../../../lib/services/swarm/terminal/in-container.ts';
 import { CREATED_AT, containerFacts, planned, service, serviceSpec, write } from '../../../services/samples.ts';
 import { type Answers, createServicesWorld, task } from '../../services-world.ts';
 
@@ -21,7 +21,7 @@ const wrote = (text: string) => () => ({
 
 async function deploy(
   answers: Answers,
-  options: { examine?: Containers['examine']; more?: string; words?: readonly string[] } = {},
+  options: { examine?: ContainerRunner['examine']; more?: string; words?: readonly string[] } = {},
 ) {
   const { examine = async () => containerFacts(), more = '', words = [] } = options;
   const plan = () => planned([write('w', serviceSpec('web'))]);
@@ -92,7 +92,7 @@ describe('a failed deployment', () => {
   };
 
   it('explains itself, waits for the rollback, and says what runs', async () => {
-    const examine: Containers['examine'] = async (place) => {
+    const examine: ContainerRunner['examine'] = async (place) => {
       assert.deepEqual(place, { machine: 'i-0000000a', container: 'c1' });
       return containerFacts({ isOutOfMemory: true, memoryLimit: 2 ** 26 });
     };

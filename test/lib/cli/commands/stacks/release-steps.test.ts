@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OperateError } from '../../../../../lib/operate/errors.ts';
-import type { Containers } from '../../../../../lib/services/swarm/terminal/in-container.ts';
+import type { ContainerRunner } from '../../../../../lib/services/swarm/terminal/in-container.ts';
 import { planned, service, serviceSpec, write } from '../../../services/samples.ts';
 import { type Answers, createServicesWorld, task } from '../../services-world.ts';
 
@@ -17,7 +17,7 @@ const released = { ...web, Labels: { ...web.Labels, 'everswarm.release': './migr
  * `everswarm deploy shop` with a new version of `web`, which has a release step, and a new database.
  * @param runOnce the step @default succeeds
  */
-async function createWorld(runOnce: Containers['runOnce'] = async () => 0, answers: Answers = {}) {
+async function createWorld(runOnce: ContainerRunner['runOnce'] = async () => 0, answers: Answers = {}) {
   const steps: { readonly command: readonly string[]; readonly after: readonly unknown[] }[] = [];
   const applied: unknown[] = [];
   const it = await createServicesWorld(

@@ -1,6 +1,6 @@
 import { ElasticLoadBalancingV2, type Rule } from '@aws-sdk/client-elastic-load-balancing-v2';
 import type { ServiceAddress } from '../../../../../lib/cluster/addresses/service-address.ts';
-import type { BalancerSeen, Target } from '../../../../../lib/cluster/seen/balancer-seen.ts';
+import type { BalancerSeen, BalancerTarget } from '../../../../../lib/cluster/seen/balancer-seen.ts';
 import { perform } from '../../../../../lib/controller/act/perform.ts';
 import { observeBalancer } from '../../../../../lib/controller/observe/balancer/balancer.ts';
 import type { Action, ActionOf } from '../../../../../lib/controller/plan/action.ts';
@@ -22,7 +22,7 @@ export const WEB: ServiceAddress = {
 };
 export const MANAGERS = ['10.0.0.10', '10.0.1.10'];
 
-export function targetsOf(port: number, managers = MANAGERS): readonly Target[] {
+export function targetsOf(port: number, managers = MANAGERS): readonly BalancerTarget[] {
   return managers.map((address) => ({ address, port }));
 }
 

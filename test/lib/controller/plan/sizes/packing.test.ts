@@ -1,18 +1,23 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { type Launchable, type Load, type Place, pack } from '../../../../../lib/controller/plan/sizes/packing.ts';
-import { type Occupied, spareMachines } from '../../../../../lib/controller/plan/sizes/spare-machines.ts';
+import {
+  type LaunchableMachine,
+  type PackingMachine,
+  pack,
+  type TaskLoad,
+} from '../../../../../lib/controller/plan/sizes/packing.ts';
+import { type OccupiedMachine, spareMachines } from '../../../../../lib/controller/plan/sizes/spare-machines.ts';
 
 const MACHINE = { cpus: 2000, memoryMiB: 4000 };
 const FACTS = new Map([['node.role', 'worker']]);
-const WORKERS: Launchable = { group: 'workers', facts: FACTS, room: MACHINE, most: 10 };
+const WORKERS: LaunchableMachine = { group: 'workers', facts: FACTS, room: MACHINE, most: 10 };
 const anywhere = () => true;
 
-const load = (name: string, count: number, memoryMiB: number, more: Partial<Load> = {}): Load => {
+const load = (name: string, count: number, memoryMiB: number, more: Partial<TaskLoad> = {}): TaskLoad => {
   return { name, count, reserved: { cpus: 0, memoryMiB }, limits: [], fits: anywhere, ...more };
 };
-const place = (id: string, memoryMiB: number): Place => {
+const place = (id: string, memoryMiB: number): PackingMachine => {
   return { id, facts: FACTS, free: { cpus: 2000, memoryMiB }, held: new Map() };
 };
 
@@ -58,7 +63,7 @@ it('no machine gets more than it has, no task is lost, and few machines are laun
       const { launches, homeless, places: after } = pack(loads, places, [{ ...WORKERS, most: 1000 }]);
       assert.deepEqual(homeless, []);
       assert.ok(after.every((one) => one.free.memoryMiB >= 0));
-      const sum = (rooms: readonly Place[]) => rooms.reduce((all, one) => all + one.free.memoryMiB, 0);
+      const sum = (rooms: readonly PackingMachine[]) => rooms.reduce((all, one) => all + one.free.memoryMiB, 0);
       const needed = tasks.reduce((all, [count, memory]) => all + count * memory, 0);
       const fresh = launches.get('workers') ?? 0;
       assert.equal(sum(places) + fresh * MACHINE.memoryMiB - sum(after), needed);
@@ -70,7 +75,7 @@ it('no machine gets more than it has, no task is lost, and few machines are laun
 });
 
 describe('machines that are not needed', () => {
-  const machine = (id: string, tasks: readonly Load[], isFixed = false): Occupied => {
+  const machine = (id: string, tasks: readonly TaskLoad[], isFixed = false): OccupiedMachine => {
     const used = tasks.reduce((sum, { count, reserved }) => sum + count * reserved.memoryMiB, 0);
     return { ...place(id, 4000 - used), loads: tasks, isFixed };
   };

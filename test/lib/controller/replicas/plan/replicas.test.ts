@@ -5,13 +5,13 @@ import { storable } from '../../../../../lib/aws/store/items.ts';
 import type { ScalingRecord } from '../../../../../lib/cluster/replicas/records.ts';
 import { SCALING } from '../../../../../lib/cluster/replicas/records.ts';
 import type { FollowingService } from '../../../../../lib/cluster/seen/replica-list.ts';
-import type { Readings } from '../../../../../lib/controller/replicas/plan/readings.ts';
+import type { ReplicaReadings } from '../../../../../lib/controller/replicas/plan/readings.ts';
 import { machinesToAsk, planReplicas } from '../../../../../lib/controller/replicas/plan/replicas.ts';
 import { networkUse } from '../../../../support/network-use.ts';
 import { claim, MINUTE, readingsOf, reportOf, times, type Use } from './scene.ts';
 
 /** The new number, or why there is none. */
-function first(readings: Readings): number | string | undefined {
+function first(readings: ReplicaReadings): number | string | undefined {
   const { orders, services } = planReplicas(undefined, readings);
   const why = services[0]?.why;
   return orders[0]?.replicas ?? (why?.kind === 'quiet' ? `quiet ${why.to}` : why?.kind);
@@ -19,7 +19,7 @@ function first(readings: Readings): number | string | undefined {
 const decided = (uses: readonly Use[], change?: Partial<FollowingService>) => first(readingsOf(uses, change));
 
 /** Checks once a minute, and passes the record through the table's format. `undefined` skips a check. */
-function play(minutes: number, start: number, read: (minute: number, replicas: number) => Readings | undefined) {
+function play(minutes: number, start: number, read: (minute: number, replicas: number) => ReplicaReadings | undefined) {
   let record: ScalingRecord | undefined;
   let replicas = start;
   const steps: string[] = [];
@@ -138,14 +138,14 @@ describe('one reading of the replicas', () => {
   });
 
   it('needs only the machines of running tasks of services that may be scaled', () => {
-    const asked = ({ list, machines }: Readings) => machinesToAsk(list, machines);
+    const asked = ({ list, machines }: ReplicaReadings) => machinesToAsk(list, machines);
     assert.deepEqual(asked(readingsOf([1, 'starting', 1, 1])), ['i-0', 'i-2']);
     assert.deepEqual(asked(readingsOf([1, 1], { update: 'updating' })), []);
   });
 });
 
 describe('a lying worker', () => {
-  const lying = (readings: Readings, claims: Parameters<typeof reportOf>[0]) =>
+  const lying = (readings: ReplicaReadings, claims: Parameters<typeof reportOf>[0]) =>
     first({ ...readings, usage: new Map([...readings.usage, ['i-0', reportOf(claims)]]) });
 
   it('is not believed about tasks elsewhere, nor twice, nor beyond a limit', () => {

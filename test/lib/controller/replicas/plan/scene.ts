@@ -1,6 +1,6 @@
 import type { FollowingService, PlacedTask } from '../../../../../lib/cluster/seen/replica-list.ts';
 import type { UsageReport } from '../../../../../lib/controller/observe/reports/usage-report.ts';
-import type { Readings } from '../../../../../lib/controller/replicas/plan/readings.ts';
+import type { ReplicaReadings } from '../../../../../lib/controller/replicas/plan/readings.ts';
 
 export const MINUTE = 60_000;
 
@@ -8,7 +8,7 @@ export const MINUTE = 60_000;
 export type Use = number | 'silent' | 'young' | 'starting' | 'unplaced';
 
 /** The readings of the service `web`, with the range 2-20 and the target 60%. Its tasks are on three machines in turn. */
-export function readingsOf(uses: readonly Use[], change: Partial<FollowingService> = {}, now = 0): Readings {
+export function readingsOf(uses: readonly Use[], change: Partial<FollowingService> = {}, now = 0): ReplicaReadings {
   const tasks = uses.map(
     (use, index): PlacedTask => ({
       slot: index + 1,

@@ -14,8 +14,11 @@ import type { ClusterStatus, Store } from '../../../../../lib/aws/store/store.ts
 import { launchToken } from '../../../../../lib/base/launch-token.ts';
 import { profilePath, TAG } from '../../../../../lib/base/names.ts';
 import { textHash } from '../../../../../lib/base/text/text-hash.ts';
-import type { Outcome } from '../../../../../lib/infra/custom-resources/cloudformation/answer.ts';
-import { handleRequest, type Invocation } from '../../../../../lib/infra/custom-resources/cluster/handle-cluster.ts';
+import type { ResourceOutcome } from '../../../../../lib/infra/custom-resources/cloudformation/answer.ts';
+import {
+  type ClusterInvocation,
+  handleRequest,
+} from '../../../../../lib/infra/custom-resources/cluster/handle-cluster.ts';
 import type { RequestTools } from '../../../../../lib/infra/custom-resources/cluster/verify-request.ts';
 import {
   awsError,
@@ -201,10 +204,10 @@ export function createWorld() {
   /** Handles a request to its end in virtual time. */
   async function serve(
     event: unknown,
-    options: Partial<Pick<Invocation, 'remaining' | 'makeTools' | 'logs'>> & { forged?: boolean } = {},
+    options: Partial<Pick<ClusterInvocation, 'remaining' | 'makeTools' | 'logs'>> & { forged?: boolean } = {},
   ) {
     if (options.forged !== true) markAsSent(event);
-    let result: { outcome: Outcome } | { error: unknown } | undefined;
+    let result: { outcome: ResourceOutcome } | { error: unknown } | undefined;
     handleRequest({
       event,
       remaining: options.remaining ?? 900_000,

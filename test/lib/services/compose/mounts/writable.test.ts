@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Deployed } from '../../../../../lib/services/compose/mounts/labels.ts';
+import type { DeployedMount } from '../../../../../lib/services/compose/mounts/labels.ts';
 import { whyReadOnly } from '../../../../../lib/services/compose/mounts/writable/read-only.ts';
 import { onLaptop, TRACKED, web } from './laptop.ts';
 
@@ -64,7 +64,7 @@ describe('a writable folder with files from Git', () => {
 });
 
 describe('a task that fails at a read-only copy', () => {
-  const mounts: readonly Deployed[] = [
+  const mounts: readonly DeployedMount[] = [
     { kind: 'files', name: './php.ini', target: '/etc/php.ini' },
     { kind: 'files', name: './conf', target: '/etc/redis' },
     { kind: 'both', name: './data', target: '/data' },

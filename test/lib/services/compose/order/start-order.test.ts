@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { type Need, reachedFrom, withoutCycles } from '../../../../../lib/services/compose/order/needs.ts';
+import { reachedFrom, type ServiceNeed, withoutCycles } from '../../../../../lib/services/compose/order/needs.ts';
 import { bundleOf } from '../../samples.ts';
 
 /** @param services the fields of each one beside its image */
@@ -81,7 +81,7 @@ describe('the order in Compose files', () => {
   it('never has a circle, and loses only needs that would close one', () => {
     const name = fc.constantFrom(...'abcdef');
     const until = fc.constantFrom('started', 'healthy', 'completed');
-    const need = fc.record<Need>({ service: name, until, isRequired: fc.boolean(), restarts: fc.boolean() });
+    const need = fc.record<ServiceNeed>({ service: name, until, isRequired: fc.boolean(), restarts: fc.boolean() });
     const graph = fc.dictionary(name, fc.uniqueArray(need, { selector: ({ service }) => service, maxLength: 4 }));
     const holds = fc.property(graph, (given) => {
       const { needs, dropped } = withoutCycles(new Map(Object.entries(given)));

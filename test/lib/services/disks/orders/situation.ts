@@ -3,11 +3,11 @@ import { Cluster } from '../../../../../lib/cluster/cluster.ts';
 import { diskConstraint } from '../../../../../lib/cluster/disks/labels.ts';
 import { plan } from '../../../../../lib/controller/plan/plan.ts';
 import type { DiskSituation } from '../../../../../lib/operate/disks/disk-situation.ts';
-import type { Household } from '../../../../../lib/services/disks/orders/choose-home.ts';
+import type { ConnectedVolumes } from '../../../../../lib/services/disks/orders/choose-home.ts';
 import { MINUTE, NOW, planInput, type TestCluster } from '../../../../support/cluster.ts';
 import { DATA } from '../../../controller/plan/disks/with-disk.ts';
 
-export const HOUSEHOLD: Household = {
+export const HOUSEHOLD: ConnectedVolumes = {
   volumes: [DATA],
   services: [{ name: 'shop_db', constraints: [diskConstraint(DATA)] }],
 };

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { returnCommand, snapshotsBefore } from '../../../../../lib/services/plan/rollback/offers.ts';
 import { hasReturned } from '../../../../../lib/services/plan/rollback/plan-restore.ts';
-import type { About } from '../../../../../lib/services/swarm/about.ts';
-import type { Release } from '../../../../../lib/services/swarm/history.ts';
+import type { ReleaseMetadata } from '../../../../../lib/services/swarm/about.ts';
+import type { NumberedRelease } from '../../../../../lib/services/swarm/history.ts';
 import { DATA, serving } from '../../../controller/plan/disks/with-disk.ts';
 import { backup, situationOf } from '../../disks/orders/situation.ts';
 
 const before = (number: number, more: Parameters<typeof backup>[2] = {}) =>
   backup(`snap-${number}`, 10 - number, { release: { stack: 'shop', id: `id-${number}`, number }, ...more });
 
-function release(number: number, more: Partial<About> = {}): Release {
+function release(number: number, more: Partial<ReleaseMetadata> = {}): NumberedRelease {
   const about = { number, id: `id-${number}`, by: 'ada', changes: [], hasSpecs: true, isSame: false, migrations: [] };
   const config = { name: '', version: 1, stack: 'shop', beganAt: 0, isOpen: false, data: '' };
   return { ...config, number, end: 'good', about: { ...about, ...more } };
@@ -37,7 +37,7 @@ describe('the data of a rollback', () => {
     const cluster = serving();
     cluster.volumes = cluster.volumes.map((one) => (one.id === 'vol-a' ? { ...one, snapshotId: 'snap-2' } : one));
     const holder = release(2);
-    const judge = (...later: readonly Release[]) =>
+    const judge = (...later: readonly NumberedRelease[]) =>
       hasReturned(situationOf(cluster), { holder, history: [...later, holder] }, before(2));
     const restore = (replaced: string) => release(3, { from: 2, replacedDisks: { [DATA]: replaced } });
     assert.equal(judge(restore('vol-newer')), true);

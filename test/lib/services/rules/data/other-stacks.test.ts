@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Marks } from '../../../../../lib/services/compose/read/origin.ts';
+import type { OriginMarks } from '../../../../../lib/services/compose/read/origin.ts';
 import { withValue } from '../../../../../lib/services/docker/service-spec.ts';
 import { DB, FIRST, factsWith, mount, recordsOf, specOf } from '../disks/samples.ts';
 import { deployed, plan } from './samples.ts';
@@ -39,7 +39,7 @@ describe("another stack's disk", () => {
 
 describe('a stack that a folder names', async () => {
   const SHOP = { path: '/docker/', names: ['team/shop'], roots: ['aaaa'] };
-  const from = (marks: Marks, isNamedByFolder = true) => ({ results: { origin: { marks, isNamedByFolder } } });
+  const from = (marks: OriginMarks, isNamedByFolder = true) => ({ results: { origin: { marks, isNamedByFolder } } });
   const running = await deployed([DB], from(SHOP));
 
   it('refuses another project, unless the command names the stack', async () => {

@@ -1,11 +1,11 @@
 import { posix } from 'node:path';
-import type { ImageSeen } from '../../../../../lib/services/compose/mounts/evidence/image.ts';
-import type { Results } from '../../../../../lib/services/compose/results.ts';
+import type { InspectedImage } from '../../../../../lib/services/compose/mounts/evidence/image.ts';
+import type { TranslationResults } from '../../../../../lib/services/compose/results.ts';
 import { CONSTRAINTS, MOUNTS, nameOf, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { PlanOptions } from '../../../../../lib/services/model/stack-plan.ts';
 import { planOf } from '../../../../../lib/services/plan/plan-changes.ts';
 import type { ContainerSeen, MountedFile, WrittenFile } from '../../../../../lib/services/swarm/answers.ts';
-import type { Look, Question } from '../../../../../lib/services/swarm/look.ts';
+import type { AskEngines, EngineQuestion } from '../../../../../lib/services/swarm/look.ts';
 import { askForPlan } from '../../../../../lib/services/swarm/manager.ts';
 import type { ManagerSession } from '../../../../../lib/services/swarm/session.ts';
 import { outlineOf } from '../../../../../lib/services/swarm/specs/mounts.ts';
@@ -15,7 +15,7 @@ import { FIRST, factsWith, recordsOf } from '../disks/samples.ts';
 
 export const CONTAINER = 'TaskTemplate.ContainerSpec';
 
-export function imageSeen(more: Partial<ImageSeen> = {}): ImageSeen {
+export function imageSeen(more: Partial<InspectedImage> = {}): InspectedImage {
   return { volumes: [], command: ['serve'], paths: {}, check: null, files: [], ...more };
 }
 
@@ -35,13 +35,13 @@ export function mounted(file: string, more: Partial<MountedFile> = {}): MountedF
 export interface Scene extends Partial<PlanOptions> {
   /** @default each service has only an image. `null`: a rollback */
   readonly file?: string | null;
-  readonly results?: Results;
+  readonly results?: TranslationResults;
   /** The services of all stacks. */
   readonly running?: readonly ServiceSpec[];
   /** What each of their tasks has. `null`: its machine doesn't answer */
   readonly container?: ContainerSeen | null;
   /** Each new image. `null`: no machine has it */
-  readonly image?: ImageSeen | null;
+  readonly image?: InspectedImage | null;
   /** The version of the manager's Docker. @default unknown */
   readonly engine?: string;
 }
@@ -88,8 +88,8 @@ export async function plan(specs: readonly ServiceSpec[], scene: Scene = {}) {
     },
   );
   const session: ManagerSession = { ask: async (_, schema) => schema.parse(answer), reconnect: async () => {} };
-  const questions: Question[] = [];
-  const look: Look = async (asked) => {
+  const questions: EngineQuestion[] = [];
+  const look: AskEngines = async (asked) => {
     questions.push(...asked);
     return {
       images: new Map(asked.flatMap((one) => ('image' in one && image ? [[one.image.name, image]] : []))),

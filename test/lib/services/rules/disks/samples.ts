@@ -5,7 +5,7 @@ import type { Bundle } from '../../../../../lib/services/compose/bundle.ts';
 import { fieldsTree } from '../../../../../lib/services/compose/values/tree.ts';
 import { CONSTRAINTS, MOUNTS, type Mount, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { DiskFound, VolumeFacts } from '../../../../../lib/services/model/volume-facts.ts';
-import { adjustSpecs, type Surroundings } from '../../../../../lib/services/rules/adjust-specs.ts';
+import { adjustSpecs, type RuleContext } from '../../../../../lib/services/rules/adjust-specs.ts';
 import { keepDisks } from '../../../../../lib/services/rules/data/keep-disks.ts';
 import { adjustVolumes } from '../../../../../lib/services/rules/disks/adjust-disks.ts';
 import { keepUnnamed } from '../../../../../lib/services/rules/unnamed/keep-unnamed.ts';
@@ -115,7 +115,7 @@ export function deploy(specs: readonly ServiceSpec[], situation: Situation = {})
       mode: textAt(port, 'PublishMode') ?? 'ingress',
     })),
   );
-  const surroundings: Surroundings = {
+  const surroundings: RuleContext = {
     stack: 'shop',
     tree: isReturn ? undefined : (bundle?.tree ?? fieldsTree([], { file: 'compose.yaml', line: 1, column: 1 })),
     results: bundle?.results ?? {},

@@ -1,14 +1,14 @@
 // The command line, for a container on the machine in the variable MACHINE. It needs no deployed cluster.
 import { createAwsClients } from '../../../../../lib/aws/clients.ts';
-import type { Connection } from '../../../../../lib/cli/command-context.ts';
+import type { ClusterConnection } from '../../../../../lib/cli/command-context.ts';
 import { runCli } from '../../../../../lib/cli/run.ts';
 import { systemWorld } from '../../../../../lib/cli/system/system-world.ts';
-import { type Containers, executeInContainer } from '../../../../../lib/services/swarm/terminal/in-container.ts';
+import { type ContainerRunner, executeInContainer } from '../../../../../lib/services/swarm/terminal/in-container.ts';
 
 const cluster = { cluster: 'demo', aws: createAwsClients() };
 const place = { machine: process.env['MACHINE'] ?? '', container: 'one' };
-const containers: Partial<Containers> = {
+const containers: Partial<ContainerRunner> = {
   execute: (command, streams) => executeInContainer(cluster, { ...command, ...place }, streams),
 };
-const connect = async () => ({ containers }) as Connection;
+const connect = async () => ({ containers }) as ClusterConnection;
 process.exitCode = await runCli({ ...systemWorld('test'), connect }, process.argv.slice(2));
