@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
 import { parseArgs } from 'node:util';
+import { freezeDocuments } from './freeze-documents.ts';
 
 const CHANGELOG = 'CHANGELOG.md';
 const UNRELEASED = '## Unreleased\n';
@@ -55,7 +56,7 @@ async function main(): Promise<boolean> {
   }
   const date = new Date().toISOString().slice(0, 10);
   console.log(
-    `This sets the version ${version}, dates the entries in ${CHANGELOG} (${date}), commits, and tags v${version}.`,
+    `This sets the version ${version}, dates the entries in ${CHANGELOG} (${date}), freezes the SSM documents, commits, and tags v${version}.`,
   );
   if (!(values.yes || (await isConfirmed()))) {
     console.error('Not confirmed; nothing changed.');
@@ -63,7 +64,9 @@ async function main(): Promise<boolean> {
   }
   writeFileSync(CHANGELOG, datedChangelog(changelog, version, date));
   run('npm', 'version', version, '--no-git-tag-version', '--allow-same-version');
-  run('git', 'commit', '--all', '--message', `Release ${version}`);
+  freezeDocuments(process.cwd(), version);
+  run('git', 'add', '--all');
+  run('git', 'commit', '--message', `Release ${version}`);
   run('git', 'tag', '--annotate', `v${version}`, '--message', `Release ${version}`);
   console.log(`Done. To publish it: git push --follow-tags && npm publish`);
   console.log(`To undo it instead: git tag --delete v${version} && git reset --hard HEAD~`);

@@ -4,6 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { clusterDocument } from '../../lib/aws/ssm/documents/documents.ts';
+import { releasedDocuments } from '../../lib/aws/ssm/documents/released-documents.ts';
+import { terminalDocument } from '../../lib/aws/ssm/documents/terminal-document.ts';
+import { DOCUMENTS } from '../../lib/base/names.ts';
+import { freezeDocuments } from '../../scripts/freeze-documents.ts';
 import { datedChangelog, releaseProblems } from '../../scripts/release.ts';
 import { run } from '../support/command.ts';
 
@@ -36,7 +41,7 @@ describe('a release', () => {
     );
   });
 
-  it('commits and tags only after a yes, and changes nothing but versions and the changelog', async () => {
+  it('commits and tags only after a yes, and changes nothing but versions, the changelog and new documents', async () => {
     const cwd = await mkdtemp(join(tmpdir(), 'everswarm-release-'));
     const person = { NAME: 'A', EMAIL: 'a@example.com' };
     const env = Object.fromEntries(
@@ -51,6 +56,8 @@ describe('a release', () => {
       await git('init', '--initial-branch=main');
       for (const file of ['package.json', 'package-lock.json']) await copyFile(join(ROOT, file), join(cwd, file));
       await writeFile(join(cwd, 'CHANGELOG.md'), CHANGELOG);
+      freezeDocuments(cwd, '0.1.0');
+      await writeFile(join(cwd, 'released-documents/1-0.1.0/terminal.json'), '{}\n');
       await git('add', '.');
       await git('commit', '--message', 'Start');
 
@@ -62,7 +69,11 @@ describe('a release', () => {
       assert.equal(await git('describe'), 'v99.0.0');
       assert.equal(await git('status', '--porcelain'), '');
       assert.equal(JSON.parse(await readFile(join(cwd, 'package.json'), 'utf8')).version, '99.0.0');
-      assert.match(await git('diff', '--shortstat', 'HEAD~'), /^3 files changed, 5 insertions\(\+\), 3 deletions/);
+      assert.match(await git('diff', '--shortstat', 'HEAD~'), /^4 files changed, 6 insertions\(\+\), 3 deletions/);
+      const terminals = releasedDocuments('shop', 'terminal', cwd).map(({ content }) => content);
+      assert.deepEqual(terminals, [terminalDocument('shop').content, '{}']);
+      for (const key of DOCUMENTS)
+        assert.deepEqual(releasedDocuments('shop', key, cwd), [clusterDocument('shop', key)]);
     } finally {
       await rm(cwd, { recursive: true, force: true });
     }

@@ -8,6 +8,7 @@ const PRODUCT = [
   'docs',
   'lambdas',
   'lib',
+  'released-documents',
   'templates',
   'swarm.yaml',
   'cdk.json',

@@ -1,6 +1,7 @@
 import type { DocumentKey } from '../../base/names.ts';
 import type { CommandOutcome } from './command-outcome.ts';
-import { AGES, clusterDocument, formerDocument } from './documents/documents.ts';
+import { clusterDocument } from './documents/documents.ts';
+import { releasedDocuments } from './documents/released-documents.ts';
 import { type CommandRunner, createCommandRunner } from './run-command.ts';
 
 /** A role of `grantOperate` may send only the deployed documents, so it is denied where others find no document. */
@@ -13,10 +14,6 @@ const NOT_DEPLOYED: ReadonlySet<string> = new Set(['DocumentMissing', 'AccessDen
 export function runnerForEitherVersion(options: Parameters<typeof createCommandRunner>[0]): CommandRunner {
   const { cluster } = options;
   const own = createCommandRunner(options);
-  const formers = AGES.map((age) => {
-    const documentOf: typeof clusterDocument = (name, key) => formerDocument(name, key, age);
-    return { documentOf, runner: createCommandRunner({ ...options, documentOf }) };
-  });
   /** Who has last sent each former document. A session has many commands, and each refusal costs two calls. */
   const found = new Map<DocumentKey, CommandRunner>();
   return {
@@ -26,11 +23,10 @@ export function runnerForEitherVersion(options: Parameters<typeof createCommandR
       found.delete(request.document);
       const outcomes = await own.run(request);
       if (!isNotDeployed(outcomes)) return outcomes;
-      let tried = clusterDocument(cluster, request.document).name;
-      for (const { documentOf, runner } of formers) {
-        const { name } = documentOf(cluster, request.document);
-        if (name === tried) continue;
-        tried = name;
+      const { name } = clusterDocument(cluster, request.document);
+      for (const released of releasedDocuments(cluster, request.document)) {
+        if (released.name === name) continue;
+        const runner = createCommandRunner({ ...options, documentOf: () => released });
         const others = await runner.run(request);
         if (isNotDeployed(others)) continue;
         found.set(request.document, runner);

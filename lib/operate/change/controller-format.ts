@@ -1,6 +1,7 @@
 import { isUnauthorized } from '../../aws/errors.ts';
 import { deployedDocuments } from '../../aws/ssm/documents/deployed-documents.ts';
 import { clusterDocument } from '../../aws/ssm/documents/documents.ts';
+import { releasedDocuments } from '../../aws/ssm/documents/released-documents.ts';
 import type { DocumentKey } from '../../base/names.ts';
 import { shortList } from '../../base/text/few.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
@@ -58,5 +59,7 @@ export function formatByDocuments(cluster: string, names: ReadonlySet<string>): 
     [...names].filter((name) => name.replace(/-[0-9a-f]+$/, '') === `everswarm-${cluster}-${key}`).length;
   if (count('probe') !== 1 || count('engine-settings') !== 1) return undefined;
   if (count('disks') === 0) return count('loads') === 0 ? 1 : 2;
-  return names.has(clusterDocument(cluster, 'engine-settings').name) ? 4 : 3;
+  // Only the oldest released form of this document belongs to format 3.
+  const later = releasedDocuments(cluster, 'engine-settings').slice(0, -1);
+  return [clusterDocument(cluster, 'engine-settings'), ...later].some(({ name }) => names.has(name)) ? 4 : 3;
 }

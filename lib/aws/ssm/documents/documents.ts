@@ -19,26 +19,18 @@ import { renderTemplate } from '../../../base/templates.ts';
 import { DISK_IS_HERE, VOLUME_NAME } from '../../../cluster/disks/labels.ts';
 import { MACHINE_PATHS, type MachinePaths } from '../../boot/machine-paths.ts';
 import { type DocumentFacts, documentFacts } from './document-facts.ts';
-import { formerSession } from './session-document.ts';
 
 /** The script of a document. Its parameters are still placeholders: `{{ name }}`. */
 export function documentScript(cluster: string, key: DocumentKey, paths: MachinePaths = MACHINE_PATHS): string {
-  const script = renderScript(cluster, key, { paths, age: 0 });
+  const script = renderScript(cluster, key, paths);
   // A document may have 64 KB, and a tenth of this one is the indentation of its Python.
   return key === 'session' ? script.replace(/^( {4})+/gm, (spaces) => ' '.repeat(spaces.length / 4)) : script;
 }
 
-function renderScript(
-  cluster: string,
-  key: DocumentKey,
-  { paths, age }: { readonly paths: MachinePaths; readonly age: 0 | Age },
-): string {
+function renderScript(cluster: string, key: DocumentKey, paths: MachinePaths): string {
   const proves = key === 'prove';
   return renderTemplate(`documents/${proves ? 'probe' : key}.sh.hbs`, {
     proves,
-    isNewest: age === 0,
-    isRecent: age <= 1,
-    former: age === 3,
     cluster,
     key,
     paths,
@@ -89,19 +81,7 @@ export function clusterDocument(cluster: string, key: DocumentKey): ClusterDocum
   return document;
 }
 
-/** The earlier versions whose documents the command line knows, the newest first. */
-export const AGES = [1, 2, 3] as const;
-type Age = (typeof AGES)[number];
-
-/** The document as an earlier version deployed it. Most are the same in all. */
-export function formerDocument(cluster: string, key: DocumentKey, age: Age = 3): ClusterDocument {
-  const script = renderScript(cluster, key, { paths: MACHINE_PATHS, age });
-  const former = key === 'session' ? formerSession(script) : { script, facts: documentFacts(key) };
-  return namedByContent(cluster, key, contentOf(cluster, former.facts, former.script));
-}
-
-export function namedByContent(cluster: string, key: string, value: object): ClusterDocument {
-  const content = JSON.stringify(value);
+export function namedByContent(cluster: string, key: string, content: string): ClusterDocument {
   const hash = createHash('sha256').update(content).digest('hex');
   return { name: `everswarm-${cluster}-${key}-${hash.slice(0, HASH_DIGITS_IN_NAME)}`, content, hash };
 }
@@ -110,8 +90,8 @@ export function namedByContent(cluster: string, key: string, value: object): Clu
  * The content for CreateDocument (schema 2.2). The script begins with `#!`, so the agent runs it with bash:
  * https://docs.aws.amazon.com/systems-manager/latest/userguide/documents-command-ssm-plugin-reference.html#aws-runShellScript
  */
-function contentOf(cluster: string, facts: DocumentFacts, script: string): Record<string, unknown> {
-  return {
+function contentOf(cluster: string, facts: DocumentFacts, script: string): string {
+  return JSON.stringify({
     schemaVersion: '2.2',
     description: `everswarm ${cluster}: ${facts.description}`,
     parameters: Object.fromEntries(
@@ -127,5 +107,5 @@ function contentOf(cluster: string, facts: DocumentFacts, script: string): Recor
         },
       },
     ],
-  };
+  });
 }

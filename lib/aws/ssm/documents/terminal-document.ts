@@ -12,7 +12,7 @@ export function terminalDocument(cluster: string): ClusterDocument {
   const known = rendered.get(cluster);
   if (known !== undefined) return known;
   const commands = renderTemplate('documents/terminal.sh.hbs', { cluster, paths: MACHINE_PATHS }).trimEnd();
-  const document = namedByContent(cluster, 'terminal', {
+  const content = JSON.stringify({
     schemaVersion: '1.0',
     description: `everswarm ${cluster}: connects an operator with a container`,
     sessionType: 'InteractiveCommands',
@@ -22,6 +22,7 @@ export function terminalDocument(cluster: string): ClusterDocument {
     inputs: { kmsKeyId: '', s3BucketName: '', cloudWatchLogGroupName: '' },
     properties: { linux: { commands, runAsElevated: true } },
   });
+  const document = namedByContent(cluster, 'terminal', content);
   rendered.set(cluster, document);
   return document;
 }

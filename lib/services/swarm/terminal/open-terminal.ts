@@ -1,15 +1,14 @@
 import { connect, type TLSSocket } from 'node:tls';
 import { errorCode, errorMessage, isAwsError, isInvalidDocument } from '../../../aws/errors.ts';
-import { terminalDocument } from '../../../aws/ssm/documents/terminal-document.ts';
 import { openDataChannel } from '../../../aws/ssm/session-manager/data-channel.ts';
-import { startSession } from '../../../aws/ssm/session-manager/start-session.ts';
+import { startTerminal } from '../../../aws/ssm/session-manager/start-terminal.ts';
 import { askForPolicy } from '../../../base/team-policies.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { type ArmouredStream, armoured } from './armour.ts';
 import { encodeFrame, type Frame, framesOf } from './frames.ts';
 
-/** An encrypted connection to the program `terminal.py` on a machine. */
+/** An encrypted connection to the program of the document `terminal` on a machine. */
 export interface MachineTerminal {
   readonly instanceId: string;
   /** Resolves when there is room for more. Fails if the session has ended, although frames may wait for `receive`. */
@@ -31,9 +30,7 @@ export async function openTerminal(
   { aws, cluster }: Pick<Operator, 'aws' | 'cluster'>,
   instanceId: string,
 ): Promise<MachineTerminal> {
-  const { ssm } = aws;
-  const { name: documentName } = terminalDocument(cluster);
-  const session = await startSession(ssm, instanceId, documentName).catch((error: unknown) => {
+  const session = await startTerminal(aws.ssm, cluster, instanceId).catch((error: unknown) => {
     throw explained(instanceId, error);
   });
   const channel = openDataChannel(session.ticket, session.resume);

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createVirtualClock } from '../../../../lab/sim/clock.ts';
-import { AGES, clusterDocument, formerDocument } from '../../../../lib/aws/ssm/documents/documents.ts';
+import { clusterDocument } from '../../../../lib/aws/ssm/documents/documents.ts';
+import { releasedDocuments } from '../../../../lib/aws/ssm/documents/released-documents.ts';
 import { runnerForEitherVersion } from '../../../../lib/aws/ssm/run-either-version.ts';
 import { awsError, fakeSsm } from '../../../support/fake-aws.ts';
 
@@ -20,28 +21,17 @@ async function probe(deployed: string, refusal: string) {
 }
 
 describe('a command line that is newer than the cluster', () => {
-  it('knows the documents that the released version deploys', () => {
-    assert.equal(formerDocument('demo', 'probe').name, 'everswarm-demo-probe-db1fe5acf8fa');
-    assert.equal(formerDocument('demo', 'prove').name, 'everswarm-demo-prove-7647db32c157');
-    assert.equal(formerDocument('demo', 'services').name, 'everswarm-demo-services-6e3f3b600119');
-    assert.equal(formerDocument('demo', 'services', 1).name, 'everswarm-demo-services-34b862a740d9');
-    assert.equal(formerDocument('demo', 'probe', 2).name, 'everswarm-demo-probe-7ab2e1936e30');
-    assert.equal(formerDocument('demo', 'prove', 2).name, 'everswarm-demo-prove-0bbb7eaa3930');
-    assert.equal(formerDocument('demo', 'probe', 1).name, 'everswarm-demo-probe-141e2dcf3234');
-    assert.equal(formerDocument('demo', 'prove', 1).name, 'everswarm-demo-prove-5e1e7669467b');
-    assert.equal(formerDocument('demo', 'session', 1).name, 'everswarm-demo-session-c56c03c028fc');
-  });
-
   for (const refusal of ['InvalidDocument', 'AccessDeniedException']) {
     it(`sends the former probe after ${refusal}`, async () => {
-      for (const age of AGES) {
-        assert.equal((await probe(formerDocument('demo', 'probe', age).name, refusal))?.kind, 'finished');
+      for (const { name } of releasedDocuments('demo', 'probe')) {
+        assert.equal((await probe(name, refusal))?.kind, 'finished');
       }
     });
   }
 
   it('is refused once, and again when the cluster is updated', async () => {
-    const [own, former] = [clusterDocument('demo', 'session').name, formerDocument('demo', 'session', 1).name];
+    const own = clusterDocument('demo', 'session').name;
+    const former = releasedDocuments('demo', 'session').find(({ name }) => name !== own)?.name ?? '';
     const sent: unknown[] = [];
     let deployed = '';
     const ssm = fakeSsm((command, input) => {

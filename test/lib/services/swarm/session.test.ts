@@ -6,7 +6,7 @@ import { describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { z } from 'zod';
 import { documentFacts } from '../../../../lib/aws/ssm/documents/document-facts.ts';
-import { formerDocument } from '../../../../lib/aws/ssm/documents/documents.ts';
+import { releasedDocuments } from '../../../../lib/aws/ssm/documents/released-documents.ts';
 import { planStack } from '../../../../lib/services/plan/plan-stack.ts';
 import { StackWriter } from '../../../../lib/services/release/stack-writer.ts';
 import { agreeWith } from '../../../../lib/services/swarm/encryption.ts';
@@ -229,7 +229,7 @@ describe('a session with a manager', () => {
   it('begins on a cluster of the version before, and continues after its update', async () => {
     await using manager = await SessionMachine.create();
     const updated = manager.document;
-    manager.document = formerDocument('demo', 'session', 1);
+    manager.document = releasedDocuments('demo', 'session').at(-1) ?? assert.fail();
     await withSession(manager.operator, async (session) => {
       assert.equal((await runDocker(session, ['echo'], { input: Buffer.from('a') })).stdout, 'a');
       manager.document = updated;

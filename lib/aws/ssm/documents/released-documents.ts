@@ -1,0 +1,35 @@
+/**
+ * The documents that released versions deploy, for a command line that is newer than its cluster. They are finished text
+ * in `released-documents/<number>-<release>/<key>.json`, so no change of a template changes their hashes.
+ */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { DocumentKey } from '../../../base/names.ts';
+import { packageRoot } from '../../../base/package-root.ts';
+import { type ClusterDocument, namedByContent } from './documents.ts';
+
+export const RELEASED_FOLDER = 'released-documents';
+/** Stands for the cluster's name in the files. */
+export const CLUSTER_PLACEHOLDER = '%CLUSTER%';
+
+/** The folders of the releases below a package's root, the newest first. */
+export function releaseFolders(root: string): readonly string[] {
+  const folder = join(root, RELEASED_FOLDER);
+  const names = existsSync(folder) ? readdirSync(folder).filter((name) => /^\d+-/.test(name)) : [];
+  names.sort((one, other) => Number.parseInt(other, 10) - Number.parseInt(one, 10));
+  return names.map((name) => join(folder, name));
+}
+
+/** Each released form of a document, the newest first. A Lambda function has none: it comes with its own documents. */
+export function releasedDocuments(
+  cluster: string,
+  key: DocumentKey | 'terminal',
+  root = packageRoot(),
+): readonly ClusterDocument[] {
+  if (root === undefined) return [];
+  return releaseFolders(root)
+    .map((folder) => join(folder, `${key}.json`))
+    .filter((file) => existsSync(file))
+    .map((file) => readFileSync(file, 'utf8').trimEnd().replaceAll(CLUSTER_PLACEHOLDER, cluster))
+    .map((content) => namedByContent(cluster, key, content));
+}
