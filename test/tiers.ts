@@ -30,6 +30,7 @@ export const CI: readonly string[] = [
   'test/{bin,examples,judges,lab,scripts}/**',
   'test/templates/**',
   'test/lib/aws/{boot,ssm/documents}/**',
+  'test/lib/base/python-program.test.ts',
   'test/lib/base/templates.test.ts',
   'test/lib/aws/store/dynamo/**',
   'test/lib/controller/loop/garbled-reports.test.ts',

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import Handlebars from 'handlebars';
 import { packageRoot } from './package-root.ts';
+import { pythonProgram } from './python-program.ts';
 import { withUnixLineEnds } from './text/line-ends.ts';
 import { shellQuote } from './text/shell-words.ts';
 
@@ -11,8 +12,8 @@ import { shellQuote } from './text/shell-words.ts';
  *
  * Shell sources (`.sh.hbs`) are not escaped, because Handlebars only knows HTML: write `{{quote value}}` unless the value
  * is known to be safe. Other files (`.html.hbs`) are escaped as usual. `{{param 'name'}}` writes `{{ name }}`, which
- * Systems Manager replaces with the value of the parameter. `{{program 'name.py'}}` inserts a file of `programs/`, which
- * runs on the machine, and `{{shortProgram 'name.py'}}` does so without its docstrings. Comments of shell sources stay in
+ * Systems Manager replaces with the value of the parameter. `{{python 'reports.loads'}}` inserts a program with modules of
+ * `everswarm/`, and `{{program 'name.py'}}` a file of `programs/` without its docstrings. Comments of shell sources stay in
  * the source, because user data has a size limit.
  */
 export function renderTemplate(name: string, values: object): string {
@@ -56,7 +57,10 @@ function environment(): typeof Handlebars {
     return `{{ ${name} }}`;
   });
   handlebars.registerHelper('program', program);
-  handlebars.registerHelper('shortProgram', (name: unknown) => program(name).replace(DOCSTRING, ''));
+  // Handlebars passes its options as the last argument.
+  handlebars.registerHelper('python', (...words: unknown[]) =>
+    pythonProgram(words.slice(0, -1).map(String), readTemplate),
+  );
   for (const file of readdirSync(join(directory(), 'partials'))) {
     if (file.endsWith('.hbs'))
       handlebars.registerPartial(basename(file, '.sh.hbs'), withoutComments(readTemplate(join('partials', file))));
@@ -69,7 +73,9 @@ const DOCSTRING = /^ *""".*?"""\n/gms;
 
 function program(name: unknown): string {
   if (typeof name !== 'string') throw new TypeError(`{{program}} takes the name of a file, not ${typeof name}`);
-  return withoutComments(readTemplate(`programs/${name}`)).trimEnd();
+  return withoutComments(readTemplate(`programs/${name}`))
+    .trimEnd()
+    .replace(DOCSTRING, '');
 }
 
 /** Removes comment lines, except those that say what a script is and those for ShellCheck. */

@@ -9,7 +9,7 @@ import { counted } from '../../base/text/words.ts';
 import { parseCidr, sizeOf } from '../../spec/settings/cidr.ts';
 import { count, type Stored } from '../stored.ts';
 
-/** An overlay network, as `templates/programs/network_use.py` counts it. */
+/** An overlay network, as `templates/everswarm/network_use.py` counts it. */
 export type NetworkUse = Stored<typeof NETWORK_USE>;
 export const NETWORK_USE = z.object({
   id: z.string(),

@@ -220,5 +220,5 @@ export function shortName(name: string, stack: string): string {
   return name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
 }
 
-/** Marks a service that runs one command (`templates/programs/terminal/once.py`). A release step has its stack here. */
+/** Marks a service that runs one command (`templates/everswarm/terminal/once.py`). A release step has its stack here. */
 export const ONE_COMMAND_LABEL = 'everswarm.once';

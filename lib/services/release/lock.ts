@@ -1,5 +1,5 @@
 /**
- * One release of a stack at a time. The newest release is the lock (`templates/programs/releases.py`). A command takes the
+ * One release of a stack at a time. The newest release is the lock (`templates/everswarm/session/releases.py`). A command takes the
  * lock after its question.
  */
 

@@ -138,7 +138,7 @@ const TASK_FACTS = z.object({
 });
 export type TaskFacts = z.output<typeof TASK_FACTS>;
 
-/** What a manager tells with a plan: `templates/programs/stack_facts.py`. */
+/** What a manager tells with a plan: `templates/everswarm/session/stack_facts.py`. */
 export const FACTS = z.object({
   nodes: z.array(NODE).default([]),
   /** The stack's tasks, the newest first. */
@@ -195,7 +195,7 @@ const WRITTEN = z.array(
 );
 export type WrittenFile = z.output<typeof WRITTEN>[number];
 
-/** A file, or all files of a folder: `templates/programs/layers.py`. */
+/** A file, or all files of a folder: `templates/everswarm/session/layers.py`. */
 const MOUNTED = WRITTEN.element.extend({
   /** The smallest folder that should get a disk for it. */
   folder: SEEN_PATH,

@@ -24,7 +24,7 @@ export interface EngineAnswers {
   readonly containers: ReadonlyMap<string, ContainerSeen>;
 }
 
-/** Asks machines about their images and containers: `templates/programs/look.py`. */
+/** Asks machines about their images and containers: `templates/everswarm/session/look.py`. */
 export type AskEngines = (questions: readonly EngineQuestion[]) => Promise<EngineAnswers>;
 
 const MACHINES_AT_ONCE = 10;

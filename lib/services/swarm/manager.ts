@@ -1,5 +1,5 @@
 /**
- * The actions of a manager, in the order of `ACTIONS` in `templates/programs/session.py`. No other file sends a request.
+ * The actions of a manager, as in `templates/everswarm/session/main.py`. No other file sends a request.
  * Each function throws as `ManagerSession.ask` does.
  */
 
@@ -215,7 +215,7 @@ export interface DockerOutcome {
 /** The most seconds that a Docker command may take. The SSM document allows a little more. */
 export const MOST_SECONDS = 120;
 
-/** Of each output, a manager returns only the last bytes: `MOST_OUTPUT` in templates/programs/session.py. */
+/** Of each output, a manager returns only the last bytes: `MOST_OUTPUT` in templates/everswarm/session/docker.py. */
 const MOST_OUTPUT = 4_000_000;
 export const OUTPUT_CUT = 'a manager returns only the last 4 MB';
 
@@ -263,7 +263,7 @@ export interface ContainerQuestion extends Partial<GuardedPaths & Pick<ImageQues
 /** The machine ends its pulls after 90 s. */
 const LOOK_SECONDS = { pull: 120, look: 30 };
 
-/** Asks any machine about its images and containers: `templates/programs/look.py`. */
+/** Asks any machine about its images and containers: `templates/everswarm/session/look.py`. */
 export function lookAt(
   session: ManagerSession,
   {
@@ -289,7 +289,7 @@ export interface FolderCopyRequest {
 const COPY = z.object({ state: z.enum(['copying', 'copied', 'done', 'failed']), why: z.string() });
 
 /**
- * Asks any machine how far it has copied folders out of a container: `templates/programs/copy_out.py`.
+ * Asks any machine how far it has copied folders out of a container: `templates/everswarm/session/copy_out.py`.
  * @param start whether it begins the work
  */
 export function copyOut(

@@ -1,5 +1,7 @@
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { chmod, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { createServer, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { MachinePaths } from '../../../lib/aws/boot/machine-paths.ts';
@@ -22,6 +24,7 @@ export class StubMachine implements AsyncDisposable {
   /** Where the scripts find the commands that are no stubs. */
   #commands: readonly string[] = COMMANDS;
   #scripts = 0;
+  #engine: Server | undefined;
 
   private constructor(directory: string) {
     this.directory = directory;
@@ -54,6 +57,7 @@ export class StubMachine implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#engine?.close();
     await rm(this.directory, { recursive: true, force: true });
   }
 
@@ -65,6 +69,18 @@ export class StubMachine implements AsyncDisposable {
       `#!/bin/bash\necho "${name} $*" >> ${join(this.directory, 'calls')}\ncd ${this.directory}\n${body}\n`,
     );
     await chmod(path, 0o755);
+  }
+
+  /** Opens the engine's socket. It gives Python the answers that the stub of `curl` gives the shell, or hangs up. */
+  async serveEngine(): Promise<void> {
+    this.#engine = createServer(({ url = '' }, response) => {
+      const address = `http://localhost${decodeURIComponent(url.replaceAll('+', ''))}`;
+      execFile(join(this.directory, 'bin', 'curl'), [address], { maxBuffer: 2 ** 28 }, (error, stdout) => {
+        if (error === null) response.end(stdout);
+        else response.destroy();
+      });
+    });
+    await once(this.#engine.unref().listen(this.paths.dockerSocket), 'listening');
   }
 
   /** Removes commands from the machine's image. A stub can bring them back, as a package manager would. */

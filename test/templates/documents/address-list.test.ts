@@ -5,25 +5,30 @@ import { parseAddressReport } from '../../../lib/controller/observe/addresses.ts
 import { StubMachine } from '../../lib/aws/machine.ts';
 import { ME } from '../../lib/aws/ssm/documents/manager-machine.ts';
 
+const port = (TargetPort: number, change = {}) => ({
+  Protocol: 'tcp',
+  TargetPort,
+  PublishedPort: 29_921 + TargetPort,
+  PublishMode: 'ingress',
+  ...change,
+});
+
 /** A service in the engine's list. */
-function listed(id: string, labels: Readonly<Record<string, string>>): object {
-  return { ID: id, Version: { Index: 1 }, Spec: { Name: id, Labels: labels } };
+function listed(id: string, labels: Readonly<Record<string, string>>, Ports = [port(80)]) {
+  return {
+    ID: id,
+    CreatedAt: '2026-01-05T10:00:00.123456789Z',
+    Spec: { Name: id, Labels: labels },
+    Endpoint: { Ports },
+  };
 }
 
-/** The same as `docker service inspect` prints it. */
-function inspected(id: string, change: object = {}): string {
-  const labels = { host: `${id}.example.com`, path: '', port: '', health: '', protocol: '' };
-  return `${JSON.stringify({ id, name: id, created: 1_767_607_200, ...labels, ports: '80:30001:ingress ', ...change })}\n`;
-}
-
-/** @param texts what `docker service inspect` prints */
-async function manager(services: readonly object[], texts: string): Promise<StubMachine> {
+async function manager(services: readonly object[]): Promise<StubMachine> {
   const made = await StubMachine.create();
+  await made.serveEngine();
   await made.put('services', JSON.stringify(services));
-  await made.put('inspected', texts);
   await made.put('unit', 'active');
   await made.stub('systemctl', 'cat unit');
-  await made.stub('docker', 'cat inspected');
   await made.stub(
     'curl',
     `case "$*" in
@@ -45,10 +50,10 @@ async function listOf(made: StubMachine) {
 describe("a manager's list of addresses", () => {
   it('has the services with a host, with labels and ports', async () => {
     const services = [
-      listed('web', { 'everswarm.host': 'web.example.com' }),
+      listed('web', { 'everswarm.host': 'web.example.com', 'everswarm.path': '/api', 'everswarm.port': '80' }),
       listed('db', { 'everswarm.drain': 'start-first' }),
     ];
-    await using made = await manager(services, inspected('web', { path: '/api', port: '80' }));
+    await using made = await manager(services);
     assert.deepEqual(await listOf(made), {
       addressed: [
         {
@@ -61,12 +66,35 @@ describe("a manager's list of addresses", () => {
       ],
       isCut: false,
     });
-    const [call = ''] = (await made.calls()).filter((one) => one.startsWith('docker service inspect'));
-    assert.equal(call.split(' ').at(-1), 'web');
+  });
+
+  it('has the first eight published TCP ports, and the chosen one', async () => {
+    const ports = Array.from({ length: 20 }, (_, at) => port(at + 1));
+    const useless = [port(53, { Protocol: 'udp' }), port(54, { PublishedPort: undefined })];
+    await using made = await manager([
+      listed('web', { 'everswarm.host': 'a.example.com', 'everswarm.port': '17' }, [...useless, ...ports]),
+    ]);
+    const [web] = (await listOf(made)).addressed;
+    assert.deepEqual(
+      web?.ports.map(({ target }) => target),
+      [1, 2, 3, 4, 5, 6, 7, 8, 17],
+    );
+  });
+
+  it('has a service whose containers have the label, but none that only had it before', async () => {
+    const Labels = { 'everswarm.host': 'web.example.com' };
+    await using made = await manager([
+      { ...listed('misplaced', {}), Spec: { Name: 'misplaced', TaskTemplate: { ContainerSpec: { Labels } } } },
+      { ...listed('former', {}), PreviousSpec: { Labels } },
+    ]);
+    assert.deepEqual(
+      (await listOf(made)).addressed.map(({ name, labels }) => [name, labels.host]),
+      [['misplaced', '']],
+    );
   });
 
   it('is empty if no service has a label', async () => {
-    await using made = await manager([listed('db', {})], '');
+    await using made = await manager([listed('db', {})]);
     assert.deepEqual(await listOf(made), { addressed: [], isCut: false });
     await made.put('services', '[]');
     assert.deepEqual(await listOf(made), { addressed: [], isCut: false });
@@ -75,8 +103,7 @@ describe("a manager's list of addresses", () => {
   it('keeps texts with quotes, commands and megabytes as text', async () => {
     const host = `"$(touch pwned)\`touch pwned\`\n'},{"ID":"no"\\ $L{{.ID}}`;
     const services = [listed('odd', { 'everswarm.host': host }), listed('big', { 'everswarm.host': 'a'.repeat(2e6) })];
-    const texts = inspected('odd', { host }) + inspected('big', { host: '(2000000 characters)' });
-    await using made = await manager(services, texts);
+    await using made = await manager(services);
     assert.deepEqual(
       (await listOf(made)).addressed.map(({ labels }) => labels.host),
       [host.replace('\n', ' '), '(2000000 characters)'],
@@ -87,7 +114,7 @@ describe("a manager's list of addresses", () => {
   it('says that it lacks services if they would make the report too long', async () => {
     const ids = Array.from({ length: 2000 }, () => crypto.randomUUID().replaceAll('-', '').slice(0, 25));
     const services = ids.map((id) => listed(id, { 'everswarm.host': id }));
-    await using made = await manager(services, ids.map((id) => inspected(id)).join(''));
+    await using made = await manager(services);
     const { stdout } = await run(made);
     assert.ok(stdout.length < 24_000);
     const list = parseAddressReport(stdout, ME);
@@ -95,13 +122,13 @@ describe("a manager's list of addresses", () => {
   });
 
   it('is missing if the engine does not list its services, is stopped, or another machine answers', async () => {
-    await using made = await manager([listed('web', { 'everswarm.host': 'web.example.com' })], 'not JSON\n');
-    const { stdout } = await run(made);
-    assert.equal(parseAddressReport(stdout, ME), undefined);
-    await made.put('inspected', inspected('web'));
+    await using made = await manager([listed('web', { 'everswarm.host': 'web.example.com' })]);
     assert.equal(parseAddressReport((await run(made)).stdout, 'i-0000000b'), undefined);
+    await made.put('services', 'not JSON');
+    assert.match((await run(made)).stderr, /^everswarm: 1 the engine does not list its services/);
+    await made.put('calls', '');
     await made.put('unit', 'inactive');
     assert.equal((await run(made)).code, 1);
-    assert.ok((await made.calls()).every((call) => !call.includes('/containers')));
+    assert.ok((await made.calls()).every((call) => !call.includes('localhost')));
   });
 });

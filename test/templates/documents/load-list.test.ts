@@ -14,6 +14,7 @@ interface Shown {
 
 async function manager({ tasks, services }: Shown): Promise<StubMachine> {
   const made = await StubMachine.create();
+  await made.serveEngine();
   // A machine's memory is rounded down, and a task's up.
   const node = { ID: 'n1', Description: { Resources: { NanoCPUs: 2e9, MemoryBytes: 4 * GIB + 1 } } };
   await made.put('nodes', JSON.stringify([node]));

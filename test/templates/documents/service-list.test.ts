@@ -95,7 +95,7 @@ describe("a manager's list of services", () => {
       { nodeId: 'n2', isRunning: false, count: 1 },
     ]);
     const calls = await made.calls();
-    assert.ok(calls.some((call) => call.includes('"service": ["web", "api"]')));
+    assert.ok(calls.some((call) => call.includes('"service":["web","api"]')));
   });
 
   it('is left out if no service has a label', async () => {

@@ -60,6 +60,7 @@ async function listed(given: Readonly<Record<string, Given>>) {
     })),
   );
   const made = await StubMachine.create();
+  await made.serveEngine();
   for (const [name, list] of Object.entries({ services, tasks, nodes: NODES }))
     await made.put(name, JSON.stringify(list));
   await made.stub('systemctl', 'echo active');
@@ -68,7 +69,8 @@ async function listed(given: Readonly<Record<string, Given>>) {
     `case "$*" in */api/token*) echo token ;; */instance-id*) echo ${ME} ;; */_ping*) echo -n OK ;;
       */tasks) cat tasks ;; */nodes) cat nodes ;; */services) cat services ;; esac`,
   );
-  const script = documentScript('demo', 'services', made.paths).replace('time.time()', String(NOW / 1000));
+  const clock = `import time\ntime.time = lambda: ${NOW / 1000}\n`;
+  const script = documentScript('demo', 'services', made.paths).replace(/^(?=PACKED =)/m, clock);
   const { stdout, stderr } = await made.run(script);
   assert.ok(stdout.length < 24_000);
   return parseServiceReport(stdout, ME) ?? assert.fail(stdout + stderr);

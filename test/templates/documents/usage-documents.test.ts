@@ -19,7 +19,7 @@ async function withEngine(answer: (path: string) => unknown, unit = 'active') {
   const server = createServer(async ({ url = '' }, response) => {
     paths.push(url);
     const body = await answer(url.replace(/\?.*/, ''));
-    response.writeHead(body === undefined ? 404 : 200).end(JSON.stringify(body ?? {}));
+    response.writeHead(body === undefined ? 404 : 200).end(JSON.stringify(body ?? { message: 'page not found' }));
   });
   await once(server.listen({ path: made.paths.dockerSocket, backlog: 1_024 }), 'listening');
   return {
@@ -169,6 +169,6 @@ describe('the document reservations', { concurrency: true }, () => {
   it('fails on a machine that is no working manager', async () => {
     await using engine = await withEngine(() => undefined);
     const { code, stderr } = await engine.run('reservations');
-    assert.deepEqual([code, stderr], [1, 'everswarm: 1 the engine does not list its services: status 404\n']);
+    assert.deepEqual([code, stderr], [1, 'everswarm: 1 the engine does not list its services: page not found\n']);
   });
 });

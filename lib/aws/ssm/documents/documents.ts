@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import {
-  ADDRESS_LABELS,
   DISK_LABEL_PREFIX,
   type DocumentKey,
   DRAINED_LABEL,
@@ -8,7 +7,6 @@ import {
   LOGICAL_ID_LABEL,
   NOTIFY_LABEL,
   RECOVERING_LABEL,
-  RUN_LABEL,
   SERVES_ROLES_LABEL,
   SERVICE_LABELS,
   SETTINGS_LABEL,
@@ -22,12 +20,6 @@ import { type DocumentFacts, documentFacts } from './document-facts.ts';
 
 /** The script of a document. Its parameters are still placeholders: `{{ name }}`. */
 export function documentScript(cluster: string, key: DocumentKey, paths: MachinePaths = MACHINE_PATHS): string {
-  const script = renderScript(cluster, key, paths);
-  // A document may have 64 KB, and a tenth of this one is the indentation of its Python.
-  return key === 'session' ? script.replace(/^( {4})+/gm, (spaces) => ' '.repeat(spaces.length / 4)) : script;
-}
-
-function renderScript(cluster: string, key: DocumentKey, paths: MachinePaths): string {
   const proves = key === 'prove';
   return renderTemplate(`documents/${proves ? 'probe' : key}.sh.hbs`, {
     proves,
@@ -44,8 +36,6 @@ function renderScript(cluster: string, key: DocumentKey, paths: MachinePaths): s
     diskNodeLabel: { prefix: DISK_LABEL_PREFIX, value: DISK_IS_HERE },
     serviceLabels: SERVICE_LABELS,
     notifyLabel: NOTIFY_LABEL,
-    runLabel: RUN_LABEL,
-    addressLabels: ADDRESS_LABELS,
     disposableLabel: VOLUME_LABELS.disposable,
     volumeName: VOLUME_NAME,
     serviceLabelPattern: [SERVICE_LABELS.drain.key, SERVICE_LABELS.rebalance.key].join('|'),

@@ -120,7 +120,7 @@ export async function copyOutOf(
 const POLL_MS = 500;
 
 /**
- * Lets the machine copy (`templates/programs/copy_out.py`). The work continues without this program.
+ * Lets the machine copy (`templates/everswarm/session/copy_out.py`). The work continues without this program.
  * @param until `copied` begins the work, and waits for the first copy. `done` waits for the one after the task's end.
  * @returns why it has failed
  */

@@ -40,7 +40,7 @@ export function overfullNetworks(changes: readonly StackChange[], answer: PlanAn
   });
 }
 
-/** What a service adds to the counts of a network, as in `templates/programs/network_use.py`. */
+/** What a service adds to the counts of a network, as in `templates/everswarm/network_use.py`. */
 function shareOf(spec: ServiceSpec | undefined, { id, name, isIngress, machines }: NetworkUse) {
   const isPublished = portsOf(spec).some(({ PublishMode }) => PublishMode !== 'host');
   const joins = (isIngress && isPublished) || networksOf(spec).some(({ Target }) => Target === id || Target === name);

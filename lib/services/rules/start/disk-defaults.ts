@@ -88,7 +88,7 @@ function addTimeAndHostName({ name, spec, current }: PlannedService, change: Tas
     return { spec: timed, startLimit, lines };
   // In the machine's network, the name would lead to no address, and Java, for one, fails without it.
   if (usesHostNetwork(timed)) return { spec: timed, startLimit, lines };
-  // templates/programs/terminal/once.py knows this name, too.
+  // templates/everswarm/terminal/once.py knows this name, too.
   const hostname = name.replaceAll(/[_.]/g, '-');
   return {
     spec: withValue(timed, HOSTNAME, hostname),

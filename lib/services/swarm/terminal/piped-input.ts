@@ -7,7 +7,7 @@ const END_MS = 100;
 
 /**
  * Runs a one-off task with the operator's input. Without a terminal, that needs a shell in the image
- * (`templates/programs/terminal/piped.py`). An image without one still runs while the input is silent, as it is in CI.
+ * (`templates/everswarm/terminal/piped.py`). An image without one still runs while the input is silent, as it is in CI.
  * @param start runs the task, and resolves with its exit code
  * @throws OperateError if the input has bytes that the command can't get
  */

@@ -11,7 +11,7 @@ interface Config {
 const [STACK, KEPT] = ['com.docker.stack.namespace', 'everswarm.kept'];
 const [ABOUT, LOCK] = [`${KEPT}.about`, `${KEPT}.lock`];
 
-/** Stands for `templates/programs/releases.py`, which `releases.test.ts` tests. */
+/** Stands for `templates/everswarm/session/releases.py`, which `releases.test.ts` tests. */
 export class KeptReleases {
   /** @param open the newest release, if it has not ended @default a lock never expires */
   isBusy = (_stack: unknown, open: Config | undefined): boolean => open !== undefined;

@@ -237,15 +237,6 @@ describe('a session with a manager', () => {
     });
   });
 
-  it('compiles its program once for all sessions', async () => {
-    await using manager = await SessionMachine.create();
-    const written = async () => {
-      await withSession(manager.operator, (session) => runDocker(session, ['echo']));
-      return (await stat(join(manager.machine.paths.run, 'session-program'))).ino;
-    };
-    assert.equal(await written(), await written());
-  });
-
   it('reports a manager that lacks Python or has no leader', async () => {
     await using manager = await SessionMachine.create();
     await manager.machine.stub('docker', 'echo "false The swarm does not have a leader"');

@@ -9,7 +9,7 @@ export const SEEN_PATH = z.string().max(4096).transform(printableLine);
 /** Nanoseconds; 0 means Docker's default. */
 const TIME = z.number().optional();
 
-/** What an engine says about an image that it has: `templates/programs/look.py`. */
+/** What an engine says about an image that it has: `templates/everswarm/session/look.py`. */
 export const IMAGE_SEEN = z.object({
   /** Its `VOLUME` paths, also those of the images that it is built on. */
   volumes: z.array(SEEN_PATH).max(50),

@@ -33,7 +33,7 @@ const COMPILED = [
 ].join('|');
 
 /**
- * What the path of a written file says. `templates/programs/look.py` uses these patterns too, so Python must read them
+ * What the path of a written file says. `templates/everswarm/session/look.py` uses these patterns too, so Python must read them
  * alike. Below a mounted path, all is data that `excused` doesn't match. Elsewhere, the first of the others decides.
  */
 export const SIGNS = {
@@ -83,7 +83,7 @@ export function isCode(file: string): boolean {
   return isHandWritten(file) || /\*$|\.(jar|dll|prisma)$/.test(file);
 }
 
-/** `digest_of` in `templates/programs/layers.py`, for one file. */
+/** `digest_of` in `templates/everswarm/session/layers.py`, for one file. */
 export function digestOf(content: Uint8Array): string {
   return createHash('sha256').update(content).digest('hex').slice(0, 16);
 }

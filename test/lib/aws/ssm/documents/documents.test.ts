@@ -15,7 +15,7 @@ describe('SSM documents', () => {
   for (const key of DOCUMENTS) {
     it(`${key} is valid for Systems Manager and bash`, () => {
       const { content } = clusterDocument('demo', key);
-      assert.ok(content.length < 64 * 1024);
+      assert.ok(Buffer.byteLength(content) <= 32_000, `${content.length} bytes`);
       const script = documentScript('demo', key);
       assert.match(script, /^#!\/bin\/bash\n/);
       const used = new Set([...script.matchAll(/\{\{([^}]*)\}\}/g)].map(([, name]) => name));

@@ -32,7 +32,6 @@ const task = (ServiceID: string, NodeID: string, State: string, ExitCode = 0) =>
 async function manager(services: readonly ReturnType<typeof service>[], tasks: readonly object[] = [], status = 201) {
   const made = await StubMachine.create();
   await made.stub('systemctl', 'echo active');
-  await made.stub('curl', `case "$*" in *--unix-socket*) exec /usr/bin/curl "$@" ;; *) echo ${ME} ;; esac`);
   await made.stub('docker-credential-everswarm', `echo '{"Username":"AWS","Secret":"a-token"}'`);
   const nodes = ['ready', 'down'].map((State) => ({ ID: State, Status: { State } }));
   const created: { readonly name: string; readonly credentials: unknown }[] = [];

@@ -35,6 +35,7 @@ export function tasks(
 /** A manager of a Swarm with this many nodes. Docker lists its three managers last. */
 export async function manager(nodes: number, leader = ME): Promise<StubMachine> {
   const made = await StubMachine.create();
+  await made.serveEngine();
   const lines = Array.from({ length: nodes }, (_, index) => {
     const place = index - (nodes - 3);
     const hostname = place < 0 ? `i-${idOf(-index).slice(0, 17)}` : `i-0000000${'abc'[place]}`;

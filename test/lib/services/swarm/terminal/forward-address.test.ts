@@ -3,16 +3,16 @@ import { execFileSync } from 'node:child_process';
 import { describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-const FOLDER = fileURLToPath(new URL('../../../../../templates/programs/terminal', import.meta.url));
+const FOLDER = fileURLToPath(new URL('../../../../../templates', import.meta.url));
 
 /** Listens as Go and Node.js do, in a network whose loopback has no IPv6. */
 const CONTAINER = `
-import os, socket, subprocess, examine, forward
+import os, socket, subprocess
+from everswarm.terminal import forward
 subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
 subprocess.run(["ip", "-6", "address", "flush", "dev", "lo"], check=True)
 server = socket.create_server(("::", 8025), family=socket.AF_INET6, dualstack_ipv6=True)
 server.settimeout(5)
-forward.listening_sockets = examine.listening_sockets
 stream = forward.connect_to(os.getpid(), 8025)
 print(server.accept()[1][0])
 `;

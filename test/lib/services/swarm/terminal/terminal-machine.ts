@@ -39,7 +39,7 @@ export class TerminalMachine implements AsyncDisposable {
     return openTerminal({ cluster: 'demo', aws: { ssm, ec2: fakeEc2(unused), lambda: fakeLambda(unused) } }, 'i-1');
   }
 
-  /** Greets as `templates/programs/terminal` does, and returns the machine's end of the encrypted connection. */
+  /** Greets as `templates/everswarm/terminal` does, and returns the machine's end of the encrypted connection. */
   async greet() {
     const { stdout } = await promisify(execFile)('openssl', [...ARGUMENTS.split(' '), '-keyout', '-', '-out', '-']);
     const inside = new Duplex({

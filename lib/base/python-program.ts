@@ -1,0 +1,46 @@
+/**
+ * Packs modules of `templates/everswarm` into one program for a document.
+ * Why: docs/decisions/0045-a-document-carries-its-modules.md
+ */
+import { gzipSync } from 'fflate/browser';
+
+/** Returns a file of `templates/`, with the line ends of Unix. */
+type ReadTemplate = (name: string) => string;
+
+const PACKAGE = 'everswarm';
+/** Modules import each other only in this form, also inside a function. */
+const IMPORT = /^ *from (everswarm\.[\w.]+) import /gm;
+
+/**
+ * Returns the loader with these modules and all that they import.
+ * @param entries names in the package, such as `reports.loads`
+ */
+export function pythonProgram(entries: readonly string[], read: ReadTemplate): string {
+  const text = [...sourcesOf(entries, read)].map(([name, source]) => `\n# module ${name}\n${source}`).join('');
+  // A laptop and Lambda must compute the same bytes. Those of `node:zlib` vary with the system and its version.
+  const packed = gzipSync(Buffer.from(text), { level: 9, mem: 8, mtime: 0 });
+  const loader = codeOf(read('loader.py')).trimEnd();
+  return loader.replace('PACKED = ""', `PACKED = "${Buffer.from(packed).toString('base64')}"`);
+}
+
+/** By module name. Packages are empty, because an `__init__.py` has only a docstring. */
+function sourcesOf(entries: readonly string[], read: ReadTemplate): ReadonlyMap<string, string> {
+  const sources = new Map<string, string>();
+  const add = (name: string): void => {
+    if (sources.has(name)) return;
+    for (const dot of name.matchAll(/\./g)) sources.set(name.slice(0, dot.index), '');
+    const source = codeOf(read(`${name.replaceAll('.', '/')}.py`));
+    sources.set(name, source);
+    for (const [, imported = ''] of source.matchAll(IMPORT)) add(imported);
+  };
+  for (const entry of entries) add(`${PACKAGE}.${entry}`);
+  return sources;
+}
+
+/** Leaves out comments, docstrings and empty lines. A class may have nothing but its docstring, so it gets `pass`. */
+function codeOf(source: string): string {
+  return source
+    .replace(/^(class [^\n]*:\n +)""".*?"""$/gms, '$1pass')
+    .replace(/^ *""".*?"""\n/gms, '')
+    .replace(/^ *(#.*)?\n/gm, '');
+}

@@ -1,0 +1,161 @@
+"""Starts, ends and removes runs of jobs. templates/README.md describes the steps.
+
+Usage: steps.py <socket of the engine> <folder of the attempts> <step> <items>
+Why: docs/decisions/0025-a-run-is-claimed-for-one-manager.md
+"""
+
+import base64
+import contextlib
+import functools
+import json
+import os
+import re
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from everswarm.background import in_background
+from everswarm.engine import Headers, ask_engine, message_of
+from everswarm.jobs.swarm_runs import TIMEOUT, ask, is_run, list_runs, read, replicas_of
+from everswarm.swarm import RUN, SCHEDULE, Json
+
+ATTEMPTS = Path(sys.argv[2])
+# Seconds. Commands expire after minutes.
+REMEMBERED = 6 * 3600
+# Seconds in which a Swarm elects a leader.
+ELECTION = 15
+# The port with which a service guards its disk. It carries no traffic.
+LOCK = "everswarm.lock"
+DISPOSABLE = "everswarm.data"
+
+
+def spec_of_run(template: Json, name: str, limit: str) -> Json:
+    """One task that Swarm never starts again. It has no address, alias or port, so nothing sends it requests."""
+    task, labels = template["TaskTemplate"], template["Labels"]
+    container = task["ContainerSpec"]
+    kept = {key: value for key, value in (container.get("Labels") or {}).items() if not key.startswith("everswarm.")}
+    ports = (template.get("EndpointSpec") or {}).get("Ports") or []
+    networks = task.get("Networks") or template.get("Networks") or []
+    disposable = {DISPOSABLE: labels[DISPOSABLE]} if DISPOSABLE in labels else {}
+    return {
+        "Name": name,
+        "Labels": {RUN: template["Name"], TIMEOUT: f"{limit}s", **disposable},
+        "TaskTemplate": {
+            **task,
+            "ContainerSpec": {
+                **container,
+                "Labels": {**kept, RUN: template["Name"]},
+                # The check of an image is meant for its server, and would end the run.
+                "Healthcheck": container.get("Healthcheck") or {"Test": ["NONE"]},
+            },
+            "RestartPolicy": {"Condition": "none"},
+            "Networks": [{**one, "Aliases": None} for one in networks],
+        },
+        "Mode": {"Replicated": {"Replicas": 1}},
+        "EndpointSpec": {"Mode": "dnsrr", "Ports": [port for port in ports if port.get("Name") == LOCK]},
+    }
+
+
+def registry_of(image: str) -> str:
+    host, _, rest = image.partition("/")
+    return host if rest and re.search(r"[.:]|^localhost$", host) else "https://index.docker.io/v1/"
+
+
+@functools.cache
+def credentials_for(server: str) -> Headers:
+    """Docker doesn't show those of the template, and they may have expired. Returns a header, or nothing."""
+    try:
+        helper = ["docker-credential-everswarm", "get"]
+        known = json.loads(subprocess.run(helper, input=server.encode(), capture_output=True, timeout=10).stdout)
+    except (OSError, subprocess.SubprocessError, ValueError):
+        return None
+    content = {"username": known["Username"], "password": known["Secret"], "serveraddress": server}
+    return {"X-Registry-Auth": base64.urlsafe_b64encode(json.dumps(content).encode()).decode()}
+
+
+def note_attempt(name: str) -> bool:
+    """Returns False if this machine has tried the run before. The note outlasts a loss of power."""
+    try:
+        (ATTEMPTS / name).touch(exist_ok=False)
+    except FileExistsError:
+        return False
+    folder = os.open(ATTEMPTS, os.O_RDONLY)
+    os.fsync(folder)
+    os.close(folder)
+    return True
+
+
+def create(spec: Json, header: Headers) -> str:
+    """Returns why Docker refuses the service, or nothing. Swarm refuses a name twice, so a repetition is safe."""
+    deadline = time.monotonic() + ELECTION
+    while True:
+        answer = ask("POST", "services/create", spec, header)
+        if answer.status in (201, 409):
+            return ""
+        if 400 <= answer.status < 500:
+            return " ".join(message_of(answer.body).split("desc = ")[-1].split())[:200]
+        if time.monotonic() > deadline:
+            sys.exit(f"everswarm: 1 it is unknown whether {spec['Name']} has started (status {answer.status})")
+        time.sleep(1)
+
+
+def is_in_the_way(run: Json, name: str) -> bool:
+    """A run on a node that is down may continue, also beyond its time limit."""
+    return bool(run["phase"] != "over" or run["run"] >= name)
+
+
+def start(items: list[list[str]]) -> None:
+    ATTEMPTS.mkdir(parents=True, exist_ok=True)
+    for note in ATTEMPTS.iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            if note.stat().st_mtime < time.time() - REMEMBERED:
+                note.unlink()
+    templates = {one["Spec"]["Name"]: one for one in read("services", label=[SCHEDULE]) if replicas_of(one) == 0}
+    runs = list_runs()
+    for name, limit, job in items:
+        note = ATTEMPTS / name
+        if job in templates and not any(run["job"] == job and is_in_the_way(run, name) for run in runs):
+            spec = spec_of_run(templates[job]["Spec"], name, limit)
+            header = credentials_for(registry_of(spec["TaskTemplate"]["ContainerSpec"]["Image"]))
+            if note_attempt(name):
+                note.write_text(create(spec, header), encoding="utf-8")
+        refusal = note.read_text(encoding="utf-8") if note.exists() else ""
+        if refusal:
+            print("refused", name, refusal, flush=True)
+
+
+def stop(items: list[list[str]]) -> None:
+    """Runs on the machine of the runs, and doesn't wait for their ends."""
+    for name, grace in items:
+        for container in read("containers/json", label=[RUN, f"com.docker.swarm.service.name={name}"]):
+            path = f"/containers/{container['Id']}/stop?t={grace}"
+            in_background(lambda: ask_engine("POST", path, seconds=int(grace) + 30))
+
+
+def change(step: str, names: list[str]) -> None:
+    """Changes only services that are runs. One failure doesn't stop the others."""
+    failures = []
+    for service in filter(is_run, read("services", label=[RUN])):
+        spec, path = service["Spec"], f"services/{service['ID']}"
+        if spec["Name"] not in names:
+            continue
+        if step == "remove":
+            answer = ask("DELETE", path)
+        else:
+            spec["Mode"] = {"Replicated": {"Replicas": 0}}
+            answer = ask("POST", f"{path}/update?version={service['Version']['Index']}", spec)
+        if answer.status not in (200, 404):
+            failures.append(f"{spec['Name']} (status {answer.status})")
+    if failures:
+        sys.exit(f"everswarm: 1 Docker did not {step} {', '.join(failures)}")
+
+
+def main() -> None:
+    step, items = sys.argv[3], [item.split(":") for item in sys.argv[4].split(",")]
+    if step == "start":
+        start(items)
+    elif step == "stop":
+        stop(items)
+    else:
+        change(step, [item[0] for item in items])

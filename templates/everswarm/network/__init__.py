@@ -1,0 +1,1 @@
+"""The check and the repair of the overlay networks."""

@@ -1,0 +1,1 @@
+"""Programs that only read, and print a report."""

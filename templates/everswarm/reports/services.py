@@ -1,0 +1,189 @@
+"""Prints all services of the Swarm with the state of their tasks. templates/README.md describes the lines.
+
+Usage: services.py <socket of the engine> <label that opts out> <its value>
+"""
+
+import sys
+import time
+from dataclasses import dataclass
+from typing import Any
+
+from everswarm.engine import read_engine
+from everswarm.report import needs_engine, print_packed
+from everswarm.swarm import ADDRESS, ENDED, ONCE, RUN, SCALING, SCHEDULE, Json, seconds
+
+# Seconds. A task that exits with 0 sooner, and is started again sooner, has not done any work.
+BRIEF = 30
+# Seconds after which a failure says nothing about the present.
+FORGOTTEN = 1800
+# Seconds. Swarm gives a task its IP addresses at once, if there are any.
+ALLOCATED = 15
+MOST_LINES = 4096
+
+
+def state(task: Json) -> str:
+    return str(task["Status"].get("State"))
+
+
+@dataclass
+class Service:
+    """Judges the slots of a service. A slot is the list of its tasks, the newest first."""
+
+    listed: Json
+    nodes: dict[str, Json]
+    now: int
+
+    def delay(self) -> int:
+        policy = self.listed["Spec"]["TaskTemplate"].get("RestartPolicy") or {}
+        return int(policy.get("Delay", 5 * 10**9)) // 10**9
+
+    def is_up(self, task: Json) -> bool:
+        """A new leader lists nodes as unknown until it hears from them."""
+        return self.nodes.get(task.get("NodeID", ""), {}).get("Status", {}).get("State") in ("ready", "unknown")
+
+    def is_drained(self, task: Json) -> bool:
+        return self.nodes.get(task.get("NodeID", ""), {}).get("Spec", {}).get("Availability") in ("drain", "pause")
+
+    def runs(self, slot: list[Json]) -> bool:
+        """The tasks of a job are desired to be complete."""
+        wanted = [task for task in slot if task["DesiredState"] in ("running", "complete")]
+        return any(state(task) == "running" and self.is_up(task) for task in wanted)
+
+    def failures(self, slot: list[Json]) -> list[Json]:
+        def is_brief(task: Json) -> bool:
+            lived = seconds(task["UpdatedAt"]) - seconds(task["CreatedAt"]) - self.delay()
+            return lived < BRIEF and self.delay() < BRIEF
+
+        def is_restarted(index: int) -> bool:
+            """A deployment runs a finished task again too, but later or with another spec."""
+            if index == 0 or slot[index - 1]["Spec"] != slot[index]["Spec"]:
+                return False
+            return seconds(slot[index - 1]["CreatedAt"]) - seconds(slot[index]["UpdatedAt"]) <= 2
+
+        return [
+            task for index, task in enumerate(slot)
+            if state(task) in ("failed", "rejected")
+            or (state(task) == "complete" and is_brief(task) and is_restarted(index))
+        ]
+
+    def is_done(self, slot: list[Json]) -> bool:
+        """True also while Swarm waits to start the next round of a task that has done its work."""
+        if state(slot[0]) == "complete":
+            return True
+        if len(slot) < 2 or state(slot[0]) in ENDED or state(slot[1]) != "complete" or slot[1] in self.failures(slot):
+            return False
+        return self.now - seconds(slot[0]["CreatedAt"]) <= self.delay() + BRIEF
+
+    def is_starting(self, slot: list[Json]) -> bool:
+        """False if the slot lacks its task because of a failure since the service changed, or of a dead machine."""
+        if any(seconds(task["UpdatedAt"]) >= seconds(self.listed["UpdatedAt"]) for task in self.failures(slot)):
+            return False
+        lost = [task for task in slot[:2] if task.get("NodeID") and state(task) not in ENDED]
+        return state(slot[0]) not in ENDED and all(self.is_up(task) or self.is_drained(task) for task in lost)
+
+    def is_wanted(self, slot: list[Json]) -> bool:
+        """Whether a global service or a job still has this slot. Swarm may have given up on a failed task."""
+        newest = slot[0]
+        if "Slot" not in newest and not self.is_up(newest):
+            return False
+        if state(newest) not in ("failed", "rejected", "complete"):
+            return newest["DesiredState"] in ("ready", "running", "complete")
+        # The node rejects a task when it no longer meets the constraints.
+        if "Slot" not in newest and (state(newest) == "rejected" or self.is_drained(newest)):
+            return False
+        return bool(newest["Spec"].get("Placement") == self.listed["Spec"]["TaskTemplate"].get("Placement"))
+
+    def slots(self, tasks: list[Json]) -> list[list[Json]]:
+        iteration = (self.listed.get("JobStatus") or {}).get("JobIteration")
+        found: dict[Any, list[Json]] = {}
+        for task in sorted(tasks, key=lambda one: int(one["Version"]["Index"]), reverse=True):
+            if task["DesiredState"] != "remove" and task.get("JobIteration") == iteration:
+                found.setdefault(task.get("Slot") or task.get("NodeID"), []).append(task)
+        # The sort is stable, so of two tasks from the same second, the one that changed last stays first.
+        slots = [sorted(slot, key=lambda one: seconds(one["CreatedAt"]), reverse=True) for slot in found.values()]
+        if "Replicated" not in self.listed["Spec"]["Mode"]:
+            return list(filter(self.is_wanted, slots))
+        # Swarm keeps the ended tasks of a replica that was scaled away, until the service changes again.
+        kept = [slot for slot in slots if any(task["DesiredState"] in ("ready", "running") for task in slot)]
+        return kept if len(kept) >= self.listed["Spec"]["Mode"]["Replicated"].get("Replicas", 1) else slots
+
+    def recent_failures(self, slots: list[list[Json]]) -> list[Json]:
+        """Those of one slot, because a machine that restarts fails one task of many slots."""
+        def age(task: Json) -> int:
+            return self.now - seconds(task["UpdatedAt"])
+
+        def rank(failures: list[Json]) -> tuple[int, int]:
+            return sum(age(task) <= 600 for task in failures), -age(failures[0])
+
+        recent = [[task for task in self.failures(slot) if age(task) < FORGOTTEN][:3] for slot in slots]
+        return max(filter(None, recent), key=rank, default=[])
+
+    def repeats(self, slot: list[Json]) -> bool:
+        """Whether a task has exited with 0 after a short run a short while ago, and the next has followed."""
+        if len(slot) < 2 or state(slot[0]) in ENDED or state(slot[1]) != "complete" or self.delay() >= BRIEF:
+            return False
+        began, ended = seconds(slot[1]["CreatedAt"]), seconds(slot[1]["UpdatedAt"])
+        # A deployment runs a finished task again too, but later or with another spec.
+        is_restarted = slot[0]["Spec"] == slot[1]["Spec"] and seconds(slot[0]["CreatedAt"]) - ended <= 2
+        return is_restarted and max(ended - began, self.now - ended) < FORGOTTEN
+
+    def lacks_address(self, task: Json) -> bool:
+        is_wanted = task["DesiredState"] in ("ready", "running", "complete")
+        return is_wanted and state(task) == "new" and self.now - seconds(task["CreatedAt"]) > ALLOCATED
+
+    def line(self, tasks: list[Json], opt_out: list[str]) -> tuple[int, str]:
+        """Returns how urgent the line is, 0 first, and the line. It has no text that a container or a worker wrote."""
+        spec = self.listed["Spec"]
+        slots = self.slots(tasks)
+        idle = [slot for slot in slots if not self.runs(slot)]
+        lacking = [slot for slot in idle if not self.is_done(slot)]
+        running = len(slots) - len(idle)
+        declared = spec["Mode"].get("Replicated", {}).get("Replicas", len(slots))
+        done = max(0, min(len(idle) - len(lacking), declared - running))
+        wanted = declared - done
+        unplaced = sum(state(slot[0]) == "pending" for slot in lacking)
+        failures = self.recent_failures(slots) if declared > 0 else []
+        labels = spec.get("Labels") or {}
+        lacks_address = any(map(self.lacks_address, tasks))
+        flags = {
+            "u": (self.listed.get("UpdateStatus") or {}).get("State") in ("updating", "rollback_started"),
+            "s": running < wanted and all(map(self.is_starting, lacking)) and not lacks_address,
+            # A person sees the result of one command, and a run that fails has its own event.
+            "q": ONCE in labels or RUN in labels or labels.get(opt_out[0]) == opt_out[1],
+            "j": SCHEDULE in labels or RUN in labels,
+            "r": any(label in labels for label in SCALING),
+            "a": any(map(self.repeats, slots)),
+            "n": lacks_address,
+        }
+        mode = "replicated" if "Replicated" in spec["Mode"] else "global" if "Global" in spec["Mode"] else "job"
+        ages = ",".join(str(max(0, self.now - seconds(task["UpdatedAt"]))) for task in failures)
+        changed = max(0, self.now - seconds(self.listed["UpdatedAt"]))
+        words = [
+            spec["Name"], mode, wanted, running, done, unplaced, changed,
+            "".join(flag for flag, is_set in flags.items() if is_set), ages, end_of(failures[0]) if failures else "",
+        ]
+        is_suspect = not flags["q"] and (running < wanted or len(failures) > 0)
+        urgency = 0 if is_suspect else 1 if ADDRESS in labels or flags["j"] or flags["r"] or flags["a"] else 2
+        return urgency, " ".join(str(word) or "-" for word in words)
+
+
+def end_of(task: Json) -> str:
+    status = task["Status"]
+    if "unhealthy container" in str(status.get("Err")):
+        return "unhealthy"
+    code = int((status.get("ContainerStatus") or {}).get("ExitCode", 0))
+    return str(code) if 0 < code <= 255 or state(task) == "complete" else "rejected"
+
+
+@needs_engine()
+def main() -> None:
+    opt_out = sys.argv[2:]
+    services = read_engine("/services", seconds=6)
+    nodes = {node["ID"]: node for node in read_engine("/nodes", seconds=6)} if services else {}
+    tasks: dict[str, list[Json]] = {}
+    for task in read_engine("/tasks", seconds=6) if services else []:
+        tasks.setdefault(task.get("ServiceID", ""), []).append(task)
+    now = int(time.time())
+    ranked = [Service(one, nodes, now).line(tasks.get(one["ID"], []), opt_out) for one in services]
+    lines = [line for _, line in sorted(ranked)]
+    print_packed("services", lines, MOST_LINES)

@@ -1,0 +1,1 @@
+"""The requests of an operator's session. Begin at main.py."""

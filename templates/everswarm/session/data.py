@@ -1,0 +1,25 @@
+"""The requests about the data of containers, on any machine."""
+
+from everswarm.engine import ask_engine
+from everswarm.session.arguments import DOCKER, SESSION
+from everswarm.session.copy_out import copy_out
+from everswarm.session.docker import configuration
+from everswarm.session.layers import with_layers
+from everswarm.session.look import inspector, look
+
+
+def look_closely(request):
+    inspect = inspector(ask_engine)
+    return with_layers(request, look(request, inspect, [DOCKER, *configuration()]), inspect)
+
+
+def note_owners(request):
+    """Notes who gets the disks that this machine formats next: partials/disk-format.sh.hbs."""
+    for volume, owner in request["owners"].items():
+        with open(f"{SESSION}/../../owner-{volume}", "w", encoding="ascii") as file:
+            file.write(owner)
+    return {}
+
+
+def copy_folders(request):
+    return copy_out(request, DOCKER)

@@ -1,0 +1,208 @@
+"""Compares the files of containers with the layers of their images. It adds to the answer of look.py.
+
+Names may only excuse a file: lib/services/compose/mounts/evidence/signs.ts has them.
+"""
+
+import contextlib
+import functools
+import hashlib
+import itertools
+import os
+import re
+import stat
+import time
+from typing import Any, Callable, Iterator, Optional
+
+from everswarm.swarm import seconds
+
+Seen = dict[str, Any]
+# A path below the top of the walk, the same on the machine, and its status.
+File = tuple[str, str, os.stat_result]
+
+# For the digest of an image's folder. The search for data has no such limit.
+MOST_WALKED = 50_000
+MOST_FOLDERS = 30
+# A folder with more files has no digest. One with few has an entry for each.
+MANY, FEW = 500, 3
+MOST_HASHED = 32 << 20
+EARLY_SECONDS = 30
+INDEX_SECONDS = 3
+
+
+def walk(top: Optional[str], wants: Callable[[str], bool] = bool) -> Iterator[File]:
+    """Lists the files with content, the upper levels first. It follows no link, and enters no other mount."""
+    queue = [""] if top else []
+    for folder in queue:
+        with contextlib.suppress(OSError), os.scandir(f"{top}{folder}") as listed:
+            device = os.stat(f"{top}").st_dev
+            for one in listed:
+                if not wants(folder + "/"):
+                    break
+                with contextlib.suppress(FileNotFoundError):
+                    status = one.stat(follow_symlinks=False)
+                    if status.st_dev == device and stat.S_ISDIR(status.st_mode):
+                        queue.append(f"{folder}/{one.name}")
+                    elif status.st_dev == device and stat.S_ISREG(status.st_mode) and status.st_size:
+                        yield f"{folder}/{one.name}", one.path, status
+
+
+def places(layers: list[str], path: str) -> list[str]:
+    """Where layers have a path. A container's link must not lead to the machine's files."""
+    steps = [path[:match.end()] for match in re.finditer("/[^/]+", path)]
+    return [
+        one + path for one in layers
+        if os.path.lexists(one + path) and not any(os.path.islink(one + step) for step in steps)
+    ]
+
+
+def bytes_at(place: str, most: int = MOST_HASHED) -> bytes:
+    with contextlib.suppress(OSError), open(os.open(place, os.O_NOFOLLOW | os.O_NONBLOCK), "rb") as file:
+        return file.read(most) if stat.S_ISREG(os.fstat(file.fileno()).st_mode) else b""
+    return b""
+
+
+def digest_of(files: list[File], most: int = MOST_HASHED) -> str:
+    whole = hashlib.sha256()
+    for path, place, status in sorted(files):
+        whole.update(os.fsencode(f"{path} {status.st_size} ") * (len(files) > 1) + bytes_at(place, most))
+    return whole.hexdigest()[:16]
+
+
+def layers_of(thing: Seen) -> list[str]:
+    """The uppermost first. With the image store of containerd, only the mounts of a running container tell."""
+    data = (thing.get("GraphDriver") or {}).get("Data") or {}
+    found = [data.get("UpperDir"), data.get("LowerDir")]
+    if not found[0]:
+        pid = thing.get("State", {}).get("Pid")
+        mounts = os.fsdecode(bytes_at(f"/proc/{pid}/mounts"))
+        match = re.search(r" / overlay \S*lowerdir=([^,]+),upperdir=([^,]+)", mounts)
+        found = [match[2], match[1]] if match else []
+    return [layer for one in found if one for layer in one.split(":")]
+
+
+@functools.lru_cache(1)
+def index_deadline() -> float:
+    return time.monotonic() + INDEX_SECONDS
+
+
+@functools.lru_cache(None)
+def index_of(layer: str) -> dict[str, list[str]]:
+    """The folders that have a file of each name. If time runs out, fewer files are excused."""
+    index: dict[str, list[str]] = {}
+    for folder, _, names in os.walk(layer):
+        if time.monotonic() > index_deadline():
+            break
+        for name in names:
+            index.setdefault(name, []).append(folder)
+    return index
+
+
+def is_in_image(file: File, image: list[str]) -> bool:
+    """`chown` and `touch` leave a file as it is. And programs collect their assets from other folders of the image."""
+    path, place, own = file
+    name = os.path.basename(path)
+
+    def is_same(other: str) -> bool:
+        status = os.lstat(other)
+        return stat.S_ISREG(status.st_mode) and status.st_size == own.st_size and (
+            status.st_mtime_ns == own.st_mtime_ns or own.st_size <= MOST_HASHED and bytes_at(other) == bytes_at(place))
+
+    elsewhere = (f"{folder}/{name}" for layer in image for folder in index_of(layer).get(name, []))
+    return any(map(is_same, places(image, path)[:1] or elsewhere))
+
+
+def written_below(root: str, container: Seen, skipped: list[str], signs: Seen) -> list[Seen]:
+    """What a task has written below a path, by the folders that could get a disk."""
+    upper, *image = layers_of(container)
+    mount: Seen = next((one for one in container["Mounts"] if one["Destination"] == root), {})
+    base = f"/proc/{container['State'].get('Pid')}/root" if mount else upper
+    top = mount.get("Source") or next(iter(places([base], root)), None)
+    started = seconds(container["State"]["StartedAt"])
+    # By what a person would give up, and by the folder.
+    groups: dict[tuple[str, str], list[File]] = {}
+
+    @functools.lru_cache(None)
+    def is_fresh(folder: str) -> bool:
+        files = (path for one in places(image, root + folder) for path, _, _ in walk(one) if "/." not in path)
+        return bool(re.search(signs["folder"], folder + "/")) or not any(files)
+
+    def group_of(rest: str) -> tuple[str, str]:
+        folders = [rest[:match.start()] for match in re.finditer("/", rest)]
+        fresh = next((root + one for one in folders[1:] if is_fresh(one)), "")
+        given_up = next((one for one in skipped if f"{root}{rest}/".startswith(one + "/")), "")
+        group = (given_up or fresh, fresh or root + folders[-1])
+        return group if group in groups or len(groups) < MOST_FOLDERS else (given_up or root, root)
+
+    def wants(rest: str) -> bool:
+        return not re.search(signs["excused"], rest) and len(groups.get(group_of(rest), [])) <= MANY
+
+    for rest, place, status in walk(top, wants):
+        file = (root + rest, place, status)
+        if wants(rest) and bytes_at(place, 4) != b"\x7fELF":
+            group = group_of(rest)
+            if group[0] in skipped or not is_in_image(file, image):
+                groups.setdefault(group, []).append(file)
+
+    def entry(part: str, folder: str, files: list[File]) -> Seen:
+        databases = [
+            one for one in files if re.search(signs["database"], one[0]) or bytes_at(one[1], 15) == b"SQLite format 3"
+        ]
+        # An import with `tar` sets an old mtime.
+        is_early = all(max(one[2].st_mtime, one[2].st_ctime) < started + EARLY_SECONDS for one in files)
+        is_small = len(files) <= (MANY if is_early else 1) and sum(one[2].st_size for one in files) <= MOST_HASHED
+        return {
+            "file": min(databases or files)[0], "folder": folder, "isDatabase": bool(databases), "isEarly": is_early,
+            "part": part or (folder if files[1:] else files[0][0]),
+            "digest": digest_of(files) if is_small and not databases and part not in skipped else None,
+        }
+
+    return [
+        entry(*group, some) for group, files in sorted(groups.items())
+        for some in ([files] if files[FEW:] else [[one] for one in sorted(files)])
+    ]
+
+
+def image_folders(image: list[str], paths: list[str]) -> Seen:
+    """Describes those of these folders that an image has."""
+    found = {}
+    for path in paths:
+        tops = places(image, path)
+        listed = (file for top in reversed(tops) for file in itertools.islice(walk(top), MOST_WALKED))
+        files = {file[0]: file for file in listed if "/.git" not in file[0]}
+        if tops:
+            status = os.stat(tops[0])
+            digest = digest_of(sorted(files.values())[:4 * MANY], 1 << 18) if files else None
+            found[path] = {"digest": digest, "isClosed": status.st_uid == 0 and not status.st_mode & 0o022}
+    return found
+
+
+def owner_of(user: str, image: list[str]) -> str:
+    """Returns `uid:gid` for a `USER`. It is root's if the image doesn't know the name."""
+    def row(file: str, name: str) -> list[str]:
+        lines = os.fsdecode(b"".join(map(bytes_at, places(image, file)[:1]))).splitlines()
+        rows = (one for one in (line.split(":") for line in lines) if one[3:] and name in (one[0], one[2]))
+        return next(rows, ["", "", name if name.isdigit() else "0", "0"])
+
+    name, _, group = user.partition(":")
+    own = row("/etc/passwd", name or "0")
+    return f"{own[2]}:{row('/etc/group', group)[2] if group else own[3]}"
+
+
+def with_layers(request: Seen, answer: Seen, inspect: Callable[[str], Any]) -> Seen:
+    for wish in request["images"]:
+        seen = answer["images"].get(wish["name"])
+        image = seen and wish.get("users") and inspect(f"/images/{wish['name']}/json")
+        if image:
+            layers, usual = layers_of(image), (image.get("Config") or {}).get("User") or ""
+            seen["folders"] = image_folders(layers, wish["disks"])
+            seen["owners"] = {user: owner_of(user or usual, layers) for user in wish["users"]}
+    for wish in request["containers"]:
+        seen = answer["containers"].get(wish["id"])
+        container = seen and inspect(f"/containers/{wish['id']}/json")
+        if container and layers_of(container):
+            seen["image"]["folders"] = image_folders(layers_of(container)[1:], wish.get("disks", []))
+            seen["mounted"] = {
+                root: written_below(root, container, wish["skipped"], request["signs"])
+                for root in wish.get("roots", [])
+            }
+    return answer

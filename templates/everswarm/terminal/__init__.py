@@ -1,0 +1,1 @@
+"""An operator's connection to a container. Begin at main.py."""
