@@ -65,8 +65,19 @@ const SessionContent = z.strictObject({
   schemaVersion: z.literal('1.0'),
   description: z.string().optional(),
   sessionType: z.literal('InteractiveCommands'),
-  /** The lab neither encrypts nor logs sessions. */
-  inputs: z.partialRecord(z.enum(['kmsKeyId', 's3BucketName', 'cloudWatchLogGroupName']), z.literal('')).optional(),
+  /** The lab neither encrypts nor logs sessions. AWS's schema requires the switches, but released documents lack them. */
+  inputs: z
+    .strictObject({
+      kmsKeyId: z.literal(''),
+      s3BucketName: z.literal(''),
+      cloudWatchLogGroupName: z.literal(''),
+      s3EncryptionEnabled: z.literal(false),
+      cloudWatchEncryptionEnabled: z.literal(false),
+      cloudWatchStreamingEnabled: z.literal(false),
+      runAsEnabled: z.literal(false),
+    })
+    .partial()
+    .optional(),
   parameters: z.record(z.string().regex(/^[A-Za-z0-9_]+$/), DocumentParameter).default({}),
   properties: z.strictObject({
     linux: z.strictObject({ commands: z.string().min(1), runAsElevated: z.boolean().default(false) }),

@@ -19,7 +19,16 @@ export function terminalDocument(cluster: string): ClusterDocument {
     parameters: {},
     // No source says whether a document inherits what it leaves out. The machines may use no key, bucket or log group of
     // the account's preferences, and the agent would end the session.
-    inputs: { kmsKeyId: '', s3BucketName: '', cloudWatchLogGroupName: '' },
+    inputs: {
+      kmsKeyId: '',
+      s3BucketName: '',
+      cloudWatchLogGroupName: '',
+      // The schema requires these four.
+      s3EncryptionEnabled: false,
+      cloudWatchEncryptionEnabled: false,
+      cloudWatchStreamingEnabled: false,
+      runAsEnabled: false,
+    },
     properties: { linux: { commands, runAsElevated: true } },
   });
   const document = namedByContent(cluster, 'terminal', content);

@@ -6,6 +6,7 @@ import { rm } from 'node:fs/promises';
 import { describe, it } from 'node:test';
 import { documentFacts } from '../../../../../lib/aws/ssm/documents/document-facts.ts';
 import { clusterDocument, documentScript } from '../../../../../lib/aws/ssm/documents/documents.ts';
+import { terminalDocument } from '../../../../../lib/aws/ssm/documents/terminal-document.ts';
 import { DOCUMENTS } from '../../../../../lib/base/names.ts';
 import { assertCleanShell } from '../../../../support/shellcheck.ts';
 import type { StubMachine } from '../../machine.ts';
@@ -25,6 +26,17 @@ describe('SSM documents', () => {
       assertCleanShell(script);
     });
   }
+
+  it("terminal is small, and has the inputs that AWS's schema requires", () => {
+    const { content } = terminalDocument('demo');
+    assert.ok(Buffer.byteLength(content) <= 32_000, `${content.length} bytes`);
+    assert.partialDeepStrictEqual(JSON.parse(content).inputs, {
+      s3EncryptionEnabled: false,
+      cloudWatchEncryptionEnabled: false,
+      cloudWatchStreamingEnabled: false,
+      runAsEnabled: false,
+    });
+  });
 
   it('are named after the hash of their content', () => {
     const { name, content, hash } = clusterDocument('demo', 'probe');
