@@ -8,12 +8,14 @@ import { imageOf, nameOf, type ServiceSpec, shortName, withValue } from './docke
 import { FORCE_UPDATE, modeOf, REPLICAS, replicasOf, withNamedNetworks } from './docker/spec-parts.ts';
 import type { DeployOptions } from './model/options.ts';
 import type { DeployOutcome } from './model/outcome.ts';
-import type { PlanOptions, StackPlan } from './model/stack-plan.ts';
+import type { PlanIntent, StackPlanInput } from './model/plan-input.ts';
+import { intentTo, withIntent } from './model/plan-input.ts';
+import type { StackPlan } from './model/stack-plan.ts';
 import type { DeployContext } from './model/tools.ts';
 import { nextRelease } from './plan/next-release.ts';
 import { failureOf, OLD_VERSION } from './plan/plan-answer.ts';
-import { planOf } from './plan/plan-changes.ts';
-import { readSurroundings } from './plan/plan-deployment.ts';
+import { planOf } from './plan/plan-stack.ts';
+import { readPlanInput } from './plan/read-input.ts';
 import { readPast } from './plan/record/past.ts';
 import { unfinishedRestore } from './plan/stops.ts';
 import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
@@ -42,7 +44,7 @@ export interface RunningChange extends Pick<DeployOptions, 'skip' | 'waits' | 't
 
 /** Restarts or scales services of one stack. Only these count for the verdict. @throws as `deploy` */
 export async function changeRunning(connected: DeployContext, change: RunningChange): Promise<DeployOutcome> {
-  const verb = [...change.wishes.values()].includes('restart') ? 'Restart' : 'Scale';
+  const verb = commandOf(change) === 'restart' ? 'Restart' : 'Scale';
   const question = `${verb} this on ${connected.operator.cluster}?`;
   const makePlan = () => withAnyManager(connected, () => plan(connected, change));
   const planned = await planAskAndLock(connected, makePlan, { question, timeout: change.timeout });
@@ -50,13 +52,17 @@ export async function changeRunning(connected: DeployContext, change: RunningCha
   return await unlockAfter(connected, planned, { running });
 }
 
+function commandOf({ wishes }: RunningChange): 'restart' | 'scale' {
+  return [...wishes.values()].includes('restart') ? 'restart' : 'scale';
+}
+
 async function carryOut(
   deployment: DeployContext,
-  { plan: approved, given, specs, release, change, order }: Awaited<ReturnType<typeof plan>>,
+  { plan: approved, input, specs, release, change, order }: Awaited<ReturnType<typeof plan>>,
 ): Promise<DeployOutcome> {
-  const planRest = () => planWishes(deployment.session, { ...change, specs }, { ...given, approved });
+  const planRest = () => planWishes(deployment.session, { ...change, specs }, withIntent(input, { approved }));
   const reason = release?.about.changes.join('; ') ?? '';
-  const steps = { plan: approved, planRest, order, ingress: given.ingress, reason };
+  const steps = { plan: approved, planRest, order, ingress: input.cluster.ingress, reason };
   const released = await releaseFormer(deployment, steps, change);
   const own = new Set([...approved.changes.map(({ name }) => name), ...approved.unchanged]);
   const except = [...approved.before.conditions.keys()].filter((name) => !own.has(name));
@@ -84,17 +90,17 @@ async function plan(deployment: DeployContext, asked: RunningChange) {
   };
   const specs = running.flatMap((one) => (change.wishes.has(nameOf(one)) ? [one.Spec] : []));
   const addresses = specs.some(({ Labels }) => Labels?.[ADDRESS_LABELS.host] !== undefined);
-  const around = await readSurroundings(deployment, { addresses, volumes: true });
-  const given = { ...around, prune: false, skip: change.skip, isByHand: true };
-  const plan = await planWishes(session, { ...change, specs }, given);
-  const past = await readPast(deployment, plan, given);
+  const intent = intentTo(commandOf(asked), { prune: false, skip: change.skip });
+  const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
+  const plan = await planWishes(session, { ...change, specs }, input);
+  const past = await readPast(deployment, plan, input);
   // The stack keeps the files of its last release.
   const { commit } = plan.before.kept[0]?.about ?? {};
-  const intent = { id: newId(), by: operator.by, commit, changes: plan.changes, migrations: [], isByHand: true };
+  const content = { id: newId(), by: operator.by, commit, changes: plan.changes, migrations: [], isByHand: true };
   const release =
-    plan.changes.length === 0 ? undefined : nextRelease({ ...plan.before, kept }, { ...past.intent, ...intent });
+    plan.changes.length === 0 ? undefined : nextRelease({ ...plan.before, kept }, { ...past.forRelease, ...content });
   const warned = { ...plan, warnings: [...plan.warnings, ...past.warnings] };
-  return { given, specs, change, order, release, plan: warned, marks: past.marks };
+  return { input, specs, change, order, release, plan: warned, marks: past.marks };
 }
 
 /** Adds the services that depend on a restarted one with `restart: true`. */
@@ -113,7 +119,7 @@ function withFollowers({ stack, wishes }: RunningChange, specs: readonly Service
 async function planWishes(
   session: ManagerSession,
   { stack, wishes, isWholeStack, specs }: RunningChange & { readonly specs: readonly ServiceSpec[] },
-  options: PlanOptions,
+  input: StackPlanInput,
 ): Promise<StackPlan> {
   const short = (spec: ServiceSpec): string => shortName(nameOf({ Spec: spec }), stack);
   const services = Object.fromEntries(specs.map((spec) => [short(spec), { image: imageOf(spec) }]));
@@ -132,9 +138,9 @@ async function planWishes(
     const obstacle = obstacleOf(spec, wish, conditions.get(short(spec)));
     if (obstacle !== undefined && !isWholeStack) throw refused(`${name} ${obstacle.found}`, obstacle.remedy);
     if (obstacle !== undefined) notes.push(`${short(spec)} ${obstacle.found}, ${REMARKS.stays}`);
-    return obstacle === undefined ? [{ ...write, refusal: undefined, body: withWish(spec, wish, options) }] : [];
+    return obstacle === undefined ? [{ ...write, refusal: undefined, body: withWish(spec, wish, input.intent) }] : [];
   });
-  const { plan, problems } = await planOf({ stack, tree: undefined, notes }, { ...answer, writes }, options);
+  const { plan, problems } = await planOf({ stack, tree: undefined, notes }, { ...answer, writes }, input);
   if (problems.length > 0) {
     const found = problems.map(({ path: [, name], value, found }) => `${name}${value ? `: ${value}` : ''} ${found}`);
     throw refused(found.join('; '), [...new Set(problems.map(({ remedy }) => `Use ${remedy}.`))].join(' '));
@@ -149,7 +155,7 @@ async function planWishes(
 }
 
 /** For the rest of an approved plan, `tryAgain` knows which services still need their restart. */
-function withWish(spec: ServiceSpec, wish: RestartOrReplicas, { approved }: PlanOptions): ServiceSpec {
+function withWish(spec: ServiceSpec, wish: RestartOrReplicas, { approved }: PlanIntent): ServiceSpec {
   if (wish !== 'restart') return withValue(spec, REPLICAS, wish);
   return approved === undefined ? withValue(spec, FORCE_UPDATE, (spec.TaskTemplate?.ForceUpdate ?? 0) + 1) : spec;
 }

@@ -3,10 +3,11 @@ import { OperateError } from '../operate/errors.ts';
 import { isDue } from './model/data-return.ts';
 import type { DeployOptions } from './model/options.ts';
 import type { DeployOutcome } from './model/outcome.ts';
+import { intentTo, withIntent } from './model/plan-input.ts';
 import type { PlannedDeployment } from './model/planned.ts';
 import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
 import { nextRelease } from './plan/next-release.ts';
-import { readSurroundings } from './plan/plan-deployment.ts';
+import { readPlanInput } from './plan/read-input.ts';
 import { servicesIn } from './plan/record/content.ts';
 import { readPast } from './plan/record/past.ts';
 import { readOffers, returnCommand, servicesWithDisks } from './plan/rollback/offers.ts';
@@ -78,18 +79,19 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   const restored = [...new Set(options.restore)];
   const volumes = await planRestore(deployment, target, { volumes: restored, backups: options.backups });
   const addresses = target.services.some(({ spec }) => spec.Labels?.[ADDRESS_LABELS.host] !== undefined);
-  const around = await readSurroundings(deployment, { addresses, volumes: true });
-  const given = { ...around, prune: true, skip: options.skip, restored, failed, stopsCode: isDue({ volumes }) };
+  const intent = intentTo('rollback', { prune: true, skip: options.skip });
+  const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
+  const given = { input, restored, failed, stopsCode: isDue({ volumes }) };
   const found = await planSparing(deployment, target, given);
-  refuseDuringRestore(found.before, around.volumes, restored);
+  refuseDuringRestore(found.before, input.cluster.volumes, restored);
   // The target belongs to this history, so a newer release must make the plan stale.
   const own = { ...found, before: { ...found.before, kept: history } };
-  const past = await readPast(deployment, own, given);
+  const past = await readPast(deployment, own, input);
   const plan = { ...own, warnings: [...own.warnings, ...past.warnings] };
   // An earlier version of Everswarm has recorded no order. That of a later release is better than none.
   const order = [good.release, ...history].find((one) => one?.about?.order)?.about?.order;
   const release = nextRelease(plan.before, {
-    ...{ ...past.intent, id: newId(), by: operator.by, commit: target.release?.about?.commit },
+    ...{ ...past.forRelease, id: newId(), by: operator.by, commit: target.release?.about?.commit },
     ...{ from: holder.number, changes: plan.changes, migrations: [], replacedDisks: replacedDisks(volumes) },
     order: order ?? { needs: {}, unchecked: [] },
     asked: good.services.map(({ spec }) => spec),
@@ -148,7 +150,8 @@ async function carryOut(
     person.tell({ kind: 'plan', cluster: operator.cluster, region, ...shown, plan: whole, stops: undefined });
   }
   let plan: ReturnPlan = whole;
-  const planRest = () => planReturn(session, target, { ...given, spared, approved: plan });
+  const planRest = () =>
+    planReturn(session, target, { ...given, spared, input: withIntent(given.input, { approved: plan }) });
   if (shown.data !== undefined && isDue(shown.data)) {
     await restoreData(deployment, { ...shown.data, ...stopsOf(plan, target, running) }, timeout);
     plan = await withAnyManager(deployment, planRest);
@@ -156,7 +159,7 @@ async function carryOut(
   const first = new Set(shown.data === undefined ? [] : servicesWithDisks(target, plan));
   const released = await releaseFormer(
     deployment,
-    { plan, planRest, first, order, ingress: given.ingress },
+    { plan, planRest, first, order, ingress: given.input.cluster.ingress },
     { waits, timeout },
   );
   const outcome = await judge(deployment, { ...released, except: [...plan.untouched, ...held] });

@@ -6,11 +6,11 @@ import type { ServiceBuilds } from '../compose/results.ts';
 import { mapServices, textTree, withFields } from '../compose/values/tree.ts';
 import { imageOf, type ServiceSpec, withValue } from '../docker/service-spec.ts';
 import { NOT_BUILT } from '../docker/stand-in.ts';
-import type { PlanOptions } from '../model/stack-plan.ts';
+import type { FindImage, StackPlanInput } from '../model/plan-input.ts';
+import { withIntent } from '../model/plan-input.ts';
 import { likelyQuestions } from '../plan/evidence.ts';
-import { failureOf, OLD_VERSION } from '../plan/plan-answer.ts';
-import { plannedServices } from '../plan/plan-changes.ts';
-import { planStack } from '../plan/plan-stack.ts';
+import { failureOf, OLD_VERSION, plannedServices } from '../plan/plan-answer.ts';
+import { askForWrites, planOrRefuse } from '../plan/plan-stack.ts';
 import { platformsOf } from '../rules/updates/check-images.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import type { EngineQuestion } from '../swarm/look.ts';
@@ -36,7 +36,8 @@ export interface BuildSurvey {
   readonly answer: PlanAnswer;
 }
 
-export interface SurveyOptions extends PlanOptions {
+export interface SurveyOptions {
+  readonly input: StackPlanInput;
   readonly builds: ServiceBuilds;
   readonly mode: BuildMode;
   /** The cluster's repository; `undefined` if its stack is too old. */
@@ -65,21 +66,21 @@ export async function surveyStack(
   bundle: Bundle,
   options: SurveyOptions,
 ): Promise<BuildSurvey> {
-  const { builds, mode, uri } = options;
+  const { input, builds, mode, uri } = options;
   const certain = [...builds].filter(([, build]) => isCertain(build, mode)).map(([name]) => name);
   const standIns = new Map(uri === undefined ? [] : certain.map((name) => [name, `${uri}:${NOT_BUILT}`]));
-  const answer = await lastAnswer(session, withImages(bundle, standIns), options);
+  const answer = await planBeforeBuild(session, withImages(bundle, standIns), options);
   const { nodes, unresolved } = answer.facts;
   const machines = nodes.flatMap(({ hostname, isReady }) => (isReady ? [hostname] : []));
   const isBuilt = (image: string): boolean => uri !== undefined && image.startsWith(`${uri}:`);
   const missing = async (owner: string): Promise<string | undefined> => {
     const { spec, running } = serviceIn(answer, bundle.stack, owner);
     const name = imageOf(spec);
-    const onMachines = async () => await options.findImage?.(name, machines);
+    const onMachines = () => input.lookups.findImage(name, machines);
     return whyMissing({ name, status: unresolved[name]?.status, running, runsBuilt: isBuilt(running), onMachines });
   };
   const platformsFor = (spec: ServiceSpec): string[] =>
-    platformsOf(spec, nodes, options.cluster).filter((platform) => EC2_PLATFORMS.includes(platform));
+    platformsOf(spec, nodes, input.cluster.spec).filter((platform) => EC2_PLATFORMS.includes(platform));
   const needs: BuildNeed[] = [];
   for (const [service, build] of builds) {
     const why = certain.includes(service) ? undefined : await missing(build.owner);
@@ -109,23 +110,15 @@ export function questionsAfter(
   return likelyQuestions(bundle, { planned, answer });
 }
 
-async function lastAnswer(session: ManagerSession, bundle: Bundle, options: SurveyOptions): Promise<PlanAnswer> {
-  const answers: PlanAnswer[] = [];
-  const mayBeBuilt = (image: string): boolean =>
-    answers.some((answer) =>
-      [...options.builds.keys()].some((name) => imageOf(serviceIn(answer, bundle.stack, name).spec) === image),
-    );
-  await planStack(session, bundle, {
-    ...options,
-    // Only the build shows whether a task ends.
-    look: undefined,
-    lookAhead: undefined,
-    findImage: async (image, machines) => (mayBeBuilt(image) ? undefined : options.findImage?.(image, machines)),
-    onAnswer: (answer) => void answers.push(answer),
-  });
-  const last = answers.at(-1);
-  if (last === undefined) throw new Error('a plan was made without an answer of a manager');
-  return last;
+/** Refuses files with mistakes. An image that may still be built doesn't count as missing. */
+async function planBeforeBuild(session: ManagerSession, bundle: Bundle, options: SurveyOptions): Promise<PlanAnswer> {
+  const input = withIntent(options.input, { isBeforeBuild: true });
+  const answer = await askForWrites(session, bundle, input);
+  const buildable = [...options.builds.keys()].map((name) => imageOf(serviceIn(answer, bundle.stack, name).spec));
+  const findImage: FindImage = async (image, machines) =>
+    buildable.includes(image) ? undefined : input.lookups.findImage(image, machines);
+  await planOrRefuse(bundle, answer, { ...input, lookups: { ...input.lookups, findImage } });
+  return answer;
 }
 
 function serviceIn({ writes }: PlanAnswer, stack: string, name: string): { spec: ServiceSpec; running: string } {

@@ -7,7 +7,7 @@ export interface DeployOptions extends SourceOptions {
   readonly build: boolean | undefined;
   /** Removes the services that are no longer in the files. */
   readonly prune: boolean;
-  /** `PlanOptions.skip` */
+  /** The volumes whose data the person does without. @default none */
   readonly skip: readonly string[];
   /** The services whose migration or release step runs although they don't change. @default none */
   readonly rerun?: readonly string[] | undefined;

@@ -1,11 +1,12 @@
-import type { IngressDeployment, IngressSpec } from '../../spec/spec.ts';
 import type { Bundle } from '../compose/bundle.ts';
 import type { SwarmInventory } from '../swarm/answers.ts';
 import type { ReleaseOpening } from '../swarm/manager.ts';
-import type { PlanOptions, StackPlan } from './stack-plan.ts';
+import type { PlannedIngress, StackPlanInput } from './plan-input.ts';
+import type { StackPlan } from './stack-plan.ts';
 
 /** What an operator has approved. */
-export interface PlannedStack extends PlanOptions {
+export interface PlannedStack {
+  readonly input: StackPlanInput;
   readonly bundle: Bundle;
   readonly plan: StackPlan;
 }
@@ -15,17 +16,11 @@ export interface NextRelease extends ReleaseOpening {
   readonly isTooLarge: boolean;
 }
 
-/** The load balancer, and what the spec says about the records that lead to it. */
-export interface PlannedIngress {
-  readonly deployment: IngressDeployment;
-  readonly spec: IngressSpec;
-}
-
 export interface PlannedDeployment extends PlannedStack {
   /** `undefined` if no service wants an address. */
   readonly ingress: PlannedIngress | undefined;
   readonly release: NextRelease | undefined;
-  /** `writeMarks` */
+  /** The marks of disks whose first start was cut, by name: true sets one, and false removes it. */
   readonly marks: ReadonlyMap<string, boolean>;
   readonly known: SwarmInventory | undefined;
 }

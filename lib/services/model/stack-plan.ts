@@ -1,16 +1,11 @@
-import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
-import type { Sighting } from '../../cluster/seen/observation.ts';
-import type { ClusterSpec, IngressDeployment } from '../../spec/spec.ts';
 import type { TranslationResults } from '../compose/results.ts';
 import type { TreeFields, TreePath } from '../compose/values/tree.ts';
 import type { ObjectSpec, Service, ServiceSpec } from '../docker/service-spec.ts';
 import type { SpecDifference } from '../docker/spec-parts.ts';
-import type { PlanAnswer, ReleaseRecord, TaskFacts } from '../swarm/answers.ts';
-import type { AskEngines, EngineEvidence, EngineQuestion } from '../swarm/look.ts';
+import type { ReleaseRecord, TaskFacts } from '../swarm/answers.ts';
+import type { EngineEvidence } from '../swarm/look.ts';
 import type { ReplicaBounds } from '../swarm/manager.ts';
 import type { PriorConditions } from '../swarm/specs/condition.ts';
-import type { RoleAccess } from '../swarm/specs/role-variables.ts';
-import type { VolumeFacts } from './volume-facts.ts';
 
 /** What `deploy` must know while a service starts. */
 export interface StartWatch {
@@ -36,13 +31,13 @@ export interface StackChange {
   readonly spec: (ServiceSpec & ObjectSpec) | undefined;
   /** Only for a changed service. */
   readonly differences: readonly SpecDifference[];
-  /** What the adjustments say about a service. */
+  /** What the rules say about a service. */
   readonly lines: readonly string[];
   /** Those of `lines` that come from the files alone, whether they have changed or not. @default none */
   readonly fileLines?: readonly string[];
   /** A hash of the service's spec that this replaces, without a number that the controller sets. */
   readonly base: string | undefined;
-  /** `RuleResult.bounds` */
+  /** The write keeps the replicas that the service has by then, within these bounds. */
   readonly bounds?: ReplicaBounds | undefined;
   readonly watch?: StartWatch | undefined;
 }
@@ -63,7 +58,7 @@ export interface StackPlan {
   readonly notes: readonly string[];
   /** What can cost data. */
   readonly warnings: readonly string[];
-  /** `RuleResult.risks` */
+  /** The warnings that come from a look into the tasks. */
   readonly risks?: readonly string[];
   readonly evidence?: EngineEvidence;
   /** The stack as it is. Its specs have the values of variables, so never print it. */
@@ -92,48 +87,13 @@ export interface PlannedSnapshots {
 
 export interface PlanSource {
   readonly stack: string;
-  /** `undefined` when a stack returns to its previous deployment. */
+  /** The Compose files; `undefined` for a rollback, a restart or a scaling. */
   readonly tree: TreeFields | undefined;
   readonly notes: readonly string[];
   readonly warnings?: readonly string[];
   /** What the translations say about each service, by its name. */
   readonly lines?: ReadonlyMap<string, readonly string[]>;
   readonly results?: TranslationResults;
-}
-
-export interface PlanOptions {
-  readonly prune: boolean;
-  /** The cluster's spec. @default only the present nodes count */
-  readonly cluster?: ClusterSpec | undefined;
-  /** For `restart` and `scale`. Unlike a rollback, they are refused if they would lose data. @default false */
-  readonly isByHand?: boolean;
-  /** The services whose migration or release step runs although they don't change, each with its reason. @default none */
-  readonly again?: ReadonlyMap<string, string>;
-  /** The controller is paused. @default false */
-  readonly isPaused?: boolean;
-  /** @default an image that its registry lacks only gets a note */
-  readonly findImage?: FindImage | undefined;
-  /** @default the cluster has no roles */
-  readonly findRole?: FindRole | undefined;
-  /** The plan that the operator has approved, if this one is for its rest. */
-  readonly approved?: Pick<StackPlan, 'changes' | 'evidence'> | undefined;
-  /** @default only the files tell where data is */
-  readonly look?: AskEngines | undefined;
-  /** `EngineInspector.ahead` */
-  readonly lookAhead?: ((questions: readonly EngineQuestion[]) => void) | undefined;
-  /** The volumes whose data a person does without. @default none */
-  readonly skip?: readonly string[] | undefined;
-  /** `undefined`: the cluster has no load balancer. */
-  readonly balancer?: Sighting<BalancerSeen> | undefined;
-  /** `IngressDeployment.secureHosts` */
-  readonly secureHosts?: readonly string[] | undefined;
-  readonly redirects?: IngressDeployment['redirects'];
-  /** @default no volume gets a disk */
-  readonly volumes?: VolumeFacts | undefined;
-  /** For a stack whose files declare no volume, and that needs `volumes` anyway. */
-  readonly readVolumes?: () => Promise<VolumeFacts>;
-  /** Gets what the manager has noted down, before that is judged. */
-  onAnswer?(answer: PlanAnswer): void;
 }
 
 export interface StackNow {
@@ -149,12 +109,6 @@ export interface StackNow {
   /** The newest first. */
   readonly kept: readonly ReleaseRecord[];
 }
-
-/** Whether one of these machines has an image; `undefined` if that is not certain. */
-export type FindImage = (image: string, instanceIds: readonly string[]) => Promise<boolean | undefined>;
-
-/** @returns `undefined` if the cluster has no such role @throws OperateError `NoToken`, AWS's errors */
-export type FindRole = (name: string) => Promise<RoleAccess | undefined>;
 
 export function writtenServices({ changes }: Pick<StackPlan, 'changes'>): readonly StackChange[] {
   return changes.filter(({ kind, verb }) => kind === 'service' && verb !== 'remove');

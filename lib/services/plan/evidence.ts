@@ -4,10 +4,10 @@ import { containerOf, imageOf, nameOf, shortName } from '../docker/service-spec.
 import { withoutDigest } from '../docker/spec-parts.ts';
 import { isBuiltFor } from '../docker/stand-in.ts';
 import type { PlanSource } from '../model/stack-plan.ts';
-import type { PlannedService } from '../rules/adjust-specs.ts';
 import { newInnerPaths } from '../rules/data/keep-disks.ts';
 import { copiedBy, droppedFiles } from '../rules/disks/copy-steps.ts';
 import { eligibleNodes } from '../rules/places.ts';
+import type { PlannedService } from '../rules/rule.ts';
 import { doubtfulVolumes } from '../rules/shared/judge-sharing.ts';
 import { keptPaths } from '../rules/unnamed/mounts.ts';
 import { getsImage } from '../rules/updates/check-images.ts';

@@ -1,5 +1,9 @@
 import { OperateError } from '../../operate/errors.ts';
-import type { PlanAnswer } from '../swarm/answers.ts';
+import { fieldAt } from '../compose/values/tree.ts';
+import { shortName } from '../docker/service-spec.ts';
+import type { PlanSource } from '../model/stack-plan.ts';
+import type { PlannedService } from '../rules/rule.ts';
+import type { DockerWrite, PlanAnswer } from '../swarm/answers.ts';
 
 /** Docker 24 and older read a file without a version as version 1. Newer ones would lose features with it. */
 export const OLD_VERSION = '3.9';
@@ -12,4 +16,15 @@ export function failureOf({ stderr, engineFailed }: PlanAnswer): string {
   if (refusal === undefined) return message;
   const remedy = 'Try again, or check `registries` in the spec (`everswarm docs images`).';
   throw new OperateError('EngineRefused', `the manager can't sign in to a registry: ${refusal}`, remedy);
+}
+
+/** The writes that create or update a service. */
+export const servicesWritten = ({ writes }: PlanAnswer): readonly DockerWrite[] =>
+  writes.filter(({ method, path }) => method === 'POST' && path.startsWith('/services'));
+
+export function plannedServices({ stack, tree }: PlanSource, answer: PlanAnswer): readonly PlannedService[] {
+  return servicesWritten(answer).map(({ body, current }) => {
+    const name = shortName(body?.Name ?? '', stack);
+    return { name, spec: body ?? {}, current: current?.Spec, entry: fieldAt(tree, 'services', name) };
+  });
 }

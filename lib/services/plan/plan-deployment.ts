@@ -1,89 +1,103 @@
 import { isRemark } from '../../base/text/remarks.ts';
-import { loadMemory } from '../../operate/situation.ts';
 import type { Bundle } from '../compose/bundle.ts';
-import { wantAddresses } from '../compose/checks/address-labels.ts';
 import { shortHash } from '../compose/mounts/paths.ts';
 import { endingServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { printCompose } from '../compose/print-compose.ts';
-import { readVolumeFacts } from '../disks/read-facts.ts';
 import { isDue } from '../model/data-return.ts';
 import type { ShownPlan } from '../model/dialogue.ts';
 import type { DeployOptions } from '../model/options.ts';
 import type { DeployOutcome } from '../model/outcome.ts';
-import type { PlannedDeployment, PlannedIngress } from '../model/planned.ts';
-import { type PlanOptions, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import type { StackPlanInput } from '../model/plan-input.ts';
+import { withIntent } from '../model/plan-input.ts';
+import type { PlannedDeployment } from '../model/planned.ts';
+import { type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
-import type { VolumeFacts } from '../model/volume-facts.ts';
-import { hasVolumes } from '../project/check-volume-labels.ts';
 import { sentBy } from '../project/judge-leaks.ts';
 import { checkVersion } from '../project/secrets/check-source.ts';
 import { keepIgnoredFiles } from '../project/secrets/ignored-files.ts';
 import { folderOf } from '../project/secrets/local-secrets.ts';
 import { sharedSecretWarnings } from '../project/secrets/other-stacks.ts';
-import type { PlanAnswer } from '../swarm/answers.ts';
 import { withAnyManager } from '../swarm/session.ts';
-import { imageFinder } from './lookups/find-image.ts';
-import { roleFinder } from './lookups/find-role.ts';
 import { nextRelease } from './next-release.ts';
-import { type DiskRecords, planSnapshots } from './plan-snapshots.ts';
-import { planStack } from './plan-stack.ts';
+import { planSnapshots } from './plan-snapshots.ts';
+import { askForWrites, planOrRefuse } from './plan-stack.ts';
+import { readDeployInput } from './read-input.ts';
 import { readPast } from './record/past.ts';
 import { comingRuns, planRuns } from './record/plan-runs.ts';
 import { refuseDuringRestore, unfinishedRestore } from './stops.ts';
-
-interface Surroundings extends Omit<PlanOptions, 'prune'> {
-  /** `undefined` if no service wants an address. */
-  readonly ingress: PlannedIngress | undefined;
-  readonly records: DiskRecords;
-}
 
 /** Plans a deployment of Compose files. It changes nothing. @throws as `planStack` */
 export async function plan(
   deployment: DeployContext,
   bundle: Bundle,
-  { prune, skip, rerun, commit, files }: DeployOptions,
+  options: DeployOptions,
 ): Promise<PlannedDeployment> {
   await checkVersion(deployment, bundle);
-  const options = { ...(await readSurroundings(deployment, wantsOf(bundle))), prune, skip };
+  const input = await readDeployInput(deployment, bundle, options);
   // A build can outlast the session, or its manager.
-  return await withAnyManager(deployment, async () => {
-    const first = await planWithWarnings(deployment, bundle, options);
-    refuseDuringRestore(first.plan.before, options.volumes);
-    const lacking = await keepIgnoredFiles(first.plan, { inspect: deployment.inspect, folder: folderOf(files), skip });
-    const { order = NO_ORDER } = bundle.results;
-    const past = await readPast(deployment, first.plan, options);
-    const wishes = { past, order, skip, rerun };
-    const { again, accepted, ...unknown } = await planRuns(deployment, first.plan, wishes);
-    const { plan, known } =
-      again.size === 0 ? first : await planWithWarnings(deployment, bundle, { ...options, again });
-    const [id, ending] = [deployment.newId(), endingServices(order)];
-    const kept = { needs: Object.fromEntries(order.needs), unchecked: [...order.unchecked] };
-    // The past belongs to the first history, so a newer release must make the plan stale.
-    const release = nextRelease(
-      { ...plan.before, kept: first.plan.before.kept },
-      {
-        ...{ ...past.intent, id, by: deployment.operator.by, commit, sent: sentBy(bundle), mask: deployment.mask },
-        ...{ changes: plan.changes, orphans: plan.orphans, order: kept },
-        migrations: writtenServices(plan).flatMap(({ name }) => (ending.has(name) ? [`${plan.stack}_${name}`] : [])),
-        runs: [...past.intent.runs, ...accepted, ...comingRuns(plan, id, wishes)],
-        text: printCompose(bundle.tree) + JSON.stringify(kept),
-        ...remarksOf(deployment, plan),
-        hasNews: past.intent.hasNews || accepted.length > 0,
-      },
-    );
-    const stopped = unfinishedRestore(plan.before);
-    const warnings = [...plan.warnings, ...lacking, ...past.warnings, ...unknown.warnings];
-    if (stopped) warnings.push(`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`);
-    const snapshots = planSnapshots(plan, new Set([...ending, ...again.keys()]), options);
-    return { ...options, bundle, known, plan: { ...plan, snapshots, warnings }, release, marks: past.marks };
-  });
+  return await withAnyManager(deployment, () => planRelease(deployment, { bundle, input }, options));
 }
 
-async function planWithWarnings({ session }: DeployContext, bundle: Bundle, options: PlanOptions) {
-  const answers: PlanAnswer[] = [];
-  const plan = await planStack(session, bundle, { ...options, onAnswer: (answer) => void answers.push(answer) });
-  const known = answers.at(-1)?.known;
-  const shared = known === undefined ? [] : await sharedSecretWarnings(session, { bundle, plan, known });
+async function planRelease(
+  deployment: DeployContext,
+  { bundle, input }: Pick<PlannedDeployment, 'bundle' | 'input'>,
+  { skip, rerun, commit, files }: DeployOptions,
+): Promise<PlannedDeployment> {
+  const { cluster } = input;
+  const { order = NO_ORDER } = bundle.results;
+  const first = await planWithWarnings(deployment, bundle, input);
+  refuseDuringRestore(first.plan.before, cluster.volumes);
+  const lacking = await keepIgnoredFiles(first.plan, { inspect: deployment.inspect, folder: folderOf(files), skip });
+
+  // The history may show that a migration must run again. That takes a second plan.
+  const past = await readPast(deployment, first.plan, input);
+  const wishes = { past, order, skip, rerun };
+  const runs = await planRuns(deployment, first.plan, wishes);
+  const withReruns = withIntent(input, { reruns: runs.again });
+  const { plan, known } = runs.again.size === 0 ? first : await planWithWarnings(deployment, bundle, withReruns);
+
+  const id = deployment.newId();
+  const ending = endingServices(order);
+  const keptOrder = { needs: Object.fromEntries(order.needs), unchecked: [...order.unchecked] };
+  // The past belongs to the first history, so a newer release must make the plan stale.
+  const before = { ...plan.before, kept: first.plan.before.kept };
+  const release = nextRelease(before, {
+    ...past.forRelease,
+    id,
+    by: deployment.operator.by,
+    commit,
+    sent: sentBy(bundle),
+    mask: deployment.mask,
+    changes: plan.changes,
+    orphans: plan.orphans,
+    order: keptOrder,
+    migrations: writtenServices(plan).flatMap(({ name }) => (ending.has(name) ? [`${plan.stack}_${name}`] : [])),
+    runs: [...past.forRelease.runs, ...runs.accepted, ...comingRuns(plan, id, wishes)],
+    text: printCompose(bundle.tree) + JSON.stringify(keptOrder),
+    ...remarksOf(deployment, plan),
+    hasNews: past.forRelease.hasNews || runs.accepted.length > 0,
+  });
+
+  const stopped = unfinishedRestore(plan.before);
+  const warnings = [...plan.warnings, ...lacking, ...past.warnings, ...runs.warnings];
+  if (stopped) warnings.push(`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`);
+  const snapshots = planSnapshots(plan, new Set([...ending, ...runs.again.keys()]), cluster);
+  return {
+    input,
+    ingress: cluster.ingress,
+    bundle,
+    known,
+    plan: { ...plan, snapshots, warnings },
+    release,
+    marks: past.marks,
+  };
+}
+
+async function planWithWarnings({ session }: DeployContext, bundle: Bundle, input: StackPlanInput) {
+  const answer = await askForWrites(session, bundle, input);
+  const plan = await planOrRefuse(bundle, answer, input);
+  const { known } = answer;
+  const shared = await sharedSecretWarnings(session, { bundle, plan, known });
   return { plan: { ...plan, warnings: [...shared, ...plan.warnings] }, known };
 }
 
@@ -116,45 +130,4 @@ export function showOnly(
     person.tell(`info: a release of ${plan.stack} has not ended, so the plan may change`);
   person.tell('This was a dry run. Nothing has changed.');
   return { kind: 'written', plan, ingress: undefined, services: [] };
-}
-
-export function wantsOf({ tree }: Bundle) {
-  return { addresses: wantAddresses(tree), volumes: hasVolumes(tree) };
-}
-
-/** Reads what the plan of a stack must know about the cluster. */
-export async function readSurroundings(
-  { operator, prices, looks, ...access }: DeployContext,
-  wants: { readonly addresses: boolean; readonly volumes: boolean },
-): Promise<Surroundings> {
-  const { committed, records } = await loadMemory(operator);
-  const { deployment, spec } = committed;
-  const isPaused = records.pause !== undefined;
-  const ingress =
-    wants.addresses && deployment.ingress ? { deployment: deployment.ingress, spec: spec.ingress ?? {} } : undefined;
-  const secureHosts = ingress?.deployment.secureHosts;
-  let facts: Promise<VolumeFacts> | undefined;
-  const readVolumes = (): Promise<VolumeFacts> => {
-    facts ??= readVolumeFacts(operator, prices());
-    return facts;
-  };
-  const [balancer, volumes] = await Promise.all([
-    ingress && operator.observeBalancer(ingress.deployment, []),
-    wants.volumes ? readVolumes() : undefined,
-  ]);
-  return {
-    ingress,
-    balancer,
-    secureHosts,
-    redirects: ingress?.deployment.redirects,
-    volumes,
-    readVolumes,
-    cluster: spec,
-    records: records.disks,
-    isPaused,
-    findImage: imageFinder(operator),
-    findRole: roleFinder(access, committed),
-    look: looks.look,
-    lookAhead: looks.ahead,
-  };
 }

@@ -1,13 +1,7 @@
-import type { DiskRecord } from '../../cluster/disks/records.ts';
 import { releaseSnapshotDays } from '../../spec/settings/disks.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
-import {
-  type PlannedSnapshots,
-  type PlanOptions,
-  type StackChange,
-  type StackPlan,
-  writtenServices,
-} from '../model/stack-plan.ts';
+import type { ClusterFacts, DiskRecords } from '../model/plan-input.ts';
+import { type PlannedSnapshots, type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import { deletedBy, isCopyStep } from '../rules/disks/copy-steps.ts';
 import { outlineOf, volumesOf } from '../swarm/specs/mounts.ts';
 import { releaseStepOf } from './release-steps.ts';
@@ -20,13 +14,13 @@ import { releaseStepOf } from './release-steps.ts';
 export function planSnapshots(
   plan: StackPlan,
   migrations: ReadonlySet<string>,
-  { cluster, records }: Pick<PlanOptions, 'cluster'> & { readonly records: DiskRecords },
+  { spec: clusterSpec, diskRecords }: Pick<ClusterFacts, 'spec' | 'diskRecords'>,
 ): PlannedSnapshots | undefined {
-  const days = cluster && releaseSnapshotDays(cluster);
+  const days = releaseSnapshotDays(clusterSpec);
   const written = writtenServices(plan);
   const disksOf = (specs: readonly (ServiceSpec | undefined)[]) =>
     volumesOf(specs.flatMap((spec) => (spec === undefined ? [] : outlineOf(spec)))).filter(
-      (volume) => usedDisk(records, volume) !== undefined,
+      (volume) => usedDisk(diskRecords, volume) !== undefined,
     );
   const reasonOf = (change: StackChange): readonly string[] => {
     const { name, verb, spec, differences } = change;
@@ -42,8 +36,6 @@ export function planSnapshots(
   const required = disksOf(written.map(({ spec }) => spec).filter((spec) => deletedBy(spec).length > 0));
   return { volumes: volumes.toSorted(), before, days, ...(required.length > 0 && { required }) };
 }
-
-export type DiskRecords = ReadonlyMap<string, DiskRecord> | undefined;
 
 /** A disk that was never used has no data. */
 export function usedDisk(records: DiskRecords, volume: string): string | undefined {

@@ -3,16 +3,19 @@ import type { Bundle } from '../compose/bundle.ts';
 import { printCompose } from '../compose/print-compose.ts';
 import { assertNoProblems } from '../compose/problems.ts';
 import { fieldAt, fieldsOf, textOf, textTree, withFields } from '../compose/values/tree.ts';
-import type { PlanOptions, ServiceProblem, StackPlan } from '../model/stack-plan.ts';
+import type { StackPlanInput } from '../model/plan-input.ts';
+import type { PlanSource, ServiceProblem, StackPlan } from '../model/stack-plan.ts';
 import { hasHome } from '../rules/places.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import { askForPlan, readKnown } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
 import { mostReplicas } from '../swarm/specs/scaling-of.ts';
 import { checkAgainstSwarm } from './checks/check-swarm.ts';
+import type { JudgedPlan } from './decide-plan.ts';
+import { decidePlan } from './decide-plan.ts';
+import { gatherPlanFacts } from './gather-facts.ts';
 import { withoutKnownFiles } from './known-files.ts';
 import { failureOf, OLD_VERSION } from './plan-answer.ts';
-import { planOf } from './plan-changes.ts';
 import { setAside } from './refusal.ts';
 
 /** Docker reports one error of a file at a time. A person fixes a few at once. */
@@ -23,10 +26,38 @@ const MOST_PROBLEMS = 10;
  * stand-in for the engine, which only notes down the writes.
  * @throws SpecError with all problems of the Compose files; OperateError, SessionError
  */
-export async function planStack(session: ManagerSession, bundle: Bundle, options: PlanOptions): Promise<StackPlan> {
+export async function planStack(session: ManagerSession, bundle: Bundle, input: StackPlanInput): Promise<StackPlan> {
+  const answer = await askForWrites(session, bundle, input);
+  return await planOrRefuse(bundle, answer, input);
+}
+
+/** Plans the writes that Docker has made of Compose files. @throws SpecError with all problems of the files */
+export async function planOrRefuse(bundle: Bundle, answer: PlanAnswer, input: StackPlanInput): Promise<StackPlan> {
+  const { plan, problems } = await planOf(bundle, answer, input);
+  for (const problem of problems) report(bundle, problem);
+  assertNoProblems(bundle.problems);
+  return plan;
+}
+
+/** The planner of all four commands: it gathers the facts, and then decides. @throws OperateError, AWS's errors */
+export async function planOf(source: PlanSource, answer: PlanAnswer, input: StackPlanInput): Promise<JudgedPlan> {
+  const facts = await gatherPlanFacts(source, answer, input);
+  return decidePlan(input.intent, facts);
+}
+
+/**
+ * Asks a manager what Docker would write. The answer lacks the fields that Docker refuses. They become problems of the
+ * bundle, so `planOrRefuse` must follow.
+ * @throws as `planStack`
+ */
+export async function askForWrites(
+  session: ManagerSession,
+  bundle: Bundle,
+  input: StackPlanInput,
+): Promise<PlanAnswer> {
   if (bundle.problems.all.length > 0) {
     // Docker would only repeat them. But the Swarm may know others.
-    checkAgainstSwarm(bundle, await readKnown(session), options);
+    checkAgainstSwarm(bundle, await readKnown(session), input);
     assertNoProblems(bundle.problems);
   }
   const { cargo, tree: lean } = await withoutKnownFiles(session, bundle);
@@ -35,18 +66,12 @@ export async function planStack(session: ManagerSession, bundle: Bundle, options
   for (let attempt = 0; ; attempt++) {
     const versioned = version === undefined ? tree : withFields(tree, { version: textTree(version, tree.place) });
     const compose = printCompose(versioned);
-    const answer = await askForPlan(session, { ...bundle, cargo, compose, prune: options.prune });
+    const answer = await askForPlan(session, { ...bundle, cargo, compose, prune: input.intent.prune });
     if (attempt === 0) {
-      checkAgainstSwarm(bundle, answer.known, options);
+      checkAgainstSwarm(bundle, answer.known, input);
       reportFrozen(bundle, answer);
     }
-    if (answer.exitCode === 0) {
-      options.onAnswer?.(answer);
-      const { plan, problems } = await planOf(bundle, answer, options);
-      for (const problem of problems) report(bundle, problem);
-      assertNoProblems(bundle.problems);
-      return plan;
-    }
+    if (answer.exitCode === 0) return answer;
     const message = failureOf(answer);
     if (version === undefined && message.startsWith('unsupported Compose file version')) {
       version = OLD_VERSION;

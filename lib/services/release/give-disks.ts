@@ -10,10 +10,11 @@ export async function giveDisks({ operator, person }: DeployContext, planned: Pl
     newDisks.flatMap((volume) => (owner ? [{ volume, owner, home: wishOf(outlineOf(spec), volume)?.home }] : [])),
   );
   if (disks.length === 0) return;
-  const facts = planned.volumes ?? (await planned.readVolumes?.());
+  const { cluster, lookups } = planned.input;
+  const facts = cluster.volumes ?? (await lookups.readVolumes());
   for (const [home, own] of Map.groupBy(disks, (disk) => disk.home)) {
     const owners = Object.fromEntries(own.map(({ volume, owner }) => [volume, owner]));
-    const machine = facts?.homes.find(({ logicalId }) => logicalId === home)?.instanceId;
+    const machine = facts.homes.find(({ logicalId }) => logicalId === home)?.instanceId;
     const noting = machine && onMachine(operator, machine, (session) => noteOwners(session, owners).then(() => true));
     if (noting && (await noting.catch(unlessRefused))) continue;
     const found = `${home} did not answer, so ${Object.keys(owners).join(' and ')} may belong to root`;

@@ -12,8 +12,9 @@ import { ONE_COMMAND_LABEL } from '../docker/service-spec.ts';
 import { readStack } from '../follow/follow-stack.ts';
 import { failuresOf } from '../follow/progress.ts';
 import type { Dialogue } from '../model/dialogue.ts';
-import type { PlanOptions, StackPlan } from '../model/stack-plan.ts';
+import type { StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
+import type { VolumeFacts } from '../model/volume-facts.ts';
 import { runDocker } from '../swarm/manager.ts';
 import { type ManagerSession, withAnyManager } from '../swarm/session.ts';
 import { outlineOf, volumesOf, wishOf } from '../swarm/specs/mounts.ts';
@@ -23,7 +24,7 @@ const POLL_MS = 2_000;
 const RECENT_MS = 120_000;
 
 /** The wishes of a plan for disks that exist, and are smaller. */
-export function growingDisks({ changes }: Pick<StackPlan, 'changes'>, facts: PlanOptions['volumes']): DiskWish[] {
+export function growingDisks({ changes }: Pick<StackPlan, 'changes'>, facts: VolumeFacts | undefined): DiskWish[] {
   const services = changes.flatMap(({ kind, spec }) => (kind === 'service' && spec ? [outlineOf(spec)] : []));
   return volumesOf(services).flatMap((volume) => {
     const record = facts?.records.get(volume);

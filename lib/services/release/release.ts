@@ -13,7 +13,8 @@ import { StackReadiness } from '../follow/readiness.ts';
 import { roomFinder } from '../follow/room.ts';
 import type { DeployOptions } from '../model/options.ts';
 import type { DeployOutcome } from '../model/outcome.ts';
-import type { PlannedDeployment, PlannedIngress } from '../model/planned.ts';
+import type { PlannedIngress } from '../model/plan-input.ts';
+import type { PlannedDeployment } from '../model/planned.ts';
 import { isEveryday, type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import { type DeployContext, waitingFor } from '../model/tools.ts';
 import { isCopyStep } from '../rules/disks/copy-steps.ts';
@@ -67,7 +68,8 @@ export async function release(
   return { ...begun, stopped, snapshotIds };
 }
 
-async function growFirst(deployment: DeployContext, { plan, volumes, isPaused }: PlannedDeployment, timeout: number) {
+async function growFirst(deployment: DeployContext, { plan, input }: PlannedDeployment, timeout: number) {
+  const { volumes, isPaused } = input.cluster;
   const { stack } = plan;
   const wishes = growingDisks(plan, volumes);
   if (wishes.length === 0 || isPaused) return;

@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { OperateError } from '../../operate/errors.ts';
+import { withIntent } from '../model/plan-input.ts';
 import type { PlannedStack } from '../model/planned.ts';
 import { labelOf, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import { planStack } from '../plan/plan-stack.ts';
@@ -114,7 +115,7 @@ export async function planRest(
   made: readonly string[],
 ): Promise<StackPlan> {
   const plan = await ('bundle' in planned
-    ? planStack(session, planned.bundle, { ...planned, approved: planned.plan })
+    ? planStack(session, planned.bundle, withIntent(planned.input, { approved: planned.plan }))
     : planned.planRest());
   const rest = { ...plan, changes: plan.changes.filter((change) => !made.includes(labelOf(change))) };
   refuseOthers(rest, new Set(planned.plan.changes.map(identityOf)));

@@ -7,18 +7,18 @@ import { networksOf, type ServiceSpec } from '../docker/service-spec.ts';
 import { forTasks, onlyTemplate } from '../docker/spec-parts.ts';
 import { networkNames } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
-import type { ChangeRule, PlannedService, RuleContext } from './adjust-specs.ts';
+import type { PlannedService, RuleContext, ServiceRule } from './rule.ts';
 
 /** A setting that `deploy` adds, although the files don't ask for it. */
 export interface ServiceDefault {
   /** `tasks`: Swarm replaces the service's tasks. `write`: anything in its spec changes. */
   readonly waitsFor: 'tasks' | 'write';
   /** The spec with as much of this default as the running service has. */
-  keep(service: PlannedService & { readonly current: ServiceSpec }, around: RuleContext): ServiceSpec;
+  keep(service: PlannedService & { readonly current: ServiceSpec }, context: RuleContext): ServiceSpec;
   /** Gives the default to a service that is new, or that changes anyway. */
-  readonly add: ChangeRule;
+  readonly add: ServiceRule;
   /** For all other services, e.g. a warning. It must not replace tasks. @default nothing happens */
-  readonly meanwhile?: ChangeRule;
+  readonly meanwhile?: ServiceRule;
 }
 
 const PARTS = {
@@ -40,16 +40,16 @@ export function changes(
 
 /** Leaves a running service its default. One that waits for `tasks` needs this before any rule compares two specs. */
 export function keepDefault({ keep }: ServiceDefault) {
-  return ({ current, ...service }: PlannedService, around: RuleContext): { readonly spec: ServiceSpec } => ({
-    spec: current === undefined ? service.spec : keep({ ...service, current }, around),
+  return ({ current, ...service }: PlannedService, context: RuleContext): { readonly spec: ServiceSpec } => ({
+    spec: current === undefined ? service.spec : keep({ ...service, current }, context),
   });
 }
 
 /** Decides whether a service gets a default now. */
-export function addWhenDue(one: ServiceDefault): ChangeRule {
-  return (service, change, around) => {
-    const { spec } = one.waitsFor === 'tasks' ? service : keepDefault(one)(service, around);
-    if (changes(one.waitsFor, { ...service, spec }, around)) return one.add(service, change, around);
-    return { spec, ...one.meanwhile?.({ ...service, spec }, change, around) };
+export function addWhenDue(one: ServiceDefault): ServiceRule {
+  return (service, context) => {
+    const { spec } = one.waitsFor === 'tasks' ? service : keepDefault(one)(service, context);
+    if (changes(one.waitsFor, { ...service, spec }, context)) return one.add(service, context);
+    return { spec, ...one.meanwhile?.({ ...service, spec }, context) };
   };
 }

@@ -1,7 +1,7 @@
 /**
- * The rules that every plan of `deploy` and `rollback` passes, in their order. They are pure. Each one can change a
- * service's spec, add a line or a warning to the plan, or refuse the deployment. `planOf` is their only caller, and both
- * commands write only the changes of a plan.
+ * The rules that every plan passes, in their order. They are pure. Each one can change a service's spec, add a line or
+ * a warning to the plan, or refuse the deployment. `decidePlan` is their only caller. `deploy`, `rollback`, `restart` and
+ * `scale` write only the changes of a plan.
  *
  * "Safety" names the guarantees in docs/reliability.md. Five other places complete them:
  * - `applyPlan` writes only what the person has approved, also when it must plan again.
@@ -11,9 +11,7 @@
  * - `withSecrets` reads the store of a stack that has a record, or stops (Safety 36).
  */
 
-import type { Service, ServiceSpec } from '../docker/service-spec.ts';
-import type { Adjustment, ChangeRule, PlannedService, RuleContext, RuleResult, TaskChange } from './adjust-specs.ts';
-import { changeOf } from './change.ts';
+import type { ServiceSpec } from '../docker/service-spec.ts';
 import { judgeEnd } from './data/before-end.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
 import { keepDisks } from './data/keep-disks.ts';
@@ -27,6 +25,7 @@ import { addWhenDue, keepDefault, type ServiceDefault } from './defaults.ts';
 import { adjustVolumes } from './disks/adjust-disks.ts';
 import { copyCommand } from './disks/copy-steps.ts';
 import { adjustFolders } from './disks/mounted-folders.ts';
+import type { PlannedService, RuleContext, RuleResult, ServiceRule } from './rule.ts';
 import { adjustAdditions } from './settings/adjust-additions.ts';
 import { recordReading } from './settings/adjust-variables.ts';
 import { checkJobs } from './settings/check-jobs.ts';
@@ -39,10 +38,10 @@ import { keepValues } from './settings/keep-values.ts';
 import { runOnce, stayFinished } from './settings/run-once.ts';
 import { boundLastTask } from './shared/end-sharing.ts';
 import { judgeSharing } from './shared/judge-sharing.ts';
-import type { SwarmSituation } from './situation.ts';
 import { diskDefaults } from './start/disk-defaults.ts';
 import { earlyChecks } from './start/early-checks.ts';
 import { ownName } from './start/own-name.ts';
+import { taskChangeOf } from './task-change.ts';
 import { keepUnnamed } from './unnamed/keep-unnamed.ts';
 import { checkIdentity } from './updates/check-engine.ts';
 import { checkProcessor } from './updates/check-images.ts';
@@ -52,7 +51,7 @@ import { safeUpdates } from './updates/safe-updates.ts';
 import { tryAgain } from './updates/try-again.ts';
 
 /** What the files mean for this cluster. The later rules judge the result. */
-const MEANING: readonly Adjustment[] = [
+const MEANING: readonly ServiceRule[] = [
   keepUnnamed, // Safety 30: the data of a new service gets a disk
   keepNumber,
   keepPublishedPorts,
@@ -78,7 +77,7 @@ const TASK_DEFAULTS: readonly ServiceDefault[] = [
   diskOwners,
 ];
 
-const DISKS: readonly Adjustment[] = [
+const DISKS: readonly ServiceRule[] = [
   keepDisks, // Safety 28: a running service keeps its disk
   takeOver, // Safety 28 for a service with a new name
   oneWriter, // Safety 29: two stacks don't write to one disk
@@ -86,61 +85,48 @@ const DISKS: readonly Adjustment[] = [
 ];
 
 /** These must know whether tasks end, so they follow every rule that can cause this. */
-const TASKS: readonly ChangeRule[] = [
+const TASKS: readonly ServiceRule[] = [
   ...TASK_DEFAULTS.map(addWhenDue),
-  (service, _, around) => ({ needsSecondLook: needsSecondLook(service, around) }), // Safety 30
+  (service, context) => ({ needsSecondLook: needsSecondLook(service, context) }), // Safety 30
   keepData, // Safety 31: no task ends with data that has no disk
   judgeSharing,
   warnOfHiddenFiles,
 ];
 
-/**
- * @param asked what Docker made of the files
- * @param running the services that the stack has now
- */
-export function rulesOf(
-  situation: SwarmSituation,
-  asked: readonly PlannedService[],
-  running: readonly Service[],
-): readonly Adjustment[] {
-  const withChange =
-    (rule: ChangeRule): Adjustment =>
-    (service, around) =>
-      rule(service, changeOf(service, around, { ...situation, asked }), around);
-  return [
-    ...MEANING,
-    ...TASK_DEFAULTS.map(keepDefault),
-    ...DISKS.map(untilApproved),
-    adjustAdditions,
-    checkVersions,
-    checkFirstStart,
-    checkFormerSecrets,
-    checkJobs,
-    checkRoleMachines,
-    tryAgain(situation),
-    makeRoom(situation, running),
-    ...TASKS.map(withChange),
-    // The spec is complete, so these can tell how Swarm should replace the tasks, and whether it can.
-    withChange(addWhenDue(safeUpdates(situation))),
-    checkIdentity,
-    checkProcessor(situation),
-  ];
-}
+export const SERVICE_RULES: readonly ServiceRule[] = [
+  ...MEANING,
+  ...TASK_DEFAULTS.map(keepDefault),
+  ...DISKS.map(untilApproved),
+  adjustAdditions,
+  checkVersions,
+  checkFirstStart,
+  checkFormerSecrets,
+  checkJobs,
+  checkRoleMachines,
+  tryAgain,
+  makeRoom,
+  ...TASKS,
+  // The spec is complete, so these can tell how Swarm should replace the tasks, and whether it can.
+  addWhenDue(safeUpdates),
+  checkIdentity,
+  checkProcessor,
+];
 
 /** The rest of an approved plan was judged as a whole. */
-function untilApproved(rule: Adjustment): Adjustment {
-  return (service, around) => (around.options.approved === undefined ? rule(service, around) : {});
+function untilApproved(rule: ServiceRule): ServiceRule {
+  return (service, context) => (context.intent.approved === undefined ? rule(service, context) : {});
 }
 
-function keepData({ name, spec, current }: PlannedService, change: TaskChange, around: RuleContext): RuleResult {
-  if (current === undefined || around.options.approved !== undefined) return {};
-  const verdict = judgeEnd({ name, spec, current }, change, around);
+function keepData(service: PlannedService, context: RuleContext): RuleResult {
+  const { name, spec, current } = service;
+  if (current === undefined || context.intent.approved !== undefined) return {};
+  const verdict = judgeEnd({ name, spec, current }, taskChangeOf(service, context), context);
   return { ...verdict, risks: verdict.warnings ?? [] };
 }
 
 /** Safety 31 for a service that `--prune` removes. */
-export function judgeRemoval(name: string, current: ServiceSpec, around: RuleContext): RuleResult {
-  const tasks = around.options.approved === undefined ? (around.evidence?.tasks.get(name) ?? []) : [];
+export function judgeRemoval(name: string, current: ServiceSpec, context: RuleContext): RuleResult {
+  const tasks = context.intent.approved === undefined ? (context.evidence.tasks.get(name) ?? []) : [];
   const change = { asked: current, image: undefined, tasks, getsTasks: false, endsTasks: true, rollsBack: false };
-  return judgeEnd({ name, current, spec: undefined }, change, around);
+  return judgeEnd({ name, current, spec: undefined }, change, context);
 }

@@ -1,5 +1,5 @@
 import type { ServiceProblem } from '../model/stack-plan.ts';
-import type { RuleContext, RuleResult } from './adjust-specs.ts';
+import type { RuleContext, RuleResult } from './rule.ts';
 
 /** The words of several verdicts on one service. */
 export function together(all: readonly RuleResult[]): RuleResult {
@@ -15,11 +15,11 @@ export function together(all: readonly RuleResult[]): RuleResult {
  */
 export function refusedUnlessSkipped(
   volume: string,
-  { options, tree }: RuleContext,
+  { intent, tree }: RuleContext,
   accepted: RuleResult,
   { consent: when = 'To continue without that data', ...problem }: ServiceProblem & { readonly consent?: string },
 ): RuleResult {
-  if (options.skip?.includes(volume)) return accepted;
+  if (intent.skip.includes(volume)) return accepted;
   const consent = `${when}, add \`--skip ${volume}\` to the command`;
   // A rollback has no files to change, and shows only what was found.
   if (tree === undefined) return { problems: [{ ...problem, found: `${problem.found}. ${consent}` }] };

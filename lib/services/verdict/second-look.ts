@@ -16,10 +16,10 @@ import { outlineOf } from '../swarm/specs/mounts.ts';
 export async function lookAgain(session: ManagerSession, planned: PlannedStack): Promise<readonly string[]> {
   const { plan, bundle } = planned;
   const names = plan.changes.flatMap(({ name, watch }) => (watch?.needsSecondLook ? [name] : []));
-  if (names.length === 0 || planned.look === undefined) return [];
+  if (names.length === 0) return [];
   let again: StackPlan;
   try {
-    again = await planStack(session, bundle, planned);
+    again = await planStack(session, bundle, planned.input);
   } catch (error) {
     if (!mayPass(error) && !(error instanceof SpecError)) throw error;
     return [`can't check where ${names.join(', ')} keeps data; run \`everswarm doctor\``];

@@ -7,7 +7,8 @@ import { copyOutOf, foldersNamed, withFolders } from '../../../lib/services/disk
 import { refuseOtherData } from '../../../lib/services/disks/keep/other-data.ts';
 import { planKeep } from '../../../lib/services/disks/keep/plan-keep.ts';
 import { rewriteServices } from '../../../lib/services/disks/keep/rewrite.ts';
-import type { PlanOptions, StackPlan } from '../../../lib/services/model/stack-plan.ts';
+import type { StackPlanInput } from '../../../lib/services/model/plan-input.ts';
+import type { StackPlan } from '../../../lib/services/model/stack-plan.ts';
 import { nextRelease } from '../../../lib/services/plan/next-release.ts';
 import { planStack } from '../../../lib/services/plan/plan-stack.ts';
 import { planReturn } from '../../../lib/services/plan/rollback/plan-return.ts';
@@ -21,6 +22,8 @@ import type { ManagerSession } from '../../../lib/services/swarm/session.ts';
 import { readUsers } from '../../../lib/services/swarm/volume-users.ts';
 import { lookAgain } from '../../../lib/services/verdict/second-look.ts';
 import { SpecError } from '../../../lib/spec/error.ts';
+import type { InputChoices } from '../../lib/services/plan-input.ts';
+import { inputWith } from '../../lib/services/plan-input.ts';
 import { isInside, mountFor, pathsIn, read } from './model/container.ts';
 import { builtImage } from './model/images.ts';
 import { lookOf } from './model/look.ts';
@@ -78,19 +81,20 @@ export class Commands {
       const { prune, skip } = deployment;
       const files = await this.#read(deployment);
       const volumes = hasVolumes(files.tree) ? this.#swarm.facts() : undefined;
-      const options = this.#options('deploy', { prune, skip, volumes });
-      const bundle = await this.#build(files, deployment, options);
-      const plan = await planStack(this.#session, bundle, options);
+      const input = this.#input('deploy', { prune, skip, volumes });
+      const bundle = await this.#build(files, deployment, input);
+      const plan = await planStack(this.#session, bundle, input);
       const warnings = await this.#apply(plan);
-      return [...warnings, ...(await lookAgain(this.#session, { ...options, bundle, plan }))];
+      if (input.intent.isBeforeBuild) return warnings;
+      return [...warnings, ...(await lookAgain(this.#session, { input, bundle, plan }))];
     });
   }
 
   rollBack(stack: string, skip: readonly string[]): Promise<Outcome> {
     return this.#run(async () => {
       const target = await readTarget(this.#session, { stack });
-      const options = this.#options('rollback', { prune: true, skip, volumes: this.#swarm.facts() });
-      return await this.#apply(await planReturn(this.#session, target, options), target.holder.number);
+      const input = this.#input('rollback', { prune: true, skip, volumes: this.#swarm.facts() });
+      return await this.#apply(await planReturn(this.#session, target, { input }), target.holder.number);
     });
   }
 
@@ -135,11 +139,11 @@ export class Commands {
     return this.#seams.bundle?.(bundle) ?? bundle;
   }
 
-  async #build(bundle: Bundle, { stack, project }: Deployment, options: PlanOptions): Promise<Bundle> {
+  async #build(bundle: Bundle, { stack, project }: Deployment, input: StackPlanInput): Promise<Bundle> {
     const { builds } = bundle.results;
     if (builds === undefined) return bundle;
     const { needs } = await surveyStack(this.#session, bundle, {
-      ...options,
+      input,
       builds,
       mode: 'missing',
       uri: REPOSITORY,
@@ -150,7 +154,13 @@ export class Commands {
     return withImages(bundle, new Map(needs.map(({ service }) => [service, nameFor(service)])));
   }
 
-  #options(command: Command, given: PlanOptions): PlanOptions {
+  /** A seam that takes `look` away gets a plan that asks no engine, like the one before a build. */
+  #input(command: 'deploy' | 'rollback', given: InputChoices): StackPlanInput {
+    const choices = this.#options(command, given);
+    return inputWith({ ...choices, command, isBeforeBuild: choices.look === undefined });
+  }
+
+  #options(command: Command, given: InputChoices): InputChoices {
     const real = { ...given, look: lookOf(this.#swarm), readVolumes: async () => this.#swarm.facts() };
     return this.#seams.options?.(real, command) ?? real;
   }

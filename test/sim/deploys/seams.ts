@@ -1,8 +1,9 @@
 import type { Bundle } from '../../../lib/services/compose/bundle.ts';
 import { type ServiceSpec, withValue } from '../../../lib/services/docker/service-spec.ts';
-import type { PlanOptions, StackPlan } from '../../../lib/services/model/stack-plan.ts';
+import type { StackPlan } from '../../../lib/services/model/stack-plan.ts';
 import { KNOWN } from '../../../lib/services/swarm/answers.ts';
 import { textAt } from '../../lib/services/json-paths.ts';
+import type { InputChoices } from '../../lib/services/plan-input.ts';
 import type { Answer } from './model/manager.ts';
 import { NAMESPACE } from './model/stack-deploy.ts';
 
@@ -11,7 +12,7 @@ export type Command = 'deploy' | 'rollback' | 'keep';
 /** Where a planted bug or an older release differs from the product, which has no switches for them. */
 export interface Seams {
   bundle?(real: Bundle): Bundle;
-  options?(real: PlanOptions, command: Command): PlanOptions;
+  options?(real: InputChoices, command: Command): InputChoices;
   answer?(real: Answer): Answer;
   plan?(real: StackPlan): StackPlan;
   /** Changes the text of a refusal. */

@@ -1,7 +1,7 @@
 import { shortList } from '../../../base/text/few.ts';
 import { type AddressOverview, exampleOf } from '../../../operate/addresses/address-overview.ts';
 import { type DnsHost, nameIn, recordOf, recordsFor, seeHosts } from '../../../operate/addresses/dns-records.ts';
-import type { PlannedIngress } from '../../../services/model/planned.ts';
+import type { PlannedIngress } from '../../../services/model/plan-input.ts';
 import { domainFor } from '../../../spec/settings/ingress.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';

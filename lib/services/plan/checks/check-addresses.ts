@@ -8,7 +8,7 @@ import type { Bundle } from '../../compose/bundle.ts';
 import { addressLabelsOf } from '../../compose/checks/address-labels.ts';
 import { portsOf } from '../../compose/ports.ts';
 import { fieldAt, fieldsOf, itemsOf, type Tree, textOf } from '../../compose/values/tree.ts';
-import type { PlanOptions } from '../../model/stack-plan.ts';
+import type { StackPlanInput } from '../../model/plan-input.ts';
 import { addressedServiceOf, addressLabels } from '../../swarm/addressed-service.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
 
@@ -17,15 +17,14 @@ const CHOSEN_BY_SWARM = 30_000;
 /** Later than any service that exists. */
 const NOT_CREATED = Number.MAX_SAFE_INTEGER / 2;
 
-/**
- * Reports labels of the files' services that can't give them an address, also because another service has it.
- * @param balancer `undefined`: the cluster has none
- */
+/** Reports labels of the files' services that can't give them an address, also because another service has it. */
 export function checkAddresses(
   { tree, stack, problems }: Pick<Bundle, 'tree' | 'stack' | 'problems'>,
   known: Pick<SwarmInventory, 'addressed'>,
-  { prune, balancer, secureHosts, redirects }: PlanOptions,
+  { intent, cluster }: StackPlanInput,
 ): void {
+  const { balancer, ingress } = cluster;
+  const { secureHosts, redirects } = ingress?.deployment ?? {};
   const declared = [...fieldsOf(tree.fields.get('services'))].map(([key, service]) => {
     return { key, service, name: `${stack}_${key}`, labels: addressLabelsOf(service) };
   });
@@ -33,7 +32,7 @@ export function checkAddresses(
   if (wanted.length === 0) return;
   const existing = known.addressed.flatMap((service) => addressedServiceOf(service) ?? []);
   const others = existing.filter(
-    ({ name }) => !declared.some((own) => own.name === name) && !(prune && name.startsWith(`${stack}_`)),
+    ({ name }) => !declared.some((own) => own.name === name) && !(intent.prune && name.startsWith(`${stack}_`)),
   );
   const own = wanted.map(({ name, service, labels }, index): AddressedService => {
     const { id = name, createdAt = NOT_CREATED + index } = existing.find((one) => one.name === name) ?? {};

@@ -2,7 +2,7 @@ import type { Bundle } from '../../compose/bundle.ts';
 import { clash, type DeclaredPort } from '../../compose/checks/check-ports.ts';
 import { portKey } from '../../compose/ports.ts';
 import { fieldsOf } from '../../compose/values/tree.ts';
-import type { PlanOptions } from '../../model/stack-plan.ts';
+import type { StackPlanInput } from '../../model/plan-input.ts';
 import { externalsOf } from '../../project/externals.ts';
 import { checkSource } from '../../project/secrets/check-source.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
@@ -15,9 +15,9 @@ const CREATE = {
 } as const;
 
 /** Reports what the files need and the Swarm lacks, and ports that other services have. */
-export function checkAgainstSwarm(bundle: Bundle, known: SwarmInventory, options: PlanOptions): void {
+export function checkAgainstSwarm(bundle: Bundle, known: SwarmInventory, input: StackPlanInput): void {
   checkSource(bundle, known);
-  const { prune } = options;
+  const { prune } = input.intent;
   const { problems, ports, stack, tree } = bundle;
   const names = { ...known, networks: known.networks.map(({ name }) => name) };
   for (const { section, key, name, entry } of externalsOf(bundle)) {
@@ -33,7 +33,7 @@ export function checkAgainstSwarm(bundle: Bundle, known: SwarmInventory, options
     if (prune && owner.service.startsWith(`${stack}_`)) continue;
     problems.add(port.entry.place, port.path, undefined, ...takenBy(port, owner.service, stack));
   }
-  checkAddresses(bundle, known, options);
+  checkAddresses(bundle, known, input);
 }
 
 function takenBy(port: DeclaredPort, owner: string, stack: string): readonly [found: string, remedy: string] {

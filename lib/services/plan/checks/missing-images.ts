@@ -3,8 +3,9 @@ import { isPullLimit, PULL_LIMIT } from '../../docker/pull-limit.ts';
 import { imageOf } from '../../docker/service-spec.ts';
 import { withoutDigest } from '../../docker/spec-parts.ts';
 import { isNotBuilt } from '../../docker/stand-in.ts';
-import type { FindImage, ServiceProblem } from '../../model/stack-plan.ts';
-import type { PlannedService } from '../../rules/adjust-specs.ts';
+import type { FindImage } from '../../model/plan-input.ts';
+import type { ServiceProblem } from '../../model/stack-plan.ts';
+import type { PlannedService } from '../../rules/rule.ts';
 import { hasNewImage } from '../../rules/updates/check-images.ts';
 import type { SwarmFacts } from '../../swarm/answers.ts';
 
@@ -19,17 +20,26 @@ function asksOnlyMirror(engine: SwarmFacts['engine'], image: string): boolean {
   return engine?.hasMirrors === true && Number.parseInt(engine.version, 10) < 25 && !namesRegistry;
 }
 
-/** Refuses a new image that its registry reports missing and that no machine has. */
-export async function missingImage(
-  service: PlannedService,
+/** The new images that their registry reports missing and that no machine has. */
+export async function findMissingImages(
+  services: readonly PlannedService[],
   { unresolved, nodes, engine }: SwarmFacts,
   findImage: FindImage,
-): Promise<readonly ServiceProblem[]> {
-  const image = imageOf(service.spec);
-  if (!hasNewImage(service) || unresolved[image]?.status !== NOT_FOUND || asksOnlyMirror(engine, image)) return [];
-  if (isNotBuilt(image)) return [];
+): Promise<ReadonlySet<string>> {
   const machines = nodes.flatMap(({ hostname, isReady }) => (isReady ? [hostname] : []));
-  if ((await findImage(image, machines)) !== false) return [];
+  const missing = new Set<string>();
+  for (const { spec } of services.filter(hasNewImage)) {
+    const image = imageOf(spec);
+    const registryLacksIt = unresolved[image]?.status === NOT_FOUND && !asksOnlyMirror(engine, image);
+    if (!registryLacksIt || isNotBuilt(image)) continue;
+    if ((await findImage(image, machines)) === false) missing.add(image);
+  }
+  return missing;
+}
+
+export function refuseMissingImage(service: PlannedService, missing: ReadonlySet<string>): readonly ServiceProblem[] {
+  const image = imageOf(service.spec);
+  if (!hasNewImage(service) || !missing.has(image)) return [];
   const found = 'is not in its registry, and no machine has it';
   return [{ path: ['image'], value: image, found, remedy: 'a name and tag that exist, or push the image first' }];
 }

@@ -1,6 +1,6 @@
 import { batchesOf } from '../../../aws/calls/in-batches.ts';
 import type { Operator } from '../../../operate/operator.ts';
-import type { FindImage } from '../../model/stack-plan.ts';
+import type { FindImage } from '../../model/plan-input.ts';
 import { INSTANCE_ID } from '../../swarm/leftovers.ts';
 import { runDocker } from '../../swarm/manager.ts';
 import { onMachine } from '../../swarm/session.ts';

@@ -5,7 +5,7 @@ import { OperateError } from '../../../operate/errors.ts';
 import { bucketVariable } from '../../../spec/settings/roles.ts';
 import type { CommittedSpec } from '../../../spec/spec.ts';
 import type { ServiceSpec } from '../../docker/service-spec.ts';
-import type { FindRole } from '../../model/stack-plan.ts';
+import type { FindRole } from '../../model/plan-input.ts';
 import type { ClusterAccess } from '../../model/tools.ts';
 import type { RoleAccess } from '../../swarm/specs/role-variables.ts';
 
@@ -31,10 +31,10 @@ export function roleFinder(
 /** The roles that these services name, and that the cluster has. */
 export async function rolesOf(
   services: readonly { readonly spec: ServiceSpec }[],
-  findRole: FindRole | undefined,
+  findRole: FindRole,
 ): Promise<ReadonlyMap<string, RoleAccess>> {
   const names = new Set(services.flatMap(({ spec }) => spec.Labels?.[ROLE_LABEL] ?? []));
-  const found = await Promise.all([...names].map(async (name) => ({ name, access: await findRole?.(name) })));
+  const found = await Promise.all([...names].map(async (name) => ({ name, access: await findRole(name) })));
   return new Map(found.flatMap(({ name, access }) => (access === undefined ? [] : [[name, access]])));
 }
 

@@ -8,6 +8,7 @@ import { OperateError } from '../../../operate/errors.ts';
 import { loadMemory } from '../../../operate/situation.ts';
 import { nameOf, shortName } from '../../docker/service-spec.ts';
 import { forTasks, replicasOf } from '../../docker/spec-parts.ts';
+import type { DiskRecords } from '../../model/plan-input.ts';
 import { type StackNow, type StackPlan, writtenServices } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import type { FirstStart } from '../../swarm/about.ts';
@@ -17,7 +18,7 @@ import { LONG_START, staysUp } from '../../swarm/specs/check-settings.ts';
 import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
 import { readServices, type ServiceState, type TaskState } from '../../swarm/stack-state.ts';
 import { hasOpenPort } from '../../swarm/terminal/examine.ts';
-import { type DiskRecords, usedDisk } from '../plan-snapshots.ts';
+import { usedDisk } from '../plan-snapshots.ts';
 import { releaseStepOf } from '../release-steps.ts';
 
 export interface SeenStart extends FirstStart {

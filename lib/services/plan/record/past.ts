@@ -1,13 +1,11 @@
 /** What each command finds out about the releases before it, and what its own release passes on. */
-import { type PlanOptions, type StackPlan, writtenServices } from '../../model/stack-plan.ts';
+import type { StackPlanInput } from '../../model/plan-input.ts';
+import { type StackPlan, writtenServices } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
-import type { DiskRecords } from '../plan-snapshots.ts';
 import { cutWarnings, incompleteWarning, markOf, nextFirstStarts, readFirstStarts } from './first-starts.ts';
 import { hasStep, presentRuns, type StepDiskFacts, stepsIn, volumesIn } from './runs.ts';
 import { settle } from './settle.ts';
-
-type Around = Pick<PlanOptions, 'skip' | 'readVolumes'> & { readonly records: DiskRecords };
 
 export type StackPast = Awaited<ReturnType<typeof readPast>>;
 
@@ -15,8 +13,9 @@ export type StackPast = Awaited<ReturnType<typeof readPast>>;
 export async function readPast(
   deployment: DeployContext,
   plan: StackPlan,
-  { records, skip = [], readVolumes }: Around,
+  { intent, cluster, lookups }: StackPlanInput,
 ) {
+  const records = cluster.diskRecords;
   const { before } = plan;
   const settles = await settle(deployment.session, before);
   const starts = await readFirstStarts(deployment, before, records);
@@ -26,7 +25,7 @@ export async function readPast(
   ];
   const volumes = volumesIn(specs);
   const hasSteps = stepsIn(before).length > 0 || specs.some((spec) => hasStep(spec) || runsOnce(spec));
-  const read = volumes.length > 0 && hasSteps ? await readVolumes?.() : undefined;
+  const read = volumes.length > 0 && hasSteps ? await lookups.readVolumes() : undefined;
   const facts: StepDiskFacts = read ?? { records: records ?? new Map(), disks: [] };
   const runs = read === undefined ? [] : [...presentRuns(before, facts)];
 
@@ -37,12 +36,12 @@ export async function readPast(
     const mark = markOf(records, volume);
     if (mark === undefined) continue;
     const isMarked = before.configs?.includes(mark) === true;
-    const isIncomplete = (isMarked || cut.includes(volume)) && !skip.includes(volume);
+    const isIncomplete = (isMarked || cut.includes(volume)) && !intent.skip.includes(volume);
     if (isIncomplete !== isMarked) marks.set(mark, isIncomplete);
     if (isIncomplete) warnings.push(incompleteWarning(volume));
   }
   const firstStarts = nextFirstStarts(plan, starts);
   const passed = before.kept.find(({ about }) => about?.firstStarts)?.about?.firstStarts?.filter(({ since }) => since);
   const hasNews = settles !== undefined || cut.length > 0 || (passed?.length ?? 0) > firstStarts.length;
-  return { volumes, facts, marks, warnings, intent: { settles, firstStarts, runs, hasNews } };
+  return { volumes, facts, marks, warnings, forRelease: { settles, firstStarts, runs, hasNews } };
 }

@@ -19,13 +19,13 @@ interface Wishes extends Pick<DeployOptions, 'skip' | 'rerun'> {
 
 /**
  * Decides which unchanged migrations and release steps a deployment runs again.
- * @returns `again`: as in `PlanOptions`. `accepted`: the runs that now count for another disk, too
+ * @returns `again`: for `PlanIntent.reruns`. `accepted`: the runs that now count for another disk, too
  * @throws OperateError `UnknownService`
  */
 export async function planRuns(deployment: DeployContext, plan: StackPlan, wishes: Wishes) {
   const { past, skip, rerun = [], order = NO_ORDER } = wishes;
   const { stack, before, unchanged } = plan;
-  const { facts, intent } = past;
+  const { facts, forRelease } = past;
   const chosen = rerun.map((name) => shortName(name, stack));
   const finished = stepsIn(before).map((one) => shortName(nameOf(one), stack));
   const steps = [
@@ -41,7 +41,7 @@ export async function planRuns(deployment: DeployContext, plan: StackPlan, wishe
       steps.length > 0 ? `Use one of: ${steps.join(', ')}.` : 'Leave it out.',
     );
   }
-  const all = await readRestored(deployment, before, { runs: intent.runs, facts, needs: order.needs });
+  const all = await readRestored(deployment, before, { runs: forRelease.runs, facts, needs: order.needs });
   const isAccepted = ({ work, volume }: RestoredStep) =>
     work === 'present' || (work === 'unknown' && skip.includes(volume));
   const again = new Map(chosen.map((name) => [name, 'because of --rerun']));

@@ -13,7 +13,8 @@ import {
   withValue,
 } from '../../docker/service-spec.ts';
 import { FORCE_UPDATE, replicasOf } from '../../docker/spec-parts.ts';
-import { hasServed, type PlanOptions, type StackChange, type StackPlan } from '../../model/stack-plan.ts';
+import type { StackPlanInput } from '../../model/plan-input.ts';
+import { hasServed, type StackChange, type StackPlan } from '../../model/stack-plan.ts';
 import { copiedBy } from '../../rules/disks/copy-steps.ts';
 import { unsafeMount } from '../../rules/updates/safe-updates.ts';
 import { type DockerWrite, networkNames, type PlanAnswer } from '../../swarm/answers.ts';
@@ -23,11 +24,12 @@ import { compareSpecs, NEWER_BUILD } from '../../swarm/specs/compare-specs.ts';
 import { conditionsOf, isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
 import { publishedPorts } from '../order-changes.ts';
 import { failureOf, OLD_VERSION } from '../plan-answer.ts';
-import { planOf } from '../plan-changes.ts';
+import { planOf } from '../plan-stack.ts';
 import { withIds } from '../record/content.ts';
 import type { RollbackTarget } from './target.ts';
 
-export interface ReturnOptions extends PlanOptions {
+export interface ReturnOptions {
+  readonly input: StackPlanInput;
   /** The volumes whose data returns, too. @default none */
   readonly restored?: readonly string[];
   /** The services that must stay as they are, each with its reason as a clause. @default none */
@@ -91,7 +93,7 @@ export async function planReturn(
   const untouched = once.map(({ spec }) => short(spec));
   // A restore removes some of them, and its plan says so.
   const notes = (options.restored?.length ? [] : untouched).map((name) => `${name} runs only once, ${REMARKS.stays}`);
-  const { plan, problems } = await planOf({ stack, tree: undefined, notes }, { ...answer, writes }, options);
+  const { plan, problems } = await planOf({ stack, tree: undefined, notes }, { ...answer, writes }, options.input);
   const written = plan.changes.flatMap(({ verb, spec }) => (verb === 'remove' || spec === undefined ? [] : [spec]));
   const reasons = [
     ...problems.map(({ path: [, name], value, found }) => `${name}${value === undefined ? '' : `: ${value}`} ${found}`),

@@ -5,7 +5,6 @@ import type { DeployContext } from '../../model/tools.ts';
 import { servesDisk } from '../../rules/start/disk-defaults.ts';
 import { needsIn } from '../../swarm/about.ts';
 import { readState } from '../../swarm/manager.ts';
-import type { DiskRecords } from '../plan-snapshots.ts';
 import { readFirstStarts } from '../record/first-starts.ts';
 import type { ReturnOptions } from './plan-return.ts';
 import type { RollbackTarget } from './target.ts';
@@ -14,9 +13,10 @@ import type { RollbackTarget } from './target.ts';
 export async function readSpared(
   deployment: DeployContext,
   target: RollbackTarget,
-  { records, skip = [], stopsCode }: ReturnOptions & { readonly records: DiskRecords; readonly stopsCode: boolean },
+  { input, stopsCode }: ReturnOptions & { readonly stopsCode: boolean },
 ) {
   const { stack, history } = target;
+  const { skip } = input.intent;
   const migrations = await readMigrations(deployment, target);
   const running = migrations.map(({ name }) => name);
   const spared = new Map<string, string>();
@@ -26,7 +26,8 @@ export async function readSpared(
     for (const other of needed) spared.set(other, `${what} still needs it`);
     spared.set(shortName(name, stack), 'it still runs');
   }
-  for (const { service, volumes, stage } of await readFirstStarts(deployment, { stack, kept: history }, records)) {
+  const starts = await readFirstStarts(deployment, { stack, kept: history }, input.cluster.diskRecords);
+  for (const { service, volumes, stage } of starts) {
     if (stage === 'idle' || stage === 'cut' || volumes.some((volume) => skip.includes(volume))) continue;
     const cut = `To cut it, roll back with \`--skip ${volumes[0]}\``;
     spared.set(shortName(service, stack), `its first start on ${volumes.join(' and ')} has not ended. ${cut}`);

@@ -6,9 +6,10 @@ import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
 import { outlineOf, whySeveral } from '../../swarm/specs/mounts.ts';
-import type { RuleContext, RuleResult, TaskChange } from '../adjust-specs.ts';
 import { fittingHomes, whyNoHome } from '../disks/fit.ts';
+import type { RuleContext, RuleResult } from '../rule.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
+import type { TaskChange } from '../task-change.ts';
 import { volumeFor } from '../unnamed/mounts.ts';
 import { type DataAdvice, refusedUnlessSkipped, together, warnOf } from '../verdicts.ts';
 import { type DataRisk, givenUpBy, hostNameInUse, rescueCommand, risksInWords, risksOf, skipLines } from './at-risk.ts';
@@ -21,7 +22,7 @@ export interface ServiceBeforeEnd {
 }
 
 /** Safety 31: looks before a task ends. */
-export function judgeEnd(service: ServiceBeforeEnd, change: TaskChange, surroundings: RuleContext): RuleResult {
+export function judgeEnd(service: ServiceBeforeEnd, change: TaskChange, context: RuleContext): RuleResult {
   const silent = change.tasks.flatMap(({ machine, container }) => (container ? [] : [printableLine(machine)]));
   const unseen = `${shortList([...new Set(silent)])} did not answer, so ${service.name} may lose data there`;
   const isHalfSeen = change.tasks.some(
@@ -30,8 +31,8 @@ export function judgeEnd(service: ServiceBeforeEnd, change: TaskChange, surround
   const halfSeen = `this cluster finds only some of the data of ${service.name}; \`npx cdk deploy\` updates it`;
   return together([
     { warnings: change.endsTasks && isHalfSeen ? [halfSeen] : [] },
-    judgeRisks(service, change, surroundings),
-    judgeHostName(service, change, surroundings),
+    judgeRisks(service, change, context),
+    judgeHostName(service, change, context),
     { warnings: change.endsTasks && silent.length > 0 ? [unseen] : [] },
   ]);
 }
@@ -40,24 +41,24 @@ export function judgeEnd(service: ServiceBeforeEnd, change: TaskChange, surround
 function openRisks(
   { name, current }: ServiceBeforeEnd,
   { tasks }: Pick<TaskChange, 'tasks'>,
-  around: RuleContext,
+  context: RuleContext,
 ): DataRisk[] {
-  const { tree, results, stack, options } = around;
-  const skipped = results?.storage?.get(name)?.skipped;
-  const inMemory = (results?.additions ?? []).flatMap((one) =>
+  const { tree, results, stack, intent } = context;
+  const skipped = results.storage?.get(name)?.skipped;
+  const inMemory = (results.additions ?? []).flatMap((one) =>
     one.service === name && one.kind === 'mount' ? one.target : [],
   );
   const givesUp = tree && skipped ? (target: string) => mayBeLost(tree, { name, target, skipped }) : givenUpBy(current);
   return risksOf(current, tasks, givesUp).filter(
-    ({ path }) => !inMemory.includes(path) && !options.skip?.includes(volumeFor(stack, name, path)),
+    ({ path }) => !inMemory.includes(path) && !intent.skip.includes(volumeFor(stack, name, path)),
   );
 }
 
-function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, surroundings: RuleContext): RuleResult {
+function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: RuleContext): RuleResult {
   const { name, current, spec } = service;
-  const { stack, tree, options } = surroundings;
-  const isRollback = tree === undefined && !options.isByHand;
-  const risks = openRisks(service, change, surroundings).filter(
+  const { stack, tree, intent, cluster } = context;
+  const isRollback = intent.command === 'rollback';
+  const risks = openRisks(service, change, context).filter(
     ({ isGuarded }) => change.endsTasks || (isGuarded && !isRollback),
   );
   if (risks.length === 0) return {};
@@ -72,7 +73,7 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, surroundings:
     ...(change.endsTasks ? [`\`${flags}\` to the command`] : []),
   ];
   const consent = `If it may be lost, add ${ways.join(', or ')}`;
-  const [found, { command, effect }] = [`has ${risksInWords(risks)}`, wayToKeep(current, risks, options.volumes)];
+  const [found, { command, effect }] = [`has ${risksInWords(risks)}`, wayToKeep(current, risks, cluster.volumes)];
   if (!change.endsTasks || isRollback || !risks.some(({ isGuarded }) => isGuarded)) {
     return { warnings: [`${name} ${found}. Run ${command}, which ${effect}. ${consent}`] };
   }
@@ -116,7 +117,7 @@ export function hostNameInWords(name: string, { hostname, path }: { hostname: st
 export function judgeHostName(
   { name, current, spec }: ServiceBeforeEnd,
   change: Pick<TaskChange, 'tasks' | 'endsTasks'>,
-  surroundings: RuleContext,
+  context: RuleContext,
 ): RuleResult {
   if (spec === undefined || !servesDisk(current) || !servesDisk(spec)) return {};
   const disks = outlineOf(current).mounts.filter(({ kind, isReadOnly }) => kind === 'disk' && !isReadOnly);
@@ -129,7 +130,7 @@ export function judgeHostName(
   if (used === undefined || volume === undefined || after === used.hostname || (after && after === before)) return {};
   const warned = warnOf(hostNameInWords(name, used));
   if (!change.endsTasks) return warned;
-  return refusedUnlessSkipped(volume, surroundings, warned, {
+  return refusedUnlessSkipped(volume, context, warned, {
     path: ['hostname'],
     found: `would change, but ${name} files its data in ${used.path} under the host name ${used.hostname}`,
     remedy: `\`hostname: "${used.hostname}"\``,

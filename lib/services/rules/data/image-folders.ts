@@ -5,8 +5,8 @@ import { normal } from '../../compose/mounts/paths.ts';
 import { containerOf, MOUNTS, mountsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { imageIn } from '../../swarm/look.ts';
 import { mountOf, outlineOf } from '../../swarm/specs/mounts.ts';
-import type { ChangeRule } from '../adjust-specs.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import type { ServiceRule } from '../rule.ts';
 import { getsImage } from '../updates/check-images.ts';
 
 const kindAt = ({ Labels }: ServiceSpec, path: string) =>
@@ -30,7 +30,8 @@ export const diskOwners: ServiceDefault = {
       paths.filter((path) => kindAt(spec, path) === 'volume'),
     );
   },
-  add({ name, spec, current = {} }, { image }, { tree }) {
+  add({ name, spec, current = {} }, { tree, evidence }) {
+    const image = evidence.images.get(name);
     const user = containerOf(spec).User ?? '';
     const owner = image?.owners?.[user];
     // The copy step opens its folder itself.
@@ -67,9 +68,10 @@ export const diskOwners: ServiceDefault = {
 };
 
 /** Docker fills a volume only once, so the files of later images never arrive. */
-export const warnOfHiddenFiles: ChangeRule = (service, { image, tasks }) => {
+export const warnOfHiddenFiles: ServiceRule = (service, { evidence }) => {
   const { name, spec, current = {} } = service;
-  const before = imageIn(tasks)?.folders;
+  const image = evidence.images.get(name);
+  const before = imageIn(evidence.tasks.get(name) ?? [])?.folders;
   if (before === undefined || !getsImage(service)) return {};
   const hiding = outlineOf(spec).mounts.filter(({ volume, target }) => {
     const digest = image?.folders?.[normal(target)]?.digest;

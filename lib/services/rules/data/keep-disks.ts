@@ -7,32 +7,32 @@ import { fieldAt, fieldsOf, textOf } from '../../compose/values/tree.ts';
 import { imageOf, mountsOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { isNotBuilt } from '../../docker/stand-in.ts';
 import { knownOutline, mayLose, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
-import type { Adjustment, PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
+import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { keptPaths } from '../unnamed/mounts.ts';
 import { getsImage } from '../updates/check-images.ts';
 import { refusedUnlessSkipped, together } from '../verdicts.ts';
 
 /** Safety 28: a running service keeps its disk, until a person names it. */
-export const keepDisks: Adjustment = (service, surroundings) => {
+export const keepDisks: ServiceRule = (service, context) => {
   const before = outlineOf(service.current ?? {});
   const held = before.mounts.filter(
-    (mount) => hasData(mount, surroundings) && (mount.kind === 'disk' || !mayLose(before, mount)),
+    (mount) => hasData(mount, context) && (mount.kind === 'disk' || !mayLose(before, mount)),
   );
   return together([
-    ...held.map((mount) => judgeMount(mount, service, surroundings)),
-    ...judgeInnerPaths(service, surroundings),
-    ...keptPaths(surroundings.stack, service).map((path) => judgeSources(path, service, surroundings)),
+    ...held.map((mount) => judgeMount(mount, service, context)),
+    ...judgeInnerPaths(service, context),
+    ...keptPaths(context.stack, service).map((path) => judgeSources(path, service, context)),
   ]);
 };
 
 /** A disk that the controller is still to make has none. */
-function hasData({ kind, volume }: VolumeMount, { options: { volumes } }: RuleContext): boolean {
+function hasData({ kind, volume }: VolumeMount, { cluster: { volumes } }: RuleContext): boolean {
   const record = volumes?.records.get(volume);
   const isToCome = record?.state === 'wanted' && record.isLost !== true && !volumes?.orders.has(volume);
   return kind === 'local' || (kind === 'disk' && !isToCome);
 }
 
-function judgeMount(former: VolumeMount, service: PlannedService, surroundings: RuleContext): RuleResult {
+function judgeMount(former: VolumeMount, service: PlannedService, context: RuleContext): RuleResult {
   const { name, spec, current = {} } = service;
   const { volume, target } = former;
   const { mounts } = outlineOf(spec);
@@ -45,18 +45,18 @@ function judgeMount(former: VolumeMount, service: PlannedService, surroundings: 
     ? `${name} finds the data of ${volume} at ${to} from now on, not at ${target}`
     : `${name} no longer sees its data at ${target}, which stays in ${volume}`;
   const left = { warnings: [warning] };
-  if (to && mayMove({ from: target, to }, service, surroundings)) return left;
-  const isOnlyReader = former.isReadOnly && next === undefined && isStillUsed(volume, surroundings);
+  if (to && mayMove({ from: target, to }, service, context)) return left;
+  const isOnlyReader = former.isReadOnly && next === undefined && isStillUsed(volume, context);
   if (isOnlyReader) return {};
-  if (isDeclined(former, service, surroundings) || (former.kind === 'local' && next === undefined)) return left;
+  if (isDeclined(former, service, context) || (former.kind === 'local' && next === undefined)) return left;
   const instead = next === undefined ? 'no volume' : next.volume === volume ? 'another `subpath`' : next.volume;
-  return refusedUnlessSkipped(volume, surroundings, left, {
+  return refusedUnlessSkipped(volume, context, left, {
     path: next === undefined ? ['volumes'] : ['volumes', next.index],
     ...(to && { consent: `If its program looks at ${to}` }),
     found: to
       ? `would move ${volume} with its data from ${target} to ${to}, and ${name} must look for it there`
-      : `would ${surroundings.tree ? `give ${name}` : 'get'} ${instead} at ${target}, where it has its data in ${volume}`,
-    remedy: lineThatKeeps({ former, next }, service, surroundings),
+      : `would ${context.tree ? `give ${name}` : 'get'} ${instead} at ${target}, where it has its data in ${volume}`,
+    remedy: lineThatKeeps({ former, next }, service, context),
   });
 }
 
@@ -71,27 +71,27 @@ function isStillUsed(volume: string, { planned, known }: RuleContext): boolean {
 }
 
 /** `postgres:18` wants the disk one folder higher than 17. And a disk with sources must leave their place. */
-function mayMove({ from, to }: { from: string; to: string }, service: PlannedService, around: RuleContext) {
+function mayMove({ from, to }: { from: string; to: string }, service: PlannedService, context: RuleContext) {
   const { name, spec } = service;
-  const image = around.evidence?.images.get(name);
+  const image = context.evidence.images.get(name);
   const volumes = image?.volumes ?? [recognise(imageOf(spec), undefined)?.folder];
-  return volumes.includes(to) || isNotBuilt(imageOf(spec)) || hasSources(from, service, around);
+  return volumes.includes(to) || isNotBuilt(imageOf(spec)) || hasSources(from, service, context);
 }
 
 /** Whether a disk at this path has a part of the sources whose mount is left out. */
 function hasSources(path: string, { name }: PlannedService, { results, evidence }: RuleContext): boolean {
-  const roots = (results?.leftOut ?? []).flatMap(({ service, target, isPlain }) =>
+  const roots = (results.leftOut ?? []).flatMap(({ service, target, isPlain }) =>
     service === name && !isPlain ? [target] : [],
   );
   const isInside = roots.some((root) => below(root, path) !== undefined);
-  return roots.includes(path) || (isInside && hasCodeAt(evidence?.images.get(name), path));
+  return roots.includes(path) || (isInside && hasCodeAt(evidence.images.get(name), path));
 }
 
 /** Whether a line of the files names the folder or the path that has this volume, and gives it up. */
 function isDeclined({ target }: VolumeMount, { name, current }: PlannedService, { results }: RuleContext): boolean {
   const folder = deployedIn(current?.Labels).find((one) => one.target === target)?.name;
-  const isSkipped = results?.unnamed?.get(name)?.skipped.includes(target) === true;
-  return isSkipped || (folder !== undefined && results?.declined?.includes(folder) === true);
+  const isSkipped = results.unnamed?.get(name)?.skipped.includes(target) === true;
+  return isSkipped || (folder !== undefined && results.declined?.includes(folder) === true);
 }
 
 function lineThatKeeps(
@@ -131,12 +131,12 @@ function onlyReplaces({ volume }: VolumeMount, former: string, planned: readonly
 }
 
 /** A volume inside a disk hides what the disk has there. One without a name also loses all that follows. */
-function judgeInnerPaths(service: PlannedService, surroundings: RuleContext): readonly RuleResult[] {
+function judgeInnerPaths(service: PlannedService, context: RuleContext): readonly RuleResult[] {
   const { name, spec, current = {} } = service;
-  const { evidence, results } = surroundings;
-  const containers = (evidence?.tasks.get(name) ?? []).flatMap(({ container }) => container ?? []);
-  const { paths = [], skipped = [] } = results?.unnamed?.get(name) ?? {};
-  return newInnerPaths(service, evidence?.images.get(name)).flatMap((path) => {
+  const { evidence, results } = context;
+  const containers = (evidence.tasks.get(name) ?? []).flatMap(({ container }) => container ?? []);
+  const { paths = [], skipped = [] } = results.unnamed?.get(name) ?? {};
+  return newInnerPaths(service, evidence.images.get(name)).flatMap((path) => {
     const above = outlineOf(current).mounts.findLast(({ kind, target }) => kind === 'disk' && below(target, path));
     const index = targetsOf(spec).indexOf(path);
     const isFilled = containers.some(({ filled }) => filled.includes(path));
@@ -149,7 +149,7 @@ function judgeInnerPaths(service: PlannedService, surroundings: RuleContext): re
     const remedy = index === -1 ? 'the former image' : `no mount at ${path}`;
     return refusedUnlessSkipped(
       above.volume,
-      surroundings,
+      context,
       { warnings: [`${name} no longer sees what ${above.volume} has at ${path}`] },
       {
         path: index === -1 ? ['image'] : ['volumes', index],
@@ -161,11 +161,11 @@ function judgeInnerPaths(service: PlannedService, surroundings: RuleContext): re
 }
 
 /** `volumes keep` saves a database among the sources together with them. They must not hide the next build. */
-function judgeSources(path: string, service: PlannedService, surroundings: RuleContext): RuleResult {
+function judgeSources(path: string, service: PlannedService, context: RuleContext): RuleResult {
   const { name, spec } = service;
   const isMounted = outlineOf(spec).mounts.some(({ target }) => target === path);
   const getsSources = getsImage(service) && !isNotBuilt(imageOf(spec));
-  if (!isMounted || !getsSources || !hasSources(path, service, surroundings)) return {};
+  if (!isMounted || !getsSources || !hasSources(path, service, context)) return {};
   const key = unnamedKey(name, path);
   const found = `has new sources for ${path}, but ${name} would keep running those on the disk that is there`;
   const remedy =

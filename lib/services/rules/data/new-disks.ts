@@ -8,40 +8,40 @@ import type { LocalDataFile } from '../../compose/results.ts';
 import { imageOf, shortName } from '../../docker/service-spec.ts';
 import { isBuiltFor } from '../../docker/stand-in.ts';
 import { knownOutline, mountOf, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
-import type { Adjustment, PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
 import { copiedBy } from '../disks/copy-steps.ts';
 import { isOfStack } from '../disks/services.ts';
+import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { together } from '../verdicts.ts';
 
 /** Safety 32: a new disk starts as the plan says. */
-export const judgeNewDisks: Adjustment = (service, surroundings) => {
+export const judgeNewDisks: ServiceRule = (service, context) => {
   const { mounts } = outlineOf(service.spec);
-  const fresh = mounts.filter((mount) => isNewDisk(mount, surroundings));
+  const fresh = mounts.filter((mount) => isNewDisk(mount, context));
   const isNew = service.current === undefined;
-  const sources = (surroundings.results?.leftOut ?? []).filter((one) => isNew && one.service === service.name);
+  const sources = (context.results.leftOut ?? []).filter((one) => isNew && one.service === service.name);
   const verdict = together([
-    ...mounts.map((mount) => judgeLocalData(mount, fresh.includes(mount), localDataAt(mount, service, surroundings))),
-    ...fresh.map((mount) => judgeLeftOver(mount, service, surroundings)),
-    ...fresh.map((mount) => judgeFormerFolder(mount, service, surroundings)),
+    ...mounts.map((mount) => judgeLocalData(mount, fresh.includes(mount), localDataAt(mount, service, context))),
+    ...fresh.map((mount) => judgeLeftOver(mount, service, context)),
+    ...fresh.map((mount) => judgeFormerFolder(mount, service, context)),
     { warnings: sources.flatMap(databaseWarnings) },
   ]);
   const written = fresh.filter(({ isReadOnly }) => !isReadOnly);
   return { ...verdict, newDisks: written.map(({ volume }) => volume) };
 };
 
-function isNewDisk({ kind, volume }: VolumeMount, { options: { volumes } }: RuleContext): boolean {
+function isNewDisk({ kind, volume }: VolumeMount, { cluster: { volumes } }: RuleContext): boolean {
   if (kind !== 'disk' || volumes === undefined || volumes.orders.has(volume)) return false;
   const state = volumes.records.get(volume)?.state;
   return state === 'wanted' || (state === undefined && !volumes.disks.some((disk) => disk.volume === volume));
 }
 
 /** The files of this computer that the service's image has where the volume is. */
-function localDataAt({ target }: VolumeMount, { name, spec }: PlannedService, surroundings: RuleContext) {
-  const { stack, results, evidence } = surroundings;
+function localDataAt({ target }: VolumeMount, { name, spec }: PlannedService, context: RuleContext) {
+  const { stack, results, evidence } = context;
   if (!isBuiltFor(imageOf(spec), `${stack}_${name}`)) return [];
-  const inImage = (evidence?.images.get(name)?.files ?? []).filter((file) => below(target, file));
+  const inImage = (evidence.images.get(name)?.files ?? []).filter((file) => below(target, file));
   const names = new Set(inImage.map((file) => posix.basename(file).replace(/\*$/, '')));
-  return (results?.storage?.get(name)?.localData ?? []).filter(
+  return (results.storage?.get(name)?.localData ?? []).filter(
     (one) => one.target === target && (one.isCertain || names.has(posix.basename(one.file))),
   );
 }
@@ -68,16 +68,16 @@ function judgeLocalData(
 function judgeLeftOver(
   { volume, target }: VolumeMount,
   { name, spec }: PlannedService,
-  surroundings: RuleContext,
+  context: RuleContext,
 ): RuleResult {
-  const { stack, known, planned, options } = surroundings;
+  const { stack, known, planned, cluster } = context;
   const running = known.services.map(knownOutline);
   const own = running.filter((one) => isOfStack(one, stack));
   const written = planned.map(({ spec }) => outlineOf(spec));
   const used = volumesOf([...written, ...running.filter((one) => !own.includes(one))]);
   const gone = own.filter((one) => !written.some((other) => other.name === one.name));
   const atPath = gone.flatMap(({ mounts }) => mounts.flatMap((one) => (one.target === target ? one.volume : [])));
-  const unused = [...(options.volumes?.records.values() ?? [])].flatMap((one) =>
+  const unused = [...(cluster.volumes?.records.values() ?? [])].flatMap((one) =>
     one.state === 'used' && one.volume.startsWith(`${stack}_`) ? one.volume : [],
   );
   // `keepDisks` speaks about the disks that the other services have now.
@@ -89,10 +89,10 @@ function judgeLeftOver(
 }
 
 /** A renamed folder names a second stack, which begins without the data of the first. */
-function judgeFormerFolder({ volume }: VolumeMount, { name }: PlannedService, around: RuleContext): RuleResult {
-  const { stack, known, results } = around;
+function judgeFormerFolder({ volume }: VolumeMount, { name }: PlannedService, context: RuleContext): RuleResult {
+  const { stack, known, results } = context;
   const running = known.services.map(knownOutline);
-  if (!results?.origin?.isNamedByFolder || running.some((one) => isOfStack(one, stack))) return {};
+  if (!results.origin?.isNamedByFolder || running.some((one) => isOfStack(one, stack))) return {};
   const { marks } = results.origin;
   const stacks = running.flatMap((one) => {
     const [other, former] = [one.labels[STACK_LABEL], readMarks(one.labels[PROJECT_LABEL])];

@@ -1,7 +1,7 @@
 import { SHARED_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { normal } from '../../compose/mounts/paths.ts';
 import { knownOutline, outlineOf, type ServiceOutline, type VolumeMount } from '../../swarm/specs/mounts.ts';
-import type { Adjustment } from '../adjust-specs.ts';
+import type { ServiceRule } from '../rule.ts';
 import { type DataAdvice, together, warnOf } from '../verdicts.ts';
 
 const SHARED = `the label \`${SHARED_LABEL.key}: ${SHARED_LABEL.value}\` under \`deploy.labels\``;
@@ -49,7 +49,7 @@ export function rivalInWords(name: string, { mount: { volume }, other }: RivalWr
 }
 
 /** Safety 29: two stacks don't write to one disk by accident. */
-export const oneWriter: Adjustment = ({ name, spec, current }, { known, stack }) => {
+export const oneWriter: ServiceRule = ({ name, spec, current }, { known, stack }) => {
   const before = outlineOf(current ?? {}).mounts;
   const isNew = ({ volume }: VolumeMount): boolean => !before.some((one) => one.volume === volume && !one.isReadOnly);
   return together(

@@ -4,8 +4,9 @@ import { below } from '../../compose/mounts/paths.ts';
 import { type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
-import type { PlannedService, RuleContext } from '../adjust-specs.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import type { PlannedService, RuleContext } from '../rule.ts';
+import { taskChangeOf } from '../task-change.ts';
 import { risksOf } from './at-risk.ts';
 
 /** The key of a left-out mount ends with a slash. So does that of a `skip` for a copied folder, whose key is taken. */
@@ -23,8 +24,8 @@ function withLabels(
   counts: (path: string, mark: PathMark) => boolean,
 ): { readonly spec: ServiceSpec } {
   if (runsOnce(spec) || isScheduled(spec)) return { spec };
-  const skipped = results?.storage?.get(name)?.skipped ?? [];
-  const leftOut = (results?.leftOut ?? []).flatMap(({ service, target }) => (service === name ? [target] : []));
+  const skipped = results.storage?.get(name)?.skipped ?? [];
+  const leftOut = (results.leftOut ?? []).flatMap(({ service, target }) => (service === name ? [target] : []));
   const marked = withMark(
     spec,
     'skip',
@@ -45,20 +46,22 @@ function withLabels(
  */
 export const pathLabels: ServiceDefault = {
   waitsFor: 'tasks',
-  keep(service, around) {
+  keep(service, context) {
     const { Labels } = service.current;
-    const { spec } = withLabels(service, around, (path, mark) => markedIn(Labels, mark).includes(path));
+    const { spec } = withLabels(service, context, (path, mark) => markedIn(Labels, mark).includes(path));
     // A task keeps what it has written, also if the files drop the mount.
     return withMark(spec, 'image', markedIn(Labels, 'image'));
   },
-  add(service, { asked }, around) {
+  add(service, context) {
+    const { asked } = taskChangeOf(service, context);
     const isInherited = ([key, value]: readonly [string, string]): boolean =>
       key.startsWith(MOUNT_LABEL_PREFIX) && value === 'image' && asked.Labels?.[key] !== value;
     const inherited = Object.entries(service.spec.Labels ?? {}).filter(isInherited);
     const spec = inherited.reduce((own, [key]) => withValue(own, ['Labels', key], undefined), service.spec);
-    return withLabels({ ...service, spec }, around, () => true);
+    return withLabels({ ...service, spec }, context, () => true);
   },
-  meanwhile(service, { tasks }, around) {
+  meanwhile(service, context) {
+    const tasks = context.evidence.tasks.get(service.name) ?? [];
     const places = risksOf(service.current ?? {}, tasks).flatMap(({ parts, file }) => [
       ...parts,
       ...(file ? [file] : []),
@@ -67,7 +70,7 @@ export const pathLabels: ServiceDefault = {
     const mayWrite = (mark: PathMark): boolean => mark === 'skip' || service.spec.Labels?.[RELEASE_LABEL] === undefined;
     return withLabels(
       service,
-      around,
+      context,
       (path, mark) => mayWrite(mark) && places.some((one) => below(path, one) !== undefined),
     );
   },

@@ -4,22 +4,22 @@ import { below, volumeKeyOf } from '../../compose/mounts/paths.ts';
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { guardedIn } from '../../swarm/specs/guarded.ts';
 import { outlineOf, takesDiskOf, volumesOf } from '../../swarm/specs/mounts.ts';
-import type { Adjustment, PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
 import { copiedBy } from '../disks/copy-steps.ts';
+import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { keptPaths, volumeFor } from '../unnamed/mounts.ts';
 import { refusedUnlessSkipped, together } from '../verdicts.ts';
 import { judgeHostName } from './before-end.ts';
 
 /** A new service may be one that `--prune` removes, with another name. Two things depend on that name. */
-export const takeOver: Adjustment = (service, around) => {
+export const takeOver: ServiceRule = (service, context) => {
   const { spec, current } = service;
-  if (current !== undefined || around.tree === undefined || copiedBy(spec) !== undefined) return {};
+  if (current !== undefined || context.tree === undefined || copiedBy(spec) !== undefined) return {};
   return together(
-    (around.pruned ?? []).flatMap((former) => {
-      const name = shortName(nameOf({ Spec: former }), around.stack);
-      const change = { tasks: around.evidence?.tasks.get(name) ?? [], endsTasks: true };
-      const host = takesDiskOf(spec, former) ? judgeHostName({ name, current: former, spec }, change, around) : {};
-      return [host, ...judgeKeptPaths(service, { name, current: former }, around)];
+    context.pruned.flatMap((former) => {
+      const name = shortName(nameOf({ Spec: former }), context.stack);
+      const change = { tasks: context.evidence.tasks.get(name) ?? [], endsTasks: true };
+      const host = takesDiskOf(spec, former) ? judgeHostName({ name, current: former, spec }, change, context) : {};
+      return [host, ...judgeKeptPaths(service, { name, current: former }, context)];
     }),
   );
 };
@@ -28,10 +28,10 @@ export const takeOver: Adjustment = (service, around) => {
 function judgeKeptPaths(
   { name, spec }: PlannedService,
   former: { readonly name: string; readonly current: ServiceSpec },
-  around: RuleContext,
+  context: RuleContext,
 ): readonly RuleResult[] {
-  const { stack, results, planned } = around;
-  const leftOut = (results?.leftOut ?? []).flatMap(({ service, target }) => (service === name ? [target] : []));
+  const { stack, results, planned } = context;
+  const leftOut = (results.leftOut ?? []).flatMap(({ service, target }) => (service === name ? [target] : []));
   const roots = [...guardedIn(spec).roots, ...leftOut, ...deployedIn(spec.Labels).map(({ target }) => target)];
   const used = volumesOf(planned.map((one) => outlineOf(one.spec)));
   return keptPaths(stack, former).flatMap((path) => {
@@ -43,7 +43,7 @@ function judgeKeptPaths(
     const line = folder?.kind === 'files' ? `, and the line ${answerLine(folder.name, 'both')}` : '';
     return refusedUnlessSkipped(
       volume,
-      around,
+      context,
       {},
       {
         path: ['volumes'],

@@ -1,11 +1,11 @@
 import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { compareMarks, marksInWords, mergeMarks, readMarks } from '../../compose/read/origin.ts';
 import { withValue } from '../../docker/service-spec.ts';
-import type { Adjustment } from '../adjust-specs.ts';
+import type { ServiceRule } from '../rule.ts';
 
 /** Safety 29: notes the project on each service, and refuses another one that only its folder gives the same name. */
-export const sameProject: Adjustment = ({ name, spec }, { stack, results, known, planned }) => {
-  if (results?.origin === undefined) return {};
+export const sameProject: ServiceRule = ({ name, spec }, { stack, results, known, planned }) => {
+  if (results.origin === undefined) return {};
   const { marks, isNamedByFolder } = results.origin;
   // A service that a deployment doesn't change keeps its older label.
   const noted = known.services.flatMap(

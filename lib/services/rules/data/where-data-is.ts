@@ -7,7 +7,7 @@ import { guardedIn } from '../../swarm/specs/guarded.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
-import type { PlannedService, RuleContext } from '../adjust-specs.ts';
+import type { PlannedService, RuleContext } from '../rule.ts';
 import { getsImage } from '../updates/check-images.ts';
 import { risksOf } from './at-risk.ts';
 
@@ -37,7 +37,7 @@ export function withEvidence(
 
 /** Whether only a look after its start can tell where a service keeps data. */
 export function needsSecondLook(service: PlannedService, { evidence }: RuleContext): boolean {
-  const image = evidence?.images.get(service.name);
+  const image = evidence.images.get(service.name);
   const mounted = outlineOf(service.spec).mounts.map(({ target }) => target);
   if (!getsImage(service) || runsOnce(service.spec) || isScheduled(service.spec)) return false;
   const isGuarded = guardedIn(service.spec).roots.length > 0;

@@ -6,7 +6,7 @@ import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { unlocked } from '../../swarm/specs/lock-port.ts';
 import { isTemplate, mountOf, outlineOf, volumesOf, wishOf } from '../../swarm/specs/mounts.ts';
 import { uploadsHint } from '../../swarm/specs/sharing.ts';
-import type { PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { adjustCopies, copiedBy } from './copy-steps.ts';
 import { unmetConstraint } from './fit.ts';
 import { diskInWords } from './kinds.ts';
@@ -17,12 +17,12 @@ import { disksLeft } from './staying.ts';
 import { restartNotes, withDisks, withRunningSizes } from './with-disks.ts';
 import { backupWords, diskCost, sumWords } from './words.ts';
 
-/** All services of a deployment get the same surroundings, and so share one decision. */
+/** All services of a deployment get the same context, and so share one decision. */
 const DECIDED = new WeakMap<RuleContext, VolumeDecisions>();
 
 /** Gives a service's named volumes their disks, and warns of those that stay local (docs/apps/volumes.md). */
-export function adjustVolumes({ name, spec, current, entry }: PlannedService, surroundings: RuleContext): RuleResult {
-  const decided = decide(surroundings);
+export function adjustVolumes({ name, spec, current, entry }: PlannedService, context: RuleContext): RuleResult {
+  const decided = decide(context);
   if (decided === undefined) return { notes: givenUp(current) };
   const service = decided.services.written.find(({ short }) => short === name);
   if (service === undefined) return {};
@@ -34,14 +34,14 @@ export function adjustVolumes({ name, spec, current, entry }: PlannedService, su
       ? { spec: sized, notes: [] }
       : withDisks(sized, wishes, service.shares ? undefined : decided.services.lockPortFor(service.name));
   const own = service.shares && wishes.length > 0 ? unlocked(changed.spec, current) : changed.spec;
-  const copies = adjustCopies({ name, spec: own, current, entry }, surroundings);
+  const copies = adjustCopies({ name, spec: own, current, entry }, context);
   return {
     spec: copies.spec ?? own,
     lines: [...disks.flatMap((disk) => linesOf(service, disk, decided)), ...(copies.lines ?? [])],
     notes: [
       ...changed.notes.map((note) => `${name}: ${note}`),
       ...(copies.notes ?? []),
-      ...(disks.length === 0 ? [] : sharedRestartNotes(surroundings, decided)),
+      ...(disks.length === 0 ? [] : sharedRestartNotes(context, decided)),
       ...disks.flatMap((disk) => notesOf(service, disk, decided)),
       ...unusedDisks(decided),
       ...manyDisks(decided),
@@ -54,7 +54,7 @@ export function adjustVolumes({ name, spec, current, entry }: PlannedService, su
 
 /** One note for all services with disks and the same condition. A service for whose end others wait is no server. */
 function sharedRestartNotes({ planned, results }: RuleContext, decided: VolumeDecisions): readonly string[] {
-  const ending = endingServices(results?.order);
+  const ending = endingServices(results.order);
   const withDisk = decided.services.written.filter((service) => diskMounts(service, decided).length > 0);
   const all = planned
     .filter(({ name, spec }) => !ending.has(name) && !isScheduled(spec) && copiedBy(spec) === undefined)
@@ -70,14 +70,14 @@ function givenUp(current: PlannedService['current']): readonly string[] {
   return disks.map(({ volume }) => `${volume} keeps its disk; to delete it: \`everswarm volumes delete ${volume}\``);
 }
 
-function decide(surroundings: RuleContext): VolumeDecisions | undefined {
-  const facts = surroundings.options.volumes;
+function decide(context: RuleContext): VolumeDecisions | undefined {
+  const facts = context.cluster.volumes;
   if (facts === undefined) return undefined;
-  const known = DECIDED.get(surroundings);
+  const known = DECIDED.get(context);
   if (known !== undefined) return known;
-  const services = servicesOf(surroundings);
+  const services = servicesOf(context);
   const decided = { services, facts, placed: placeVolumes(services, facts) };
-  DECIDED.set(surroundings, decided);
+  DECIDED.set(context, decided);
   return decided;
 }
 

@@ -14,8 +14,9 @@ import {
 } from '../../docker/service-spec.ts';
 import type { StackChange } from '../../model/stack-plan.ts';
 import { outlineOf, volumesOf } from '../../swarm/specs/mounts.ts';
-import type { PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
+import { taskChangeOf } from '../task-change.ts';
 
 /** The folder of the project that a service copies into a volume, if it is such a step. */
 export function copiedBy(spec: ServiceSpec | undefined): string | undefined {
@@ -32,16 +33,16 @@ export function filesOf(spec: ServiceSpec | undefined): readonly string[] {
 }
 
 /** For a service with a `writable` folder, and for its step. Its spec must have its disks already. */
-export function adjustCopies(service: PlannedService, surroundings: RuleContext): RuleResult {
-  return (copiedBy(service.spec) === undefined ? mountWithoutDisk : followRestore)(service, surroundings);
+export function adjustCopies(service: PlannedService, context: RuleContext): RuleResult {
+  return (copiedBy(service.spec) === undefined ? mountWithoutDisk : followRestore)(service, context);
 }
 
 const RESTORED_LABEL = 'everswarm.restored';
 
 /** A backup has the files of its time. A new label runs the step again. */
-function followRestore({ spec, current }: PlannedService, { options }: RuleContext): RuleResult {
+function followRestore({ spec, current }: PlannedService, { cluster }: RuleContext): RuleResult {
   const [volume] = volumesOf([outlineOf(spec)]);
-  const id = options.volumes?.disks.find((one) => one.volume === volume && one.isCurrent && one.isRestored)?.id;
+  const id = cluster.volumes?.disks.find((one) => one.volume === volume && one.isCurrent && one.isRestored)?.id;
   const isOther = current !== undefined && current.Labels?.[RESTORED_LABEL] !== id;
   return {
     spec: withValue(spec, ['Labels', RESTORED_LABEL], id),
@@ -101,12 +102,14 @@ export const copyCommand: ServiceDefault = {
     const isSame = copiedBy(spec) !== undefined && settingsOf(spec) === settingsOf(current);
     return isSame ? withValue(spec, COMMAND, containerOf(current).Args) : spec;
   },
-  add(service, { asked }, { tree, evidence }) {
+  add(service, context) {
+    const { tree, evidence } = context;
     const { name, spec } = service;
     if (copiedBy(spec) === undefined) return {};
+    const { asked } = taskChangeOf(service, context);
     const dropped = droppedFiles(service);
     // A rollback takes back the files that the later releases have brought.
-    const deleted = tree === undefined ? dropped : (evidence?.deletions?.get(name) ?? []);
+    const deleted = tree === undefined ? dropped : (evidence.deletions?.get(name) ?? []);
     const spared = dropped.filter((file) => !deleted.includes(file));
     const [volume] = volumesOf([outlineOf(spec)]);
     return {

@@ -1,6 +1,6 @@
 import { deployedIn } from '../../compose/mounts/labels.ts';
 import { MOUNTS, type Mount, mountsOf, withValue } from '../../docker/service-spec.ts';
-import type { PlannedService, RuleResult } from '../adjust-specs.ts';
+import type { PlannedService, RuleResult } from '../rule.ts';
 
 /** Sets what `docker stack deploy` can't say about the folder below mounted files: it starts empty, with a usual mode. */
 export function adjustFolders({ spec }: PlannedService): RuleResult {

@@ -5,7 +5,7 @@ import type { NodeFacts } from '../../swarm/answers.ts';
 import { chooseLockPorts, lockPortOf, ownUdpPorts } from '../../swarm/specs/lock-port.ts';
 import { knownOutline, mountOf, outlineOf, type ServiceOutline } from '../../swarm/specs/mounts.ts';
 import { dissentOf, isSharing, mayShare, whyCrowded } from '../../swarm/specs/sharing.ts';
-import type { RuleContext } from '../adjust-specs.ts';
+import type { RuleContext } from '../rule.ts';
 
 /** In billionths of a processor, and in bytes. */
 export type NodeResources = Pick<NodeFacts, 'cpus' | 'memory'>;
@@ -47,18 +47,18 @@ export function restingServices(
   all: readonly ServiceOutline[],
 ) {
   const own = all.filter((one) => isOfStack(one, stack));
-  const inactive = own.filter(({ name }) => results?.inactive?.includes(shortName(name, stack)));
+  const inactive = own.filter(({ name }) => results.inactive?.includes(shortName(name, stack)));
   const folders = inactive.flatMap(({ labels }) => deployedIn(labels).map(({ name }) => name));
   const steps = own.filter(({ labels }) => folders.includes(labels[STEP_LABEL] ?? ''));
   return new Set([...inactive, ...steps].map(({ name }) => name));
 }
 
-export function servicesOf(around: RuleContext): SwarmServices {
-  const { stack, planned, known, options, tree, nodes = [] } = around;
+export function servicesOf(context: RuleContext): SwarmServices {
+  const { stack, planned, known, intent, tree, nodes } = context;
   const outlines = planned.map(({ spec }) => outlineOf(spec));
   const left = known.services.map(knownOutline).filter(({ name }) => !outlines.some((one) => one.name === name));
-  const resting = restingServices(around, left);
-  const others = left.filter((one) => resting.has(one.name) || !(options.prune && isOfStack(one, stack)));
+  const resting = restingServices(context, left);
+  const others = left.filter((one) => resting.has(one.name) || !(intent.prune && isOfStack(one, stack)));
   // A rollback leaves the services that ran once as they are.
   const rivals = others.filter((one) => tree !== undefined || !isOfStack(one, stack));
   const written = planned.map(({ name, spec, current }) => {

@@ -11,8 +11,8 @@ import {
   type ServiceSpec,
   withValue,
 } from '../../docker/service-spec.ts';
-import type { Adjustment } from '../adjust-specs.ts';
 import { changes } from '../defaults.ts';
+import type { ServiceRule } from '../rule.ts';
 
 const NETWORKS = ['TaskTemplate', 'Networks'] as const;
 const MARK = ['Labels', TRANSLATED_LABEL] as const;
@@ -22,26 +22,25 @@ const AT_ONCE = `the label \`${TRANSLATED_LABEL}: "true"\` under \`deploy.labels
  * Adds what Docker's command line can't say. A service without the mark was deployed when these fields were ignored.
  * It gets them when its tasks are replaced anyway, so that an unchanged file restarts nothing.
  */
-export const adjustAdditions: Adjustment = (service, surroundings) => {
+export const adjustAdditions: ServiceRule = (service, context) => {
   const { name, spec, current } = service;
-  const isolates = surroundings.results?.additions?.some((one) => one.service === name && one.kind === 'no network');
+  const isolates = context.results.additions?.some((one) => one.service === name && one.kind === 'no network');
   const isAsked = spec.Labels?.[TRANSLATED_LABEL] !== undefined;
-  if (!isolates || current === undefined || !changes('networks', { current, spec }, surroundings)) {
-    return withAdditions(service, surroundings);
+  if (!isolates || current === undefined || !changes('networks', { current, spec }, context)) {
+    return withAdditions(service, context);
   }
   // The mark of a running service says nothing here: versions that set it still ignored `network_mode: none`.
-  const held = withAdditions({ ...service, spec: withNetworksOf(current, spec) }, surroundings);
-  if (!isAsked && !changes('template', { current, spec: held.spec ?? spec }, surroundings)) {
+  const held = withAdditions({ ...service, spec: withNetworksOf(current, spec) }, context);
+  if (!isAsked && !changes('template', { current, spec: held.spec ?? spec }, context)) {
     const found = `${name} still reaches the internet, and follows \`network_mode: none\` only from its next change`;
     return { ...held, warnings: [`${found}. To restart it for that now, add ${AT_ONCE}`] };
   }
-  const whole = withAdditions(service, surroundings);
+  const whole = withAdditions(service, context);
   return { ...whole, lines: [...(whole.lines ?? []), 'now follows `network_mode: none`'] };
 };
 
-const withAdditions: Adjustment = ({ name, spec, current }, surroundings) => {
-  const { results, engine } = surroundings;
-  if (results === undefined) return {};
+const withAdditions: ServiceRule = ({ name, spec, current }, context) => {
+  const { results, engine } = context;
   const all = (results.additions ?? []).filter(({ service }) => service === name);
   const release = Number.parseInt(engine?.version ?? '', 10);
   const tooNew = all.filter((one) => one.kind === 'setting' && one.since > release);
@@ -53,17 +52,17 @@ const withAdditions: Adjustment = ({ name, spec, current }, surroundings) => {
   const marked = withValue(whole, MARK, 'true');
   const wantsHost = own.some(({ kind }) => kind === 'host network');
   if (current === undefined || [current, spec].some((one) => one.Labels?.[TRANSLATED_LABEL] !== undefined)) {
-    const isNew = wantsHost && changes('networks', { current, spec: whole }, surroundings);
+    const isNew = wantsHost && changes('networks', { current, spec: whole }, context);
     return { spec: marked, notes, warnings: isNew ? [hostWarning(name)] : [] };
   }
   // In its machine's network, the other services would no longer find it.
   const safe = wantsHost ? withNetworksOf(current, whole) : marked;
   if (wantsHost) notes.push(`${name} keeps its networks and ports. To follow \`network_mode\`, add ${AT_ONCE}`);
   const ignored = own.filter((one) => wasIgnored(one, current));
-  if (ignored.length === 0 || !changes('template', { current, spec: safe }, surroundings)) return { spec: safe, notes };
+  if (ignored.length === 0 || !changes('template', { current, spec: safe }, context)) return { spec: safe, notes };
   const former = withValue(ignored.reduce(withoutAddition, safe), MARK, undefined);
   const fields = [...new Set(ignored.map(({ field }) => `\`${field}\``))].join(', ');
-  if (changes('template', { current, spec: former }, surroundings)) {
+  if (changes('template', { current, spec: former }, context)) {
     return { spec: safe, notes, lines: [`now follows ${fields}`] };
   }
   const note = `${name} follows ${fields} only from its next change. To restart it for that now, add ${AT_ONCE}`;

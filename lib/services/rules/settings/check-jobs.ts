@@ -2,18 +2,18 @@ import { JOB_LABELS } from '../../../base/names.ts';
 import { JOB_LIMITS } from '../../../cluster/jobs/limits.ts';
 import { nameOf } from '../../docker/service-spec.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
-import type { Adjustment, RuleContext } from '../adjust-specs.ts';
 import { isOfStack } from '../disks/services.ts';
 import { eligibleGroups, eligibleNodes } from '../places.ts';
+import type { RuleContext, ServiceRule } from '../rule.ts';
 
 export const PAUSED = 'no job runs while the controller is paused; `everswarm cluster resume` ends the pause';
 
 /** Says what would keep a job from running. Its deployment starts no task, so nothing else would show it. */
-export const checkJobs: Adjustment = ({ name, spec, current }, surroundings) => {
+export const checkJobs: ServiceRule = ({ name, spec, current }, context) => {
   if (!isScheduled(spec)) return {};
-  const { nodes = [], options } = surroundings;
-  const hasPlace = eligibleNodes(spec, nodes).length > 0 || eligibleGroups(spec, options.cluster).length > 0;
-  const count = countJobs(surroundings);
+  const { nodes, cluster } = context;
+  const hasPlace = eligibleNodes(spec, nodes).length > 0 || eligibleGroups(spec, cluster.spec).length > 0;
+  const count = countJobs(context);
   const isTooMany = count > JOB_LIMITS.inCluster && !(current !== undefined && isScheduled(current));
   const tooMany = {
     path: ['deploy', 'labels', JOB_LABELS.schedule],
@@ -23,16 +23,16 @@ export const checkJobs: Adjustment = ({ name, spec, current }, surroundings) => 
   return {
     warnings: [
       ...(hasPlace ? [] : [`no machine meets the constraints of ${name}, so its runs would not start`]),
-      ...(options.isPaused ? [PAUSED] : []),
+      ...(cluster.isPaused ? [PAUSED] : []),
     ],
     problems: isTooMany ? [tooMany] : [],
   };
 };
 
 /** The jobs of the cluster after the deployment. */
-function countJobs({ stack, planned, known, options }: RuleContext): number {
+function countJobs({ stack, planned, known, intent }: RuleContext): number {
   const written = new Set(planned.map(({ spec }) => nameOf({ Spec: spec })));
-  const staying = known.services.filter((one) => !written.has(one.name) && !(options.prune && isOfStack(one, stack)));
+  const staying = known.services.filter((one) => !written.has(one.name) && !(intent.prune && isOfStack(one, stack)));
   const others = staying.filter(({ labels }) => JOB_LABELS.schedule in labels);
   return others.length + planned.filter(({ spec }) => isScheduled(spec)).length;
 }

@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { keepsDataIn } from '../../docker/programs.ts';
 import { containerOf, fileOf, imageOf, mountsOf, type ServiceSpec, variableOf } from '../../docker/service-spec.ts';
-import type { Adjustment } from '../adjust-specs.ts';
+import type { ServiceRule } from '../rule.ts';
 
 interface Names {
   /** Until now. */
@@ -77,7 +77,7 @@ const FIRST_STARTS: readonly FirstStart[] = [
 ];
 
 /** An app may have the same variables by `env_file`, so the data tells which service is the database. */
-export const checkFirstStart: Adjustment = ({ name, spec, current }) => {
+export const checkFirstStart: ServiceRule = ({ name, spec, current }) => {
   if (current === undefined) return {};
   const kept = mountsOf(spec)
     .filter(({ Source, ReadOnly }) => Source && !ReadOnly && mountsOf(current).some((one) => one.Source === Source))

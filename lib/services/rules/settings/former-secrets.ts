@@ -4,12 +4,12 @@ import { hasPublicName, hasSecretName, isSecret } from '../../compose/leaks/secr
 import { containerOf, fileOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { recordedUse } from '../../project/secrets/swarm-record.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
-import type { Adjustment } from '../adjust-specs.ts';
+import type { ServiceRule } from '../rule.ts';
 import { recordOf } from './keep-values.ts';
 
 /** People replace a secret because it has leaked. So a rollback says which ones it brings back. */
-export const checkFormerSecrets: Adjustment = ({ name, spec, current }, { stack, tree, known, options }) => {
-  if (tree !== undefined || options.isByHand || current === undefined) return {};
+export const checkFormerSecrets: ServiceRule = ({ name, spec, current }, { stack, known, intent }) => {
+  if (intent.command !== 'rollback' || current === undefined) return {};
   return { warnings: formerSecretWarnings(name, { former: spec, newer: current }, { stack, known }) };
 };
 

@@ -7,8 +7,8 @@ import { compareMarks, readMarks } from '../../compose/read/origin.ts';
 import { fieldAt, textOf } from '../../compose/values/tree.ts';
 import { networksOf, portsOf, variableOf } from '../../docker/service-spec.ts';
 import { CREDENTIALS_VARIABLE, type RoleAccess, rivalOfRole, withRole } from '../../swarm/specs/role-variables.ts';
-import type { Adjustment, PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
 import { eligibleNodes } from '../places.ts';
+import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 
 const path = ['deploy', 'labels', ROLE_LABEL];
 
@@ -16,12 +16,12 @@ const path = ['deploy', 'labels', ROLE_LABEL];
  * Gives a service with the label `everswarm.role` the variables of that role. A rollback gets today's, because
  * the role may have been created again since.
  */
-export const giveRole: Adjustment = (service, around) => {
+export const giveRole: ServiceRule = (service, context) => {
   const { name, spec, current, entry } = service;
   const role = spec.Labels?.[ROLE_LABEL];
   if (role === undefined) return {};
-  const access = around.roles?.get(role);
-  if (access === undefined) return { problems: [{ path, value: role, ...unknownRole(role, around) }] };
+  const access = context.roles.get(role);
+  if (access === undefined) return { problems: [{ path, value: role, ...unknownRole(role, context) }] };
   const buckets = [...access.buckets].map(([variable, bucket]) => `${variable}=${bucket}`);
   const line = `gets the role ${role}${buckets.length === 0 ? '' : `, with ${buckets.join(' and ')}`}`;
   const rival = rivalOfRole(spec);
@@ -31,28 +31,28 @@ export const giveRole: Adjustment = (service, around) => {
     lines: current?.Labels?.[ROLE_LABEL] === role ? [] : [line],
     warnings: [
       ...(rival === undefined ? [] : [ignored]),
-      ...(entry === undefined ? [] : [...overwritten(service, access), ...sharedRole(role, around)]),
+      ...(entry === undefined ? [] : [...overwritten(service, access), ...sharedRole(role, context)]),
     ],
-    problems: entry === undefined ? [] : networkProblems(service, around),
+    problems: entry === undefined ? [] : networkProblems(service, context),
   };
 };
 
 /** Refuses a role while a machine that may get a task can't serve it. A rollback may be urgent, so it only warns. */
-export const checkRoleMachines: Adjustment = ({ name, spec, entry }, { nodes = [], roles, options }) => {
+export const checkRoleMachines: ServiceRule = ({ name, spec, entry }, { nodes, roles, intent, cluster }) => {
   const role = spec.Labels?.[ROLE_LABEL];
-  if (role === undefined || !roles?.has(role) || options.approved !== undefined) return {};
+  if (role === undefined || !roles.has(role) || intent.approved !== undefined) return {};
   const old = eligibleNodes(spec, nodes).filter((one) => one.isReady && !(SERVES_ROLES_LABEL in one.engineLabels));
   if (old.length === 0) return {};
   const machines = old.map(({ hostname, role }) => ({ id: hostname, isManager: role === 'manager' }));
   const which = `${shortList(machines.map(({ id }) => id))} can't serve roles yet`;
-  const how = howToServeRoles(machines, options.cluster);
+  const how = howToServeRoles(machines, cluster.spec);
   if (entry === undefined) return { warnings: [`${which}, so ${name} gets no credentials there. ${how}`] };
   const remedy = `the label when ${old.length === 1 ? 'that machine is' : 'these machines are'} replaced. ${how}`;
   return { problems: [{ path, value: role, found: `needs newer machines: ${which}`, remedy }] };
 };
 
-function unknownRole(role: string, { options }: RuleContext) {
-  const known = Object.keys(options.cluster?.roles ?? {});
+function unknownRole(role: string, { cluster }: RuleContext) {
+  const known = Object.keys(cluster.spec.roles ?? {});
   const near = suggest(role, known);
   const found = `is no role of this cluster${near === undefined ? '' : ` (did you mean \`${near}\`?)`}`;
   const declared = 'a role that you have added to `roles` in swarm.yaml, after `npx cdk deploy`';
@@ -64,14 +64,14 @@ function sharedRole(role: string, { stack, known, results, planned, roles }: Rul
   const holders = known.services.filter(({ labels }) => labels[ROLE_LABEL] === role);
   if (holders.some(({ labels }) => labels[STACK_LABEL] === stack)) return [];
   const others = holders.flatMap(({ name, labels }) => {
-    const [other, marks, own] = [labels[STACK_LABEL], readMarks(labels[PROJECT_LABEL]), results?.origin?.marks];
+    const [other, marks, own] = [labels[STACK_LABEL], readMarks(labels[PROJECT_LABEL]), results.origin?.marks];
     const verdict = marks && own && compareMarks(marks, own);
     const isSame =
       verdict === 'same' || (verdict !== 'other' && planned.some((one) => name === `${other}_${one.name}`));
     return isSame ? (other ?? []) : [];
   });
   if (others.length === 0) return [];
-  const buckets = [...(roles?.get(role)?.buckets.values() ?? [])];
+  const buckets = [...(roles.get(role)?.buckets.values() ?? [])];
   const rights =
     buckets.length === 0 ? 'has the same rights' : `may read and delete the objects in ${buckets.join(' and ')}`;
   return [

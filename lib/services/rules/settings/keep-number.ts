@@ -3,10 +3,10 @@ import { counted } from '../../../base/text/words.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import { runsOnce, STOPPED_AT_LABEL } from '../../swarm/specs/condition.ts';
 import { nearest, readingOf, scalingOf, withNumber } from '../../swarm/specs/scaling-of.ts';
-import type { Adjustment } from '../adjust-specs.ts';
+import type { ServiceRule } from '../rule.ts';
 
 /** Leaves the number of a service that follows CPU to the controller (docs/apps/replicas.md). */
-export const keepNumber: Adjustment = ({ spec, current }) => {
+export const keepNumber: ServiceRule = ({ spec, current }) => {
   const [had, gets] = [scalingOf(current), scalingOf(spec)];
   const [present, declared] = [current && replicasOf(current), replicasOf(spec)];
   if (declared === undefined || (had === undefined && gets === undefined)) return {};
@@ -28,7 +28,7 @@ export const keepNumber: Adjustment = ({ spec, current }) => {
 };
 
 /** Refuses what the files don't show, because it comes from the service that runs: its disk, or its single run. */
-export const checkScaling: Adjustment = ({ spec }) => {
+export const checkScaling: ServiceRule = ({ spec }) => {
   const reading = readingOf(spec);
   const hasDisk = reading?.problems?.some(({ about }) => about === 'volume') === true;
   if (reading === undefined || !(hasDisk || runsOnce(spec))) return {};

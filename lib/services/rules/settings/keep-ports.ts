@@ -2,7 +2,7 @@ import { shortList } from '../../../base/text/few.ts';
 import { OPEN_TO } from '../../compose/loopback-ports.ts';
 import { portKey } from '../../compose/ports.ts';
 import { type EndpointPort, PORTS, portsOf, withValue } from '../../docker/service-spec.ts';
-import type { Adjustment } from '../adjust-specs.ts';
+import type { ServiceRule } from '../rule.ts';
 
 const publishedOf = (port: EndpointPort): number | undefined => port.PublishedPort || undefined;
 
@@ -12,8 +12,8 @@ function keyOf(port: EndpointPort): string {
 }
 
 /** A port for the loopback that a service publishes already stays, because somebody may depend on it. */
-export const keepPublishedPorts: Adjustment = ({ name, spec, current }, { stack, results }) => {
-  const closed = new Set(results?.loopback?.get(name)?.map((port) => `${port.target} ${portKey(port)}`));
+export const keepPublishedPorts: ServiceRule = ({ name, spec, current }, { stack, results }) => {
+  const closed = new Set(results.loopback?.get(name)?.map((port) => `${port.target} ${portKey(port)}`));
   const own = portsOf(spec);
   const taken = new Set(own.map(keyOf));
   const kept = portsOf(current).filter((port) => closed.has(keyOf(port)) && !taken.has(keyOf(port)));

@@ -9,7 +9,7 @@ import type { ServiceUse, TranslationResults } from '../../compose/results.ts';
 import { bare, EDGE } from '../../compose/variables/service-uses.ts';
 import { containerOf, type ServiceSpec, variableOf, withValue } from '../../docker/service-spec.ts';
 import { textInSpec } from '../../swarm/specs/text-in-spec.ts';
-import type { Adjustment } from '../adjust-specs.ts';
+import type { ServiceRule } from '../rule.ts';
 
 /** Where a secret can stand. Elsewhere, an empty variable is a setting that the plan shows. */
 const GUARDED =
@@ -24,8 +24,7 @@ const isWhole = ({ around, path }: ServiceUse): boolean =>
   READABLE.test(`${path[0]}`) && around?.every((side) => side === EDGE) === true;
 
 /** Refuses such a loss, and notes on the service which of its variables have values. */
-export const keepValues: Adjustment = ({ name, spec, current }, { results }) => {
-  if (results === undefined) return {};
+export const keepValues: ServiceRule = ({ name, spec, current }, { results }) => {
   const isBuilt = results.built?.has(name) === true;
   const uses = [...usesOfTasks(name, results), ...(isBuilt ? usesOfBuild(name, results) : [])];
   const ofImage = isBuilt ? [] : [...(recordOf(current) ?? [])].filter(([key]) => key.startsWith(BUILD));

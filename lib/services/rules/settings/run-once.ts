@@ -4,8 +4,8 @@ import { fieldAt, isNothing } from '../../compose/values/tree.ts';
 import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { isJob, neverRestarts, runsOnce } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
-import type { Adjustment } from '../adjust-specs.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import type { ServiceRule } from '../rule.ts';
 
 const POLICY = ['TaskTemplate', 'RestartPolicy'] as const;
 
@@ -13,8 +13,8 @@ const POLICY = ['TaskTemplate', 'RestartPolicy'] as const;
  * Makes Swarm run a service once. It doesn't become a job: a service can't change its mode, and Swarm replaces a
  * job's failed task in spite of the condition `none` (swarmkit, manager/orchestrator/jobs/replicated/reconciler.go).
  */
-export const runOnce: Adjustment = ({ name, spec, current, entry }, { results }) => {
-  if (results?.order === undefined || isJob(spec) || isScheduled(spec)) return {};
+export const runOnce: ServiceRule = ({ name, spec, current, entry }, { results }) => {
+  if (results.order === undefined || isJob(spec) || isScheduled(spec)) return {};
   const wish = results.order.once.get(name);
   const isFresh = current === undefined || runsOnce(current) || isScheduled(current);
   const hasPolicy = !isNothing(fieldAt(entry, 'deploy', 'restart_policy'));

@@ -7,9 +7,11 @@ import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { lockPortOf } from '../../swarm/specs/lock-port.ts';
 import { knownOutline, mountOf, outlineOf, type VolumeMount, whySeveral } from '../../swarm/specs/mounts.ts';
 import { dissentOf, isSharing, SHARED_WORDS, sharingLine, unsharedMounts } from '../../swarm/specs/sharing.ts';
-import type { PlannedService, RuleContext, RuleResult, TaskChange } from '../adjust-specs.ts';
 import { isOfStack } from '../disks/services.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { servesDisk } from '../start/disk-defaults.ts';
+import type { TaskChange } from '../task-change.ts';
+import { taskChangeOf } from '../task-change.ts';
 import { unsafeMount } from '../updates/safe-updates.ts';
 import { together, warnOf } from '../verdicts.ts';
 import { type DatabaseEvidence, databaseIn, databaseInWords } from './databases.ts';
@@ -25,29 +27,30 @@ export function doubtfulVolumes({ spec, current }: Pick<PlannedService, 'spec' |
 const hasAddress = (spec: ServiceSpec): boolean => spec.Labels?.[ADDRESS_LABELS.host] !== undefined;
 
 /** Says what the label of a shared volume does to a service, where it is a danger, and where it would help. */
-export function judgeSharing(service: PlannedService, { getsTasks }: TaskChange, around: RuleContext): RuleResult {
-  const witnesses = around.planned.map(({ name, spec }) => ({
+export function judgeSharing(service: PlannedService, context: RuleContext): RuleResult {
+  const { getsTasks } = taskChangeOf(service, context);
+  const witnesses = context.planned.map(({ name, spec }) => ({
     spec,
-    image: around.evidence?.images.get(name),
-    tasks: around.evidence?.tasks.get(name) ?? [],
+    image: context.evidence.images.get(name),
+    tasks: context.evidence.tasks.get(name) ?? [],
   }));
   const shared = outlineOf(service.spec).mounts.filter(({ isShared }) => isShared);
-  const databases = together(shared.map((mount) => judgeDatabase(service, mount, { witnesses, around, getsTasks })));
-  const warnings = [...(databases.warnings ?? []), ...dissentWarnings(service, around)];
+  const databases = together(shared.map((mount) => judgeDatabase(service, mount, { witnesses, context, getsTasks })));
+  const warnings = [...(databases.warnings ?? []), ...dissentWarnings(service, context)];
   const verdict = { ...databases, warnings, risks: databases.warnings ?? [] };
   if (
-    isRollback(around) &&
+    isRollback(context) &&
     isSharing(service.spec) &&
     shared.some((one) => !one.isReadOnly && databaseIn(one.volume, witnesses)?.isServer)
   ) {
     return { ...verdict, spec: oneAtATime(service.spec), lines: ['stops its task first, because it has a database'] };
   }
   if (!getsTasks || !staysUp(service.spec)) return verdict;
-  const notes = [...whyNoEffect(service), ...twoSteps(service), ...proposalFor(service, witnesses, around)];
+  const notes = [...whyNoEffect(service), ...twoSteps(service), ...proposalFor(service, witnesses, context)];
   return { ...verdict, lines: linesOf(service), notes };
 }
 
-const isRollback = ({ tree, options }: RuleContext): boolean => tree === undefined && !options.isByHand;
+const isRollback = ({ intent }: RuleContext): boolean => intent.command === 'rollback';
 
 /** A rollback is never refused, and has no file from which to remove the label. */
 function oneAtATime(given: ServiceSpec): ServiceSpec {
@@ -71,14 +74,14 @@ function judgeDatabase(
   { volume, index, isReadOnly }: VolumeMount,
   {
     witnesses,
-    around,
+    context,
     getsTasks,
-  }: Pick<TaskChange, 'getsTasks'> & { readonly witnesses: readonly DatabaseEvidence[]; readonly around: RuleContext },
+  }: Pick<TaskChange, 'getsTasks'> & { readonly witnesses: readonly DatabaseEvidence[]; readonly context: RuleContext },
 ): RuleResult {
   const sign = isReadOnly ? undefined : databaseIn(volume, witnesses);
   if (sign === undefined) return {};
   const isNew = mountOf(outlineOf(service.current ?? {}), volume)?.isShared !== true;
-  const isRefused = sign.isServer && !isRollback(around) && (isNew || startsBeside(service, getsTasks));
+  const isRefused = sign.isServer && !isRollback(context) && (isNew || startsBeside(service, getsTasks));
   if (!isRefused) return warnOf(databaseInWords(volume, sign));
   const found = `has a database (${sign.words}), and two servers destroy each other's data`;
   return {
@@ -87,11 +90,11 @@ function judgeDatabase(
 }
 
 /** Both sides hear of it, whichever deploys. */
-function dissentWarnings({ spec }: PlannedService, { planned, known, options, stack }: RuleContext): string[] {
+function dissentWarnings({ spec }: PlannedService, { planned, known, intent, stack }: RuleContext): string[] {
   const [own, written] = [outlineOf(spec), planned.map((one) => outlineOf(one.spec))];
   const others = known.services
     .map(knownOutline)
-    .filter((one) => !written.some(({ name }) => name === one.name) && !(options.prune && isOfStack(one, stack)));
+    .filter((one) => !written.some(({ name }) => name === one.name) && !(intent.prune && isOfStack(one, stack)));
   const remedy = `Give the volume the label ${SHARED_WORDS} in all files, or in none`;
   const dissent = dissentOf(own, [...written, ...others]);
   const sides = [
@@ -144,10 +147,10 @@ const FOR_A_DATABASE = /^\/(var\/lib|bitnami)\/|[/_.-](db|databases?|sqlite3?|pg
 function proposalFor(
   { name, spec }: PlannedService,
   witnesses: readonly DatabaseEvidence[],
-  around: RuleContext,
+  context: RuleContext,
 ): string[] {
   const mounts = unsharedMounts(outlineOf(spec));
-  if (around.tree === undefined || !hasAddress(spec) || mounts.length === 0) return [];
+  if (context.tree === undefined || !hasAddress(spec) || mounts.length === 0) return [];
   const usesSqlite = (containerOf(spec).Env ?? []).some((one) => /sqlite/i.test(one));
   const isForFiles = ({ volume, target, kind, isExternal }: VolumeMount): boolean =>
     kind === 'disk' &&
@@ -157,7 +160,7 @@ function proposalFor(
   if (!mounts.every(isForFiles)) return [];
   const volumes = [...new Set(mounts.map(({ volume }) => volume))];
   const have = `${shortList(volumes)} ${volumes.length > 1 ? 'have' : 'has'}`;
-  const lines = volumes.map((volume) => sharingLine(volume, around)).join(' and ');
+  const lines = volumes.map((volume) => sharingLine(volume, context)).join(' and ');
   return [
     `${name} pauses in each update, and a bad version stays. If ${have} ` +
       `only files such as uploads, and no database, avoid both with ${lines} below the top-level \`volumes\``,

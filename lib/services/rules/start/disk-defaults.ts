@@ -13,8 +13,10 @@ import {
 } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
-import type { PlannedService, RuleResult, TaskChange } from '../adjust-specs.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
+import type { TaskChange } from '../task-change.ts';
+import { taskChangeOf } from '../task-change.ts';
 import { type DataAdvice, warnOf } from '../verdicts.ts';
 
 /** Whether a service keeps running on a disk. */
@@ -63,21 +65,25 @@ export const diskDefaults: ServiceDefault = {
     return withStart(spec, LONG_START, checkOf(spec).StartInterval ?? checkOf(current).StartInterval);
   },
   add: addTimeAndHostName,
-  meanwhile({ name, spec, current = spec }, change) {
+  meanwhile(service, context) {
+    const { name, spec, current = spec } = service;
     if (!servesDisk(spec)) return {};
+    const change = taskChangeOf(service, context);
     const startLimit = askedLimit(spec, change);
     const isShort = startLimit !== undefined && lacksStartPeriod(current, change.image);
     return { startLimit, ...(isShort && warnOf(shortStartInWords(name, startLimit))) };
   },
 };
 
-/** `StartWatch.startLimit` */
+/** The milliseconds that the service's own health check allows for a start, if it gets a longer start period. */
 function askedLimit(spec: ServiceSpec, { asked, image, rollsBack }: TaskChange): number | undefined {
   return rollsBack || keepsLimits(spec) ? undefined : startLimitOf(withAskedStart(spec, asked), image);
 }
 
-function addTimeAndHostName({ name, spec, current }: PlannedService, change: TaskChange): RuleResult {
+function addTimeAndHostName(service: PlannedService, context: RuleContext): RuleResult {
+  const { name, spec, current } = service;
   if (!servesDisk(spec)) return {};
+  const change = taskChangeOf(service, context);
   const { asked, image, rollsBack } = change;
   const own = withAskedStart(spec, asked);
   const startLimit = askedLimit(spec, change);

@@ -12,8 +12,9 @@ import {
   withAskedStart,
   withStart,
 } from '../../swarm/specs/check-settings.ts';
-import type { PlannedService, RuleContext, RuleResult, TaskChange } from '../adjust-specs.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
+import { taskChangeOf } from '../task-change.ts';
 import { servesDisk } from './disk-defaults.ts';
 
 /** With such an interval, a task is found soon enough. */
@@ -44,25 +45,23 @@ export const earlyChecks: ServiceDefault = {
   waitsFor: 'tasks',
   keep({ name, spec, current }, { evidence }) {
     if (checkOf(current).StartInterval !== EARLY || checkOf(spec).StartInterval) return spec;
-    const [image, period] = [evidence?.images.get(name), checkOf(current).StartPeriod ?? 0];
+    const [image, period] = [evidence.images.get(name), checkOf(current).StartPeriod ?? 0];
     const isSame = image ? periodOf(spec, image) === period : settingOf(spec, image, 'StartPeriod') <= period;
     return isSame ? withStart(spec, period, EARLY) : spec;
   },
   add: addEarlyChecks,
 };
 
-function addEarlyChecks(
-  { spec, current }: PlannedService,
-  { asked, image }: TaskChange,
-  { engine }: RuleContext,
-): RuleResult {
+function addEarlyChecks(service: PlannedService, context: RuleContext): RuleResult {
+  const { spec, current } = service;
   if (!staysUp(spec)) return {};
+  const { asked, image } = taskChangeOf(service, context);
   const own = servesDisk(spec) ? spec : withAskedStart(spec, asked);
   // An unknown image may have a longer start period.
   const isKnown = image !== undefined || Boolean(checkOf(own).StartPeriod);
   const isLate = settingOf(asked, image, 'StartInterval') === 0 && settingOf(asked, image, 'Interval') > SHORT_INTERVAL;
   const isHarmless = hasCheck(own, image) && !HARMS_A_START.test(`${testOf(own, image)}`);
-  if (!(isKnown && isLate && isHarmless && knowsPace(engine?.version))) return { spec: own };
+  if (!(isKnown && isLate && isHarmless && knowsPace(context.engine?.version))) return { spec: own };
   return {
     spec: withStart(own, periodOf(own, image), EARLY),
     lines: checkOf(current).StartInterval === EARLY ? [] : [`${ROUTINE.checksEarly} ${EARLY / 1e9} s while it starts`],

@@ -11,8 +11,8 @@ import {
 } from '../../docker/service-spec.ts';
 import { checkOf, staysUp, TEST, testOf } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
-import type { PlannedService, RuleResult, TaskChange } from '../adjust-specs.ts';
 import type { ServiceDefault } from '../defaults.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { servesDisk } from './disk-defaults.ts';
 
 const LOOPBACK = '127.0.0.1';
@@ -50,7 +50,7 @@ export const ownName: ServiceDefault = {
   waitsFor: 'tasks',
   keep(service, { evidence }) {
     const { spec, current } = service;
-    const image = evidence?.images.get(service.name);
+    const image = evidence.images.get(service.name);
     const [name, hostname] = [askedName(service, image), containerOf(current).Hostname ?? ''];
     const isNeeded = testOf(spec, image) === undefined ? namesOf(service).includes(hostname) : name === hostname;
     if (isNeeded && !containerOf(spec).Hostname) return withValue(spec, HOSTNAME, hostname);
@@ -60,7 +60,8 @@ export const ownName: ServiceDefault = {
   add: answerOwnName,
 };
 
-function answerOwnName(service: PlannedService, { image }: TaskChange): RuleResult {
+function answerOwnName(service: PlannedService, { evidence }: RuleContext): RuleResult {
+  const image = evidence.images.get(service.name);
   const { spec, current } = service;
   const [name, hostname] = [askedName(service, image), containerOf(spec).Hostname];
   if (name === undefined || name === hostname) return {};

@@ -3,8 +3,8 @@ import { addVolume, lossWarning, withoutDisk } from '../../compose/mounts/unname
 import { modeOf } from '../../docker/spec-parts.ts';
 import { recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { outlineOf, volumesOf, whySeveral, wishOf } from '../../swarm/specs/mounts.ts';
-import type { Adjustment, PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
 import type { VolumeTrouble } from '../disks/kinds.ts';
+import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { inRunningOrder, keptPaths, mountAt, volumeFor, withVolumes } from './mounts.ts';
 import { conflictWithDisk, noPlace, tryOut } from './obstacles.ts';
 import { stayWithDisk } from './stay-with-disk.ts';
@@ -16,9 +16,9 @@ const DECIDED = new WeakMap<RuleContext, ReadonlyMap<string, RuleResult>>();
  * Names the volumes in which a new service keeps data without a name, so that they get disks. A service that runs
  * stays as it is, with such a disk or without one (docs/decisions/0027).
  */
-export const keepUnnamed: Adjustment = ({ name }, surroundings) => {
-  const decided = DECIDED.get(surroundings) ?? decide(surroundings);
-  DECIDED.set(surroundings, decided);
+export const keepUnnamed: ServiceRule = ({ name }, context) => {
+  const decided = DECIDED.get(context) ?? decide(context);
+  DECIDED.set(context, decided);
   return decided.get(name) ?? {};
 };
 
@@ -32,34 +32,32 @@ interface Choice {
   readonly warnings: readonly string[];
 }
 
-function decide(surroundings: RuleContext): ReadonlyMap<string, RuleResult> {
-  const choices = surroundings.planned.map((service) => withFormerDisks(service, surroundings));
+function decide(context: RuleContext): ReadonlyMap<string, RuleResult> {
+  const choices = context.planned.map((service) => withFormerDisks(service, context));
   for (const [index, choice] of choices.entries()) {
-    if (choice.open.length > 0) choices[index] = withNewDisks(choice, choices, surroundings);
+    if (choice.open.length > 0) choices[index] = withNewDisks(choice, choices, context);
   }
-  return new Map(choices.map((choice) => [choice.service.name, adjustedOf(choice, surroundings)]));
+  return new Map(choices.map((choice) => [choice.service.name, adjustedOf(choice, context)]));
 }
 
 /** Data on a disk stays in use, also without evidence in the files. Only a line or another mount gives it up. */
-function withFormerDisks(service: PlannedService, surroundings: RuleContext): Choice {
-  const { stack, results, options } = surroundings;
+function withFormerDisks(service: PlannedService, context: RuleContext): Choice {
+  const { stack, results, cluster } = context;
   const { name, current } = service;
-  const { paths = [], skipped = [] } = results?.unnamed?.get(name) ?? {};
+  const { paths = [], skipped = [] } = results.unnamed?.get(name) ?? {};
   const volumeOf = (target: string): string => volumeFor(stack, name, target);
   // Only the number of tasks can be set aside.
   const isPossible = current === undefined && (modeOf(service.spec) === 'replicated' || !whySeveral(service.spec));
-  const left = paths.map(({ target }) => target).filter((one) => isPossible && hasData(volumeOf(one), options.volumes));
+  const left = paths.map(({ target }) => target).filter((one) => isPossible && hasData(volumeOf(one), cluster.volumes));
   const former = [...keptPaths(stack, service), ...left].filter((target) => !skipped.includes(target));
   const mounted = volumesOf([outlineOf(service.spec)]);
-  const kept = former.filter(
-    (target) => !mountAt(service, target, surroundings) && !mounted.includes(volumeOf(target)),
-  );
+  const kept = former.filter((target) => !mountAt(service, target, context) && !mounted.includes(volumeOf(target)));
   const open = paths.flatMap(({ target, kind }) => (kind === 'data' && !kept.includes(target) ? [target] : []));
   const warnings: string[] = [];
   const [first] = kept;
   if (first === undefined) return { service, kept, open, warnings };
-  const home = homeOf(volumeOf(first), service, options.volumes);
-  const withKept = inRunningOrder(withVolumes(service, kept, surroundings), current);
+  const home = homeOf(volumeOf(first), service, cluster.volumes);
+  const withKept = inRunningOrder(withVolumes(service, kept, context), current);
   const { spec, ignored } = stayWithDisk(withKept, { home, current });
   if (ignored.length > 0) {
     warnings.push(
@@ -90,21 +88,21 @@ const UNREAD: VolumeTrouble = {
   remedy: 'get the IAM policy for deploying (`everswarm docs team`)',
 };
 
-function withNewDisks(choice: Choice, all: readonly Choice[], surroundings: RuleContext): Choice {
+function withNewDisks(choice: Choice, all: readonly Choice[], context: RuleContext): Choice {
   const { service, kept, open } = choice;
   const { name, current } = service;
-  const changed = { ...service, spec: withVolumes(service, open, surroundings) };
+  const changed = { ...service, spec: withVolumes(service, open, context) };
   const placeFor = (facts: VolumeFacts): VolumeTrouble | undefined => {
     const before = all.map((one) => one.service);
     const after = before.map((one) => (one === service ? changed : one));
-    const volumes = open.map((target) => volumeFor(surroundings.stack, name, target));
-    return noPlace(volumes, tryOut(before, surroundings, facts), tryOut(after, surroundings, facts));
+    const volumes = open.map((target) => volumeFor(context.stack, name, target));
+    return noPlace(volumes, tryOut(before, context, facts), tryOut(after, context, facts));
   };
-  const { volumes: facts } = surroundings.options;
-  const trouble = conflictWithDisk(changed, surroundings) ?? (current ? RUNS : facts ? placeFor(facts) : UNREAD);
+  const { volumes: facts } = context.cluster;
+  const trouble = conflictWithDisk(changed, context) ?? (current ? RUNS : facts ? placeFor(facts) : UNREAD);
   if (trouble === undefined) return { ...choice, service: changed, kept: [...kept, ...open], open: [] };
   const warnings = open.map((target) => {
-    const rescue = `run \`everswarm volumes keep ${surroundings.stack}_${name}:${target}\` while it has that folder, or else`;
+    const rescue = `run \`everswarm volumes keep ${context.stack}_${name}:${target}\` while it has that folder, or else`;
     const remedy =
       trouble === RUNS
         ? `${rescue} ${addVolume(name, target)}`
@@ -115,7 +113,7 @@ function withNewDisks(choice: Choice, all: readonly Choice[], surroundings: Rule
 }
 
 function adjustedOf({ service: { name, spec }, kept, warnings }: Choice, { stack, results }: RuleContext): RuleResult {
-  const rest = (results?.unnamed?.get(name)?.paths ?? []).filter(({ target }) => !kept.includes(target));
+  const rest = (results.unnamed?.get(name)?.paths ?? []).filter(({ target }) => !kept.includes(target));
   const lost = withoutDisk(name, rest);
   const lines = kept.flatMap((target) => [
     `${target} is the volume ${volumeFor(stack, name, target)}, so that its data lasts`,

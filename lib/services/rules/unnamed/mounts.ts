@@ -6,7 +6,7 @@ import { unnamedKey } from '../../compose/mounts/unnamed/names.ts';
 import { fieldAt, textOf } from '../../compose/values/tree.ts';
 import { MOUNTS, type Mount, mountsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
-import type { PlannedService, RuleContext } from '../adjust-specs.ts';
+import type { PlannedService, RuleContext } from '../rule.ts';
 
 /** Its name in Docker. */
 export function volumeFor(stack: string, service: string, target: string): string {
@@ -29,7 +29,7 @@ export function mountAt({ name, spec }: PlannedService, target: string, { result
   const found = mountsOf(spec).find((mount) => isAt(mount, target));
   if (!found?.Source && isCopyAt(spec.Labels, target)) return found?.ReadOnly ? found : undefined;
   // A `tmpfs` with `exec` has no name either.
-  const isOther = results?.additions?.some(
+  const isOther = results.additions?.some(
     (one) => one.service === name && one.kind === 'mount' && one.target === target,
   );
   return found?.Type === 'volume' && !found.Source && !isOther ? undefined : found;

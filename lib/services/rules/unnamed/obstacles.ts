@@ -4,17 +4,17 @@ import type { VolumeFacts } from '../../model/volume-facts.ts';
 import { isJob } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { mayShare, whyCrowded } from '../../swarm/specs/sharing.ts';
-import type { PlannedService, RuleContext } from '../adjust-specs.ts';
 import type { VolumeTrouble } from '../disks/kinds.ts';
 import { placeVolumes, type VolumeDecisions } from '../disks/place.ts';
 import { refusalsOf } from '../disks/refusals.ts';
 import { servicesOf } from '../disks/services.ts';
+import type { PlannedService, RuleContext } from '../rule.ts';
 
 /**
  * What the files ask of a service, and a disk would forbid. An empty remedy means that `x-everswarm …: volume`
  * overrides the conflict.
  */
-export function conflictWithDisk({ name, spec }: PlannedService, surroundings: RuleContext): VolumeTrouble | undefined {
+export function conflictWithDisk({ name, spec }: PlannedService, context: RuleContext): VolumeTrouble | undefined {
   const [several, shares] = [whyCrowded(spec), mayShare(outlineOf(spec))];
   if (!shares && spec.Labels?.[REPLICA_LABELS.range] !== undefined) {
     return {
@@ -24,12 +24,11 @@ export function conflictWithDisk({ name, spec }: PlannedService, surroundings: R
   }
   if (spec.Labels?.[JOB_LABELS.schedule] !== undefined) return { found: 'it runs on a schedule', remedy: '' };
   if (several !== undefined) return { found: `it ${several}, and a disk serves one task`, remedy: 'run one replica' };
-  if (isJob(spec) || surroundings.results?.order?.once.get(name)?.isAwaited)
-    return { found: 'it runs once', remedy: '' };
+  if (isJob(spec) || context.results.order?.once.get(name)?.isAwaited) return { found: 'it runs once', remedy: '' };
   if (!shares && [spec.UpdateConfig?.Order, spec.RollbackConfig?.Order].includes('start-first')) {
     return { found: 'it has the order start-first, and a disk serves one task', remedy: 'remove that order' };
   }
-  const port = sharedHostPort(spec, surroundings);
+  const port = sharedHostPort(spec, context);
   if (port === undefined) return undefined;
   return { found: `another service may have port ${port} on the machine of its disk`, remedy: 'choose another port' };
 }
@@ -46,12 +45,8 @@ function sharedHostPort(spec: ServiceSpec, { planned, known }: RuleContext): num
 }
 
 /** What the deployment would do with the volumes of these services. */
-export function tryOut(
-  planned: readonly PlannedService[],
-  surroundings: RuleContext,
-  facts: VolumeFacts,
-): VolumeDecisions {
-  const services = servicesOf({ ...surroundings, planned });
+export function tryOut(planned: readonly PlannedService[], context: RuleContext, facts: VolumeFacts): VolumeDecisions {
+  const services = servicesOf({ ...context, planned });
   return { services, facts, placed: placeVolumes(services, facts) };
 }
 

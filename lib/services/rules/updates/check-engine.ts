@@ -4,10 +4,10 @@ import type { ObjectSpec } from '../../docker/service-spec.ts';
 import { modeOf } from '../../docker/spec-parts.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
 import type { SwarmFacts } from '../../swarm/answers.ts';
-import type { Adjustment } from '../adjust-specs.ts';
+import type { ServiceRule } from '../rule.ts';
 
 /** Refuses what the engine notices only after it has accepted a spec: a name that is taken, or another mode. */
-export const checkIdentity: Adjustment = ({ name, spec, current }, { stack, known }) => {
+export const checkIdentity: ServiceRule = ({ name, spec, current }, { stack, known }) => {
   const full = `${stack}_${name}`;
   if (current === undefined) {
     const other = known.services.find((one) => one.name.toLowerCase() === full.toLowerCase());

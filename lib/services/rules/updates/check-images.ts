@@ -6,9 +6,8 @@ import { imageOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { replicasOf, withoutDigest } from '../../docker/spec-parts.ts';
 import type { NodeFacts } from '../../swarm/answers.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
-import type { Adjustment, PlannedService } from '../adjust-specs.ts';
 import { eligibleGroups, eligibleNodes } from '../places.ts';
-import type { SwarmSituation } from '../situation.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 
 /** Engines and EC2 name processors in another way than images do. */
 const PROCESSORS: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64' };
@@ -39,26 +38,23 @@ export function platformsOf(spec: ServiceSpec, all: readonly NodeFacts[], cluste
 }
 
 /** Refuses a new image that Swarm could place on no machine, because it was built for other processors. */
-export function checkProcessor({ facts }: SwarmSituation): Adjustment {
-  return (service, { options }) => {
-    const { spec } = service;
-    const built = (spec.TaskTemplate?.Placement?.Platforms ?? [])
-      .map((one) => platformOf(one.Architecture ?? '', one.OS || 'linux'))
-      // Attestations are listed like images.
-      .filter((platform) => !platform.includes('unknown'));
-    // Docker leaves out the processor of 32-bit ARM, and Swarm then takes any node.
-    if (!hasNewImage(service) || built.length === 0 || built.includes('linux/')) return {};
-    const present = platformsOf(spec, facts.nodes, options.cluster);
-    if (present.length === 0 || built.some((platform) => present.includes(platform))) return {};
-    const groups = eligibleGroups(spec, options.cluster);
-    const machines =
-      groups.length === 0 ? 'its machines' : `the machines of ${groups.map(([name]) => name).join(', ')}`;
-    const found = `is built for ${inWords(built)}, but ${machines} are ${inWords(present)}`;
-    const remedy =
-      `an image from \`docker buildx build --platform ${printableLine(present.join(','))}\`, ` +
-      'or a group with another `instanceType` (`everswarm docs images`)';
-    return { problems: [{ path: ['image'], value: withoutDigest(imageOf(spec)), found, remedy }] };
-  };
+export function checkProcessor(service: PlannedService, { nodes, cluster }: RuleContext): RuleResult {
+  const { spec } = service;
+  const built = (spec.TaskTemplate?.Placement?.Platforms ?? [])
+    .map((one) => platformOf(one.Architecture ?? '', one.OS || 'linux'))
+    // Attestations are listed like images.
+    .filter((platform) => !platform.includes('unknown'));
+  // Docker leaves out the processor of 32-bit ARM, and Swarm then takes any node.
+  if (!hasNewImage(service) || built.length === 0 || built.includes('linux/')) return {};
+  const present = platformsOf(spec, nodes, cluster.spec);
+  if (present.length === 0 || built.some((platform) => present.includes(platform))) return {};
+  const groups = eligibleGroups(spec, cluster.spec);
+  const machines = groups.length === 0 ? 'its machines' : `the machines of ${groups.map(([name]) => name).join(', ')}`;
+  const found = `is built for ${inWords(built)}, but ${machines} are ${inWords(present)}`;
+  const remedy =
+    `an image from \`docker buildx build --platform ${printableLine(present.join(','))}\`, ` +
+    'or a group with another `instanceType` (`everswarm docs images`)';
+  return { problems: [{ path: ['image'], value: withoutDigest(imageOf(spec)), found, remedy }] };
 }
 
 /** E.g. `ARM (linux/arm64)`. */

@@ -1,13 +1,12 @@
 import { movingImage, movingNote } from '../../compose/moving-tags.ts';
 import { imageOf } from '../../docker/service-spec.ts';
-import type { Adjustment } from '../adjust-specs.ts';
+import type { ServiceRule } from '../rule.ts';
 import { getsImage } from './check-images.ts';
 
 /** `docker compose up` keeps the image that it has. A deployment takes the one that the tag stands for today. */
-export const checkVersions: Adjustment = (service, { results, evidence }) => {
+export const checkVersions: ServiceRule = (service, { results, evidence }) => {
   const { name, entry, current } = service;
-  if (results === undefined) return {};
-  const image = movingImage(name, entry, { results, volumes: evidence?.images.get(name)?.volumes });
+  const image = movingImage(name, entry, { results, volumes: evidence.images.get(name)?.volumes });
   if (image === undefined || !getsImage(service)) return {};
   // Each change of its sources gives a built image another digest.
   if (current === undefined || results.builds?.has(name)) return { notes: [movingNote(name, image, results)] };

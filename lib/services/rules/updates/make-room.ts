@@ -1,39 +1,38 @@
 import { mostMachines } from '../../../spec/groups/groups.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
-import { nameOf, type Service, type ServiceSpec } from '../../docker/service-spec.ts';
+import { nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import type { NodeFacts } from '../../swarm/answers.ts';
 import { scalingOf, withNumber } from '../../swarm/specs/scaling-of.ts';
-import type { Adjustment } from '../adjust-specs.ts';
 import { changes } from '../defaults.ts';
 import { eligibleGroups, eligibleNodes, hasHome, hasRoomForAnother } from '../places.ts';
-import type { SwarmSituation } from '../situation.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 
 /**
  * Gives up replicas for an update if scaling has filled the machines. Swarm waits forever for a new task without a
  * machine, and the controller waits for the update. Afterwards it adds them again.
  */
-export function makeRoom({ facts }: SwarmSituation, services: readonly Service[]): Adjustment {
-  return ({ spec, current }, { known, options: { cluster } }) => {
-    const [scaling, number] = [scalingOf(spec), replicasOf(spec)];
-    if (current === undefined || scaling === undefined || number === undefined) return {};
-    if (!changes('tasks', { current, spec }, { known }) || mayGetMachine(spec, facts.nodes, cluster)) return {};
-    const id = services.find((one) => nameOf(one) === nameOf({ Spec: current }))?.ID;
-    const pending = facts.tasks.filter(
-      (one) => one.service === id && one.desired === 'running' && one.state === 'pending',
-    );
-    const order = spec.UpdateConfig?.Order || current.UpdateConfig?.Order;
-    const question = { spec: current, isNew: false, others: [], nodes: facts.nodes, cluster: undefined };
-    const lacksSpare = order === 'start-first' && (pending.length > 0 || !hasRoomForAnother(question));
-    const fitting = (replicasOf(current) ?? 0) - pending.length - (lacksSpare ? 1 : 0);
-    const bounds = { min: scaling.min, max: Math.max(scaling.min, fitting), shrinksFirst: true };
-    if ((pending.length === 0 && !lacksSpare) || bounds.max >= number) return {};
-    const line = 'has fewer replicas until the update has ended, because the machines are full';
-    return { spec: withNumber(spec, number, bounds), bounds, lines: [line] };
-  };
+export function makeRoom(
+  { spec, current }: PlannedService,
+  { known, nodes, before, cluster }: RuleContext,
+): RuleResult {
+  const { services, tasks = [] } = before;
+  const [scaling, number] = [scalingOf(spec), replicasOf(spec)];
+  if (current === undefined || scaling === undefined || number === undefined) return {};
+  if (!changes('tasks', { current, spec }, { known }) || mayGetMachine(spec, nodes, cluster.spec)) return {};
+  const id = services.find((one) => nameOf(one) === nameOf({ Spec: current }))?.ID;
+  const pending = tasks.filter((one) => one.service === id && one.desired === 'running' && one.state === 'pending');
+  const order = spec.UpdateConfig?.Order || current.UpdateConfig?.Order;
+  const question = { spec: current, isNew: false, others: [], nodes, cluster: undefined };
+  const lacksSpare = order === 'start-first' && (pending.length > 0 || !hasRoomForAnother(question));
+  const fitting = (replicasOf(current) ?? 0) - pending.length - (lacksSpare ? 1 : 0);
+  const bounds = { min: scaling.min, max: Math.max(scaling.min, fitting), shrinksFirst: true };
+  if ((pending.length === 0 && !lacksSpare) || bounds.max >= number) return {};
+  const line = 'has fewer replicas until the update has ended, because the machines are full';
+  return { spec: withNumber(spec, number, bounds), bounds, lines: [line] };
 }
 
-function mayGetMachine(spec: ServiceSpec, nodes: readonly NodeFacts[], cluster: ClusterSpec | undefined): boolean {
+function mayGetMachine(spec: ServiceSpec, nodes: readonly NodeFacts[], cluster: ClusterSpec): boolean {
   if (hasHome(spec)) return false;
   const most = eligibleGroups(spec, cluster).reduce((sum, [, group]) => sum + mostMachines(group), 0);
   return eligibleNodes(spec, nodes).filter(({ isReady }) => isReady).length < most;

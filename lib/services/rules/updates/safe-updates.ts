@@ -3,14 +3,14 @@ import { ROUTINE } from '../../../base/text/remarks.ts';
 import { endingServices } from '../../compose/order/start-order.ts';
 import { hostPortsOf, type Mount, mountsOf, portsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
+import type { StackNow } from '../../model/stack-plan.ts';
 import { hasCheck, staysUp } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
-import type { PlannedService, RuleContext, RuleResult } from '../adjust-specs.ts';
 import type { ServiceDefault } from '../defaults.ts';
 import { hasRoomForAnother } from '../places.ts';
-import type { SwarmSituation } from '../situation.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 
 /**
  * How long Swarm watches a new task, in nanoseconds. Its own 5 s miss a program that gives up on its database. Each update
@@ -38,29 +38,24 @@ const DEFAULTS: readonly Setting[] = [
 ];
 
 /** Keeps the old version serving until the new one works, wherever the files don't say otherwise. */
-export function safeUpdates(situation: SwarmSituation): ServiceDefault {
-  return {
-    // Swarm takes these settings from the new spec, so the next update has them in time.
-    waitsFor: 'write',
-    keep({ spec, current }) {
-      const present = DEFAULTS.filter(([[config, field], value]) => current[config]?.[field] === value);
-      return staysUp(spec) ? withDefaults(spec, present) : spec;
-    },
-    add: (service, _, surroundings) => addSafeUpdates(service, surroundings, situation),
-  };
-}
+export const safeUpdates: ServiceDefault = {
+  // Swarm takes these settings from the new spec, so the next update has them in time.
+  waitsFor: 'write',
+  keep({ spec, current }) {
+    const present = DEFAULTS.filter(([[config, field], value]) => current[config]?.[field] === value);
+    return staysUp(spec) ? withDefaults(spec, present) : spec;
+  },
+  add: addSafeUpdates,
+};
 
-function addSafeUpdates(service: PlannedService, surroundings: RuleContext, situation: SwarmSituation): RuleResult {
+function addSafeUpdates(service: PlannedService, context: RuleContext): RuleResult {
   const { spec } = service;
   if (!staysUp(spec)) return {};
   const notes = hasAddress(spec) && !hasCheck(spec) ? [noHealthcheck(service.name)] : [];
   if (unsafeMount(spec) !== undefined) return { notes };
-  const order = orderOf(service, surroundings, situation);
+  const order = orderOf(service, context);
   const ordered = withDefaults(spec, order.startsFirst ? [[ORDER, 'start-first']] : []);
-  const acting = withDefaults(
-    ordered,
-    getsRollback(service, surroundings, situation) ? [[ON_FAILURE, 'rollback']] : [],
-  );
+  const acting = withDefaults(ordered, getsRollback(service, context) ? [[ON_FAILURE, 'rollback']] : []);
   const startsFirst = acting.UpdateConfig?.Order === 'start-first';
   const rollsBack = acting.UpdateConfig?.FailureAction === 'rollback';
   const safe = withDefaults(acting, [
@@ -76,10 +71,10 @@ function addSafeUpdates(service: PlannedService, surroundings: RuleContext, situ
 }
 
 /** Whether a service gets `failure_action: rollback` as a default with its next change. */
-export function getsRollback(service: PlannedService, { results }: RuleContext, situation: SwarmSituation): boolean {
+export function getsRollback(service: PlannedService, { results, before }: RuleContext): boolean {
   const { name, spec } = service;
   if (!staysUp(spec) || spec.UpdateConfig?.FailureAction || unsafeMount(spec) !== undefined) return false;
-  return !endingServices(results?.order).has(name) && mayRollBack(service, situation);
+  return !endingServices(results.order).has(name) && mayRollBack(service, before);
 }
 
 /** Sets the values that a spec lacks. */
@@ -95,8 +90,7 @@ function withDefaults(spec: ServiceSpec, settings: readonly Setting[]): ServiceS
 
 function orderOf(
   { name, spec, current }: PlannedService,
-  { planned, options }: RuleContext,
-  { facts }: SwarmSituation,
+  { planned, nodes, cluster }: RuleContext,
 ): Pick<RuleResult, 'lines' | 'notes'> & { readonly startsFirst?: true } {
   const didStartFirst = current?.UpdateConfig?.Order === 'start-first';
   if (spec.UpdateConfig?.Order || !(hasAddress(spec) || didStartFirst || isSharing(spec))) return {};
@@ -104,7 +98,7 @@ function orderOf(
   if (hasHostPort(spec)) return stopsFirst("two tasks can't share a port of their machine");
   const others = planned.flatMap((other) => (other.current === undefined && other.name !== name ? [other.spec] : []));
   const isNew = current === undefined;
-  const hasRoom = hasRoomForAnother({ spec, isNew, others, nodes: facts.nodes, cluster: options.cluster });
+  const hasRoom = hasRoomForAnother({ spec, isNew, others, nodes, cluster: cluster.spec });
   // The label of a volume asks for this order, so a service that exists takes it, too.
   if (isNew || (isSharing(spec) && !didStartFirst))
     return hasRoom
@@ -123,7 +117,7 @@ function orderOf(
   return { notes: hasRoom ? [note] : [] };
 }
 
-function mayRollBack({ name, spec, current }: PlannedService, { conditions }: SwarmSituation): boolean {
+function mayRollBack({ name, spec, current }: PlannedService, { conditions }: StackNow): boolean {
   // Swarm would return to the spec of the paused update, and stop the older tasks that still serve.
   if (conditions.get(name) === 'paused' && current?.RollbackConfig?.Order !== 'start-first') return false;
   // Swarm takes a task that ends for a failure, even with exit code 0. It would run the former migration again.

@@ -1,11 +1,12 @@
 import { reachedFrom } from '../../compose/order/needs.ts';
-import { type ServiceSpec, withValue } from '../../docker/service-spec.ts';
-import { FORCE_UPDATE, onlyTemplate } from '../../docker/spec-parts.ts';
+import { nameOf, type ServiceSpec, shortName, withValue } from '../../docker/service-spec.ts';
+import { FORCE_UPDATE } from '../../docker/spec-parts.ts';
 import type { StackChange } from '../../model/stack-plan.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
-import type { Adjustment, PlannedService } from '../adjust-specs.ts';
-import type { SwarmSituation } from '../situation.ts';
+import { scalingOf } from '../../swarm/specs/scaling-of.ts';
+import { changes } from '../defaults.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 
 const REASONS = { paused: 'because Swarm paused its last update', failed: 'because its tasks fail' } as const;
 
@@ -19,40 +20,55 @@ const forcedOf = (spec: ServiceSpec | undefined): number => spec?.TaskTemplate?.
  * - Its migration or release step must run again.
  * - It needs another service with `restart: true`, and that one gets new tasks.
  */
-export function tryAgain({ conditions, unscaled, compare }: SwarmSituation): Adjustment {
-  const changesTasks = ({ spec, current }: PlannedService): boolean =>
-    current !== undefined && compare(onlyTemplate(current), onlyTemplate(spec)).length > 0;
-  const changesOnce = ({ spec, current }: PlannedService): boolean =>
-    current !== undefined && runsOnce(spec) && compare(current, spec).length > 0;
-  const whyStuck = ({ name, spec }: PlannedService): string | undefined => {
-    const condition = conditions.get(name);
-    if (condition === 'failed' && runsOnce(spec)) return 'because its last run did not succeed';
-    if (unscaled.has(name)) return REASONS.paused;
-    return condition === 'paused' || condition === 'failed' ? REASONS[condition] : undefined;
-  };
-  return (service, { planned, results, options: { approved, again } }) => {
-    const { name, spec, current } = service;
-    if (current === undefined || isScheduled(spec)) return {};
-    const forced = withValue(spec, FORCE_UPDATE, forcedOf(current) + 1);
-    if (approved !== undefined) {
-      // Tasks come and go while a deployment runs. That must not change what the operator has approved.
-      const change = approved.changes.find((one) => one.kind === 'service' && one.name === name);
-      return forcedOf(change?.spec) > forcedOf(current) ? { spec: forced } : {};
-    }
-    const reason = again?.get(name);
-    if (reason !== undefined) return { spec: forced, lines: [reason] };
-    if (changesOnce(service)) return { spec: forced };
-    if (changesTasks(service)) return {};
-    const stuck = whyStuck(service);
-    if (stuck !== undefined) return { spec: forced, lines: [stuck] };
-    const needs = [...(results?.order?.needs ?? [])];
-    const followed = reachedFrom(new Map(needs.map(([key, own]) => [key, own.filter((one) => one.restarts)])), [name]);
-    const cause = planned.find(
-      (one) =>
-        followed.has(one.name) && (changesOnce(one) || changesTasks(one) || whyStuck(one) || again?.has(one.name)),
-    );
-    return cause === undefined ? {} : { spec: forced, lines: [`because ${cause.name} gets new tasks (restart: true)`] };
-  };
+export function tryAgain(service: PlannedService, context: RuleContext): RuleResult {
+  const { name, spec, current } = service;
+  const { approved, reruns } = context.intent;
+  if (current === undefined || isScheduled(spec)) return {};
+  const forced = withValue(spec, FORCE_UPDATE, forcedOf(current) + 1);
+  if (approved !== undefined) {
+    // Tasks come and go while a deployment runs. That must not change what the operator has approved.
+    const change = approved.changes.find((one) => one.kind === 'service' && one.name === name);
+    return forcedOf(change?.spec) > forcedOf(current) ? { spec: forced } : {};
+  }
+  const reason = reruns.get(name);
+  if (reason !== undefined) return { spec: forced, lines: [reason] };
+  if (changesSingleRun(service, context)) return { spec: forced };
+  if (changesTasks(service, context)) return {};
+  const stuck = whyStuck(service, context);
+  if (stuck !== undefined) return { spec: forced, lines: [stuck] };
+  const cause = restartedDependency(name, context);
+  return cause === undefined ? {} : { spec: forced, lines: [`because ${cause.name} gets new tasks (restart: true)`] };
+}
+
+function changesTasks(service: PlannedService, context: RuleContext): boolean {
+  return service.current !== undefined && changes('template', service, context);
+}
+
+function changesSingleRun(service: PlannedService, context: RuleContext): boolean {
+  return service.current !== undefined && runsOnce(service.spec) && changes('write', service, context);
+}
+
+function whyStuck({ name, spec }: PlannedService, { stack, before }: RuleContext): string | undefined {
+  const condition = before.conditions.get(name);
+  if (condition === 'failed' && runsOnce(spec)) return 'because its last run did not succeed';
+  const running = before.services.find((one) => shortName(nameOf(one), stack) === name);
+  // The controller doesn't scale a service whose update is paused, even if all its tasks run.
+  if (scalingOf(running?.Spec) && running?.UpdateStatus?.State?.endsWith('paused')) return REASONS.paused;
+  return condition === 'paused' || condition === 'failed' ? REASONS[condition] : undefined;
+}
+
+/** A service that gets new tasks, and that this one needs with `restart: true`. */
+function restartedDependency(name: string, context: RuleContext): PlannedService | undefined {
+  const { planned, results, intent } = context;
+  const needs = [...(results.order?.needs ?? [])];
+  const restarting = new Map(needs.map(([key, own]) => [key, own.filter((one) => one.restarts)]));
+  const followed = reachedFrom(restarting, [name]);
+  const getsTasks = (one: PlannedService): boolean =>
+    changesSingleRun(one, context) ||
+    changesTasks(one, context) ||
+    whyStuck(one, context) !== undefined ||
+    intent.reruns.has(one.name);
+  return planned.find((one) => followed.has(one.name) && getsTasks(one));
 }
 
 /** Whether a change only starts the tasks again. Then the service keeps its version. */

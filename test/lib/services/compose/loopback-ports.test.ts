@@ -3,8 +3,9 @@ import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { portsOf, splitAddress } from '../../../../lib/services/compose/ports.ts';
 import { textTree } from '../../../../lib/services/compose/values/tree.ts';
-import { adjustSpecs, type RuleContext } from '../../../../lib/services/rules/adjust-specs.ts';
+import { applyRules } from '../../../../lib/services/rules/rule.ts';
 import { keepPublishedPorts } from '../../../../lib/services/rules/settings/keep-ports.ts';
+import { contextWith } from '../plan-input.ts';
 import { bundleOf } from '../samples.ts';
 import { configOf, problemsOf, webOf } from './reading.ts';
 
@@ -69,7 +70,7 @@ describe('a port for the loopback', () => {
     const port = (TargetPort: number, PublishedPort: number) => ({ Protocol: 'tcp', TargetPort, PublishedPort });
     const current = { EndpointSpec: { Ports: [port(5432, 5432), port(80, 8080)] } };
     const planned = [{ name: 'web', entry: undefined, current, spec: { EndpointSpec: { Ports: [port(80, 8080)] } } }];
-    const [web] = adjustSpecs([keepPublishedPorts], { stack: 'shop', results, planned } as unknown as RuleContext);
+    const [web] = applyRules([keepPublishedPorts], contextWith({ results, planned }));
     assert.deepEqual(web?.spec, current);
     assert.match(web?.warnings.join() ?? '', /^web: port 5432 is meant for 127.0.0.1, but is published already/);
   });

@@ -1,10 +1,12 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Compose files have such variables
+
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parse } from 'yaml';
 import { planStack, unspreadServices } from '../../../../lib/services/plan/plan-stack.ts';
 import type { ManagerSession } from '../../../../lib/services/swarm/session.ts';
 import { SpecError } from '../../../../lib/spec/error.ts';
+import { inputWith } from '../plan-input.ts';
 import { bundleOf, NOTHING_KNOWN, planned, refused, service, serviceSpec, write } from '../samples.ts';
 
 /** A session whose Docker answers to the Compose file that it gets. */
@@ -31,7 +33,7 @@ const COMPOSE = `services:
 `;
 
 const plan = async (compose: string, session: ManagerSession) =>
-  await planStack(session, await bundleOf(compose), { prune: false });
+  await planStack(session, await bundleOf(compose), inputWith());
 
 /** The problems of the Compose file that end a plan. */
 async function refusalOf(planning: Promise<unknown>): Promise<readonly string[]> {
@@ -151,7 +153,7 @@ secrets:
     ]) {
       const bundle = await bundleOf(compose, { environment: { TOKEN: 'new' } });
       const docker = dockerThat(() => planned([{ ...frozen, current }], end));
-      const [problem = ''] = await refusalOf(planStack(docker, bundle, { prune: false }));
+      const [problem = ''] = await refusalOf(planStack(docker, bundle, inputWith()));
       assert.match(problem, /^3 secrets.token has another content than my_token in the Swarm, .* Use another `name`/);
     }
   });

@@ -5,6 +5,7 @@ import { planStack } from '../../../../lib/services/plan/plan-stack.ts';
 import { StackWriter } from '../../../../lib/services/release/stack-writer.ts';
 import { withSession } from '../../../../lib/services/swarm/session.ts';
 import { createOperateWorld } from '../../operate/world.ts';
+import { inputWith } from '../plan-input.ts';
 import { bundleOf, planned, serviceSpec, write } from '../samples.ts';
 import { MachineLost, managersThat, type Request } from './managers.ts';
 
@@ -29,11 +30,11 @@ async function deploy(...answers: readonly Answer[]) {
   const deploying = () =>
     withSession(world, async (session) => {
       const bundle = await bundleOf(COMPOSE);
-      const plan = await planStack(session, bundle, { prune: false });
+      const plan = await planStack(session, bundle, inputWith());
       const waiting = (reason: string) => void waits.push(reason);
       await new StackWriter(
         session,
-        { bundle, prune: false, plan },
+        { bundle, input: inputWith(), plan },
         { clock, signal: new AbortController().signal, waiting },
       ).write(() => true);
     });

@@ -8,6 +8,7 @@ import { planRest } from '../../../../lib/services/release/write-plan.ts';
 import { type ManagerSession, withSession } from '../../../../lib/services/swarm/session.ts';
 import { readSpecs } from '../../../../lib/services/swarm/stack-state.ts';
 import { at } from '../json-paths.ts';
+import { inputWith } from '../plan-input.ts';
 import { NEW_IMAGE, scaled } from '../rules/settings/replica-samples.ts';
 import { web } from '../rules/updates/planning.ts';
 import { bundleOf, planned, service, write } from '../samples.ts';
@@ -24,8 +25,8 @@ describe('a second plan of an approved deployment', () => {
       ask: async (_, schema) => schema.parse(answers.shift()),
       reconnect: async () => {},
     };
-    const plan = await planStack(session, await bundle(), { prune: false });
-    const { changes } = await planRest(session, { bundle: await bundle(), plan, prune: false }, []);
+    const plan = await planStack(session, await bundle(), inputWith());
+    const { changes } = await planRest(session, { bundle: await bundle(), plan, input: inputWith() }, []);
     return replicasOf(changes[0]?.spec ?? {});
   }
 
@@ -61,7 +62,7 @@ describe('a manager', () => {
       manager.lists.set('/services/id-web', service('web', { more: { Spec, Version: { Index } } }));
     present(scaled(4), 1);
     await withSession(manager.operator, async (session) => {
-      const { changes } = await planStack(session, await bundle(), { prune: false });
+      const { changes } = await planStack(session, await bundle(), inputWith());
       const { id, spec, bounds } = changes[0] ?? assert.fail();
       const apply = async (own = bounds) => {
         await session.ask({ action: 'apply', ids: [id], specs: { [id]: spec }, bounds: { [id]: own } }, z.unknown());

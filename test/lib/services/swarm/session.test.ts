@@ -12,6 +12,7 @@ import { StackWriter } from '../../../../lib/services/release/stack-writer.ts';
 import { agreeWith } from '../../../../lib/services/swarm/encryption.ts';
 import { readKnown, removeUnused, runDocker } from '../../../../lib/services/swarm/manager.ts';
 import { withSession } from '../../../../lib/services/swarm/session.ts';
+import { inputWith } from '../plan-input.ts';
 import { DB, deploy } from '../rules/disks/samples.ts';
 import { bundleOf, serviceSpec } from '../samples.ts';
 import { SessionMachine } from './session-machine.ts';
@@ -60,7 +61,7 @@ describe('a session with a manager', () => {
     await using manager = await SessionMachine.create();
     const bundle = await shopBundle();
     await withSession(manager.operator, async (session) => {
-      const plan = await planStack(session, bundle, { prune: false });
+      const plan = await planStack(session, bundle, inputWith());
       assert.deepEqual(
         plan.changes.map(({ verb, kind, name }) => `${verb} ${kind} ${name}`),
         ['add secret password', 'add service web'],
@@ -69,7 +70,7 @@ describe('a session with a manager', () => {
       assert.equal(manager.writes.length, 0, 'a plan changes nothing');
       const writer = new StackWriter(
         session,
-        { bundle, prune: false, plan },
+        { bundle, input: inputWith(), plan },
         { clock: manager.operator.clock, signal: new AbortController().signal, waiting: assert.fail },
       );
       // The second part must find the id of the first one's secret.
@@ -111,14 +112,14 @@ describe('a session with a manager', () => {
       (await readdir(sessions, { recursive: true })).filter((file) => file.includes('credentials'));
     const bundle = await shopBundle();
     await withSession(manager.operator, async (session) => {
-      const { notes } = await planStack(session, bundle, { prune: false });
+      const { notes } = await planStack(session, bundle, inputWith());
       const answers = notes.join().match(/\d for [\w.:/]+/g);
       assert.deepEqual(new Set(answers), new Set(['0 for a.example', '1 for https://b.example/v1/']));
       assert.equal((await callsOf(manager, 'credential')).length, 2);
-      await planStack(session, bundle, { prune: false });
+      await planStack(session, bundle, inputWith());
       assert.equal((await callsOf(manager, 'credential')).length, 3);
       for (const file of await kept()) await utimes(join(sessions, file), 0, 0);
-      await planStack(session, bundle, { prune: false });
+      await planStack(session, bundle, inputWith());
       assert.equal((await callsOf(manager, 'credential')).length, 5);
     });
     assert.deepEqual(await kept(), []);
@@ -129,7 +130,7 @@ describe('a session with a manager', () => {
     const bundle = await shopBundle();
     const askedAfter = (plans: number) =>
       withSession(manager.operator, async (session) => {
-        for (let done = 0; done < plans; done += 1) await planStack(session, bundle, { prune: false });
+        for (let done = 0; done < plans; done += 1) await planStack(session, bundle, inputWith());
         return manager.paths.filter((path) => path.includes('/distribution/')).length;
       });
     assert.deepEqual([await askedAfter(2), await askedAfter(1)], [1, 2]);
@@ -142,7 +143,7 @@ describe('a session with a manager', () => {
     const task = { ...stopping, NodeID: 'home', Spec: db['TaskTemplate'] };
     const nodes = [{ ID: 'home', Status: { State: 'ready' } }];
     await withSession(manager.operator, async (session) => {
-      const { changes } = await planStack(session, await shopBundle(), { prune: false });
+      const { changes } = await planStack(session, await shopBundle(), inputWith());
       const ids = changes.flatMap(({ id, kind }) => (kind === 'service' ? [id] : []));
       const request = { action: 'apply', ids, specs: Object.fromEntries(ids.map((id) => [id, db])) } as const;
       const apply = async () => JSON.stringify(await session.ask(request, z.unknown()));

@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { traefikSettings } from '../../../../../lib/services/compose/proxies/traefik-settings.ts';
 import { readCompose } from '../../../../../lib/services/compose/read/read-compose.ts';
 import { checkAddresses } from '../../../../../lib/services/plan/checks/check-addresses.ts';
+import { inputWith } from '../../plan-input.ts';
 import { bundleOf } from '../../samples.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -19,7 +20,7 @@ async function afterFollowing(services: object, files: Files = {}): Promise<read
   const [lines = ''] = /^services:(\n .*)+/m.exec(await said(services, files)) ?? [];
   const both = { files: { ...files, 'address.yaml': lines }, paths: ['compose.yaml', 'address.yaml'] } as const;
   const bundle = await bundleOf(composeOf(services), both);
-  checkAddresses(bundle, { addressed: [] }, { prune: false, balancer: { seen: false, reason: 'not asked' } });
+  checkAddresses(bundle, { addressed: [] }, inputWith({ balancer: { seen: false, reason: 'not asked' } }));
   assert.deepEqual(bundle.problems.all, []);
   return bundle.warnings;
 }

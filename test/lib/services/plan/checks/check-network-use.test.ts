@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { NetworkUse } from '../../../../../lib/cluster/services/network-use.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
-import { planOf } from '../../../../../lib/services/plan/plan-changes.ts';
+import type { PlanIntent } from '../../../../../lib/services/model/plan-input.ts';
+import { planOf } from '../../../../../lib/services/plan/plan-stack.ts';
 import { PLAN } from '../../../../../lib/services/swarm/answers.ts';
 import { networkUse } from '../../../../support/network-use.ts';
+import { inputWith } from '../../plan-input.ts';
 import { NOTHING_KNOWN, planned, serviceSpec, write } from '../../samples.ts';
 
 function web(replicas: number, { mode = 'ingress', network = '', name = 'web' } = {}): ServiceSpec {
@@ -13,9 +15,13 @@ function web(replicas: number, { mode = 'ingress', network = '', name = 'web' } 
   return { ...spec, TaskTemplate, EndpointSpec: { Ports: [{ TargetPort: 80, PublishMode: mode }] } };
 }
 
-async function judged(writes: readonly object[], use: readonly NetworkUse[] | undefined, isByHand = true) {
+async function judged(
+  writes: readonly object[],
+  use: readonly NetworkUse[] | undefined,
+  command: PlanIntent['command'] = 'scale',
+) {
   const answer = PLAN.parse({ ...planned(writes), known: { ...NOTHING_KNOWN, use, subnetMask: 24 } });
-  return await planOf({ stack: 'shop', tree: undefined, notes: [] }, answer, { prune: false, isByHand });
+  return await planOf({ stack: 'shop', tree: undefined, notes: [] }, answer, inputWith({ command }));
 }
 
 async function refusal(writes: readonly object[], use: readonly NetworkUse[] | undefined): Promise<string> {
@@ -65,7 +71,7 @@ describe('the IP addresses of a plan', () => {
 
   it('only warns a rollback, and passes in a cluster that does not count', async () => {
     const writes = [write('web', web(500), web(2))];
-    const { plan, problems } = await judged(writes, [networkUse({ tasks: 2 })], false);
+    const { plan, problems } = await judged(writes, [networkUse({ tasks: 2 })], 'rollback');
     assert.deepEqual(problems, []);
     assert.match(plan.warnings.join(), /web doesn't fit/);
     assert.equal(await refusal(writes, undefined), '');

@@ -28,7 +28,7 @@ const inApp = (...files: readonly MountedFile[]) => containerSeen({ mounted: { '
 const CLUSTER = parseSpec(`cluster: demo
 network: { cidr: 10.42.0.0/16 }
 groups: { managers: { flavor: swarm-manager, allocation: { logicalIds: [${FIRST}] } } }`);
-const BY_HAND = { file: null, isByHand: true } as const;
+const BY_HAND = { file: null, command: 'restart' } as const;
 const withLine = (path: string) => `services: { web: { image: a } }\nx-everswarm web:${path}: skip`;
 
 describe('what a task has written below a mounted path', async () => {
@@ -246,7 +246,7 @@ describe('a disk that is in use', () => {
     const { specs, whole } = await plan([step('a')], scene);
     assert.deepEqual(deletedBy(specs[0]), ['gone']);
     assert.match(`${whole.changes[0]?.lines}`, /deletes gone from shop_data.*leaves ignored/);
-    const snapshots = planSnapshots(whole, new Set(), { cluster: CLUSTER, records: recordsOf({ shop_data: FIRST }) });
+    const snapshots = planSnapshots(whole, new Set(), { spec: CLUSTER, diskRecords: recordsOf({ shop_data: FIRST }) });
     assert.deepEqual(snapshots?.required, ['shop_data']);
     assert.deepEqual((await plan([step('a')], { ...scene, running: specs })).changes, []);
   });

@@ -2,14 +2,15 @@ import { posix } from 'node:path';
 import type { InspectedImage } from '../../../../../lib/services/compose/mounts/evidence/image.ts';
 import type { TranslationResults } from '../../../../../lib/services/compose/results.ts';
 import { CONSTRAINTS, MOUNTS, nameOf, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
-import type { PlanOptions } from '../../../../../lib/services/model/stack-plan.ts';
-import { planOf } from '../../../../../lib/services/plan/plan-changes.ts';
+import { planOf } from '../../../../../lib/services/plan/plan-stack.ts';
 import type { ContainerSeen, MountedFile, WrittenFile } from '../../../../../lib/services/swarm/answers.ts';
 import type { AskEngines, EngineQuestion } from '../../../../../lib/services/swarm/look.ts';
 import { askForPlan } from '../../../../../lib/services/swarm/manager.ts';
 import type { ManagerSession } from '../../../../../lib/services/swarm/session.ts';
 import { outlineOf } from '../../../../../lib/services/swarm/specs/mounts.ts';
 import { at, listAt } from '../../json-paths.ts';
+import type { InputChoices } from '../../plan-input.ts';
+import { inputWith } from '../../plan-input.ts';
 import { bundleOf, NOTHING_KNOWN, planned, service, write } from '../../samples.ts';
 import { FIRST, factsWith, recordsOf } from '../disks/samples.ts';
 
@@ -32,7 +33,7 @@ export function mounted(file: string, more: Partial<MountedFile> = {}): MountedF
   return { ...written(file), folder: posix.dirname(file), part: file, digest: null, isEarly: false, ...more };
 }
 
-export interface Scene extends Partial<PlanOptions> {
+export interface Scene extends InputChoices {
   /** @default each service has only an image. `null`: a rollback */
   readonly file?: string | null;
   readonly results?: TranslationResults;
@@ -106,7 +107,8 @@ export async function plan(specs: readonly ServiceSpec[], scene: Scene = {}) {
   const disks = running.flatMap((spec) => outlineOf(spec).mounts.filter(({ kind }) => kind === 'disk'));
   const volumes = factsWith({ records: recordsOf(Object.fromEntries(disks.map(({ volume }) => [volume, FIRST]))) });
   const asked = await askForPlan(session, { stack: 'shop', compose: '', cargo: new Map(), prune: false });
-  const judged = await planOf(source, asked, { prune: false, volumes, look, ...options });
+  const command = file === null ? 'rollback' : 'deploy';
+  const judged = await planOf(source, asked, inputWith({ command, volumes, look, ...options }));
   const { changes, warnings } = judged.plan;
   return {
     whole: judged.plan,

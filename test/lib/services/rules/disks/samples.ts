@@ -5,14 +5,15 @@ import type { Bundle } from '../../../../../lib/services/compose/bundle.ts';
 import { fieldsTree } from '../../../../../lib/services/compose/values/tree.ts';
 import { CONSTRAINTS, MOUNTS, type Mount, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { DiskFound, VolumeFacts } from '../../../../../lib/services/model/volume-facts.ts';
-import { adjustSpecs, type RuleContext } from '../../../../../lib/services/rules/adjust-specs.ts';
 import { keepDisks } from '../../../../../lib/services/rules/data/keep-disks.ts';
 import { adjustVolumes } from '../../../../../lib/services/rules/disks/adjust-disks.ts';
+import { applyRules } from '../../../../../lib/services/rules/rule.ts';
 import { keepUnnamed } from '../../../../../lib/services/rules/unnamed/keep-unnamed.ts';
 import { KNOWN } from '../../../../../lib/services/swarm/answers.ts';
 import { parseSpec } from '../../../../../lib/spec/parse.ts';
 import { diskBackupOf } from '../../../../../lib/spec/settings/disks.ts';
 import { at, listAt, numberAt, textAt, type Values, withAny } from '../../json-paths.ts';
+import { contextWith } from '../../plan-input.ts';
 import { NOTHING_KNOWN } from '../../samples.ts';
 
 export const [FIRST, SECOND, THIRD] = ['10.42.0.10', '10.42.1.10', '10.42.2.10'];
@@ -115,8 +116,7 @@ export function deploy(specs: readonly ServiceSpec[], situation: Situation = {})
       mode: textAt(port, 'PublishMode') ?? 'ingress',
     })),
   );
-  const surroundings: RuleContext = {
-    stack: 'shop',
+  const given = {
     tree: isReturn ? undefined : (bundle?.tree ?? fieldsTree([], { file: 'compose.yaml', line: 1, column: 1 })),
     results: bundle?.results ?? {},
     planned: specs.map((spec) => ({
@@ -131,9 +131,9 @@ export function deploy(specs: readonly ServiceSpec[], situation: Situation = {})
       const node = { id: '', role: '', architecture, engineLabels: {}, isReady: true };
       return { ...node, hostname: instanceId, labels: labels ?? {}, isActive: labels === undefined, cpus: 0, memory };
     }),
-    options: { prune, volumes: facts },
   };
-  const adjusted = adjustSpecs([keepUnnamed, adjustVolumes, keepDisks], surroundings);
+  const context = contextWith(given, { command: isReturn ? 'rollback' : 'deploy', prune, volumes: facts });
+  const adjusted = applyRules([keepUnnamed, adjustVolumes, keepDisks], context);
   const text = (all: readonly string[]): string => [...new Set(all)].join('\n');
   return {
     specs: adjusted.map(({ spec }) => spec),

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { READING_LABEL, TRANSLATED_LABEL } from '../../../../../lib/base/names.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
-import type { Adjustment } from '../../../../../lib/services/rules/adjust-specs.ts';
+import type { ServiceRule } from '../../../../../lib/services/rules/rule.ts';
 import { adjustAdditions } from '../../../../../lib/services/rules/settings/adjust-additions.ts';
 import { recordReading } from '../../../../../lib/services/rules/settings/adjust-variables.ts';
 import { at, type Values } from '../../json-paths.ts';
+import { contextWith } from '../../plan-input.ts';
 import { bundleOf, NOTHING_KNOWN } from '../../samples.ts';
 
 const STACK = { 'com.docker.stack.namespace': 'shop' };
@@ -16,7 +17,7 @@ function specOf(container: Values, Networks = [{ Target: 'shop_default', Aliases
 
 /** @param spec what Docker makes of a service with these fields */
 async function adjusted(
-  adjust: Adjustment,
+  adjust: ServiceRule,
   fields: string,
   { spec, current, version = '26.1' }: { spec: ServiceSpec; current?: ServiceSpec; version?: string },
 ) {
@@ -26,15 +27,7 @@ async function adjusted(
   const services = current === undefined ? [] : [{ name: 'shop_web', labels, mounts: [], constraints: [] }];
   const engine = { version, hasMirrors: false, drivers: [], networks: [] };
   const known = { ...NOTHING_KNOWN, services };
-  return adjust(service, {
-    stack: 'shop',
-    tree,
-    results,
-    planned: [service],
-    known,
-    engine,
-    options: { prune: false },
-  });
+  return adjust(service, contextWith({ tree, results, planned: [service], known, engine }));
 }
 
 describe('the fields that Docker ignores', () => {

@@ -1,4 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are references of Compose
+
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
@@ -9,7 +10,8 @@ import { fieldAt, fieldsOf, type Tree, textOf, textsOf } from '../../../../../li
 import { imageOf, type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
 import { keepValues } from '../../../../../lib/services/rules/settings/keep-values.ts';
 import { compareSpecs } from '../../../../../lib/services/swarm/specs/compare-specs.ts';
-import { bundleOf, NOTHING_KNOWN, type StackFolder } from '../../samples.ts';
+import { contextWith } from '../../plan-input.ts';
+import { bundleOf, type StackFolder } from '../../samples.ts';
 
 interface Files extends StackFolder {
   /** The fields of the service. */
@@ -43,8 +45,7 @@ async function deploy({ web, top = '', isBuilt, ...folder }: Files, current?: Se
   };
   const service = { name: 'web', spec: { TaskTemplate: { ContainerSpec } }, current, entry };
   const results = { ...bundle.results, built: new Set(isBuilt === false ? [] : bundle.results.builds?.keys()) };
-  const known = { ...NOTHING_KNOWN, services: [] };
-  const around = { stack: 'shop', tree, results, planned: [service], known, options: { prune: false } };
+  const around = contextWith({ tree, results, planned: [service] });
   const { spec = {}, problems: refused = [], warnings = [] } = keepValues(service, around);
   return {
     spec,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { FindImage } from '../../../../../lib/services/model/stack-plan.ts';
+import type { FindImage } from '../../../../../lib/services/model/plan-input.ts';
 import type { ClusterSpec, GroupSpec } from '../../../../../lib/spec/spec.ts';
 import { committed } from '../../../../support/cluster.ts';
 import { node, planWeb, problemsOf, web } from './planning.ts';
@@ -20,7 +20,7 @@ function clusterWith(changes: Readonly<Record<string, Partial<GroupSpec>>>): Clu
 
 describe('a new image for another processor', () => {
   it('is refused, with both processors and the remedy', async () => {
-    assert.deepEqual(await problemsOf(X86, { options: { cluster: clusterWith({}) } }), [
+    assert.deepEqual(await problemsOf(X86, { options: { spec: clusterWith({}) } }), [
       '3 services.web.image: is built for x86 (linux/amd64), but the machines of managers, workers are ARM ' +
         '(linux/arm64). Use an image from `docker buildx build --platform linux/arm64`, or a group with another ' +
         '`instanceType` (`everswarm docs images`)',
@@ -34,13 +34,13 @@ describe('a new image for another processor', () => {
     const onWorkers = web({ 'TaskTemplate.Placement.Constraints': ['node.role != manager'] }, X86);
     assert.equal((await problemsOf(onWorkers, { facts: { nodes } })).length, 1);
     const cluster = clusterWith({ managers: { instanceType: 't3.small', workloads: false } });
-    const drained = { facts: { nodes: [node(1), { ...manager, isActive: false }] }, options: { cluster } };
+    const drained = { facts: { nodes: [node(1), { ...manager, isActive: false }] }, options: { spec: cluster } };
     assert.match((await problemsOf(X86, drained)).join(), /the machines of workers are ARM/);
   });
 
   it('is accepted if a group without machines can launch one that fits', async () => {
     const allocation = { kind: 'size', size: 0, range: { min: 0, max: 2 } } as GroupSpec['allocation'];
-    const options = { cluster: clusterWith({ intel: { instanceType: 't3.small', allocation, labels: { cpu: 'x' } } }) };
+    const options = { spec: clusterWith({ intel: { instanceType: 't3.small', allocation, labels: { cpu: 'x' } } }) };
     assert.deepEqual(await problemsOf(X86, { options }), []);
     const elsewhere = web({ 'TaskTemplate.Placement.Constraints': ['node.labels.cpu != x'] }, X86);
     assert.equal((await problemsOf(elsewhere, { options })).length, 1);

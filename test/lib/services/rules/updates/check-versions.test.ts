@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { fieldAt } from '../../../../../lib/services/compose/values/tree.ts';
 import { checkVersions } from '../../../../../lib/services/rules/updates/check-versions.ts';
-import { bundleOf, NOTHING_KNOWN, serviceSpec } from '../../samples.ts';
+import { contextWith } from '../../plan-input.ts';
+import { bundleOf, serviceSpec } from '../../samples.ts';
 
 /** @param images the one that it gets, and the one that it has */
 async function judged(fields: string, [image = 'a', present]: readonly string[] = []) {
@@ -10,8 +11,7 @@ async function judged(fields: string, [image = 'a', present]: readonly string[] 
   const { tree, results } = await bundleOf(`services: { db: { ${fields} } }\nvolumes: { data: }`, { files });
   const current = present === undefined ? undefined : serviceSpec('db', { image: present });
   const service = { name: 'db', spec: serviceSpec('db', { image }), current, entry: fieldAt(tree, 'services', 'db') };
-  const known = { ...NOTHING_KNOWN, services: [] };
-  return checkVersions(service, { stack: 'shop', tree, results, planned: [service], known, options: { prune: false } });
+  return checkVersions(service, contextWith({ tree, results, planned: [service] }));
 }
 
 const POSTGRES = 'image: postgres, volumes: ["data:/var/lib/postgresql"]';

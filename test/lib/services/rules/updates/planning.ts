@@ -1,11 +1,13 @@
 import type { Json } from '../../../../../lib/base/json-value.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
-import type { PlanOptions, StackPlan } from '../../../../../lib/services/model/stack-plan.ts';
+import type { StackPlan } from '../../../../../lib/services/model/stack-plan.ts';
 import { planStack } from '../../../../../lib/services/plan/plan-stack.ts';
 import type { NodeFacts } from '../../../../../lib/services/swarm/answers.ts';
 import type { ManagerSession } from '../../../../../lib/services/swarm/session.ts';
 import { SpecError } from '../../../../../lib/spec/error.ts';
 import { withAny } from '../../json-paths.ts';
+import type { InputChoices } from '../../plan-input.ts';
+import { inputWith } from '../../plan-input.ts';
 import { bundleOf, NOTHING_KNOWN, planned, service, serviceSpec, write } from '../../samples.ts';
 
 export const GIB = 2 ** 30;
@@ -41,7 +43,7 @@ export interface Swarm {
   readonly refusal?: string;
   readonly otherWrites?: readonly object[];
   readonly stderr?: string;
-  readonly options?: Partial<PlanOptions>;
+  readonly options?: InputChoices;
   readonly compose?: string;
 }
 
@@ -59,7 +61,7 @@ export async function planWeb(spec: ServiceSpec, swarm: Swarm = {}): Promise<Sta
   const bundle = await bundleOf(
     swarm.compose ?? 'services:\n  web:\n    image: nginx:1\n    environment: [HOST=web]\n',
   );
-  return await planStack(session, bundle, { prune: false, ...swarm.options });
+  return await planStack(session, bundle, inputWith(swarm.options));
 }
 
 /** The problems that end such a plan, as `<line> <path>: <found>. Use <remedy>`; none if it is accepted. */

@@ -108,7 +108,7 @@ describe('the defaults for updates', () => {
     const workers = spec.groups['workers'] ?? assert.fail();
     const allocation = { kind: 'size', size: 2, range: { min: 2, max: 5 } } as typeof workers.allocation;
     const cluster = { ...spec, groups: { ...spec.groups, workers: { ...workers, allocation } } };
-    assert.ok(await startsFirst({ ...reserving(1.5), ...two }, { options: { cluster } }), 'the group can grow');
+    assert.ok(await startsFirst({ ...reserving(1.5), ...two }, { options: { spec: cluster } }), 'the group can grow');
   });
 
   it('keep the order of a service that exists, with a note', async () => {

@@ -1,10 +1,10 @@
-import type { InspectedImage } from '../compose/mounts/evidence/image.ts';
 import type { TranslationResults } from '../compose/results.ts';
 import type { Tree } from '../compose/values/tree.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
-import type { PlanOptions, ServiceProblem, StartWatch } from '../model/stack-plan.ts';
+import type { ClusterFacts, PlanIntent } from '../model/plan-input.ts';
+import type { ServiceProblem, StackNow, StartWatch } from '../model/stack-plan.ts';
 import type { NodeFacts, SwarmFacts, SwarmInventory } from '../swarm/answers.ts';
-import type { EngineEvidence, TaskSeen } from '../swarm/look.ts';
+import type { EngineEvidence } from '../swarm/look.ts';
 import type { ReplicaBounds } from '../swarm/manager.ts';
 import type { RoleAccess } from '../swarm/specs/role-variables.ts';
 
@@ -16,31 +16,35 @@ export interface PlannedService {
   readonly spec: ServiceSpec;
   /** The spec that the service has now; `undefined` if it is new. */
   readonly current: ServiceSpec | undefined;
-  /** Its entry in the Compose files; `undefined` when a stack returns to its previous deployment. */
+  /** Its entry in the Compose files; `undefined` for a rollback, a restart or a scaling. */
   readonly entry: Tree | undefined;
 }
 
-/** What an adjustment may know beside the service. */
+/** All that a rule knows beside its service. */
 export interface RuleContext {
+  readonly intent: PlanIntent;
+  readonly cluster: ClusterFacts;
   readonly stack: string;
-  /** The Compose files; `undefined` when a stack returns to its previous deployment. */
+  /** The Compose files; `undefined` for a rollback, a restart or a scaling. */
   readonly tree: Tree | undefined;
-  /** What the translations of the files have found. @default nothing */
-  readonly results?: TranslationResults;
-  /** All services of the deployment, also this one and the unchanged ones, as the former adjustments left them. */
+  /** What the translations of the files have found. */
+  readonly results: TranslationResults;
+  /** All services of the deployment, also this one and the unchanged ones, before the first rule. */
+  readonly asked: readonly PlannedService[];
+  /** The services of `asked`, as the earlier rules have left them. */
   readonly planned: readonly PlannedService[];
-  /** The services that it removes. @default none */
-  readonly pruned?: readonly ServiceSpec[];
+  /** The services that the deployment removes. */
+  readonly pruned: readonly ServiceSpec[];
+  /** The stack as it is. */
+  readonly before: StackNow;
+  /** The services, networks, ports and objects of all stacks. */
   readonly known: SwarmInventory;
-  /** @default their free resources are unknown */
-  readonly nodes?: readonly NodeFacts[];
+  readonly nodes: readonly NodeFacts[];
   /** The engine of the manager that plans. */
-  readonly engine?: SwarmFacts['engine'];
-  /** @default no engine was asked about images and tasks */
-  readonly evidence?: EngineEvidence;
-  /** The cluster's roles that the services name. @default none */
-  readonly roles?: ReadonlyMap<string, RoleAccess>;
-  readonly options: PlanOptions;
+  readonly engine: SwarmFacts['engine'];
+  readonly evidence: EngineEvidence;
+  /** The cluster's roles that the services name. */
+  readonly roles: ReadonlyMap<string, RoleAccess>;
 }
 
 export interface RuleResult extends StartWatch {
@@ -60,24 +64,21 @@ export interface RuleResult extends StartWatch {
 }
 
 /** A pure rule that changes or judges the spec that Docker made of the files. It sees unchanged services, too. */
-export type Adjustment = (service: PlannedService, surroundings: RuleContext) => RuleResult;
+export type ServiceRule = (service: PlannedService, context: RuleContext) => RuleResult;
 
 export type AdjustedService = PlannedService &
   RuleResult &
   Required<Pick<RuleResult, 'lines' | 'notes' | 'warnings' | 'risks' | 'problems'>>;
 
-/** Passes all services through the first adjustment, then all through the next one. */
-export function adjustSpecs(
-  adjustments: readonly Adjustment[],
-  { planned, ...surroundings }: RuleContext,
-): readonly AdjustedService[] {
-  let services = planned.map(
+/** Passes all services through the first rule, then all through the next one. */
+export function applyRules(rules: readonly ServiceRule[], first: RuleContext): readonly AdjustedService[] {
+  let services = first.planned.map(
     (service): AdjustedService => ({ ...service, lines: [], notes: [], warnings: [], risks: [], problems: [] }),
   );
-  for (const adjust of adjustments) {
-    const around = { ...surroundings, planned: services };
+  for (const rule of rules) {
+    const context = { ...first, planned: services };
     services = services.map((service) => {
-      const { lines = [], notes = [], warnings = [], risks = [], problems = [], ...changed } = adjust(service, around);
+      const { lines = [], notes = [], warnings = [], risks = [], problems = [], ...changed } = rule(service, context);
       return {
         ...service,
         ...changed,
@@ -91,19 +92,3 @@ export function adjustSpecs(
   }
   return services;
 }
-
-/** What a deployment does to the tasks of a service, when all other adjustments are made. */
-export interface TaskChange {
-  /** The spec that Docker made of the files. */
-  readonly asked: ServiceSpec;
-  readonly image: InspectedImage | undefined;
-  readonly tasks: readonly TaskSeen[];
-  /** The service is new, or Swarm replaces its tasks. */
-  readonly getsTasks: boolean;
-  /** Swarm replaces or removes a task that it has now. */
-  readonly endsTasks: boolean;
-  /** A failed update will roll back by default. */
-  readonly rollsBack: boolean;
-}
-
-export type ChangeRule = (service: PlannedService, change: TaskChange, around: RuleContext) => RuleResult;

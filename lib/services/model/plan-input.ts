@@ -1,0 +1,87 @@
+import type { DiskRecord } from '../../cluster/disks/records.ts';
+import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
+import type { Sighting } from '../../cluster/seen/observation.ts';
+import type { ClusterSpec, IngressDeployment, IngressSpec } from '../../spec/spec.ts';
+import type { AskEngines, EngineQuestion } from '../swarm/look.ts';
+import type { RoleAccess } from '../swarm/specs/role-variables.ts';
+import type { StackPlan } from './stack-plan.ts';
+import type { VolumeFacts } from './volume-facts.ts';
+
+/** All that the planner gets beside the services. No field is optional, so no caller can skip a check by omission. */
+export interface StackPlanInput {
+  readonly intent: PlanIntent;
+  readonly cluster: ClusterFacts;
+  readonly lookups: PlanLookups;
+}
+
+/** What the person wants. */
+export interface PlanIntent {
+  /** Only `deploy` has Compose files. Several rules that refuse the other commands only warn a `rollback`. */
+  readonly command: 'deploy' | 'rollback' | 'restart' | 'scale';
+  /** The command removes the stack's other services. */
+  readonly prune: boolean;
+  /** The volumes whose data the person does without. */
+  readonly skip: readonly string[];
+  /** The services whose migration or release step runs although they don't change, each with its reason. */
+  readonly reruns: ReadonlyMap<string, string>;
+  /** This plan only finds mistakes before a long build. It asks no engine about data, and is never carried out. */
+  readonly isBeforeBuild: boolean;
+  /** The plan that the person has approved, if this one is for its rest. */
+  readonly approved: Pick<StackPlan, 'changes' | 'evidence'> | undefined;
+}
+
+/** What the table and AWS say about the cluster. */
+export interface ClusterFacts {
+  readonly spec: ClusterSpec;
+  /** The controller is paused. */
+  readonly isPaused: boolean;
+  /** `undefined` if no service wants an address, or if the cluster has no load balancer. */
+  readonly ingress: PlannedIngress | undefined;
+  /** The rules of the load balancer; `undefined` without `ingress`. */
+  readonly balancer: Sighting<BalancerSeen> | undefined;
+  readonly diskRecords: DiskRecords;
+  /** `undefined` until a volume needs them, because reading them takes more rights. */
+  readonly volumes: VolumeFacts | undefined;
+}
+
+/** The questions that depend on what Docker makes of the files, so that nobody can ask them earlier. */
+export interface PlanLookups {
+  readonly look: AskEngines;
+  /** Begins to ask what `look` will probably need. */
+  readonly lookAhead: (questions: readonly EngineQuestion[]) => void;
+  readonly findImage: FindImage;
+  readonly findRole: FindRole;
+  /** Reads `ClusterFacts.volumes`, at most once. */
+  readonly readVolumes: () => Promise<VolumeFacts>;
+}
+
+/** The load balancer, and what the spec says about the records that lead to it. */
+export interface PlannedIngress {
+  readonly deployment: IngressDeployment;
+  readonly spec: IngressSpec;
+}
+
+/** By the name of the volume. */
+export type DiskRecords = ReadonlyMap<string, DiskRecord> | undefined;
+
+/** Whether one of these machines has an image; `undefined` if that is not certain. */
+export type FindImage = (image: string, instanceIds: readonly string[]) => Promise<boolean | undefined>;
+
+/** @returns `undefined` if the cluster has no such role @throws OperateError `NoToken`, AWS's errors */
+export type FindRole = (name: string) => Promise<RoleAccess | undefined>;
+
+/** The intent of a command's first plan. */
+export function intentTo(
+  command: PlanIntent['command'],
+  { prune, skip = [] }: { readonly prune: boolean; readonly skip?: readonly string[] | undefined },
+): PlanIntent {
+  return { command, prune, skip, reruns: new Map(), isBeforeBuild: false, approved: undefined };
+}
+
+/** The input for another plan of the same command. */
+export function withIntent(
+  input: StackPlanInput,
+  change: Partial<Pick<PlanIntent, 'reruns' | 'isBeforeBuild' | 'approved'>>,
+): StackPlanInput {
+  return { ...input, intent: { ...input.intent, ...change } };
+}

@@ -1,0 +1,208 @@
+import { fieldAt, fieldsOf, textOf } from '../compose/values/tree.ts';
+import { nameOf, shortName } from '../docker/service-spec.ts';
+import type { PlanIntent } from '../model/plan-input.ts';
+import type { PlanSource, ServiceProblem, StackChange, StackNow, StackPlan } from '../model/stack-plan.ts';
+import { restingServices } from '../rules/disks/services.ts';
+import { judgeRemoval, SERVICE_RULES } from '../rules/guarantees.ts';
+import type { AdjustedService, RuleContext, RuleResult } from '../rules/rule.ts';
+import { applyRules } from '../rules/rule.ts';
+import { objectProblems, refusalProblem } from '../rules/updates/check-engine.ts';
+import { type DockerWrite, networkNames, type PlanAnswer } from '../swarm/answers.ts';
+import { compareSpecs } from '../swarm/specs/compare-specs.ts';
+import { conditionsOf } from '../swarm/specs/condition.ts';
+import { outlineOf } from '../swarm/specs/mounts.ts';
+import { changedNetworks } from './checks/changed-networks.ts';
+import { withIssuers } from './checks/check-issuers.ts';
+import { overfullNetworks } from './checks/check-network-use.ts';
+import { refuseMissingImage, unresolvedNotes } from './checks/missing-images.ts';
+import { notesOf } from './docker-notes.ts';
+import type { GatheredFacts } from './gather-facts.ts';
+import { listChanges } from './list-changes.ts';
+import { orderChanges, publishedPorts } from './order-changes.ts';
+import { plannedServices, servicesWritten } from './plan-answer.ts';
+
+export interface JudgedPlan {
+  readonly plan: StackPlan;
+  /** What is sure to fail. Their paths begin at the top of the Compose files. */
+  readonly problems: readonly ServiceProblem[];
+}
+
+/** Turns the writes that a manager has noted into a plan, by the rules of `../rules/guarantees.ts`. It is pure. */
+export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan {
+  const { source, answer } = facts;
+  const { stack } = source;
+  const resting = restingServices(
+    { stack, results: facts.results },
+    answer.services.map(({ Spec }) => outlineOf(Spec)),
+  );
+  const writes = answer.writes.filter(
+    ({ method, current }) => method !== 'DELETE' || !resting.has(current?.Spec.Name ?? ''),
+  );
+  const context = contextOf(intent, facts, writes);
+  const decisions = decide(context, facts, writes);
+
+  const { changes, adjusted } = decisions;
+  const services = [...adjusted.values()];
+  const short = (name: string): string => shortName(name, stack);
+  const running = answer.services.map(nameOf);
+  const written = new Set(writes.map(({ current, body }) => (current?.Spec ?? body)?.Name));
+  const changed = new Set(changes.map(({ name }) => name));
+  const managers = context.nodes.filter(({ role, isReady }) => role === 'manager' && isReady);
+  const plan: StackPlan = {
+    stack,
+    changes,
+    unchanged: running.filter((name) => written.has(name) && !changed.has(short(name))).map(short),
+    orphans: running.filter((name) => !written.has(name) && !resting.has(name)).map(short),
+    notes: collectNotes(services, facts),
+    warnings: collectWarnings(decisions, facts),
+    risks: services.flatMap(({ risks }) => risks),
+    evidence: facts.evidence,
+    before: context.before,
+    rolledBack: rolledBackTo(services, context.before),
+    managers: managers.map(({ hostname }) => hostname),
+  };
+  return { plan, problems: collectProblems(decisions, facts) };
+}
+
+function contextOf(intent: PlanIntent, facts: GatheredFacts, writes: readonly DockerWrite[]): RuleContext {
+  const { source, answer, cluster, results, evidence, roles } = facts;
+  const { stack, tree } = source;
+  const { services, known } = answer;
+  const { nodes, engine, tasks, kept } = answer.facts;
+  const asked = plannedServices(source, answer);
+  const pruned = writes
+    .filter(({ method, path }) => method === 'DELETE' && path.startsWith('/services'))
+    .flatMap(({ current }) => current?.Spec ?? []);
+  const conditions = conditionsOf(stack, services, tasks);
+  const before = { stack, services, conditions, networks: networkNames(known), kept, tasks, configs: known.configs };
+  return {
+    intent,
+    cluster,
+    stack,
+    tree,
+    results,
+    asked,
+    planned: asked,
+    pruned,
+    before,
+    known,
+    nodes,
+    engine,
+    evidence,
+    roles,
+  };
+}
+
+interface Decisions {
+  /** The services after the rules, by the id of their write. */
+  readonly adjusted: ReadonlyMap<string, AdjustedService>;
+  /** The verdicts on the services that the plan removes. */
+  readonly removals: readonly (RuleResult & { readonly name: string })[];
+  readonly changes: readonly StackChange[];
+  /** The services that take ports from each other, so that no order works. */
+  readonly exchange: readonly string[];
+  /** The verdict on the IP addresses that the changes need. */
+  readonly networkUse: Required<Pick<RuleResult, 'warnings' | 'problems'>>;
+}
+
+function decide(context: RuleContext, { source, answer }: GatheredFacts, writes: readonly DockerWrite[]): Decisions {
+  const { intent, stack, before } = context;
+  const ids = servicesWritten(answer).map(({ id }) => id);
+  const adjusted = new Map(applyRules(SERVICE_RULES, context).map((service, index) => [ids[index] ?? '', service]));
+  const removals = context.pruned.map((Spec) => {
+    const name = shortName(nameOf({ Spec }), stack);
+    return { name, ...judgeRemoval(name, Spec, context) };
+  });
+  const unordered = listChanges(writes, adjusted, { source, before });
+  const ports = new Map(before.services.map((service) => [nameOf(service), publishedPorts(service.Spec)]));
+  const { changes, exchange } = orderChanges(unordered, ports);
+  return { adjusted, removals, changes, exchange, networkUse: judgeNetworkUse(intent, changes, answer) };
+}
+
+/** A full network stops neither a rollback nor the rest of an approved plan. */
+function judgeNetworkUse(
+  intent: PlanIntent,
+  changes: readonly StackChange[],
+  answer: PlanAnswer,
+): Decisions['networkUse'] {
+  const overfull = intent.approved === undefined ? overfullNetworks(changes, answer) : [];
+  if (intent.command !== 'rollback') return { warnings: [], problems: overfull };
+  return { warnings: overfull.map(({ path: [, name], found }) => `${name} ${found}`), problems: [] };
+}
+
+/** The ids of the services that Swarm is rolling back, or has rolled back, to the spec that the plan wants. */
+function rolledBackTo(
+  wanted: readonly AdjustedService[],
+  { stack, services, networks }: StackNow,
+): ReadonlySet<string> {
+  const specs = new Map(wanted.map(({ name, spec }) => [name, spec]));
+  const rolledBack = services.filter((service) => {
+    if (!service.UpdateStatus?.State?.startsWith('rollback')) return false;
+    const spec = specs.get(shortName(nameOf(service), stack)) ?? service.Spec;
+    return compareSpecs(service.Spec, spec, networks).length === 0;
+  });
+  return new Set(rolledBack.map(({ ID }) => ID));
+}
+
+function collectNotes(services: readonly AdjustedService[], { source, answer }: GatheredFacts): readonly string[] {
+  return [
+    ...source.notes,
+    ...notesOf(answer.stderr, (image) => Object.hasOwn(answer.facts.unresolved, image)),
+    ...unresolvedNotes(services, answer.facts),
+    ...new Set(services.flatMap(({ notes }) => notes)),
+  ];
+}
+
+function collectWarnings({ adjusted, removals, networkUse }: Decisions, facts: GatheredFacts): readonly string[] {
+  const { source, answer, cluster, results } = facts;
+  return [
+    ...withIssuers(source.warnings ?? [], results.issuers ?? [], cluster.spec),
+    ...networkUse.warnings,
+    ...(source.tree === undefined ? [] : changedNetworks(source.stack, source.tree, answer.known)),
+    ...new Set([...adjusted.values(), ...removals].flatMap(({ warnings = [] }) => warnings)),
+  ];
+}
+
+function collectProblems(
+  decisions: Decisions,
+  { source, answer, missingImages }: GatheredFacts,
+): readonly ServiceProblem[] {
+  const { adjusted, removals, changes, exchange, networkUse } = decisions;
+  const ofServices = [...adjusted].flatMap(([id, service]) => {
+    const isChanged = changes.some((one) => one.id === id);
+    const refusal = answer.writes.find((one) => one.id === id)?.refusal;
+    const refused = isChanged && refusal ? [refusalProblem(refusal)] : [];
+    const own = [...service.problems, ...refused, ...refuseMissingImage(service, missingImages)];
+    return own.map((problem) => below(['services', service.name], problem));
+  });
+  return [
+    ...exchange.map((name) => below(['services', name], EXCHANGE)),
+    ...networkUse.problems,
+    ...removals.flatMap(({ name, problems = [] }) => problems.map((problem) => below(['services', name], problem))),
+    ...ofServices,
+    ...refusedObjects(source, changes, answer),
+  ];
+}
+
+const EXCHANGE: ServiceProblem = {
+  path: ['ports'],
+  found: 'takes a port from another service that takes one from it, and Swarm changes one service at a time',
+  remedy: 'two deployments, the first one without the port',
+};
+
+function below(path: readonly string[], problem: ServiceProblem): ServiceProblem {
+  return { ...problem, path: [...path, ...problem.path] };
+}
+
+function refusedObjects(
+  { stack, tree }: PlanSource,
+  changes: readonly StackChange[],
+  { facts: { engine } }: PlanAnswer,
+): readonly ServiceProblem[] {
+  return changes.flatMap(({ kind, verb, name, spec }) => {
+    if (kind === 'service' || verb !== 'add' || spec === undefined || engine === undefined) return [];
+    const entries = [...fieldsOf(fieldAt(tree, `${kind}s`))];
+    const [key = name] = entries.find(([, entry]) => textOf(fieldAt(entry, 'name')) === spec.Name) ?? [];
+    return objectProblems({ kind, spec }, stack, engine).map((problem) => below([`${kind}s`, key], problem));
+  });
+}

@@ -1,0 +1,86 @@
+import { isUnauthorized } from '../../aws/errors.ts';
+import type { TranslationResults } from '../compose/results.ts';
+import { nameOf, shortName } from '../docker/service-spec.ts';
+import type { ClusterFacts, PlanLookups, StackPlanInput } from '../model/plan-input.ts';
+import type { PlanSource } from '../model/stack-plan.ts';
+import type { VolumeFacts } from '../model/volume-facts.ts';
+import { risksOf } from '../rules/data/at-risk.ts';
+import { withEvidence } from '../rules/data/where-data-is.ts';
+import { keptPaths } from '../rules/unnamed/mounts.ts';
+import type { PlanAnswer } from '../swarm/answers.ts';
+import type { EngineEvidence } from '../swarm/look.ts';
+import type { RoleAccess } from '../swarm/specs/role-variables.ts';
+import { findMissingImages } from './checks/missing-images.ts';
+import type { DockerPlan } from './evidence.ts';
+import { gatherEvidence, likelyQuestions, NO_EVIDENCE } from './evidence.ts';
+import { rolesOf } from './lookups/find-role.ts';
+import { plannedServices } from './plan-answer.ts';
+
+/** All that `decidePlan` knows. */
+export interface GatheredFacts {
+  readonly source: PlanSource;
+  /** What Docker would write, and the Swarm as it is. */
+  readonly answer: PlanAnswer;
+  readonly cluster: ClusterFacts;
+  readonly evidence: EngineEvidence;
+  /** What the translations of the files have found, corrected by the evidence. */
+  readonly results: TranslationResults;
+  /** The cluster's roles that the services name. */
+  readonly roles: ReadonlyMap<string, RoleAccess>;
+  /** The new images that neither their registry nor any machine has. */
+  readonly missingImages: ReadonlySet<string>;
+}
+
+/** Asks the engines and AWS for all that the rules need. It decides nothing. @throws OperateError, AWS's errors */
+export async function gatherPlanFacts(
+  source: PlanSource,
+  answer: PlanAnswer,
+  input: StackPlanInput,
+): Promise<GatheredFacts> {
+  const { intent, cluster, lookups } = input;
+  const planned = plannedServices(source, answer);
+  const evidence = await evidenceFor(source, { planned, answer }, input);
+  const results = withEvidence(source, planned, evidence);
+  const volumes = cluster.volumes ?? (await readVolumesIfNeeded({ source, answer, results, evidence }, lookups));
+  const roles = await rolesOf(planned, lookups.findRole);
+  const unapproved = intent.approved === undefined ? planned : [];
+  const missingImages = await findMissingImages(unapproved, answer.facts, lookups.findImage);
+  return { source, answer, cluster: { ...cluster, volumes }, evidence, results, roles, missingImages };
+}
+
+async function evidenceFor(
+  source: PlanSource,
+  noted: DockerPlan,
+  { intent, lookups }: StackPlanInput,
+): Promise<EngineEvidence> {
+  // Only the build shows whether a task ends.
+  if (intent.isBeforeBuild) return NO_EVIDENCE;
+  // Newer answers would change what the person has approved.
+  if (intent.approved?.evidence !== undefined) return intent.approved.evidence;
+  lookups.lookAhead(likelyQuestions(source, noted));
+  return await gatherEvidence(lookups.look, source, noted);
+}
+
+/** Files that declare no volume still need the facts about disks if a service has data outside a named volume. */
+async function readVolumesIfNeeded(
+  { source: { stack }, answer, results, evidence }: Pick<GatheredFacts, 'source' | 'answer' | 'results' | 'evidence'>,
+  { readVolumes }: PlanLookups,
+): Promise<VolumeFacts | undefined> {
+  const running = answer.services.map((service) => ({
+    name: shortName(nameOf(service), stack),
+    current: service.Spec,
+  }));
+  const hasDisks = running.some((service) => keptPaths(stack, service).length > 0);
+  const addsData = [...(results.unnamed ?? [])]
+    .filter(([name]) => !running.some((one) => one.name === name))
+    .some(([, { paths }]) => paths.some(({ kind }) => kind !== 'cache'));
+  const isAtRisk = running.some(({ name, current }) => risksOf(current, evidence.tasks.get(name) ?? []).length > 0);
+  if (!hasDisks && !addsData && !isAtRisk) return undefined;
+  try {
+    return await readVolumes();
+  } catch (error) {
+    // Files without a volume need no such rights. The plan warns of the data.
+    if (!hasDisks && isUnauthorized(error)) return undefined;
+    throw error;
+  }
+}

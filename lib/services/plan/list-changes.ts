@@ -1,0 +1,88 @@
+import { createHash } from 'node:crypto';
+import { VERSION_LABEL } from '../compose/objects.ts';
+import { fieldAt, fieldsOf } from '../compose/values/tree.ts';
+import { type ServiceSpec, shortName, withValue } from '../docker/service-spec.ts';
+import { REPLICAS, type SpecDifference } from '../docker/spec-parts.ts';
+import type { PlanSource, StackChange, StackNow, StartWatch } from '../model/stack-plan.ts';
+import type { AdjustedService, RuleResult } from '../rules/rule.ts';
+import type { DockerWrite } from '../swarm/answers.ts';
+import { compareSpecs } from '../swarm/specs/compare-specs.ts';
+import { runsOnce } from '../swarm/specs/condition.ts';
+import { withoutScaledNumber } from '../swarm/specs/scaling-of.ts';
+import { isSharing } from '../swarm/specs/sharing.ts';
+
+/**
+ * Turns Docker's writes into the changes of a plan, in the order of the files. A write that changes nothing gets none.
+ * @param adjusted the services after the rules, by the id of their write
+ */
+export function listChanges(
+  writes: readonly DockerWrite[],
+  adjusted: ReadonlyMap<string, AdjustedService>,
+  { source, before }: { readonly source: PlanSource; readonly before: StackNow },
+): readonly StackChange[] {
+  const changes = writes.flatMap((write): readonly StackChange[] => {
+    const result: RuleResult = adjusted.get(write.id) ?? {};
+    const change = changeOf({ ...write, body: result.spec ?? write.body }, before);
+    if (change === undefined) return [];
+    const fileLines = change.kind === 'service' ? (source.lines?.get(change.name) ?? []) : [];
+    return [
+      {
+        ...change,
+        differences: withoutDefaults(change.differences, write, before),
+        bounds: result.bounds,
+        watch: watchOf(result),
+        lines: [...fileLines, ...(result.lines ?? [])],
+        ...(fileLines.length > 0 && { fileLines }),
+      },
+    ];
+  });
+  // Docker's own order is random.
+  const declared = declaredOrder(source, before);
+  const placeOf = ({ name }: StackChange): number =>
+    declared.includes(name) ? declared.indexOf(name) : declared.length;
+  return changes.toSorted((a, b) => placeOf(a) - placeOf(b));
+}
+
+function declaredOrder({ tree }: PlanSource, { conditions }: StackNow): readonly string[] {
+  if (tree === undefined) return [...conditions.keys()].sort();
+  return [...fieldsOf(fieldAt(tree, 'services')).keys()];
+}
+
+function watchOf({ newDisks, owner, startLimit, needsSecondLook = false }: RuleResult): StartWatch {
+  return { newDisks, ...(owner && { owner }), startLimit, needsSecondLook };
+}
+
+const KINDS = { services: 'service', networks: 'network', secrets: 'secret', configs: 'config' } as const;
+
+function changeOf(
+  { id, method, path, body, current }: DockerWrite,
+  { stack, networks }: StackNow,
+): Omit<StackChange, 'lines'> | undefined {
+  const kind = KINDS[(path.split('/')[1] ?? '') as keyof typeof KINDS];
+  const name = body?.Labels?.[VERSION_LABEL] ?? shortName((current?.Spec ?? body)?.Name ?? path, stack);
+  const base = current && hashWithoutLooseNumber(current.Spec);
+  const change = { id, kind, name, spec: body ?? undefined, differences: [], base };
+  if (method === 'DELETE') return { ...change, verb: 'remove' };
+  if (current === undefined) return { ...change, verb: 'add' };
+  const differences = compareSpecs(current.Spec, body ?? {}, networks);
+  return differences.length === 0 ? undefined : { ...change, verb: 'change', differences };
+}
+
+/** The controller changes the number of a service that follows CPU, and `removeSurplus` that of one that shares. */
+function hashWithoutLooseNumber(spec: ServiceSpec): string {
+  const stable = isSharing(spec) ? withValue(spec, REPLICAS, undefined) : withoutScaledNumber(spec);
+  return createHash('sha256').update(JSON.stringify(stable)).digest('hex');
+}
+
+/** Leaves out the settings for updates that only a default has changed, because the plan has lines for them. */
+function withoutDefaults(
+  differences: readonly SpecDifference[],
+  { current, body }: DockerWrite,
+  { networks }: StackNow,
+): readonly SpecDifference[] {
+  const asked = new Set(compareSpecs(current?.Spec ?? {}, body ?? {}, networks).map(({ what }) => what));
+  // The files have no say in the updates of a service that runs once.
+  if (runsOnce(current?.Spec ?? {})) asked.delete('update_config');
+  const own = differences.filter(({ what }) => asked.has(what) || !['update_config', 'rollback_config'].includes(what));
+  return own.length > 0 ? own : differences;
+}

@@ -1,0 +1,68 @@
+import { loadMemory } from '../../operate/situation.ts';
+import type { CommittedSpec } from '../../spec/spec.ts';
+import type { Bundle } from '../compose/bundle.ts';
+import { wantAddresses } from '../compose/checks/address-labels.ts';
+import { readVolumeFacts } from '../disks/read-facts.ts';
+import type { DeployOptions } from '../model/options.ts';
+import type { PlanIntent, PlanLookups, PlannedIngress, StackPlanInput } from '../model/plan-input.ts';
+import { intentTo } from '../model/plan-input.ts';
+import type { DeployContext } from '../model/tools.ts';
+import type { VolumeFacts } from '../model/volume-facts.ts';
+import { hasVolumes } from '../project/check-volume-labels.ts';
+import { imageFinder } from './lookups/find-image.ts';
+import { roleFinder } from './lookups/find-role.ts';
+
+/** What a stack needs of the cluster. Each need costs requests, and rights for them. */
+interface StackWants {
+  readonly addresses: boolean;
+  readonly volumes: boolean;
+}
+
+/** Reads the planner's input for a deployment of Compose files. */
+export function readDeployInput(
+  deployment: DeployContext,
+  { tree }: Bundle,
+  options: Pick<DeployOptions, 'prune' | 'skip'>,
+): Promise<StackPlanInput> {
+  const wants = { addresses: wantAddresses(tree), volumes: hasVolumes(tree) };
+  return readPlanInput(deployment, intentTo('deploy', options), wants);
+}
+
+/** Reads what the plan of a stack must know about the cluster. @throws OperateError, AWS's errors */
+export async function readPlanInput(
+  deployment: DeployContext,
+  intent: PlanIntent,
+  wants: StackWants,
+): Promise<StackPlanInput> {
+  const { operator } = deployment;
+  const { committed, records } = await loadMemory(operator);
+  const lookups = lookupsOf(deployment, committed);
+  const ingress = wants.addresses ? ingressOf(committed) : undefined;
+  const [balancer, volumes] = await Promise.all([
+    ingress && operator.observeBalancer(ingress.deployment, []),
+    wants.volumes ? lookups.readVolumes() : undefined,
+  ]);
+  const isPaused = records.pause !== undefined;
+  const cluster = { spec: committed.spec, isPaused, ingress, balancer, diskRecords: records.disks, volumes };
+  return { intent, cluster, lookups };
+}
+
+function ingressOf({ deployment, spec }: CommittedSpec): PlannedIngress | undefined {
+  if (deployment.ingress === undefined) return undefined;
+  return { deployment: deployment.ingress, spec: spec.ingress ?? {} };
+}
+
+function lookupsOf(deployment: DeployContext, committed: CommittedSpec): PlanLookups {
+  const { operator, prices, looks } = deployment;
+  let volumes: Promise<VolumeFacts> | undefined;
+  return {
+    look: looks.look,
+    lookAhead: looks.ahead,
+    findImage: imageFinder(operator),
+    findRole: roleFinder(deployment, committed),
+    readVolumes() {
+      volumes ??= readVolumeFacts(operator, prices());
+      return volumes;
+    },
+  };
+}

@@ -1,0 +1,37 @@
+import type { InspectedImage } from '../compose/mounts/evidence/image.ts';
+import type { ServiceSpec } from '../docker/service-spec.ts';
+import { replicasOf } from '../docker/spec-parts.ts';
+import type { TaskSeen } from '../swarm/look.ts';
+import { changes } from './defaults.ts';
+import type { PlannedService, RuleContext } from './rule.ts';
+import { getsRollback } from './updates/safe-updates.ts';
+
+/** What a deployment does to the tasks of a service. */
+export interface TaskChange {
+  /** The spec that Docker made of the files. */
+  readonly asked: ServiceSpec;
+  readonly image: InspectedImage | undefined;
+  readonly tasks: readonly TaskSeen[];
+  /** The service is new, or Swarm replaces its tasks. */
+  readonly getsTasks: boolean;
+  /** Swarm replaces or removes a task that it has now. */
+  readonly endsTasks: boolean;
+  /** A failed update will roll back by default. */
+  readonly rollsBack: boolean;
+}
+
+/** The answer is final only after the last rule that can replace tasks (`guarantees.ts`). */
+export function taskChangeOf(service: PlannedService, context: RuleContext): TaskChange {
+  const { name, spec, current } = service;
+  const { asked, evidence } = context;
+  const getsTasks = changes('tasks', service, context);
+  const shrinks = (replicasOf(spec) ?? 0) < (replicasOf(current ?? {}) ?? 0);
+  return {
+    asked: asked.find((one) => one.name === name)?.spec ?? spec,
+    image: evidence.images.get(name),
+    tasks: evidence.tasks.get(name) ?? [],
+    getsTasks,
+    endsTasks: current !== undefined && (getsTasks || shrinks),
+    rollsBack: getsRollback(service, context),
+  };
+}
