@@ -4,6 +4,7 @@ import { shortName } from '../docker/service-spec.ts';
 import type { StartWatch } from '../model/stack-plan.ts';
 import type { DeployTools } from '../model/tools.ts';
 import { type ManagerSession, mayPass } from '../swarm/session.ts';
+import type { ServicesRead } from '../swarm/stack-state.ts';
 import { readServices, runInWords, type ServiceState } from '../swarm/stack-state.ts';
 import type { TroubledService } from './explain-tasks.ts';
 import type { WatchOutage } from './outage.ts';
@@ -41,34 +42,34 @@ export interface FollowOptions {
   readonly limit: number;
   /** When the change began, in monotonic milliseconds. */
   readonly began: number;
-  /** `StackPlan.rolledBack`. Any other rollback is a failure. @default those that ended before `began` */
+  /** The ids of the services whose rollback by Swarm is no failure. @default those where it ended before `began` */
   readonly rolledBack?: ReadonlySet<string>;
   /** Whether there was a change. */
   readonly changed: boolean;
-  /** Names of services without the stack's. @default all of the stack */
+  /** The services that count. Here and below, names lack the stack's. @default all of the stack */
   readonly only?: ReadonlySet<string>;
-  /** The same for those that don't count. @default none */
+  /** The services that don't count. @default none */
   readonly except?: readonly string[];
-  /** The same for those that count as running only when Swarm no longer watches their update. @default none */
+  /** The services that count as running only when Swarm no longer watches their update. @default none */
   readonly monitored?: ReadonlySet<string> | undefined;
   /** Ends the waiting. @default Ctrl-C */
   readonly signal?: AbortSignal;
   /** Asks whether tasks without a machine will get one. @default they won't */
   readonly findRoom?: FindRoom;
-  /** The same names for those that count as running only when they have ended with exit code 0. @default none */
+  /** The services that count as running only when they have ended with exit code 0. @default none */
   readonly ending?: ReadonlySet<string>;
   /** The last line of progress of each service, by its id. Share it between calls. @default none was told */
   readonly told?: Map<string, string>;
-  /** By the name of a service without the stack's. @default none needs more than the usual */
+  /** What to look for while each service starts. @default none needs more than the usual */
   readonly watches?: ReadonlyMap<string, StartWatch>;
   /** Asks a task's machine about its health checks. @default nothing is told about them */
   readonly examine?: ExamineTask;
-  /** Share it between calls. @default a healthy task is ready, and each failure counts */
+  /** Tells who is ready for whom. Share it between calls. @default a healthy task is ready, and each failure counts */
   readonly readiness?: StackReadiness;
-  /** Share it between calls. @default a service that is down gets only its line of progress */
+  /** Warns of a service that is down. Share it between calls. @default it gets only its line of progress */
   readonly watchOutage?: WatchOutage;
   /** Decides in the place of the services when the waiting ends. It may add to `only`. @returns true to end it */
-  steer?(look: StackReading): Promise<boolean>;
+  steer?(reading: StackReading): Promise<boolean>;
 }
 
 /** A stack at one moment. Times are by the clock of the managers. */
@@ -82,89 +83,164 @@ export interface StackReading {
 
 export const POLL_MS = 1_000;
 
+/** The options of one call of `followStack`, and what it remembers between its readings. */
+interface Following extends FollowOptions, Pick<DeployTools, 'clock' | 'person'> {
+  readonly signal: AbortSignal;
+  readonly told: Map<string, string>;
+  readonly uptimes: Uptimes;
+  /** The ids of `rolledBack` that Swarm has not updated since. */
+  readonly earlierRollbacks: Set<string> | undefined;
+}
+
 /** Waits until all services of a stack have their present spec and have stayed up, and tells how far they are. */
 export async function followStack(
   { clock, person }: Pick<DeployTools, 'clock' | 'person'>,
   session: ManagerSession,
   options: FollowOptions,
 ): Promise<StackOutcome> {
-  const { stack, limit, began, changed, only, except, monitored, findRoom, signal = person.interruption() } = options;
-  const counts = (name: string): boolean => only?.has(name) !== false && !except?.includes(name);
-  const { told = new Map<string, string>(), ending, steer, watches, examine, readiness } = options;
-  const uptimes = new Uptimes();
-  const earlierRollbacks = options.rolledBack && new Set(options.rolledBack);
-  let runningSince: number | undefined;
-  const end = (): 'interrupted' | 'unfinished' | undefined => {
-    if (signal.aborted) return 'interrupted';
-    return clock.monotonic() - began > limit ? 'unfinished' : undefined;
+  const following: Following = {
+    ...options,
+    clock,
+    person,
+    signal: options.signal ?? person.interruption(),
+    told: options.told ?? new Map(),
+    uptimes: new Uptimes(),
+    earlierRollbacks: options.rolledBack && new Set(options.rolledBack),
   };
+  let runningSince: number | undefined;
   for (;;) {
-    const read = await readStack(session, stack);
-    if (read === undefined) {
-      const kind = end();
-      if (kind !== undefined) return { kind, ...NO_ANSWER };
-      await sleepUntilAborted(clock, POLL_MS, signal);
-      await session.reconnect();
-      continue;
-    }
-    const { addressed, at: now } = read;
-    const services = read.services.filter(({ name }) => counts(shortName(name, stack)));
-    const since = now - (clock.monotonic() - began);
-    const isShort = services.some((service) => lacksPlace(service, since));
-    const roomOf = isShort ? await findRoom?.(services) : undefined;
-    const moment = { stack: read.services, since, now };
-    const all: FollowedService[] = [];
-    for (const service of services) {
-      const { id, name } = service;
-      if (!isRolledBack(service)) earlierRollbacks?.delete(id);
-      const wishes = {
-        isMonitored: monitored?.has(shortName(name, stack)) === true,
-        mustEnd: ending?.has(shortName(name, stack)) === true,
-        wantsRollback: earlierRollbacks?.has(id),
-        newDisks: watches?.get(shortName(name, stack))?.newDisks,
-        doubt: await readiness?.doubtOf(service, moment),
-        excuse: await readiness?.excuseOf(service, moment),
-      };
-      const progress = progressOf(service, { since, now, room: roomOf?.(name), ...wishes });
-      all.push({ service, progress, missing: uptimes.missing(service, now), doubt: wishes.doubt });
-    }
-    for (const { service, progress } of all) {
-      // The caller reports a failure, with its causes.
-      if (progress.kind === 'failed') continue;
-      const line = progressLine(service, progress, stack);
-      const name = shortName(service.name, stack);
-      if (told.get(service.id) !== line) {
-        const state = progress.kind === 'running' ? 'over' : undefined;
-        // Replicas without room are a result.
-        person.tell(state && service.surplus ? line : { kind: 'progress', text: line, subject: name, state });
-      }
-      told.set(service.id, line);
-      await tellSlowStart(person, service, { name, limit: watches?.get(name)?.startLimit, now, told, examine });
-      const isDown = progress.kind === 'waiting' && service.running === 0 && !service.runsOnce;
-      await options.watchOutage?.(service, isDown ? (progress.reason ?? 'no task is ready') : undefined);
-    }
-    const result = (kind: StackOutcome['kind']): StackOutcome => {
-      const troubles = all.flatMap((one) => troubleOf(one, since) ?? []);
-      const failed = all.filter(({ progress }) => progress.kind === 'failed').map(({ service }) => service);
-      const troubled = troubles.filter(({ service }) => kind !== 'failed' || failed.includes(service));
-      const problems = troubled.map(({ service, reason }) => `${service.name}: ${reason}`);
-      return { kind, services, addressed, problems, troubled, since };
-    };
-    if (await steer?.({ all, ...moment })) return result(signal.aborted ? 'interrupted' : 'failed');
-    if (steer === undefined && all.some(({ progress }) => progress.kind === 'failed')) return result('failed');
-    if (steer === undefined && all.every(({ progress }) => progress.kind === 'running'))
+    const read = await readFromAnyManager(session, following);
+    if (typeof read === 'string') return { kind: read, ...NO_ANSWER };
+    const reading = await judgeServices(read, following);
+    await tellProgress(reading, following);
+
+    const state = await stateOf(reading, following);
+    if (state === 'failed' || state === 'interrupted') return outcomeOf(state, reading, read);
+    let pause = POLL_MS;
+    if (state === 'running') {
       runningSince ??= clock.monotonic();
-    else runningSince = undefined;
-    const missing = Math.max(0, ...all.map((one) => one.missing));
-    if (runningSince !== undefined && missing === 0) {
-      const text = `${stack} runs after ${Math.round((runningSince - began) / 1000)} s.`;
-      if (changed && only === undefined) person.tell({ kind: 'progress', text, state: 'over' });
-      return result('running');
+      const missingUptime = Math.max(0, ...reading.all.map(({ missing }) => missing));
+      if (missingUptime === 0) {
+        tellRunning(runningSince, following);
+        return outcomeOf('running', reading, read);
+      }
+      pause = Math.min(POLL_MS, missingUptime);
+    } else {
+      runningSince = undefined;
     }
-    const kind = end();
-    if (kind !== undefined) return result(kind);
-    await sleepUntilAborted(clock, runningSince === undefined ? POLL_MS : Math.min(POLL_MS, missing), signal);
+
+    const givenUp = whyGiveUp(following);
+    if (givenUp !== undefined) return outcomeOf(givenUp, reading, read);
+    await sleepUntilAborted(clock, pause, following.signal);
   }
+}
+
+type GivenUp = 'interrupted' | 'unfinished';
+
+function whyGiveUp({ clock, signal, began, limit }: Following): GivenUp | undefined {
+  if (signal.aborted) return 'interrupted';
+  return clock.monotonic() - began > limit ? 'unfinished' : undefined;
+}
+
+/** Tries until a manager answers, or until the waiting must end. */
+async function readFromAnyManager(session: ManagerSession, following: Following): Promise<ServicesRead | GivenUp> {
+  for (;;) {
+    const read = await readStack(session, following.stack);
+    if (read !== undefined) return read;
+    const givenUp = whyGiveUp(following);
+    if (givenUp !== undefined) return givenUp;
+    await sleepUntilAborted(following.clock, POLL_MS, following.signal);
+    await session.reconnect();
+  }
+}
+
+/** Finds out how far each service that counts is. */
+async function judgeServices(read: ServicesRead, following: Following): Promise<StackReading> {
+  const { clock, stack, began, only, except, readiness, earlierRollbacks, uptimes } = following;
+  const counts = (name: string): boolean => only?.has(name) !== false && !except?.includes(name);
+  const services = read.services.filter(({ name }) => counts(shortName(name, stack)));
+  const now = read.at;
+  const since = now - (clock.monotonic() - began);
+  const lacksRoom = services.some((service) => lacksPlace(service, since));
+  const roomOf = lacksRoom ? await following.findRoom?.(services) : undefined;
+  const moment = { stack: read.services, since, now };
+  const all: FollowedService[] = [];
+  for (const service of services) {
+    const name = shortName(service.name, stack);
+    if (!isRolledBack(service)) earlierRollbacks?.delete(service.id);
+    const doubt = await readiness?.doubtOf(service, moment);
+    const excuse = await readiness?.excuseOf(service, moment);
+    const progress = progressOf(service, {
+      since,
+      now,
+      room: roomOf?.(service.name),
+      isMonitored: following.monitored?.has(name) === true,
+      mustEnd: following.ending?.has(name) === true,
+      wantsRollback: earlierRollbacks?.has(service.id),
+      newDisks: following.watches?.get(name)?.newDisks,
+      doubt,
+      excuse,
+    });
+    all.push({ service, progress, missing: uptimes.missing(service, now), doubt });
+  }
+  return { all, ...moment };
+}
+
+async function tellProgress({ all, now }: StackReading, following: Following): Promise<void> {
+  const { person, stack, told, watches, examine, watchOutage } = following;
+  for (const followed of all) {
+    const { service, progress } = followed;
+    // The caller reports a failure, with its causes.
+    if (progress.kind === 'failed') continue;
+    const name = shortName(service.name, stack);
+    tellLineIfNew(followed, following);
+    await tellSlowStart(person, service, { name, limit: watches?.get(name)?.startLimit, now, told, examine });
+    const isDown = progress.kind === 'waiting' && service.running === 0 && !service.runsOnce;
+    await watchOutage?.(service, isDown ? (progress.reason ?? 'no task is ready') : undefined);
+  }
+}
+
+function tellLineIfNew({ service, progress }: FollowedService, { person, stack, told }: Following): void {
+  const text = progressLine(service, progress, stack);
+  if (told.get(service.id) === text) return;
+  told.set(service.id, text);
+  const state = progress.kind === 'running' ? 'over' : undefined;
+  // A terminal drops lines of progress, but the person must still see that replicas have no room.
+  if (state === 'over' && service.surplus) person.tell(text);
+  else person.tell({ kind: 'progress', text, subject: shortName(service.name, stack), state });
+}
+
+/** Whether the waiting continues. A caller with `steer` decides this alone. */
+async function stateOf(
+  reading: StackReading,
+  { steer, signal }: Following,
+): Promise<ServiceProgress['kind'] | 'interrupted'> {
+  if (steer !== undefined) {
+    const ends = await steer(reading);
+    if (!ends) return 'waiting';
+    return signal.aborted ? 'interrupted' : 'failed';
+  }
+  const kinds = reading.all.map(({ progress }) => progress.kind);
+  if (kinds.includes('failed')) return 'failed';
+  return kinds.every((kind) => kind === 'running') ? 'running' : 'waiting';
+}
+
+function tellRunning(runningSince: number, { person, stack, began, changed, only }: Following): void {
+  if (!changed || only !== undefined) return;
+  const seconds = Math.round((runningSince - began) / 1000);
+  person.tell({ kind: 'progress', text: `${stack} runs after ${seconds} s.`, state: 'over' });
+}
+
+function outcomeOf(
+  kind: StackOutcome['kind'],
+  { all, since }: StackReading,
+  { addressed }: ServicesRead,
+): StackOutcome {
+  const services = all.map(({ service }) => service);
+  const suspects = kind === 'failed' ? all.filter(({ progress }) => progress.kind === 'failed') : all;
+  const troubled = suspects.flatMap((one) => troubleOf(one, since) ?? []);
+  const problems = troubled.map(({ service, reason }) => `${service.name}: ${reason}`);
+  return { kind, services, addressed, problems, troubled, since };
 }
 
 const NO_ANSWER = { services: [], addressed: [], problems: ['no manager answers'], troubled: [], since: 0 };
