@@ -44,7 +44,7 @@ export interface ClusterFacts {
   readonly volumes: VolumeFacts | undefined;
 }
 
-/** The questions that depend on what Docker makes of the files, so that nobody can ask them earlier. */
+/** The questions that depend on what Docker makes of the files. */
 export interface PlanLookups {
   readonly look: AskEngines;
   /** Begins to ask what `look` will probably need. */
