@@ -224,3 +224,8 @@ function httpStatus(error: unknown): number | undefined {
 function property(value: unknown, name: string): unknown {
   return typeof value === 'object' && value !== null && name in value ? Reflect.get(value, name) : undefined;
 }
+
+/** An instance of the request has termination protection, or a policy forbids its termination. */
+export function isProtectedInstance(error: unknown): boolean {
+  return ['OperationNotPermitted', 'UnauthorizedOperation'].includes(errorCode(error));
+}

@@ -37,6 +37,7 @@ export const HELD_RULES = [
   // A part of the controller doesn't work.
   'unreadable-record',
   'side-work',
+  'action-fails',
   // Another action would harm now.
   'no-quorum',
   'one-at-a-time',
@@ -83,6 +84,18 @@ export const HELD_RULES = [
 ] as const;
 
 export type HeldRule = (typeof HELD_RULES)[number];
+
+interface HoldMessage {
+  /** What follows the subject in the message's title. */
+  readonly title: string;
+  /** Milliseconds for which the hold must last. */
+  readonly after: number;
+}
+
+/** These holds get a message by mail and chat, because an alarm can name neither the machine nor the cause. */
+export const HOLD_MESSAGES: ReadonlyMap<string, HoldMessage> = new Map<HeldRule, HoldMessage>([
+  ['action-fails', { title: 'an action keeps failing', after: 180_000 }],
+]);
 
 /** The only manager waits for a person's order, or for the window. */
 export const AWAITS_CONSENT: readonly string[] = ['no-majority-without-it', 'window'] satisfies HeldRule[];

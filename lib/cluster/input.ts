@@ -17,6 +17,8 @@ export interface PlanInput {
   readonly lastWaits?: readonly Wait[] | undefined;
   /** What the last pass knew about the load. @default nothing */
   readonly lastLoads?: LoadsNoted | undefined;
+  /** The actions whose last attempt has failed. @default none */
+  readonly lastFailures?: readonly ActionFailure[] | undefined;
   /** Milliseconds since the epoch. */
   readonly now: number;
 }
@@ -29,6 +31,22 @@ export interface Wait {
   /** Milliseconds since the epoch. */
   readonly since: number;
 }
+
+/** An action that has failed, without a success since. */
+export type ActionFailure = Stored<typeof ACTION_FAILURE>;
+export const ACTION_FAILURE = z.object({
+  kind: z.string(),
+  subject: z.string(),
+  /** The machines that it concerns. */
+  instanceIds: z.array(z.string()),
+  /** For people, with the last error. */
+  reason: z.string(),
+  /** When it failed first, and when last. */
+  since: time,
+  at: time,
+  /** True if it has failed for longer than such an error takes to pass. */
+  isLasting: z.boolean(),
+});
 
 export type UnplacedTasks = Stored<typeof UNPLACED>;
 const UNPLACED = z.object({

@@ -42,6 +42,8 @@ export const LIMITS = {
   suspicion: 60 * SECOND,
   /** Pause between engine restarts while the machine may not be replaced. */
   restartAgain: 5 * MINUTE,
+  /** Pause of an action that keeps failing. The schedule's next minute tries it again. */
+  failingPause: 45 * SECOND,
   /** Delay after the first failed launch. Each further failure doubles it. */
   backoffBase: 5 * SECOND,
   /**

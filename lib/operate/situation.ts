@@ -50,7 +50,13 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
     readConfigurations(store, { committed, records }),
     ingress && operator.observeBalancer(ingress),
   ]);
-  const memory = { committed, ...configurations, lastWaits: waitsOf(status), lastLoads: status?.loads };
+  const memory = {
+    committed,
+    ...configurations,
+    lastWaits: waitsOf(status),
+    lastLoads: status?.loads,
+    lastFailures: status?.failures,
+  };
   const withoutAnswers = { ...infrastructure, balancer };
   let cluster = new Cluster({ ...memory, observation: withoutAnswers, now: clock.now() });
   let decided = plan(cluster);

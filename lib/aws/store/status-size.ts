@@ -5,7 +5,8 @@ import type { ClusterStatus } from './store.ts';
  * would fail every pass. A thousand held machines with different reasons come close to that.
  * Source: https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/ServiceQuotas.html (item size)
  */
-const HELD_BYTES = 180_000;
+const HELD_BYTES = 160_000;
+const FAILURES_BYTES = 20_000;
 const UNLOGGED_BYTES = 20_000;
 const WAITING_BYTES = 80_000;
 /** About 2,400 machines. The loss of a machine that is not remembered is not reported. */
@@ -15,11 +16,12 @@ const UNPLACED_BYTES = 20_000;
 
 /** The status with its lists cut to the limits. Keeps their first entries. */
 export function storableStatus(status: ClusterStatus): ClusterStatus {
-  const { held, waiting, machines, loads, unlogged } = status;
+  const { held, waiting, machines, loads, unlogged, failures } = status;
   return {
     ...status,
     held: fitting(held, HELD_BYTES),
     waiting: fitting(waiting, WAITING_BYTES),
+    ...(failures && { failures: fitting(failures, FAILURES_BYTES) }),
     ...(unlogged && { unlogged: fitting(unlogged, UNLOGGED_BYTES) }),
     ...(machines === undefined
       ? {}

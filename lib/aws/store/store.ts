@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { printableLine } from '../../base/text/printable.ts';
 import type { DiskOrder } from '../../cluster/disks/records.ts';
-import { LOADS_NOTED } from '../../cluster/input.ts';
+import { ACTION_FAILURE, LOADS_NOTED } from '../../cluster/input.ts';
 import { MACHINES_NOTED } from '../../cluster/machine.ts';
 import type {
   LaunchRetry,
@@ -162,6 +162,8 @@ export const STATUS = z.object({
   loads: LOADS_NOTED.optional(),
   /** Events with a notice that the log has refused so far. @default none */
   unlogged: z.array(EVENT).optional(),
+  /** Actions whose last attempt has failed. @default none */
+  failures: z.array(ACTION_FAILURE).optional(),
   /** Side work that was slow, and until when it waits for repairs. @default none */
   slow: z.array(z.object({ work: z.string(), until: time })).optional(),
 });

@@ -81,6 +81,7 @@ export interface Pass {
   /** What the last pass waited for. */
   readonly lastWaits: readonly Wait[];
   readonly lastLoads: PlanInput['lastLoads'];
+  readonly lastFailures?: PlanInput['lastFailures'];
   /** Ask the machines even if the plan has something to do first. */
   readonly askNow: boolean;
   /** False in the last seconds of the invocation: the pass observes and plans but starts no action. */

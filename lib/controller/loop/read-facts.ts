@@ -23,7 +23,7 @@ export async function readFacts(pass: Pass): Promise<PassFacts | undefined> {
   ]);
   if (committed === undefined) return undefined;
   const configurations = await readConfigurations(store, { committed, records });
-  return { committed, observation: { ...observation, balancer }, ...configurations };
+  return { committed, observation: { ...observation, balancer }, ...configurations, lastFailures: pass.lastFailures };
 }
 
 const HOLDINGS = 'reading EBS volumes and interfaces';

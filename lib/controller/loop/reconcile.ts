@@ -229,6 +229,7 @@ async function passAndReport(
     log: (events) => recorder.record(events),
     lastWaits: waitsOf(status),
     lastLoads: status?.loads,
+    lastFailures: status?.failures,
     askNow: clock.monotonic() - state.askedAt >= ASK_AT_LEAST_EVERY,
     mayAct: () => remaining() > NO_ACTIONS_BEFORE_END,
   });

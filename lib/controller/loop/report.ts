@@ -4,6 +4,7 @@ import { strangersOf } from '../../cluster/swarm/strangers.ts';
 import { rangeOf } from '../../spec/groups/groups.ts';
 import { changesOf, droppedEvent, eventsOf } from './events/event-log.ts';
 import { noteMachines } from './events/losses.ts';
+import { noteFailures } from './note-failures.ts';
 import type { PassResult } from './pass.ts';
 import type { ConvergenceRun, PassReport, ReconcileDependencies } from './reconcile.ts';
 import { isWorthWriting, statusOf } from './status.ts';
@@ -40,11 +41,8 @@ export async function report(deps: ReconcileDependencies, run: ConvergenceRun, f
   });
 }
 
-function statusAfter(
-  { cluster, plan, asked }: PassResult,
-  { keeper, side, recorder }: ConvergenceRun,
-  at: number,
-): ClusterStatus {
+function statusAfter(result: PassResult, { keeper, side, recorder }: ConvergenceRun, at: number): ClusterStatus {
+  const { cluster, plan, asked } = result;
   return statusOf(plan, asked && cluster.observation.isPartial !== true, recorder.status, {
     specVersion: cluster.committed.version,
     fence: keeper.lease.fence,
@@ -55,5 +53,6 @@ function statusAfter(
     choosesSizes: cluster.groups.some(({ spec }) => rangeOf(spec) !== undefined),
     failing: side.held,
     slow: side.slow,
+    failures: noteFailures(result, at),
   });
 }

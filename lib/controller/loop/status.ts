@@ -1,6 +1,6 @@
 import type { ClusterStatus, HeldNoted, StrangersNoted } from '../../aws/store/store.ts';
 import { compareText } from '../../base/text/text-order.ts';
-import { isNetworkRule } from '../../cluster/held-rules.ts';
+import { HOLD_MESSAGES, isNetworkRule } from '../../cluster/held-rules.ts';
 import type { Wait } from '../../cluster/input.ts';
 import type { MachinesNoted } from '../../cluster/machine.ts';
 import type { SwarmNode } from '../../cluster/seen/observation.ts';
@@ -11,7 +11,7 @@ import type { Held, Plan } from '../plan/action.ts';
 const SIGN_OF_LIFE = 5 * 60_000;
 
 /** The facts of a pass that its status needs. */
-interface PassFacts extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at' | 'slow'> {
+interface PassFacts extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at' | 'slow' | 'failures'> {
   /** `undefined`: unknown in this pass. */
   readonly strangers: readonly SwarmNode[] | undefined;
   readonly machines: MachinesNoted;
@@ -32,8 +32,10 @@ export function statusOf(
   plan: Plan,
   asked: boolean,
   before: ClusterStatus | undefined,
-  { specVersion, fence, at, strangers, machines, knowsNetwork, choosesSizes, failing = [], slow }: PassFacts,
+  facts: PassFacts,
 ): ClusterStatus {
+  const { specVersion, fence, at, strangers, machines, knowsNetwork, choosesSizes } = facts;
+  const { failing = [], failures = [], slow } = facts;
   const loads = choosesSizes ? (plan.loads ?? before?.loads) : undefined;
   const noted = noteStrangers(before?.strangers, strangers, at);
   const idle = plan.actions.length === 0 && plan.held.length === 0 && plan.waiting.length === 0;
@@ -56,6 +58,7 @@ export function statusOf(
     ...(noted === undefined ? {} : { strangers: noted }),
     machines,
     ...(slow && { slow }),
+    ...(!whole && failures.length > 0 && { failures }),
     ...(loads === undefined ? {} : { loads }),
   };
 }
@@ -87,9 +90,13 @@ function heldKey({ rule, subject }: Pick<HeldNoted, 'rule' | 'subject'>): string
 /** What lasts longer is worth a message to people. Most held actions end before, without anybody's help. */
 export const LASTING = 5 * 60_000;
 
+export function lastingAfter(rule: string): number {
+  return HOLD_MESSAGES.get(rule)?.after ?? LASTING;
+}
+
 /** The actions that have been held for long, by rule and subject. */
 export function lastingHolds(status: ClusterStatus | undefined): ReadonlyMap<string, HeldNoted> {
-  const lasting = status?.held.filter(({ since = status.at }) => status.at - since >= LASTING) ?? [];
+  const lasting = status?.held.filter(({ rule, since = status.at }) => status.at - since >= lastingAfter(rule)) ?? [];
   return new Map(lasting.map((one) => [heldKey(one), one]));
 }
 
@@ -146,5 +153,6 @@ function fingerprint(status: ClusterStatus): string {
     status.machines,
     status.loads,
     status.slow,
+    status.failures?.map(({ kind, subject, at }) => [kind, subject, at]),
   ]);
 }

@@ -3,6 +3,7 @@ import { ALARMS, alarmName } from '../../base/names.ts';
 import { ALARM_EVENT, TEST_EVENT } from '../../base/notify-names.ts';
 import { printableLine } from '../../base/text/printable.ts';
 import { age } from '../../base/text/words.ts';
+import { HOLD_MESSAGES } from '../../cluster/held-rules.ts';
 import {
   JOB_TROUBLES,
   type JobTrouble,
@@ -51,6 +52,12 @@ const JOB = z.object({
   }),
 });
 
+const HOLD = z.object({
+  source: z.literal(SWARM_EVENT_SOURCE),
+  'detail-type': z.literal(SWARM_EVENT.actionHeld),
+  detail: z.object({ id: ID, cluster: z.string(), rule: z.string(), subject: line(100), text: line(1_000) }),
+});
+
 const STATE = z.object({ value: z.string(), timestamp: TIME });
 
 /** Source: https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/cloudwatch-and-eventbridge.html */
@@ -71,7 +78,7 @@ const TEST = z.object({
   detail: z.object({ id: ID, cluster: z.string(), by: line(100), time: TIME }),
 });
 
-const EVENT = z.discriminatedUnion('source', [z.discriminatedUnion('detail-type', [SERVICES, JOB]), ALARM, TEST]);
+const EVENT = z.discriminatedUnion('source', [z.discriminatedUnion('detail-type', [SERVICES, JOB, HOLD]), ALARM, TEST]);
 
 /** The message for an event of EventBridge; `undefined` if it is no news. @throws ZodError */
 export function messageOf(given: unknown, place: ClusterInRegion): NotifyMessage | undefined {
@@ -79,6 +86,7 @@ export function messageOf(given: unknown, place: ClusterInRegion): NotifyMessage
   if (event.source === ALARM_EVENT.source) return alarmMessage(event.detail, place);
   if (event.detail.cluster !== place.cluster) return undefined;
   if (event.source === TEST_EVENT.source) return testMessage(event.detail, place);
+  if (event['detail-type'] === SWARM_EVENT.actionHeld) return holdMessage(event.detail, place);
   return isAboutJob(event) ? jobMessage(event.detail, place) : serviceMessage(event, place);
 }
 
@@ -94,6 +102,17 @@ function serviceMessage({ detail, ...event }: z.output<typeof SERVICES>, place: 
   const title = `${place.cluster}: ${who} ${isDown ? 'down' : 'no longer down'}`;
   const next = isDown ? command(detail.next, place) : undefined;
   return { id, kind: 'services', title, lines, more: count - services.length, next };
+}
+
+function holdMessage(
+  { id, rule, subject, text }: z.output<typeof HOLD>['detail'],
+  place: ClusterInRegion,
+): NotifyMessage | undefined {
+  const known = HOLD_MESSAGES.get(rule);
+  if (known === undefined) return undefined;
+  const title = `${place.cluster}: ${subject}: ${known.title}`;
+  const reason = text.replace(`${SWARM_EVENT.actionHeld}: ${subject} in ${place.cluster}: `, '');
+  return { id, kind: 'hold', title, lines: [sentence(reason)], more: 0, next: command('everswarm status', place) };
 }
 
 function isAboutJob(event: z.output<typeof SERVICES | typeof JOB>): event is z.output<typeof JOB> {

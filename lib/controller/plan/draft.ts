@@ -6,6 +6,7 @@ import type { LoadsNoted, Wait } from '../../cluster/input.ts';
 import { LIMITS } from '../../cluster/limits.ts';
 import type { SkippableWork } from '../../cluster/unreadable.ts';
 import type { Action, Held, Plan } from './action.ts';
+import { dueActions } from './failing-actions.ts';
 import { type PlanScope, scopeOf } from './scope.ts';
 import { waitFor } from './waits.ts';
 
@@ -138,7 +139,7 @@ export class Draft {
 
   /** True if the plan has no actions and no waits. */
   get isQuiet(): boolean {
-    return this.#actions.length === 0 && this.#waiting.length === 0;
+    return this.dueActions.length === 0 && this.#waiting.length === 0;
   }
 
   /** True if the plan has no actions, no waits and no machines to ask. */
@@ -148,11 +149,11 @@ export class Draft {
 
   /** True if the plan already terminates a machine. */
   get terminates(): boolean {
-    return this.#actions.some(({ kind }) => kind === 'terminate');
+    return this.dueActions.some(({ kind }) => kind === 'terminate');
   }
 
   get restarts(): boolean {
-    return this.#actions.some(({ kind }) => kind === 'restartEngine' || kind === 'rebootMachine');
+    return this.dueActions.some(({ kind }) => kind === 'restartEngine' || kind === 'rebootMachine');
   }
 
   isHeld(rule: HeldRule): boolean {
@@ -161,6 +162,11 @@ export class Draft {
 
   get actions(): readonly Action[] {
     return this.#actions;
+  }
+
+  /** The actions that this pass will try. One that keeps failing claims nothing while it pauses (Safety 37). */
+  get dueActions(): readonly Action[] {
+    return dueActions(this.#cluster, this.#actions);
   }
 
   plan(): Plan {

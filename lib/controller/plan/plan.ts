@@ -8,6 +8,7 @@ import { successorsServeFirst } from './addresses/new-managers.ts';
 import { planBackups, planExpiry } from './backups.ts';
 import { planDisks } from './disks/disks.ts';
 import { Draft, SideStepError } from './draft.ts';
+import { withFailuresHeld } from './failing-actions.ts';
 import { endHangingShutdowns, withoutNeedlessShutdowns } from './hanging-shutdowns.ts';
 import { planConfirmations } from './launch/confirmations.ts';
 import { fillLogicalIds } from './launch/logical-ids.ts';
@@ -119,7 +120,7 @@ function planAll(cluster: Cluster, draft: Draft): Plan {
   const gated = draft.side('rollouts', () => ROLLOUT_GATES.reduce((decided, gate) => gate(cluster, decided), drafted));
   // After all gates that add actions, waits or questions, so that none of these concerns what must stay untouched.
   const allowed = withinScope(draft.scope, withoutOutages(cluster, gated ?? drafted));
-  return withoutNeedlessShutdowns(cluster, allowed);
+  return withoutNeedlessShutdowns(cluster, withFailuresHeld(cluster, allowed));
 }
 
 function planCluster(cluster: Cluster, draft: Draft): void {

@@ -93,6 +93,10 @@ const DEPENDENCIES: {
     },
   },
   perform: {
+    'EC2 refuses to terminate a stopped worker': {
+      ...lasting('stopped-worker-is-protected'),
+      told: /terminate the machine \(i-\w+\): OperationNotPermitted/,
+    },
     'snapshots hang': { ...lasting('snapshots-fail', ['snapshots', 'hangs']), told: /backups/ },
     'tags for backups and the event log are denied': {
       ...lasting('backup-tags-fail', ['backup-tags', 'denied'], ['event-log', 'denied']),

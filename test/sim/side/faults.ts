@@ -72,9 +72,20 @@ export const SIDE_FAULTS = {
       if (worker !== undefined && world.adversary.liar === undefined) world.adversary.take(worker.id);
     },
   },
+  'stopped-worker-is-protected': { begin: stopProtectedWorker },
 } satisfies Readonly<Record<string, SideFault>>;
 
 export type SideFaultKind = keyof typeof SIDE_FAULTS;
+
+/** A person keeps a worker to examine it, until the cluster is deleted. EC2 refuses each termination. */
+async function stopProtectedWorker({ truth, region, removal, clock }: World): Promise<void> {
+  const worker = truth.sizedGroup('workers').find(({ state }) => state === 'running');
+  if (worker === undefined) return;
+  Object.assign(worker, { terminationProtected: true });
+  void region.ec2.stopByHand(worker.id);
+  while (!removal.begun) await clock.sleep(10_000);
+  Object.assign(worker, { terminationProtected: false });
+}
 
 function failing(api: SideApi, ways: readonly Trouble[] = ['denied', 'hangs', 'nonsense']): SideFault['begin'] {
   return ({ troubles, timeline }, dice) => {

@@ -1,5 +1,7 @@
-import { type Instance, TerminateInstancesCommand } from '@aws-sdk/client-ec2';
+import { type Instance, TerminateInstancesCommand, type TerminateInstancesRequest } from '@aws-sdk/client-ec2';
+import { batchesOf } from '../../../aws/calls/in-batches.ts';
 import { describeInstances } from '../../../aws/ec2/describe-instances.ts';
+import { isProtectedInstance } from '../../../aws/errors.ts';
 import { groupOfProfile } from '../../../base/names.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, done, failed, outdated } from '../../plan/action-outcome.ts';
@@ -33,8 +35,24 @@ export async function terminate(
     // EC2 API Reference: it bypasses the shutdown of the operating system, which might risk data integrity.
     ...(skipped.length === 0 ? [] : [{ InstanceIds: skipped, SkipOsShutdown: true }]),
   ];
-  await Promise.all(requests.map((request) => context.ec2.send(new TerminateInstancesCommand(request))));
+  await Promise.all(requests.map((request) => terminateUnprotected(request, context)));
   return done(`terminated ${ids.join(', ')}`);
+}
+
+/** One protected instance fails the request for others, too. So this halves the request until they are gone. */
+async function terminateUnprotected(request: TerminateInstancesRequest, context: ActContext): Promise<void> {
+  const { InstanceIds: ids = [] } = request;
+  try {
+    await context.ec2.send(new TerminateInstancesCommand(request));
+  } catch (error) {
+    if (ids.length < 2 || !isProtectedInstance(error) || !context.isCurrent()) throw error;
+    const halves = batchesOf(ids, Math.ceil(ids.length / 2));
+    const results = await Promise.allSettled(
+      halves.map((half) => terminateUnprotected({ ...request, InstanceIds: [...half] }, context)),
+    );
+    const refused = results.find((result) => result.status === 'rejected');
+    if (refused !== undefined) throw refused.reason;
+  }
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import type { LostMachine } from '../../../cluster/machine.ts';
 import { type EventNotice, rolloutPausedNotice, SWARM_EVENT } from '../../../cluster/swarm-events.ts';
 import type { Action } from '../../plan/action.ts';
-import { LASTING, lastingHolds } from '../status.ts';
+import { LASTING, lastingAfter, lastingHolds } from '../status.ts';
 
 /**
  * The events of the log that EventBridge gets, too. Their ids name what happened. So after a crash, the next pass finds
@@ -61,7 +61,7 @@ export function noticesOf(
         kind: 'warning' as const,
         name: rule,
         subject,
-        reason: `held for ${age(LASTING)}: ${reason}`,
+        reason: `held for ${age(lastingAfter(rule))}: ${reason}`,
         notice: { type: SWARM_EVENT.actionHeld, id: `action-held/${rule}/${subject}/${since}`, rule },
       })),
   ];

@@ -6,6 +6,7 @@ import { launchOutcome, unlistedEarlier } from '../../../cluster/launches/launch
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import type { Draft } from '../draft.ts';
+import { keepsFailingOn } from '../failing-actions.ts';
 import { named } from '../named.ts';
 import { launchReadiness, mildestRule, type NotReady } from './backoff.ts';
 
@@ -21,7 +22,9 @@ export function fillSizedGroups(cluster: Cluster, draft: Draft): void {
     for (const { id } of live.filter((one) => one.state === 'pending')) draft.wait('the instance to start', id);
     const expected = planUnsettled(cluster, draft, sized);
     const missing = size - live.length - expected;
-    if (leaving.length > 0 || missing <= 0) continue;
+    // A removal that can't end must not hold the launches (Safety 37). Its machine still counts (Safety 1).
+    const isShrinking = leaving.some(({ instance }) => !keepsFailingOn(cluster, instance.id));
+    if (isShrinking || missing <= 0) continue;
     spreadLaunches(cluster, draft, {
       group,
       beside: live,

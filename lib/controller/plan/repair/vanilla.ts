@@ -63,7 +63,7 @@ function restartOneByOne(
     const { restartedAt = 0 } = cluster.records.suspicions.get(id) ?? {};
     return (
       cluster.now - restartedAt < LIMITS.engine ||
-      draft.actions.some(
+      draft.dueActions.some(
         (one) => (one.kind === 'restartEngine' || one.kind === 'rebootMachine') && one.instanceId === id,
       )
     );

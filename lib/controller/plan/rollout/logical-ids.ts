@@ -127,7 +127,7 @@ function handOver({ managers, swarm, now }: ClusterWithQuorum, draft: Draft, { g
   const { leader } = swarm;
   if (successor === undefined || leading === undefined || leader === undefined) return;
   // A new leader would stop the old tasks of a service under update at once (swarmkit, `Updater.worker`).
-  if (draft.actions.some(needsLeader) || swarm.services?.services.some(isUpdating)) {
+  if (draft.dueActions.some(needsLeader) || swarm.services?.services.some(isUpdating)) {
     draft.wait('other Swarm commands to finish before the leader hands over', group.name);
     return;
   }

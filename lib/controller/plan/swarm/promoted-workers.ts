@@ -62,7 +62,7 @@ export function demotePromotedWorkers(cluster: ClusterWithQuorum, draft: Draft):
   for (const { node } of promoted) failed.delete(node.id);
   const unhealthy = managers.filter(({ health }) => health.kind !== 'healthy');
   const isReplacing = managers.some(({ machine }) => machine !== undefined && isBeingReplaced(cluster, machine));
-  const isBusy = isReplacing || draft.actions.some((action) => isDrastic(action) || needsLeader(action));
+  const isBusy = isReplacing || draft.dueActions.some((action) => isDrastic(action) || needsLeader(action));
   for (const [index, { instance, node }] of promoted.entries()) {
     const found = `a person promoted ${instance.id} to manager, but it is declared as a worker`;
     if (index === 0 && unhealthy.length === 0 && failed.size === 0 && !isBusy) {

@@ -102,6 +102,7 @@ export class SwarmNotify extends Construct {
           SWARM_EVENT.serviceBack,
           SWARM_EVENT.jobFailed,
           SWARM_EVENT.jobMissed,
+          SWARM_EVENT.actionHeld,
           ALARM_EVENT.type,
           TEST_EVENT.type,
         ],

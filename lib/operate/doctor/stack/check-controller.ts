@@ -11,7 +11,7 @@ import type { CheckResult, Finding } from '../finding.ts';
 /** Milliseconds. No repair takes longer than this, but a large rollout may. */
 const LONG = 15 * 60_000;
 
-const OWN_TROUBLE: readonly string[] = ['stuck', 'unreadable-record', 'side-work'] satisfies HeldRule[];
+const OWN_TROUBLE: readonly string[] = ['stuck', 'unreadable-record', 'side-work', 'action-fails'] satisfies HeldRule[];
 
 export function checkAccess({ overview, wake, silent }: DoctorFacts): CheckResult {
   const findings: Finding[] = [];

@@ -109,3 +109,17 @@ Next, run:
     assert.equal(next, 'everswarm jobs --cluster demo --region eu-west-1');
   });
 });
+
+describe('the message about a held action', () => {
+  const held = (rule: string) => {
+    const text = 'Action Held: i-1 in demo: held for 3 min: OperationNotPermitted';
+    return serviceEvent({ rule, subject: 'i-1', text }, SWARM_EVENT.actionHeld);
+  };
+
+  it('names the machine and the reason', () => {
+    const { text } = mailOf(messageFor(held('action-fails')));
+    assert.match(text, /^demo: i-1: an action keeps failing\n\nHeld for 3 min: OperationNotPermitted\.\n/);
+  });
+
+  it('is left out for other rules', () => assert.equal(messageOf(held('window'), PLACE), undefined));
+});

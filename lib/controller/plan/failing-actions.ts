@@ -1,0 +1,71 @@
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { ActionFailure } from '../../cluster/input.ts';
+import { LIMITS } from '../../cluster/limits.ts';
+import { hasBegun } from '../../cluster/operations.ts';
+import type { Action, Held, Plan } from './action.ts';
+import { laneOf, sideWorkOf, subjectOf } from './action-table.ts';
+import type { DiskAttempt } from './disks/actions.ts';
+
+/*
+ * An action that keeps failing pauses between its attempts. Meanwhile it claims nothing of the disruption budget, so
+ * other repairs get their turn (Safety 37). Each attempt claims the budget again, because it may succeed (Safety 2).
+ */
+
+/** True if a record or the side work already paces and reports the failures of this action. */
+export function hasOwnBackoff(action: Action): boolean {
+  if (action.kind === 'launch') return !action.replay && action.failures > 0;
+  return attemptsOf(action).some(({ record }) => record.obstacle !== undefined) || sideWorkOf(action) !== undefined;
+}
+
+export function attemptsOf(action: Action): readonly DiskAttempt[] {
+  if ('attempt' in action) return [action.attempt];
+  return 'attempts' in action ? action.attempts : [];
+}
+
+export function isFailureOf(action: Action, { kind, subject }: ActionFailure): boolean {
+  return kind === action.kind && subject === subjectOf(action);
+}
+
+function lastingFailures({ input }: Cluster): readonly ActionFailure[] {
+  return input.lastFailures?.filter(({ isLasting }) => isLasting) ?? [];
+}
+
+/** True if an action on this machine or on its node keeps failing. */
+export function keepsFailingOn(cluster: Cluster, instanceId: string): boolean {
+  return lastingFailures(cluster).some(({ instanceIds }) => instanceIds.includes(instanceId));
+}
+
+/** Leaves out the actions that pause, and the rest of their lanes, which depends on them. */
+export function dueActions(cluster: Cluster, actions: readonly Action[]): readonly Action[] {
+  const recent = lastingFailures(cluster).filter(({ at }) => Math.abs(cluster.now - at) < LIMITS.failingPause);
+  if (recent.length === 0) return actions;
+  const pausedLanes = new Set<string>();
+  return actions.filter((action) => {
+    // Actions in other lanes depend on it, and only its failure in the same pass stops them.
+    if (action.kind === 'beginOperation') return true;
+    const pauses = !hasOwnBackoff(action) && recent.some((failure) => isFailureOf(action, failure));
+    if (pauses) pausedLanes.add(laneOf(action));
+    return !pausedLanes.has(laneOf(action));
+  });
+}
+
+/** The gate that removes the actions that pause, and reports all that keep failing. */
+export function withFailuresHeld(cluster: Cluster, plan: Plan): Plan {
+  const failures = lastingFailures(cluster);
+  if (failures.length === 0) return plan;
+  const actions = dueActions(cluster, plan.actions);
+  const isStillNeeded = (failure: ActionFailure): boolean => {
+    if (plan.actions.some((action) => isFailureOf(action, failure))) return true;
+    // A restart and new settings are repeated only after minutes.
+    if (cluster.records.suspicions.has(failure.subject)) return true;
+    if (failure.instanceIds.some((id) => hasBegun(cluster, id, 'settings'))) return true;
+    // Another action may have taken its turn in this pass.
+    return actions.length > 0 && cluster.now - failure.at < 2 * LIMITS.failingPause;
+  };
+  const bySubject = Map.groupBy(failures.filter(isStillNeeded), ({ subject }) => subject);
+  const held = [...bySubject].map(([subject, own]): Held => {
+    const reason = `${own.map((failure) => failure.reason).join('; ')}; see "everswarm docs held-action-fails"`;
+    return { rule: 'action-fails', subject, reason, until: undefined };
+  });
+  return { ...plan, actions, held: [...plan.held, ...held] };
+}
