@@ -59,7 +59,7 @@ export interface OptionDefinition {
   readonly repeatable?: boolean;
   /** Whether only the habits of Docker's users need it. It works, and the help leaves it out. */
   readonly isHabit?: boolean;
-  /** As for a command. */
+  /** Whether the option destroys something. */
   readonly destroys?: boolean;
 }
 

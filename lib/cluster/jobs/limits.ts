@@ -19,6 +19,6 @@ export const JOB_LIMITS = {
   drain: 5 * MINUTE,
   /** The least time between two events of one type about one job. */
   quiet: 360 * MINUTE,
-  /** The same if a run has succeeded in between. */
+  /** The least time between two events about one job if a run has succeeded in between. */
   quietAfterSuccess: 60 * MINUTE,
 } as const;

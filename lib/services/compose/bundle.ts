@@ -28,7 +28,7 @@ export interface Bundle {
   readonly stack: string;
   /** All files as one, with every value in place. */
   readonly tree: TreeFields;
-  /** The same for people: secrets are named, not contained. */
+  /** The files as people may see them: secrets are named, not contained. */
   readonly shown: TreeFields;
   readonly cargo: ReadonlyMap<string, Uint8Array>;
   readonly ports: readonly DeclaredPort[];
@@ -36,7 +36,7 @@ export interface Bundle {
   readonly problems: ComposeProblems;
   /** What the user should know, one sentence each. */
   readonly notes: readonly string[];
-  /** The same for what can change values, or cost data. */
+  /** Notes about what can change values, or cost data. */
   readonly warnings: readonly string[];
   /** What the plan says about a service, by its name. */
   readonly lines: ReadonlyMap<string, readonly string[]>;

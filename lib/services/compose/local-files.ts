@@ -94,7 +94,7 @@ export async function readNamed(
   return undefined;
 }
 
-/** The same for text. */
+/** Reads a file that the Compose files name, as text. */
 export async function readNamedText(
   files: LocalFiles,
   name: string,

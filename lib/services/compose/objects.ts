@@ -56,22 +56,7 @@ export async function packObjects(
     for (const [key, entry] of all.fields) {
       const content = entry.kind === 'fields' ? await contentOf(entry, [section, key], files) : undefined;
       if (entry.kind !== 'fields' || content === undefined) continue;
-      const path = [section, key];
-      if (content.length === 0) {
-        files.problems.add(
-          entry.place,
-          path,
-          undefined,
-          `is empty${originOf(entry)}`,
-          'a content of at least one byte',
-        );
-      } else if (content.length >= TOO_MANY_BYTES[section]) {
-        const found = `has ${Math.ceil(content.length / 1024)} KB`;
-        const remedy = `less than ${TOO_MANY_BYTES[section] / 1024} KB, or a volume`;
-        files.problems.add(entry.place, path, undefined, found, remedy);
-      } else if (section === 'secrets' && content.every((byte) => LINE_ENDS.has(byte))) {
-        files.notes.push(`the secret ${key} is only an empty line${originOf(entry)}. Check the variable that wrote it`);
-      }
+      checkContent(content, { section, key, entry }, files);
       const own = `${section}-${key}`;
       cargo.set(own, content);
       const name = entry.fields.has('name')
@@ -85,6 +70,28 @@ export async function packObjects(
     shown = withFields(shown, { [section]: { ...all, fields: named } });
   }
   return { sent, shown };
+}
+
+/** Reports a content that Swarm would refuse, or that is probably a mistake. */
+function checkContent(
+  content: Uint8Array,
+  {
+    section,
+    key,
+    entry,
+  }: { readonly section: 'secrets' | 'configs'; readonly key: string; readonly entry: TreeFields },
+  files: LocalFiles,
+): void {
+  const path = [section, key];
+  if (content.length === 0) {
+    files.problems.add(entry.place, path, undefined, `is empty${originOf(entry)}`, 'a content of at least one byte');
+  } else if (content.length >= TOO_MANY_BYTES[section]) {
+    const found = `has ${Math.ceil(content.length / 1024)} KB`;
+    const remedy = `less than ${TOO_MANY_BYTES[section] / 1024} KB, or a volume`;
+    files.problems.add(entry.place, path, undefined, found, remedy);
+  } else if (section === 'secrets' && content.every((byte) => LINE_ENDS.has(byte))) {
+    files.notes.push(`the secret ${key} is only an empty line${originOf(entry)}. Check the variable that wrote it`);
+  }
 }
 
 /** Others may read the printed file in another folder. */

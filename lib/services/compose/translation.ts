@@ -28,7 +28,7 @@ export interface TranslatedTree {
   readonly tree?: TreeFields;
   /** What the user should know, one sentence each. */
   readonly notes?: readonly string[];
-  /** The same for what can change values, or cost data. */
+  /** Notes about what can change values, or cost data. */
   readonly warnings?: readonly string[];
   readonly problems?: readonly ComposeProblem[];
   readonly leaks?: readonly Leak[];

@@ -82,35 +82,63 @@ export function progressOf(service: ServiceState, when: ProgressContext): Servic
 }
 
 function serverProgress(service: ServiceState, when: ProgressContext): ServiceProgress {
-  const { update, running, desired, tasks } = service;
-  const { since, now, room, doubt, excuse } = when;
+  const { running, desired, tasks } = service;
   const stopped = whyIncomplete(service, when) ?? whyStopped(service, when);
   if (stopped !== undefined) return { kind: 'failed', reason: stopped };
-  const failures = failuresOf(service, since).filter(({ isOutdated }) => !isOutdated);
-  const reason = failures[0] && inWords(failures[0]);
   const isWhole = running >= desired && !tasks.some(isLeftOver);
+  const verdict = isWhole
+    ? (placementFailure(service, when) ?? wholeProgress(service, when))
+    : (failingProgress(service, when) ?? diskProgress(service, when) ?? placementFailure(service, when));
+  return verdict ?? { kind: 'waiting', reason: whyWaiting(service, when) };
+}
+
+function failuresOfPresentSpec(service: ServiceState, { since }: ProgressContext): readonly TaskState[] {
+  return failuresOf(service, since).filter(({ isOutdated }) => !isOutdated);
+}
+
+/** What the failed tasks say about a service that lacks tasks; `undefined` if they are too few to tell. */
+function failingProgress(service: ServiceState, when: ProgressContext): ServiceProgress | undefined {
+  const { excuse } = when;
+  const failures = failuresOfPresentSpec(service, when);
+  const [newest] = failures;
+  if (newest === undefined) return undefined;
+  const reason = inWords(newest);
   // With a restart policy, Swarm may have given up.
-  const isGivenUp = failures.length > 0 && !tasks.some(({ wanted }) => wanted);
-  if (excuse !== undefined && !isWhole && !isGivenUp && (failures[0]?.createdAt ?? Infinity) < excuse.until) {
+  const isGivenUp = !service.tasks.some(({ wanted }) => wanted);
+  if (excuse !== undefined && !isGivenUp && newest.createdAt < excuse.until) {
     return { kind: 'waiting', reason: `it restarts, and may need ${excuse.suppliers.join(' and ')}: ${reason}` };
   }
-  if ((failures.length >= MOST_FAILURES || isGivenUp) && !isWhole) {
-    const lead = failures.length === 1 ? 'a task failed' : `${failures.length} tasks failed, the last one`;
-    return { kind: 'failed', reason: `${lead} with: ${reason}` };
-  }
+  if (failures.length < MOST_FAILURES && !isGivenUp) return undefined;
+  const lead = failures.length === 1 ? 'a task failed' : `${failures.length} tasks failed, the last one`;
+  return { kind: 'failed', reason: `${lead} with: ${reason}` };
+}
+
+/** A task has waited too long for a machine, and the controller won't add one. */
+function placementFailure({ tasks }: ServiceState, { now, room }: ProgressContext): ServiceProgress | undefined {
   const unplaced = tasks.find(isUnplaced);
-  const disk = isWhole ? undefined : diskProgress(service, when);
-  if (disk !== undefined) return disk;
-  if (unplaced !== undefined && room?.isHopeless !== false && now - unplaced.createdAt > UNPLACED_MS) {
-    return { kind: 'failed', reason: `no machine can take a task: ${room?.why ?? unplaced.error}` };
-  }
-  if (isWhole && doubt !== undefined) return { kind: 'waiting', reason: DOUBTS[doubt] };
-  if (isWhole && !isUpdating(service, when)) return { kind: 'running' };
-  if (isWhole && update?.state === 'updating' && hasOnlyNewTasks(service))
-    return { kind: 'waiting', reason: 'Swarm watches the new version (update_config.monitor)' };
-  const starting = tasks.some(isLeftOver) ? 'waiting for the new version' : undefined;
+  if (unplaced === undefined || room?.isHopeless === false) return undefined;
+  const isOverdue = now - unplaced.createdAt > UNPLACED_MS;
+  if (!isOverdue) return undefined;
+  return { kind: 'failed', reason: `no machine can take a task: ${room?.why ?? unplaced.error}` };
+}
+
+/** The progress of a service that has all its tasks; `undefined` while Swarm still replaces some. */
+function wholeProgress(service: ServiceState, when: ProgressContext): ServiceProgress | undefined {
+  if (when.doubt !== undefined) return { kind: 'waiting', reason: DOUBTS[when.doubt] };
+  if (!isUpdating(service, when)) return { kind: 'running' };
+  const isWatched = service.update?.state === 'updating' && hasOnlyNewTasks(service);
+  return isWatched ? { kind: 'waiting', reason: 'Swarm watches the new version (update_config.monitor)' } : undefined;
+}
+
+function whyWaiting(service: ServiceState, when: ProgressContext): string | undefined {
+  const { tasks } = service;
+  const unplaced = tasks.find(isUnplaced);
+  if (unplaced !== undefined && when.room?.why !== undefined) return when.room.why;
   const stuck = unplaced ?? tasks.find(({ wanted, state, error }) => wanted && state === 'new' && error !== undefined);
-  return { kind: 'waiting', reason: (unplaced && room?.why) ?? stuck?.error ?? reason ?? starting };
+  if (stuck?.error !== undefined) return stuck.error;
+  const [failure] = failuresOfPresentSpec(service, when);
+  if (failure !== undefined) return inWords(failure);
+  return tasks.some(isLeftOver) ? 'waiting for the new version' : undefined;
 }
 
 /** A database imports only into an empty folder. So its next task would call half of the data healthy. */

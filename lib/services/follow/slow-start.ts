@@ -7,7 +7,7 @@ import type { ExamineTask } from './readiness.ts';
 interface Start {
   /** The service's name without the stack's. */
   readonly name: string;
-  /** `StartWatch.startLimit` */
+  /** The milliseconds that its own health check allows for a start. */
   readonly limit: number | undefined;
   /** By the clock of the managers. */
   readonly now: number;

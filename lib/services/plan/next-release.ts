@@ -14,7 +14,7 @@ import { type KeptService, packed } from './record/content.ts';
 export interface ReleaseContent
   extends Omit<ReleaseMetadata, 'number' | 'changes' | 'hasSpecs' | 'isSame' | 'replaces' | 'files'> {
   readonly changes: readonly StackChange[];
-  /** `StackPlan.orphans` @default none */
+  /** The services that run, but are not in the files. @default none */
   readonly orphans?: readonly string[];
   /** @default what the changes make of the stack */
   readonly asked?: readonly ServiceSpec[];

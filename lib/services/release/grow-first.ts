@@ -5,6 +5,7 @@
 
 import { volumeSubject } from '../../cluster/disks/disks.ts';
 import { type DiskWish, diskLabel, wishText } from '../../cluster/disks/labels.ts';
+import type { Operator } from '../../operate/operator.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
 import { readSituation } from '../../operate/situation.ts';
 import type { SnapshotWatcher } from '../disks/orders/take-snapshots.ts';
@@ -81,36 +82,52 @@ async function awaitGrowth(
   watcher: SnapshotWatcher,
 ): Promise<ReadonlyMap<string, string>> {
   const left = new Map(wishes.map(({ volume }) => [volume, 'the controller has not answered']));
-  /** The last pass when EC2 first showed the new size. Only a later one knows about the file system. */
   const earlierPass = new Map<string, number | undefined>();
   for (const { volume, sizeGiB } of wishes) watcher.tell(`${volume}: growing its disk to ${sizeGiB} GiB`);
   await startPass(operator);
   while (await watcher.pause(POLL_MS)) {
-    const { cluster } = await readSituation(operator, { ask: false });
-    const { at, held = [], waiting = [] } = (await operator.store.status()) ?? {};
-    const stuck: string[] = [];
-    for (const { volume, sizeGiB } of wishes.filter((wish) => left.has(wish.volume))) {
-      const hold = held.find(({ subject }) => subject === volumeSubject(volume))?.reason;
-      const wait = waiting.find(({ subject }) => subject === volumeSubject(volume));
-      const why = hold ?? (wait && `waiting for ${wait.what}`);
-      if (why !== undefined) left.set(volume, why);
-      if (hold !== undefined) stuck.push(volume);
-      const present = cluster.disks.find((one) => one.volume === volume)?.seen?.disk?.sizeGiB ?? 0;
-      if (present < sizeGiB) continue;
-      if (!earlierPass.has(volume)) {
-        earlierPass.set(volume, at);
-        await startPass(operator);
-      } else if (why === undefined && at !== earlierPass.get(volume)) {
-        left.delete(volume);
-        watcher.tell(`${volume}: its disk has ${sizeGiB} GiB`);
-      }
-    }
+    const stuck = await checkGrowth(operator, { wishes, left, earlierPass }, watcher);
     if (stuck.length < left.size) continue;
     // The controller tries again. That is worth the wait only for services that fail.
     if (left.size === 0 || !(await haveFailingUsers(session, stack, stuck))) break;
     for (const [volume, why] of left) watcher.tell(`${volume}: ${why}`);
   }
   return left;
+}
+
+interface GrowthProgress extends Pick<PlannedGrowth, 'wishes'> {
+  /** Why each disk has not grown yet, by volume. */
+  readonly left: Map<string, string>;
+  /** The last pass when EC2 first showed the new size. Only a later one knows about the file system. */
+  readonly earlierPass: Map<string, number | undefined>;
+}
+
+/** Brings the progress up to date. @returns the volumes whose growth the controller holds */
+async function checkGrowth(
+  operator: Operator,
+  { wishes, left, earlierPass }: GrowthProgress,
+  watcher: SnapshotWatcher,
+): Promise<readonly string[]> {
+  const { cluster } = await readSituation(operator, { ask: false });
+  const { at, held = [], waiting = [] } = (await operator.store.status()) ?? {};
+  const stuck: string[] = [];
+  for (const { volume, sizeGiB } of wishes.filter((wish) => left.has(wish.volume))) {
+    const hold = held.find(({ subject }) => subject === volumeSubject(volume))?.reason;
+    const wait = waiting.find(({ subject }) => subject === volumeSubject(volume));
+    const why = hold ?? (wait && `waiting for ${wait.what}`);
+    if (why !== undefined) left.set(volume, why);
+    if (hold !== undefined) stuck.push(volume);
+    const present = cluster.disks.find((one) => one.volume === volume)?.seen?.disk?.sizeGiB ?? 0;
+    if (present < sizeGiB) continue;
+    if (!earlierPass.has(volume)) {
+      earlierPass.set(volume, at);
+      await startPass(operator);
+    } else if (why === undefined && at !== earlierPass.get(volume)) {
+      left.delete(volume);
+      watcher.tell(`${volume}: its disk has ${sizeGiB} GiB`);
+    }
+  }
+  return stuck;
 }
 
 async function haveFailingUsers(session: ManagerSession, stack: string, volumes: readonly string[]): Promise<boolean> {

@@ -217,7 +217,7 @@ const CONTAINER_SEEN = z.object({
   folder: SEEN_PATH,
   /** Samples of what it has written into each volume without a name, by the volume's path. */
   unnamed: z.record(SEEN_PATH, WRITTEN),
-  /** The same for its own files. */
+  /** Samples of what it has written outside its volumes. */
   own: WRITTEN,
   /** All that it has written below each of `GuardedPaths.roots`. A cluster of an earlier version doesn't tell. */
   mounted: z.record(SEEN_PATH, z.array(MOUNTED)).optional(),

@@ -47,19 +47,29 @@ function lookThrough(on: MachineSessions['on']): AskEngines {
             containers: some.flatMap((one) => ('container' in one ? one.container : [])),
           };
           const answer = await lookAt(session, request);
-          // A machine speaks only about what it was asked.
-          for (const [name, seen] of Object.entries(answer.images)) {
-            if (request.images.some((one) => one.name === name)) images.set(name, seen);
-          }
-          for (const [id, seen] of Object.entries(answer.containers)) {
-            if (request.containers.some((one) => one.id === id)) containers.set(id, seen);
-          }
+          copyAsked(
+            answer.images,
+            request.images.map(({ name }) => name),
+            images,
+          );
+          copyAsked(
+            answer.containers,
+            request.containers.map(({ id }) => id),
+            containers,
+          );
         }
       });
     const machines = [...Map.groupBy(all, ({ machine }) => machine)].filter(([id]) => INSTANCE_ID.test(id));
     for (const batch of batchesOf(machines, MACHINES_AT_ONCE)) await Promise.all(batch.map((one) => ask(...one)));
     return { images, containers };
   };
+}
+
+/** A machine speaks only about what it was asked. */
+function copyAsked<T>(answers: Readonly<Record<string, T>>, asked: readonly string[], to: Map<string, T>): void {
+  for (const [key, seen] of Object.entries(answers)) {
+    if (asked.includes(key)) to.set(key, seen);
+  }
 }
 
 /** A task writes all the time. So an answer counts only if its question is younger than this. */
@@ -142,7 +152,7 @@ export interface TaskSeen {
   readonly machine: string;
   /** `undefined`: its machine did not answer. */
   readonly container: ContainerSeen | undefined;
-  /** `GuardedPaths.roots` @default none */
+  /** The paths below which all that it writes is data. @default none */
   readonly roots?: readonly string[];
   /** The files of databases, by the volumes that were asked for. */
   readonly databases?: ReadonlyMap<string, readonly string[]>;
@@ -176,7 +186,7 @@ interface Wanted {
   /** Named volumes to search for databases. */
   readonly volumes?: readonly VolumeMount[];
   readonly guarded?: GuardedPaths;
-  /** `ImageQuestion.disks` */
+  /** The paths of the service's volumes. */
   readonly disks?: readonly string[];
   /** The digest of the file that Git tracks for a path of the container. */
   digestInProject?(path: string): Promise<string | undefined>;

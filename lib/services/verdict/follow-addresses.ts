@@ -25,7 +25,7 @@ export interface AddressOutcome {
   readonly addresses: readonly FollowedAddress[];
 }
 
-interface Surroundings extends Pick<DeployTools, 'clock' | 'requestPage'> {
+interface AddressTools extends Pick<DeployTools, 'clock' | 'requestPage'> {
   readonly person: Omit<Dialogue, 'confirm'>;
 }
 
@@ -55,9 +55,9 @@ const LISTS = 3;
 const STUCK_MS = 10_000;
 /** How long a service may look broken while it starts. */
 const BROKEN_MS = 10_000;
-/** The same for errors of a service whose database may be creating its files. */
+/** How long a service may answer with errors if its database may be creating its files. */
 const BROKEN_IN_COMPANY_MS = 60_000;
-/** The same for a new service that fails AWS's health checks, too. It may be filling its database. */
+/** How long a new service may answer with errors if it fails AWS's health checks, too. It may be filling its database. */
 const BROKEN_AT_FIRST_MS = 300_000;
 /** Servers and proxies answer with these while they start. */
 const NOT_YET: ReadonlySet<number> = new Set([502, 503, 504]);
@@ -66,41 +66,33 @@ const TASKS_MS = 5_000;
 
 /** Waits until these services answer through the load balancer, and tells what it still waits for. */
 export async function followAddresses(
-  world: Surroundings,
+  world: AddressTools,
   operator: Pick<Operator, 'observeBalancer' | 'aws' | 'reconcileFunction'>,
   options: AddressOptions,
 ): Promise<AddressOutcome> {
-  const { stack, limit, began, changed, ingress, services, runsStill = async () => true } = options;
+  const { limit, began, services } = options;
   const { clock, person } = world;
   const signal = person.interruption();
   const interrupted = once(signal, 'abort').then(() => undefined);
   const pause = POLL_MS * Math.ceil((LISTS + services.length) / CALLS_PER_POLL);
   const look = looker(world, operator, options);
+  const lookUnlessInterrupted = () => (signal.aborted ? undefined : Promise.race([look(), interrupted]));
   const told = new Map<string, string>();
   let last: readonly FollowedAddress[] | undefined;
   let hopedAt = clock.monotonic() - began;
-  let sawTasksAt = hopedAt;
+  const tasksRun = taskChecker(options, hopedAt);
   for (;;) {
-    const looks = signal.aborted ? undefined : await Promise.race([look(), interrupted]);
+    const looks = await lookUnlessInterrupted();
     if (looks === undefined) return { kind: 'interrupted', addresses: last ?? [] };
     const now = looks.map(({ address }) => address);
     // An earlier pass may have missed a service that was just being created.
     if (last === undefined && now.some(({ state }) => state === 'opening')) await startPass(operator);
     last = now;
-    for (const { service, reason = '', answers } of now) {
-      if (!answers && told.get(service) !== reason) person.tell({ kind: 'progress', text: `${service}: ${reason}` });
-      told.set(service, reason);
-    }
+    tellNewReasons(world, now, told);
     const elapsed = clock.monotonic() - began;
-    if (elapsed - sawTasksAt >= TASKS_MS) {
-      if (!(await runsStill())) return { kind: 'disturbed', addresses: now };
-      sawTasksAt = elapsed;
-    }
+    if (!(await tasksRun(elapsed))) return { kind: 'disturbed', addresses: now };
     if (now.every(({ answers }) => answers)) {
-      const text = `${stack} answers after ${Math.round(elapsed / 1000)} s.`;
-      const unchecked = now.filter(({ isChecked }) => !isChecked).flatMap(({ urls }) => urls);
-      if (unchecked.length > 0) person.tell({ kind: 'text', lead: 'note: ', text: notChecked(unchecked, ingress) });
-      else if (changed) person.tell({ kind: 'progress', text, state: 'over' });
+      tellAnswering(world, now, { ...options, elapsed });
       return { kind: 'answering', addresses: now };
     }
     if (looks.some(({ isBroken }) => isBroken)) return { kind: 'failed', addresses: now };
@@ -112,12 +104,45 @@ export async function followAddresses(
   }
 }
 
+/** @param told the last reason of each service */
+function tellNewReasons(
+  { person }: AddressTools,
+  addresses: readonly FollowedAddress[],
+  told: Map<string, string>,
+): void {
+  for (const { service, reason = '', answers } of addresses) {
+    if (!answers && told.get(service) !== reason) person.tell({ kind: 'progress', text: `${service}: ${reason}` });
+    told.set(service, reason);
+  }
+}
+
+function tellAnswering(
+  { person }: AddressTools,
+  addresses: readonly FollowedAddress[],
+  { stack, ingress, changed, elapsed }: AddressOptions & { readonly elapsed: number },
+): void {
+  const text = `${stack} answers after ${Math.round(elapsed / 1000)} s.`;
+  const unchecked = addresses.filter(({ isChecked }) => !isChecked).flatMap(({ urls }) => urls);
+  if (unchecked.length > 0) person.tell({ kind: 'text', lead: 'note: ', text: notChecked(unchecked, ingress) });
+  else if (changed) person.tell({ kind: 'progress', text, state: 'over' });
+}
+
+/** Returns a function that says whether the tasks still run. It asks a manager at most once in `TASKS_MS`. */
+function taskChecker({ runsStill = async () => true }: AddressOptions, start: number) {
+  let checkedAt = start;
+  return async (elapsed: number): Promise<boolean> => {
+    if (elapsed - checkedAt < TASKS_MS) return true;
+    checkedAt = elapsed;
+    return await runsStill();
+  };
+}
+
 function notChecked(urls: readonly string[], { dnsName }: IngressDeployment): string {
   const what = `${urls.join(', ')} ${urls.length === 1 ? 'was' : 'were'} not checked`;
   return `${what}, because this computer can't reach ${dnsName}. The load balancer's own health checks pass`;
 }
 
-interface Look {
+interface AddressLook {
   readonly address: FollowedAddress;
   /** It has shown a mistake for so long that it will stay. */
   readonly isBroken: boolean;
@@ -133,10 +158,10 @@ interface History {
 
 /** Returns a function that looks at all addresses. */
 function looker(
-  world: Surroundings,
+  world: AddressTools,
   operator: Pick<Operator, 'observeBalancer'>,
   { ingress, services, hasCompany, since = Number.POSITIVE_INFINITY, whyDeaf, patienceOf }: AddressOptions,
-): () => Promise<readonly Look[]> {
+): () => Promise<readonly AddressLook[]> {
   const { clock } = world;
   const ids = services.map(({ id }) => id);
   const histories = new Map<string, History>();
@@ -153,7 +178,7 @@ function looker(
     if (isNew && targets?.healthy === 0) return BROKEN_AT_FIRST_MS;
     return hasCompany ? BROKEN_IN_COMPANY_MS : BROKEN_MS;
   };
-  const judge = async (address: ServiceAddress, asked: FollowedAddress, isIll: boolean): Promise<Look> => {
+  const judge = async (address: ServiceAddress, asked: FollowedAddress, isIll: boolean): Promise<AddressLook> => {
     const history = histories.get(address.serviceId) ?? {};
     histories.set(address.serviceId, history);
     // One lost request must not turn an error into "not checked".
@@ -163,12 +188,12 @@ function looker(
     const isSilent = !answers && errorStatus === undefined && (isDeaf || isIll);
     history.deafness = isSilent ? await deafnessOf(address, history) : undefined;
     const { found, at = clock.monotonic() } = history.deafness ?? {};
-    const hasError = errorStatus !== undefined && !NOT_YET.has(errorStatus);
-    history.brokenSince = hasError || found?.isMistake ? (history.brokenSince ?? at) : undefined;
-    const isBroken = at - (history.brokenSince ?? at) >= (hasError ? patienceWithErrors(address, asked) : BROKEN_MS);
-    history.downSince = errorStatus === undefined ? undefined : (history.downSince ?? at);
-    const isDown = !hasError && at - (history.downSince ?? at) >= (patienceOf?.(address.service) ?? Infinity);
-    return { address: found === undefined ? now : { ...now, reason: found.reason }, isBroken: isBroken || isDown };
+    const patience = {
+      withErrors: patienceWithErrors(address, asked),
+      whileStarting: patienceOf?.(address.service) ?? Infinity,
+    };
+    const isBroken = noteTrouble(history, at, patience);
+    return { address: found === undefined ? now : { ...now, reason: found.reason }, isBroken };
   };
   return async () => {
     const balancer = await operator.observeBalancer(ingress, ids);
@@ -182,6 +207,23 @@ function looker(
       }),
     );
   };
+}
+
+/** Notes since when an address has shown its present trouble. Returns true if that is too long for a start. */
+function noteTrouble(
+  history: History,
+  at: number,
+  patience: { readonly withErrors: number; readonly whileStarting: number },
+): boolean {
+  const status = history.last?.errorStatus;
+  const hasError = status !== undefined && !NOT_YET.has(status);
+  const hasMistake = hasError || history.deafness?.found?.isMistake;
+  history.brokenSince = hasMistake ? (history.brokenSince ?? at) : undefined;
+  history.downSince = status === undefined ? undefined : (history.downSince ?? at);
+  const brokenFor = at - (history.brokenSince ?? at);
+  const downFor = at - (history.downSince ?? at);
+  if (hasError) return brokenFor >= patience.withErrors;
+  return brokenFor >= BROKEN_MS || downFor >= patience.whileStarting;
 }
 
 /** The error that ends a command if an address does not answer. */

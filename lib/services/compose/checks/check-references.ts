@@ -18,26 +18,42 @@ export function checkReferences(tree: TreeFields, problems: ComposeProblems): vo
       const remedy = '`image`, or `build` with the folder of a Dockerfile';
       problems.add(place, path, undefined, 'has no image', remedy);
     }
-    for (const [key, network, { place: at }] of namesIn(fields.get('networks'))) {
-      if (networks.has(network) || network === 'default' || network === '') continue;
-      problems.add(
-        at,
-        [...path, 'networks', key],
-        network,
-        'is not a network of this file',
-        declare('networks', network),
-      );
-    }
-    for (const section of ['secrets', 'configs'] as const) {
-      for (const [index, entry] of itemsOf(fields.get(section)).entries()) {
-        const source = textOf(entry.kind === 'fields' ? entry.fields.get('source') : entry);
-        if (source === undefined || objects[section].has(source)) continue;
-        const found = `is not a ${section.slice(0, -1)} of this file`;
-        problems.add(entry.place, [...path, section, index], source, found, declare(section, source));
-      }
-    }
+    checkNetworks({ fields, path }, networks, problems);
+    checkObjects({ fields, path }, objects, problems);
     for (const [index, mount] of itemsOf(fields.get('volumes')).entries()) {
       checkMount(mount, [...path, 'volumes', index], volumes, problems);
+    }
+  }
+}
+
+interface ServiceEntry extends Pick<TreeFields, 'fields'> {
+  readonly path: TreePath;
+}
+
+function checkNetworks({ fields, path }: ServiceEntry, networks: ReadonlySet<string>, problems: ComposeProblems): void {
+  for (const [key, network, { place: at }] of namesIn(fields.get('networks'))) {
+    if (networks.has(network) || network === 'default' || network === '') continue;
+    problems.add(
+      at,
+      [...path, 'networks', key],
+      network,
+      'is not a network of this file',
+      declare('networks', network),
+    );
+  }
+}
+
+function checkObjects(
+  { fields, path }: ServiceEntry,
+  objects: Readonly<Record<'secrets' | 'configs', ReadonlySet<string>>>,
+  problems: ComposeProblems,
+): void {
+  for (const section of ['secrets', 'configs'] as const) {
+    for (const [index, entry] of itemsOf(fields.get(section)).entries()) {
+      const source = textOf(entry.kind === 'fields' ? entry.fields.get('source') : entry);
+      if (source === undefined || objects[section].has(source)) continue;
+      const found = `is not a ${section.slice(0, -1)} of this file`;
+      problems.add(entry.place, [...path, section, index], source, found, declare(section, source));
     }
   }
 }

@@ -64,22 +64,11 @@ export function wasAnyRefused(tree: TreeFields): boolean {
 export const refuseFields: Translation = {
   translate(given) {
     const problems: ComposeProblem[] = [];
-    const tree = sift(given, ({ value, path, pattern, parent }) => {
-      const [fate, name, { place }] = [FATE_OF.get(pattern), String(path.at(-1)), value];
-      if (fate === undefined && name.startsWith('x-')) {
-        if (!isOurs(name)) return false;
-        if (name === LAYERS) return true;
-        const remedy = mistakeOfOurs(name, parent);
-        if (remedy !== undefined) problems.push({ place, path, found: 'would have no effect', remedy });
-        return remedy === undefined;
-      }
-      if (fate === undefined && UNCHECKED.has(parent)) return true;
-      if (fate === undefined) {
-        const near = suggest(name, [...(INNER.get(parent) ?? [])]);
-        const remedy = near === undefined ? 'the fields in `everswarm docs compose`, or remove it' : `\`${near}\``;
-        problems.push({ place, path, found: 'is not a field of Compose files', remedy });
-        return false;
-      }
+    const tree = sift(given, (found) => {
+      const { value, path, pattern, parent } = found;
+      const { place } = value;
+      const fate = FATE_OF.get(pattern);
+      if (fate === undefined) return keepsUnknown(found, problems);
       if (fate.kind !== 'refused') return !(isNothing(value) && (parent === '' || parent === 'services.*'));
       if (!asksNothing(value, fate.usual)) problems.push({ place, path, found: fate.found, remedy: fate.remedy });
       return false;
@@ -87,6 +76,23 @@ export const refuseFields: Translation = {
     return { tree, problems };
   },
 };
+
+/** Whether a field that the table lacks stays in the files. It reports one that is a mistake. */
+function keepsUnknown({ value: { place }, path, parent }: Found, problems: ComposeProblem[]): boolean {
+  const name = String(path.at(-1));
+  if (name.startsWith('x-')) {
+    if (!isOurs(name)) return false;
+    if (name === LAYERS) return true;
+    const remedy = mistakeOfOurs(name, parent);
+    if (remedy !== undefined) problems.push({ place, path, found: 'would have no effect', remedy });
+    return remedy === undefined;
+  }
+  if (UNCHECKED.has(parent)) return true;
+  const near = suggest(name, [...(INNER.get(parent) ?? [])]);
+  const remedy = near === undefined ? 'the fields in `everswarm docs compose`, or remove it' : `\`${near}\``;
+  problems.push({ place, path, found: 'is not a field of Compose files', remedy });
+  return false;
+}
 
 /** A line that says `skip` must not be overlooked. @returns the remedy */
 function mistakeOfOurs(name: string, parent: string): string | undefined {

@@ -26,7 +26,7 @@ export type MountKind = (typeof KINDS)[number];
 export interface DeployedMount {
   readonly target: string;
   readonly kind: MountKind;
-  /** `MountSource.name` */
+  /** The name of its source, such as `./conf`. */
   readonly name: string;
 }
 

@@ -1,6 +1,6 @@
 import { ROUTINE } from '../../../base/text/remarks.ts';
 import type { ComposeProblem } from '../problems.ts';
-import type { StartOrder } from '../results.ts';
+import type { StartOrder, TranslationResults } from '../results.ts';
 import type { ServiceLine, Translation } from '../translation.ts';
 import { fieldAt, servicesOf, type TreeFields, textOf } from '../values/tree.ts';
 import { readNeeds, type ServiceNeed, withoutCycles } from './needs.ts';
@@ -42,13 +42,9 @@ export const startOrder: Translation<readonly string[]> = {
       if (jobs.has(name)) continue;
       const awaited = all.flatMap((need) => (need.service === name ? [need.until] : []));
       const wish = onceOf(service, awaited);
-      const hasLoopback = (results.loopback?.get(name) ?? []).length > 0;
-      const database =
-        wish?.isAwaited === false ? knownDatabase(service, results.builds?.has(name) === true) : undefined;
-      // Another restart policy would restart the database.
-      const isDatabase = database === 'always' || (database === 'newly' && !runningOnce.includes(`${stack}_${name}`));
-      needsSwarm ||= database === 'newly';
-      const server = wish?.isAwaited === false ? whyServer(service, awaited, { hasLoopback, isDatabase }) : undefined;
+      const ranOnce = runningOnce.includes(`${stack}_${name}`);
+      const { server, dependsOnSwarm } = whyKeptRunning(service, { name, wish, awaited, ranOnce }, results);
+      needsSwarm ||= dependsOnSwarm;
       if (wish !== undefined && server === undefined) once.set(name, wish);
       else if (server !== undefined || STAYS_UP.test(textOf(service.fields.get('restart')) ?? '')) servers.add(name);
       if (server !== undefined && fieldAt(service, 'deploy', 'restart_policy') === undefined) {
@@ -66,6 +62,29 @@ export const startOrder: Translation<readonly string[]> = {
     return { notes, lines, problems, results: { order, ...(needsSwarm && { needsSwarm }) } };
   },
 };
+
+interface RestartFacts {
+  readonly name: string;
+  readonly wish: RunOnceWish | undefined;
+  /** What other services wait for. */
+  readonly awaited: readonly ServiceNeed['until'][];
+  /** The Swarm has it as a service that runs once. */
+  readonly ranOnce: boolean;
+}
+
+/** `server` says why a service stays up although its file wants no restart. */
+function whyKeptRunning(
+  service: TreeFields,
+  { name, wish, awaited, ranOnce }: RestartFacts,
+  results: TranslationResults,
+) {
+  if (wish?.isAwaited !== false) return { server: undefined, dependsOnSwarm: false };
+  const hasLoopback = (results.loopback?.get(name) ?? []).length > 0;
+  const database = knownDatabase(service, results.builds?.has(name) === true);
+  // Another restart policy would restart the database.
+  const isDatabase = database === 'always' || (database === 'newly' && !ranOnce);
+  return { server: whyServer(service, awaited, { hasLoopback, isDatabase }), dependsOnSwarm: database === 'newly' };
+}
 
 /** The services for whose end another one waits. */
 export function endingServices({ once }: StartOrder = NO_ORDER): ReadonlySet<string> {

@@ -28,7 +28,7 @@ const replace: Merge = (_, over) => over;
 /** One value for each name, also in the form `[NAME=value]`. A name without a value keeps the one of the earlier file. */
 const byName: Merge = (base, over) => mergeFields(asFields(base, '='), asFields(over, '='), {});
 
-/** The same for a build's arguments, where a name alone takes its value from the variables. */
+/** Merges a build's arguments by name. A name alone takes its value from the variables. */
 const byArgument: Merge = (base, over) => mergeFields(asFields(base, '=', true), asFields(over, '=', true), {});
 
 const append: Merge = (base, over) => {
@@ -36,7 +36,7 @@ const append: Merge = (base, over) => {
   return { ...second, items: [...first.items, ...second.items] };
 };
 
-/** The same for lists in which Docker refuses an entry that is there twice. */
+/** Appends only new entries, for lists in which Docker refuses one that is there twice. */
 const appendNew: Merge = (base, over) => {
   const list = asList(append(base, over));
   const known = new Set<string>();

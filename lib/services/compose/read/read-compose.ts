@@ -126,16 +126,7 @@ function createReader(placeOf: (offset: number) => FilePlace) {
     const merged: Tree[] = [];
     for (const { key: keyNode, value } of node.items) {
       const keyPlace = startOf(keyNode) ?? place;
-      const key = textOf(read(keyNode, keyPlace, path));
-      if (key === undefined) {
-        const remedy = 'text as the key, or quotes around a value that begins with { or [';
-        throw failure(keyPlace, path, 'has a key that is not text', remedy);
-      }
-      const invisible = invisibleIn(key);
-      if (invisible !== -1) {
-        const found = `contains ${characterName(key.charAt(invisible))}, perhaps copied from a web page`;
-        throw failure(keyPlace, [...path, key], found, 'a normal space, or delete it');
-      }
+      const key = readKey(keyNode, keyPlace, path);
       const tree = read(value, keyPlace, [...path, key]);
       if (key === '<<' && isScalar(keyNode) && keyNode.type === Scalar.PLAIN) {
         merged.push(...(tree.kind === 'list' ? tree.items : [tree]));
@@ -143,20 +134,39 @@ function createReader(placeOf: (offset: number) => FilePlace) {
         throw failure(keyPlace, [...path, key], 'is there twice', 'each field once');
       } else own.set(key, tree);
     }
-    const fields = new Map<string, Tree>();
-    // A field of the mapping itself counts more than a merged one, and an earlier merged one more than a later one.
-    for (const one of merged.toReversed()) {
-      if (one.kind !== 'fields') throw failure(one.place, [...path, '<<'], 'is not a mapping', 'a mapping to merge');
-      for (const [name, value] of one.fields) fields.set(name, value);
+    return fieldsTree(withMerged(own, merged, path), place);
+  }
+
+  function readKey(keyNode: unknown, keyPlace: FilePlace, path: TreePath): string {
+    const key = textOf(read(keyNode, keyPlace, path));
+    if (key === undefined) {
+      const remedy = 'text as the key, or quotes around a value that begins with { or [';
+      throw failure(keyPlace, path, 'has a key that is not text', remedy);
     }
-    for (const [name, value] of own) fields.set(name, value);
-    return fieldsTree(fields, place);
+    const invisible = invisibleIn(key);
+    if (invisible !== -1) {
+      const found = `contains ${characterName(key.charAt(invisible))}, perhaps copied from a web page`;
+      throw failure(keyPlace, [...path, key], found, 'a normal space, or delete it');
+    }
+    return key;
   }
 
   const startOf = (node: unknown): FilePlace | undefined =>
     isNode(node) && node.range ? placeOf(node.range[0]) : undefined;
 
   return { read };
+}
+
+/** The fields of a mapping, with those of its merge key `<<`. */
+function withMerged(own: ReadonlyMap<string, Tree>, merged: readonly Tree[], path: TreePath): Map<string, Tree> {
+  const fields = new Map<string, Tree>();
+  // A field of the mapping itself counts more than a merged one, and an earlier merged one more than a later one.
+  for (const one of merged.toReversed()) {
+    if (one.kind !== 'fields') throw failure(one.place, [...path, '<<'], 'is not a mapping', 'a mapping to merge');
+    for (const [name, value] of one.fields) fields.set(name, value);
+  }
+  for (const [name, value] of own) fields.set(name, value);
+  return fields;
 }
 
 function isNode(node: unknown): node is Node & { readonly anchor?: string } {

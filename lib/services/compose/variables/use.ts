@@ -49,7 +49,7 @@ export function usesOf(variables: Variables, name: string): readonly VariableUse
   return [{ name, gives: 'value', value, rest: 0 }, ...(GAPS.get(variables)?.(name) ?? [])];
 }
 
-/** The same for a name alone. */
+/** The uses of a variable that a file names without a value. */
 export function bareUses(variables: Variables, name: string): readonly VariableUse[] {
   return usesOf(variables, name).map((use) => ({ ...use, isBare: true }));
 }
@@ -59,7 +59,7 @@ export function usesOfLine(name: string, uses: readonly VariableUse[]): readonly
   return uses.map((use) => ({ ...use, name, gives: ['unset', 'empty'].includes(use.gives) ? 'part' : use.gives }));
 }
 
-/** The same for a line without a reference. A script that writes `TOKEN=$TOKEN` into a file can leave it empty. */
+/** The uses of a line without a reference. A script that writes `TOKEN=$TOKEN` into a file can leave it empty. */
 export function usesOfText(name: string, isEmpty: boolean): readonly VariableUse[] {
   return isEmpty ? [{ name, gives: 'empty', rest: 0 }] : [];
 }

@@ -67,13 +67,16 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
       if (value && !found.has(name)) note([{ name, gives: 'value', rest: 0 }]);
       write(word);
     } else {
-      added += value?.length ?? 0;
-      if (added <= MOST_IN_VALUE) {
-        whole += value ?? '';
-        note(usesOf(source, name));
-      }
+      writeValue(source, name);
       if (!isSet) missing.push({ name, message: messageOf(word), isRequired: operator !== '' });
     }
+  };
+  const writeValue = (source: Variables, name: string): void => {
+    const value = valueIn(source, name) ?? '';
+    added += value.length;
+    if (added > MOST_IN_VALUE) return;
+    whole += value;
+    note(usesOf(source, name));
   };
   const write = (parts: readonly Part[]): void => {
     for (const part of parts) {

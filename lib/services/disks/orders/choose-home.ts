@@ -34,7 +34,7 @@ export async function readHousehold(operator: Operator, cluster: Cluster, volume
   return { ...householdOf(services, volume), steps: stepsBeside(services, volume) };
 }
 
-/** `ConnectedVolumes.steps` */
+/** The copy steps that belong with this volume. */
 export function stepsBeside(all: SwarmInventory['services'], volume: string): NonNullable<ConnectedVolumes['steps']> {
   const users = all.filter(({ constraints }) => constraints.some((one) => followedVolume(one) === volume));
   return all

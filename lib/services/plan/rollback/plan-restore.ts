@@ -13,7 +13,7 @@ import { readKnown } from '../../swarm/manager.ts';
 import { snapshotsBefore, snapshotsOf } from './offers.ts';
 import type { RollbackTarget } from './target.ts';
 
-/** `ReleaseMetadata.replacedDisks` */
+/** The ids of the disks that a restore replaces, by volume. */
 export function replacedDisks(volumes: readonly VolumeReturn[]): Record<string, string> | undefined {
   const entries = volumes.flatMap((one) => (one.stage === 'new' ? [[one.volume, one.diskId] as const] : []));
   return entries.length === 0 ? undefined : Object.fromEntries(entries);

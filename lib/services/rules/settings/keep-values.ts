@@ -23,7 +23,7 @@ const keyOf = (use: ServiceUse): string => (isOfBuild(use) ? `${BUILD}${use.name
 const isWhole = ({ around, path }: ServiceUse): boolean =>
   READABLE.test(`${path[0]}`) && around?.every((side) => side === EDGE) === true;
 
-/** Refuses such a loss, and notes on the service which of its variables have values. */
+/** Refuses to take a variable's value away, and notes on the service which of its variables have values. */
 export const keepValues: ServiceRule = ({ name, spec, current }, { results }) => {
   const isBuilt = results.built?.has(name) === true;
   const uses = [...usesOfTasks(name, results), ...(isBuilt ? usesOfBuild(name, results) : [])];

@@ -27,15 +27,15 @@ export type PlannedCommand = Omit<ContainerCommand, 'service'> & {
 
 /** Runs commands in the containers of a cluster. */
 export interface ContainerRunner {
-  /** `executeInTask` */
+  /** Runs a command in a task's container. @returns its exit code */
   execute(command: ContainerCommand & { readonly task: string }, streams: OperatorStreams): Promise<number>;
-  /** `runOnce` */
+  /** Runs a command in a new task. @returns its exit code */
   runOnce(
     command: ContainerCommand | PlannedCommand,
     streams: OperatorStreams,
     waiting: (reason: string) => void,
   ): Promise<number>;
-  /** `examineContainer` */
+  /** Asks a machine about one of its containers. */
   examine(place: ContainerPlace): Promise<ContainerFacts>;
 }
 

@@ -133,7 +133,7 @@ export async function openTunnel(
   return await openTunnelOn(operator, place.machine, place.container);
 }
 
-/** The same for a container whose machine is known. */
+/** Opens a tunnel to a container whose machine is known. */
 export async function openTunnelOn(
   operator: Pick<Operator, 'aws' | 'cluster'>,
   machine: string,

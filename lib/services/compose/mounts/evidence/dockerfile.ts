@@ -84,46 +84,89 @@ export function readDockerfile(
   const stages: Stage[] = [];
   // Each `FROM` sees only the arguments above the first one.
   const global = new Map<string, string>();
-  const stageOf = (name = ''): Stage | undefined =>
-    stages.find((one, index) => one.name === name.toLowerCase() || `${index}` === name);
   for (const line of instructionsIn(dockerfile)) {
-    const [first = '', ...all] = line.trim().split(/\s+/);
-    const instruction = first.toUpperCase();
+    const [first = '', ...typed] = line.trim().split(/\s+/);
+    const keyword = first.toUpperCase();
     const stage = stages.at(-1);
-    const variables = instruction === 'FROM' ? global : (stage?.variables ?? global);
-    const words = wordsOf(instruction, all).map((word) => expanded(word, variables));
-    if (instruction === 'ARG') {
-      for (const [name = '', usual] of words.map((word) => word.split('='))) {
-        const value = args.get(name) ?? usual ?? variables.get(name) ?? (stage ? global.get(name) : '');
-        if (value !== undefined) variables.set(name, value);
-      }
-    }
-    if (instruction === 'FROM') {
-      const base = stageOf(words[0]) ?? { ...EMPTY, base: words[0] ?? '', folder: undefined };
-      const own = { variables: new Map(base.variables), copies: [...base.copies], volumes: [...base.volumes] };
-      const taken = new Set(stageOf(words[0])?.taken ?? [{ context: words[0] ?? '', from: '', excluded: [] }]);
-      const moves = [{ context: words[0] ?? '', stage: stageOf(words[0])?.moves, from: '', to: '/' }];
-      stages.push({ ...base, ...own, taken, moves, name: words[2]?.toLowerCase() });
-    }
+    const variables = keyword === 'FROM' ? global : (stage?.variables ?? global);
+    const words = wordsOf(keyword, typed).map((word) => expanded(word, variables));
+    if (keyword === 'ARG') declareArguments(words, stage, { args, global });
+    if (keyword === 'FROM') stages.push(newStage(words, stages));
     if (stage === undefined) continue;
-    const from = /(?:--|,)from=([\w.-]+)/.exec(line)?.[1];
-    for (const [, name] of line.matchAll(/(?:--|,|=)from=["']?([\w.-]+)/g)) {
-      for (const one of [...(stageOf(name)?.taken ?? [])]) stage.taken.add(one);
-    }
-    for (const one of takenBy(instruction, all, variables)) {
-      const source = stageOf(one.context);
-      const to = instruction === 'ONBUILD' || line.includes('--parents') ? undefined : pathIn(stage, words.at(-1));
-      if (source === undefined) stage.taken.add(one);
-      if (source !== stage) stage.moves.push({ ...one, stage: source?.moves, to });
-    }
-    if (from === undefined) apply(stage, instruction, words, line);
-    else {
-      const earlier = new Set(stageOf(from)?.copies.map((copy) => copy.from));
-      stage.copies.push(...[...earlier].map((path) => ({ from: path, to: undefined })));
-    }
+    const instruction = { line, keyword, typed, words };
+    noteSources(stage, instruction, stages);
+    noteEffect(stage, instruction, stages);
   }
-  const last = stageOf(target) ?? stages.at(-1);
+  const last = stageNamed(target, stages) ?? stages.at(-1);
   return { ...(last ?? EMPTY), taken: [...(last?.taken ?? [])] };
+}
+
+interface Instruction {
+  readonly line: string;
+  /** In upper case, such as `COPY`. */
+  readonly keyword: string;
+  /** The words after the keyword, as they are typed. */
+  readonly typed: readonly string[];
+  /** The words without the options, and with the values of their variables. */
+  readonly words: readonly string[];
+}
+
+/** A stage also goes by its number. */
+function stageNamed(name: string | undefined, stages: readonly Stage[]): Stage | undefined {
+  return stages.find((one, index) => one.name === (name ?? '').toLowerCase() || `${index}` === name);
+}
+
+function declareArguments(
+  words: readonly string[],
+  stage: Stage | undefined,
+  { args, global }: { readonly args: Values; readonly global: Map<string, string> },
+): void {
+  const variables = stage?.variables ?? global;
+  for (const [name = '', usual] of words.map((word) => word.split('='))) {
+    const inherited = stage ? global.get(name) : '';
+    const value = args.get(name) ?? usual ?? variables.get(name) ?? inherited;
+    if (value !== undefined) variables.set(name, value);
+  }
+}
+
+/** The stage that `FROM image AS name` begins. */
+function newStage([image = '', , name]: readonly string[], stages: readonly Stage[]): Stage {
+  const parent = stageNamed(image, stages);
+  const base = parent ?? { ...EMPTY, base: image, folder: undefined };
+  return {
+    ...base,
+    variables: new Map(base.variables),
+    copies: [...base.copies],
+    volumes: [...base.volumes],
+    taken: new Set(parent?.taken ?? [{ context: image, from: '', excluded: [] }]),
+    moves: [{ context: image, stage: parent?.moves, from: '', to: '/' }],
+    name: name?.toLowerCase(),
+  };
+}
+
+/** Notes which files an instruction takes from a context or from another stage. */
+function noteSources(stage: Stage, { line, keyword, typed, words }: Instruction, stages: readonly Stage[]): void {
+  for (const [, name] of line.matchAll(/(?:--|,|=)from=["']?([\w.-]+)/g)) {
+    for (const one of [...(stageNamed(name, stages)?.taken ?? [])]) stage.taken.add(one);
+  }
+  const isTargetUnknown = keyword === 'ONBUILD' || line.includes('--parents');
+  for (const one of takenBy(keyword, typed, stage.variables)) {
+    const source = stageNamed(one.context, stages);
+    const to = isTargetUnknown ? undefined : pathIn(stage, words.at(-1));
+    if (source === undefined) stage.taken.add(one);
+    if (source !== stage) stage.moves.push({ ...one, stage: source?.moves, to });
+  }
+}
+
+/** Notes what an instruction does to the image. One that reads another stage may bring all that this has copied. */
+function noteEffect(stage: Stage, { line, keyword, words }: Instruction, stages: readonly Stage[]): void {
+  const from = /(?:--|,)from=([\w.-]+)/.exec(line)?.[1];
+  if (from === undefined) {
+    apply(stage, keyword, words, line);
+    return;
+  }
+  const earlier = new Set(stageNamed(from, stages)?.copies.map((copy) => copy.from));
+  stage.copies.push(...[...earlier].map((path) => ({ from: path, to: undefined })));
 }
 
 /** The words of an instruction, without its options. The JSON form of a copy needs no spaces, and may contain some. */

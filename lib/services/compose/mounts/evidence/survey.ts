@@ -67,12 +67,14 @@ async function walk(top: LocalEntry, git: GitFacts | undefined, inspect: LocalFi
     else if (entry.names === undefined) closed.push(path);
     else if (entry.kind === 'file') entries.set(path, entry);
     else if (/(^|\/)node_modules$/.test(path) && !known.has(path)) leftOut.push({ path, why: 'installed packages' });
-    else {
-      for (const name of entry.names.filter((one) => !LITTER.has(one))) {
-        const inner = path === '' ? name : `${path}/${name}`;
-        if (++seen[known.has(inner) ? 'known' : 'others'] > MOST_ENTRIES) continue;
-        await visit(inner, await inspect(`${root}/${inner}`), [...parents, real]);
-      }
+    else await visitFolder(path, entry.names, [...parents, real]);
+  }
+  async function visitFolder(path: string, names: readonly string[], parents: readonly string[]): Promise<void> {
+    for (const name of names.filter((one) => !LITTER.has(one))) {
+      const inner = path === '' ? name : `${path}/${name}`;
+      const kind = known.has(inner) ? 'known' : 'others';
+      seen[kind] += 1;
+      if (seen[kind] <= MOST_ENTRIES) await visit(inner, await inspect(`${root}/${inner}`), parents);
     }
   }
   await visit('', top, []);
