@@ -161,7 +161,9 @@ function withWish(spec: ServiceSpec, wish: RestartOrReplicas, { approved }: Plan
 }
 
 function obstacleOf(spec: ServiceSpec, wish: RestartOrReplicas, condition: PriorCondition | undefined) {
-  const [name, replicas, scaling] = [spec.Name, replicasOf(spec), scalingOf(spec)];
+  const name = spec.Name;
+  const replicas = replicasOf(spec);
+  const scaling = scalingOf(spec);
   if (isScheduled(spec)) return { found: 'is a job', remedy: `\`everswarm run ${name}\` runs it now.` };
   if (isJob(spec) || runsOnce(spec) || condition === 'finished') {
     return { found: 'runs only once', remedy: `\`everswarm run ${name} COMMAND\` runs a command with its image.` };

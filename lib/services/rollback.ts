@@ -91,8 +91,14 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   // An earlier version of Everswarm has recorded no order. That of a later release is better than none.
   const order = [good.release, ...history].find((one) => one?.about?.order)?.about?.order;
   const release = nextRelease(plan.before, {
-    ...{ ...past.forRelease, id: newId(), by: operator.by, commit: target.release?.about?.commit },
-    ...{ from: holder.number, changes: plan.changes, migrations: [], replacedDisks: replacedDisks(volumes) },
+    ...past.forRelease,
+    id: newId(),
+    by: operator.by,
+    commit: target.release?.about?.commit,
+    from: holder.number,
+    changes: plan.changes,
+    migrations: [],
+    replacedDisks: replacedDisks(volumes),
     order: order ?? { needs: {}, unchecked: [] },
     asked: good.services.map(({ spec }) => spec),
     backups: Object.fromEntries(volumes.map(({ volume, snapshot }) => [volume, snapshot.id])),
@@ -101,7 +107,10 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   const command = returnCommand({ stack, to: options.to }, restored);
   const takesOver = now.isBusy || failed !== undefined;
   const shown = {
-    ...{ plan, release, to: target.release?.number, until: holder.beganAt },
+    plan,
+    release,
+    to: target.release?.number,
+    until: holder.beganAt,
     data: volumes.length === 0 ? undefined : { stack, volumes, command, ...stopsOf(plan, target, plan.running) },
     offers:
       volumes.length === 0

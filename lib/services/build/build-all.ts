@@ -50,7 +50,8 @@ export async function buildAll(
     person.tell({ kind: 'progress', text, state: 'over' });
   }
   const began = (job: BuildJob) => {
-    const [services, start] = [servicesOf(job).join(', '), clock.monotonic()];
+    const services = servicesOf(job).join(', ');
+    const start = clock.monotonic();
     person.tell({ kind: 'build', services, text: 'building' });
     return ({ isUnchanged }: { readonly isUnchanged: boolean }): void => {
       const seconds = Math.round((clock.monotonic() - start) / 1000);

@@ -83,10 +83,12 @@ function adviceFor({ spec, tasks }: ServiceSeen): readonly DataAdvice[] {
 function riskAdvice({ spec, tasks }: ServiceSeen): readonly DataAdvice[] {
   const risks = risksOf(spec, tasks, givenUpBy(spec));
   if (risks.length === 0) return [];
-  const [name, stack] = [nameOf({ Spec: spec }), spec.Labels?.[STACK_LABEL]];
+  const name = nameOf({ Spec: spec });
+  const stack = spec.Labels?.[STACK_LABEL];
   const what = `${name} has ${risksInWords(risks)}`;
   if (stack === undefined) return [{ what, remedy: 'Export the data, and give the service a named volume' }];
-  const [lines, { command, effect }] = [skipLines(shortName(name, stack), risks), wayToKeep(spec, risks, undefined)];
+  const lines = skipLines(shortName(name, stack), risks);
+  const { command, effect } = wayToKeep(spec, risks, undefined);
   return [{ what, remedy: `Run ${command}, which ${effect}. If it may be lost, deploy it with ${lines}` }];
 }
 

@@ -31,7 +31,12 @@ export async function listReleases(session: ManagerSession, chosen?: string): Pr
       const { number, beganAt: at, about } = release;
       const holder = history.find((one) => one.number === about?.from);
       all.push({
-        ...{ stack, number, at, by: about?.by, commit: about?.commit, changes: about?.changes },
+        stack,
+        number,
+        at,
+        by: about?.by,
+        commit: about?.commit,
+        changes: about?.changes,
         returnedTo:
           about?.from === undefined ? undefined : ((holder && replacedBy(history, holder)?.number) ?? about.from - 1),
         state: stateOf(release, history, isLocked === true),

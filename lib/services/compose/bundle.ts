@@ -89,7 +89,8 @@ const ONLY_SHOWN: ReadonlySet<string> = new Set([
 /** The translated files as `docker stack deploy` takes them. */
 function forDocker(tree: TreeFields): TreeFields {
   return mapServices(tree, (service) => {
-    const [needs, mounts] = [service.fields.get('depends_on'), service.fields.get('volumes')];
+    const needs = service.fields.get('depends_on');
+    const mounts = service.fields.get('volumes');
     const items = itemsOf(mounts).map((mount) => withoutPath(mount, ['tmpfs', 'mode']));
     return withFields(
       filterFields(service, (name) => !ONLY_SHOWN.has(name)),
@@ -107,7 +108,8 @@ function namesOf(needs: Tree | undefined): Tree | undefined {
 /** Writes each `build` so that the printed file builds the same when it is deployed, also from another folder. */
 function forPeople(tree: TreeFields, builds: ServiceBuilds | undefined): TreeFields {
   return mapServices(tree, (service, name) => {
-    const [found, build] = [builds?.get(name), service.fields.get('build')];
+    const found = builds?.get(name);
+    const build = service.fields.get('build');
     if (found === undefined || build === undefined) return service;
     const isShared = [...(builds ?? [])].some(([other, { owner }]) => owner === name && other !== name);
     const isCertain = found.image === undefined;

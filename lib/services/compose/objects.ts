@@ -48,11 +48,13 @@ export async function packObjects(
   files: LocalFiles,
   cargo: BundleFiles,
 ): Promise<PackedObjects> {
-  let [sent, shown] = [tree, tree];
+  let sent = tree;
+  let shown = tree;
   for (const section of ['secrets', 'configs'] as const) {
     const all = tree.fields.get(section);
     if (all?.kind !== 'fields') continue;
-    const [packed, named] = [new Map(all.fields), new Map(all.fields)];
+    const packed = new Map(all.fields);
+    const named = new Map(all.fields);
     for (const [key, entry] of all.fields) {
       const content = entry.kind === 'fields' ? await contentOf(entry, [section, key], files) : undefined;
       if (entry.kind !== 'fields' || content === undefined) continue;

@@ -28,7 +28,8 @@ export function portsOf(entry: Tree): readonly PublishedPort[] | undefined {
       const text = textOf(entry.fields.get(name));
       return text === undefined || text === '' ? undefined : Number(text);
     };
-    const [target, published] = [numberAt('target'), numberAt('published')];
+    const target = numberAt('target');
+    const published = numberAt('published');
     if (target === undefined || !isPort(target) || (published !== undefined && published !== 0 && !isPort(published))) {
       return undefined;
     }
@@ -88,7 +89,8 @@ export function portKey({ published, protocol }: Pick<PublishedPort, 'published'
 }
 
 function range(first = '', last = first): readonly number[] | undefined {
-  const [from, to] = [Number(first), Number(last)];
+  const from = Number(first);
+  const to = Number(last);
   if (!isPort(from) || !isPort(to) || to < from) return undefined;
   return new Array<number>(to - from + 1).fill(from).map((start, index) => start + index);
 }

@@ -19,7 +19,8 @@ export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
     const services = servicesOf(tree);
     const hosts = new Set(services.flatMap(([, service]) => settingsOf(service).flatMap(hostsIn)));
     const checks = Map.groupBy(services, ([, service]) => checkOf(service));
-    const [notes, repeated]: [string[], string[]] = [[], []];
+    const notes: string[] = [];
+    const repeated: string[] = [];
     for (const [name, service] of services) {
       const awaited = needs.flatMap((need) => (need.service === name ? [need.until] : []));
       const isDecided =

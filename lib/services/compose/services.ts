@@ -16,7 +16,8 @@ import {
 
 /** Gives the fields of a service the form in which several files are merged. */
 export function inOneForm(service: TreeFields): TreeFields {
-  const [ports, envFile] = [service.fields.get('ports'), service.fields.get('env_file')];
+  const ports = service.fields.get('ports');
+  const envFile = service.fields.get('env_file');
   const long = (item: Tree): Tree => (item.kind === 'text' ? fieldsTree([['path', item]], item.place) : item);
   return withFields(service, {
     // Older versions of YAML read 22:22 as a number.
@@ -56,7 +57,8 @@ export const surprises: Translation = {
 function surprisesIn(values: Tree | undefined, path: string): readonly string[] {
   return [...fieldsOf(values)].flatMap(([name, value]) => {
     if (value.kind !== 'text' || !value.plain) return [];
-    const [read, first] = [readAsNumber(value.text), value.text.charAt(0)];
+    const read = readAsNumber(value.text);
+    const first = value.text.charAt(0);
     if (read !== undefined)
       return [`${path}.${name}: Docker reads ${value.text} as ${read}; put it in quotes to keep it`];
     return TYPOGRAPHIC_QUOTE.test(first)

@@ -65,7 +65,8 @@ export async function translateAll(
   const { folder, variables, notes, problems } = files;
   const lines = new Map<string, readonly string[]>();
   const warnings: string[] = [];
-  const [leaks, allowed]: [Leak[], string[]] = [[], []];
+  const leaks: Leak[] = [];
+  const allowed: string[] = [];
   let { tree, wasRefused = false } = given;
   let results: TranslationResults = {};
   for (const translation of translations) {

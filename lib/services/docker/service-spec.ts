@@ -17,7 +17,9 @@ function fields<Values>(shape: { [Name in keyof Values]: z.ZodType<Values[Name]>
 }
 
 // Any text and any number is valid: newer engines know more words, and Go's integers exceed 2^53.
-const [TEXT, NUMBER, FLAG] = [z.string(), z.number(), z.boolean()];
+const TEXT = z.string();
+const NUMBER = z.number();
+const FLAG = z.boolean();
 const list = <Item>(item: z.ZodType<Item>): z.ZodType<readonly Item[]> => z.array(item);
 const TEXTS = list(TEXT);
 

@@ -34,7 +34,8 @@ const COMING: RoomOutlook = { why: 'waiting for a new machine', isHopeless: fals
  * it about them.
  */
 export function roomFinder(operator: Operator): FindRoom {
-  const [findMachines, findDisks] = [machineFinder(operator), diskFinder(operator)];
+  const findMachines = machineFinder(operator);
+  const findDisks = diskFinder(operator);
   return async (services) => {
     const machineFor = services.every(({ disks }) => disks !== undefined) ? undefined : await findMachines();
     const waitOf = services.some(({ disks }) => disks !== undefined) ? await findDisks() : undefined;

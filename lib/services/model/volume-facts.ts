@@ -61,7 +61,8 @@ export function recordedDisk(
   volume: string,
 ): { readonly home: string; readonly sizeGiB: number | undefined } | undefined {
   refuseUnreadable({ unreadable }, OF_VOLUMES, volume);
-  const [record, order] = [records.get(volume), orders.get(volume)];
+  const record = records.get(volume);
+  const order = orders.get(volume);
   if (order === undefined || order.what === 'release') return record;
   return { home: order.home, sizeGiB: order.what === 'copy' ? order.sizeGiB : record?.sizeGiB };
 }

@@ -57,7 +57,8 @@ export async function gatherEvidence(look: AskEngines, source: PlanSource, noted
 /** Of the files that the copy steps no longer get, those that have left the project's folder. */
 async function deletionsOf({ results }: PlanSource, planned: readonly PlannedService[]) {
   const all = planned.map(async (service) => {
-    const [folder, files] = [copiedBy(service.spec), droppedFiles(service)];
+    const folder = copiedBy(service.spec);
+    const files = droppedFiles(service);
     return [
       service.name,
       (folder && files.length > 0 && (await results?.project?.departed(folder, files))) || [],
@@ -73,7 +74,8 @@ export function likelyQuestions(source: PlanSource, noted: DockerPlan): readonly
 
 /** For a new volume, the image tells the owner. */
 function isChanging(service: PlannedService): boolean {
-  const [before, after] = [outlineOf(service.current ?? {}), outlineOf(service.spec)];
+  const before = outlineOf(service.current ?? {});
+  const after = outlineOf(service.spec);
   const getsVolume = after.mounts.some(({ volume }) => mountOf(before, volume) === undefined);
   return (getsImage(service) || getsVolume) && !isScheduled(service.spec);
 }

@@ -54,7 +54,10 @@ export function nextRelease(now: StackNow, given: ReleaseContent): NextRelease |
     stack,
     name: `everswarm-kept-${hashOf(stack)}-${number}`,
     about: {
-      ...{ ...intent, number, hasSpecs, isSame },
+      ...intent,
+      number,
+      hasSpecs,
+      isSame,
       changes: [...restored, ...inWords(changes, intent.isByHand)].map((words) => mask?.hide(words) ?? words),
       replaces: hasSpecs ? standingIn(history)?.number : undefined,
       files: text && hashOf(intent.id + text),

@@ -33,7 +33,8 @@ export function releaseStepOf({ kind, verb, name, spec }: StackChange): ReleaseS
 
 /** How a step gets through the entrypoint of the file, or else of the image. */
 export function stepPassage({ service, spec, command }: ReleaseStep, { evidence }: StackPlan): EntrypointPassage {
-  const [own, image] = [containerOf(spec).Command ?? [], evidence?.images.get(service)];
+  const own = containerOf(spec).Command ?? [];
+  const image = evidence?.images.get(service);
   // The machines of an older cluster tell the entrypoint only of an image without a command.
   const ofImage = image?.entrypoint ?? (image && scriptOf(image.command)?.length === 0 ? image.command : []);
   return passageOf(own.length > 0 ? own : ofImage, command);

@@ -22,7 +22,8 @@ export function stopsOf(
 ): StoppedServices {
   const kept = new Map(target.services.map(({ spec }) => [spec.Name, spec]));
   const changed = new Set(changes.flatMap(({ kind, name }) => (kind === 'service' ? [name] : [])));
-  const [stopped, removed]: [string[], string[]] = [[], []];
+  const stopped: string[] = [];
+  const removed: string[] = [];
   for (const { Spec, UpdateStatus } of before.services) {
     const name = nameOf({ Spec });
     if (untouched.includes(shortName(name, stack))) {

@@ -32,7 +32,8 @@ function checkVolumes(tree: TreeFields, { problems, notes }: Reports): void {
         problems.add(value.place, ['volumes', name, 'labels', label], text, mistake.found, mistake.remedy);
       }
       if (KNOWN.includes(label) || !/^everswarm[._-]/i.test(label)) continue;
-      const [ending, endings] = [endingOf(label), KNOWN.map(endingOf)];
+      const ending = endingOf(label);
+      const endings = KNOWN.map(endingOf);
       const meant =
         suggest(ending, endings) ??
         ([disposable, shared].some(({ value }) => value === ending) ? endingOf(disposable.key) : undefined);

@@ -15,7 +15,8 @@ const MOST_LINES = 1000;
 export async function keptFileWarnings(session: ManagerSession, { stack, changes }: StackPlan): Promise<string[]> {
   const warnings: string[] = [];
   for (const { name, spec } of changes.filter(isCopyStep)) {
-    const [step, folder] = [`${stack}_${name}`, copiedBy(spec)];
+    const step = `${stack}_${name}`;
+    const folder = copiedBy(spec);
     const lines = await outputOf(session, stack, step);
     const kept = (lines ?? []).flatMap((line) =>
       line.startsWith(KEPT_PREFIX) ? [printableLine(line.slice(KEPT_PREFIX.length))] : [],

@@ -112,7 +112,8 @@ export async function unlockAfter(
 ): Promise<DeployOutcome> {
   const { release } = planned;
   if (release === undefined) return await steps.running;
-  const [own, { stack }] = [locked(deployment, planned), release];
+  const own = locked(deployment, planned);
+  const { stack } = release;
   const finish = async (
     end: ReleaseRecord['end'],
     troubled: readonly string[] = [],

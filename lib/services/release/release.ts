@@ -102,7 +102,11 @@ export async function releaseFormer(
   const apply = applyOptionsOf(deployment);
   const writer = new StackWriter(session, approved, apply);
   const options = {
-    ...{ ...begun, limit: timeout, signal: apply.signal, waitsForStart: waits, order: orderOf(approved) },
+    ...begun,
+    limit: timeout,
+    signal: apply.signal,
+    waitsForStart: waits,
+    order: orderOf(approved),
     onWritten: (changes: readonly StackChange[]) => wakeFor(operator, { changes }, undefined),
   };
   let outcome: StackOutcome | undefined;
@@ -168,7 +172,10 @@ async function writeInOrder(
   }
   const writer = new StackWriter(session, planned, apply);
   const options = {
-    ...{ ...begun, limit: timeout, signal: apply.signal, waitsForStart: begun.limit > 0 },
+    ...begun,
+    limit: timeout,
+    signal: apply.signal,
+    waitsForStart: begun.limit > 0,
     order: planned.bundle.results.order ?? NO_ORDER,
     onWritten: (written: readonly StackChange[]) => wakeFor(operator, { changes: written }, undefined),
   };

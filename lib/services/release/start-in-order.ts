@@ -71,7 +71,8 @@ class OrderedStart {
   readonly #changed: ReadonlySet<string>;
 
   constructor(person: Dialogue, writer: Writer, options: OrderOptions) {
-    const [{ plan }, { order }] = [writer.approved, options];
+    const { plan } = writer.approved;
+    const { order } = options;
     const left = writtenServices({ changes: writer.left }).map(({ name }) => name);
     this.pending = new Set(left.filter((name) => options.part?.has(name) !== false));
     this.#changed = new Set(writtenServices(plan).map(({ name }) => name));

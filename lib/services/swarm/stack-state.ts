@@ -130,7 +130,8 @@ export async function readServices(session: ManagerSession, stack?: string): Pro
   const runs = read.filter(({ runOf }) => runOf !== undefined);
   const projects = new Map<string, readonly OriginMarks[]>();
   for (const { Spec } of services) {
-    const [name, marks] = [Spec.Labels?.[STACK_LABEL], readMarks(Spec.Labels?.[PROJECT_LABEL])];
+    const name = Spec.Labels?.[STACK_LABEL];
+    const marks = readMarks(Spec.Labels?.[PROJECT_LABEL]);
     if (name !== undefined) projects.set(name, [...(projects.get(name) ?? []), ...(marks ? [marks] : [])]);
   }
   return { at: clock, services: read.filter(({ runOf }) => runOf === undefined), runs, addressed, projects };
@@ -150,8 +151,10 @@ function serviceState(service: Service, given: readonly Task[]): ServiceState {
   const wanted = tasks.filter((task) => task.wanted);
   const disks = constraintsOf(Spec).flatMap((constraint) => followedVolume(constraint) ?? []);
   const ports = (Endpoint?.Ports ?? []).filter(({ Name }) => Name !== LOCK_NAME);
-  const [check, mounts] = [checkStateOf(Spec), deployedIn(Spec.Labels)];
-  const [jobLabels, runOf] = [jobLabelsOf(Spec), Spec.Labels?.[RUN_LABEL]];
+  const check = checkStateOf(Spec);
+  const mounts = deployedIn(Spec.Labels);
+  const jobLabels = jobLabelsOf(Spec);
+  const runOf = Spec.Labels?.[RUN_LABEL];
   return {
     id: ID,
     name: nameOf(service),

@@ -95,8 +95,13 @@ export function jobData({ name, stack, timetable, problem, runs }: JobOverview, 
       const { due, outcome, exitCode, why, count = 1, startedAt, endedAt } = run;
       const length = lengthOf(run, now);
       return {
-        ...{ due: dueAsText(due, timetable?.schedule.timezone ?? 'UTC'), outcome, exitCode, why, count },
-        ...{ startedAt: textOf(startedAt), endedAt: textOf(endedAt) },
+        due: dueAsText(due, timetable?.schedule.timezone ?? 'UTC'),
+        outcome,
+        exitCode,
+        why,
+        count,
+        startedAt: textOf(startedAt),
+        endedAt: textOf(endedAt),
         seconds: length === undefined ? undefined : Math.round(length / 1000),
       };
     }),

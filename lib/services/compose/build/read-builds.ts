@@ -101,7 +101,8 @@ function withoutBuildSecrets(tree: TreeFields): TreeFields {
   if (secrets?.kind !== 'fields') return tree;
   const usedAt = (...path: readonly string[]): ReadonlySet<string> =>
     new Set(servicesOf(tree).flatMap(([, service]) => itemsOf(fieldAt(service, ...path)).map(sourceOf)));
-  const [byBuilds, byTasks] = [usedAt('build', 'secrets'), usedAt('secrets')];
+  const byBuilds = usedAt('build', 'secrets');
+  const byTasks = usedAt('secrets');
   const left = [...secrets.fields].filter(
     ([name, secret]) => !byBuilds.has(name) || byTasks.has(name) || fieldsOf(secret).has('name'),
   );

@@ -24,7 +24,8 @@ export function readRecipe(reader: FieldReader, tree: TreeFields): BuildRecipe {
   }
   const placeOf = (text: string): string => (isRemote(text) ? text : reader.local(text));
   const context = placeOf(reader.text('context') ?? '.');
-  const [dockerfile, inline] = [reader.text('dockerfile'), reader.text('dockerfile_inline')];
+  const dockerfile = reader.text('dockerfile');
+  const inline = reader.text('dockerfile_inline');
   if (dockerfile !== undefined && inline !== undefined) {
     reader.refuse(['dockerfile_inline'], 'stands beside `dockerfile`', 'one of them');
   }

@@ -5,7 +5,8 @@ import { fieldsOf, isNothing, itemsOf, type Tree, type TreeFields, type TreePath
 /** Reports what a service uses, but no file declares: networks, volumes, secrets and configs. Also a missing image. */
 export function checkReferences(tree: TreeFields, problems: ComposeProblems): void {
   const names = (section: string): ReadonlySet<string> => new Set(fieldsOf(tree.fields.get(section)).keys());
-  const [networks, volumes] = [names('networks'), names('volumes')];
+  const networks = names('networks');
+  const volumes = names('volumes');
   const objects = { secrets: names('secrets'), configs: names('configs') };
   for (const [name, service] of fieldsOf(tree.fields.get('services'))) {
     const path = ['services', name];

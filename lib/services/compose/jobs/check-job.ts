@@ -55,7 +55,8 @@ function pathOf(name: string, label: string): TreePath {
 
 /** The labels of jobs that would not do what their author expects. */
 export function strayLabels(name: string, service: TreeFields): readonly ComposeProblem[] {
-  const [own, ofContainers] = [labelsIn(fieldAt(service, 'deploy', 'labels')), labelsIn(fieldAt(service, 'labels'))];
+  const own = labelsIn(fieldAt(service, 'deploy', 'labels'));
+  const ofContainers = labelsIn(fieldAt(service, 'labels'));
   const hasSchedule = own.has(JOB_LABELS.schedule) || ofContainers.has(JOB_LABELS.schedule);
   const misplaced = [...ofContainers].flatMap(([label, given]) => {
     if (!OWN.includes(label) || own.has(label)) return [];

@@ -32,7 +32,10 @@ export const fileLeaks: Required<Translation<readonly Leak[]>> = {
     const origin = await findOrigin(files);
     const sent = sentPaths(tree, origin);
     const computer: Computer = {
-      ...{ files, origin, sent, project: await findTree(origin, files, pathsIn(tree, builds, files)) },
+      files,
+      origin,
+      sent,
+      project: await findTree(origin, files, pathsIn(tree, builds, files)),
       nameOf: (path, typed = fromProject(path, origin)) => sent.get(path) ?? locate(typed, origin).name,
     };
     const leaks = await outsideFiles(tree, computer);
@@ -130,8 +133,15 @@ async function ofBuild(
   const { owner: service, place, recipe } = build;
   const path = ['services', service, 'build'];
   const leakOf = (name: string, found: string, remedy: string): Leak => ({
-    ...{ place, path, service, isOfBuild: true, isFile: true },
-    ...{ name, value: name, found, remedy },
+    place,
+    path,
+    service,
+    isOfBuild: true,
+    isFile: true,
+    name,
+    value: name,
+    found,
+    remedy,
   });
   const { variables } = namedFiles(tree, files);
   const passed = itemsOf(fieldAt(tree, 'services', service, 'env_file')).map((one) =>

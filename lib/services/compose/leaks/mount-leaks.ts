@@ -13,8 +13,15 @@ export function mountLeaks(fated: readonly BindWithFate[], project: ProjectTree)
     const isCopy = fate.kind === 'files' && fate.sent.length === fate.survey.files.length;
     return [
       {
-        ...{ place: entry.place, path: ['services', service, 'volumes', index], value: name, found },
-        ...{ name, service, remedy: 'a path in the project', isFile: true, ...(isCopy && { answer: 'files' }) },
+        place: entry.place,
+        path: ['services', service, 'volumes', index],
+        value: name,
+        found,
+        name,
+        service,
+        remedy: 'a path in the project',
+        isFile: true,
+        ...(isCopy && { answer: 'files' }),
         isIn: ({ Labels }) => deployedIn(Labels).some((one) => one.name === name && one.kind !== 'volume'),
       },
     ];

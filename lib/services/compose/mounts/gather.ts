@@ -60,7 +60,8 @@ export async function gatherMounts(
   }
   const baked = new Set<string>();
   for (const { service, source, target } of local) {
-    const [own, found] = [built.get(service), surveys.get(source.path) ?? NOTHING];
+    const own = built.get(service);
+    const found = surveys.get(source.path) ?? NOTHING;
     if (own === undefined || holdsCode(found) || found.files.every(({ git }) => git === 'tracked')) continue;
     if ((await localDataOf(own, [{ target, isFolder: true }], files)).length > 0) baked.add(source.path);
   }

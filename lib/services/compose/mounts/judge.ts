@@ -113,7 +113,8 @@ function allFiles(evidence: SourceEvidence): SourceVerdict {
 /** The path in the container says more than the name on this computer. */
 export function hintFor({ source, binds }: Pick<SourceEvidence, 'source' | 'binds'>): FolderNameHint | undefined {
   const hints = binds.toSorted((a, b) => Number(a.isReadOnly) - Number(b.isReadOnly)).map((one) => hintOf(one.target));
-  const [hint, own] = [hints.find((one) => one !== undefined), hintOf(posix.basename(source.name))];
+  const hint = hints.find((one) => one !== undefined);
+  const own = hintOf(posix.basename(source.name));
   return hint === 'data' && own === 'settings' ? 'mixed' : (hint ?? own);
 }
 

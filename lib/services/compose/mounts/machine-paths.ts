@@ -21,7 +21,8 @@ export function timeZoneNote(services: readonly string[]): string {
 
 /** Where paths of the machine differ from those of a laptop. Services with the same mount share a sentence. */
 export function machineWords(fated: readonly (BindMount & { readonly fate: { readonly kind: string } })[]) {
-  const [notes, warnings]: [string[], string[]] = [[], []];
+  const notes: string[] = [];
+  const warnings: string[] = [];
   const mounts = fated.filter(({ fate }) => fate.kind === 'machine');
   for (const same of Map.groupBy(mounts, ({ source, isReadOnly }) => `${isReadOnly} ${source.name}`).values()) {
     const [first] = same;

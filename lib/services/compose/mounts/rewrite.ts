@@ -108,7 +108,8 @@ export function filesOf(
 ): MountedLocalFile[] {
   const inner = targets.filter((other) => below(target, other));
   return ('sent' in fate ? fate.sent : []).flatMap((found) => {
-    const [path, at] = [posix.join(source.path, found.path), posix.join(target, found.path)];
+    const path = posix.join(source.path, found.path);
+    const at = posix.join(target, found.path);
     const content = facts.contents.get(path);
     if (content === undefined || inner.some((other) => below(other, at) !== undefined)) return [];
     const name = found.path === '' ? source.name : `${source.name}/${found.path}`;

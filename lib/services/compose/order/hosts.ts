@@ -19,7 +19,8 @@ interface Mention {
 function mentionsIn(command: string): readonly Mention[] {
   return [...command.slice(0, LONGEST).matchAll(WORD)].flatMap(({ 0: word, index }) => {
     const end = index + word.length;
-    const [before, after] = [command.slice(Math.max(0, index - CONTEXT), index), command.slice(end, end + CONTEXT)];
+    const before = command.slice(Math.max(0, index - CONTEXT), index);
+    const after = command.slice(end, end + CONTEXT);
     // As in `mysql -hdb`.
     if (/^-h\w/.test(word)) return [{ host: word.slice(2), at: index + 2 }];
     const isUser = /^(:[^\s/]*)?@/.test(after);

@@ -46,7 +46,8 @@ export function readNeeds(
         remedy: 'service_started, service_healthy or service_completed_successfully',
       });
     }
-    const [isRequired, restarts] = [!says(entry, 'required', NO), says(entry, 'restart', YES)];
+    const isRequired = !says(entry, 'required', NO);
+    const restarts = says(entry, 'restart', YES);
     needs.set(other, { service: other, until: until ?? 'started', isRequired, restarts });
   }
   for (const other of impliedBy(service)) if (!needs.has(other)) needs.set(other, plainNeed(other));

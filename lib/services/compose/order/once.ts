@@ -48,7 +48,8 @@ export function hasHealthcheck(service: TreeFields): boolean {
 
 /** Whether a service runs a database's server. `newly`: earlier versions didn't know that, and may have run it once. */
 export function knownDatabase({ fields }: TreeFields, isBuilt: boolean): 'always' | 'newly' | undefined {
-  const [image, [command = '-']] = [textOf(fields.get('image')) ?? '', textsOf(fields.get('command'))];
+  const image = textOf(fields.get('image')) ?? '';
+  const [command = '-'] = textsOf(fields.get('command'));
   if (!isNothing(fields.get('entrypoint')) || !startsDatabase(image, command)) return undefined;
   if (FORMERLY.server.test(`${image} ${command}`)) return 'always';
   // The name of a built image says nothing: `acme/postgres` may have the migrations.

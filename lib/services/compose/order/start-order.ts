@@ -23,7 +23,9 @@ export const startOrder: Translation<readonly string[]> = {
     const onJobs = needsOfJobs(tree, read, jobs);
     const { needs, dropped } = withoutCycles(given);
     const all = [...given.values()].flat();
-    const [once, servers, unchecked] = [new Map<string, RunOnceWish>(), new Set<string>(), new Set<string>()];
+    const once = new Map<string, RunOnceWish>();
+    const servers = new Set<string>();
+    const unchecked = new Set<string>();
     const lines: ServiceLine[] = [];
     let needsSwarm = false;
     const notes = [
@@ -110,7 +112,8 @@ function needsOfJobs(
   services: readonly { readonly name: string; readonly needs: readonly ServiceNeed[] }[],
   jobs: ReadonlySet<string>,
 ): { readonly notes: readonly string[]; readonly problems: readonly ComposeProblem[] } {
-  const [notes, problems]: [string[], ComposeProblem[]] = [[], []];
+  const notes: string[] = [];
+  const problems: ComposeProblem[] = [];
   for (const { name, needs } of services) {
     for (const { service: job, until, isRequired } of needs.filter(({ service }) => jobs.has(service))) {
       const path = ['services', name, 'depends_on', job, 'condition'];

@@ -171,7 +171,8 @@ function caddy(texts: readonly string[], variables: ProxySettings, hasTlsPort: b
 /** The addresses before each block. A file with one site needs no braces. */
 function sitesIn(caddyfile: string): readonly string[] {
   const sites: string[] = [];
-  let [depth, isBare] = [0, false];
+  let depth = 0;
+  let isBare = false;
   for (const line of caddyfile.split('\n').map((one) => one.trim())) {
     const isSite = depth === 0 && !isBare && !/^($|\{$|\(|import )/.test(line);
     if (isSite && (/[{,]$/.test(line) || sites.length === 0)) {

@@ -17,10 +17,8 @@ const REWRITES = /^(stripprefix|replacepath|addprefix)/;
  */
 export function traefikRoutes(labels: ProxySettings, everywhere: ProxySettings): readonly DeclaredRoute[] {
   if (labels.get('traefik.enable')?.toLowerCase() === 'false') return [];
-  const [routers, services] = [
-    namesBelow(labels, 'traefik.http.routers.'),
-    namesBelow(labels, 'traefik.http.services.'),
-  ];
+  const routers = namesBelow(labels, 'traefik.http.routers.');
+  const services = namesBelow(labels, 'traefik.http.services.');
   const routeOf = (router: string): readonly DeclaredRoute[] => {
     const field = (name: string) => labels.get(`traefik.http.routers.${router}.${name}`);
     const service = field('service')?.toLowerCase() ?? services[0] ?? '';
@@ -57,7 +55,8 @@ export function middlewaresIn(
   list: string | undefined,
   labels: ProxySettings,
 ): Pick<DeclaredRoute, 'guards' | 'rewrites'> {
-  const [guards, rewrites]: [string[], string[]] = [[], []];
+  const guards: string[] = [];
+  const rewrites: string[] = [];
   // The loop also visits what it adds.
   const names = new Set(wordsIn(list));
   for (const name of names) {
@@ -89,7 +88,9 @@ function namesBelow(labels: ProxySettings, prefix: string): readonly string[] {
 
 /** Each condition that an address can't have counts as a guard. Its values may be secret. */
 function readRule(rule: string): Pick<DeclaredRoute, 'hosts' | 'paths' | 'guards'> {
-  const [hosts, paths, guards]: [string[], string[], string[]] = [[], [], []];
+  const hosts: string[] = [];
+  const paths: string[] = [];
+  const guards: string[] = [];
   const texts: string[] = [];
   const bare = rule.replace(/`[^`]*`|"[^"]*"/g, (text) => `${texts.push(text.slice(1, -1)) - 1}`);
   for (const [, not, name = '', list] of bare.matchAll(/(![\s(]{0,9})?\b([A-Za-z]{1,20})\(([\d\s,]*)\)/g)) {

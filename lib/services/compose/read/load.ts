@@ -128,7 +128,8 @@ class Loader {
     const baseName = textOf(value) ?? textOf(fieldAt(value, 'service'));
     if (baseName === undefined) this.#fail(at, 'names no service', '`service`, and `file` if it is in another one');
     const named = fieldAt(value, 'file');
-    let [other, inner] = [file, scope];
+    let other = file;
+    let inner = scope;
     if (named !== undefined && !isNothing(named)) {
       const path = this.#locate({ value: named, path: [...at.path, 'file'] }, scope);
       inner = { ...scope, folder: dirname(path) };

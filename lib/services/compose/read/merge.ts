@@ -32,7 +32,8 @@ const byName: Merge = (base, over) => mergeFields(asFields(base, '='), asFields(
 const byArgument: Merge = (base, over) => mergeFields(asFields(base, '=', true), asFields(over, '=', true), {});
 
 const append: Merge = (base, over) => {
-  const [first, second] = [asList(base), asList(over)];
+  const first = asList(base);
+  const second = asList(over);
   return { ...second, items: [...first.items, ...second.items] };
 };
 
@@ -80,7 +81,8 @@ function withLongPorts(list: Tree): Tree {
 
 const logging: Merge = (base, over) => {
   if (base.kind !== 'fields' || over.kind !== 'fields') return over;
-  const [driver, other] = [textOf(base.fields.get('driver')), textOf(over.fields.get('driver'))];
+  const driver = textOf(base.fields.get('driver'));
+  const other = textOf(over.fields.get('driver'));
   if (driver !== undefined && other !== undefined && driver !== other) return over;
   return mergeFields(base, over, {});
 };

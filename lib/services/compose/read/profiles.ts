@@ -36,7 +36,8 @@ export function withProfiles(
       own.length === 0 || chosen.includes('*') || own.some((one) => one === EVERSWARM_PROFILE || chosen.includes(one))
     );
   };
-  const [active, inactive] = [all.filter(isActive), new Map(all.filter((one) => !isActive(one)))];
+  const active = all.filter(isActive);
+  const inactive = new Map(all.filter((one) => !isActive(one)));
   const declared = new Set(all.flatMap(([, service]) => profilesOf(service)));
   const unknown = chosen.filter((profile) => profile !== '*' && !declared.has(profile));
   if (unknown.length > 0 && declared.size > 0) {

@@ -39,7 +39,8 @@ export function rebase(file: TreeFields, folder: string): TreeFields {
     return /^\.\.?(\/|$)/.test(joined) || isAbsolute(joined) ? joined : `./${joined}`;
   };
   const change = (value: TreeText, path: TreePath): string => {
-    const [text, where] = [textOf(value), path.join('/')];
+    const text = textOf(value);
+    const where = path.join('/');
     if (text === undefined) return value.text;
     if (PATHS.some((pattern) => pattern.test(where))) return moved(text);
     if (NAMED_PATHS.test(where)) return text.replace(/(?<==).+/s, moved);

@@ -17,7 +17,8 @@ const LISTS = { group_add: ['Groups'], dns_opt: ['DNSConfig', 'Options'] } as co
 /** Finds what the engine can do, but Docker's command line can't say. These fields stay in the files for people. */
 export const engineSettings: Translation = {
   translate(given, project) {
-    const [notes, additions]: [string[], SpecAddition[]] = [[], []];
+    const notes: string[] = [];
+    const additions: SpecAddition[] = [];
     const tree = mapServices(given, (own, service) => {
       for (const [field, path] of Object.entries(LISTS)) {
         const value = textsOf(own.fields.get(field));

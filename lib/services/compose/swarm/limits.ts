@@ -31,7 +31,8 @@ const USUAL_PERIOD = 100_000;
 /** Moves `scale` and the limits of a service below `deploy`. */
 export const limits: Translation = {
   translate(given) {
-    const [notes, problems]: [string[], ComposeProblem[]] = [[], []];
+    const notes: string[] = [];
+    const problems: ComposeProblem[] = [];
     const tree = mapServices(given, (service, name) => {
       let changed = withFields(service, { cpu_period: undefined });
       for (const { field, path, form } of PLACES) {

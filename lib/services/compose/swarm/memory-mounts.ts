@@ -24,7 +24,8 @@ const FOR_EVERYBODY = '1777';
 /** Makes mounts of `tmpfs` and `shm_size`. */
 export const memoryMounts: Translation = {
   translate(given, project) {
-    const [notes, additions]: [string[], SpecAddition[]] = [[], []];
+    const notes: string[] = [];
+    const additions: SpecAddition[] = [];
     const tree = mapServices(given, (service, name) => {
       const mounts = [...itemsOf(service.fields.get('volumes'))];
       const shared = textsOf(service.fields.get('shm_size')).filter((size) => size !== '0');
@@ -45,7 +46,8 @@ export const memoryMounts: Translation = {
         additions.push({ service: name, field, kind: 'mount', target });
       }
       for (const [index, mount] of mounts.entries()) {
-        const [mode, target] = [modeOf(fieldAt(mount, 'tmpfs', 'mode')), mountTarget(mount) ?? ''];
+        const mode = modeOf(fieldAt(mount, 'tmpfs', 'mode'));
+        const target = mountTarget(mount) ?? '';
         const field = index < written ? 'tmpfs.mode' : 'tmpfs';
         if (mode !== undefined) additions.push({ service: name, field, kind: 'mode', target, mode });
       }

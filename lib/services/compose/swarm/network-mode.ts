@@ -21,7 +21,8 @@ import {
 } from '../values/tree.ts';
 import { isBuiltIn, networksOf } from './networks.ts';
 
-const [HOST, NONE] = ['host', 'none'];
+const HOST = 'host';
+const NONE = 'none';
 
 /**
  * Puts a service with `network_mode: host` into the network of its machine. Swarm has no network `none`, and gives a
@@ -29,7 +30,9 @@ const [HOST, NONE] = ['host', 'none'];
  */
 export const networkMode: Translation = {
   translate(given, project) {
-    const [notes, warnings, additions]: [string[], string[], SpecAddition[]] = [[], [], []];
+    const notes: string[] = [];
+    const warnings: string[] = [];
+    const additions: SpecAddition[] = [];
     const isFree = !given.fields.has('networks') || !hasOther(given);
     const added = new Map<string, 'external' | 'internal'>();
     const changed = mapServices(given, (service, name) => {

@@ -32,7 +32,8 @@ export const networks: Translation = {
   translate(tree) {
     const all = tree.fields.get('networks');
     if (all?.kind !== 'fields') return {};
-    const [notes, problems]: [string[], ComposeProblem[]] = [[], []];
+    const notes: string[] = [];
+    const problems: ComposeProblem[] = [];
     let wasRefused = false;
     const changed = mapFields(all, (network, key) => {
       if (network.kind !== 'fields') return network;

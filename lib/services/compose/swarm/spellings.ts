@@ -23,7 +23,8 @@ export const spellings: Translation = {
       const rewritten = refusedForms(written);
       const accepted = withFields(written, rewritten);
       wasRefused ||= Object.keys(rewritten).length > 0;
-      const [entrypoint, hosts] = [accepted.fields.get('entrypoint'), accepted.fields.get('extra_hosts')];
+      const entrypoint = accepted.fields.get('entrypoint');
+      const hosts = accepted.fields.get('extra_hosts');
       const changes: Record<string, Tree> = {};
       if (
         entrypoint !== undefined &&

@@ -51,7 +51,8 @@ export const environments: Translation<Facts> = {
   gather: async (tree, files) => ({ texts: await readTexts(tree, files), running: files.running }),
   translate(tree, { variables, wasRefused, results }, { texts, running }) {
     const sources = () => ({ texts, variables, weigh: createScale('makes the services too large with its env_file') });
-    const [literally, asCompose] = [sources(), sources()];
+    const literally = sources();
+    const asCompose = sources();
     const all = new Map(
       servicesOf(tree).map(([name, service]) => [
         name,

@@ -138,7 +138,8 @@ export function literalEnvironment(service: TreeFields, sources: EnvironmentSour
 
 /** As `docker compose` reads it: with quotes, comments and references, and `environment` counts more than all files. */
 export function composeEnvironment(service: TreeFields, sources: EnvironmentSources): ServiceEnvironment {
-  const [written, envFile] = [service.fields.get('environment'), service.fields.get('env_file')];
+  const written = service.fields.get('environment');
+  const envFile = service.fields.get('env_file');
   const files = envFilesOf(service, sources);
   const known = files.length === 0 ? {} : overlay(textsByName(fieldsOf(written)), sources.variables);
   const values = new Map<string, Tree>();
@@ -152,7 +153,8 @@ export function composeEnvironment(service: TreeFields, sources: EnvironmentSour
     }
   };
   let isTooLong = false;
-  const [problems, notes]: [ComposeProblem[], string[]] = [[], []];
+  const problems: ComposeProblem[] = [];
+  const notes: string[] = [];
   for (const file of files) {
     const { name, text, entry } = file;
     if (textOf(fieldAt(entry, 'format')) === 'raw') {

@@ -33,7 +33,8 @@ export function withUses<T extends Variables>(variables: T, uses: ReadonlyMap<st
 /** Both sets as one. The second counts more. */
 export function overlay(under: Variables, over: Variables): Variables {
   const both = { ...under, ...over };
-  const [below, above] = [GAPS.get(under), GAPS.get(over)];
+  const below = GAPS.get(under);
+  const above = GAPS.get(over);
   GAPS.set(both, (name) => (Object.hasOwn(over, name) ? above : below)?.(name) ?? []);
   return both;
 }

@@ -45,7 +45,9 @@ export function substitute(text: string, ...sources: readonly Variables[]): Subs
   if (typeof parsed === 'string') return { text, missing: [], uses: [], invalid: parsed };
   const missing: MissingVariable[] = [];
   const found = new Map<string, { readonly use: VariableUse; readonly at: number }>();
-  let [whole, added, gaps] = ['', 0, 0];
+  let whole = '';
+  let added = 0;
+  let gaps = 0;
   const note = (uses: readonly VariableUse[]): void => {
     for (const use of uses) {
       if (use.gives !== 'value' && ++gaps > MOST_USES) return;

@@ -103,7 +103,8 @@ function refuseUnfit(volume: string, all: readonly VolumeUser[]): void {
   };
   if (!isVolumeName(volume)) refuse('its name is unfit', 'Use 2 to 128 letters, digits, dots, - and _.');
   for (const user of usersOf(all, volume)) {
-    const [several, mount] = [whyCrowded(user.service.Spec), mountOf(user, volume)];
+    const several = whyCrowded(user.service.Spec);
+    const mount = mountOf(user, volume);
     if (several !== undefined) refuse(`${user.name} ${several}`, 'A disk serves one task. Deploy one replica first.');
     if (mount?.kind === 'other') refuse(`${user.name} mounts it with a driver`, 'That driver keeps its data.');
     if (mount?.isDisposable) refuse(`${user.name} mounts it as disposable`, 'Deploy it without that label first.');

@@ -28,7 +28,8 @@ export function overfullNetworks(changes: readonly StackChange[], answer: PlanAn
   const services = changes.filter(({ kind }) => kind === 'service');
   return [...use, ...created].flatMap((network) => {
     const steps = services.map(({ id, name, verb, spec }) => {
-      const [from, to] = [shareOf(present.get(id), network), shareOf(verb === 'remove' ? undefined : spec, network)];
+      const from = shareOf(present.get(id), network);
+      const to = shareOf(verb === 'remove' ? undefined : spec, network);
       return { name, services: to.services - from.services, tasks: to.tasks - from.tasks };
     });
     const total = (what: 'services' | 'tasks') => steps.reduce((sum, step) => sum + step[what], network[what]);

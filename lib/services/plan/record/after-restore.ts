@@ -38,7 +38,8 @@ export async function readRestored(
   );
   if (changed.length === 0) return [];
   const snapshots = await readDiskSnapshots(operator.aws.ec2, operator.cluster);
-  const [{ kept }, state] = [await readPrevious(session, undefined), await readState(session)];
+  const { kept } = await readPrevious(session, undefined);
+  const state = await readState(session);
   const stacks = [...Map.groupBy(kept, ({ stack }) => stack)].filter(([stack]) => stack !== now.stack);
   const others = stacks.map(([, own]) => ({
     since: recordedSince(own),

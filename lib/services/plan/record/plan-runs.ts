@@ -96,7 +96,9 @@ function runningIn(plan: StackPlan, order: StartOrder | undefined): readonly Sta
 export function comingRuns(plan: StackPlan, release: string, { past, order }: Wishes): readonly StepRun[] {
   const disks = disksOf(past.volumes, past.facts);
   return (past.volumes.length === 0 ? [] : runningIn(plan, order)).map(({ spec = {} }) => ({
-    ...{ ...versionOf(spec), disks, release },
+    ...versionOf(spec),
+    disks,
+    release,
     awaits: spec.TaskTemplate?.ForceUpdate ?? 0,
   }));
 }

@@ -81,7 +81,8 @@ export function runsIn(kept: readonly ReleaseRecord[], facts: StepDiskFacts): re
 
 /** The runs of the versions that a stack has now. The Swarm tells the result of those that no command saw end. */
 export function presentRuns(now: StackNow, facts: StepDiskFacts): readonly StepRun[] {
-  const [recorded, steps] = [runsIn(now.kept, facts), stepsIn(now)];
+  const recorded = runsIn(now.kept, facts);
+  const steps = stepsIn(now);
   const present = disksOf(volumesIn(now.services.map(({ Spec }) => Spec)), facts);
   return now.services.flatMap((service) => {
     const { Spec, UpdatedAt } = service;

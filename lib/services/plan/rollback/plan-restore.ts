@@ -52,7 +52,11 @@ export async function planRestore(
     const request = { volume, household, own: prices() };
     const { home, steps } = switchOf(cluster, request, snapshot.volumeSizeGiB);
     return {
-      ...{ volume, snapshot, stage: 'new', steps, others: own.filter((one) => one !== snapshot) },
+      volume,
+      snapshot,
+      stage: 'new',
+      steps,
+      others: own.filter((one) => one !== snapshot),
       order: { what: 'restore', volume, home: home.logicalId, snapshotId: snapshot.id },
       diskId: recordOf(cluster, volume)?.diskId ?? '',
       warnings: [...gapOf(target, snapshot), ...absenceOf(cluster, home)],

@@ -50,7 +50,8 @@ async function readMigrations({ session }: DeployContext, { stack, history, now 
   const own = services.filter((one) => nameOf(one).startsWith(`${stack}_`));
   const stores = own.flatMap((one) => (servesDisk(one.Spec) ? shortName(nameOf(one), stack) : []));
   return services.flatMap(({ ID, Spec }) => {
-    const [name, isStep] = [nameOf({ Spec }), Spec.Labels?.[ONE_COMMAND_LABEL] === stack];
+    const name = nameOf({ Spec });
+    const isStep = Spec.Labels?.[ONE_COMMAND_LABEL] === stack;
     const runs = tasks.some(
       ({ service, desired, state, machine }) =>
         service === ID && machine && ['ready', 'running'].includes(desired ?? '') && !ENDED.has(state ?? ''),

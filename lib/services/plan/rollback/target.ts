@@ -64,7 +64,12 @@ export function targetIn(
   const services = [...asked, ...before.filter((one) => !asked.some(({ spec }) => spec.Name === one.spec.Name))];
   const later = history.filter(({ number }) => number >= holder.number);
   return {
-    ...{ stack, services, holder, history, now, release },
+    stack,
+    services,
+    holder,
+    history,
+    now,
+    release,
     harmless: harmlessOf(later, before),
     undone: later.flatMap(({ about }) => about?.id ?? []).toReversed(),
     earlier: to === undefined && !earlier ? ways[1] : undefined,

@@ -14,7 +14,8 @@ function useOf({ stack, results }: Bundle): StoredSecretsUse | undefined {
 
 /** @throws RecordedUseError if the Swarm knows of stored secrets that the files were read without */
 export function checkSource(bundle: Bundle, known: SwarmInventory): void {
-  const [recorded, use] = [recordedUse(known, bundle.stack), useOf(bundle)];
+  const recorded = recordedUse(known, bundle.stack);
+  const use = useOf(bundle);
   if (bundle.results.secrets === undefined || recorded === undefined || recorded === use || use === 'own') return;
   throw new RecordedUseError(bundle.stack, recorded);
 }

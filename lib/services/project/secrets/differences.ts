@@ -29,7 +29,8 @@ const isSame = (a: StoredFile, b: StoredFile): boolean => Buffer.compare(a.conte
 function verbsOf<T>(before: ReadonlyMap<string, T>, after: ReadonlyMap<string, T>, same: (a: T, b: T) => boolean) {
   const names = [...new Set([...before.keys(), ...after.keys()])].toSorted(compareText);
   return names.flatMap((name): SecretFileChange['variables'] => {
-    const [old, fresh] = [before.get(name), after.get(name)];
+    const old = before.get(name);
+    const fresh = after.get(name);
     if (old === undefined) return [{ name, verb: 'added' }];
     if (fresh === undefined) return [{ name, verb: 'removed' }];
     return same(old, fresh) ? [] : [{ name, verb: 'changed' }];

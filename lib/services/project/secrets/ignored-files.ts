@@ -52,7 +52,8 @@ export async function keepIgnoredFiles(
       removedFiles(plan.before.services.find((one) => nameOf(one) === spec.Name)?.Spec ?? {}, spec),
     )
     .filter(({ key }) => skipped.every((one) => below(one, key) === undefined));
-  const [lost, doubtful] = [new Set<string>(), new Set<string>()];
+  const lost = new Set<string>();
+  const doubtful = new Set<string>();
   for (const [source, files] of Map.groupBy(removed, (one) => resolve(folder, one.source))) {
     const git = await (await inspect(source))?.git?.(folder);
     const ignored = await git?.ignored(files.map(({ path }) => path));
@@ -84,7 +85,8 @@ const kindOf = (path: string): string => posix.extname(path);
 const isKey = (path: string): boolean => looksSecret(path, new Uint8Array());
 /** What leaves a folder that the service still mounts. */
 function removedFiles(current: ServiceSpec, spec: ServiceSpec) {
-  const [had, gets] = [splitFiles(current).files, splitFiles(spec).files];
+  const had = splitFiles(current).files;
+  const gets = splitFiles(spec).files;
   const secrets = (containerOf(current).Secrets ?? []).map(fileOf);
   const mounts = deployedIn(current.Labels).toSorted((a, b) => b.target.length - a.target.length);
   const staying = deployedIn(spec.Labels).filter(({ kind }) => kind === 'files' || kind === 'empty');

@@ -40,7 +40,8 @@ export class SecretFiles {
     for (const { recipe } of bundle?.results.builds?.values() ?? []) {
       for (const secret of recipe.secrets) if ('file' in secret) this.onSecrets(secret.file, 'secret');
     }
-    const [folder, disk] = [folderOf(this.#options), diskOf(this.#options)];
+    const folder = folderOf(this.#options);
+    const disk = diskOf(this.#options);
     const named = (this.#options.envFiles ?? []).map((name) => resolve(name));
     return await Promise.all(
       [...this.#uses].map(async ([path, uses]) => {

@@ -45,7 +45,8 @@ export async function overlay(disk: LocalFileReader, folder: string, files: Stor
     read: async (path) => places.get(path)?.file.content ?? (await disk.read(path)),
     async inspect(given): Promise<LocalEntry | undefined> {
       const path = resolve(given);
-      const [place, inner] = [places.get(path), folders.get(path)];
+      const place = places.get(path);
+      const inner = folders.get(path);
       if (place !== undefined) {
         const { file, realPath } = place;
         return { kind: 'file', mode: file.mode, bytes: file.content.length, realPath, names: [], git: gitAt(path) };

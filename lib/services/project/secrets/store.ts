@@ -109,7 +109,8 @@ export async function writeChange(
   const seen = filesOf(newest);
   const changes = changesBetween(seen, apply(seen));
   const isSame = changes.length === 0 && (newest === undefined ? leaves : (newest.hasLeft ?? false) === leaves);
-  let [base, version] = [seen, Math.max(newest?.version ?? 0, record?.version ?? 0)];
+  let base = seen;
+  let version = Math.max(newest?.version ?? 0, record?.version ?? 0);
   for (let tries = 1; !isSame; tries += 1) {
     version += 1;
     const about = { version, by: operator.by, at: operator.clock.now(), hasLeft: leaves || undefined };

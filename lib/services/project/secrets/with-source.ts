@@ -47,7 +47,9 @@ export async function withStoredSecrets(
   of: string,
   newest: SecretsVersion,
 ): Promise<ComposeFiles> {
-  const [disk, folder, seen] = [diskOf(files), folderOf(files), new SecretFiles(files)];
+  const disk = diskOf(files);
+  const folder = folderOf(files);
+  const seen = new SecretFiles(files);
   const laid = await overlay(disk, folder, newest.files);
   const touched = new Set<string | undefined>();
   const read = (path: string) => {
@@ -110,7 +112,12 @@ function argumentLeaks({ results }: Bundle, files: readonly StoredFile[], shell:
     .filter(({ path, value }) => path[0] === 'build' && path[1] === 'args' && value !== undefined)
     .filter(({ name, value }) => stored.has(name) && (shell[name] === undefined || stored.get(name) === value))
     .map(({ name, service, place, path }) => ({
-      ...{ name, service, place, path: ['services', service, ...path], isOfBuild: true, isDoubtful: true },
+      name,
+      service,
+      place,
+      path: ['services', service, ...path],
+      isOfBuild: true,
+      isDoubtful: true,
       found: `gets the stored value of ${name}. The image's history keeps it, and every machine can read that`,
       remedy: '`build.secrets` with `RUN --mount=type=secret` for a secret',
       state: results.allowed?.includes(name) ? 'allowed' : 'new',
@@ -127,7 +134,8 @@ function withContents(
     const content = 'file' in secret ? storedAt(secret.file)?.content : undefined;
     if (content === undefined) return secret;
     if (!isUtf8(content) || content.includes(0)) {
-      const [found, remedy] = ["is a stored file that is no text, so a build can't get it", 'the file in Base64'];
+      const found = "is a stored file that is no text, so a build can't get it";
+      const remedy = 'the file in Base64';
       problems.add(build.place, ['services', build.owner, 'build', 'secrets'], secret.id, found, remedy);
     }
     return { id: secret.id, content: Buffer.from(content).toString() };

@@ -101,7 +101,8 @@ async function stopOnce(session: ManagerSession, request: StopRequest): Promise<
 
 /** Whether a service runs a release step of the stack, or one job or command for one of these services. */
 function isOffshoot({ Name, Labels }: ServiceSpec, stack: string, names: readonly string[]): boolean {
-  const [command, job] = [Labels?.[ONE_COMMAND_LABEL], Labels?.[RUN_LABEL]];
+  const command = Labels?.[ONE_COMMAND_LABEL];
+  const job = Labels?.[RUN_LABEL];
   if (command === undefined) return job !== undefined && names.includes(job);
   return command === stack || names.some((name) => Name?.startsWith(`${name.slice(0, 50)}-once-`));
 }

@@ -73,7 +73,8 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
     ...(change.endsTasks ? [`\`${flags}\` to the command`] : []),
   ];
   const consent = `If it may be lost, add ${ways.join(', or ')}`;
-  const [found, { command, effect }] = [`has ${risksInWords(risks)}`, wayToKeep(current, risks, cluster.volumes)];
+  const found = `has ${risksInWords(risks)}`;
+  const { command, effect } = wayToKeep(current, risks, cluster.volumes);
   if (!change.endsTasks || isRollback || !risks.some(({ isGuarded }) => isGuarded)) {
     return { warnings: [`${name} ${found}. Run ${command}, which ${effect}. ${consent}`] };
   }
@@ -121,7 +122,8 @@ export function judgeHostName(
 ): RuleResult {
   if (spec === undefined || !servesDisk(current) || !servesDisk(spec)) return {};
   const disks = outlineOf(current).mounts.filter(({ kind, isReadOnly }) => kind === 'disk' && !isReadOnly);
-  const [before, after] = [containerOf(current).Hostname, containerOf(spec).Hostname];
+  const before = containerOf(current).Hostname;
+  const after = containerOf(spec).Hostname;
   const used = hostNameInUse(
     change.tasks,
     disks.map(({ target }) => target),

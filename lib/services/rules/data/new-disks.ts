@@ -95,7 +95,8 @@ function judgeFormerFolder({ volume }: VolumeMount, { name }: PlannedService, co
   if (!results.origin?.isNamedByFolder || running.some((one) => isOfStack(one, stack))) return {};
   const { marks } = results.origin;
   const stacks = running.flatMap((one) => {
-    const [other, former] = [one.labels[STACK_LABEL], readMarks(one.labels[PROJECT_LABEL])];
+    const other = one.labels[STACK_LABEL];
+    const former = readMarks(one.labels[PROJECT_LABEL]);
     if (other === undefined || former === undefined || former.isNamed || former.computer !== marks.computer) return [];
     // Without Git, only the same service with the same volume shows the project.
     const isAlike = one.name === `${other}_${name}` && mountOf(one, `${other}_${shortName(volume, stack)}`);

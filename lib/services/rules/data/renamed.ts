@@ -38,7 +38,8 @@ function judgeKeptPaths(
     const volume = volumeFor(stack, former.name, path);
     const isItsPath = takesDiskOf(spec, former.current) || roots.some((root) => below(root, path) !== undefined);
     if (!isItsPath || used.includes(volume)) return [];
-    const [key, folder] = [shortName(volume, stack), deployedIn(spec.Labels).find(({ target }) => target === path)];
+    const key = shortName(volume, stack);
+    const folder = deployedIn(spec.Labels).find(({ target }) => target === path);
     const top = 'below the top-level `volumes`';
     const line = folder?.kind === 'files' ? `, and the line ${answerLine(folder.name, 'both')}` : '';
     return refusedUnlessSkipped(

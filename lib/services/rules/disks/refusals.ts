@@ -38,7 +38,8 @@ export function refusalsOf(service: WrittenService, decided: VolumeDecisions): r
 }
 
 function leavesDisk(service: WrittenService, disk: DiskMount): VolumeTrouble | undefined {
-  const [{ short, multiTaskConflict }, { volume, kind, isDisposable, isShared }] = [service, disk];
+  const { short, multiTaskConflict } = service;
+  const { volume, kind, isDisposable, isShared } = disk;
   const giveUp = `To give up the data, remove the service, and run \`everswarm volumes delete ${volume}\``;
   if (multiTaskConflict !== undefined) {
     if (isShared) return crowdedHome(service);

@@ -87,7 +87,8 @@ export const checkFirstStart: ServiceRule = ({ name, spec, current }) => {
   const row = FIRST_STARTS.find(({ server }) => kept.some((folder) => keepsDataIn(server, folder, service)));
   if (row === undefined) return {};
   const warnings = Object.entries(row.commands).flatMap(([ending, commandOf]) => {
-    const [old, fresh] = [settingOf(current, row, ending), settingOf(spec, row, ending)];
+    const old = settingOf(current, row, ending);
+    const fresh = settingOf(spec, row, ending);
     if (fresh === undefined || old?.value === fresh.value) return [];
     const [command, input] = commandOf(namesOf(row, current, spec));
     const effect = ending.includes('PASS') ? 'the old password stays valid, and any other fails' : 'nothing changes';
@@ -103,7 +104,8 @@ export const checkFirstStart: ServiceRule = ({ name, spec, current }) => {
 /** For `NAME_FILE`, the value is the name of the secret, which changes with its content. */
 function settingOf(spec: ServiceSpec, { prefixes }: FirstStart, ending: string) {
   for (const variable of prefixes.map((prefix) => `${prefix}${ending}`)) {
-    const [value, file] = [variableOf(spec, variable), variableOf(spec, `${variable}_FILE`)];
+    const value = variableOf(spec, variable);
+    const file = variableOf(spec, `${variable}_FILE`);
     if (value) return { variable, value, isFile: false };
     const secret = containerOf(spec).Secrets?.find((one) => posix.resolve('/run/secrets', fileOf(one)) === file);
     if (file) return { variable, value: secret?.SecretName ?? file, isFile: true };

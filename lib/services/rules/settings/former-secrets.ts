@@ -19,7 +19,8 @@ export function formerSecretWarnings(
   specs: { readonly former: ServiceSpec; readonly newer: ServiceSpec },
   { stack, known }: { readonly stack: string; readonly known: SwarmInventory | undefined },
 ): readonly string[] {
-  const [former, newer] = [containerOf(specs.former), containerOf(specs.newer)];
+  const former = containerOf(specs.former);
+  const newer = containerOf(specs.newer);
   // People store secrets under any name.
   const isStored = known !== undefined && recordedUse(known, stack) !== undefined;
   const variables = (former.Env ?? [])

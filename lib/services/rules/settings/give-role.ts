@@ -64,7 +64,9 @@ function sharedRole(role: string, { stack, known, results, planned, roles }: Rul
   const holders = known.services.filter(({ labels }) => labels[ROLE_LABEL] === role);
   if (holders.some(({ labels }) => labels[STACK_LABEL] === stack)) return [];
   const others = holders.flatMap(({ name, labels }) => {
-    const [other, marks, own] = [labels[STACK_LABEL], readMarks(labels[PROJECT_LABEL]), results.origin?.marks];
+    const other = labels[STACK_LABEL];
+    const marks = readMarks(labels[PROJECT_LABEL]);
+    const own = results.origin?.marks;
     const verdict = marks && own && compareMarks(marks, own);
     const isSame =
       verdict === 'same' || (verdict !== 'other' && planned.some((one) => name === `${other}_${one.name}`));

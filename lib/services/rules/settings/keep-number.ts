@@ -7,8 +7,10 @@ import type { ServiceRule } from '../rule.ts';
 
 /** Leaves the number of a service that follows CPU to the controller (docs/apps/replicas.md). */
 export const keepNumber: ServiceRule = ({ spec, current }) => {
-  const [had, gets] = [scalingOf(current), scalingOf(spec)];
-  const [present, declared] = [current && replicasOf(current), replicasOf(spec)];
+  const had = scalingOf(current);
+  const gets = scalingOf(spec);
+  const present = current && replicasOf(current);
+  const declared = replicasOf(spec);
   if (declared === undefined || (had === undefined && gets === undefined)) return {};
   const fixed = { min: declared, max: declared };
   if (gets === undefined) {

@@ -121,7 +121,8 @@ const NEAR = 3;
 function fillsGap(old: string, { around: [before, after] = ['', ''] }: ServiceUse): boolean {
   const text = `${EDGE}${bare(old)}${EDGE}`;
   if (text.includes(`${before}${after}`)) return false;
-  const [left, right] = [before.slice(-NEAR), after.slice(0, NEAR)];
+  const left = before.slice(-NEAR);
+  const right = after.slice(0, NEAR);
   const start = text.includes(before) ? text.indexOf(before) + before.length : text.indexOf(left) + left.length;
   return text.includes(left) && !text.startsWith(right, start) && text.includes(right, start);
 }

@@ -91,7 +91,8 @@ function judgeDatabase(
 
 /** Both sides hear of it, whichever deploys. */
 function dissentWarnings({ spec }: PlannedService, { planned, known, intent, stack }: RuleContext): string[] {
-  const [own, written] = [outlineOf(spec), planned.map((one) => outlineOf(one.spec))];
+  const own = outlineOf(spec);
+  const written = planned.map((one) => outlineOf(one.spec));
   const others = known.services
     .map(knownOutline)
     .filter((one) => !written.some(({ name }) => name === one.name) && !(intent.prune && isOfStack(one, stack)));

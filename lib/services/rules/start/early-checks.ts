@@ -36,7 +36,8 @@ function knowsPace(version = ''): boolean {
  * would have without early checks. Source: moby's daemon/health.go
  */
 function periodOf(spec: ServiceSpec, image: InspectedImage | undefined): number {
-  const [period, interval] = [settingOf(spec, image, 'StartPeriod'), settingOf(spec, image, 'Interval')];
+  const period = settingOf(spec, image, 'StartPeriod');
+  const interval = settingOf(spec, image, 'Interval');
   return period === LONG_START ? period : interval * Math.max(1, Math.ceil(period / interval));
 }
 
@@ -45,7 +46,8 @@ export const earlyChecks: ServiceDefault = {
   waitsFor: 'tasks',
   keep({ name, spec, current }, { evidence }) {
     if (checkOf(current).StartInterval !== EARLY || checkOf(spec).StartInterval) return spec;
-    const [image, period] = [evidence.images.get(name), checkOf(current).StartPeriod ?? 0];
+    const image = evidence.images.get(name);
+    const period = checkOf(current).StartPeriod ?? 0;
     const isSame = image ? periodOf(spec, image) === period : settingOf(spec, image, 'StartPeriod') <= period;
     return isSame ? withStart(spec, period, EARLY) : spec;
   },

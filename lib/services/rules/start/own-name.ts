@@ -51,7 +51,8 @@ export const ownName: ServiceDefault = {
   keep(service, { evidence }) {
     const { spec, current } = service;
     const image = evidence.images.get(service.name);
-    const [name, hostname] = [askedName(service, image), containerOf(current).Hostname ?? ''];
+    const name = askedName(service, image);
+    const hostname = containerOf(current).Hostname ?? '';
     const isNeeded = testOf(spec, image) === undefined ? namesOf(service).includes(hostname) : name === hostname;
     if (isNeeded && !containerOf(spec).Hostname) return withValue(spec, HOSTNAME, hostname);
     const changed = name === undefined ? spec : onLoopback(spec, name);
@@ -63,7 +64,8 @@ export const ownName: ServiceDefault = {
 function answerOwnName(service: PlannedService, { evidence }: RuleContext): RuleResult {
   const image = evidence.images.get(service.name);
   const { spec, current } = service;
-  const [name, hostname] = [askedName(service, image), containerOf(spec).Hostname];
+  const name = askedName(service, image);
+  const hostname = containerOf(spec).Hostname;
   if (name === undefined || name === hostname) return {};
   // Programs file their data under the host name.
   if (!hostname && !(current !== undefined && servesDisk(current))) {

@@ -15,7 +15,8 @@ import type { PlannedService, RuleContext } from '../rule.ts';
  * overrides the conflict.
  */
 export function conflictWithDisk({ name, spec }: PlannedService, context: RuleContext): VolumeTrouble | undefined {
-  const [several, shares] = [whyCrowded(spec), mayShare(outlineOf(spec))];
+  const several = whyCrowded(spec);
+  const shares = mayShare(outlineOf(spec));
   if (!shares && spec.Labels?.[REPLICA_LABELS.range] !== undefined) {
     return {
       found: `it has the label ${REPLICA_LABELS.range}, and a disk serves one task`,

@@ -88,7 +88,8 @@ export function objectProblems(
 
 function isSubnet(text: string, isStrict: boolean): boolean {
   const [, address = '', digits] = /^(.+)\/(\d{1,3})$/.exec(text) ?? [];
-  const [family, length] = [isIP(address), Number(digits)];
+  const family = isIP(address);
+  const length = Number(digits);
   if (family !== 4) return family === 6 && length <= 128;
   const number = address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
   return length <= 32 && (!isStrict || number % 2 ** (32 - length) === 0);

@@ -17,7 +17,8 @@ export function makeRoom(
   { known, nodes, before, cluster }: RuleContext,
 ): RuleResult {
   const { services, tasks = [] } = before;
-  const [scaling, number] = [scalingOf(spec), replicasOf(spec)];
+  const scaling = scalingOf(spec);
+  const number = replicasOf(spec);
   if (current === undefined || scaling === undefined || number === undefined) return {};
   if (!changes('tasks', { current, spec }, { known }) || mayGetMachine(spec, nodes, cluster.spec)) return {};
   const id = services.find((one) => nameOf(one) === nameOf({ Spec: current }))?.ID;

@@ -63,23 +63,29 @@ export function compareSpecs(
   to: ServiceSpec,
   networks: ReadonlyMap<string, string>,
 ): readonly SpecDifference[] {
-  const [had, gets] = [splitFiles(from), splitFiles(to)];
-  const [before, after] = [withNamedNetworks(had.rest, networks), withNamedNetworks(gets.rest, networks)];
+  const had = splitFiles(from);
+  const gets = splitFiles(to);
+  const before = withNamedNetworks(had.rest, networks);
+  const after = withNamedNetworks(gets.rest, networks);
   const differences: SpecDifference[] = [];
-  const [oldImage, newImage] = [imageOf(before), imageOf(after)];
+  const oldImage = imageOf(before);
+  const newImage = imageOf(after);
   // Without a digest, the registry did not answer. That is no reason to replace the containers.
   if (oldImage !== newImage && withoutDigest(oldImage) !== newImage) {
     differences.push({ what: 'image', ...imageChange(oldImage, newImage) });
   }
-  const [oldMode, newMode] = [modeOf(before), modeOf(after)];
+  const oldMode = modeOf(before);
+  const newMode = modeOf(after);
   if (oldMode !== newMode) differences.push({ what: 'mode', from: oldMode, to: newMode });
-  const [oldReplicas, newReplicas] = [replicasOf(before), replicasOf(after)];
+  const oldReplicas = replicasOf(before);
+  const newReplicas = replicasOf(after);
   if (oldReplicas !== undefined && newReplicas !== undefined && oldReplicas !== newReplicas) {
     differences.push({ what: 'replicas', from: `${oldReplicas}`, to: `${newReplicas}` });
   }
   differences.push(...variableChanges(before, after));
   differences.push(...fileChanges(had, gets), ...scheduleChanges(before, after));
-  const [old, fresh] = [flatten(withoutLock(before)), flatten(withoutLock(after))];
+  const old = flatten(withoutLock(before));
+  const fresh = flatten(withoutLock(after));
   const changed = [...new Set([...old.keys(), ...fresh.keys()])].filter(
     (path) => !isDeepStrictEqual(old.get(path), fresh.get(path)),
   );
@@ -104,14 +110,16 @@ export const NEWER_BUILD = 'a newer build of it';
 
 /** An image without its digest, unless only the digest differs. */
 function imageChange(from: string, to: string): Pick<SpecDifference, 'from' | 'to'> {
-  const [oldName, newName] = [withoutDigest(from), withoutDigest(to)];
+  const oldName = withoutDigest(from);
+  const newName = withoutDigest(to);
   if (oldName !== newName) return { from: oldName, to: newName };
   return { from: oldName, to: from === oldName ? 'the build that the registry has now' : NEWER_BUILD };
 }
 
 /** Names only, because a value can be a secret. */
 function variableChanges(from: ServiceSpec, to: ServiceSpec): readonly SpecDifference[] {
-  const [old, fresh] = [variablesOf(from), variablesOf(to)];
+  const old = variablesOf(from);
+  const fresh = variablesOf(to);
   return [...new Set([...old.keys(), ...fresh.keys()])]
     .filter((name) => old.get(name) !== fresh.get(name))
     .map((name) => {

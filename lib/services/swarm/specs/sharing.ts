@@ -43,7 +43,8 @@ export function dissentOf(own: ServiceOutline, others: readonly ServiceOutline[]
 
 /** Why a service has more tasks than a disk's home can take, e.g. `has 3 replicas`. */
 export function whyCrowded(spec: ServiceSpec, dissent?: DissentingWriter): string | undefined {
-  const [several, service] = [whySeveral(spec), outlineOf(spec)];
+  const several = whySeveral(spec);
+  const service = outlineOf(spec);
   const { Global, GlobalJob, Replicated } = spec.Mode ?? {};
   if (several === undefined || Global || GlobalJob || !service.mounts.some(({ isShared }) => isShared)) return several;
   const [unshared] = unsharedMounts(service);

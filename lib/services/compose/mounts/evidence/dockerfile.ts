@@ -184,7 +184,8 @@ function takenBy(instruction: string, all: readonly string[], variables: Values)
   if (!COPIES.test(instruction)) return [];
   const option = (name: string): string[] =>
     all.flatMap((word) => (word.startsWith(name) ? [expanded(word.slice(name.length), variables)] : []));
-  const [[context], excluded] = [option('--from='), option('--exclude=')];
+  const [context] = option('--from=');
+  const excluded = option('--exclude=');
   return wordsOf(instruction, all)
     .slice(0, -1)
     .map((word) => expanded(word, variables).replace(/\$(\w+|\{[^}]*\})/g, '**'))

@@ -27,7 +27,8 @@ export async function localDataOf(
     for (const { from, to, isCertain } of copiesInto(target, built)) {
       const own = (await survey(posix.join(built.context, from), files)).files;
       const others = own.filter(({ path, git, bytes }) => {
-        const [file, there] = [posix.join(from, path), posix.join(to, path === '' ? posix.basename(from) : path)];
+        const file = posix.join(from, path);
+        const there = posix.join(to, path === '' ? posix.basename(from) : path);
         if (git === 'tracked' || bytes === 0 || isPlaceholder(file) || ignored.ignores(file)) return false;
         const kind = evidentData(there);
         // Without Git, all files are new, also the settings that a person wrote.

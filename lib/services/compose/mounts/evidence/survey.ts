@@ -45,7 +45,8 @@ export async function survey(path: string, files: Pick<LocalFiles, 'inspect' | '
   const realOf = ({ realPath }: LocalEntry): string => below(normal(top.realPath), normal(realPath)) ?? '';
   const ignored = await git?.ignored([...entries.values()].map(realOf));
   const found = [...entries].map(([path, entry]): SurveyedFile => {
-    const [own, { mode, bytes }] = [realOf(entry), entry];
+    const own = realOf(entry);
+    const { mode, bytes } = entry;
     const state = git?.tracked.has(own) ? 'tracked' : ignored?.has(own) ? 'ignored' : 'new';
     return { path, mode, bytes, git: state, isScript: git?.tracked.get(own) === 'executable' };
   });

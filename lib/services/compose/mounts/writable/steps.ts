@@ -118,7 +118,8 @@ function withWaiting(
   if (service?.kind !== 'fields') return tree;
   const { place } = mount.entry;
   const until = (name: string, condition: string): [string, Tree] => [name, treeOf({ condition }, place)];
-  const [needs, labels] = [service.fields.get('depends_on'), service.fields.get('labels')];
+  const needs = service.fields.get('depends_on');
+  const labels = service.fields.get('labels');
   const own = needs?.kind === 'fields' ? fieldsOf(needs) : textsOf(needs).map((one) => until(one, 'service_started'));
   const label = [`${COPIED_LABEL_PREFIX}${mount.target}`, textTree(step.version, place)] as const;
   const waiting = withFields(service, {
