@@ -59,7 +59,7 @@ export interface OptionDefinition {
   readonly repeatable?: boolean;
   /** Whether only the habits of Docker's users need it. It works, and the help leaves it out. */
   readonly isHabit?: boolean;
-  /** Whether the option destroys something. */
+  /** Whether the option can delete or replace something. Then no typo is answered with it. */
   readonly destroys?: boolean;
 }
 

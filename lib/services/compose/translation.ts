@@ -13,7 +13,7 @@ export interface TranslationContext {
   readonly variables: Variables;
   /** What the earlier translations found. */
   readonly results: TranslationResults;
-  /** Whether the reader or one of them has said so. */
+  /** The reader or an earlier translation has found that earlier versions of Everswarm refused these files. */
   readonly wasRefused?: boolean;
 }
 

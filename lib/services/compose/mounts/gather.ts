@@ -21,7 +21,7 @@ export interface GatheredMounts extends MountFacts {
   readonly databases: ReadonlyMap<string, readonly string[]>;
   readonly project: ProjectTree;
   readonly projectFiles: ProjectFiles;
-  /** `LocalFiles.configs` */
+  /** The names of the Swarm's configs. */
   readonly configs: readonly string[];
 }
 

@@ -44,7 +44,7 @@ export interface ReadProject {
   readonly files: LocalFiles;
   /** The services that no chosen profile has. @default none */
   readonly inactive?: readonly string[];
-  /** See `TranslatedTree`. */
+  /** Earlier versions of Everswarm refused these files. */
   readonly wasRefused: boolean;
   /** @default this computer doesn't tell */
   readonly origin?: ProjectOrigin | undefined;

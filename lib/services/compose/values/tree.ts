@@ -84,7 +84,7 @@ export function oneOrMany(tree: Tree | undefined): readonly Tree[] {
   return tree.kind === 'list' ? tree.items : [tree];
 }
 
-/** The same for texts. */
+/** The texts of a field that takes a list, or one text alone. */
 export function textsOf(tree: Tree | undefined): readonly string[] {
   return oneOrMany(tree).flatMap((item) => textOf(item) ?? []);
 }

@@ -34,7 +34,7 @@ export async function readHousehold(operator: Operator, cluster: Cluster, volume
   return { ...householdOf(services, volume), steps: stepsBeside(services, volume) };
 }
 
-/** The copy steps that belong with this volume. */
+/** The migrations and the services with a release step, in the stacks that use this volume. */
 export function stepsBeside(all: SwarmInventory['services'], volume: string): NonNullable<ConnectedVolumes['steps']> {
   const users = all.filter(({ constraints }) => constraints.some((one) => followedVolume(one) === volume));
   return all

@@ -172,7 +172,7 @@ function isDefault(value: Json, path: string): boolean {
   return value === false || value === 0 || (Array.isArray(value) && value.length === 0);
 }
 
-/** The same for the objects in a list. */
+/** Removes the fields with default values, also from the objects in a list. */
 function compact(value: Json, path: string): Json {
   if (Array.isArray(value)) return value.map((item) => compact(item, path));
   if (!isObject(value)) return value;
