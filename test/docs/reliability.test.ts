@@ -42,6 +42,12 @@ describe('docs/reliability.md', () => {
     );
   });
 
+  it('has only guarantees that the code which keeps them cites', () => {
+    const cited = globSync('lib/**/*.ts', { cwd: ROOT }).flatMap(citationsIn);
+    const uncited = rules.filter((number) => !cited.some(({ rule }) => rule === number));
+    assert.deepEqual(uncited, [], 'Write `Safety N` into a comment of the code that keeps the guarantee.');
+  });
+
   it('keeps a test or a rule of the simulation in CI for each guarantee', () => {
     const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
     const inCi = globSync('test/**/*.test.ts', { cwd: ROOT }).filter((file) => runsIn('ci', file));

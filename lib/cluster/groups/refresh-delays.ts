@@ -20,7 +20,7 @@ export interface RefreshHold {
   readonly remedy: string;
 }
 
-/** Why a refresh of this group would cost local data; `undefined`: it would not. */
+/** Why a refresh of this group would cost local data (Safety 24); `undefined`: it would not. */
 export function refreshRefusal(cluster: Cluster, { name, spec }: Group): RefreshHold | undefined {
   const machines = cluster.instances.filter((one) => one.group === name && isLive(one));
   const reason = spec.flavor === 'vanilla' || machines.length === 0 ? undefined : localDataRefusal(cluster, machines);

@@ -52,7 +52,7 @@ function hasUnhealthyServices(cluster: Cluster, instance: InstanceSeen): boolean
 
 /**
  * True if the machine must be replaced now. A paused rollout keeps outdated machines, and a shared fault keeps those with
- * unhealthy services. While the declared configuration is unbuildable, only repairs continue.
+ * unhealthy services. While the declared configuration is unbuildable, only repairs continue (Safety 38).
  */
 export function isReplacementDue(cluster: Cluster, machine: Member): boolean {
   const { group, instance } = machine;

@@ -60,7 +60,10 @@ interface Judged {
   readonly isPassing?: boolean;
 }
 
-/** Decides which services are down from now on, and which are back. */
+/**
+ * Decides which services are down from now on, and which are back.
+ * Safety 25: people hear each of the two once.
+ */
 export function judgeServices(before: readonly WatchedService[], check: ServicesCheck): ServicesVerdict {
   const listed = new Map(check.list.services.map((one) => [one.name, one]));
   const known = new Map(before.map((one) => [one.name, one]));

@@ -85,6 +85,7 @@ export type Convergence =
  * It is level-based: the event that woke it doesn't matter. The lease lets only one convergence act at a time. Every
  * wake-up first raises a counter, and the owner keeps the lease until it has seen the newest count. So none is lost.
  *
+ * Safety 15: the schedule wakes it every minute, so the repairs continue until the cluster is whole.
  * @param remaining milliseconds until Lambda kills the invocation
  * @throws the last error after several failed passes in a row, so that Lambda retries the invocation
  */

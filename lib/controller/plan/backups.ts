@@ -53,6 +53,7 @@ export function planBackups(cluster: Cluster, draft: Draft): void {
 /**
  * Deletes the snapshots of releases that the last check has recorded as expired, when nothing else is to do. Those of a
  * volume whose disk is missing or damaged stay, because they may have its last data.
+ * Safety 23: the controller deletes no other snapshot.
  */
 export function planExpiry(cluster: Cluster, draft: Draft): void {
   const { records, disks } = cluster;

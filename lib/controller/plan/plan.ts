@@ -77,6 +77,8 @@ const ROLLOUT_GATES: readonly ((cluster: Cluster, plan: Plan) => Plan)[] = [
  *
  * `draft.side` marks the steps that the repair of a machine doesn't need. The plan leaves such work out if it lacks a
  * record (`scope.ts`), or if one of its steps throws.
+ *
+ * Safety 16: each step acts only on a gap, so observing a whole cluster changes nothing in it.
  */
 export function plan(input: PlanInput): Plan {
   const cluster = input instanceof Cluster ? input : new Cluster(input);

@@ -12,6 +12,7 @@ import type { SpecProblems } from './problems.ts';
 
 /**
  * Turns the plain data of `swarm.yaml` into a spec. `problems` may already have entries.
+ * Safety 10: it refuses a bad spec with all its errors.
  * @param loaded the flavors of each group, as they were just read; `undefined` for a stored spec. That one must open, even
  * if a newer check would refuse it in a file @throws SpecError
  */

@@ -17,6 +17,7 @@ import { reportUnseen } from './unseen.ts';
  * Has the load balancer lead requests to the services that have an address, and to the managers that work. If AWS doesn't
  * answer about it, nothing changes. A service whose targets are unknown stays as it is. Only what has the cluster's tag
  * is observed, so nothing else is ever changed.
+ * Safety 20: it keeps no rule for a service that is gone, and no target that is not a manager.
  */
 export function planAddresses(cluster: Cluster, draft: Draft): void {
   const { balancer } = cluster.observation;

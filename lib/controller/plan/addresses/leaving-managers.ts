@@ -18,6 +18,7 @@ const MAY_PASS: readonly HeldSymptom[] = ['unreachable', 'engine-down'];
  * can still get requests for a minute. The work continues all the same two minutes after the deregistration. It waits
  * longer for the deregistration itself, but only while all managers are healthy, so that it blocks no repair.
  * The only manager doesn't wait: no other one takes its requests, so each second would only add to its outage.
+ * Safety 20: a manager gets no new requests when it leaves.
  */
 export function requestsFirst(cluster: Cluster, plan: Plan): Plan {
   const { balancer } = cluster.observation;

@@ -38,7 +38,11 @@ export function toAttach(cluster: Cluster, disk: EbsVolumeSeen, machine: Instanc
   return act(what, { kind: 'attachDisk', diskId: id, instanceId: machine.id, device });
 }
 
-/** The next step towards a disk that no machine has. It is never forced. @returns `undefined` if none has it */
+/**
+ * The next step towards a disk that no machine has.
+ * Safety 23: the controller never forces a disk off a machine.
+ * @returns `undefined` if none has it
+ */
 export function toDetach(cluster: Cluster, disk: EbsVolumeSeen): NextDiskStep | undefined {
   const { id, attachedTo, attachment, state } = disk;
   if (attachedTo === undefined) {

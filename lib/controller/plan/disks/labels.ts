@@ -12,6 +12,7 @@ import { holderOf } from './attachments.ts';
 /**
  * Labels the node of each home that offers its disk, so that the services start there. Only the record takes a label away:
  * a home that is silent keeps its services (Safety 7).
+ * Safety 21: without the label, a service waits instead of starting with an empty volume.
  * @param served names of the volumes whose homes offer their disks now
  */
 export function planDiskLabels(

@@ -27,7 +27,7 @@ export function toServe(cluster: Cluster, disk: Disk): NextDiskStep | undefined 
   return record.state === 'blank' ? recordAs({ ...record, state: 'used' }, 'its disk is formatted') : undefined;
 }
 
-/** A missing disk is never replaced by an empty one. EC2 lists a new one late, so this begins as a wait. */
+/** A missing disk is never replaced by an empty one (Safety 21). EC2 lists a new one late, so this begins as a wait. */
 export function withoutDisk({ volume, diskId }: DiskRecord, seen: EbsVolumeSeen | undefined): NextDiskStep {
   const restore = `run \`everswarm volumes restore ${volume}\``;
   if (seen !== undefined) return hold(`EC2 reports its disk ${seen.id} in state "error"; ${restore}`);

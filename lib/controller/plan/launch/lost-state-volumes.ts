@@ -23,6 +23,7 @@ interface WithoutStateVolume extends LogicalIdOfGroup {
  * others have its state. Several missing volumes at once suggest an error of ours, so the controller replaces none,
  * unless a recovery has given them up.
  * Without a quorum a person must decide about a manager's state.
+ * Safety 14: a blank volume never takes the place of state that the other managers lack.
  */
 export function planLostStateVolume(cluster: Cluster, draft: Draft, target: WithoutStateVolume): void {
   const { logicalId, zone, stale, group } = target;

@@ -137,7 +137,10 @@ function handOver({ managers, swarm, now }: ClusterWithQuorum, draft: Draft, { g
   draft.act({ kind: 'demoteNode', nodeId: leader.id, via: successor, reason });
 }
 
-/** Replaces workers and machines outside the Swarm that have logical IDs. */
+/**
+ * Replaces workers and machines outside the Swarm that have logical IDs.
+ * Safety 19: a member of an ensemble leaves only while all others work.
+ */
 function rollOthers(cluster: ClusterWithQuorum, draft: Draft, { group, old }: Rolling): void {
   const own = cluster.machines.filter((machine) => machine.group === group);
   const isHealthy = ({ instance, isUsable: complete }: Machine) => complete && cluster.healthy.has(instance.id);

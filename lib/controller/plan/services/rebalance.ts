@@ -23,7 +23,7 @@ interface Place {
  * where they are. One service at a time, only while the whole cluster is healthy and no service changes.
  *
  * Only a machine that is newer than the last change of a service is a reason to restart it. So a restart that does not
- * help is not repeated.
+ * help is not repeated (Safety 16).
  */
 export function rebalance(cluster: ClusterWithQuorum, draft: Draft): void {
   const { services, via } = cluster.swarm;

@@ -28,7 +28,7 @@ interface Threatened {
  * running tasks before others run. So the controller pauses the node, which then gets no new tasks, and restarts the
  * service. Docker starts the new tasks on other machines before it stops the old ones. Then the controller drains the
  * node. If the new tasks don't run in time, it drains the node without them. It changes no settings of a service, so a
- * crash leaves nothing to restore.
+ * crash leaves nothing to restore. This keeps Safety 18.
  */
 export function successorsFirst(cluster: Cluster, given: Plan): Plan {
   if (drainedBy(given).length === 0 || !hasQuorum(cluster)) return given;

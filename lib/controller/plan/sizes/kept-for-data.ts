@@ -21,6 +21,7 @@ export function hasRisks(cluster: Cluster): boolean {
 
 /**
  * The groups that keep machines only because of local data.
+ * Safety 24: shrinking ends no machine with such data.
  * @param spare the machines that can leave
  * @param regardless those that could leave if no machine had local data
  */

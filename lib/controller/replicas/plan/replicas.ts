@@ -25,7 +25,10 @@ const SETTLING = 60_000;
 /** A new figure alone is stored only if it differs by this many points, and the last one is this old. */
 const NEWS = { points: 5, after: 15 * 60_000 };
 
-/** Decides the replicas of each service with the labels. */
+/**
+ * Decides the replicas of each service with the labels.
+ * Safety 27: they stay in their range, and never change during an update.
+ */
 export function planReplicas(before: ScalingRecord | undefined, readings: ReplicaReadings): ReplicaPlan {
   const known = new Map(before?.services.map((one) => [one.id, one]));
   const { list, now } = readings;
