@@ -4,6 +4,7 @@ import type { ServiceLogReader } from '../aws/service-logs.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Mask } from '../base/text/mask.ts';
 import type { RestoredTable } from '../infra/custom-resources/cluster/update/restore-table.ts';
+import type { LocalFiles } from '../services/compose/local-files.ts';
 import type { OriginMarks } from '../services/compose/read/origin.ts';
 import type { LocalDocker } from '../services/model/local-docker.ts';
 import type { RequestPage } from '../services/model/page.ts';
@@ -41,6 +42,8 @@ export interface CliWorld {
   readonly endpoint: string | undefined;
   /** `lib/base/read-if-present.ts` */
   readFile(path: string, folder?: string): Promise<Uint8Array | undefined>;
+  /** Describes a file or a folder of a project. @default `lib/cli/system/inspect-local.ts` */
+  readonly inspect?: LocalFiles['inspect'];
   /** `lib/cli/system/ask-git.ts`. @default nothing tells one project from another */
   readonly marksOf?: (folder: string) => Promise<OriginMarks>;
   /** `lib/cli/system/ask-git.ts`. @default no release names its commit */

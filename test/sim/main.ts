@@ -4,7 +4,6 @@ import { runCampaign } from './campaign.ts';
 import { reportOf } from './campaign-report.ts';
 import { attackDeploys } from './deploys/reports.ts';
 import { huntAll } from './planted/hunt-all.ts';
-import { attackReleases } from './releases/campaign.ts';
 import { shrink } from './shrink.ts';
 import { simulate } from './simulate.ts';
 
@@ -18,7 +17,8 @@ npm run sim -- --jobs …                                                give ev
 npm run sim -- --outages …                                             give every seed one manager
 npm run sim -- --side …                                                give every seed side faults that never end
 npm run sim -- --planted [name] [--seeds 1000]                         check that it finds the planted bugs, or one
-npm run sim -- --deploys [--seeds 1000 | --seed 17 | --planted]        attack \`deploy\` instead of the controller
+npm run sim -- --deploys [--seeds 1000 | --seed 17] [--every-write]    attack \`deploy\` instead of the controller
+npm run sim -- --deploys --planted                                     check that it finds the planted bugs of \`deploy\`
 npm run sim -- --releases [--seeds 1000 | --seed 17] [--every-write]   attack releases and rollbacks
 npm run sim -- --releases --earlier <clone of a9102698>                check that it finds the faults of that version`;
 
@@ -123,7 +123,7 @@ async function deploys(): Promise<number> {
     everyWrite: values['every-write'],
     earlier: values.earlier,
   };
-  const { report, isGood } = await (values.releases ? attackReleases : attackDeploys)(choice);
+  const { report, isGood } = await attackDeploys({ ...choice, stories: values.releases ? 'releases' : 'deploys' });
   await print(report);
   return isGood ? 0 : 1;
 }

@@ -16,8 +16,15 @@ const LIKELY_SEEDS: Readonly<Record<string, number>> = {
 };
 
 describe('the simulation of deploy', () => {
-  it('loses no write without a word: seeds 21 to 150', async () => {
-    assert.deepEqual((await runSeeds({ from: 21, seeds: 130 })).failures, []);
+  it('loses no write without a word: seeds 7 to 150', async () => {
+    assert.deepEqual((await runSeeds({ stories: 'deploys', from: 7, seeds: 144 })).failures, []);
+  });
+
+  it('gives the same timeline for the same seed, and another one for another seed', async () => {
+    const timelineOf = async (from: number) => (await runSeeds({ stories: 'deploys', from, seeds: 1 })).timeline;
+    const timeline = await timelineOf(3);
+    assert.equal(await timelineOf(3), timeline);
+    assert.notEqual(await timelineOf(4), timeline);
   });
 
   for (const bug of PLANTED_BUGS) {

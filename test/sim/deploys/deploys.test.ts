@@ -1,22 +1,42 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { runSeeds } from './campaign.ts';
-import { simulateDeploys } from './simulate.ts';
+import { NOTES } from './scripts/script.ts';
+import { deploy, story } from './scripts/stories.ts';
 
 /** A sample. `npm run sim -- --deploys` runs any number. */
-const SEEDS = 20;
+const SEEDS = 6;
 
 describe('the simulation of deploy', () => {
   it(`loses no write without a word: seeds 1 to ${SEEDS}`, async () => {
-    const { failures, counts } = await runSeeds({ from: 1, seeds: SEEDS });
+    const { failures, counts } = await runSeeds({ stories: 'deploys', from: 1, seeds: SEEDS });
     assert.deepEqual(failures, []);
-    const cases = ['harmless deployments', 'unchanged files', 'refusals ended by a remedy', 'losses excused by --skip'];
+    const cases = [
+      'harmless deployments',
+      'unchanged files',
+      'refusals ended by a remedy',
+      'losses excused by --skip',
+      'deployments cut',
+    ];
     for (const what of cases) assert.ok(counts.has(what), `no seed has ${what}`);
   });
+});
 
-  it('gives the same timeline for the same seed, and another one for another seed', async () => {
-    const { timeline } = await simulateDeploys(3);
-    assert.deepEqual((await simulateDeploys(3)).timeline, timeline);
-    assert.notDeepEqual((await simulateDeploys(4)).timeline, timeline);
+describe('a changed mount and a killed command', () => {
+  const before = { number: 2, notes: [NOTES] };
+  const renamed = { number: 3, notes: [{ ...NOTES, source: 'papers' }] };
+  const killedAfter = (after: number) =>
+    deploy(renamed, '--skip shop_notes', { fault: { kind: 'killed', after }, pause: 60 });
+
+  it('needs the consent again if the service still has its former disk', async () => {
+    const { exits, said } = await story([deploy(before), killedAfter(2), 'deploy shop']);
+    assert.deepEqual(exits, [0, 'killed', 2]);
+    assert.match(said(-1), /--skip shop_notes/);
+  });
+
+  it('guards what the service has written to its new disk since then', async () => {
+    const { exits, said } = await story([deploy(before), killedAfter(6), deploy(before)]);
+    assert.deepEqual(exits, [0, 'killed', 2]);
+    assert.match(said(-1), /--skip shop_papers/);
   });
 });

@@ -1,21 +1,21 @@
 import type { InspectedImage } from '../../../lib/services/compose/mounts/evidence/image.ts';
 import { evidentData } from '../../../lib/services/compose/mounts/evidence/signs.ts';
-import type { ServiceSpec } from '../../../lib/services/docker/service-spec.ts';
-import { withValue } from '../../../lib/services/docker/service-spec.ts';
+import { CONTAINER, HOSTNAME, type ServiceSpec, withValue } from '../../../lib/services/docker/service-spec.ts';
 import type { ContainerSeen, MountedFile } from '../../../lib/services/swarm/answers.ts';
-import type { AskEngines } from '../../../lib/services/swarm/look.ts';
 import { withAny } from '../../lib/services/json-paths.ts';
+import type { look } from './model/look.ts';
+import { editingStory } from './people/play.ts';
+import type { Rule } from './rules/findings.ts';
 import {
-  type Command,
+  changedAnswers,
+  changedPlans,
   changedSpecs,
-  HOSTNAME,
   type Seams,
   WITHOUT_HOST_NAMES,
   WITHOUT_ORIGIN,
   WITHOUT_RIVALS,
 } from './seams.ts';
-import { simulateDeploys } from './simulate.ts';
-import type { Rule } from './world.ts';
+import { simulate } from './simulate.ts';
 
 /** A bug that is put in on purpose, to prove that the simulation can find it. */
 export interface PlantedBug {
@@ -24,20 +24,16 @@ export interface PlantedBug {
   readonly seams: Seams;
 }
 
-function changedLook(change: (real: AskEngines) => AskEngines, only?: Command): Seams {
-  return {
-    options: (real, command) =>
-      real.look && command === (only ?? command) ? { ...real, look: change(real.look) } : real,
-  };
+type LookAnswer = ReturnType<typeof look>;
+
+function changedEach<T>(all: Readonly<Record<string, T>>, change: (seen: T) => Partial<T>) {
+  return Object.fromEntries(Object.entries(all).map(([key, seen]) => [key, { ...seen, ...change(seen) }]));
 }
 
-function changedContainers(change: (seen: ContainerSeen) => Partial<ContainerSeen>, only?: Command): Seams {
-  return changedLook(
-    (real) => async (questions) => {
-      const { images, containers } = await real(questions);
-      return { images, containers: new Map([...containers].map(([id, seen]) => [id, { ...seen, ...change(seen) }])) };
-    },
-    only,
+/** @param only a word of the commands that have the bug @default all have it */
+function changedContainers(change: (seen: ContainerSeen) => Partial<ContainerSeen>, only?: string): Seams {
+  return changedAnswers<LookAnswer>('look', (real, { words }) =>
+    only === undefined || words.includes(only) ? { ...real, containers: changedEach(real.containers, change) } : real,
   );
 }
 
@@ -48,34 +44,25 @@ function changedMounted(change: (one: MountedFile) => MountedFile[]): Seams {
 }
 
 function changedImages(change: Partial<InspectedImage>): Seams {
-  return changedLook((real) => async (questions) => {
-    const { images, containers } = await real(questions);
-    return { containers, images: new Map([...images].map(([name, seen]) => [name, { ...seen, ...change }])) };
-  });
+  return changedAnswers<LookAnswer>('look', (real) => ({ ...real, images: changedEach(real.images, () => change) }));
 }
 
-function consentsToAllDisks(only: Command): Seams {
-  return {
-    options: (real, command) =>
-      command === only ? { ...real, skip: [...(real.volumes?.records.keys() ?? [])] } : real,
-  };
+const blindIn = (word: string): Seams => changedContainers(() => ({ unnamed: {}, own: [], mounted: {} }), word);
+
+function consentsToAllDisks(verb: string): Seams {
+  return { words: (real, disks) => (real[0] === verb ? [...real, ...disks.flatMap((one) => ['--skip', one])] : real) };
 }
 
 function withoutWarnings(words: string): Seams {
-  return { plan: (real) => ({ ...real, warnings: real.warnings.filter((one) => !one.includes(words)) }) };
+  return { line: (real) => (real.startsWith('warning:') && real.includes(words) ? '' : real) };
 }
 
-const PRUNE_IS_BLIND: Seams = {
-  options: (real, command) => (real.prune && command === 'deploy' ? { ...real, look: undefined } : real),
+const SHALLOW_IS_OTHER: Seams = {
+  marks: (real) => (real.roots?.length ? real : { path: '/', names: ['ci/checkout'], roots: ['newest'] }),
 };
 
-const SHALLOW_IS_OTHER: Seams = {
-  bundle(real) {
-    const { origin } = real.results;
-    if (origin === undefined || origin.marks.roots?.length) return real;
-    const marks = { path: '/', names: ['ci/checkout'], roots: ['newest'] };
-    return { ...real, results: { ...real.results, origin: { ...origin, marks } } };
-  },
+const SKIP_IS_IGNORED: Seams = {
+  words: (real) => real.filter((word, index) => word !== '--skip' && real[index - 1] !== '--skip'),
 };
 
 const LOGS_ARE_DATA = changedContainers(({ own }) => ({
@@ -83,15 +70,11 @@ const LOGS_ARE_DATA = changedContainers(({ own }) => ({
 }));
 
 /** A default that comes without a reason for new tasks. */
-const EAGER_DEFAULT: Seams = {
-  answer: (real) => (request) => {
-    const answer = real(request);
-    if (request.action !== 'plan' || !('writes' in answer) || !Array.isArray(answer.writes)) return answer;
-    const named = (one: { body: ServiceSpec; current?: object }) =>
-      one.current === undefined ? one : { ...one, body: withAny(one.body, [...HOSTNAME.slice(0, -1), 'Init'], true) };
-    return { ...answer, writes: answer.writes.map(named) };
-  },
-};
+const EAGER_DEFAULT = changedPlans((plan) => {
+  const withDefault = (one: { body?: ServiceSpec; current?: object }) =>
+    one.current === undefined ? one : { ...one, body: withAny(one.body ?? {}, [...CONTAINER, 'Init'], true) };
+  return { ...plan, writes: plan.writes.map(withDefault) };
+});
 
 const hasSharedVolume = (spec: unknown): boolean => JSON.stringify(spec).includes('"everswarm.data":"shared"');
 
@@ -132,12 +115,9 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     'the look misses data below a new mount',
     changedContainers(() => ({ filled: [] })),
   ),
-  lost(
-    'a rollback does not look',
-    changedContainers(() => ({ unnamed: {}, own: [], mounted: {} }), 'rollback'),
-  ),
+  lost('a rollback does not look', blindIn('rollback')),
   lost('no image has a VOLUME', changedImages({ volumes: [] })),
-  lost('--prune does not look', PRUNE_IS_BLIND),
+  lost('--prune does not look', blindIn('--prune')),
   lost('a silent machine gets no warning', withoutWarnings('did not answer')),
   lost('a disk moves without a warning', withoutWarnings('finds the data of')),
   lost(
@@ -153,19 +133,20 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   { name: 'a running service gets a new default', caughtBy: 'unchanged', seams: EAGER_DEFAULT },
   { name: 'a new service with a disk gets no host name', caughtBy: 'false-alarm', seams: WITHOUT_HOST_NAMES },
   { name: 'logs count as data', caughtBy: 'false-alarm', seams: LOGS_ARE_DATA },
-  { name: '--skip has no effect', caughtBy: 'remedy', seams: { options: (real) => ({ ...real, skip: [] }) } },
+  { name: '--skip has no effect', caughtBy: 'remedy', seams: SKIP_IS_IGNORED },
   {
     name: 'a remedy names the wrong volume',
     caughtBy: 'remedy',
-    seams: { refusal: (text) => text.replace(/(?<=\{ name: )shop_/, '') },
+    seams: { line: (text) => text.replace(/(?<=\{ name: )shop_/, '') },
   },
 ];
 
 /** @returns the first seed that breaks the bug's rule, and none without the bug */
 export async function hunt(bug: PlantedBug, { from = 1, seeds }: { from?: number; seeds: number }) {
   for (let seed = from; seed < from + seeds; seed++) {
-    const { violation } = await simulateDeploys(seed, bug.seams);
-    if (violation?.rule === bug.caughtBy && (await simulateDeploys(seed)).violation === undefined) return seed;
+    const { findings } = await simulate(editingStory(seed), { seams: bug.seams });
+    if (!findings.broken.has(bug.caughtBy)) continue;
+    if ((await simulate(editingStory(seed))).findings.broken.size === 0) return seed;
   }
   return undefined;
 }

@@ -1,12 +1,13 @@
-import { runSeeds, violationInWords } from './campaign.ts';
+import { runSeeds, type SeedRange } from './campaign.ts';
+import { earlierProduct } from './earlier-product.ts';
 import { hunt, PLANTED_BUGS } from './planted.ts';
-import { simulateDeploys } from './simulate.ts';
 
-interface Choice {
-  readonly from: number;
-  readonly seeds: number;
+interface Choice extends SeedRange {
+  /** Runs only this one, and prints its timeline. */
   readonly seed: number | undefined;
   readonly planted: boolean;
+  /** A clone of a9102698, whose command line is attacked instead. */
+  readonly earlier: string | undefined;
 }
 
 interface Report {
@@ -14,23 +15,17 @@ interface Report {
   readonly isGood: boolean;
 }
 
-/** `npm run sim -- --deploys` */
-export function attackDeploys(choice: Choice): Promise<Report> {
-  if (choice.planted) return huntAll(choice);
-  return choice.seed === undefined ? campaign(choice) : replay(choice.seed);
-}
-
-async function replay(seed: number): Promise<Report> {
-  const result = await simulateDeploys(seed);
-  const end = `seed ${seed}: ${violationInWords(result) ?? 'no violation'}`;
-  return { report: [...result.timeline, end].join('\n'), isGood: result.violation === undefined };
-}
-
-async function campaign(choice: Choice): Promise<Report> {
-  const { failures, counts } = await runSeeds(choice);
+/** `npm run sim -- --deploys` and `--releases` */
+export async function attackDeploys(choice: Choice): Promise<Report> {
+  const { seed, planted, earlier, stories } = choice;
+  if (planted && stories === 'deploys') return await huntAll(choice);
+  const range = seed === undefined ? choice : { ...choice, from: seed, seeds: 1 };
+  const product = earlier === undefined ? undefined : await earlierProduct(earlier);
+  const { failures, counts, timeline } = await runSeeds(range, { product });
   const table = [...counts.keys()].sort().map((what) => `${`${counts.get(what)}`.padStart(7)}  ${what}`);
-  const end = `${choice.seeds} seeds from ${choice.from}: ${failures.length} failed`;
-  return { report: [...table, ...failures, end].join('\n'), isGood: failures.length === 0 };
+  const end = `${range.seeds} seeds from ${range.from}: ${failures.length} violations`;
+  const lines = [...(seed === undefined ? [] : [timeline]), ...table, ...failures, end];
+  return { report: lines.join('\n'), isGood: failures.length === 0 };
 }
 
 async function huntAll(choice: Choice): Promise<Report> {

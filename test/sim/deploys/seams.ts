@@ -1,69 +1,101 @@
-import type { Bundle } from '../../../lib/services/compose/bundle.ts';
-import { type ServiceSpec, withValue } from '../../../lib/services/docker/service-spec.ts';
-import type { StackPlan } from '../../../lib/services/model/stack-plan.ts';
-import { KNOWN } from '../../../lib/services/swarm/answers.ts';
-import { textAt } from '../../lib/services/json-paths.ts';
-import type { InputChoices } from '../../lib/services/plan-input.ts';
-import type { Answer } from './model/manager.ts';
+import * as z from 'zod';
+import {
+  CONTAINER,
+  containerOf,
+  HOSTNAME,
+  SERVICE_SPEC,
+  type ServiceSpec,
+  withValue,
+} from '../../../lib/services/docker/service-spec.ts';
+import type { Request } from '../../lib/services/release/managers.ts';
+import type { Command } from './command.ts';
+import { APPLY, type Manager } from './model/manager.ts';
 import { NAMESPACE } from './model/stack-deploy.ts';
+import type { MarksChange } from './people/laptop.ts';
 
-export type Command = 'deploy' | 'rollback' | 'keep';
+type Answer = (request: Request) => object;
+type Plan = ReturnType<Manager['plan']>;
 
-/** Where a planted bug or an older release differs from the product, which has no switches for them. */
+/** Where a planted bug or an older release differs from the product. That has no switches, so they lie at its edges. */
 export interface Seams {
-  bundle?(real: Bundle): Bundle;
-  options?(real: InputChoices, command: Command): InputChoices;
-  answer?(real: Answer): Answer;
-  plan?(real: StackPlan): StackPlan;
-  /** Changes the text of a refusal. */
-  refusal?(real: string): string;
+  /** What it reads of the typed words. @param disks all volumes that have one */
+  words?(real: readonly string[], disks: readonly string[]): readonly string[];
+  /** What it learns from Git. */
+  readonly marks?: MarksChange;
+  /** What it sends to machines, and gets from them. */
+  answer?(real: Answer, command: Command): Answer;
+  /** What it prints. */
+  line?(real: string): string;
 }
 
-export const HOSTNAME = ['TaskTemplate', 'ContainerSpec', 'Hostname'] as const;
-
-export function changedSpecs(change: (spec: ServiceSpec, name: string) => ServiceSpec): Required<Pick<Seams, 'plan'>> {
+/** Changes the answers to one action. @param change gets what the model answers to that action */
+export function changedAnswers<T extends object>(action: string, change: (real: T, command: Command) => object): Seams {
   return {
-    plan: (real) => ({
-      ...real,
-      changes: real.changes.map((one) => ({ ...one, spec: one.spec && change(one.spec, one.name) })),
-    }),
+    answer: (real, command) => (request) => {
+      const answer = real(request);
+      return request.action === action && !('overtaken' in answer) ? change(answer as T, command) : answer;
+    },
   };
 }
 
-export const WITHOUT_ORIGIN: Seams = {
-  bundle: ({ results: { origin: _, ...results }, ...real }) => ({ ...real, results }),
-};
+export const changedPlans = (change: (real: Plan, command: Command) => object) => changedAnswers('plan', change);
+
+/** Changes the specs that a release writes. */
+export function changedSpecs(change: (spec: ServiceSpec) => ServiceSpec): Seams {
+  return {
+    answer: (real) => (request) => {
+      if (request.action !== 'apply') return real(request);
+      const specs = Object.entries(APPLY.parse(request).specs).map(([id, spec]) => [id, change(spec)]);
+      return real({ ...request, specs: Object.fromEntries(specs) });
+    },
+  };
+}
+
+export const WITHOUT_ORIGIN: Seams = { marks: () => undefined };
 
 /** No service gets a host name, unless its file has one. */
-export const WITHOUT_HOST_NAMES = changedSpecs((spec, name) =>
-  textAt(spec, ...HOSTNAME) === name ? withValue(spec, HOSTNAME, undefined) : spec,
+export const WITHOUT_HOST_NAMES = changedSpecs((spec) =>
+  spec.Name?.endsWith(`_${containerOf(spec).Hostname}`) ? withValue(spec, HOSTNAME, undefined) : spec,
 );
 
 /** The plan takes the mounts of other stacks for read-only. */
-export const WITHOUT_RIVALS: Seams = {
-  answer: (real) => (request) => {
-    const answer = real(request);
-    if (request.action !== 'plan' || !('known' in answer)) return answer;
-    const known = KNOWN.parse(answer.known);
-    const services = known.services.map((one) => {
-      const mounts = one.mounts.map((mount) => ({ ...Object(mount), ReadOnly: true }));
-      return one.labels[NAMESPACE] === request['stack'] ? one : { ...one, mounts };
-    });
-    return { ...answer, known: { ...known, services } };
-  },
-};
+export const WITHOUT_RIVALS = changedPlans((plan, { stack }) => {
+  const services = plan.known.services.map((one) => {
+    const mounts = one.mounts.map((mount) => ({ ...mount, ReadOnly: true }));
+    return one.labels?.[NAMESPACE] === stack ? one : { ...one, mounts };
+  });
+  return { ...plan, known: { ...plan.known, services } };
+});
 
-const BEFORE_GUARDS: Seams = {
-  ...WITHOUT_ORIGIN,
-  ...WITHOUT_RIVALS,
-  options: (real) => ({ ...real, look: undefined }),
-  plan: (real) =>
-    changedSpecs((spec) => withValue(spec, ['TaskTemplate', 'ContainerSpec', 'Healthcheck'], undefined)).plan(
-      WITHOUT_HOST_NAMES.plan(real),
-    ),
-};
+/** It writes the specs as Docker has made them. */
+function withoutRules(): Seams {
+  const made = new Map<unknown, ServiceSpec>();
+  const noting = changedPlans((plan) => {
+    for (const { body } of z.array(z.object({ body: SERVICE_SPEC })).parse(plan.writes)) made.set(body.Name, body);
+    return plan;
+  });
+  return olderRelease(
+    noting,
+    changedSpecs((spec) => made.get(spec.Name) ?? spec),
+  );
+}
+
+/** It asks no engine about data, and records no release. */
+function olderRelease(...own: readonly Seams[]): Seams {
+  const unasked: Readonly<Record<string, object>> = { look: { images: {}, containers: {} }, begin: { isDone: true } };
+  return {
+    ...WITHOUT_ORIGIN,
+    answer(real, command) {
+      let answer: Answer = (request) => unasked[request.action] ?? real(request);
+      for (const seams of [WITHOUT_RIVALS, ...own]) answer = seams.answer?.(answer, command) ?? answer;
+      return answer;
+    },
+  };
+}
+
+const WITHOUT_START_PERIOD = changedSpecs((spec) => withValue(spec, [...CONTAINER, 'Healthcheck'], undefined));
 
 export const OLDER_RELEASES: Readonly<Record<string, Seams>> = {
-  'a release without guards': BEFORE_GUARDS,
-  'a release without disks': { ...BEFORE_GUARDS, options: ({ prune }) => ({ prune }) },
+  'a release without guards': olderRelease(WITHOUT_HOST_NAMES, WITHOUT_START_PERIOD),
+  'a release without disks': withoutRules(),
 };

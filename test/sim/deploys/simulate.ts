@@ -1,43 +1,36 @@
-import { createDice } from '../dice.ts';
-import { oneOf } from './people/project.ts';
-import { begin, SHARING_STEPS, STEPS } from './people/steps.ts';
-import type { Seams } from './seams.ts';
-import { type Rule, Violation, World } from './world.ts';
+/**
+ * The simulation of deployments. A story lets people type commands: `people/` edit their mounts and answer refusals, and
+ * `scripts/` release versions with flaws, also two at once. Each story runs on `model/`, and all of `rules/` judge it.
+ */
 
-export interface SeedResult {
-  readonly violation: { readonly rule: Rule | 'crash'; readonly what: string } | undefined;
-  readonly timeline: readonly string[];
-  readonly counts: ReadonlyMap<string, number>;
+import { createCliWorld } from '../../lib/cli/world.ts';
+import { wishing } from '../../lib/controller/plan/disks/with-disk.ts';
+import { FAULTS } from './command.ts';
+import { DataRules } from './rules/data-rules.ts';
+import type { Ledger } from './rules/ledger.ts';
+import { ReleaseRules } from './rules/release-rules.ts';
+import { type Variation, World } from './world.ts';
+
+export type Story = (world: World, ledger: Ledger) => Promise<void>;
+
+/** @returns the world at the story's end, with its findings */
+export async function simulate(story: Story, variation: Variation = {}): Promise<World> {
+  const world = new World(await createCliWorld(wishing()), variation);
+  const { ledger } = new DataRules(world);
+  new ReleaseRules(world);
+  await story(world, ledger).catch((error: unknown) => world.findings.crashed(error));
+  return world;
 }
 
-const STEPS_OF_A_SEED = 8;
-/** Each third seed continues with so many steps about shared volumes. */
-const STEPS_OF_SHARING = 4;
-const weighted = (steps: typeof STEPS) => steps.flatMap((one) => Array.from({ length: one.weight }, () => one));
-
-/**
- * Lets people deploy to a model of a Swarm, with the real product, until a rule breaks. The rule: each acknowledged write
- * is where its service reads it, and no second stack or task writes to its disk, unless a person has said otherwise.
- */
-export async function simulateDeploys(seed: number, seams: Seams = {}): Promise<SeedResult> {
-  const world = new World(createDice(seed, 1), seams);
-  const { dice, timeline, counts } = world;
-  try {
-    const last = STEPS_OF_A_SEED + (seed % 3 === 0 ? STEPS_OF_SHARING : 0);
-    for (let count = 0; count <= last; count++) {
-      const stack = dice.pick([...world.stacks.values()]);
-      const { what, step } = oneOf(dice, weighted(count <= STEPS_OF_A_SEED ? STEPS : SHARING_STEPS));
-      timeline.push(stack === undefined ? 'begin' : `${stack.name}: ${what}`);
-      await (stack === undefined ? begin(world) : step(world, stack));
-      world.count('acknowledged writes', world.ledger.work(world.mountsSources));
+/** The story again and again, each time with another fault after another write of another command. */
+export async function* atEveryWrite(story: Story, variation: Variation = {}): AsyncGenerator<readonly [string, World]> {
+  const { commands } = await simulate(story, { ...variation, faults: new Map() });
+  for (const [index, { writes }] of commands.entries()) {
+    for (let after = 1; after <= writes; after++) {
+      for (const kind of FAULTS) {
+        const faults = new Map([[index, { kind, after }]]);
+        yield [`command ${index + 1} ${kind} after write ${after}`, await simulate(story, { ...variation, faults })];
+      }
     }
-    return { violation: undefined, timeline, counts };
-  } catch (error) {
-    if (error instanceof Violation) return { violation: { rule: error.rule, what: error.message }, timeline, counts };
-    return {
-      violation: { rule: 'crash', what: String(error instanceof Error ? error.stack : error) },
-      timeline,
-      counts,
-    };
   }
 }

@@ -1,158 +1,129 @@
-import { SHARED_LABEL } from '../../../lib/base/names.ts';
-import { textAt } from '../../lib/services/json-paths.ts';
-import type { Dice } from '../dice.ts';
-import { Commands, type Deployment, type Outcome } from './commands.ts';
-import type { Excusing } from './excuses.ts';
-import { Ledger } from './ledger.ts';
-import { mountFor } from './model/container.ts';
+import { EventEmitter } from 'node:events';
+import { runCli } from '../../../lib/cli/run.ts';
+import type { TestCli } from '../../lib/cli/world.ts';
+import type { Request } from '../../lib/services/release/managers.ts';
+import type { Command, Fault, Product } from './command.ts';
+import { Computer } from './computer.ts';
+import { Disks } from './model/disks.ts';
 import { Manager } from './model/manager.ts';
-import { type Service, Swarm } from './model/swarm.ts';
-import { type Project, textOf } from './people/project.ts';
+import { startProgram } from './model/programs.ts';
+import { Swarm } from './model/swarm.ts';
+import { composePathOf } from './people/laptop.ts';
+import { Findings } from './rules/findings.ts';
 import type { Seams } from './seams.ts';
 
-/** The first four are the one rule. The others keep the guards from being a nuisance. */
-export type Rule =
-  | 'lost-write'
-  | 'second-writer'
-  | 'second-task'
-  | 'other-project'
-  | 'unchanged'
-  | 'false-alarm'
-  | 'remedy';
+/** How a run differs from its story. */
+export interface Variation {
+  /** @default today's */
+  readonly product?: Product | undefined;
+  /** A planted bug. @default none */
+  readonly seams?: Seams | undefined;
+  /** The only faults, by the index of their command. @default those of the story */
+  readonly faults?: ReadonlyMap<number, Fault>;
+}
 
-/** Ends a seed. */
-export class Violation extends Error {
-  readonly rule: Rule;
-  constructor(rule: Rule, what: string) {
-    super(what);
-    this.rule = rule;
+export type TypedCommand = Omit<Command, 'lines' | 'releases' | 'writes' | 'exit'>;
+
+interface WorldEvents {
+  /** A command has begun a release. */
+  begin: [Command];
+  /** A command has ended by itself. */
+  end: [Command];
+  /** No command runs. */
+  idle: [];
+}
+
+/** Longer than the default time of any command. */
+const MOST_SECONDS = 4000;
+
+/** The real command line, with its sessions and its table, before a model of the Swarm and of EC2. Rules listen to it. */
+export class World extends EventEmitter<WorldEvents> {
+  readonly aws: TestCli;
+  readonly swarm: Swarm;
+  readonly disks: Disks;
+  readonly findings = new Findings();
+  readonly commands: Command[] = [];
+  /** The command whose request a machine is carrying out. */
+  writer: Command | undefined;
+  readonly #manager: Manager;
+  readonly #variation: Variation;
+  /** Code loads in real time, so the virtual time waits for it. */
+  #loaded = Promise.resolve();
+
+  constructor(aws: TestCli, variation: Variation) {
+    super();
+    this.aws = aws;
+    this.swarm = new Swarm(aws.clock.now, (spec, container) => startProgram(this.swarm, spec, container));
+    this.disks = new Disks(this.swarm, aws);
+    this.#manager = new Manager(this.swarm);
+    this.#variation = variation;
+  }
+
+  /** Starts a command. It works while time passes. */
+  type(typed: TypedCommand, own: Pick<Variation, 'product' | 'seams'> = {}): Command {
+    const { product = runCli, seams = {}, faults } = { ...this.#variation, ...own };
+    const fault = faults === undefined || typed.isOld ? typed.fault : faults.get(this.commands.length);
+    const command: Command = { ...typed, fault, lines: [], releases: [], writes: 0 };
+    this.commands.push(command);
+    this.findings.noteCommand(command, this.aws.clock.monotonic());
+    const words = seams.words?.(command.words, [...this.swarm.engines.disks.keys()]) ?? command.words;
+    const computer = new Computer(this, command, seams);
+    const ended = product(computer.cliWorld(), [...words, ...flagsOf(command)])
+      .then((exit) => {
+        command.exit ??= exit;
+        this.emit('end', command);
+      })
+      .catch((error: unknown) => {
+        command.exit ??= 1;
+        this.findings.crashed(error);
+      });
+    this.#loaded = Promise.race([computer.connected.promise, ended]);
+    return command;
+  }
+
+  /** Lets a machine answer a command's request. */
+  answer(command: Command, request: Request, machine: string): object {
+    const { releases } = this.#manager;
+    const [newest] = releases.of(null);
+    this.writer = command;
+    const answer = this.#manager.answer(request, machine);
+    this.writer = undefined;
+    const [begun] = releases.of(null);
+    if (request.action === 'begin' && begun !== newest) {
+      const before = this.swarm.servicesOf(null).map(({ spec }) => spec);
+      command.releases.push({ number: Number(begun?.Name.split('-').at(-1)), before });
+      this.emit('begin', command);
+    }
+    return answer;
+  }
+
+  readonly isIdle = (): boolean => this.commands.every(({ exit }) => exit !== undefined);
+
+  /** Lets time pass, at most these seconds. */
+  async pass(seconds: number, isDone = () => false): Promise<void> {
+    const { clock, cluster } = this.aws;
+    await this.#loaded;
+    for (let left = seconds; left > 0 && !isDone(); left--) {
+      await clock.advance(1000);
+      cluster.now = clock.now();
+      await this.disks.tick();
+      this.swarm.tick();
+    }
+  }
+
+  /** Waits until all commands have ended, and then for these seconds. */
+  async rest(seconds = 0): Promise<void> {
+    await this.pass(MOST_SECONDS, this.isIdle);
+    this.findings.check('ends', this.isIdle(), 'a command hangs');
+    await this.pass(seconds);
+    this.emit('idle');
   }
 }
 
-export interface Stack {
-  readonly name: string;
-  readonly isNamed: boolean;
-  /** The files of its deployments, the newest first. */
-  readonly history: readonly [Project, ...Project[]];
-  /** It doesn't run its newest files. */
-  isRolledBack: boolean;
-  /** An older release has deployed it first. */
-  readonly isOld: boolean;
-}
-
-/** The state of one seed. It runs commands, and checks the rule after each. */
-export class World {
-  readonly swarm = new Swarm();
-  readonly manager = new Manager(this.swarm);
-  readonly ledger = new Ledger(this.swarm);
-  readonly stacks = new Map<string, Stack>();
-  readonly timeline: string[] = [];
-  readonly counts = new Map<string, number>();
-  readonly dice: Dice;
-  readonly #commands: Commands;
-  /** The disks that two stacks write to with an excuse. */
-  #shared: readonly string[] = [];
-
-  constructor(dice: Dice, seams: Seams) {
-    this.dice = dice;
-    this.#commands = new Commands(this.swarm, this.manager, seams);
-  }
-
-  readonly mountsSources = (service: Service): boolean => {
-    const stack = this.stacks.get(service.stack);
-    const entry = stack?.history[0].services.find(({ name }) => `${service.stack}_${name}` === service.name);
-    return !stack?.isRolledBack && entry?.mounts.some(({ source }) => source === '.') === true;
-  };
-
-  count(what: string, more = 1): void {
-    this.counts.set(what, (this.counts.get(what) ?? 0) + more);
-  }
-
-  /** @param release @default the product */
-  async deploy(deployment: Deployment, release?: Seams): Promise<Outcome> {
-    const { stack: name, isNamed, project, clone, prune, skip } = deployment;
-    const words = [isNamed && name, prune && '--prune', ...skip.map((one) => `--skip ${one}`)].filter(Boolean);
-    const sources = project.services.some(({ image }) => image === undefined) ? JSON.stringify(project.sources) : '';
-    this.timeline.push(
-      `  $ deploy ${words.join(' ')} # in ${isNamed ? 'shop' : name}, ${clone} clone of ${project.origin} ${sources}`,
-      textOf(project).replaceAll(/^/gm, '      '),
-    );
-    const commands = release ? new Commands(this.swarm, this.manager, release) : this.#commands;
-    const outcome = await commands.deploy(deployment);
-    if (!this.#tell('deployments', outcome)) return outcome;
-    const former = this.stacks.get(name);
-    if (former !== undefined && former.history[0].origin !== project.origin) {
-      throw new Violation('other-project', `${project.origin} has replaced ${former.history[0].origin} in ${name}`);
-    }
-    const history = [structuredClone(project), ...(former?.history ?? [])] as const;
-    this.stacks.set(name, {
-      name,
-      isNamed,
-      history,
-      isRolledBack: false,
-      isOld: former?.isOld ?? release !== undefined,
-    });
-    if (release !== undefined) this.#shared = this.ledger.rivals().map(({ disk }) => disk);
-    this.#check({ command: 'deploy', skip, warnings: outcome.warnings });
-    return outcome;
-  }
-
-  async rollBack(stack: Stack, skip: readonly string[]): Promise<Outcome> {
-    this.timeline.push(`  $ rollback ${[stack.name, ...skip].join(' --skip ')}`);
-    const outcome = await this.#commands.rollBack(stack.name, skip);
-    if (!this.#tell('rollbacks', outcome)) return outcome;
-    stack.isRolledBack = true;
-    this.#check({ command: 'rollback', skip, warnings: outcome.warnings });
-    return outcome;
-  }
-
-  async keep(operands: readonly string[]): Promise<Outcome> {
-    this.timeline.push(`  $ volumes keep ${operands.join(' ')}`);
-    const outcome = await this.#commands.keep(operands);
-    if (this.#tell('keeps', outcome)) this.#check({ command: 'keep', skip: [], warnings: outcome.warnings });
-    return outcome;
-  }
-
-  /** @returns whether the command has worked */
-  #tell(kind: string, { refusals, warnings }: Outcome): boolean {
-    this.timeline.push(...refusals.map(({ text }) => `    refused: ${text}`));
-    this.timeline.push(...warnings.map((text) => `    warning: ${text}`));
-    this.count(kind);
-    if (refusals.length > 0) this.count(`${kind} refused`);
-    if (warnings.length > 0) this.count(`${kind} warned`);
-    return refusals.length === 0;
-  }
-
-  #check(excusing: Pick<Excusing, 'command' | 'skip' | 'warnings'>): void {
-    for (const { name, containers } of this.swarm.servicesOf(null)) {
-      const [{ id = '', hostname = '', machine = '', mounts = [] } = {}] = containers;
-      const volumes = mounts.slice(0, -1).map(({ target, store }) => `${target}=${store.kind} ${store.name}`.trim());
-      this.timeline.push(`    ${name}: ${[`${id} on ${machine} as ${hostname}`, ...volumes].join(', ')}`);
-    }
-    const filesOf = (stack: string) => this.stacks.get(stack)?.history[0];
-    for (const { what, excuse } of this.ledger.losses({ ...excusing, filesOf, silent: this.swarm.silent })) {
-      if (excuse === undefined) throw new Violation('lost-write', what);
-      this.timeline.push(`    ${what}, after ${excuse}`);
-      this.count(`losses excused by ${excuse}`);
-    }
-    for (const { service, disk, isShared } of this.swarm.overlaps.splice(0)) {
-      if (!isShared) throw new Violation('second-task', `two tasks of ${service} write to ${disk} at once`);
-      this.count('tasks that share a disk');
-    }
-    const rivals = this.ledger.rivals();
-    for (const { disk, services } of rivals.filter((one) => !this.#shared.includes(one.disk))) {
-      const asks = services.some(({ spec }) => textAt(spec, 'Labels', SHARED_LABEL.key) === SHARED_LABEL.value);
-      const paths = services.flatMap(({ containers: [own] }) =>
-        own === undefined
-          ? []
-          : own.image.data.map((file) => mountFor(own, file)).filter(({ store }) => store.name === disk),
-      );
-      const isExternal = [...this.stacks.values()].some(({ history }) =>
-        history.some(({ volumes }) => Object.values(volumes).some((one) => one.external && one.name === disk)),
-      );
-      if (asks || (isExternal && new Set(paths.map(({ target }) => target)).size > 1)) continue;
-      throw new Violation('second-writer', `${services.map(({ name }) => name).join(' and ')} write to ${disk}`);
-    }
-    this.#shared = rivals.map(({ disk }) => disk);
-  }
+function flagsOf({ words, checkout, fault }: Command): readonly string[] {
+  return [
+    ...(words[1] === 'backup' ? [] : ['--yes']),
+    ...(checkout === undefined ? [] : ['--file', composePathOf(checkout)]),
+    ...(fault?.kind === 'stalled' && words[0] !== 'remove' ? ['--timeout', '30s'] : []),
+  ];
 }

@@ -60,7 +60,7 @@ export async function openProject(world: CliWorld, folder: ProjectFolder, given:
     });
   };
   const [environment, envFiles] = [world.variables, given.envFile.map(inFolder)];
-  const local = { environment, envFiles, read: readWith(new Map()), inspect: inspectLocal };
+  const local = { environment, envFiles, read: readWith(new Map()), inspect: world.inspect ?? inspectLocal };
   const [named, ...further] = given.file;
   const found =
     named === undefined

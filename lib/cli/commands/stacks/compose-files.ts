@@ -64,7 +64,7 @@ export function localDisk(world: CliWorld) {
     contents.set(path, content);
     return content;
   };
-  return { read, inspect: inspectLocal };
+  return { read, inspect: world.inspect ?? inspectLocal };
 }
 
 /** @throws CliError for a file that can't be read, e.g. a directory */

@@ -43,7 +43,7 @@ export function toolsOf(context: CommandContext): DeployTools {
     variables,
     requestPage,
     connect,
-    inspect: inspectLocal,
+    inspect: world.inspect ?? inspectLocal,
     prices: () => ownPrices(world),
     newId: () => randomBytes(8).toString('hex'),
   };

@@ -1,5 +1,12 @@
 import { HOST, type Image } from './images.ts';
 
+/** What a database has. */
+export interface Database {
+  imported: 'nothing' | 'half' | 'all';
+  /** The seeds and migrations that have run on it. */
+  readonly work: string[];
+}
+
 /** A place for files. `own`, `memory` and `unnamed` end with their task, and `local` stays on its machine. */
 export interface Store {
   readonly kind: 'disk' | 'local' | 'unnamed' | 'memory' | 'own';
@@ -7,6 +14,7 @@ export interface Store {
   readonly name: string;
   /** The numbers of the writes that each file has, by its path in the store. */
   readonly files: Map<string, Set<number>>;
+  readonly database: Database;
 }
 
 export interface Mounted {
@@ -25,7 +33,7 @@ export interface Container {
 }
 
 export function newStore(kind: Store['kind'], name = ''): Store {
-  return { kind, name, files: new Map() };
+  return { kind, name, files: new Map(), database: { imported: 'nothing', work: [] } };
 }
 
 export function isInside(folder: string, path: string): boolean {

@@ -45,7 +45,7 @@ const RABBITMQ: Image = {
 
 const NOTES: Image = { volumes: [], command: 'notes', data: ['/srv/data/notes.db'], scratch: ['/tmp/notes.pid'] };
 
-export const PULLED: Readonly<Record<string, Image>> = {
+const PULLED: Readonly<Record<string, Image>> = {
   'postgres:17': POSTGRES_17,
   'postgres:18': POSTGRES_18,
   'acme/pg:17': POSTGRES_17,
@@ -56,11 +56,19 @@ export const PULLED: Readonly<Record<string, Image>> = {
   'acme/notes:2': { ...NOTES, volumes: ['/srv/data'] },
   'acme/notes:3': { ...NOTES, volumes: ['/srv/data'], data: [`/srv/data/node@${HOST}/notes.db`] },
   'acme/notes:large': { ...NOTES, volumes: ['/srv/data'], isSlow: true },
+  'store:1': { volumes: [], command: 'store', data: ['/data/rows.db'], scratch: [] },
   'redis:7': { volumes: ['/data'], command: 'redis-server', data: [], scratch: ['/data/dump.rdb'] },
   'acme/cache:7': { volumes: ['/data'], command: 'redis-server', data: [], scratch: ['/data/dump.rdb'] },
   'nginx:1': { volumes: [], command: 'nginx', data: [], scratch: ['/var/cache/nginx/0/1', '/var/log/nginx/error.log'] },
   'acme/proxy:1': { volumes: ['/var/log/proxy'], command: 'proxy', data: [], scratch: ['/var/log/proxy/access.log'] },
 };
+
+const STATELESS: Image = { volumes: [], command: 'serve', data: [], scratch: [] };
+
+/** What the registry has under a name. */
+export function pulledImage(name: string): Image | undefined {
+  return PULLED[name] ?? (/^(app|web|seed|nginx):/.test(name) ? STATELESS : undefined);
+}
 
 /** What the sources of a project build. */
 export function builtImage({ volumes, data }: Pick<Image, 'volumes' | 'data'>): Image {

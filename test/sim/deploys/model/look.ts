@@ -1,33 +1,55 @@
 import { posix } from 'node:path';
+import * as z from 'zod';
 import type { InspectedImage } from '../../../../lib/services/compose/mounts/evidence/image.ts';
 import { SIGNS } from '../../../../lib/services/compose/mounts/evidence/signs.ts';
 import type { ContainerSeen, MountedFile, WrittenFile } from '../../../../lib/services/swarm/answers.ts';
-import type { AskEngines } from '../../../../lib/services/swarm/look.ts';
-import { type Container, foldersOf, isInside, type Mounted, pathsIn, read } from './container.ts';
+import { type Container, foldersOf, isInside, type Mounted, mountFor, pathsIn, read } from './container.ts';
 import type { Image } from './images.ts';
 import type { Swarm } from './swarm.ts';
 
-/** `templates/programs/look.py` on the model. */
-export function lookOf(swarm: Swarm): AskEngines {
-  return async (questions) => {
-    const [images, containers] = [new Map<string, InspectedImage>(), new Map<string, ContainerSeen>()];
-    const all = swarm.servicesOf(null).flatMap((service) => service.containers);
-    for (const question of questions.filter(({ machine }) => !swarm.silent.has(machine))) {
-      if ('image' in question) {
-        const { name, paths, pull } = question.image;
-        const image = swarm.imageNamed(name);
-        const isThere = swarm.hasPulled(question.machine, name) || (pull && !image?.isSlow);
-        if (image !== undefined && isThere) images.set(name, imageSeen(image, paths));
-      } else {
-        const found = all.find(({ id, machine }) => id === question.container.id && machine === question.machine);
-        const { paths, roots = [], skipped = [] } = question.container;
-        if (found === undefined) continue;
-        const mounted = Object.fromEntries(roots.map((root) => [root, writtenBelow(root, found, skipped)]));
-        containers.set(found.id, { ...containerSeen(found, paths), mounted });
-      }
+const PATHS = z.array(z.string()).default([]);
+const LOOK = z.object({
+  images: z.array(z.object({ name: z.string(), paths: PATHS, pull: z.boolean() })),
+  containers: z.array(z.object({ id: z.string(), paths: PATHS, roots: PATHS, skipped: PATHS })),
+});
+const COPY = z.object({ container: z.string(), folders: z.record(z.string(), z.string()) });
+
+/** What a machine says about its images and containers. */
+export function look(swarm: Swarm, machine: string, request: unknown) {
+  const { engines } = swarm;
+  const images: Record<string, InspectedImage> = {};
+  const containers: Record<string, ContainerSeen> = {};
+  if (engines.silent.has(machine)) return { images, containers };
+  const asked = LOOK.parse(request);
+  for (const { name, paths, pull } of asked.images) {
+    const image = engines.imageNamed(name);
+    const isThere = engines.hasPulled(machine, name) || (pull && !image?.isSlow);
+    if (image !== undefined && isThere) images[name] = imageSeen(image, paths);
+  }
+  for (const { id, paths, roots, skipped } of asked.containers) {
+    const found = swarm.containerOn(machine, id);
+    if (found === undefined) continue;
+    const mounted = Object.fromEntries(roots.map((root) => [root, writtenBelow(root, found, skipped)]));
+    containers[id] = { ...containerSeen(found, paths), mounted };
+  }
+  return { images, containers };
+}
+
+/** A machine copies folders of a container to local volumes: now, and again when the container ends. */
+export function copyOut(swarm: Swarm, machine: string, request: unknown) {
+  const { container: id, folders } = COPY.parse(request);
+  const container = swarm.containerOn(machine, id);
+  if (container === undefined) return { state: 'done', why: '' };
+  const copy = (): void => {
+    for (const [volume, folder] of Object.entries(folders)) {
+      const { files } = swarm.engines.volumeOn(machine, volume);
+      const paths = pathsIn(mountFor(container, folder)).filter((path) => isInside(folder, path));
+      for (const path of paths) files.set(path.slice(folder.length), new Set(read(container, path)));
     }
-    return { images, containers };
   };
+  copy();
+  swarm.on('stop', (task) => task.container === container && copy());
+  return { state: 'copied', why: '' };
 }
 
 function imageSeen({ volumes, command, variables = {}, files = [] }: Image, paths: readonly string[]): InspectedImage {

@@ -1,126 +1,192 @@
-import { z } from 'zod';
-import { SERVICE_SPEC } from '../../../../lib/services/docker/service-spec.ts';
-import type { SessionRequest } from '../../../../lib/services/swarm/session.ts';
-import { at, listAt, textAt } from '../../../lib/services/json-paths.ts';
+import assert from 'node:assert/strict';
+import * as z from 'zod';
+import {
+  constraintsOf,
+  imageOf,
+  mountsOf,
+  SERVICE_SPEC,
+  type ServiceSpec,
+  withValue,
+} from '../../../../lib/services/docker/service-spec.ts';
 import { KeptReleases } from '../../../lib/services/release/kept-releases.ts';
+import type { Request } from '../../../lib/services/release/managers.ts';
+import { NOTHING_KNOWN, planned } from '../../../lib/services/samples.ts';
+import { MACHINES, WORKER } from './engines.ts';
+import { copyOut, look } from './look.ts';
 import { specsOf } from './stack-deploy.ts';
-import { MACHINES, type Service, type Swarm, WORKER } from './swarm.ts';
-
-/** Answers a request of a session. */
-export type Answer = (request: SessionRequest) => object;
+import type { Service, Swarm } from './swarm.ts';
+import { isLive, needsNewTasks } from './task.ts';
 
 const PLAN = z.object({ stack: z.string(), prune: z.boolean(), files: z.object({ 'compose.yaml': z.string() }) });
-const APPLY = z.object({ ids: z.array(z.string()), specs: z.record(z.string(), SERVICE_SPEC) });
+export const APPLY = z.object({ ids: z.array(z.string()), specs: z.record(z.string(), SERVICE_SPEC) });
 
-const NODES = MACHINES.map((hostname) => ({
-  ...{ id: hostname, hostname, role: hostname === WORKER ? 'worker' : 'manager', labels: {}, engineLabels: {} },
-  ...{ architecture: 'x86_64', isActive: true, isReady: true, cpus: 2e9, memory: 4e9 },
-}));
+const LEASE_MS = 45_000;
 
-const timeOf = (count: number): string => new Date(count * 1000).toISOString();
+const NODES = MACHINES.map((hostname) => {
+  const role = hostname === WORKER ? 'worker' : 'manager';
+  const hardware = { architecture: 'aarch64', cpus: 2e9, memory: 4e9 };
+  return { id: hostname, hostname, role, labels: {}, engineLabels: {}, isActive: true, isReady: true, ...hardware };
+});
 
-function listed({ id, version, spec, previous }: Service) {
-  const times = { CreatedAt: timeOf(0), UpdatedAt: timeOf(version) };
-  return { ID: id, Version: { Index: version }, ...times, Spec: spec, PreviousSpec: previous };
+const timeOf = (time: number): string => new Date(time).toISOString();
+
+function listed({ id, spec, previous, version, createdAt, updatedAt, update }: Service) {
+  const times = { CreatedAt: timeOf(createdAt), UpdatedAt: timeOf(updatedAt) };
+  const UpdateStatus = update && { State: update.state, StartedAt: timeOf(update.at) };
+  return { ID: id, Spec: spec, PreviousSpec: previous, Version: { Index: version }, ...times, UpdateStatus };
 }
 
-function tasksOf({ id: service, containers }: Service) {
-  const running = { service, state: 'running', desired: 'running', isOutdated: false, createdAt: timeOf(0) };
-  return containers.map(({ id, machine }) => ({ ...running, id, machine, container: id }));
+function tasksOf(service: Service) {
+  return service.tasks.map((task) => ({
+    id: task.id,
+    service: service.id,
+    slot: task.slot,
+    image: imageOf(task.spec),
+    state: task.phase === 'lost' ? 'running' : task.phase,
+    desired: isLive(task) ? 'running' : 'shutdown',
+    exitCode: task.phase === 'failed' ? 4 : 0,
+    isOutdated: needsNewTasks(task.spec, service.spec),
+    createdAt: timeOf(task.createdAt),
+    changedAt: timeOf(task.changedAt),
+    machine: task.container?.machine,
+    container: task.container?.id,
+  }));
 }
 
-/** `templates/programs/session.py` on the model. */
+/** The program that answers the requests of a session, on the model. */
 export class Manager {
+  readonly releases: KeptReleases;
   readonly #swarm: Swarm;
-  readonly #releases = new KeptReleases(() => this.#swarm.next() * 1000);
+  readonly #configs = new Set<string>();
+  /** By the name of a release. */
+  readonly #renewedAt = new Map<unknown, number>();
 
   constructor(swarm: Swarm) {
     this.#swarm = swarm;
+    this.releases = new KeptReleases(swarm.now);
+    this.releases.isBusy = (stack, open) => {
+      const names: unknown[] = JSON.parse(open?.Labels['everswarm.kept.about'] ?? '{}').migrations ?? [];
+      const migrates = swarm
+        .working()
+        .some(({ spec }) => spec.Labels?.['everswarm.once'] === stack || names.includes(spec.Name));
+      if (open === undefined) return migrates;
+      if (migrates) this.#renewedAt.set(open.Name, swarm.now());
+      return swarm.now() - (this.#renewedAt.get(open.Name) ?? Date.parse(open.at)) < LEASE_MS;
+    };
   }
 
-  readonly answer: Answer = (request) => {
-    const stack = typeof request['stack'] === 'string' ? request['stack'] : null;
+  answer(request: Request, machine: string): object {
+    const refusal = this.releases.refusal(request);
+    if (refusal !== undefined) return refusal;
+    this.#renewedAt.set(Object(request['turn']).name, this.#swarm.now());
     switch (request.action) {
       case 'known':
         return this.#known();
       case 'plan':
-        return this.#plan(PLAN.parse(request));
+        return this.plan(request, this.#specsFor(request));
       case 'apply':
-        return this.#apply(APPLY.parse(request));
+        return this.apply(request);
       case 'write':
         this.#swarm.write(SERVICE_SPEC.parse(request['spec']));
         return {};
       case 'begin':
       case 'end':
       case 'previous':
-        return this.#releases.answer(request);
+        return this.releases.answer(request);
       case 'state':
-        return this.#state(stack);
+        return this.state(request);
+      case 'docker':
+        return this.#docker(z.array(z.string()).parse(request['words']));
+      case 'look':
+        return look(this.#swarm, machine, request);
+      case 'copy':
+        return copyOut(this.#swarm, machine, request);
+      case 'owners':
+        return {};
       case 'unused':
         return { removed: [] };
       default:
-        throw new Error(`the model has no action ${request.action}`);
+        return assert.fail(`the model has no action ${request.action}`);
     }
-  };
-
-  /** `docker stack rm` */
-  remove(stack: string): void {
-    for (const { name } of this.#swarm.servicesOf(stack)) this.#swarm.services.delete(name);
-    this.#releases.remove(stack);
   }
 
-  #state(stack: string | null) {
-    const services = this.#swarm.servicesOf(stack);
-    return { clock: 0, services: services.map(listed), tasks: services.flatMap(tasksOf) };
+  state({ stack }: Request) {
+    const services = this.#swarm.servicesOf(typeof stack === 'string' ? stack : null);
+    return { clock: this.#swarm.now(), services: services.map(listed), tasks: services.flatMap(tasksOf) };
+  }
+
+  /** @param specs what Docker makes of the request's files */
+  plan(request: Request, specs: readonly ServiceSpec[]) {
+    const { stack, prune } = PLAN.parse(request);
+    const written = specs.map((spec) => {
+      const current = this.#swarm.services.get(spec.Name ?? '');
+      const body = withValue(spec, ['TaskTemplate', 'ForceUpdate'], current?.spec.TaskTemplate?.ForceUpdate);
+      const path = current === undefined ? '/services/create' : `/services/${current.id}/update`;
+      return { id: this.#idOf(spec.Name ?? ''), method: 'POST', path, body, current: current && listed(current) };
+    });
+    const pruned = this.#swarm
+      .servicesOf(stack)
+      .filter(({ name }) => prune && !specs.some(({ Name }) => Name === name))
+      .map((one) => ({
+        id: this.#idOf(one.name),
+        method: 'DELETE',
+        path: `/services/${one.id}`,
+        body: {},
+        current: listed(one),
+      }));
+    const unknown = specs.map(imageOf).filter((image) => this.#swarm.engines.imageNamed(image) === undefined);
+    const unresolved = Object.fromEntries(
+      unknown.map((image) => [image, { status: 404, message: 'manifest unknown' }]),
+    );
+    const { services, tasks } = this.state(request);
+    const facts = { nodes: NODES, tasks, unresolved, kept: this.releases.of(stack) };
+    return { ...planned([...pruned, ...written]), services, facts, known: this.#known() };
+  }
+
+  apply(request: Request) {
+    const { ids, specs } = APPLY.parse(request);
+    for (const [index, id] of ids.entries()) {
+      const [name = ''] = id.split('@');
+      const spec = specs[id];
+      if (spec === undefined) this.#swarm.remove(name);
+      else if (id === this.#idOf(name)) this.#swarm.write(spec);
+      else return { done: ids.slice(0, index), failed: { id, status: 500, message: 'update out of sequence' } };
+    }
+    return { done: ids };
+  }
+
+  /** The id of a write has the name and the version of its service. */
+  #idOf(name: string): string {
+    return `${name}@${this.#swarm.services.get(name)?.version ?? 0}`;
+  }
+
+  #specsFor(request: Request): readonly ServiceSpec[] {
+    const { stack, files } = PLAN.parse(request);
+    const getsDigest = (image: string) => !image.includes('@') && this.#swarm.engines.imageNamed(image) !== undefined;
+    return specsOf(stack, Buffer.from(files['compose.yaml'], 'base64').toString(), getsDigest);
   }
 
   #known() {
     const all = this.#swarm.servicesOf(null);
-    const services = all.map(({ name, spec }) => ({
-      name,
-      labels: at(spec, 'Labels'),
-      mounts: listAt(spec, 'TaskTemplate', 'ContainerSpec', 'Mounts'),
-      constraints: listAt(spec, 'TaskTemplate', 'Placement', 'Constraints'),
-    }));
+    const services = all.map(({ name, spec }) => {
+      return { name, labels: spec.Labels, mounts: mountsOf(spec), constraints: constraintsOf(spec) };
+    });
     const ports = all.flatMap(({ name, spec }) =>
-      listAt(spec, 'EndpointSpec', 'Ports').map((port) => {
-        const [published, protocol, mode] = ['PublishedPort', 'Protocol', 'PublishMode'].map((key) => at(port, key));
-        return { service: name, published, protocol, mode };
+      (spec.EndpointSpec?.Ports ?? []).map((port) => {
+        return { service: name, published: port.PublishedPort, protocol: port.Protocol, mode: port.PublishMode };
       }),
     );
-    return { secrets: [], configs: [], networks: [], addressed: [], ports, services };
+    return { ...NOTHING_KNOWN, configs: [...this.#configs], ports, services };
   }
 
-  /** The id of a write is the name of its service. */
-  #plan({ stack, prune, files }: z.output<typeof PLAN>) {
-    const swarm = this.#swarm;
-    const unresolved: Record<string, object> = {};
-    const specs = specsOf(stack, Buffer.from(files['compose.yaml'], 'base64').toString(), (image) => {
-      if (swarm.imageNamed(image) === undefined) unresolved[image] = { status: 404, message: 'manifest unknown' };
-      return !image.includes('@') && unresolved[image] === undefined;
-    });
-    const written = specs.map((body) => {
-      const id = textAt(body, 'Name') ?? '';
-      const current = swarm.services.get(id);
-      const path = current === undefined ? '/services/create' : `/services/${current.id}/update`;
-      return { id, method: 'POST', path, body, current: current && listed(current) };
-    });
-    const pruned = swarm
-      .servicesOf(stack)
-      .filter(({ name }) => prune && !written.some(({ id }) => id === name))
-      .map((one) => ({ id: one.name, method: 'DELETE', path: `/services/${one.id}`, body: {}, current: listed(one) }));
-    const { services, tasks } = this.#state(stack);
-    const facts = { nodes: NODES, tasks, unresolved, kept: this.#releases.of(stack) };
-    const writes = [...pruned, ...written];
-    return { exitCode: 0, stderr: '', engineFailed: false, writes, services, facts, known: this.#known() };
-  }
-
-  #apply({ ids, specs }: z.output<typeof APPLY>) {
-    for (const id of ids) {
-      const spec = specs[id];
-      if (spec === undefined) this.#swarm.services.delete(id);
-      else this.#swarm.write(spec);
+  #docker([group, verb, ...names]: readonly string[]) {
+    const [first = ''] = names;
+    if (group === 'config' && verb === 'create') this.#configs.add(first);
+    if (group === 'config' && verb === 'rm') this.#configs.delete(first);
+    if (group === 'stack' && verb === 'rm') this.releases.remove(first);
+    for (const { id, name, stack } of this.#swarm.servicesOf(null)) {
+      if (verb === 'rm' && names.includes(group === 'stack' ? stack : id)) this.#swarm.remove(name);
     }
-    return { done: ids };
+    return { exitCode: 0, stdout: '', stderr: '' };
   }
 }

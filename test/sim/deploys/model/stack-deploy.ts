@@ -38,6 +38,9 @@ const FILE = z.strictObject({
       image: z.string(),
       hostname: z.string().optional(),
       environment: PAIRS,
+      healthcheck: z.strictObject({ test: z.array(z.string()) }).optional(),
+      /** Docker ignores it. */
+      depends_on: z.unknown().optional(),
       /** The model has no networks, no users, and no read-only files. */
       user: z.unknown().optional(),
       configs: z.unknown().optional(),
@@ -56,9 +59,8 @@ const FILE = z.strictObject({
   volumes: z.record(z.string(), VOLUME.nullable()).nullish(),
 });
 
-export function withDigest(name: string, content = name): string {
-  return `${name}@sha256:${createHash('sha256').update(content).digest('hex')}`;
-}
+export const digestOf = (content: string): string => `sha256:${createHash('sha256').update(content).digest('hex')}`;
+export const withoutDigest = (image: string): string => image.replace(/@.*/, '');
 
 /**
  * The specs that `docker stack deploy` makes of a file. Source: github.com/docker/cli, cli/compose/convert
@@ -75,20 +77,23 @@ export function specsOf(stack: string, compose: string, isInRegistry: (image: st
     const Labels = { ...volume?.labels, [NAMESPACE]: stack };
     return { ...mount, Source: volume?.name ?? `${stack}_${source}`, VolumeOptions: { Labels } };
   };
-  return Object.entries(file.services).map(([name, { image, hostname, environment, volumes, deploy }]) => ({
-    Name: `${stack}_${name}`,
-    Labels: { ...deploy.labels, 'com.docker.stack.image': image, [NAMESPACE]: stack },
-    TaskTemplate: {
-      ContainerSpec: {
-        Image: isInRegistry(image) ? withDigest(image) : image,
-        ...{ Labels: { [NAMESPACE]: stack } },
-        Env: Object.entries(environment).map((pair) => pair.join('=')),
-        Mounts: volumes.map(mountOf),
-        ...(hostname !== undefined && { Hostname: hostname }),
+  return Object.entries(file.services).map(
+    ([name, { image, hostname, healthcheck, environment, volumes, deploy }]) => ({
+      Name: `${stack}_${name}`,
+      Labels: { ...deploy.labels, 'com.docker.stack.image': image, [NAMESPACE]: stack },
+      TaskTemplate: {
+        ContainerSpec: {
+          Image: isInRegistry(image) ? `${image}@${digestOf(image)}` : image,
+          Labels: { [NAMESPACE]: stack },
+          Env: Object.entries(environment).map((pair) => pair.join('=')),
+          Mounts: volumes.map(mountOf),
+          ...(hostname !== undefined && { Hostname: hostname }),
+          ...(healthcheck && { Healthcheck: { Test: healthcheck.test } }),
+        },
+        Placement: { Constraints: deploy.placement.constraints },
       },
-      Placement: { Constraints: deploy.placement.constraints },
-    },
-    Mode: { Replicated: { Replicas: deploy.replicas } },
-    EndpointSpec: {},
-  }));
+      Mode: { Replicated: { Replicas: deploy.replicas } },
+      EndpointSpec: {},
+    }),
+  );
 }

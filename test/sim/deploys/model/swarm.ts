@@ -1,174 +1,178 @@
-import { isDeepStrictEqual } from 'node:util';
-import { readWish } from '../../../../lib/cluster/disks/labels.ts';
-import type { DiskRecord } from '../../../../lib/cluster/disks/records.ts';
-import type { ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
-import type { VolumeFacts } from '../../../../lib/services/model/volume-facts.ts';
-import { at, listAt, numberAt, textAt } from '../../../lib/services/json-paths.ts';
-import { diskOf, factsWith } from '../../../lib/services/rules/disks/samples.ts';
-import { type Container, type Mounted, newStore, type Store } from './container.ts';
-import { type Image, PULLED } from './images.ts';
-import { NAMESPACE } from './stack-deploy.ts';
+import { EventEmitter } from 'node:events';
+import { imageOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
+import type { Container } from './container.ts';
+import { Engines } from './engines.ts';
+import { NAMESPACE, withoutDigest } from './stack-deploy.ts';
+import { isLive, needsNewTasks, type Program, type Task, type TaskPhase } from './task.ts';
 
 export interface Service {
   readonly id: string;
   readonly name: string;
   readonly stack: string;
-  readonly version: number;
-  readonly spec: ServiceSpec;
-  readonly previous: ServiceSpec | undefined;
-  readonly containers: readonly Container[];
+  readonly createdAt: number;
+  updatedAt: number;
+  version: number;
+  spec: ServiceSpec;
+  previous?: ServiceSpec;
+  update?: { state: string; readonly at: number } | undefined;
+  /** The newest first. */
+  readonly tasks: Task[];
 }
 
-/** Two tasks of a service could write to a disk at once. */
-export interface Overlap {
-  readonly service: string;
-  readonly disk: string;
-  /** The newer spec has the label for that. */
-  readonly isShared: boolean;
+export type ProgramStarter = (spec: ServiceSpec, container: Container) => Program;
+
+/** An update has ended when its tasks have run this long. */
+const MONITOR_MS = 5_000;
+const TASKS_OF_A_SLOT = 5;
+
+export const shortNameOf = ({ name, stack }: Service): string => name.slice(stack.length + 1);
+
+/** The containers that have not ended, by slot. */
+export function containersOf(service: Service | undefined): readonly Container[] {
+  const live = service?.tasks.filter(isLive) ?? [];
+  return live.sort((a, b) => a.slot - b.slot).flatMap(({ container }) => container ?? []);
 }
 
-const EMPTY_CLUSTER = factsWith();
-export const MACHINES = EMPTY_CLUSTER.machines.map(({ instanceId }) => instanceId);
-export const WORKER = 'i-worker';
-const CONTAINER = ['TaskTemplate', 'ContainerSpec'] as const;
-
-/** The engines of a Swarm, and a controller that makes each wanted disk at once. */
-export class Swarm {
+/** A Swarm in virtual time. It stops the old task first, and rolls a failed update back if the spec says so. */
+export class Swarm extends EventEmitter<{ write: [Service]; start: [Task, Service]; stop: [Task] }> {
+  readonly engines = new Engines();
   readonly services = new Map<string, Service>();
-  /** By their names with digests. */
-  readonly built = new Map<string, Image>();
-  /** Machines that answer no look. Their tasks run. */
-  readonly silent = new Set<string>();
-  /** Since the world has last looked. */
-  readonly overlaps: Overlap[] = [];
-  readonly #disks = new Map<string, { readonly record: DiskRecord; readonly store: Store }>();
-  /** By machine and name. */
-  readonly #volumes = new Map<string, Store>();
-  readonly #pulled = new Set<string>();
+  readonly now: () => number;
+  /** Until this time, no task makes progress. */
+  stalledUntil = 0;
+  readonly #startProgram: ProgramStarter;
   #count = 0;
 
-  next(): number {
-    this.#count += 1;
-    return this.#count;
+  constructor(now: () => number, startProgram: ProgramStarter) {
+    super();
+    this.now = now;
+    this.#startProgram = startProgram;
   }
 
+  /** @param stack `null` stands for all */
   servicesOf(stack: string | null): readonly Service[] {
     return [...this.services.values()].filter((one) => stack === null || one.stack === stack);
   }
 
-  imageNamed(name: string): Image | undefined {
-    return this.built.get(name) ?? PULLED[name.replace(/@.*/, '')];
+  /** The tasks that have a container and have not ended. */
+  working(): readonly Task[] {
+    return this.servicesOf(null).flatMap(({ tasks }) => tasks.filter((one) => isLive(one) && one.container));
   }
 
-  hasPulled(machine: string, image: string): boolean {
-    return this.#pulled.has(`${machine} ${image}`);
+  containerOn(machine: string, id: string): Container | undefined {
+    return this.working().find(({ container }) => container?.id === id && container.machine === machine)?.container;
   }
 
-  volumeOn(machine: string, name: string): Store | undefined {
-    return this.#volumes.get(`${machine} ${name}`);
+  /** The images of a service's ready tasks. */
+  serving(name: string): readonly string[] {
+    const ready = this.services.get(name)?.tasks.filter(({ phase }) => phase === 'running') ?? [];
+    return ready.map(({ spec }) => withoutDigest(imageOf(spec)));
   }
 
-  /** Gives a volume a disk, unless it has one. */
-  diskFor({ volume, home, sizeGiB }: Pick<DiskRecord, 'volume' | 'home' | 'sizeGiB'>): Store {
-    const diskId = `vol-${`${this.#disks.size}`.padStart(8, '0')}`;
-    const record = { volume, home, sizeGiB, diskId, since: 0, state: 'used' } as const;
-    const disk = this.#disks.get(volume) ?? { record, store: newStore('disk', volume) };
-    this.#disks.set(volume, disk);
-    return disk.store;
-  }
-
-  facts(): VolumeFacts {
-    const records = [...this.#disks.values()].map(({ record }) => record);
-    const disks = records.map(({ volume, home, sizeGiB, diskId = '' }) => {
-      const zone = EMPTY_CLUSTER.homes.find(({ logicalId }) => logicalId === home)?.zone ?? '';
-      return diskOf({ id: diskId, volume, sizeGiB, zone, attachedAt: home });
-    });
-    return { ...EMPTY_CLUSTER, disks, records: new Map(records.map((one) => [one.volume, one])) };
-  }
-
-  /** Creates or updates a service. A task stays if its spec is the same, and its machine still fits. */
-  write(given: ServiceSpec): void {
+  /** Creates or updates a service. */
+  write(given: ServiceSpec): Service {
     const spec: ServiceSpec = JSON.parse(JSON.stringify(given, withoutEmpty));
-    const name = textAt(spec, 'Name') ?? '';
-    const former = this.services.get(name);
-    for (const [key, value] of Object.entries(at(spec, 'Labels') ?? {})) {
-      const wish = readWish(key, String(value));
-      if (wish !== undefined) this.diskFor(wish);
+    const former = this.services.get(spec.Name ?? '');
+    if (former !== undefined) {
+      const isUpdate = needsNewTasks(former.spec, spec) && former.tasks.length > 0;
+      former.update = isUpdate ? { state: 'updating', at: this.now() } : undefined;
+      this.#giveSpec(former, spec);
     }
-    const home = this.#homeOf(spec);
-    const isSame = former !== undefined && isDeepStrictEqual(taskOf(former.spec), taskOf(spec));
-    const staying = isSame ? former.containers.filter(({ machine }) => machine === (home ?? machine)) : [];
-    const containers = Array.from(
-      { length: numberAt(spec, 'Mode', 'Replicated', 'Replicas') ?? 1 },
-      (_, slot) => staying[slot] ?? this.#start(spec, home ?? WORKER),
-    );
-    this.overlaps.push(...overlapsOf(spec, former?.containers ?? [], containers));
-    const [id, stack] = [former?.id ?? `service${this.next()}`, textAt(spec, 'Labels', NAMESPACE) ?? ''];
-    this.services.set(name, { id, name, stack, version: this.next(), spec, previous: former?.spec, containers });
+    const service = former ?? this.#create(spec);
+    this.emit('write', service);
+    this.#reconcile(service);
+    return service;
   }
 
-  /** The machine that has the labels for which the constraints ask. */
-  #homeOf(spec: ServiceSpec): string | undefined {
-    const homes = listAt(spec, 'TaskTemplate', 'Placement', 'Constraints').flatMap((constraint) => {
-      const volume = /^node\.labels\.everswarm\.disk\.(.*)==here$/.exec(String(constraint))?.[1];
-      return volume === undefined ? [] : [`i-${this.#disks.get(volume)?.record.home}`];
-    });
-    if (new Set(homes).size > 1) throw new Error(`no machine has all disks of ${textAt(spec, 'Name')}`);
-    return homes[0];
+  remove(name: string): void {
+    for (const task of this.services.get(name)?.tasks.filter(isLive) ?? []) this.stop(task);
+    this.services.delete(name);
   }
 
-  #start(spec: ServiceSpec, machine: string): Container {
-    const name = textAt(spec, ...CONTAINER, 'Image') ?? '';
-    const image = this.imageNamed(name);
-    if (image === undefined) throw new Error(`no such image: ${name}`);
-    this.#pulled.add(`${machine} ${name}`);
-    const given = listAt(spec, ...CONTAINER, 'Mounts').map((mount): Mounted => {
-      const source = textAt(mount, 'Source');
-      const device = textAt(mount, 'VolumeOptions', 'DriverConfig', 'Options', 'device');
-      const kind = textAt(mount, 'Type') === 'tmpfs' ? 'memory' : 'unnamed';
-      const store = source ? this.#volume(machine, source, device) : newStore(kind);
-      return { target: textAt(mount, 'Target') ?? '', store, isReadOnly: at(mount, 'ReadOnly') === true };
-    });
-    if (new Set(given.map(({ target }) => target)).size < given.length) throw new Error('duplicate mount point');
-    const declared = image.volumes
-      .filter((path) => !given.some(({ target }) => target === path))
-      .map((target) => ({ target, store: newStore('unnamed'), isReadOnly: false }));
-    const mounts = [...given, ...declared, { target: '', store: newStore('own'), isReadOnly: false }];
-    mounts.sort((a, b) => b.target.length - a.target.length);
-    const id = `c0${this.next().toString(16).padStart(10, '0')}`;
-    return { id, machine, image, mounts, hostname: textAt(spec, ...CONTAINER, 'Hostname') ?? id };
+  stop(task: Task): void {
+    this.emit('stop', task);
+    this.#enter(task, 'shutdown');
   }
 
-  /** An engine reuses the volume that it has under a name. */
-  #volume(machine: string, name: string, device: string | undefined): Store {
-    const disk = device === undefined ? undefined : this.#disks.get(device.replace(/.*\//, ''))?.store;
-    const store = disk ?? this.volumeOn(machine, name) ?? newStore('local', name);
-    this.#volumes.set(`${machine} ${name}`, store);
-    return store;
+  /** One second passes. */
+  tick(): void {
+    if (this.now() < this.stalledUntil) return;
+    for (const service of this.services.values()) {
+      for (const task of service.tasks.toReversed()) this.#advance(task, service);
+      this.#reconcile(service);
+      const { update, tasks } = service;
+      const isCalm = tasks
+        .filter(isLive)
+        .every((one) => one.phase === 'running' && this.now() - one.changedAt > MONITOR_MS);
+      if (isCalm && update?.state === 'updating') update.state = 'completed';
+      if (isCalm && update?.state === 'rollback_started') update.state = 'rollback_completed';
+    }
   }
-}
 
-/** With `stop-first`, a new task waits for the one that it replaces, but not for a replica that is removed. */
-function overlapsOf(spec: ServiceSpec, before: readonly Container[], after: readonly Container[]): readonly Overlap[] {
-  const ending = before.filter((one) => !after.includes(one));
-  const starts = after.some((one) => !before.includes(one));
-  const unawaited = spec.UpdateConfig?.Order === 'start-first' ? ending : before.slice(after.length);
-  const disks = [...after, ...(starts ? unawaited : [])].flatMap(({ mounts }) => [
-    ...new Set(mounts.flatMap(({ store, isReadOnly }) => (store.kind === 'disk' && !isReadOnly ? store.name : []))),
-  ]);
-  return listAt(spec, ...CONTAINER, 'Mounts').flatMap((mount) => {
-    const disk = textAt(mount, 'Source') ?? '';
-    const isShared = textAt(mount, 'VolumeOptions', 'Labels', 'everswarm.data') === 'shared';
-    const isWritten = at(mount, 'ReadOnly') !== true && disks.filter((one) => one === disk).length > 1;
-    return isWritten ? [{ service: textAt(spec, 'Name') ?? '', disk, isShared }] : [];
-  });
+  #create(spec: ServiceSpec): Service {
+    const names = { id: `s${++this.#count}`, name: spec.Name ?? '', stack: spec.Labels?.[NAMESPACE] ?? '' };
+    const service = { ...names, createdAt: this.now(), updatedAt: this.now(), version: 1, spec, tasks: [] };
+    this.services.set(service.name, service);
+    return service;
+  }
+
+  #giveSpec(service: Service, spec: ServiceSpec): void {
+    Object.assign(service, { previous: service.spec, spec, updatedAt: this.now(), version: service.version + 1 });
+  }
+
+  #enter(task: Task, phase: TaskPhase): void {
+    if (task.phase !== phase) Object.assign(task, { phase, changedAt: this.now() });
+  }
+
+  /** A task stays if its spec is the same, and its machine still fits. */
+  #mayStay({ spec: own, container }: Task, spec: ServiceSpec): boolean {
+    if (own === spec) return true;
+    return !needsNewTasks(own, spec) && (!container || this.engines.machinesFor(spec).includes(container.machine));
+  }
+
+  #reconcile({ spec, tasks }: Service): void {
+    const replicas = spec.Mode?.Replicated?.Replicas ?? 1;
+    const ending = tasks.filter((task) => isLive(task) && (task.slot > replicas || !this.#mayStay(task, spec)));
+    for (const task of ending) this.stop(task);
+    // With `stop-first`, a new task waits for the one that it replaces, but not for a replica that is removed.
+    const unawaited = ending.filter(({ slot }) => slot > replicas || spec.UpdateConfig?.Order === 'start-first');
+    const runsOnce = spec.TaskTemplate?.RestartPolicy?.Condition === 'none';
+    for (let slot = 1; slot <= replicas; slot++) {
+      const last = tasks.find((one) => one.slot === slot);
+      if (last !== undefined && (isLive(last) || (runsOnce && !needsNewTasks(last.spec, spec)))) continue;
+      const times = { createdAt: this.now(), changedAt: this.now(), age: 0 };
+      tasks.unshift({ id: `t${++this.#count}`, spec, slot, unawaited, phase: 'preparing', ...times });
+      const [old] = tasks.filter((one) => one.slot === slot).slice(TASKS_OF_A_SLOT);
+      if (old !== undefined) tasks.splice(tasks.indexOf(old), 1);
+    }
+  }
+
+  #advance(task: Task, service: Service): void {
+    if (!isLive(task) && task.phase !== 'lost') return;
+    if (task.program === undefined) {
+      const [machine] = this.engines.machinesFor(task.spec);
+      if (machine === undefined) return;
+      task.container = this.engines.start(task.spec, machine);
+      task.program = this.#startProgram(task.spec, task.container);
+      this.emit('start', task, service);
+    }
+    this.#enter(task, task.program.phaseAt(task.age++));
+    if (task.phase === 'failed' || task.phase === 'complete') this.#failUpdate(service);
+  }
+
+  /** Swarm takes each end of a new task for a failure. */
+  #failUpdate(service: Service): void {
+    const { update, spec, previous = spec } = service;
+    const action = spec.UpdateConfig?.FailureAction ?? 'pause';
+    if (update?.state === 'rollback_started') update.state = 'rollback_paused';
+    if (update?.state !== 'updating' || action === 'continue') return;
+    update.state = action === 'pause' ? 'paused' : 'rollback_started';
+    service.updatedAt = this.now();
+    if (action === 'rollback') this.#giveSpec(service, previous);
+  }
 }
 
 /** Go leaves out empty lists. */
 function withoutEmpty(_: string, value: unknown): unknown {
   return Array.isArray(value) && value.length === 0 ? undefined : value;
-}
-
-function taskOf(spec: ServiceSpec): unknown {
-  return [at(spec, ...CONTAINER), at(spec, 'TaskTemplate', 'ForceUpdate') ?? 0, at(spec, 'EndpointSpec', 'Ports')];
 }

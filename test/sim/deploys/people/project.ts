@@ -43,6 +43,10 @@ export interface Entry {
   user?: string;
   /** It has the label that asks to share its disks. */
   shares?: boolean;
+  /** It does some work, and ends. @default it serves */
+  readonly ends?: true;
+  /** Further fields of the file. */
+  readonly fields?: object;
 }
 
 /** The mounts with which people mean to keep data. */
@@ -133,7 +137,7 @@ const SHARED = { [SHARED_LABEL.key]: SHARED_LABEL.value };
 
 /** The Compose file. */
 export function textOf({ services, volumes, lines }: Project): string {
-  const entries = services.map(({ name, image, mounts, variable, replicas, hostname, user, shares }) => {
+  const entries = services.map(({ name, image, mounts, variable, replicas, hostname, user, shares, fields: more }) => {
     const short = mounts.map(({ source, target, isReadOnly }) => [source, target, isReadOnly && 'ro'].filter(Boolean));
     const fields = {
       ...(image === undefined ? { build: '.' } : { image }),
@@ -142,6 +146,7 @@ export function textOf({ services, volumes, lines }: Project): string {
       environment: { LEVEL: `${variable}` },
       volumes: short.map((parts) => parts.join(':')),
       ...((replicas > 1 || shares) && { deploy: { replicas, ...(shares && { labels: SHARED }) } }),
+      ...more,
     };
     return `  ${name}: ${JSON.stringify(fields)}`;
   });

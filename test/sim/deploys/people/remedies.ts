@@ -1,5 +1,6 @@
-import type { Deployment, Refusal } from '../commands.ts';
+import { type Refusal, skipsIn } from '../command.ts';
 import { type Entry, mount, type Project } from './project.ts';
+import type { Deployment } from './team.ts';
 
 /** What a person has at hand after a refusal. */
 export interface Desk {
@@ -108,10 +109,6 @@ const CONSENTS: readonly (readonly [RegExp, Way])[] = [
     (_, __, entry) => entry !== undefined && Object.assign(entry, { shares: true }),
   ],
 ];
-
-export function skipsIn(text: string): readonly string[] {
-  return [...text.matchAll(/--skip ([^\s`]+)/g)].map(([, volume = '']) => volume);
-}
 
 /**
  * Answers a refusal. A person who wants to consent follows the remedy if the message offers no consent.

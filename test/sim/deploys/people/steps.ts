@@ -1,68 +1,73 @@
-import type { Deployment } from '../commands.ts';
+import { skipsIn } from '../command.ts';
 import { type Container, mountFor, pathOf } from '../model/container.ts';
-import { MACHINES, type Service } from '../model/swarm.ts';
+import { MACHINES } from '../model/engines.ts';
+import { containersOf, type Service } from '../model/swarm.ts';
+import { Violation } from '../rules/findings.ts';
 import { OLDER_RELEASES } from '../seams.ts';
-import { type Stack, Violation, type World } from '../world.ts';
 import { EDITS } from './edits.ts';
 import { insist } from './insist.ts';
 import type { Clone } from './laptop.ts';
 import { newProject, oneOf, type Project } from './project.ts';
-import { skipsIn } from './remedies.ts';
+import type { Deployment, Stack, Team } from './team.ts';
 import { toggleSharing } from './uploads.ts';
 
-type Step = (world: World, stack: Stack) => Promise<void>;
+type Step = (team: Team, stack: Stack) => Promise<void>;
 
 const PLAIN = { isNamed: false, clone: 'own', prune: false } as const;
 
 /** The newest files of a stack, in any clone. */
-function again({ dice }: World, { name, isNamed, history }: Stack, project = history[0]): Deployment {
+function again({ dice }: Team, { name, isNamed, history }: Stack, project = history[0]): Deployment {
   const clone = oneOf<Clone>(dice, ['own', 'own', 'colleague', 'shallow']);
   return { stack: name, isNamed, project: structuredClone(project), clone, prune: false, skip: [] };
 }
 
 /** The first deployment. An older release may have made it, also twice. */
-export async function begin(world: World): Promise<void> {
-  const { dice } = world;
+export async function begin(team: Team): Promise<void> {
+  const { dice } = team;
   const first = { ...PLAIN, stack: 'shop', project: newProject(dice, 'acme/shop'), skip: [] };
-  if (dice.chance(0.7)) return await insist(world, first);
+  if (dice.chance(0.7)) return await insist(team, first);
   const [name, release] = oneOf(dice, Object.entries(OLDER_RELEASES));
-  world.timeline.push(`${name} deploys`);
-  await world.deploy(first, release);
-  if (dice.chance(0.5)) await world.deploy({ ...first, stack: 'staging', isNamed: true }, release);
+  team.findings.note(`${name} deploys`);
+  await team.deploy(first, release);
+  if (dice.chance(0.5)) await team.deploy({ ...first, stack: 'staging', isNamed: true }, release);
 }
 
-const edit: Step = async (world, stack) => {
-  const { dice } = world;
-  const deployment = { ...again(world, stack), prune: dice.chance(0.4) };
+const edit: Step = async (team, stack) => {
+  const { dice } = team;
+  const deployment = { ...again(team, stack), prune: dice.chance(0.4) };
   const { project } = deployment;
   for (let tries = 0; tries < 10; tries++) {
     const before = JSON.stringify(project);
     const [what, change] = oneOf(dice, Object.entries(EDITS));
     change(dice, project, oneOf(dice, project.services));
     if (JSON.stringify(project) === before) continue;
-    world.timeline.push(`  ${what}`);
+    team.findings.note(`  ${what}`);
     if (dice.chance(0.75)) break;
   }
   if (dice.chance(0.05)) {
-    world.swarm.silent.add(oneOf(dice, MACHINES));
-    world.timeline.push(`  ${[...world.swarm.silent]} does not answer`);
+    team.swarm.engines.silent.add(oneOf(dice, MACHINES));
+    team.findings.note(`  ${[...team.swarm.engines.silent]} does not answer`);
   }
-  await insist(world, deployment);
-  world.swarm.silent.clear();
+  await insist(team, deployment);
+  team.swarm.engines.silent.clear();
 };
 
 /** @returns the warnings */
-async function deployUnchanged(world: World, stack: Stack): Promise<readonly string[]> {
-  if (stack.isRolledBack) return [];
-  const tasks = () => world.swarm.servicesOf(null).flatMap(({ containers }) => containers.map(({ id }) => id));
+async function deployUnchanged(team: Team, stack: Stack): Promise<readonly string[]> {
+  if (stack.isBehind) return [];
+  const tasks = () =>
+    team.swarm
+      .servicesOf(null)
+      .flatMap(containersOf)
+      .map(({ id }) => id);
   const before = tasks().join();
-  const { refusals, warnings } = await world.deploy(again(world, stack));
-  world.count('unchanged files');
+  const { refusals, warnings } = await team.deploy(again(team, stack));
+  team.findings.count('unchanged files');
   if (refusals[0] !== undefined) throw new Violation('unchanged', `it is refused: ${refusals[0].text}`);
   if (tasks().join() !== before) throw new Violation('unchanged', 'a task has changed');
   const names = stack.history[0].services.map(({ name }) => `${stack.name}_${name}`);
-  for (const { disk, services } of stack.isOld ? world.ledger.rivals() : []) {
-    const asks = [...world.stacks.values()].some(({ history }) =>
+  for (const { disk, services } of stack.isOld ? team.ledger.rivals() : []) {
+    const asks = [...team.stacks.values()].some(({ history }) =>
       /"(shares|external)":true/.test(JSON.stringify(history)),
     );
     if (asks || !services.some(({ name }) => names.includes(name)) || warnings.some((one) => one.includes(disk)))
@@ -73,11 +78,11 @@ async function deployUnchanged(world: World, stack: Stack): Promise<readonly str
 }
 
 /** The person may follow a warning that names `volumes keep`. The files stay valid after that. */
-const unchanged: Step = async (world, stack) => {
-  const warnings = await deployUnchanged(world, stack);
-  const operands = world.dice.pick(warnings.flatMap((one) => /`everswarm volumes keep ([^`]+)`/.exec(one)?.[1] ?? []));
-  if (operands === undefined || world.dice.chance(0.3)) return;
-  if ((await world.keep(operands.split(' '))).refusals.length === 0) await deployUnchanged(world, stack);
+const unchanged: Step = async (team, stack) => {
+  const warnings = await deployUnchanged(team, stack);
+  const operands = team.dice.pick(warnings.flatMap((one) => /`everswarm volumes keep ([^`]+)`/.exec(one)?.[1] ?? []));
+  if (operands === undefined || team.dice.chance(0.3)) return;
+  if ((await team.keep(operands.split(' '))).refusals.length === 0) await deployUnchanged(team, stack);
 };
 
 /** Whether all that its program writes for good is on disks, and it has no other volume that could have data. */
@@ -99,7 +104,7 @@ function filesUnderItsId({ id, mounts }: Container): boolean {
 function runsAsWritten({ services: entries }: Project, running: readonly Service[]): boolean {
   const hasMedia = entries.some(({ mounts }) => mounts.some(({ source }) => source === './media'));
   return entries.every(({ name, replicas, mounts }) => {
-    const containers = running.find((one) => one.name === `${one.stack}_${name}`)?.containers ?? [];
+    const containers = containersOf(running.find((one) => one.name === `${one.stack}_${name}`));
     const isShared = containers[0]?.mounts.some(
       ({ target, store }) => target === '/app/media' && store.name.endsWith('_folder.media'),
     );
@@ -108,76 +113,72 @@ function runsAsWritten({ services: entries }: Project, running: readonly Service
   });
 }
 
-const changeVariable: Step = async (world, stack) => {
-  const deployment = again(world, stack);
+const changeVariable: Step = async (team, stack) => {
+  const deployment = again(team, stack);
   for (const entry of deployment.project.services) entry.variable += 1;
-  const services = world.swarm.servicesOf(stack.name);
+  const services = team.swarm.servicesOf(stack.name);
   const disks = (own: typeof services) =>
-    own.flatMap(({ containers }) =>
-      containers.flatMap(({ mounts }) => mounts.flatMap(({ store }) => store.name || [])),
-    );
-  const others = disks(world.swarm.servicesOf(null).filter((one) => one.stack !== stack.name));
+    own.flatMap(containersOf).flatMap(({ mounts }) => mounts.flatMap(({ store }) => store.name || []));
+  const others = disks(team.swarm.servicesOf(null).filter((one) => one.stack !== stack.name));
   // Each of its services has been new with its disks, and so must have a fixed host name.
-  const isAsBegun = !stack.isOld && stack.history.length === 1 && !world.counts.has('keeps');
+  const isAsBegun = !stack.isOld && stack.history.length === 1 && !team.findings.counts.has('keeps');
   const isHarmless =
-    (isAsBegun || !services.some(({ containers }) => containers.some(filesUnderItsId))) &&
-    !stack.isRolledBack &&
+    (isAsBegun || !services.flatMap(containersOf).some(filesUnderItsId)) &&
+    !stack.isBehind &&
     runsAsWritten(deployment.project, services) &&
-    services.every(({ containers }) => containers.every(isSafe)) &&
+    services.flatMap(containersOf).every(isSafe) &&
     !disks(services).some((disk) => others.includes(disk));
-  if (!isHarmless) return await insist(world, deployment);
-  const { refusals, warnings } = await world.deploy(deployment);
-  world.count('harmless deployments');
+  if (!isHarmless) return await insist(team, deployment);
+  const { refusals, warnings } = await team.deploy(deployment);
+  team.findings.count('harmless deployments');
   const [alarm] = [...refusals.map(({ text }) => text), ...warnings];
   if (alarm !== undefined) throw new Violation('false-alarm', alarm);
 };
 
-const rollBack: Step = async (world, stack) => {
+const rollBack: Step = async (team, stack) => {
   if (stack.history.length === 1) return;
   const skip: string[] = [];
   for (;;) {
-    const asked = (await world.rollBack(stack, skip)).refusals.flatMap(({ text }) => skipsIn(text));
+    const asked = (await team.rollBack(stack, skip)).refusals.flatMap(({ text }) => skipsIn(text));
     if (asked.some((one) => skip.includes(one))) throw new Violation('remedy', `--skip ${asked} does not help`);
-    if (asked.length === 0 || world.dice.chance(0.5)) return;
+    if (asked.length === 0 || team.dice.chance(0.5)) return;
     skip.push(...asked);
   }
 };
 
 /** With the same files, a stack that had no other state finds its disks again. */
-const removeAndDeploy: Step = async (world, stack) => {
-  const isSame = world.dice.chance(0.6);
-  const deployment = again(world, stack, isSame ? stack.history[0] : oneOf(world.dice, stack.history));
-  const isBackSoon = stack.history.length === 1 && !stack.isOld && !stack.isRolledBack;
-  world.timeline.push(`  $ remove ${stack.name}`);
-  world.manager.remove(stack.name);
-  world.stacks.delete(stack.name);
-  world.ledger.forget((service) => service.stack === stack.name, { isBackSoon });
+const removeAndDeploy: Step = async (team, stack) => {
+  const isSame = team.dice.chance(0.6);
+  const deployment = again(team, stack, isSame ? stack.history[0] : oneOf(team.dice, stack.history));
+  const isBackSoon = stack.history.length === 1 && !stack.isOld && !stack.isBehind;
+  team.ledger.forget((service, store) => service.stack === stack.name && !(isBackSoon && store.kind === 'disk'));
+  await team.remove(stack.name);
   const own = { ...deployment, clone: 'own' } as const;
-  if (isBackSoon && (await world.deploy(own)).refusals.length === 0) return;
-  world.ledger.forget((service) => service.stack === stack.name);
-  await insist(world, own);
+  if (isBackSoon && (await team.deploy(own)).refusals.length === 0) return;
+  team.ledger.forget((service) => service.stack === stack.name);
+  await insist(team, own);
 };
 
 /** An older release has left no sign of the project, and a stack that the command names is meant. */
-const anotherProject: Step = async (world, { name, isOld, history }) => {
-  if (isOld || world.stacks.has('other') || history[0].origin !== 'acme/shop') return;
-  const project = newProject(world.dice, oneOf(world.dice, ['acme/blog', 'rival/shop']));
-  await insist(world, { ...PLAIN, stack: name, project, skip: [] });
+const anotherProject: Step = async (team, { name, isOld, history }) => {
+  if (isOld || team.stacks.has('other') || history[0].origin !== 'acme/shop') return;
+  const project = newProject(team.dice, oneOf(team.dice, ['acme/blog', 'rival/shop']));
+  await insist(team, { ...PLAIN, stack: name, project, skip: [] });
 };
 
 function copyAs(name: string, isNamed: boolean): Step {
-  return async (world, stack) => {
-    if (!world.stacks.has(name)) await insist(world, { ...again(world, stack), ...PLAIN, stack: name, isNamed });
+  return async (team, stack) => {
+    if (!team.stacks.has(name)) await insist(team, { ...again(team, stack), ...PLAIN, stack: name, isNamed });
   };
 }
 
-const oldBranch: Step = (world, stack) =>
-  insist(world, { ...again(world, stack, oneOf(world.dice, stack.history)), prune: world.dice.chance(0.4) });
+const oldBranch: Step = (team, stack) =>
+  insist(team, { ...again(team, stack, oneOf(team.dice, stack.history)), prune: team.dice.chance(0.4) });
 
-const toggleLabel: Step = (world, stack) => {
-  const deployment = again(world, stack);
-  toggleSharing(world.dice, deployment.project);
-  return insist(world, deployment);
+const toggleLabel: Step = (team, stack) => {
+  const deployment = again(team, stack);
+  toggleSharing(team.dice, deployment.project);
+  return insist(team, deployment);
 };
 
 /** What they do once they know of shared volumes. */

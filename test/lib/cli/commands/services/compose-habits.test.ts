@@ -9,20 +9,19 @@ import { DB, deploy, factsWith, recordsOf } from '../../../services/rules/disks/
 import { planned, service, serviceSpec, write } from '../../../services/samples.ts';
 import { createServicesWorld, task } from '../../services-world.ts';
 import { createCliWorld } from '../../world.ts';
-import { createSwarmInTime } from '../stacks/swarm-in-time.ts';
+import { createShopWorld } from '../stacks/shop-world.ts';
 
 const COMPOSE = 'name: shop\nservices:\n  web:\n    image: nginx:1\n  db:\n    image: nginx:1\n';
 
 /** The stack shop runs, and this directory is its project. */
 async function deployed() {
-  const shop = await createSwarmInTime(COMPOSE);
+  const shop = await createShopWorld(COMPOSE);
   assert.equal((await shop.deploy()).exit, 0);
-  const specOf = (name: string): ServiceSpec => shop.stored.get(name)?.spec ?? assert.fail(name);
+  const specOf = (name: string): ServiceSpec => shop.service(name).spec;
   return {
     ...shop,
     specOf,
-    change: (name: string, more: ServiceSpec) =>
-      shop.stored.set(name, { spec: { ...specOf(name), ...more }, at: 0, life: { 0: 'running' } }),
+    change: (name: string, more: ServiceSpec) => shop.swarm.write({ ...specOf(name), ...more }),
     async said(line: string) {
       shop.managers.requests.length = 0;
       const { exit, out, notes } = await shop.runFor(3_600_000, ...line.split(' '));

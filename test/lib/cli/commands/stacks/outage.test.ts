@@ -9,7 +9,7 @@ import {
 import { CREATED_AT, planned, serviceSpec, write } from '../../../services/samples.ts';
 import { addressedService, createDeployWorld } from '../../deploy-world.ts';
 import { task } from '../../services-world.ts';
-import { createSwarmInTime } from './swarm-in-time.ts';
+import { createShopWorld } from './shop-world.ts';
 
 /** Updates a service that ran. The new version answers with 503 for 80 s. */
 async function update(check: Healthcheck | undefined) {
@@ -43,15 +43,15 @@ describe('a release that takes the site down', () => {
 
 describe('a migration that has an earlier run', () => {
   it('pauses its update at its end, so that Swarm never repeats it, and neither does an unchanged file', async () => {
-    const it = await createSwarmInTime('services:\n  migrate: { image: nginx, restart: "no" }\n', {
+    const it = await createShopWorld('services:\n  migrate: { image: nginx, restart: "no" }\n', {
       migrate: { 1: 'complete' },
     });
     await it.deploy();
     assert.deepEqual((await it.deploy()).after, {});
     it.giveImage('migrate', 'nginx:2');
     assert.doesNotMatch((await it.deploy()).text, /update_config/);
-    assert.equal(it.stored.get('migrate')?.spec.UpdateConfig?.FailureAction, 'pause');
-    it.updates.set('migrate', { State: 'paused', Message: 'early termination of a task' });
+    assert.equal(it.service('migrate').spec.UpdateConfig?.FailureAction, 'pause');
+    assert.equal(it.service('migrate').update?.state, 'paused');
     const { exit, after } = await it.deploy();
     assert.deepEqual([exit, after], [0, {}]);
   });

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { MachineLost } from '../../../services/release/managers.ts';
-import { createSwarmInTime } from './swarm-in-time.ts';
+import { createShopWorld } from './shop-world.ts';
 
-const FAILS = { 1: 'running', 2: 'failed' };
+const FAILS = { 1: 'running', 2: 'failed' } as const;
 
 /** A stack whose releases 1 and 2 have the images `web:1` and `web:2`. */
 async function createShop() {
-  const it = await createSwarmInTime('services:\n  web: { image: nginx }\n');
+  const it = await createShopWorld('services:\n  web: { image: nginx }\n');
   const release = (image: string, ...words: string[]) => {
     it.giveImage('web', image);
     return it.deploy(...words);
@@ -19,7 +19,7 @@ async function createShop() {
   };
   return {
     ...{ ...it, release, run },
-    image: () => it.stored.get('web')?.spec.TaskTemplate?.ContainerSpec?.Image,
+    image: () => it.service('web').spec.TaskTemplate?.ContainerSpec?.Image,
     async states() {
       const all: { state: string }[] = JSON.parse((await run('releases', '-o', 'json')).out.join(''));
       return all.map(({ state }) => state);
@@ -55,7 +55,7 @@ describe('a second deployment of a stack', () => {
     const actions = shop
       .actions()
       .slice(before)
-      .filter((action) => action !== 'previous');
+      .filter((action) => action !== 'previous' && action !== 'look');
     assert.deepEqual(actions.slice(0, 4), ['plan', 'plan', 'begin', 'apply']);
   });
 

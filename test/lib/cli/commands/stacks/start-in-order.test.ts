@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { serviceSpec } from '../../../services/samples.ts';
-import { createSwarmInTime } from './swarm-in-time.ts';
+import { createShopWorld, type Life } from './shop-world.ts';
 
 const SHOP = `services:
   web: { image: a, depends_on: { migrate: { condition: service_completed_successfully } } }
@@ -10,10 +10,10 @@ const SHOP = `services:
   mail: { image: a, depends_on: [cache] }
   cache: { image: a }
 `;
-const SUCCEEDS = { 1: 'running', 50: 'complete' };
-const FAILS = { 1: 'running', 3: 'failed' };
-const shop = (migrate: Record<number, string> = SUCCEEDS, compose = SHOP) =>
-  createSwarmInTime(compose, { db: { 1: 'starting', 60: 'running' }, migrate });
+const SUCCEEDS: Life = { 1: 'running', 50: 'complete' };
+const FAILS: Life = { 1: 'running', 3: 'failed' };
+const shop = (migrate: Life = SUCCEEDS, compose = SHOP) =>
+  createShopWorld(compose, { db: { 1: 'starting', 60: 'running' }, migrate });
 
 describe('deploy with depends_on', () => {
   it('starts each service as soon as it may, with one plan, and then has nothing to change', async () => {
@@ -21,14 +21,9 @@ describe('deploy with depends_on', () => {
     const { exit, after, text } = await it.deploy();
     assert.equal(exit, 0, text);
     assert.deepEqual(after, { db: 0, cache: 0, mail: 1, migrate: 60, web: 110 });
-    // The last action is the check of the images that no machine has described.
-    assert.equal(
-      it
-        .actions()
-        .slice(0, -1)
-        .filter((action) => action === 'plan').length,
-      1,
-    );
+    // The last plan is the check of the images that no machine has described.
+    const writes = it.actions().filter((action) => action === 'plan' || action === 'apply');
+    assert.deepEqual(writes, ['plan', 'apply', 'apply', 'apply', 'apply', 'plan']);
     assert.deepEqual([it.policyOf('migrate'), it.policyOf('web')], ['none', undefined]);
     assert.match(text, /migrate +new: nginx:1\n +waits until db is healthy\n +runs once\n/);
     const again = await it.deploy();
@@ -63,7 +58,7 @@ describe('deploy with depends_on', () => {
     assert.deepEqual([first.exit, first.after['web']], [3, undefined]);
     const second = await it.deploy();
     assert.deepEqual([second.exit, second.after], [0, { web: 0 }]);
-    assert.ok((it.stored.get('web')?.at ?? 0) >= (it.stored.get('migrate')?.at ?? 0) + 50);
+    assert.ok(it.service('web').createdAt >= it.service('migrate').createdAt + 50_000);
   });
 
   it('runs no release step before the end of such a run', async () => {
@@ -120,15 +115,17 @@ describe('deploy with depends_on', () => {
   it('gives a migration that Swarm restarts no rollback, and takes none for its success', async () => {
     const it = await shop();
     await it.deploy();
-    it.stored.set('migrate', { spec: serviceSpec('migrate'), at: 0, life: { 0: 'complete' } });
+    it.swarm.write(serviceSpec('migrate'));
     for (const name of ['migrate', 'web']) it.giveImage(name, 'nginx:2');
     // The former version has ended well. After a rollback, its task is no longer outdated.
     it.lives['migrate'] = { 0: 'complete' };
-    it.updates.set('migrate', { State: 'rollback_completed', Message: 'exit code 4' });
+    it.swarm.on('write', (service) => {
+      service.update = { state: 'rollback_completed', at: service.updatedAt };
+    });
     const { exit, after, text } = await it.deploy();
     assert.deepEqual([exit, after], [1, { migrate: 0 }], text);
     assert.match(text, /shop_migrate: Swarm rolled it back/);
-    assert.equal(it.stored.get('migrate')?.spec['UpdateConfig'], undefined);
+    assert.equal(it.service('migrate').spec['UpdateConfig'], undefined);
   });
 
   it('runs an interrupted migration again, but not while its silent machine may still run it', async () => {
@@ -136,10 +133,10 @@ describe('deploy with depends_on', () => {
     const first = await it.deploy();
     assert.equal(first.exit, 1);
     assert.match(first.text, /drained or lost/);
-    const began = it.stored.get('migrate')?.at ?? 0;
+    const began = it.service('migrate').createdAt;
     it.lives['migrate'] = SUCCEEDS;
     assert.equal((await it.deploy()).exit, 0);
-    assert.ok((it.stored.get('migrate')?.at ?? 0) >= began + 100);
+    assert.ok((it.service('migrate').tasks[0]?.createdAt ?? 0) >= began + 100_000);
   });
 
   it('passes the order on through an unchanged service, and restarts with restart: true', async () => {
@@ -153,10 +150,10 @@ describe('deploy with depends_on', () => {
   });
 
   it('waits only so long for the health of a service that must merely start, and not with --no-wait', async () => {
-    const lives = { cache: { 1: 'starting', 200: 'running' } };
+    const lives = { cache: { 1: 'starting', 200: 'running' } } as const;
     const compose = 'services:\n  mail: { image: a, depends_on: [cache] }\n  cache: { image: a }\n';
-    assert.deepEqual((await (await createSwarmInTime(compose, lives)).deploy()).after, { cache: 0, mail: 42 });
-    const hurried = await createSwarmInTime(compose, lives);
+    assert.deepEqual((await (await createShopWorld(compose, lives)).deploy()).after, { cache: 0, mail: 42 });
+    const hurried = await createShopWorld(compose, lives);
     await hurried.deploy('--no-wait');
     assert.deepEqual(hurried.actions(), ['plan', 'begin', 'apply', 'end']);
   });
@@ -166,15 +163,16 @@ describe('a service with restart: "no"', () => {
   const SEED = 'services:\n  seed: { image: a, restart: "no" }\n';
 
   it('makes deploy fail if it fails soon, and does not hold it if it runs on', async () => {
-    assert.equal((await (await createSwarmInTime(SEED, { seed: { 1: 'running', 20: 'failed' } })).deploy()).exit, 1);
-    const { exit, text } = await (await createSwarmInTime(SEED)).deploy();
+    assert.equal((await (await createShopWorld(SEED, { seed: { 1: 'running', 20: 'failed' } })).deploy()).exit, 1);
+    const { exit, text } = await (await createShopWorld(SEED)).deploy();
     assert.equal(exit, 0);
     assert.match(text, /seed still runs, and nothing will restart it/);
   });
 
   it('keeps the restart policy that it runs with', async () => {
-    const it = await createSwarmInTime(SEED);
-    it.stored.set('seed', { spec: serviceSpec('seed'), at: 0, life: { 0: 'running' } });
+    const it = await createShopWorld(SEED);
+    it.swarm.write(serviceSpec('seed'));
+    it.swarm.tick();
     const { exit, after, text } = await it.deploy();
     assert.deepEqual([exit, after], [0, {}]);
     assert.match(text, /seed keeps the restart policy/);

@@ -1,25 +1,25 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { atEveryWrite, attackReleases, violationsOf } from './campaign.ts';
-import { COPY, FROM_BACKUP, RESTORE, scriptOf } from './script.ts';
-import { simulateReleases } from './simulate.ts';
-import { deploy, story } from './stories.ts';
+import { runSeeds } from './campaign.ts';
+import { scriptedStory } from './scripts/play.ts';
+import { COPY, FROM_BACKUP, RESTORE } from './scripts/script.ts';
+import { deploy, story } from './scripts/stories.ts';
+import { atEveryWrite } from './simulate.ts';
 
 describe('the simulation of releases', () => {
   it('breaks no rule: seeds 1 to 40', async () => {
-    const { report, isGood } = await attackReleases({ from: 1, seeds: 40 });
-    assert.ok(isGood, report);
+    assert.deepEqual((await runSeeds({ stories: 'releases', from: 1, seeds: 40 })).failures, []);
   });
 
   it('breaks no rule with a fault after any write of a restore and of the commands around it', async () => {
     const steps = [deploy(1), deploy(2, '--rollback'), { line: RESTORE }, { line: 'restart shop' }, deploy(2)];
-    for await (const [harm, result] of atEveryWrite({ steps, hasStep: false })) {
-      assert.deepEqual(violationsOf(result), [], [harm, ...violationsOf(result), ...result.timeline].join('\n'));
+    for await (const [harm, { findings }] of atEveryWrite(scriptedStory({ steps, hasStep: false }))) {
+      assert.deepEqual(findings.violations(), [], `${harm}\n${findings.timeline()}`);
     }
   });
 
   it('gives the same timeline for the same seed', async () => {
-    const timeline = async () => (await simulateReleases(scriptOf(3))).timeline;
+    const timeline = async () => (await runSeeds({ stories: 'releases', from: 3, seeds: 1 })).timeline;
     assert.deepEqual(await timeline(), await timeline());
   });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { FROM_BACKUP, RESTORE } from './script.ts';
-import { deploy, story } from './stories.ts';
+import { FROM_BACKUP, RESTORE } from './scripts/script.ts';
+import { deploy, story } from './scripts/stories.ts';
 
 describe('a rollback after other events', () => {
   it('returns to what a release asked for, and not to a change by hand', async () => {

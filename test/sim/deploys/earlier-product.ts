@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Operator } from '../../../lib/operate/operator.ts';
 import { agreeWith, decrypt, encrypt, type KeyAgreement } from '../../../lib/services/swarm/encryption.ts';
-import type { Product } from './world.ts';
+import type { Product } from './command.ts';
 
 /** The command line in a clone of a9102698. Its sessions have RSA keys, so this translates them. */
 export async function earlierProduct(folder: string): Promise<Product> {

@@ -1,6 +1,6 @@
-import { createDice, type Dice } from '../dice.ts';
-import type { Version } from './project.ts';
-import type { Fault } from './world.ts';
+import { createDice, type Dice } from '../../dice.ts';
+import { FAULTS, type Fault } from '../command.ts';
+import type { Version } from './shop.ts';
 
 export interface Step {
   /** A command without `everswarm` and `--yes`. `SNAPSHOT` stands for one of `shop_data`. */
@@ -23,7 +23,6 @@ export interface Script {
   readonly steps: readonly Step[];
 }
 
-export const FAULTS = ['killed', 'stalled', 'interrupted'] as const;
 export const RESTORE = 'rollback shop --restore shop_data';
 export const FROM_BACKUP = 'volumes restore shop_data --backup SNAPSHOT';
 export const COPY = 'volumes restore staging_data --from shop_data';
@@ -62,6 +61,20 @@ function circumstances({ chance, pick }: Dice, line: string): Omit<Step, 'line'>
   };
 }
 
+export const NOTES = { source: 'notes', target: '/srv/data' };
+const NOTES_MOUNTS = [[NOTES], [{ ...NOTES, source: 'papers' }], [{ ...NOTES, target: '/srv' }], []];
+
+/** Versions also rename, move and drop a mount. Most people give its data up, and the others must be refused. */
+function withNotes({ chance, pick }: Dice, steps: readonly Step[]): readonly Step[] {
+  let notes: Version['notes'] = [NOTES];
+  return steps.map((step, index) => {
+    if (index > 0 && step.version && chance(0.5)) notes = pick(NOTES_MOUNTS);
+    const consents = /^(deploy|rollback) shop/.test(step.line) && chance(0.7);
+    const line = consents ? `${step.line} --skip shop_notes --skip shop_papers` : step.line;
+    return { ...step, line, version: step.version && { ...step.version, notes } };
+  });
+}
+
 export function scriptOf(seed: number): Script {
   const dice = createDice(seed, 1);
   const steps: Step[] = [{ line: 'deploy shop', version: { number: 1 } }];
@@ -72,5 +85,5 @@ export function scriptOf(seed: number): Script {
     const lines = version ? [dice.pick(DEPLOYS) ?? ''] : (dice.pick(OTHERS) ?? []);
     steps.push(...lines.map((line) => ({ line, version, ...circumstances(dice, line) })));
   }
-  return { hasStep: seed % 2 === 0, steps };
+  return { hasStep: seed % 2 === 0, steps: seed % 3 === 0 ? withNotes(createDice(seed, 2), steps) : steps };
 }

@@ -1,9 +1,9 @@
-import { volumeFor } from '../../../lib/services/rules/unnamed/mounts.ts';
-import { type Container, foldersOf, mountFor } from './model/container.ts';
-import { HOST } from './model/images.ts';
-import type { Service } from './model/swarm.ts';
-import type { Project } from './people/project.ts';
-import type { Command } from './seams.ts';
+import { volumeFor } from '../../../../lib/services/rules/unnamed/mounts.ts';
+import { type Command, isRollingBack, skipsIn, warningsOf } from '../command.ts';
+import { type Container, foldersOf, mountFor } from '../model/container.ts';
+import { HOST } from '../model/images.ts';
+import { containersOf, type Service, shortNameOf } from '../model/swarm.ts';
+import type { Project } from '../people/project.ts';
 
 /** An acknowledged write, with the service and the container that have read it last. */
 export interface Write {
@@ -13,15 +13,15 @@ export interface Write {
   readonly path: string;
   readonly service: Service;
   readonly container: Container;
+  /** How many commands had ended by then. None of them can excuse its loss. */
+  readonly commandsBefore: number;
 }
 
 /** What a person has said, and has been told. */
-export interface Excusing {
+interface Excusing {
   readonly command: Command;
-  readonly skip: readonly string[];
-  /** The files of a stack that were deployed last. */
-  filesOf(stack: string): Project | undefined;
-  readonly warnings: readonly string[];
+  /** The files of the stack that were deployed last. */
+  readonly project: Project | undefined;
   readonly silent: ReadonlySet<string>;
 }
 
@@ -32,10 +32,10 @@ export interface Excusing {
  */
 export function excuseFor(write: Write, now: Service | undefined, excusing: Excusing): string | undefined {
   const { file, path, service, container } = write;
-  const { skip, warnings } = excusing;
-  const project = excusing.filesOf(service.stack);
+  const { command, project } = excusing;
+  const skip = skipsIn(command.words.join(' '));
   const { store } = mountFor(container, path);
-  const name = service.name.slice(service.stack.length + 1);
+  const name = shortNameOf(service);
   const folders = foldersOf(path);
   if (skip.includes(store.name) || folders.some((one) => skip.includes(volumeFor(service.stack, name, one)))) {
     return '--skip';
@@ -45,7 +45,9 @@ export function excuseFor(write: Write, now: Service | undefined, excusing: Excu
   const isByChance = file.includes(HOST) && container.hostname === container.id;
   if (isByChance && store.name === '') return 'Compose would give it another host name, too';
   const subjects = [...folders, store.name, container.machine].filter(Boolean);
-  const isWarned = warnings.some((one) => one.includes(name) && subjects.some((subject) => one.includes(subject)));
+  const isWarned = warningsOf(command).some(
+    (one) => one.includes(name) && subjects.some((subject) => one.includes(subject)),
+  );
   const why = isWarned ? whyOnlyWarned(write, now, excusing) : undefined;
   return why && `a warning: ${why}`;
 }
@@ -53,7 +55,7 @@ export function excuseFor(write: Write, now: Service | undefined, excusing: Excu
 function whyOnlyWarned({ path, container }: Write, now: Service | undefined, excusing: Excusing) {
   const { command, silent } = excusing;
   const { store } = mountFor(container, path);
-  const next = now?.containers[0];
+  const next = containersOf(now)[0];
   if (silent.has(container.machine) && (store.name === '' || next?.mounts.some((one) => one.store === store))) {
     return 'its machine did not answer';
   }
@@ -66,5 +68,5 @@ function whyOnlyWarned({ path, container }: Write, now: Service | undefined, exc
   }
   if (next?.image.isSlow && next.image !== container.image && !isMoved) return 'no machine had the image';
   if (store.kind === 'local') return 'the volume has no disk';
-  return command === 'rollback' && store.kind !== 'disk' ? 'a rollback' : undefined;
+  return isRollingBack(command) && store.kind !== 'disk' ? 'a rollback' : undefined;
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { violationsOf } from './campaign.ts';
-import type { Version } from './project.ts';
-import { textOf } from './rules.ts';
+import { outputOf } from '../command.ts';
+import { simulate } from '../simulate.ts';
+import { scriptedStory } from './play.ts';
 import type { Step } from './script.ts';
-import { simulateReleases } from './simulate.ts';
+import type { Version } from './shop.ts';
 
 export function deploy(version: number | Version, flags = '', more: Partial<Step> = {}): Step {
   return {
@@ -16,14 +16,12 @@ export function deploy(version: number | Version, flags = '', more: Partial<Step
 /** Deploys version 1, and then runs these steps, which must break no rule. The lists have one entry for each of them. */
 export async function story(given: readonly (Step | string)[], { hasStep = false } = {}) {
   const steps = [deploy(1), ...given.map((step) => (typeof step === 'string' ? { line: step } : step))];
-  const result = await simulateReleases({ steps, hasStep });
-  const timeline = result.timeline.join('\n');
-  assert.deepEqual(violationsOf(result), [], `${timeline}\n${violationsOf(result).join('\n')}`);
-  const commands = result.typed.slice(1).map(({ command }) => command);
-  const { swarm, disks } = result.world;
+  const { swarm, disks, findings, commands: all } = await simulate(scriptedStory({ steps, hasStep }));
+  assert.deepEqual(findings.violations(), [], findings.timeline());
+  const commands = all.slice(1);
   return {
     exits: commands.map(({ exit }) => exit),
-    said: (index: number) => textOf(commands.at(index) ?? assert.fail()),
+    said: (index: number) => outputOf(commands.at(index) ?? assert.fail()),
     web: swarm.serving('shop_web'),
     dataOf: (volume = 'shop_data') => disks.dataOf(volume) ?? assert.fail(volume),
   };

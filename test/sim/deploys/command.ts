@@ -1,0 +1,67 @@
+import type { CliWorld } from '../../../lib/cli/command-context.ts';
+import type { ServiceSpec } from '../../../lib/services/docker/service-spec.ts';
+import type { Checkout } from './people/laptop.ts';
+
+/** A version of the command line. */
+export type Product = (world: CliWorld, words: readonly string[]) => Promise<number>;
+
+/** `stalled`: no task makes progress until the command's time is over. */
+export const FAULTS = ['killed', 'stalled', 'interrupted'] as const;
+
+export interface Fault {
+  readonly kind: (typeof FAULTS)[number];
+  /** After this write of the command; the first is 1. */
+  readonly after: number;
+}
+
+/** A command that a person has typed, and what it has done so far. */
+export interface Command {
+  /** Without `everswarm` and `--yes`. */
+  readonly words: readonly string[];
+  /** Empty if it is about a volume. */
+  readonly stack: string;
+  /** Only `deploy` reads files. */
+  readonly checkout?: Checkout | undefined;
+  readonly fault?: Fault | undefined;
+  /** An older release of Everswarm runs it, which lacks today's guards. @default false */
+  readonly isOld?: boolean;
+  readonly lines: string[];
+  /** Its releases, each with the specs that ran when it began. The second one is that of `--rollback`. */
+  readonly releases: { readonly number: number; readonly before: readonly ServiceSpec[] }[];
+  writes: number;
+  exit?: number | 'killed';
+}
+
+export interface Refusal {
+  /** Empty if it is about none. */
+  readonly service: string;
+  readonly text: string;
+}
+
+export const outputOf = ({ lines }: Command): string => lines.join(' ').replaceAll(/\s+/g, ' ');
+
+export const hasMetFault = ({ fault, writes }: Command): boolean => fault !== undefined && writes >= fault.after;
+
+export const isRollingBack = ({ words, releases }: Command): boolean => words[0] === 'rollback' || releases.length > 1;
+
+export function skipsIn(text: string): readonly string[] {
+  return [...text.matchAll(/--skip ([^\s`]+)/g)].map(([, volume = '']) => volume);
+}
+
+export function warningsOf({ lines }: Command): readonly string[] {
+  return lines.flatMap((line) => /^warning: (.*)/.exec(line)?.[1] ?? []);
+}
+
+/** A problem of the files has three lines: its place, what is wrong, and the remedy. */
+const PROBLEM = /^(\S.*)\n {2}(.*)\n {2}(Use .*)/gm;
+
+/** Why a command has ended before its first write. */
+export function refusalsOf({ lines, writes }: Command): readonly Refusal[] {
+  const [, error, rest = ''] = /^error: (.*)([\s\S]*)/m.exec(lines.join('\n')) ?? [];
+  if (error === undefined || writes > 0) return [];
+  const problems = [...rest.matchAll(PROBLEM)].map(([, place = '', found = '', remedy]) => ({
+    service: / services\.([\w-]+)/.exec(place)?.[1] ?? '',
+    text: `${found.replace(/^"(.*?)"/, '$1')} ${remedy}`,
+  }));
+  return problems.length > 0 ? problems : [{ service: '', text: error }];
+}

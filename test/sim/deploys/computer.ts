@@ -1,0 +1,143 @@
+import type { CreateSnapshotCommandInput } from '@aws-sdk/client-ec2';
+import type { Clock } from '../../../lib/base/clock.ts';
+import type { CliWorld } from '../../../lib/cli/command-context.ts';
+import type { DiskOrder } from '../../../lib/cluster/disks/records.ts';
+import type { Operator } from '../../../lib/operate/operator.ts';
+import { type ServiceSpec, withValue } from '../../../lib/services/docker/service-spec.ts';
+import type { ContainerRunner } from '../../../lib/services/swarm/terminal/in-container.ts';
+import { managersThat, type Request } from '../../lib/services/release/managers.ts';
+import { containerFacts } from '../../lib/services/samples.ts';
+import { fakeEc2 } from '../../support/fake-aws.ts';
+import type { Command } from './command.ts';
+import { isLive } from './model/task.ts';
+import { dockerWith, filesOf, REPOSITORY } from './people/laptop.ts';
+import type { Seams } from './seams.ts';
+import type { World } from './world.ts';
+
+/** Longer than the `--timeout` of a stalled command. */
+const STALL_MS = 40_000;
+const REQUEST_MS = 1_000;
+
+const never = () => new Promise<never>(() => {});
+
+function isWrite({ action, words }: Request): boolean {
+  return ['begin', 'apply', 'write', 'end'].includes(action) || /^\w+,(rm|create)/.test(String(words));
+}
+
+/** The computer on which one command runs. All that the command does to the world passes here, so faults strike here. */
+export class Computer {
+  /** The command has loaded its code, and turns to the cluster. */
+  readonly connected = Promise.withResolvers<void>();
+  readonly #world: World;
+  readonly #command: Command;
+  readonly #seams: Seams;
+  readonly #clock: Clock;
+  readonly #interruption = new AbortController();
+
+  constructor(world: World, command: Command, seams: Seams) {
+    this.#world = world;
+    this.#command = command;
+    this.#seams = seams;
+    const { clock } = world.aws;
+    this.#clock = { ...clock, sleep: (time, signal) => this.#whileAlive(() => clock.sleep(time, signal)) };
+  }
+
+  cliWorld(): CliWorld {
+    const { world: usual } = this.#world.aws;
+    const { checkout, lines } = this.#command;
+    const { line: change = (real) => real, marks } = this.#seams;
+    const say = (line: string): void => void (this.#isDead() || lines.push(change(line)));
+    const operator = this.#operator();
+    return {
+      ...usual,
+      ...(checkout && { ...filesOf(checkout, marks), docker: dockerWith(checkout, this.#world.swarm.engines) }),
+      clock: this.#clock,
+      interruption: () => this.#interruption.signal,
+      terminal: { ...usual.terminal, out: say, note: say },
+      connect: async (place) => {
+        this.connected.resolve();
+        const connection = await usual.connect(place);
+        const containers = { ...connection.containers, runOnce: this.#runOnce, examine: this.#examine };
+        return { ...connection, operator, containers, findRepository: async () => REPOSITORY };
+      },
+    };
+  }
+
+  #isDead(): boolean {
+    return this.#command.exit === 'killed';
+  }
+
+  async #whileAlive<T>(work: () => Promise<T>): Promise<T> {
+    const result = await (this.#isDead() ? never() : work());
+    return this.#isDead() ? never() : result;
+  }
+
+  #wrote(): void {
+    const command = this.#command;
+    const { swarm } = this.#world;
+    if (++command.writes !== command.fault?.after) return;
+    if (command.fault.kind === 'killed') command.exit = 'killed';
+    else if (command.fault.kind === 'stalled') swarm.stalledUntil = swarm.now() + STALL_MS;
+    else this.#interruption.abort();
+  }
+
+  #operator(): Operator {
+    const { disks } = this.#world;
+    const { operator: usual } = this.#world.aws;
+    const machines = managersThat(this.#clock, (request, machine) => this.#answer(request, machine));
+    const run: Operator['run'] = async (request) => {
+      if (request.document !== 'session') return usual.run(request);
+      await this.#clock.sleep(request.parameters['step'] === 'run' ? REQUEST_MS : 0);
+      return this.#whileAlive(() => machines.run(request));
+    };
+    const ec2 = fakeEc2((name, input) => {
+      if (name !== 'CreateSnapshotCommand') return { $metadata: {}, Snapshots: disks.snapshots };
+      this.#wrote();
+      return { $metadata: {}, SnapshotId: disks.snapshot(input as CreateSnapshotCommandInput) };
+    });
+    const setDiskOrder = (volume: string, order: DiskOrder | undefined) =>
+      this.#whileAlive(async () => {
+        await usual.store.setDiskOrder(volume, order);
+        if (order === undefined) return;
+        disks.orders.set(volume, order);
+        this.#wrote();
+      });
+    const by = this.#command.words[0] ?? '';
+    return {
+      ...usual,
+      by,
+      clock: this.#clock,
+      run,
+      aws: { ...usual.aws, ec2 },
+      store: { ...usual.store, setDiskOrder },
+    };
+  }
+
+  #answer(request: Request, machine: string): object {
+    const real = (given: Request) => this.#world.answer(this.#command, given, machine);
+    const answer = (this.#seams.answer?.(real, this.#command) ?? real)(request);
+    if (isWrite(request)) this.#wrote();
+    return answer;
+  }
+
+  /** A program opens its port when it is ready. */
+  readonly #examine: ContainerRunner['examine'] = async ({ container }) => {
+    const task = this.#world.swarm.working().find((one) => one.container?.id === container);
+    return containerFacts({ listens: task?.phase === 'running' ? [{ address: '0.0.0.0', port: 80 }] : [] });
+  };
+
+  readonly #runOnce: ContainerRunner['runOnce'] = (step, streams) =>
+    this.#whileAlive(async () => {
+      const { swarm, aws } = this.#world;
+      const { spec = {}, stack = '' }: { spec?: ServiceSpec; stack?: string } = Object(step);
+      // The model has no project's files on disks, so a copy step does nothing.
+      if (spec.Labels?.['everswarm.release'] === undefined) return 0;
+      const own = { ...spec, Name: `${spec.Name}-once-${swarm.now()}`, Labels: { 'everswarm.once': stack } };
+      const { tasks } = swarm.write(withValue(own, ['TaskTemplate', 'RestartPolicy'], { Condition: 'none' }));
+      this.#wrote();
+      streams.onInterrupt(() => swarm.remove(own.Name));
+      while (tasks.some(isLive) && !this.#isDead()) await aws.clock.sleep(1000);
+      swarm.remove(own.Name);
+      return tasks[0]?.phase === 'complete' ? 0 : 1;
+    });
+}

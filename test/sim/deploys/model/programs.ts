@@ -1,0 +1,52 @@
+import { imageOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
+import { type Container, type Database, mountFor } from './container.ts';
+import { withoutDigest } from './stack-deploy.ts';
+import type { Swarm } from './swarm.ts';
+import type { Program } from './task.ts';
+
+/** The tag of an image `app` can end with one of these words. */
+export type Flaw = 'crashes' | 'slow' | 'migration-fails' | 'migration-is-long';
+
+/** What a task does in time. `Image` says which files it writes. */
+export function startProgram(swarm: Swarm, spec: ServiceSpec, container: Container): Program {
+  const [stack = '', name = ''] = spec.Name?.split('_') ?? [];
+  const image = withoutDigest(imageOf(spec));
+  const has = (flaw: Flaw): boolean => image.endsWith(`-${flaw}`);
+  if (image === 'store:1') return database(mountFor(container, '/data').store.database, name === 'search' ? 150 : 6);
+  if (name === 'seed' || name === 'migrate' || name.includes('-once-')) {
+    return migration(has('migration-is-long') ? 100 : 2, () => {
+      if (has('migration-fails') || swarm.serving(`${stack}_db`).length === 0) return false;
+      swarm.engines.disks.get(`${stack}_data`)?.store.database.work.push(name === 'seed' ? name : image);
+      return true;
+    });
+  }
+  const seconds = name === 'web' && has('slow') ? 70 : 2;
+  const end = name === 'web' && has('crashes') ? 'failed' : 'running';
+  return { phaseAt: (age) => (age < seconds ? 'starting' : end) };
+}
+
+/** It imports only if it has nothing. */
+function database(data: Database, importSeconds: number): Program {
+  const imports = data.imported === 'nothing';
+  const seconds = imports ? importSeconds : 4;
+  return {
+    get unfinished() {
+      return imports && data.imported === 'half' ? 'import' : undefined;
+    },
+    phaseAt(age) {
+      if (imports) data.imported = age < seconds ? 'half' : 'all';
+      return age < seconds ? 'starting' : 'running';
+    },
+  };
+}
+
+/** @param commit returns whether the database has taken the work */
+function migration(seconds: number, commit: () => boolean): Program {
+  return {
+    unfinished: 'migration',
+    phaseAt(age) {
+      if (age < seconds) return 'running';
+      return commit() ? 'complete' : 'failed';
+    },
+  };
+}

@@ -1,0 +1,118 @@
+import { SHARED_LABEL } from '../../../../lib/base/names.ts';
+import { mountsOf } from '../../../../lib/services/docker/service-spec.ts';
+import { type Command, isRollingBack } from '../command.ts';
+import { type Container, mountFor } from '../model/container.ts';
+import { containersOf, type Service, shortNameOf } from '../model/swarm.ts';
+import type { Task } from '../model/task.ts';
+import type { Project } from '../people/project.ts';
+import type { World } from '../world.ts';
+import { excuseFor } from './excuses.ts';
+import { Ledger, type Rivals } from './ledger.ts';
+
+/** Each acknowledged write is where its service reads it, and has one writer, unless a person has said otherwise. */
+export class DataRules {
+  readonly ledger: Ledger;
+  readonly #world: World;
+  /** The files that each stack has got, the newest first. */
+  readonly #files = new Map<string, readonly Project[]>();
+  /** The services whose files mount their sources. */
+  readonly #withSources = new Set<Service>();
+  /** The disks that two stacks write to with an excuse. */
+  #shared: readonly string[] = [];
+
+  constructor(world: World) {
+    this.#world = world;
+    this.ledger = new Ledger(world);
+    world.on('begin', (command) => this.#takeFiles(command));
+    world.on('end', (command) => command.exit === 0 && this.#takeFiles(command));
+    world.on('idle', () => this.#check());
+    world.swarm.on('write', (service) => this.#noteSources(service));
+    world.swarm.on('start', (task, service) => this.#checkAlone(task, service));
+    world.disks.on('restore', ({ volume }) => this.ledger.forget((_, store) => store.name === volume));
+  }
+
+  #takeFiles({ stack, checkout }: Command): void {
+    if (checkout === undefined) return;
+    const { project } = checkout;
+    const former = this.#world.swarm.servicesOf(stack).length === 0 ? [] : (this.#files.get(stack) ?? []);
+    const { origin } = former[0] ?? project;
+    this.#world.findings.check(
+      'other-project',
+      origin === project.origin,
+      `${project.origin} has replaced ${origin} in ${stack}`,
+    );
+    this.#files.set(stack, [project, ...former]);
+  }
+
+  #noteSources(service: Service): void {
+    const { writer } = this.#world;
+    if (writer === undefined) return;
+    const entry = writer.checkout?.project.services.find(({ name }) => name === shortNameOf(service));
+    const hasSources = entry?.mounts.some(({ source }) => source === '.');
+    if (isRollingBack(writer) || hasSources === false) this.#withSources.delete(service);
+    else if (hasSources) this.#withSources.add(service);
+  }
+
+  #checkAlone(task: Task, service: Service): void {
+    const { findings } = this.#world;
+    const containers = [...containersOf(service), ...task.unawaited.flatMap(({ container }) => container ?? [])];
+    for (const { Source: disk, ReadOnly, VolumeOptions } of mountsOf(task.spec)) {
+      const mayWrite = ({ mounts }: Container) =>
+        mounts.some(({ store, isReadOnly }) => store.kind === 'disk' && store.name === disk && !isReadOnly);
+      if (ReadOnly || containers.filter(mayWrite).length < 2) continue;
+      const isShared = VolumeOptions?.Labels?.['everswarm.data'] === 'shared';
+      findings.check('second-task', isShared, `two tasks of ${service.name} write to ${disk} at once`);
+      findings.count('tasks that share a disk');
+    }
+  }
+
+  /** Judges what the commands have left, and then lets the programs write. */
+  #check(): void {
+    const { swarm, findings } = this.#world;
+    for (const service of swarm.servicesOf(null)) findings.note(`  = ${service.name}: ${placeOf(service)}`);
+    this.#checkWrites();
+    this.#checkRivals();
+    findings.count('acknowledged writes', this.ledger.work(this.#withSources));
+  }
+
+  #checkWrites(): void {
+    const { swarm, findings, commands } = this.#world;
+    for (const [what, write] of this.ledger.losses()) {
+      const now = swarm.services.get(write.service.name);
+      const facts = { project: this.#files.get(write.service.stack)?.[0], silent: swarm.engines.silent };
+      const suspects = commands.slice(write.commandsBefore).filter(({ writes }) => writes > 0);
+      const [excuse] = suspects.flatMap((command) => excuseFor(write, now, { ...facts, command }) ?? []);
+      findings.check('lost-write', excuse !== undefined, what);
+      if (excuse === undefined) continue;
+      findings.note(`  ${what}, after ${excuse}`);
+      findings.count(`losses excused by ${excuse}`);
+    }
+  }
+
+  #checkRivals(): void {
+    const { findings, commands } = this.#world;
+    const all = this.ledger.rivals();
+    for (const rivals of all.filter(({ disk }) => !this.#shared.includes(disk))) {
+      const names = rivals.services.map(({ name }) => name).join(' and ');
+      const isExcused = commands.at(-1)?.isOld || this.#isMeant(rivals);
+      findings.check('second-writer', isExcused, `${names} write to ${rivals.disk}`);
+    }
+    this.#shared = all.map(({ disk }) => disk);
+  }
+
+  #isMeant({ disk, services }: Rivals): boolean {
+    if (services.some(({ spec }) => spec.Labels?.[SHARED_LABEL.key] === SHARED_LABEL.value)) return true;
+    const mounts = services.flatMap(containersOf).flatMap((own) => own.image.data.map((file) => mountFor(own, file)));
+    const targets = new Set(mounts.filter(({ store }) => store.name === disk).map(({ target }) => target));
+    const volumes = [...this.#files.values()].flat().flatMap((project) => Object.values(project.volumes));
+    return targets.size > 1 && volumes.some(({ external, name }) => external && name === disk);
+  }
+}
+
+function placeOf(service: Service): string {
+  const [container] = containersOf(service);
+  if (container === undefined) return 'no container';
+  const { id, hostname, machine, mounts } = container;
+  const volumes = mounts.slice(0, -1).map(({ target, store }) => `${target}=${store.kind} ${store.name}`.trim());
+  return [`${id} on ${machine} as ${hostname}`, ...volumes].join(', ');
+}

@@ -1,0 +1,87 @@
+import type { Command } from '../command.ts';
+import { textOf } from '../people/project.ts';
+
+export const RULES = {
+  // `data-rules.ts`
+  'lost-write': 'each acknowledged write is where its service reads it, unless a person has said otherwise',
+  'second-writer': 'no second stack writes to a disk unasked (Safety 29)',
+  'second-task': 'no two tasks write to a disk that is not shared (Safety 22)',
+  'other-project': 'no other project replaces a stack (Safety 29)',
+  // `release-rules.ts`
+  'rollback-serves': 'after exit code 0, `rollback` serves what the release that it names asked for',
+  'undoes-its-own': '`deploy --rollback` returns to what ran before it, or changes nothing',
+  'first-start': 'no command cuts an import unasked, and no deployment is silent about half of one (Safety 33)',
+  'running-migration': '`rollback` says what happens to a running migration',
+  'older-data': 'the newer code never starts on the older data (Safety 35)',
+  migrated: 'after exit code 0, the data has the migration of the deployment, and no second seed',
+  'all-snapshots': '`--restore` names each snapshot of the releases that it undoes',
+  'deploy-serves': 'after exit code 0, `deploy` serves its own version',
+  order: '`restart` starts no service before its database',
+  ends: 'each command ends, and never with a bug',
+  // What `people/` expect, so that the guards are no nuisance.
+  unchanged: 'unchanged files deploy, and restart nothing',
+  'false-alarm': 'a harmless change gets no refusal and no warning',
+  remedy: 'the remedy of a refusal helps',
+} as const;
+export type Rule = keyof typeof RULES;
+
+/** Ends a story. */
+export class Violation extends Error {
+  readonly rule: Rule;
+  constructor(rule: Rule, what: string) {
+    super(what);
+    this.rule = rule;
+  }
+}
+
+/** What has happened in one run. */
+export class Findings {
+  /** The first violation of each rule. */
+  readonly broken = new Map<Rule, string>();
+  readonly counts = new Map<string, number>();
+  readonly #entries: (string | Command)[] = [];
+
+  check(rule: Rule, holds: boolean, what: string): void {
+    if (holds || this.broken.has(rule)) return;
+    this.broken.set(rule, what);
+    this.note(`  VIOLATION ${rule}: ${what}`);
+  }
+
+  crashed(error: unknown): void {
+    if (error instanceof Violation) this.check(error.rule, false, error.message);
+    else this.check('ends', false, String(error instanceof Error ? error.stack : error));
+  }
+
+  count(what: string, more = 1): void {
+    this.counts.set(what, (this.counts.get(what) ?? 0) + more);
+  }
+
+  note(line: string): void {
+    this.#entries.push(line);
+  }
+
+  noteCommand(command: Command, milliseconds: number): void {
+    const { words, fault, checkout } = command;
+    const harm = fault === undefined ? '' : ` # ${fault.kind} after write ${fault.after}`;
+    this.note(`${milliseconds / 1000} s $ ${words.join(' ')}${harm}`);
+    if (checkout !== undefined) {
+      const { project, folder, clone } = checkout;
+      this.note(`  # in ${folder}, ${clone} clone of ${project.origin} ${JSON.stringify(project.sources)}`);
+      this.note(textOf(project).replaceAll(/^/gm, '  # '));
+    }
+    this.#entries.push(command);
+  }
+
+  violations(): readonly string[] {
+    return [...this.broken].map((one) => one.join(': '));
+  }
+
+  timeline(): string {
+    return this.#entries.flatMap((entry) => (typeof entry === 'string' ? entry : linesOf(entry))).join('\n');
+  }
+}
+
+function linesOf({ lines, exit, releases }: Command): readonly string[] {
+  const end = [`exit ${exit}`, ...releases.map(({ number }) => `release ${number}`)].join(', ');
+  return [...lines.filter(Boolean).map((line) => `    ${line}`), `  ${end}`];
+}

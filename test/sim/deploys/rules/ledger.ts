@@ -1,0 +1,91 @@
+import { type Container, isInside, mountFor, pathOf, read, type Store, serves, write } from '../model/container.ts';
+import { containersOf, type Service } from '../model/swarm.ts';
+import type { World } from '../world.ts';
+import type { Write } from './excuses.ts';
+
+/** Two stacks whose servers write to one disk. */
+export interface Rivals {
+  readonly disk: string;
+  readonly services: readonly Service[];
+}
+
+/** Knows each acknowledged write. */
+export class Ledger {
+  readonly #world: World;
+  #count = 0;
+  #writes: Write[] = [];
+  /** By the files with which it has started. */
+  readonly #hasSources = new Map<Container, boolean>();
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  /**
+   * Lets each program write. Only what Compose would keep counts.
+   * @param withSources the services whose files mount their sources
+   * @returns how many writes they have acknowledged
+   */
+  work(withSources: ReadonlySet<Service>): number {
+    const commandsBefore = this.#world.commands.length;
+    const before = this.#writes.length;
+    for (const service of this.#world.swarm.servicesOf(null)) {
+      const [container] = containersOf(service).filter(serves);
+      if (container === undefined) continue;
+      if (!this.#hasSources.has(container)) this.#hasSources.set(container, withSources.has(service));
+      for (const file of container.image.scratch) write(container, file, 0);
+      for (const file of container.image.data) {
+        const path = pathOf(container, file);
+        const number = ++this.#count;
+        const isInSources = this.#hasSources.get(container) && isInside('/app', path);
+        const isKept = isInSources || mountFor(container, path).store.kind !== 'own';
+        if (write(container, path, number) && isKept)
+          this.#writes.push({ number, file, path, service, container, commandsBefore });
+      }
+    }
+    return this.#writes.length - before;
+  }
+
+  /** Takes out the writes that commands have made unreadable. @returns one for each file, by what has happened */
+  losses(): ReadonlyMap<string, Write> {
+    const { swarm, commands } = this.#world;
+    const lost = new Map<string, Write>();
+    this.#writes = this.#writes.flatMap((one) => {
+      const service = swarm.services.get(one.service.name);
+      const [container] = containersOf(service);
+      if (service && container && read(container, pathOf(container, one.file))?.has(one.number)) {
+        return [{ ...one, service, container, commandsBefore: commands.length }];
+      }
+      // The next container decides, also if the whole stack is removed and comes back.
+      const mayReturn = service !== undefined || swarm.servicesOf(one.service.stack).length === 0;
+      if (container === undefined && mayReturn) return [one];
+      const { store } = mountFor(one.container, one.path);
+      lost.set(`${one.service.name} no longer reads ${one.path} (${[store.kind, store.name].join(' ').trim()})`, one);
+      return [];
+    });
+    return lost;
+  }
+
+  /** Forgets the writes that a person has given up. */
+  forget(isGivenUp: (service: Service, store: Store) => boolean): void {
+    this.#writes = this.#writes.filter(
+      ({ service, container, path }) => !isGivenUp(service, mountFor(container, path).store),
+    );
+  }
+
+  rivals(): readonly Rivals[] {
+    const writers = this.#world.swarm.servicesOf(null).flatMap((service) =>
+      containersOf(service)
+        .flatMap(disksWrittenBy)
+        .map((disk) => ({ disk, service })),
+    );
+    return [...Map.groupBy(writers, ({ disk }) => disk)]
+      .map(([disk, all]) => ({ disk, services: all.map(({ service }) => service) }))
+      .filter(({ services }) => new Set(services.map(({ stack }) => stack)).size > 1);
+  }
+}
+
+function disksWrittenBy(container: Container): readonly string[] {
+  const mounts = container.image.data.map((file) => mountFor(container, pathOf(container, file)));
+  return mounts.flatMap(({ store, isReadOnly }) => (store.kind === 'disk' && !isReadOnly ? [store.name] : []));
+}

@@ -1,0 +1,183 @@
+import { containerOf, imageOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
+import { type Command, isRollingBack, outputOf, skipsIn } from '../command.ts';
+import { withoutDigest } from '../model/stack-deploy.ts';
+import type { Task } from '../model/task.ts';
+import { REPOSITORY } from '../people/laptop.ts';
+import type { Project } from '../people/project.ts';
+import type { World } from '../world.ts';
+import type { Rule } from './findings.ts';
+
+const targetOf = (command: Command): number =>
+  Number([...outputOf(command).matchAll(/\(release (\d+)\)/g)].at(-1)?.[1]);
+/** The version of the code that migrates. `undefined` if the project has none. */
+const appOf = (project: Project | undefined) => project?.services.find(({ name }) => name === 'web')?.image;
+const shapeOf = (spec: ServiceSpec | undefined) =>
+  `${spec?.Mode?.Replicated?.Replicas} × ${withoutDigest(imageOf(spec))} ${containerOf(spec).Env ?? ''}`;
+const APP = ['web', 'worker'];
+
+/** Compares what commands say with what the model runs. It reads nothing of the product's history. */
+export class ReleaseRules {
+  readonly #world: World;
+  /** The files that each release asked for, by its stack and number. */
+  readonly #asked = new Map<string, Project | undefined>();
+  /** The deployments and rollbacks that have begun a release. */
+  readonly #begun: Command[] = [];
+  /** The command that has begun the newest release of each stack. */
+  readonly #newest = new Map<string, Command>();
+  /** The only image that may start in `shop`, since a rollback has restored the data. */
+  #allowed: string | undefined;
+  /** The volumes for which a person has answered. */
+  readonly #skipped = new Set<string>();
+  /** The stacks whose plan has warned that its new seed runs on a copy. */
+  readonly #reseeded = new Set<string>();
+
+  constructor(world: World) {
+    this.#world = world;
+    world.on('begin', (command) => this.#begin(command));
+    world.on('end', (command) => this.#ended(command));
+    world.swarm.on('start', (task) => this.#started(task));
+    world.swarm.on('stop', (task) => this.#stopped(task));
+    world.disks.on('restore', ({ by }) => {
+      const last = this.#begun.findLast(({ stack }) => stack === 'shop');
+      this.#allowed = by === 'rollback' && last ? appOf(this.#filesOfTarget(last)) : undefined;
+    });
+  }
+
+  #check(rule: Rule, holds: boolean, what: string): void {
+    this.#world.findings.check(rule, holds, what);
+  }
+
+  #filesOfTarget(command: Command): Project | undefined {
+    return this.#asked.get(`${command.stack} ${targetOf(command)}`);
+  }
+
+  #begin(command: Command): void {
+    const { stack, words, releases, checkout } = command;
+    if (/even if it has their work: [^.]*seed/.test(outputOf(command))) this.#reseeded.add(stack);
+    this.#newest.set(stack, command);
+    if (words[0] !== 'deploy' && words[0] !== 'rollback') return;
+    const project = isRollingBack(command) ? this.#filesOfTarget(command) : checkout?.project;
+    this.#asked.set(`${stack} ${releases.at(-1)?.number}`, project);
+    this.#begun.push(command);
+    if (stack === 'shop' && appOf(project) !== this.#allowed) this.#allowed = undefined;
+  }
+
+  #started({ spec }: Task): void {
+    if (this.#allowed === undefined || !/^shop_(web|worker|migrate)/.test(spec.Name ?? '')) return;
+    const image = withoutDigest(imageOf(spec));
+    this.#check('older-data', image === this.#allowed, `${spec.Name} starts ${image} on the data of ${this.#allowed}`);
+  }
+
+  #stopped({ spec, program }: Task): void {
+    const { writer } = this.#world;
+    if (writer === undefined || program?.unfinished === undefined) return;
+    const text = outputOf(writer);
+    const what = `\`${writer.words.join(' ')}\` cuts ${spec.Name}`;
+    const mayCut = !isRollingBack(writer) || writer.words.includes('--restore');
+    if (program.unfinished === 'import')
+      this.#check('first-start', mayCut && text.includes('this ends the first start'), what);
+    else if (isRollingBack(writer)) this.#check('running-migration', mayCut && text.includes('this ends it'), what);
+  }
+
+  #ended(command: Command): void {
+    const { words, stack, exit, checkout, releases } = command;
+    const [verb, operand] = words;
+    for (const volume of skipsIn(words.join(' '))) this.#skipped.add(volume);
+    this.#check('ends', !/TypeError|ZodError|AssertionError|\.ts:\d+/.test(outputOf(command)), outputOf(command));
+    if (verb === 'rollback') this.#snapshots(command);
+    // The next person may write between a command's last look and its end.
+    if (this.#newest.get(stack) !== command && releases.length > 0) return;
+    if (checkout !== undefined && exit === 0) this.#deployed(command, checkout.project);
+    if (verb === 'deploy' && exit !== 0) this.#undone(command);
+    if (verb === 'rollback' && exit === 0) this.#returned(command);
+    if (verb === 'restart' && operand === 'shop' && exit === 0) this.#restarted();
+  }
+
+  #runs(name: string): string {
+    const { swarm } = this.#world;
+    return swarm.serving(name).length === 0 ? 'nothing' : shapeOf(swarm.services.get(name)?.spec);
+  }
+
+  /** Each server of the files runs with their image and variables. A disk may limit it to one replica. */
+  #checkServers(rule: Rule, stack: string, { services }: Project): void {
+    for (const { name, image, replicas, variable } of services.filter(({ ends }) => !ends)) {
+      const runs = this.#runs(`${stack}_${name}`);
+      const wanted = `${image ?? `${REPOSITORY.uri}:${stack}_${name}`} LEVEL=${variable}`;
+      const isRight = [1, replicas].some((count) => runs === `${count} × ${wanted}`);
+      this.#check(rule, isRight, `${name} serves ${runs}, and not ${wanted}`);
+    }
+  }
+
+  #deployed(command: Command, project: Project): void {
+    const { disks } = this.#world;
+    const { stack } = command;
+    const text = outputOf(command);
+    this.#checkServers('deploy-serves', stack, project);
+    for (const volume of [`${stack}_data`, `${stack}_index`].filter((one) => disks.dataOf(one)?.imported === 'half')) {
+      const isKnown = text.includes(`${volume} may be incomplete`) || this.#skipped.has(volume);
+      this.#check('first-start', isKnown, `${volume} has half of its import`);
+    }
+    const image = appOf(project);
+    if (image === undefined) return;
+    const { work = [] } = disks.dataOf(`${stack}_data`) ?? {};
+    const seeds = work.filter((one) => one === 'seed').length;
+    const isInDoubt = text.includes('it is unknown whether') || this.#skipped.has(`${stack}_data`);
+    this.#check('migrated', (work.includes(image) && seeds > 0) || isInDoubt, `${image} runs on ${work}`);
+    this.#check('migrated', seeds <= 1 || this.#reseeded.has(stack), `${image} runs on ${work}`);
+  }
+
+  #undone(command: Command): void {
+    if (!/No service was changed|runs again\.|as they were before/.test(outputOf(command))) return;
+    for (const name of APP.map((one) => `${command.stack}_${one}`)) {
+      const before = shapeOf(command.releases[0]?.before.find(({ Name }) => Name === name));
+      const now = shapeOf(this.#world.swarm.services.get(name)?.spec);
+      // Swarm itself takes such a version back.
+      const wasFailing = before.includes('crashes');
+      this.#check('undoes-its-own', now === before || wasFailing, `${name} had ${before}, and has ${now}`);
+    }
+  }
+
+  /** After two good deployments of two versions, the story alone says where a plain rollback leads. */
+  #evidentTarget(command: Command): Project | undefined {
+    const [former, last] = this.#begun.filter((one) => one !== command && one.stack === command.stack).slice(-2);
+    const isPlain = command.words.length === 2 && [former, last].every((one) => one?.checkout && one.exit === 0);
+    const project = former?.checkout?.project;
+    return isPlain && appOf(project) !== appOf(last?.checkout?.project) ? project : undefined;
+  }
+
+  #returned(command: Command): void {
+    const { swarm } = this.#world;
+    const { stack } = command;
+    const project = this.#evidentTarget(command) ?? this.#filesOfTarget(command);
+    if (project !== undefined) this.#checkServers('rollback-serves', stack, project);
+    const hasApp = this.#begun.some(({ checkout }) => appOf(checkout?.project));
+    for (const name of hasApp ? APP : []) {
+      this.#check('rollback-serves', this.#runs(`${stack}_${name}`) !== 'nothing', `${name} serves nothing`);
+    }
+    const migration = swarm
+      .working()
+      .find(({ spec, program }) => program?.unfinished === 'migration' && spec.Name?.startsWith(`${stack}_`));
+    this.#check(
+      'running-migration',
+      !migration || outputOf(command).includes('runs on,'),
+      `${migration?.spec.Name} still runs`,
+    );
+  }
+
+  #snapshots(command: Command): void {
+    const text = outputOf(command);
+    if (!text.includes('The controller makes a disk')) return;
+    for (const { SnapshotId = '', Description } of this.#world.disks.snapshotsOf('shop_data')) {
+      const number = Number(/^Before release (\d+)/.exec(Description ?? '')?.[1]);
+      // The release that it stops may take one more.
+      const last = (command.releases[0]?.number ?? 0) - (text.includes('is under way') ? 2 : 1);
+      const isUndone = number > targetOf(command) && number <= last;
+      this.#check('all-snapshots', !isUndone || text.includes(SnapshotId), `the plan lacks ${SnapshotId}`);
+    }
+  }
+
+  #restarted(): void {
+    const [db, worker] = ['db', 'worker'].map((name) => this.#world.swarm.services.get(`shop_${name}`)?.tasks[0]);
+    this.#check('order', (worker?.createdAt ?? 0) >= (db?.changedAt ?? 0), 'worker starts before db is healthy');
+  }
+}

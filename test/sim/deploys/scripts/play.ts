@@ -1,0 +1,44 @@
+import { CONTAINER, withValue } from '../../../../lib/services/docker/service-spec.ts';
+import { type Command, outputOf, type Product } from '../command.ts';
+import type { Project } from '../people/project.ts';
+import type { Story } from '../simulate.ts';
+import type { World } from '../world.ts';
+import type { Script, Step } from './script.ts';
+import { shopAt, type Version } from './shop.ts';
+
+/** People type the commands of a script, however the earlier ones have ended. */
+export function scriptedStory({ steps, hasStep }: Script): Story {
+  return async (world) => {
+    let version: Version = { number: 1 };
+    for (const step of steps) {
+      version = step.version ?? version;
+      const project = shopAt(version, hasStep);
+      // These ignore the lock, so nothing could be said about a command beside them.
+      if (/^(docker|volumes)/.test(step.line)) await world.rest();
+      const command = type(world, step, project);
+      await (step.overlap === undefined ? world.rest() : world.pass(step.overlap, world.isIdle));
+      const advice = /`everswarm (scale \S+)` starts it/.exec(outputOf(command))?.[1];
+      if (advice !== undefined) type(world, { line: advice }, project);
+      if (step.overlap === undefined && (advice || step.pause)) await world.rest(step.pause);
+    }
+    await world.rest();
+  };
+}
+
+function type(world: World, { line, fault, snapshot = 0 }: Step, project: Project): Command {
+  const snapshots = world.disks.snapshotsOf('shop_data');
+  const words = line.replace('SNAPSHOT', snapshots[snapshot % snapshots.length]?.SnapshotId ?? 'none').split(' ');
+  const stack = /^\w+ (shop|staging)/.exec(line)?.[1] ?? '';
+  const checkout = words[0] === 'deploy' ? ({ project, clone: 'own', folder: 'shop' } as const) : undefined;
+  return world.type({ words, stack, checkout, fault }, words[0] === 'docker' ? { product: byHand(world) } : {});
+}
+
+/** `docker service update --env-add` */
+function byHand({ swarm }: World): Product {
+  return async (_, [, , , name = '']) => {
+    const { spec } = swarm.services.get(name) ?? {};
+    if (spec === undefined) return 1;
+    swarm.write(withValue(spec, [...CONTAINER, 'Env'], ['LEVEL=0', `HAND=${swarm.now()}`]));
+    return 0;
+  };
+}

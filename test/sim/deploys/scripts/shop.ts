@@ -1,0 +1,40 @@
+import type { Flaw } from '../model/programs.ts';
+import type { Entry, Mount, Project } from '../people/project.ts';
+
+/** One commit of the app. */
+export interface Version {
+  readonly number: number;
+  /** @default it works */
+  readonly flaw?: Flaw | undefined;
+  /** A second database, whose import takes minutes. @default false */
+  readonly hasSearch?: boolean;
+  /** The mounts of a service that keeps notes, and starts after `web`. @default there is no such service */
+  readonly notes?: readonly Mount[] | undefined;
+}
+
+function entry(name: string, image: string, more: Partial<Entry>): Entry {
+  return { name, kind: 'app', image, mounts: [], variable: 0, replicas: 1, ...more };
+}
+
+/** @param hasStep whether a release step migrates, instead of a service */
+export function shopAt({ number, flaw, hasSearch, notes }: Version, hasStep: boolean): Project {
+  const image = `app:${number}${flaw ? `-${flaw}` : ''}`;
+  const healthcheck = { test: ['CMD', 'check'] };
+  const db = { condition: 'service_healthy' };
+  const done = { condition: 'service_completed_successfully' };
+  const afterSeed = { depends_on: { db, seed: done } };
+  const step = { deploy: { labels: { 'everswarm.release': './migrate' } }, ...afterSeed };
+  const store = (name: string, source: string) =>
+    entry(name, 'store:1', { mounts: [{ source, target: '/data' }], fields: { healthcheck } });
+  const services = [
+    store('db', 'data'),
+    entry('seed', 'seed:1', { ends: true, fields: { depends_on: { db } } }),
+    ...(hasStep ? [] : [entry('migrate', image, { ends: true, fields: afterSeed })]),
+    entry('web', image, { fields: { healthcheck, ...(hasStep ? step : { depends_on: { migrate: done } }) } }),
+    entry('worker', image, { fields: { depends_on: { db: { ...db, restart: true } } } }),
+    ...(hasSearch ? [store('search', 'index')] : []),
+    ...(notes ? [entry('notes', 'acme/notes:1', { mounts: [...notes], fields: { depends_on: ['web'] } })] : []),
+  ];
+  const volumes = Object.fromEntries(services.flatMap(({ mounts }) => mounts.map(({ source }) => [source, {}])));
+  return { origin: 'acme/shop', services, volumes, lines: {}, sources: { version: number, volumes: [], data: [] } };
+}
