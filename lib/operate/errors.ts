@@ -29,6 +29,10 @@ export type OperateErrorCode =
   /** Another person committed a spec meanwhile. */
   | 'SpecChanged'
   | 'OtherCluster'
+  /** The person must call the command in another way, which only the cluster's state shows. */
+  | 'WrongArguments'
+  /** The command needs the controller, which is paused. */
+  | 'Paused'
   | 'UnknownGroup'
   | 'UnknownVersion'
   /** The group has logical IDs instead of a size. */

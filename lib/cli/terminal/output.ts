@@ -53,3 +53,8 @@ function linesOf(format: OutputFormat, data: () => unknown, lines: CommandResult
       return stringify(data(), { lineWidth: 0 }).trimEnd().split('\n');
   }
 }
+
+/** Writes a wrapped line of progress. */
+export function note({ terminal }: Reader, text: string): void {
+  for (const line of wrapAfterLead('', text, terminal.noteColumns)) terminal.note(line);
+}

@@ -3,7 +3,7 @@ import type { ServiceExplanation, WhatRuns } from './outcome.ts';
 import type { NextRelease } from './planned.ts';
 import type { StackPlan } from './stack-plan.ts';
 
-/** How a deployment talks to the person who runs it. It knows no terminal, no colours and no exit codes. */
+/** How a command talks to the person who runs it. It knows no terminal, no colours and no exit codes. */
 export interface Dialogue {
   /** A text is one line that stays on the screen. */
   tell(message: string | DialogueMessage): void;
@@ -11,7 +11,7 @@ export interface Dialogue {
   confirm(question: string): Promise<void>;
   /**
    * From this call on, the person's Ctrl-C aborts the signal.
-   * @param grace the milliseconds that the deployment needs to end @default 5000
+   * @param grace the milliseconds that the command needs to end @default 5000
    */
   interruption(grace?: number): AbortSignal;
 }
@@ -25,6 +25,8 @@ export type DialogueMessage =
   | { readonly kind: 'build'; readonly services: string; readonly text: string; readonly isDone?: true }
   | ProgressMessage
   | ShownPlan
+  | { readonly kind: 'volumePlan'; readonly plan: VolumePlan }
+  | VolumeNews
   | { readonly kind: 'offers'; readonly offers: readonly DataOffer[] }
   | { readonly kind: 'failures'; readonly failures: readonly ServiceExplanation[] }
   | ({ readonly kind: 'whatRuns' } & WhatRuns);
@@ -61,3 +63,23 @@ export interface ShownPlan {
   /** For a rollback: the data that could return, too. */
   readonly offers?: readonly DataOffer[];
 }
+
+/** What a command about volumes will do, in sentences. */
+export interface VolumePlan {
+  readonly headline: string;
+  readonly steps: readonly string[];
+  /** What is lost, and other reasons against it. */
+  readonly warnings: readonly string[];
+  readonly question: string;
+}
+
+/** What the controller has done about an order. */
+export interface VolumeNews {
+  readonly kind: 'volumeNews';
+  readonly volume: string;
+  readonly text: string;
+  readonly state: 'working' | 'held' | 'failed';
+}
+
+/** Sentences that a terminal may wrap. */
+export const paragraph = (text: string): DialogueMessage => ({ kind: 'text', lead: '', text });

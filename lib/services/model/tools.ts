@@ -32,6 +32,9 @@ export interface DeployTools {
   connect(): Promise<ClusterAccess>;
 }
 
+/** What a command needs that makes no release. */
+export type CommandTools = Pick<DeployTools, 'person' | 'clock' | 'prices' | 'connect'>;
+
 export interface ClusterAccess {
   readonly operator: Operator;
   readonly region: string;

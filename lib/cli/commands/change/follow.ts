@@ -1,12 +1,11 @@
 import type { ClusterStatus, EventRecord } from '../../../aws/store/store.ts';
 import { type Clock, sleepUntilAborted } from '../../../base/clock.ts';
 import { AWAITS_CONSENT } from '../../../cluster/held-rules.ts';
+import { newEventReader } from '../../../operate/new-events.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import type { CommittedSpec } from '../../../spec/spec.ts';
 
 const POLL_INTERVAL_MS = 1_500;
-/** The most events to read at once. One pass writes fewer. */
-const EVENTS = 200;
 
 export interface WaitResult {
   readonly whole: boolean;
@@ -46,24 +45,4 @@ export async function waitUntilWhole(
 /** What the only manager waits for, if nothing else is left. That can take days. */
 export function awaitedConsent({ held, waiting }: ClusterStatus): string | undefined {
   return waiting.length === 0 && held.every(({ rule }) => AWAITS_CONSENT.includes(rule)) ? held[0]?.reason : undefined;
-}
-
-/** Returns a function that reads the new events, oldest first, and each event only once. */
-export function newEventReader(
-  store: Pick<Operator['store'], 'events'>,
-  since: number,
-  limit = EVENTS,
-): () => Promise<readonly EventRecord[]> {
-  let from = since;
-  let seen = new Set<string>();
-  return async () => {
-    const found = (await store.events(limit, from)).toReversed();
-    const fresh = found.filter((event) => !seen.has(JSON.stringify(event)));
-    const last = found.at(-1);
-    if (last !== undefined) {
-      from = last.at;
-      seen = new Set(found.filter(({ at }) => at === from).map((event) => JSON.stringify(event)));
-    }
-    return fresh;
-  };
 }

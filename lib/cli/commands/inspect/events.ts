@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { EventRecord } from '../../../aws/store/store.ts';
 import { sleepUntilAborted } from '../../../base/clock.ts';
 import { type FoldedEvent, foldEvents } from '../../../operate/events/fold-events.ts';
+import { newEventReader } from '../../../operate/new-events.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -11,7 +12,6 @@ import { print } from '../../terminal/output.ts';
 import { plainData } from '../../terminal/plain.ts';
 import { durationOf } from '../../terminal/times.ts';
 import { eventLines, foldedLines } from '../../views/event-view.ts';
-import { newEventReader } from '../change/follow.ts';
 
 const OPTIONS = z.object({
   since: z.string().optional(),

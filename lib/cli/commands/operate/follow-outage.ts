@@ -3,7 +3,7 @@ import type { Operator } from '../../../operate/operator.ts';
 import { type OrderedOutage, readOutageProgress } from '../../../operate/outage-progress.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
-import { note } from '../volumes/follow-orders.ts';
+import { note } from '../../terminal/output.ts';
 
 const POLL_INTERVAL_MS = 2_000;
 /** Enough for a new machine that fails, and for the one with the last good configuration. */

@@ -3,7 +3,7 @@ import { isRemark } from '../../../base/text/remarks.ts';
 import { counted } from '../../../base/text/words.ts';
 import type { Dialogue, DialogueMessage, ShownPlan } from '../../../services/model/dialogue.ts';
 import type { BuildCall, LocalDocker } from '../../../services/model/local-docker.ts';
-import type { DeployTools } from '../../../services/model/tools.ts';
+import type { CommandTools, DeployTools } from '../../../services/model/tools.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { inspectLocal } from '../../system/inspect-local.ts';
 import { ownPrices } from '../../system/own-prices.ts';
@@ -15,36 +15,47 @@ import { clockTime } from '../../terminal/times.ts';
 import { failureLines, quotedLines, whatRunsLines } from '../../views/services/failure-view.ts';
 import { dataReturnLines, offerLines } from '../../views/services/restore-view.ts';
 import { stackPlanLines, stackPlanNotes } from '../../views/services/stack-plan-view.ts';
+import { volumePlanLines } from '../../views/services/volume-plan-view.ts';
 import { BriefProgress } from './brief.ts';
 
 /** After Ctrl-C, a release needs one more answer of its manager to free the lock. */
 const ENDING_MS = 5_000;
 
-/** Gives a deployment this computer, and the person at its terminal. */
-export function toolsOf(context: CommandContext): DeployTools {
-  const { world, connect, mask } = context;
-  const { clock, variables, requestPage } = world;
-  const brief = context.isBrief ? new BriefProgress(context) : undefined;
+const NEWS_TONES = { working: 'plain', held: 'busy', failed: 'bad' } as const;
+
+const briefOf = (context: CommandContext) => (context.isBrief ? new BriefProgress(context) : undefined);
+
+/** Gives a command's story the cluster, and the person at this terminal. */
+export function commandToolsOf(context: CommandContext, brief = briefOf(context)): CommandTools {
+  const { world, connect } = context;
   const person: Dialogue = {
     tell(message) {
       if (!brief?.takes(message)) context.terminal.together(() => show(context, message));
     },
-    async confirm(question) {
-      await confirm(context, question);
-      context.live.step('starting the release');
-    },
+    confirm: (question) => confirm(context, question),
     interruption: (grace = ENDING_MS) => world.interruption(grace),
   };
+  return { person, clock: world.clock, connect, prices: () => ownPrices(world) };
+}
+
+/** Gives a deployment this computer, too. */
+export function toolsOf(context: CommandContext): DeployTools {
+  const { world, mask } = context;
+  const { variables, requestPage } = world;
+  const brief = briefOf(context);
+  const tools = commandToolsOf(context, brief);
+  const confirmRelease = async (question: string): Promise<void> => {
+    await tools.person.confirm(question);
+    context.live.step('starting the release');
+  };
   return {
-    person,
-    clock,
+    ...tools,
+    person: { ...tools.person, confirm: confirmRelease },
     mask,
     docker: maskedDocker(context, brief),
     variables,
     requestPage,
-    connect,
     inspect: world.inspect ?? inspectLocal,
-    prices: () => ownPrices(world),
     newId: () => randomBytes(8).toString('hex'),
   };
 }
@@ -70,16 +81,19 @@ function maskedDocker(
 }
 
 function show(context: CommandContext, message: string | DialogueMessage): void {
-  if (typeof message === 'string') context.terminal.note(message);
+  const { terminal, paint } = context;
+  if (typeof message === 'string') terminal.note(message);
   else if (message.kind === 'plan') showPlan(context, message);
+  else if (message.kind === 'volumePlan')
+    showBeforeQuestion(context, volumePlanLines(message.plan, paint, terminal.columns));
   else if (message.kind === 'notes') printNotes(context, message.notes);
   else if (message.kind === 'warnings') printWarnings(context, message.warnings);
-  else for (const line of linesOf(context, message)) context.terminal.note(line);
+  else for (const line of linesOf(context, message)) terminal.note(line);
 }
 
 function linesOf(
   { terminal: { noteColor, noteColumns: columns }, yes, world, isBrief }: CommandContext,
-  message: Exclude<DialogueMessage, { readonly kind: 'plan' | 'notes' | 'warnings' }>,
+  message: Exclude<DialogueMessage, { readonly kind: 'plan' | 'volumePlan' | 'notes' | 'warnings' }>,
 ): readonly string[] {
   const paint = painter(noteColor);
   switch (message.kind) {
@@ -100,6 +114,11 @@ function linesOf(
     }
     case 'progress':
       return [message.text];
+    case 'volumeNews': {
+      const now = world.clock.now();
+      const volume = paint(NEWS_TONES[message.state], `${message.volume}:`);
+      return wrapAfterLead(`${paint('faint', clockTime(now, now))}  ${volume} `, message.text, columns);
+    }
     case 'offers':
       return offerLines(message.offers, world.clock.now(), columns);
     case 'failures':
@@ -107,6 +126,11 @@ function linesOf(
     case 'whatRuns':
       return whatRunsLines(message, paint);
   }
+}
+
+/** With `-o json`, the person must still see what the question is about. */
+function showBeforeQuestion({ terminal, format }: CommandContext, lines: readonly string[]): void {
+  for (const line of lines) format === 'table' ? terminal.out(line) : terminal.note(line);
 }
 
 function showPlan(context: CommandContext, shown: ShownPlan): void {
@@ -123,9 +147,7 @@ function showPlan(context: CommandContext, shown: ShownPlan): void {
     const look = { paint, columns: terminal.columns, now, isBrief, hide: context.mask.hide };
     for (const line of stackPlanLines(plan, title, look)) terminal.out(line);
   }
-  // With `-o json`, the person must still see which data the question is about.
-  for (const line of dataReturnLines(shown.data, { paint, columns: terminal.columns, now }))
-    format === 'table' ? terminal.out(line) : terminal.note(line);
+  showBeforeQuestion(context, dataReturnLines(shown.data, { paint, columns: terminal.columns, now }));
   const isNews = (note: string): boolean => !(isBrief && shown.hasOldRemarks && isRemark(note));
   printNotes(context, stackPlanNotes(plan).filter(isNews));
   printWarnings(context, [

@@ -1,15 +1,16 @@
 import { readDiskSituation, recordOf, refuseUnknown } from '../../../operate/disks/disk-situation.ts';
 import { OperateError } from '../../../operate/errors.ts';
+import { watcherOf } from '../../../services/disks/orders/follow-orders.ts';
 import { awaitSnapshots, takeBackup } from '../../../services/disks/orders/take-snapshots.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { timeoutOf } from '../../option-values.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
-import { print } from '../../terminal/output.ts';
+import { note, print } from '../../terminal/output.ts';
 import { FOLLOW } from '../change/carry-out.ts';
 import { volumeNamed } from '../services/project.ts';
-import { TIMEOUT_OPTION, VOLUME_OPERAND } from './carry-out-orders.ts';
-import { note, watcherOf } from './follow-orders.ts';
+import { commandToolsOf } from '../stacks/dialogue.ts';
+import { TIMEOUT_OPTION, VOLUME_OPERAND } from './orders.ts';
 
 export const backupCommand: CommandDefinition = {
   detail: [
@@ -31,7 +32,7 @@ export const backupCommand: CommandDefinition = {
     if (record?.state !== 'used' || record.diskId === undefined) {
       throw new OperateError('UnfitDisk', `${volume} has no disk with data`, `See \`everswarm volumes ${volume}\`.`);
     }
-    const watcher = watcherOf(context, timeout);
+    const watcher = watcherOf(commandToolsOf(context), timeout);
     const backup = await takeBackup(operator, { volume, id: record.diskId }, watcher);
     if (options.wait) note(context, "Waiting for AWS to complete it. Ctrl-C doesn't stop the backup.");
     const awaited = { volume, ids: [backup], ifFailed: `${volume} has no new backup` };

@@ -3,9 +3,7 @@ import { age } from '../../../base/text/words.ts';
 import { ordersToWithdraw, withdrawDiskOrders } from '../../../operate/disks/disk-orders.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
-import { followStack } from '../../../services/follow/follow-stack.ts';
-import { roomFinder } from '../../../services/follow/room.ts';
-import { withSession } from '../../../services/swarm/session.ts';
+import { keepVolume } from '../../../services/keep-volume.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -13,14 +11,12 @@ import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { timeoutOf } from '../../option-values.ts';
 import { confirm } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
-import { print } from '../../terminal/output.ts';
+import { note, print } from '../../terminal/output.ts';
 import { volumeNamed } from '../services/project.ts';
 import { SKIP_OPTION } from '../stacks/compose-files.ts';
-import { toolsOf } from '../stacks/dialogue.ts';
-import { type BegunKeep, beginKeep } from './begin-keep.ts';
-import { ORDER, ORDER_OPTIONS } from './carry-out-orders.ts';
+import { commandToolsOf } from '../stacks/dialogue.ts';
 import { diskSizeOf } from './disk-size.ts';
-import { followOrders, note } from './follow-orders.ts';
+import { ORDER, ORDER_EXITS, ORDER_GIVEN, ORDER_OPTIONS } from './orders.ts';
 
 const OPTIONS = ORDER.extend({
   from: z.string().optional(),
@@ -71,53 +67,21 @@ export const keepCommand: CommandDefinition = {
     const limit = timeoutOf(timeout);
     const { operator } = await context.connect();
     if (undo) return await withdraw(context, operator, named);
-    const { plan, orders, began } = await beginKeep(context, operator, { ...chosen, operands, sizeGiB });
-    const tell = (done: boolean, text: string | undefined): void =>
-      print(context, {
-        data: { cluster: operator.cluster, orders, services: plan.users.map(({ name }) => name), done },
-        lines: () => (text === undefined ? [] : wrapAfterLead('', text, context.terminal.columns)),
-      });
-    if (began === undefined || (orders.length > 0 && !wait)) {
-      const has = `${named} ${verb} already, at ${plan.home.logicalId}.`;
-      tell(began === undefined, began === undefined ? has : 'Gave the order. `everswarm volumes` shows its progress.');
-      return EXIT.done;
-    }
-    const exit = wait ? await follow(context, operator, { plan, orders, began, limit }) : EXIT.done;
-    const took = age(context.world.clock.monotonic() - began);
-    const result = `Done after ${took}. ${named} ${verb} at ${plan.home.logicalId}.`;
-    tell(exit === EXIT.done, exit === EXIT.done ? result : undefined);
-    return exit;
+    const options = { ...chosen, operands, sizeGiB, waits: wait, timeout: limit };
+    const { end, home, services, orders, milliseconds } = await keepVolume(commandToolsOf(context), options);
+    const results: Partial<Record<typeof end, string>> = {
+      needless: `${named} ${verb} already, at ${home}.`,
+      ordered: ORDER_GIVEN,
+      done: `Done after ${age(milliseconds)}. ${named} ${verb} at ${home}.`,
+    };
+    const result = results[end];
+    print(context, {
+      data: { cluster: operator.cluster, orders, services, done: end === 'done' || end === 'needless' },
+      lines: () => (result === undefined ? [] : wrapAfterLead('', result, context.terminal.columns)),
+    });
+    return end === 'needless' || end === 'ordered' ? EXIT.done : ORDER_EXITS[end];
   },
 };
-
-async function follow(
-  context: CommandContext,
-  operator: Operator,
-  { plan, orders, began, limit }: BegunKeep & { readonly began: number; readonly limit: number },
-): Promise<ExitCode> {
-  const copied = orders.length === 0 ? undefined : await followOrders(context, operator, { orders, timeout: limit });
-  if (copied !== undefined && copied.end !== 'done') {
-    note(context, 'The services stay stopped until the disk has their data. Run the command again to continue.');
-    return copied.exit;
-  }
-  if (plan.users.length === 0) return EXIT.done;
-  const only = new Set(plan.users.map(({ name }) => name));
-  const now = context.world.clock.monotonic();
-  // The services can be of several stacks, and the empty name stands for all.
-  const options = {
-    stack: '',
-    only,
-    limit: limit - (now - began),
-    began: now,
-    changed: true,
-    findRoom: roomFinder(operator),
-  };
-  const { kind, problems } = await withSession(operator, (session) => followStack(toolsOf(context), session, options));
-  if (kind === 'running') return EXIT.done;
-  const exits = { failed: EXIT.failed, unfinished: EXIT.notWhole, interrupted: EXIT.interrupted };
-  const found = `the disk has the data, but not all services run: ${problems.join('; ')}`;
-  throw new CliError(exits[kind], found, 'See `everswarm services` and `everswarm logs <service>`.');
-}
 
 /** The services don't return to the local volume, because their tasks could start on a machine without the data. */
 async function withdraw(context: CommandContext, operator: Operator, volume: string): Promise<ExitCode> {

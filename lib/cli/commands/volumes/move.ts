@@ -1,14 +1,13 @@
 import * as z from 'zod';
-import { readDiskSituation, refuseUnknown } from '../../../operate/disks/disk-situation.ts';
-import { readHousehold } from '../../../services/disks/orders/choose-home.ts';
-import { proposeMove } from '../../../services/disks/orders/propose-move.ts';
+import { moveVolume } from '../../../services/move-volume.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { ownPrices } from '../../system/own-prices.ts';
+import { timeoutOf } from '../../option-values.ts';
 import { print } from '../../terminal/output.ts';
 import { volumeNamed } from '../services/project.ts';
-import { carryOutOrders, ORDER, ORDER_OPTIONS, undoOrders, VOLUME_OPERAND } from './carry-out-orders.ts';
+import { commandToolsOf } from '../stacks/dialogue.ts';
+import { ORDER, ORDER_OPTIONS, printOrders, undoOrders, VOLUME_OPERAND } from './orders.ts';
 
 const OPTIONS = ORDER.extend({ fromBackup: z.boolean().default(false) });
 
@@ -34,23 +33,16 @@ export const moveCommand: CommandDefinition = {
   async run(context, given) {
     const [typed = '', to] = given.operands;
     const volume = await volumeNamed(context, typed);
-    const { fromBackup, undo, ...options } = optionsOf(given, OPTIONS);
+    const { fromBackup, undo, wait, timeout } = optionsOf(given, OPTIONS);
     if (undo) return undoOrders(context, (await context.connect()).operator, { volume, command: 'move' });
     if (to === undefined) {
       const remedy = `Name a logical ID from \`everswarm status\`, e.g. \`everswarm volumes move ${volume} 10.42.1.10\`.`;
       throw new CliError(EXIT.usage, 'the new home is missing', remedy);
     }
-    const own = ownPrices(context.world);
+    const options = { volume, to, fromBackup, waits: wait, timeout: timeoutOf(timeout) };
+    const moved = await moveVolume(commandToolsOf(context), options);
     const { operator } = await context.connect();
-    const situation = await readDiskSituation(operator);
-    refuseUnknown(situation, volume);
-    const plan = proposeMove(situation, {
-      household: await readHousehold(operator, situation.cluster, volume),
-      to,
-      fromBackup,
-      own,
-    });
-    if (plan !== undefined) return carryOutOrders(context, operator, { plan, options });
+    if (moved !== undefined) return printOrders(context, operator.cluster, moved);
     const data = { cluster: operator.cluster, orders: [], done: true };
     print(context, { data, lines: () => [`No change: ${to} is the home of ${volume} already.`] });
     return EXIT.done;

@@ -1,17 +1,12 @@
 import * as z from 'zod';
-import { readDiskSituation, refuseUnknown } from '../../../operate/disks/disk-situation.ts';
-import { readHousehold } from '../../../services/disks/orders/choose-home.ts';
-import { proposeCopy, refuseOlderController } from '../../../services/disks/orders/propose-copy.ts';
-import { proposeVolumeRestore } from '../../../services/disks/orders/propose-restore.ts';
-import { takeBackup } from '../../../services/disks/orders/take-snapshots.ts';
+import { restoreVolume } from '../../../services/restore-volume.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { timeoutOf } from '../../option-values.ts';
-import { ownPrices } from '../../system/own-prices.ts';
 import { volumeNamed } from '../services/project.ts';
-import { carryOutOrders, ORDER, ORDER_OPTIONS, undoOrders, VOLUME_OPERAND } from './carry-out-orders.ts';
-import { watcherOf } from './follow-orders.ts';
+import { commandToolsOf } from '../stacks/dialogue.ts';
+import { ORDER, ORDER_OPTIONS, printOrders, undoOrders, VOLUME_OPERAND } from './orders.ts';
 
 const TEXT = z.string().optional();
 const OPTIONS = ORDER.extend({ backup: TEXT, disk: TEXT, from: TEXT, to: TEXT });
@@ -38,30 +33,16 @@ export const restoreCommand: CommandDefinition = {
   ],
   async run(context, given) {
     const volume = await volumeNamed(context, given.operands[0] ?? '');
-    const { backup, disk, from: typed, to, undo, ...options } = optionsOf(given, OPTIONS);
+    const { backup, disk, from: typed, to, undo, wait, timeout } = optionsOf(given, OPTIONS);
     const from = typed === undefined ? undefined : await volumeNamed(context, typed);
     if (disk !== undefined && (backup ?? from) !== undefined) {
       const other = backup === undefined ? '--from' : '--backup';
       throw new CliError(EXIT.usage, `both ${other} and --disk are given`, 'Use one of them.');
     }
     if (from === volume) throw new CliError(EXIT.usage, `--from names ${volume} itself`, 'Name another volume.');
-    const own = ownPrices(context.world);
     const { operator } = await context.connect();
     if (undo) return undoOrders(context, operator, { volume, command: 'restore' });
-    const situation = await readDiskSituation(operator);
-    refuseUnknown(situation, from ?? volume);
-    if (from !== undefined) await refuseOlderController(operator);
-    const household = await readHousehold(operator, situation.cluster, volume);
-    if (from !== undefined) {
-      const { source, order, ...words } = proposeCopy(situation, { volume, household, backup, from, to, own });
-      const prepare = async () => {
-        if ('snapshotId' in source) return [{ ...order, ...source }];
-        const watcher = watcherOf(context, timeoutOf(options.timeout));
-        return [{ ...order, snapshotId: await takeBackup(operator, source, watcher) }];
-      };
-      return carryOutOrders(context, operator, { plan: { ...words, prepare }, options });
-    }
-    const plan = proposeVolumeRestore(situation, { volume, household, backup, disk, to, own });
-    return carryOutOrders(context, operator, { plan, options });
+    const options = { volume, backup, disk, from, to, waits: wait, timeout: timeoutOf(timeout) };
+    return printOrders(context, operator.cluster, await restoreVolume(commandToolsOf(context), options));
   },
 };

@@ -1,13 +1,5 @@
 import type { DraftOrder } from '../../../operate/disks/disk-orders.ts';
-
-/** What a command about volumes will do, in sentences. */
-export interface VolumePlan {
-  readonly headline: string;
-  readonly steps: readonly string[];
-  /** What is lost, and other reasons against it. */
-  readonly warnings: readonly string[];
-  readonly question: string;
-}
+import type { Dialogue, VolumePlan } from '../../model/dialogue.ts';
 
 export interface PlannedOrders extends VolumePlan {
   readonly orders: readonly DraftOrder[];
@@ -17,3 +9,9 @@ export interface PlannedOrders extends VolumePlan {
 
 /** Follows a result. The controller is done before the tasks run. */
 export const SERVICES_START = ' `everswarm services` shows how its services start.';
+
+/** Shows a plan, and returns only if the person agrees. */
+export async function confirmPlan(person: Dialogue, plan: VolumePlan): Promise<void> {
+  person.tell({ kind: 'volumePlan', plan });
+  await person.confirm(plan.question);
+}

@@ -16,8 +16,8 @@ import type { Operator } from '../../../operate/operator.ts';
 import { diskPrice } from '../../../spec/cost/disk-items.ts';
 import { dollars } from '../../../spec/cost/dollars.ts';
 import type { OwnPrices } from '../../../spec/cost/prices.ts';
+import type { VolumePlan } from '../../model/dialogue.ts';
 import { ELECTION_MS } from '../../swarm/session.ts';
-import type { VolumePlan } from './proposal.ts';
 
 /** What `everswarm volumes delete` will do. */
 export interface VolumeDeletion extends VolumePlan {

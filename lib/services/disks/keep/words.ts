@@ -1,14 +1,14 @@
 import { orderInWords } from '../../../operate/disks/disk-orders.ts';
-import { hasCodeAt } from '../../../services/compose/mounts/evidence/image.ts';
-import { otherData } from '../../../services/disks/keep/other-data.ts';
-import type { KeepPlan, NewCopy } from '../../../services/disks/keep/plan-keep.ts';
-import { keptSpec, needsWrite } from '../../../services/disks/keep/rewrite.ts';
-import type { VolumePlan } from '../../../services/disks/orders/proposal.ts';
-import type { VolumeFacts } from '../../../services/model/volume-facts.ts';
-import { riskInWords } from '../../../services/rules/data/at-risk.ts';
-import { backupWords, diskCost } from '../../../services/rules/disks/words.ts';
-import { mountOf } from '../../../services/swarm/specs/mounts.ts';
-import { SHARED_WORDS } from '../../../services/swarm/specs/sharing.ts';
+import { hasCodeAt } from '../../compose/mounts/evidence/image.ts';
+import type { VolumePlan } from '../../model/dialogue.ts';
+import type { VolumeFacts } from '../../model/volume-facts.ts';
+import { riskInWords } from '../../rules/data/at-risk.ts';
+import { backupWords, diskCost } from '../../rules/disks/words.ts';
+import { mountOf } from '../../swarm/specs/mounts.ts';
+import { SHARED_WORDS } from '../../swarm/specs/sharing.ts';
+import { otherData } from './other-data.ts';
+import type { KeepPlan, NewCopy } from './plan-keep.ts';
+import { keptSpec, needsWrite } from './rewrite.ts';
 
 /** What `everswarm volumes keep` will do. */
 export function keepPlanInWords(plan: KeepPlan, facts: VolumeFacts): VolumePlan {

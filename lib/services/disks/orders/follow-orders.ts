@@ -4,15 +4,12 @@ import { volumeSubject } from '../../../cluster/disks/disks.ts';
 import type { DiskOrder } from '../../../cluster/disks/records.ts';
 import type { Records } from '../../../cluster/records.ts';
 import { COMMAND_OF, fateOf, stageOf } from '../../../operate/disks/disk-orders.ts';
+import { newEventReader } from '../../../operate/new-events.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
-import type { SnapshotWatcher } from '../../../services/disks/orders/take-snapshots.ts';
-import type { CommandContext } from '../../command-context.ts';
-import { EXIT, type ExitCode } from '../../exit-codes.ts';
-import { wrapAfterLead } from '../../terminal/layout.ts';
-import { painter, type TextTone } from '../../terminal/style.ts';
-import { clockTime } from '../../terminal/times.ts';
-import { newEventReader } from '../change/follow.ts';
+import { paragraph, type VolumeNews } from '../../model/dialogue.ts';
+import type { CommandTools } from '../../model/tools.ts';
+import type { SnapshotWatcher } from './take-snapshots.ts';
 
 const POLL_INTERVAL_MS = 1_000;
 /** A hold that lasts this long needs a person, so the command stops waiting. Milliseconds. */
@@ -21,37 +18,33 @@ const HELD_FOR_GOOD = 2 * 60_000;
 const SETTLED = 5_000;
 /** Shorter waits are part of each stage. */
 const LONG_WAIT = 15_000;
+/** After Ctrl-C, nothing is left to do. */
+const ENDING_MS = 1_000;
+
+/** `done`: the controller has carried out all orders, and the volumes wait for nothing. */
+export type OrdersEnd = 'done' | 'withdrawn' | 'held' | 'timeout' | 'interrupted';
 
 export interface FollowedOrders {
-  /** `done`: the controller has carried out all orders, and the volumes wait for nothing. */
-  readonly end: 'done' | 'withdrawn' | 'held' | 'timeout' | 'interrupted';
-  readonly exit: ExitCode;
+  readonly end: OrdersEnd;
   readonly milliseconds: number;
 }
 
-const EXITS: Readonly<Record<FollowedOrders['end'], ExitCode>> = {
-  done: EXIT.done,
-  withdrawn: EXIT.failed,
-  held: EXIT.notWhole,
-  timeout: EXIT.notWhole,
-  interrupted: EXIT.interrupted,
-};
-
 /**
- * Prints what the controller does about orders until they are carried out. If they are not, it says why, and what to do.
+ * Tells what the controller does about orders until they are carried out. If they are not, it says why, and what to do.
  * It reads only the table. An interruption stops the waiting, not the controller.
  * @param timeout milliseconds
  */
 export async function followOrders(
-  context: CommandContext,
+  tools: CommandTools,
   operator: Operator,
   { orders, timeout }: { readonly orders: readonly DiskOrder[]; readonly timeout: number },
 ): Promise<FollowedOrders> {
-  const { clock } = context.world;
-  const signal = context.world.interruption();
+  const { person, clock } = tools;
+  const signal = person.interruption(ENDING_MS);
   const began = clock.monotonic();
-  const report = progressReporter(context, operator, orders);
-  let [freeAt, busyAt] = [began, began];
+  const report = progressReporter(tools, operator, orders);
+  let freeAt = began;
+  let busyAt = began;
   for (;;) {
     const { records } = await loadMemory(operator);
     const { isHeld, isBusy, isWhole } = await report(records);
@@ -59,7 +52,7 @@ export async function followOrders(
     const now = clock.monotonic();
     if (!isHeld) freeAt = now;
     if (isBusy || fates.includes('open')) busyAt = now;
-    const ends: readonly (readonly [FollowedOrders['end'], boolean])[] = [
+    const ends: readonly (readonly [OrdersEnd, boolean])[] = [
       ['withdrawn', fates.includes('withdrawn')],
       ['done', !fates.includes('open') && (isWhole || now - busyAt >= SETTLED)],
       ['interrupted', signal.aborted],
@@ -68,42 +61,39 @@ export async function followOrders(
     ];
     const [end] = ends.find(([, isReached]) => isReached) ?? [];
     if (end !== undefined) {
-      const followed = { end, exit: EXITS[end], milliseconds: now - began };
+      const followed = { end, milliseconds: now - began };
       const open = orders.find((_, index) => fates[index] === 'open');
-      if (end !== 'done') note(context, whyNotDone(followed, open));
+      if (end !== 'done') person.tell(paragraph(whyNotDone(followed, open)));
       return followed;
     }
     await sleepUntilAborted(clock, POLL_INTERVAL_MS, signal);
   }
 }
 
-/** Returns a function that prints the news about the orders' volumes: each stage, long waits, holds and failures. */
-function progressReporter(context: CommandContext, { store }: Operator, orders: readonly DiskOrder[]) {
-  const { terminal, world } = context;
-  const paint = painter(terminal.noteColor);
+/** Returns a function that tells the news about the orders' volumes: each stage, long waits, holds and failures. */
+function progressReporter({ person, clock }: CommandTools, { store }: Operator, orders: readonly DiskOrder[]) {
   const volumes = new Map(orders.map(({ volume }) => [volumeSubject(volume), volume]));
   const isOurs = ({ subject }: { readonly subject: string }) => volumes.has(subject);
   const orderedAt = Math.min(...orders.map(({ at }) => at));
   const newEvents = newEventReader(store, orderedAt);
   const told = new Set<string>();
-  const tell = (subject: string, text: string | undefined, tone: TextTone) => {
+  const tell = (subject: string, text: string | undefined, state: VolumeNews['state']) => {
     if (text === undefined || told.has(`${subject} ${text}`)) return;
     told.add(`${subject} ${text}`);
-    const now = world.clock.now();
-    const lead = `${paint('faint', clockTime(now, now))}  ${paint(tone, `${volumes.get(subject)}:`)} `;
-    for (const line of wrapAfterLead(lead, text, terminal.noteColumns)) terminal.note(line);
+    person.tell({ kind: 'volumeNews', volume: volumes.get(subject) ?? '', text, state });
   };
   return async ({ disks }: Records) => {
     const status = await store.status();
-    for (const order of orders) tell(volumeSubject(order.volume), stageOf(order, disks?.get(order.volume)), 'plain');
+    for (const order of orders) tell(volumeSubject(order.volume), stageOf(order, disks?.get(order.volume)), 'working');
     for (const { kind, subject, reason } of (await newEvents()).filter(isOurs)) {
-      if (kind === 'action-failed') tell(subject, `failed: ${reason}`, 'bad');
+      if (kind === 'action-failed') tell(subject, `failed: ${reason}`, 'failed');
     }
-    const [held, waits] = [status?.held.filter(isOurs) ?? [], status?.waiting.filter(isOurs) ?? []];
+    const held = status?.held.filter(isOurs) ?? [];
+    const waits = status?.waiting.filter(isOurs) ?? [];
     // The order may end what the volume waited for before.
-    const isLong = (since = 0) => world.clock.now() - Math.max(since, orderedAt) >= LONG_WAIT;
-    for (const { subject, what, since } of waits) if (isLong(since)) tell(subject, `waiting for ${what}`, 'plain');
-    for (const { subject, reason } of held) if (isLong()) tell(subject, `held: ${reason}`, 'busy');
+    const isLong = (since = 0) => clock.now() - Math.max(since, orderedAt) >= LONG_WAIT;
+    for (const { subject, what, since } of waits) if (isLong(since)) tell(subject, `waiting for ${what}`, 'working');
+    for (const { subject, reason } of held) if (isLong()) tell(subject, `held: ${reason}`, 'held');
     // A snapshot or a copy may take hours.
     const isPassing = (subject: string) => disks?.get(volumes.get(subject) ?? '')?.obstacle?.isPassing === true;
     return {
@@ -128,24 +118,16 @@ function whyNotDone({ end, milliseconds }: FollowedOrders, open: DiskOrder | und
 }
 
 /** Follows work on snapshots, until Ctrl-C or the end of so many milliseconds. */
-export function watcherOf(
-  context: CommandContext,
-  timeout: number,
-): SnapshotWatcher & { readonly signal: AbortSignal } {
-  const { clock } = context.world;
-  const signal = context.world.interruption();
+export function watcherOf(tools: CommandTools, timeout: number): SnapshotWatcher & { readonly signal: AbortSignal } {
+  const { person, clock } = tools;
+  const signal = person.interruption(ENDING_MS);
   const giveUpAt = clock.monotonic() + timeout;
   return {
     signal,
-    tell: (progress) => note(context, progress),
+    tell: (progress) => person.tell(paragraph(progress)),
     async pause(milliseconds) {
       await sleepUntilAborted(clock, milliseconds, signal);
       return !signal.aborted && clock.monotonic() < giveUpAt;
     },
   };
-}
-
-/** Writes a wrapped line of progress. */
-export function note({ terminal }: Pick<CommandContext, 'terminal'>, text: string): void {
-  for (const line of wrapAfterLead('', text, terminal.noteColumns)) terminal.note(line);
 }

@@ -1,0 +1,25 @@
+import type { EventRecord } from '../aws/store/store.ts';
+import type { Operator } from './operator.ts';
+
+/** The most events to read at once. One pass writes fewer. */
+const EVENTS = 200;
+
+/** Returns a function that reads the new events, oldest first, and each event only once. */
+export function newEventReader(
+  store: Pick<Operator['store'], 'events'>,
+  since: number,
+  limit = EVENTS,
+): () => Promise<readonly EventRecord[]> {
+  let from = since;
+  let seen = new Set<string>();
+  return async () => {
+    const found = (await store.events(limit, from)).toReversed();
+    const fresh = found.filter((event) => !seen.has(JSON.stringify(event)));
+    const last = found.at(-1);
+    if (last !== undefined) {
+      from = last.at;
+      seen = new Set(found.filter(({ at }) => at === from).map((event) => JSON.stringify(event)));
+    }
+    return fresh;
+  };
+}

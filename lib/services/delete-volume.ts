@@ -1,0 +1,97 @@
+import { isDeepStrictEqual } from 'node:util';
+import { giveDiskOrders, openOrder } from '../operate/disks/disk-orders.ts';
+import { OperateError } from '../operate/errors.ts';
+import type { Operator } from '../operate/operator.ts';
+import { pauseWarning } from '../operate/pause.ts';
+import { loadMemory } from '../operate/situation.ts';
+import { checkRights, deleteDisks } from './disks/orders/delete-disks.ts';
+import { followOrders, type OrdersEnd, watcherOf } from './disks/orders/follow-orders.ts';
+import { confirmPlan } from './disks/orders/proposal.ts';
+import { planDeletion, type VolumeDeletion } from './disks/orders/propose-deletion.ts';
+import { paragraph } from './model/dialogue.ts';
+import type { CommandTools } from './model/tools.ts';
+
+export interface VolumeDeleteOptions {
+  readonly volume: string;
+  /** Deletes only this disk, which the volume no longer has. */
+  readonly disk: string | undefined;
+  /** Milliseconds. */
+  readonly timeout: number;
+  /** The person has agreed beforehand, so no time passes at the question. */
+  readonly isAgreed: boolean;
+}
+
+export type VolumeDeleteOutcome =
+  /** `needless`: nothing was left to delete. */
+  | { readonly end: 'needless' | Exclude<OrdersEnd, 'done'> }
+  | { readonly end: 'done'; readonly deletion: VolumeDeletion; readonly lastSnapshots: readonly string[] };
+
+/**
+ * Deletes the disks of a volume with the person's own rights (Safety 23). A second call continues an interrupted one.
+ * @throws OperateError, SessionError, AWS's errors
+ */
+export async function deleteVolume(
+  tools: CommandTools,
+  { volume, disk, timeout, isAgreed }: VolumeDeleteOptions,
+): Promise<VolumeDeleteOutcome> {
+  const tell = (text: string): void => tools.person.tell(paragraph(text));
+  const request = { volume, disk, own: tools.prices() };
+  const { operator } = await tools.connect();
+  const plan = () => planDeletion(operator, request, tell);
+  const { situation, deletion } = await plan();
+  if (deletion === undefined) return { end: 'needless' };
+  const { pause } = situation.cluster.records;
+  if (pause !== undefined && (deletion.needsRelease || deletion.isLost)) tell(`note: ${pauseWarning(pause)}`);
+  await checkRights(operator, deletion);
+  await confirmPlan(tools.person, deletion);
+  // The question may have been open for long.
+  if (!isAgreed) refuseChanged(deletion, (await plan()).deletion);
+  return carryOut(tools, operator, { deletion, timeout });
+}
+
+function refuseChanged(shown: VolumeDeletion, now: VolumeDeletion | undefined): void {
+  const gist = ({ needsRelease, isLost, isAwaited, disks }: VolumeDeletion) => [
+    needsRelease,
+    isLost,
+    isAwaited,
+    disks.map(({ id }) => id),
+  ];
+  if (now !== undefined && isDeepStrictEqual(gist(shown), gist(now))) return;
+  throw new OperateError(
+    'UnfitDisk',
+    `${shown.volume} has changed meanwhile. Nothing was deleted`,
+    'Repeat the command.',
+  );
+}
+
+async function carryOut(
+  tools: CommandTools,
+  operator: Operator,
+  { deletion, timeout }: { readonly deletion: VolumeDeletion; readonly timeout: number },
+): Promise<VolumeDeleteOutcome> {
+  const { person, clock } = tools;
+  const { volume } = deletion;
+  const watcher = watcherOf(tools, timeout);
+  const giveUpAt = clock.monotonic() + timeout;
+  const unfinished = (end: Exclude<OrdersEnd, 'done'>) => {
+    person.tell(paragraph('No disk is deleted yet. To continue, repeat the command.'));
+    return { end };
+  };
+  const release = async () => {
+    const open = openOrder((await loadMemory(operator)).records, volume);
+    const orders = open?.what === 'release' ? [open] : await giveDiskOrders(operator, [{ what: 'release', volume }]);
+    return followOrders(tools, operator, { orders, timeout: giveUpAt - clock.monotonic() });
+  };
+  if (deletion.needsRelease) {
+    const { end } = await release();
+    if (end !== 'done') return unfinished(end);
+  }
+  const lastSnapshots = await deleteDisks(operator, deletion, watcher);
+  if (lastSnapshots === undefined) return unfinished(watcher.signal.aborted ? 'interrupted' : 'timeout');
+  // This comes last, because the controller holds the volume as long as a disk or a backup has its name.
+  if (deletion.isLost) {
+    const { end } = await release();
+    if (end !== 'done') return { end };
+  }
+  return { end: 'done', deletion, lastSnapshots };
+}

@@ -1,0 +1,41 @@
+import type { DiskOrder } from '../../../cluster/disks/records.ts';
+import { giveDiskOrders } from '../../../operate/disks/disk-orders.ts';
+import { pauseWarning } from '../../../operate/pause.ts';
+import { loadMemory } from '../../../operate/situation.ts';
+import { paragraph } from '../../model/dialogue.ts';
+import type { CommandTools } from '../../model/tools.ts';
+import { type FollowedOrders, followOrders } from './follow-orders.ts';
+import { confirmPlan, type PlannedOrders } from './proposal.ts';
+
+/** A plan whose orders need a step after the person has agreed. */
+interface LateOrders extends Omit<PlannedOrders, 'orders'> {
+  prepare(): Promise<PlannedOrders['orders']>;
+}
+
+export interface OrderWaiting {
+  /** Whether to wait until the controller has carried the orders out. */
+  readonly waits: boolean;
+  /** Milliseconds. */
+  readonly timeout: number;
+}
+
+export interface GivenOrders extends Pick<PlannedOrders, 'result'> {
+  readonly orders: readonly DiskOrder[];
+  /** `undefined` if the command has not waited. */
+  readonly followed: FollowedOrders | undefined;
+}
+
+/** Shows a plan, asks, gives the orders, and tells the progress until the controller has carried them out. */
+export async function carryOutOrders(
+  tools: CommandTools,
+  plan: PlannedOrders | LateOrders,
+  { waits, timeout }: OrderWaiting,
+): Promise<GivenOrders> {
+  const { operator } = await tools.connect();
+  const { pause } = (await loadMemory(operator)).records;
+  if (pause !== undefined) tools.person.tell(paragraph(`note: ${pauseWarning(pause)}`));
+  await confirmPlan(tools.person, plan);
+  const orders = await giveDiskOrders(operator, 'orders' in plan ? plan.orders : await plan.prepare());
+  const followed = waits && pause === undefined ? await followOrders(tools, operator, { orders, timeout }) : undefined;
+  return { orders, followed, result: plan.result };
+}

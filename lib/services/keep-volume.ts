@@ -1,0 +1,159 @@
+import type { DiskOrder } from '../cluster/disks/records.ts';
+import { wake } from '../operate/change/proposal.ts';
+import { giveDiskOrders } from '../operate/disks/disk-orders.ts';
+import { OperateError } from '../operate/errors.ts';
+import type { Operator } from '../operate/operator.ts';
+import { pauseWarning } from '../operate/pause.ts';
+import { loadMemory } from '../operate/situation.ts';
+import { awaitCopy, type CopyOut, copyOutOf, foldersNamed, withFolders } from './disks/keep/folders.ts';
+import { refuseOtherData } from './disks/keep/other-data.ts';
+import { type KeepPlan, type KeepRequest, planKeep } from './disks/keep/plan-keep.ts';
+import { needsWrite, rewriteServices } from './disks/keep/rewrite.ts';
+import { keepPlanInWords } from './disks/keep/words.ts';
+import type { OrderWaiting } from './disks/orders/carry-out-orders.ts';
+import { followOrders, type OrdersEnd } from './disks/orders/follow-orders.ts';
+import { confirmPlan } from './disks/orders/proposal.ts';
+import { readVolumeFacts } from './disks/read-facts.ts';
+import { followStack } from './follow/follow-stack.ts';
+import { roomFinder } from './follow/room.ts';
+import { paragraph } from './model/dialogue.ts';
+import type { CommandTools } from './model/tools.ts';
+import { looker, lookIntoTasks } from './swarm/look.ts';
+import { type ManagerSession, withSession } from './swarm/session.ts';
+import { readUsers } from './swarm/volume-users.ts';
+
+export interface KeepOptions extends Omit<KeepRequest, 'volume'>, OrderWaiting {
+  /** The name of a volume, or folders of a container. */
+  readonly operands: readonly string[];
+  /** The other data of its services that may be lost. */
+  readonly skip: readonly string[];
+}
+
+export interface KeepOutcome {
+  /** `needless`: nothing was left to do. `ordered`: the command has not waited for the controller. */
+  readonly end: 'needless' | 'ordered' | OrdersEnd;
+  /** The logical ID that has the disks. */
+  readonly home: string;
+  readonly services: readonly string[];
+  readonly orders: readonly DiskOrder[];
+  /** Since the person has agreed. */
+  readonly milliseconds: number;
+}
+
+interface Keeper extends CommandTools {
+  readonly operator: Operator;
+}
+
+interface BegunKeep {
+  readonly plan: KeepPlan;
+  readonly orders: readonly DiskOrder[];
+  /** In monotonic milliseconds; `undefined` if nothing was left to do. */
+  readonly began: number | undefined;
+}
+
+/**
+ * Moves a local volume, or folders of a container, to disks. A second call continues an interrupted one.
+ * @throws OperateError, SessionError, AWS's errors
+ */
+export async function keepVolume(tools: CommandTools, options: KeepOptions): Promise<KeepOutcome> {
+  const { operator } = await tools.connect();
+  const keeper = { ...tools, operator };
+  const { plan, orders, began } = await withSession(operator, (session) => askAndBegin(keeper, session, options));
+  const kept = { home: plan.home.logicalId, services: plan.users.map(({ name }) => name), orders };
+  if (began === undefined) return { ...kept, end: 'needless', milliseconds: 0 };
+  const end = await awaitDisks(keeper, orders, options);
+  if (end === 'done' && options.waits) await awaitServices(keeper, kept.services, began + options.timeout);
+  return { ...kept, end, milliseconds: tools.clock.monotonic() - began };
+}
+
+async function askAndBegin(keeper: Keeper, session: ManagerSession, options: KeepOptions): Promise<BegunKeep> {
+  const { person, clock, operator } = keeper;
+  const { plan, facts, copy } = await readPlan(keeper, session, options);
+  const drafts = [...plan.fresh, ...plan.aside.map((wish) => ({ ...wish, from: undefined }))].map(
+    ({ volume, home, sizeGiB, from }) => ({ what: 'copy', volume, home, sizeGiB, from: from?.lasting }) as const,
+  );
+  const isDone = drafts.length + plan.open.length === 0 && !plan.users.some((user) => needsWrite(user, plan));
+  if (isDone) return { plan, orders: [], began: undefined };
+  const { pause } = (await loadMemory(operator)).records;
+  if (pause !== undefined) throw new OperateError('Paused', 'the services would stay stopped', pauseWarning(pause));
+  refuseOtherData(plan, options.skip);
+  await confirmPlan(person, keepPlanInWords(plan, facts));
+  const began = clock.monotonic();
+  if (copy !== undefined) await copyFirst(keeper, copy);
+  // The orders come before the services change. A service that asked for a disk without one could get an empty disk.
+  const orders = [...plan.open, ...(drafts.length === 0 ? [] : await giveDiskOrders(operator, drafts))];
+  await rewriteServices(session, plan, clock);
+  await wake(operator);
+  const why = copy && (await awaitCopy(operator, copy, 'done'));
+  if (why)
+    person.tell({ kind: 'warnings', warnings: [`the disk may lack what the program wrote while it stopped: ${why}`] });
+  return { plan, orders, began };
+}
+
+async function readPlan({ operator, prices }: Keeper, session: ManagerSession, { operands, ...chosen }: KeepOptions) {
+  const [users, facts] = await Promise.all([readUsers(session), readVolumeFacts(operator, prices())]);
+  const folders = foldersNamed(operands, users);
+  const copy = folders && (await copyOutOf(folders, users, { facts, look: looker(operator), skip: chosen.skip }));
+  if (copy !== undefined && (chosen.empty || chosen.from !== undefined)) {
+    throw new OperateError(
+      'WrongArguments',
+      'a folder has its data only in the task that runs',
+      'Leave out --from and --empty.',
+    );
+  }
+  const [volume = ''] = folders?.volumes.values() ?? operands;
+  const request = { ...chosen, volume, ...(copy && { from: copy.machine }) };
+  const planned = planKeep(
+    request,
+    users.map((user) => withFolders(user, folders)),
+    facts,
+  );
+  const seen = await lookIntoTasks(looker(operator), new Map(planned.users.map((user) => [user.name, user])));
+  return { plan: { ...planned, folders, seen }, facts, copy };
+}
+
+/** Safety 31: no container ends before its copy is verified. */
+async function copyFirst({ person, operator }: Keeper, copy: CopyOut): Promise<void> {
+  const paths = Object.values(copy.folders).join(' and ');
+  person.tell(paragraph(`Copying ${paths} out of the container, which is frozen meanwhile.`));
+  const why = await awaitCopy(operator, copy, 'copied');
+  if (why === undefined) return;
+  const remedy = 'The service keeps its container. Fix that, and run the command again.';
+  throw new OperateError('UnfitDisk', `can't copy ${paths}: ${why}`, remedy);
+}
+
+async function awaitDisks(
+  keeper: Keeper,
+  orders: readonly DiskOrder[],
+  { waits, timeout }: OrderWaiting,
+): Promise<KeepOutcome['end']> {
+  if (orders.length === 0) return 'done';
+  if (!waits) return 'ordered';
+  const { end } = await followOrders(keeper, keeper.operator, { orders, timeout });
+  const stopped = 'The services stay stopped until the disk has their data. Run the command again to continue.';
+  if (end !== 'done') keeper.person.tell(paragraph(stopped));
+  return end;
+}
+
+const ERROR_CODES = { failed: 'StackFailed', unfinished: 'StackUnfinished', interrupted: 'Interrupted' } as const;
+
+/** @param deadline in monotonic milliseconds */
+async function awaitServices(keeper: Keeper, services: readonly string[], deadline: number): Promise<void> {
+  if (services.length === 0) return;
+  const { clock, operator } = keeper;
+  const only = new Set(services);
+  const now = clock.monotonic();
+  // The services can be of several stacks, and the empty name stands for all.
+  const options = {
+    stack: '',
+    only,
+    limit: deadline - now,
+    began: now,
+    changed: true,
+    findRoom: roomFinder(operator),
+  };
+  const { kind, problems } = await withSession(operator, (session) => followStack(keeper, session, options));
+  if (kind === 'running') return;
+  const found = `the disk has the data, but not all services run: ${problems.join('; ')}`;
+  throw new OperateError(ERROR_CODES[kind], found, 'See `everswarm services` and `everswarm logs <service>`.');
+}

@@ -1,0 +1,29 @@
+import { readDiskSituation, refuseUnknown } from '../operate/disks/disk-situation.ts';
+import { carryOutOrders, type GivenOrders, type OrderWaiting } from './disks/orders/carry-out-orders.ts';
+import { readHousehold } from './disks/orders/choose-home.ts';
+import { proposeMove } from './disks/orders/propose-move.ts';
+import type { CommandTools } from './model/tools.ts';
+
+export interface VolumeMoveOptions extends OrderWaiting {
+  readonly volume: string;
+  /** A logical ID. */
+  readonly to: string;
+  /** Uses its newest backup, because its zone is down. */
+  readonly fromBackup: boolean;
+}
+
+/**
+ * Gives a volume another home, together with those that share a service with it.
+ * @returns `undefined` if that is its home already
+ * @throws OperateError, SessionError, AWS's errors
+ */
+export async function moveVolume(tools: CommandTools, options: VolumeMoveOptions): Promise<GivenOrders | undefined> {
+  const { volume, to, fromBackup } = options;
+  const own = tools.prices();
+  const { operator } = await tools.connect();
+  const situation = await readDiskSituation(operator);
+  refuseUnknown(situation, volume);
+  const household = await readHousehold(operator, situation.cluster, volume);
+  const plan = proposeMove(situation, { household, to, fromBackup, own });
+  return plan && (await carryOutOrders(tools, plan, options));
+}

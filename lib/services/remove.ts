@@ -1,0 +1,131 @@
+import { counted } from '../base/text/words.ts';
+import { OperateError } from '../operate/errors.ts';
+import { logDecision, type Operator } from '../operate/operator.ts';
+import { endingData } from './commands/check-data.ts';
+import { deleteLocalVolumes, disposableVolumes } from './commands/disposable-volumes.ts';
+import { isUnderWay, removeWithRuns, runsOfStack } from './commands/jobs/runs.ts';
+import { readStayingDisks, readVolumeFacts } from './disks/read-facts.ts';
+import type { ClusterAccess, CommandTools } from './model/tools.ts';
+import { startsBeforeRemoval, writeMarks } from './plan/record/first-starts.ts';
+import { isOfStack } from './rules/disks/services.ts';
+import { findLeftovers, removeLocalNetworks } from './swarm/leftovers.ts';
+import { type ManagerSession, withSession } from './swarm/session.ts';
+import { readServices, unknownStack } from './swarm/stack-state.ts';
+import { readUsers } from './swarm/volume-users.ts';
+
+export interface RemoveOptions {
+  readonly stack: string;
+  /** Also deletes its local `disposable` volumes that no other stack mounts. */
+  readonly deleteDisposable: boolean;
+}
+
+export interface RemovedStack {
+  readonly services: readonly string[];
+  /** The runs of its jobs. */
+  readonly runs: readonly string[];
+  /** The disks that stay. */
+  readonly disks: Awaited<ReturnType<typeof readStayingDisks>>;
+  readonly deletedVolumes: readonly string[];
+}
+
+interface Removal extends CommandTools, ClusterAccess, RemoveOptions {
+  readonly session: ManagerSession;
+}
+
+type FoundStack = Awaited<ReturnType<typeof findStack>>;
+
+/**
+ * Removes a stack with its releases and the runs of its jobs. Its disks and its stored secrets stay.
+ * @throws OperateError, SessionError, AWS's errors
+ */
+export async function removeStack(tools: CommandTools, options: RemoveOptions): Promise<RemovedStack> {
+  const { stack } = options;
+  const access = await tools.connect();
+  const { operator, secrets } = access;
+  const removed = await withSession(operator, (session) => askAndRemove({ ...tools, ...access, ...options, session }));
+  await logDecision(operator, { name: 'remove-stack', subject: stack, reason: 'removed' });
+  if ((await secrets?.record(stack))?.isUsed) {
+    tools.person.tell(`note: the stored secrets of ${stack} stay, until \`everswarm secrets remove ${stack} --all\``);
+  }
+  if (removed.deletedVolumes.length > 0) await deleteVolumes(tools, operator, removed.deletedVolumes);
+  return removed;
+}
+
+async function askAndRemove(removal: Removal): Promise<RemovedStack> {
+  const { person, operator, session, stack } = removal;
+  const found = await findStack(removal);
+  const disks = await readStayingDisks(operator, session, { stack, prices: removal.prices() });
+  // Safety 33: a first start that this cuts leaves a mark, which outlives the stack.
+  const starts = await startsBeforeRemoval(removal, stack);
+  person.tell({ kind: 'warnings', warnings: starts.warnings });
+  const deletedVolumes = await askAboutData(removal);
+  await writeMarks(session, starts.marks);
+  const runs = await removeAll(removal, found);
+  return { services: found.services.map(({ name }) => name), runs, disks, deletedVolumes };
+}
+
+/** Reads what the stack has, and tells the person. */
+async function findStack({ person, operator, session, stack }: Removal) {
+  const read = await readServices(session);
+  const services = read.services.filter((service) => service.stack === stack);
+  const left = services.length === 0 ? await findLeftovers(operator, session, stack) : undefined;
+  if (left?.kinds.length === 0) throw unknownStack(stack, read.services);
+  person.tell(
+    left === undefined
+      ? `${stack} has ${counted(services.length, 'service')}: ${services.map(({ name }) => name).join(', ')}`
+      : `${stack} has no services, but a deployment has left ${left.kinds.map((kind) => `${kind}s`).join(', ')}`,
+  );
+  for (const { runOf } of runsOfStack(read, stack).filter(isUnderWay)) {
+    person.tell(`A run of ${runOf} is under way, and will be stopped.`);
+  }
+  return { read, services, left };
+}
+
+/** Says what happens to the data without a disk, and asks. @returns the local volumes to delete */
+async function askAboutData({
+  person,
+  operator,
+  session,
+  stack,
+  deleteDisposable,
+}: Removal): Promise<readonly string[]> {
+  const users = await readUsers(session);
+  const own = users.filter((user) => isOfStack(user, stack));
+  const ending = await endingData(operator, own);
+  person.tell({ kind: 'warnings', warnings: ending.map(({ warning }) => warning) });
+  const doomed: string[] = [];
+  for (const { volume, obstacle } of disposableVolumes(stack, users)) {
+    const why = obstacle === undefined ? 'unless you add --delete-disposable' : `because ${obstacle}`;
+    if (deleteDisposable && obstacle === undefined) doomed.push(volume);
+    else person.tell(`The disposable volume ${volume} stays on its machines, ${why}.`);
+  }
+  const lost = [...ending.flatMap(({ places }) => places), ...doomed];
+  const loss = lost.length === 0 ? '' : `, and lose the data in ${lost.join(', ')}`;
+  await person.confirm(`Remove ${stack} from ${operator.cluster}${loss}?`);
+  return doomed;
+}
+
+/** @returns the names of the runs that it has removed */
+async function removeAll(
+  { operator, session, stack }: Removal,
+  { read, services, left }: FoundStack,
+): Promise<readonly string[]> {
+  const { exitCode, stderr, runs } = await removeWithRuns(session, read, stack);
+  await removeLocalNetworks(operator, stack, left?.managers ?? []);
+  if (exitCode === 0) return runs;
+  // Newer engines fail if they find nothing, and the jobs may have been all.
+  const hadOnlyJobs = left === undefined && services.every(({ jobLabels }) => jobLabels);
+  if (hadOnlyJobs && (await findLeftovers(operator, session, stack)).kinds.length === 0) return runs;
+  throw new OperateError(
+    'EngineRefused',
+    `${stack} is not removed completely: ${stderr.trim()}`,
+    'Run the command again.',
+  );
+}
+
+async function deleteVolumes(tools: CommandTools, operator: Operator, volumes: readonly string[]): Promise<void> {
+  const left = await deleteLocalVolumes(operator, volumes, await readVolumeFacts(operator, tools.prices()));
+  if (left.length === 0) return;
+  const found = `the stack is removed, but ${left.join(', ')} may still have ${volumes.join(', ')}`;
+  throw new OperateError('EngineRefused', found, `Run \`docker volume rm ${volumes.join(' ')}\` there.`);
+}

@@ -1,0 +1,45 @@
+import { readDiskSituation, refuseUnknown } from '../operate/disks/disk-situation.ts';
+import { carryOutOrders, type GivenOrders, type OrderWaiting } from './disks/orders/carry-out-orders.ts';
+import { readHousehold } from './disks/orders/choose-home.ts';
+import { watcherOf } from './disks/orders/follow-orders.ts';
+import { proposeCopy, refuseOlderController } from './disks/orders/propose-copy.ts';
+import { proposeVolumeRestore } from './disks/orders/propose-restore.ts';
+import { takeBackup } from './disks/orders/take-snapshots.ts';
+import type { CommandTools } from './model/tools.ts';
+
+export interface VolumeRestoreOptions extends OrderWaiting {
+  readonly volume: string;
+  /** The id of a snapshot. @default the newest; for a copy, a new one */
+  readonly backup: string | undefined;
+  /** The id of a disk that the volume had, instead of a backup. */
+  readonly disk: string | undefined;
+  /** Another volume to copy. */
+  readonly from: string | undefined;
+  /** The logical ID that gets the disk. @default its home */
+  readonly to: string | undefined;
+}
+
+/**
+ * Gives a volume the data of a backup, of a former disk or of another volume. Its present disk is kept.
+ * @throws OperateError, SessionError, AWS's errors
+ */
+export async function restoreVolume(tools: CommandTools, options: VolumeRestoreOptions): Promise<GivenOrders> {
+  const { volume, backup, disk, from, to } = options;
+  const own = tools.prices();
+  const { operator } = await tools.connect();
+  const situation = await readDiskSituation(operator);
+  refuseUnknown(situation, from ?? volume);
+  if (from !== undefined) await refuseOlderController(operator);
+  const household = await readHousehold(operator, situation.cluster, volume);
+  if (from !== undefined) {
+    const { source, order, ...words } = proposeCopy(situation, { volume, household, backup, from, to, own });
+    const prepare = async () => {
+      if ('snapshotId' in source) return [{ ...order, ...source }];
+      const watcher = watcherOf(tools, options.timeout);
+      return [{ ...order, snapshotId: await takeBackup(operator, source, watcher) }];
+    };
+    return carryOutOrders(tools, { ...words, prepare }, options);
+  }
+  const plan = proposeVolumeRestore(situation, { volume, household, backup, disk, to, own });
+  return carryOutOrders(tools, plan, options);
+}
