@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isMap, isScalar, parseDocument } from 'yaml';
 import { ADDRESS_LABELS } from '../../base/names.ts';
+import { isReachable, type ServiceFacts } from '../../services/commands/init/service-facts.ts';
 import { readCompose } from '../../services/compose/read/read-compose.ts';
 import { isNothing, type Tree } from '../../services/compose/values/tree.ts';
 import { SpecError } from '../../spec/error.ts';
 import { isObject } from '../../spec/read/is-object.ts';
-import { isReachable, type ServiceFacts } from './compose-facts.ts';
 import { lineEndOf } from './lines.ts';
 import { scalar } from './spec-file.ts';
 import { insertYaml, type YamlAddition } from './yaml-insert.ts';

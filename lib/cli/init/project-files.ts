@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import type { IgnoreLines } from '../../services/commands/init/secret-lines.ts';
 import { matcherOf } from '../../services/compose/mounts/evidence/ignore-file.ts';
 import { isObject } from '../../spec/read/is-object.ts';
 import { cdkSettings, readCdkSettings } from './cdk-settings.ts';
@@ -6,7 +7,6 @@ import { InitError } from './init-error.ts';
 import { jsonLike, readJson } from './json-text.ts';
 import { launcher } from './launcher.ts';
 import { addedLines, linesOf, withLines } from './lines.ts';
-import type { IgnoreLines } from './secret-lines.ts';
 
 /** Reads a file of the project; `undefined` if there is none. */
 export type ReadText = (path: string) => string | undefined;

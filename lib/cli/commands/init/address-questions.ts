@@ -1,14 +1,14 @@
 import { shortList } from '../../../base/text/few.ts';
 import { EVERY_HOST } from '../../../cluster/addresses/labels.ts';
 import { isCovered } from '../../../cluster/addresses/secure-hosts.ts';
+import type { ServiceFacts } from '../../../services/commands/init/service-facts.ts';
+import { webPorts } from '../../../services/commands/init/web-port.ts';
 import { createProblems } from '../../../spec/read/problems.ts';
 import { readDomain } from '../../../spec/settings/domain-name.ts';
 import { INGRESS_FIELDS } from '../../../spec/settings/ingress.ts';
 import { CliError } from '../../cli-error.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { webPorts } from '../../init/address/web-port.ts';
 import { CADDY } from '../../init/caddy.ts';
-import type { ServiceFacts } from '../../init/compose-facts.ts';
 import { linesToAdd } from '../../init/compose-file.ts';
 import type { DomainProof } from '../../init/spec-file.ts';
 import { fileOf } from './compose-change.ts';

@@ -1,6 +1,6 @@
 import { isAbsolute, relative, resolve } from 'node:path';
+import { isReachable, type ServiceFacts } from '../../../services/commands/init/service-facts.ts';
 import { withCaddy } from '../../init/caddy.ts';
-import { isReachable, type ServiceFacts } from '../../init/compose-facts.ts';
 import { linesToAdd, type NewAddress, withAddress, withName } from '../../init/compose-file.ts';
 import type { ProjectFolder } from '../../init/folder.ts';
 import { InitError } from '../../init/init-error.ts';

@@ -1,35 +1,22 @@
 import { counted } from '../../../base/text/words.ts';
-import { changesBetween, changesInWords, variablesOf } from '../../../services/project/secrets/differences.ts';
-import { filesOf, readHistory } from '../../../services/project/secrets/store.ts';
+import { listSecrets, storedContent } from '../../../services/commands/secrets/read-secrets.ts';
+import { changesInWords } from '../../../services/project/secrets/differences.ts';
 import { CliError } from '../../cli-error.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { table, wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
 import { clockTime } from '../../terminal/times.ts';
-import { keyIn, noSecrets, openStore, STACK, usualKey, withStack } from './shared.ts';
-
-const MOST_VERSIONS = 10;
+import { STACK, storeOf, withStack } from './shared.ts';
 
 export const list: CommandDefinition = {
   detail: ['It shows the names of files and variables, and never a value.'],
   operands: [STACK],
   examples: [{ line: 'secrets list shop', what: 'see what is stored, and who changed it' }],
   async run(context, given) {
-    const store = await openStore(context, await withStack(context, given));
+    const store = await storeOf(context, await withStack(context, given));
     const { stack, record, newest } = store;
-    const history = newest === undefined ? [] : await readHistory(store, newest, MOST_VERSIONS + 1);
-    const versions = history.slice(0, MOST_VERSIONS).map(({ version, by, at, files }, index) => ({
-      version,
-      by,
-      at,
-      changes: changesBetween(filesOf(history[index + 1]), files),
-    }));
-    const files = [...filesOf(newest)].map(([path, file]) => ({
-      path,
-      from: file.from,
-      variables: file.hasVariables ? [...variablesOf(file).keys()] : undefined,
-    }));
+    const { files, versions } = await listSecrets(store);
     const isUsed = record?.isUsed ?? false;
     const width = Math.max(0, ...files.map(({ path }) => path.length));
     const now = context.world.clock.now();
@@ -73,15 +60,9 @@ export const exportCommand: CommandDefinition = {
       throw new CliError(EXIT.usage, 'this would show secrets on your screen', 'Add `> FILE`, or a pipe.');
     }
     const given = await withStack(context, typed);
-    const { stack, newest } = await openStore(context, given);
-    const [files, name] = [filesOf(newest), given.operands[1]];
-    if (files.size === 0) throw noSecrets(stack);
-    const key = name === undefined ? usualKey(files) : keyIn(files, name);
-    const file = files.get(key);
-    if (file === undefined)
-      throw new CliError(EXIT.failed, `${stack} has no stored ${key}`, `It has ${[...files.keys()].join(', ')}.`);
+    const content = storedContent(await storeOf(context, given), given.operands[1]);
     using streams = context.world.ownStreams(false);
-    await streams.write('output', Buffer.from(file.content));
+    await streams.write('output', Buffer.from(content));
     return EXIT.done;
   },
 };

@@ -1,15 +1,10 @@
 import * as z from 'zod';
-import { stackSecretName } from '../../../base/names.ts';
-import { variablesOf } from '../../../services/project/secrets/differences.ts';
-import { filesOf, readVersion } from '../../../services/project/secrets/store.ts';
-import type { StoredFiles } from '../../../services/project/secrets/stored-files.ts';
-import { VARIABLE_NAME, withVariable } from '../../../services/project/secrets/variables.ts';
+import { leaveStore, removeSecrets, returnToVersion } from '../../../services/commands/secrets/take-back.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
-import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { fileWith, IN, IN_OPTION } from './set.ts';
-import { carryOut, keyIn, noSecrets, type OpenStore, openStore, STACK, withFile, withStack } from './shared.ts';
+import { IN, IN_OPTION } from './set.ts';
+import { printChange, STACK, storeOf, withStack } from './shared.ts';
 
 const OPTIONS = IN.extend({ all: z.boolean().default(false) });
 
@@ -35,44 +30,10 @@ export const remove: CommandDefinition = {
         'say what to remove',
         'Name variables or files, as in `everswarm secrets remove shop password`, or add only --all.',
       );
-    const store = await openStore(context, given);
-    if (all) return await leave(context, store);
-    const stored = filesOf(store.newest);
-    if (stored.size === 0) throw noSecrets(store.stack);
-    const without = (files: StoredFiles, name: string): StoredFiles => {
-      const path = keyIn(stored, name);
-      if (chosen === undefined && stored.has(path)) return new Map([...files].filter(([key]) => key !== path));
-      const key = fileWith(stored, name, chosen);
-      if (!variablesOf(stored.get(key)).has(name)) {
-        const what = name.includes('=') && !VARIABLE_NAME.test(name) ? 'such name' : name;
-        throw new CliError(
-          EXIT.failed,
-          `the secrets of ${store.stack} have no ${what}`,
-          `See \`everswarm secrets list ${store.stack}\`.`,
-        );
-      }
-      const file = files.get(key);
-      return file === undefined
-        ? files
-        : withFile(files, key, { ...file, content: withVariable(file.content, name, undefined) });
-    };
-    return await carryOut(context, store, {
-      apply: (files) => names.reduce(without, files),
-      question: () => `Remove this from the secrets of ${store.stack}?`,
-    });
+    const store = await storeOf(context, given);
+    return printChange(context, await (all ? leaveStore(store) : removeSecrets(store, names, chosen)));
   },
 };
-
-async function leave(context: CommandContext, store: OpenStore): Promise<number> {
-  const { stack, operator, newest } = store;
-  const question = `Let ${stack} use the files of the computer that deploys it?`;
-  const exit = await carryOut(context, store, { apply: () => new Map(), leaves: true, question: () => question });
-  if (newest !== undefined) {
-    const command = `aws secretsmanager delete-secret --secret-id ${stackSecretName(operator.cluster, stack)}`;
-    context.terminal.note(`note: the earlier versions stay for $0.40 a month, until you run \`${command}\``);
-  }
-  return exit;
-}
 
 const TO = z.object({
   to: z
@@ -90,21 +51,7 @@ export const rollback: CommandDefinition = {
   examples: [{ line: 'secrets rollback shop', what: 'undo the last change' }],
   async run(context, given) {
     const { to } = optionsOf(given, TO);
-    const store = await openStore(context, await withStack(context, given));
-    const { stack, newest } = store;
-    if (newest === undefined) throw noSecrets(stack);
-    const number = to ?? newest.version - 1;
-    const former = number === 0 ? undefined : await readVersion(store, number);
-    if (former === undefined || former.hasLeft) {
-      throw new CliError(
-        EXIT.failed,
-        `the store has no files of ${stack} in version ${number}`,
-        `See \`everswarm secrets list ${stack}\`.`,
-      );
-    }
-    return await carryOut(context, store, {
-      apply: () => former.files,
-      question: () => `Return the secrets of ${stack} to version ${number}?`,
-    });
+    const store = await storeOf(context, await withStack(context, given));
+    return printChange(context, await returnToVersion(store, to));
   },
 };

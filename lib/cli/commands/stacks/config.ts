@@ -1,20 +1,10 @@
 import { parse } from 'yaml';
-import { leakWarnings } from '../../../services/compose/leaks/leak.ts';
-import { databaseWarnings, forecast } from '../../../services/compose/mounts/unnamed/words.ts';
-import { movingImage, movingNote } from '../../../services/compose/moving-tags.ts';
-import { printCompose } from '../../../services/compose/print-compose.ts';
-import { assertNoProblems } from '../../../services/compose/problems.ts';
-import { repeatNotes } from '../../../services/compose/repeats.ts';
-import { servicesOf } from '../../../services/compose/values/tree.ts';
-import { bundleStack } from '../../../services/project/read-stack.ts';
-import { SecretFiles } from '../../../services/project/secrets/local-secrets.ts';
-import { withLocalSecrets } from '../../../services/project/secrets/with-source.ts';
+import { showConfig } from '../../../services/commands/show-config.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { print, printNotes, printWarnings } from '../../terminal/output.ts';
+import { print } from '../../terminal/output.ts';
 import { COMPOSE_OPTIONS, composeFiles, STACK_OPERAND } from './compose-files.ts';
-
-const OFFLINE = 'this command reads only the files of this computer, and never the stored secrets of a stack';
+import { commandToolsOf } from './dialogue.ts';
 
 export const config: CommandDefinition = {
   detail: [
@@ -32,26 +22,7 @@ export const config: CommandDefinition = {
   ],
   async run(context, given) {
     const files = await composeFiles(context.world, given);
-    const seen = new SecretFiles(files);
-    const bundle = await bundleStack(withLocalSecrets(files, seen));
-    // The store may have what is missing here.
-    const lacks = bundle.problems.all.length > 0 || bundle.results.uses?.some(({ gives }) => gives === 'unset');
-    if (lacks && (await seen.needed(bundle)).length > 0) printNotes(context, [OFFLINE]);
-    assertNoProblems(bundle.problems);
-    const unnamed = forecast(bundle.results.unnamed);
-    const moving = servicesOf(bundle.tree).flatMap(([name, service]) => {
-      const image = movingImage(name, service, bundle);
-      return image === undefined ? [] : [movingNote(name, image, bundle.results)];
-    });
-    printNotes(context, [...bundle.notes, ...unnamed.notes, ...moving, ...repeatNotes(bundle.results.order)]);
-    const databases = (bundle.results.leftOut ?? []).flatMap(databaseWarnings);
-    printWarnings(context, [
-      ...bundle.warnings,
-      ...unnamed.warnings,
-      ...databases,
-      ...leakWarnings(bundle.results.leaks),
-    ]);
-    const text = printCompose(bundle.shown);
+    const text = await showConfig(commandToolsOf(context).person, files);
     // Docker reads 0440 as an octal number, as YAML 1.1 does. The search for repeated keys takes quadratic time.
     print(context, {
       data: parse(text, { version: '1.1', uniqueKeys: false }),

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import { isReachable, serviceFacts } from '../../../../lib/cli/init/compose-facts.ts';
 import { withAddress, withName } from '../../../../lib/cli/init/compose-file.ts';
+import { isReachable, serviceFacts } from '../../../../lib/services/commands/init/service-facts.ts';
 import { readCompose } from '../../../../lib/services/compose/read/read-compose.ts';
 import { sampled } from '../../../support/sample.ts';
 

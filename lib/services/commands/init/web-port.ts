@@ -1,6 +1,6 @@
-import { fieldAt, textsOf } from '../../../services/compose/values/tree.ts';
-import { DATABASE_PORTS } from '../../../services/docker/programs.ts';
-import type { ServiceFacts } from '../compose-facts.ts';
+import { fieldAt, textsOf } from '../../compose/values/tree.ts';
+import { DATABASE_PORTS } from '../../docker/programs.ts';
+import type { ServiceFacts } from './service-facts.ts';
 
 const WEB_PORTS = [80, 8080, 3000, 8000, 5000, 4000, 4200, 5173, 8081, 8888];
 const TLS_PORTS = [443, 4443, 8443, 9443];

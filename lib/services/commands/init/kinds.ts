@@ -1,7 +1,7 @@
-import { socketOf } from '../../../services/compose/proxies/recognise.ts';
-import { fieldAt, textsOf } from '../../../services/compose/values/tree.ts';
-import { anyDatabase } from '../../../services/docker/programs.ts';
-import type { ServiceFacts } from '../compose-facts.ts';
+import { socketOf } from '../../compose/proxies/recognise.ts';
+import { fieldAt, textsOf } from '../../compose/values/tree.ts';
+import { anyDatabase } from '../../docker/programs.ts';
+import type { ServiceFacts } from './service-facts.ts';
 
 /** Finds one of the names as whole words: `dns` in `my-dns_1`, but not in `dnsimple`. */
 function oneOf(names: string): RegExp {

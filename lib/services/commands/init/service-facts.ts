@@ -1,14 +1,14 @@
-import { ADDRESS_LABELS } from '../../base/names.ts';
-import { addressLabelsOf } from '../../services/compose/checks/address-labels.ts';
-import type { LocalFiles } from '../../services/compose/local-files.ts';
-import { readNeeds } from '../../services/compose/order/needs.ts';
-import { LOOPBACK, portsOf, splitAddress } from '../../services/compose/ports.ts';
-import { membersOf } from '../../services/compose/proxies/proxies.ts';
-import type { OwnProxy } from '../../services/compose/proxies/recognise.ts';
-import type { ProxyRoute } from '../../services/compose/proxies/route.ts';
-import { proxyFiles } from '../../services/compose/proxies/settings-files.ts';
-import type { ProxyFiles } from '../../services/compose/results.ts';
-import { fieldAt, itemsOf, type Tree, type TreeFields, textOf } from '../../services/compose/values/tree.ts';
+import { ADDRESS_LABELS } from '../../../base/names.ts';
+import { addressLabelsOf } from '../../compose/checks/address-labels.ts';
+import type { LocalFiles } from '../../compose/local-files.ts';
+import { readNeeds } from '../../compose/order/needs.ts';
+import { LOOPBACK, portsOf, splitAddress } from '../../compose/ports.ts';
+import { membersOf } from '../../compose/proxies/proxies.ts';
+import type { OwnProxy } from '../../compose/proxies/recognise.ts';
+import type { ProxyRoute } from '../../compose/proxies/route.ts';
+import { proxyFiles } from '../../compose/proxies/settings-files.ts';
+import type { ProxyFiles } from '../../compose/results.ts';
+import { fieldAt, itemsOf, type Tree, type TreeFields, textOf } from '../../compose/values/tree.ts';
 
 /** The little that `init` must know of a service. It need not be fit for a deployment. */
 export interface ServiceFacts {

@@ -1,15 +1,15 @@
 import { posix } from 'node:path';
-import { readBuilds } from '../../services/compose/build/read-builds.ts';
-import { isNamed } from '../../services/compose/leaks/contexts.ts';
-import { isInGit } from '../../services/compose/leaks/copied-secrets.ts';
-import { readCopies, sentPaths } from '../../services/compose/leaks/file-leaks.ts';
-import { findTree } from '../../services/compose/leaks/project-tree.ts';
-import { findSecretFiles, namedFiles, secretValuesIn } from '../../services/compose/leaks/secret-files.ts';
-import type { LocalFiles } from '../../services/compose/local-files.ts';
-import { ignoreLine } from '../../services/compose/mounts/evidence/ignore-file.ts';
-import { findOrigin } from '../../services/compose/mounts/gather.ts';
-import { below, normal } from '../../services/compose/mounts/paths.ts';
-import type { TreeFields } from '../../services/compose/values/tree.ts';
+import { readBuilds } from '../../compose/build/read-builds.ts';
+import { isNamed } from '../../compose/leaks/contexts.ts';
+import { isInGit } from '../../compose/leaks/copied-secrets.ts';
+import { readCopies, sentPaths } from '../../compose/leaks/file-leaks.ts';
+import { findTree } from '../../compose/leaks/project-tree.ts';
+import { findSecretFiles, namedFiles, secretValuesIn } from '../../compose/leaks/secret-files.ts';
+import type { LocalFiles } from '../../compose/local-files.ts';
+import { ignoreLine } from '../../compose/mounts/evidence/ignore-file.ts';
+import { findOrigin } from '../../compose/mounts/gather.ts';
+import { below, normal } from '../../compose/mounts/paths.ts';
+import type { TreeFields } from '../../compose/values/tree.ts';
 
 /** By the path of an ignore file, from the project's folder. */
 export type IgnoreLines = ReadonlyMap<string, readonly string[]>;

@@ -1,8 +1,8 @@
 import { shortList } from '../../../base/text/few.ts';
-import { socketOf } from '../../../services/compose/proxies/recognise.ts';
-import { fieldAt, itemsOf, textsOf, unsetIn } from '../../../services/compose/values/tree.ts';
-import type { ServiceFacts } from '../compose-facts.ts';
+import { socketOf } from '../../compose/proxies/recognise.ts';
+import { fieldAt, itemsOf, textsOf, unsetIn } from '../../compose/values/tree.ts';
 import { APPLICATION, FRONT, isProxy, isSide, isTool, privateKind } from './kinds.ts';
+import type { ServiceFacts } from './service-facts.ts';
 import { isRoot, isUsualPort, speaksTls, webPorts } from './web-port.ts';
 
 /** Which service visitors come to. `doubt` says why none gets the address unasked; `service` is then only a proposal. */

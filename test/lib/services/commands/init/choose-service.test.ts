@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { chooseService } from '../../../../lib/cli/init/address/choose.ts';
-import { webPorts } from '../../../../lib/cli/init/address/web-port.ts';
-import { readServiceFacts } from '../../../../lib/cli/init/compose-facts.ts';
-import { inspectByReading } from '../../../../lib/services/compose/local-files.ts';
-import { createComposeProblems } from '../../../../lib/services/compose/problems.ts';
-import { readCompose } from '../../../../lib/services/compose/read/read-compose.ts';
+import { chooseService } from '../../../../../lib/services/commands/init/choose-service.ts';
+import { readServiceFacts } from '../../../../../lib/services/commands/init/service-facts.ts';
+import { webPorts } from '../../../../../lib/services/commands/init/web-port.ts';
+import { inspectByReading } from '../../../../../lib/services/compose/local-files.ts';
+import { createComposeProblems } from '../../../../../lib/services/compose/problems.ts';
+import { readCompose } from '../../../../../lib/services/compose/read/read-compose.ts';
 
 /** @returns `web:80`, or the doubt. The order of the services must not matter. */
 async function chosen(services: readonly string[], config?: string): Promise<string> {

@@ -1,0 +1,97 @@
+import { dirname, relative } from 'node:path';
+import { SpecError } from '../../../spec/error.ts';
+import type { LocalFiles } from '../../compose/local-files.ts';
+import { createComposeProblems } from '../../compose/problems.ts';
+import { mergeFiles } from '../../compose/read/merge.ts';
+import { parseFiles } from '../../compose/read/parse-files.ts';
+import { type ProjectOptions, readProject, readVariables } from '../../compose/read/project.ts';
+import { nameOfStack } from '../../compose/read/stack-name.ts';
+import { fieldAt, fieldsTree, servicesOf, type TreeFields, textOf } from '../../compose/values/tree.ts';
+import { chooseService, type EntryServiceChoice } from './choose-service.ts';
+import { type IgnoreLines, secretLines } from './secret-lines.ts';
+import { readServiceFacts, type ServiceFacts } from './service-facts.ts';
+
+/** Texts by their paths in the project's folder. */
+export type TextsByPath = ReadonlyMap<string, string>;
+
+/** The project as `deploy` reads it, but without its checks. */
+export interface SurveyedProject {
+  /** With its variables as they are. */
+  readonly name: string | undefined;
+  /** What `docker compose` calls the project if it has no `name`. */
+  readonly usualName: string;
+  /** Those of all profiles. None if the files are no YAML. */
+  readonly services: readonly ServiceFacts[];
+  /** Those of the chosen profiles; all, if that leaves none. */
+  readonly deployed: readonly ServiceFacts[];
+  /** What keeps the secrets of all profiles out of Git and of images. */
+  readonly secretLines: IgnoreLines;
+  readonly choice: EntryServiceChoice;
+  readonly notes: readonly string[];
+  /** The services of all profiles, if these files had other texts. */
+  servicesWith(texts: TextsByPath): Promise<readonly ServiceFacts[]>;
+}
+
+const NO_TREE = fieldsTree([], { file: '', line: 1, column: 1 });
+
+export interface ProjectToSurvey extends Pick<ProjectOptions, 'paths' | 'environment'>, Pick<LocalFiles, 'inspect'> {
+  /** The folder in which `init` writes. */
+  readonly root: string;
+  readonly envFiles: readonly string[];
+  readonly profiles: readonly string[];
+  /** Reads this computer's files. */
+  readonly read: LocalFiles['read'];
+  /** Reads them as if the first Compose file existed, and these files had other texts. */
+  readWith(texts: TextsByPath): LocalFiles['read'];
+}
+
+/** Reads as much as it can of a project that may have mistakes. */
+export async function surveyProject({
+  root,
+  paths,
+  profiles,
+  readWith,
+  ...local
+}: ProjectToSurvey): Promise<SurveyedProject> {
+  const treeOf = async (texts: TextsByPath, wanted: readonly string[]) => {
+    const options = { ...local, paths, profiles: wanted, stack: undefined, read: readWith(texts) };
+    return (await readProject(options).catch(unlessMistake))?.tree;
+  };
+  // If an included file is missing, the named ones still say much.
+  const namedOnly = (texts: TextsByPath) => parseFiles(paths, readWith(texts)).then(mergeFiles, unlessMistake);
+  const whole = await treeOf(new Map(), ['*']);
+  const written = await namedOnly(new Map());
+  const chosen = await treeOf(new Map(), profiles);
+  const active = chosen !== undefined && servicesOf(chosen).length > 0 ? chosen : (whole ?? written);
+  // `deploy` reports the mistakes of `.env`.
+  const files = {
+    ...local,
+    folder: dirname(paths[0]),
+    problems: createComposeProblems(),
+    notes: [],
+    variableFiles: new Map(),
+  };
+  const variables = await readVariables(local.envFiles, local.environment, files);
+  const factsOf = async (tree: TreeFields | undefined) =>
+    tree === undefined ? [] : await readServiceFacts(tree, { ...files, variables });
+  const services = await factsOf(whole ?? written);
+  const deployed = await factsOf(active);
+  const path = relative(root, paths[0]);
+  const what = written === undefined ? path : `all that ${path} refers to`;
+  const unread = `Can't read ${what}. \`everswarm config\` says why. Fix it, and run \`everswarm init\` again.`;
+  return {
+    services,
+    deployed,
+    secretLines: await secretLines(whole ?? written ?? NO_TREE, { ...files, variables }, root),
+    name: textOf(fieldAt(written, 'name')),
+    usualName: nameOfStack([], { ...files, variables }),
+    choice: active === undefined ? { service: undefined, doubt: unread } : chooseService(deployed),
+    notes: whole === undefined ? [unread] : [],
+    servicesWith: async (texts) => factsOf(whole === undefined ? await namedOnly(texts) : await treeOf(texts, ['*'])),
+  };
+}
+
+function unlessMistake(error: unknown): undefined {
+  if (!(error instanceof SpecError)) throw error;
+  return undefined;
+}

@@ -1,0 +1,52 @@
+import { isUtf8 } from 'node:buffer';
+import type { Dialogue } from '../../model/dialogue.ts';
+import { hasVariables, refused } from '../../project/secrets/choose-files.ts';
+import { filesOf } from '../../project/secrets/store.ts';
+import { fileOfVariables } from '../../project/secrets/stored-files.ts';
+import { mistakeIn, textIn } from '../../project/secrets/variables.ts';
+import { keyIn, type OpenStore, projectOf, usualKey, withFile } from './open-store.ts';
+import { type SecretsOutcome, storeChange } from './store-change.ts';
+
+export interface SecretsEditor {
+  /** @returns what the person has made of the content */
+  edit(key: string, content: Uint8Array): Promise<Uint8Array>;
+  /** Returns only if the person agrees, also after `--yes`. `undefined` without a terminal. */
+  readonly confirm: Dialogue['confirm'] | undefined;
+}
+
+/** `secrets edit` @throws OperateError, AWS's errors */
+export async function editFile(
+  store: OpenStore,
+  name: string | undefined,
+  editor: SecretsEditor,
+): Promise<SecretsOutcome> {
+  const stored = filesOf(store.newest);
+  const key = name === undefined ? usualKey(stored) : keyIn(stored, name);
+  const file = stored.get(key) ?? {
+    ...fileOfVariables(''),
+    hasVariables: hasVariables(await projectOf(store), key),
+  };
+  if (!isUtf8(file.content) && textIn(file.content) === undefined) {
+    throw refused(`${key} is no text`, `Replace it with \`everswarm secrets import ${store.stack} ${key}\`.`);
+  }
+  let { content } = file;
+  for (;;) {
+    content = await editor.edit(key, content);
+    const mistake = content.length === 0 ? 'it is empty' : file.hasVariables ? mistakeIn(content) : undefined;
+    if (mistake === undefined || Buffer.compare(content, file.content) === 0) break;
+    if (editor.confirm === undefined) throw refused(`${key}: ${mistake}`, 'Nothing has changed.');
+    await editor.confirm(`${key}: ${mistake}. Edit it again?`);
+  }
+  if (Buffer.compare(content, file.content) !== 0) {
+    return await storeChange(store, { apply: (files) => withFile(files, key, { ...file, content }) });
+  }
+  return {
+    stack: store.stack,
+    version: store.newest?.version,
+    isUsed: store.record?.isUsed ?? false,
+    changes: [],
+    said: [`Nothing to change: ${key} is as it was.`],
+    notes: [],
+    warnings: [],
+  };
+}

@@ -1,0 +1,52 @@
+import { resolve } from 'node:path';
+import { chooseFiles } from '../../project/secrets/choose-files.ts';
+import { losesValues } from '../../project/secrets/differences.ts';
+import { ignoredFiles } from '../../project/secrets/ignored-files.ts';
+import { filesOf } from '../../project/secrets/store.ts';
+import { type OpenStore, projectOf } from './open-store.ts';
+import { type SecretsOutcome, storeChange } from './store-change.ts';
+
+export interface FilesToImport {
+  /** Empty for all that the Compose files use, and Git lacks. */
+  readonly names: readonly string[];
+  /** The name by which the Compose files know the only file. */
+  readonly as: string | undefined;
+  /** Asks about files that a service gets and Git ignores. @returns those that the person leaves out */
+  declinedOf(keys: readonly string[]): Promise<readonly string[]>;
+}
+
+/** `secrets import` @throws OperateError, AWS's errors */
+export async function importFiles(store: OpenStore, { names, as, declinedOf }: FilesToImport): Promise<SecretsOutcome> {
+  const project = await projectOf(store);
+  const stored = filesOf(store.newest);
+  const ignored = (project.bundle ? await ignoredFiles(project.bundle, project) : []).filter(
+    (key) => !project.used.some((one) => one.key === key),
+  );
+  const listed = as === undefined ? names.map((name) => resolve(name)) : [resolve(project.folder, as)];
+  const open = ignored.filter((key) => !stored.has(key) && !listed.includes(resolve(project.folder, key)));
+  const declined = names.length === 0 ? await declinedOf(open) : open;
+  if (declined.length > 0) {
+    const remedy = `Name each one that colleagues or CI need: \`everswarm secrets import ${store.stack} FILE\``;
+    const warning = `services also get files that Git ignores, and the store lacks: ${declined.join(', ')}. ${remedy}`;
+    store.person.tell({ kind: 'warnings', warnings: [warning] });
+  }
+  const mounted = ignored.filter((key) => !declined.includes(key));
+  const chosen = await chooseFiles(project, { names, as, mounted }, stored);
+  const outcome = await storeChange(store, {
+    apply: (files) => new Map([...files, ...chosen]),
+    question: (changes) => (losesValues(changes) ? `Replace these secrets of ${store.stack}?` : undefined),
+  });
+  const sources = [...stored, ...chosen].flatMap(([key, { from }]) => [key, from]);
+  const left = project.untracked.filter((one) => !sources.includes(one.key)).map(({ key }) => key);
+  const unused =
+    project.composeFiles.length === 0
+      ? []
+      : [...chosen.keys()].filter((key) => !project.touched.has(resolve(project.folder, key)));
+  return {
+    ...outcome,
+    notes: unused.map(
+      (key) => `the Compose files don't use ${key}. If it stands for another file, name that with --as`,
+    ),
+    warnings: left.map((key) => `the Compose files also use ${key}, which is still only on this computer`),
+  };
+}

@@ -1,0 +1,77 @@
+import { resolve } from 'node:path';
+import { OperateError } from '../../../operate/errors.ts';
+import type { LocalFiles } from '../../compose/local-files.ts';
+import type { StoredFile } from '../../compose/secret-source.ts';
+import type { ComposeFiles } from '../../model/options.ts';
+import type { CommandTools } from '../../model/tools.ts';
+import { STACK_NAME } from '../../project/read-stack.ts';
+import { readSecretsProject, refused, type SecretsProject } from '../../project/secrets/choose-files.ts';
+import { type SecretFileChange, variablesOf } from '../../project/secrets/differences.ts';
+import { folderOf } from '../../project/secrets/local-secrets.ts';
+import { overlay } from '../../project/secrets/overlay.ts';
+import { readRecord, readStored, type StackStore, type StoredSecrets } from '../../project/secrets/store.ts';
+import { keyOf, type StoredFiles } from '../../project/secrets/stored-files.ts';
+
+/** What the commands about secrets need from the computer that runs them. */
+export interface SecretsTools extends Pick<CommandTools, 'person' | 'connect'> {
+  /** `files` is `undefined` if this folder has no Compose file. */
+  findProject(): Promise<{ readonly disk: Pick<LocalFiles, 'read' | 'inspect'>; readonly files?: ComposeFiles }>;
+  /** Shows a change by its names, and never a value. @param files as they will be */
+  showChanges(changes: readonly SecretFileChange[], files: StoredFiles): void;
+}
+
+export type OpenStore = StackStore & StoredSecrets & SecretsTools;
+
+/** @throws OperateError, AWS's errors */
+export async function openStore(tools: SecretsTools, stack: string): Promise<OpenStore> {
+  // It may be a value in the wrong place, so the error doesn't quote it.
+  if (!STACK_NAME.test(stack))
+    throw new OperateError(
+      'WrongArguments',
+      'the first word is not the name of a stack',
+      'Begin with the stack, e.g. shop.',
+    );
+  const { operator, secrets } = await tools.connect();
+  if (secrets === undefined) throw new Error('the connection has no store for secrets');
+  const store = { stack, operator, secrets };
+  return { ...tools, ...store, ...(await readStored(store, await readRecord(store))) };
+}
+
+/** @param stored they count instead of the files of this computer @default none */
+export async function projectOf({ findProject }: SecretsTools, stored?: StoredFiles): Promise<SecretsProject> {
+  const { disk, files } = await findProject();
+  if (files === undefined) {
+    return { ...disk, folder: resolve(), composeFiles: [], touched: new Set(), used: [], untracked: [] };
+  }
+  if (stored === undefined) return await readSecretsProject(files, disk);
+  const { read, inspect, paths } = await overlay(disk, folderOf(files), stored);
+  return await readSecretsProject({ ...files, read, inspect, stored: { paths, disk } }, disk);
+}
+
+/** The key for a name as `secrets list` shows it, or as a shell of Windows completes it. */
+export function keyIn(files: StoredFiles, name: string): string {
+  const key = keyOf(resolve(), name.replaceAll('\\', '/'));
+  return files.has(key) ? key : ([...files].find(([, { from }]) => from === key)?.[0] ?? key);
+}
+
+/** The file of variables that a command means without a name: the only one, or `.env`. */
+export function usualKey(files: StoredFiles): string {
+  const [only, ...others] = [...files].filter(([, file]) => file.hasVariables).map(([key]) => key);
+  return only !== undefined && others.length === 0 ? only : '.env';
+}
+
+/** @throws OperateError if several files have the variable */
+export function fileWith(files: StoredFiles, name: string, chosen: string | undefined): string {
+  if (chosen !== undefined) return keyIn(files, chosen);
+  const keys = [...files].filter(([, file]) => variablesOf(file).has(name)).map(([key]) => key);
+  if (keys.length > 1)
+    throw new OperateError('WrongArguments', `${name} is in ${keys.join(' and ')}`, 'Choose one with --in.');
+  return keys[0] ?? usualKey(files);
+}
+
+export const withFile = (files: StoredFiles, key: string, file: StoredFile): StoredFiles =>
+  new Map(files).set(key, file);
+
+export function noSecrets(stack: string): OperateError {
+  return refused(`${stack} has no stored secrets`, `Store them with \`everswarm secrets import ${stack}\`.`);
+}

@@ -1,0 +1,109 @@
+import { isUtf8 } from 'node:buffer';
+import { STACK_LABEL } from '../../../base/names.ts';
+import { OperateError } from '../../../operate/errors.ts';
+import { hasVariables, refused } from '../../project/secrets/choose-files.ts';
+import { changesBetween, variablesOf } from '../../project/secrets/differences.ts';
+import { findNamed, type NamedSecret, refuseTemplate, whyUnread } from '../../project/secrets/named-secret.ts';
+import { filesOf } from '../../project/secrets/store.ts';
+import { fileOfVariables, type StoredFiles } from '../../project/secrets/stored-files.ts';
+import { VARIABLE_NAME, withVariable } from '../../project/secrets/variables.ts';
+import { readKnown } from '../../swarm/manager.ts';
+import { withSession } from '../../swarm/session.ts';
+import { fileWith, type OpenStore, projectOf } from './open-store.ts';
+import { type SecretsOutcome, storeChange } from './store-change.ts';
+
+export interface SecretToSet {
+  /** A variable, a secret of the Compose file, or a stored file. */
+  readonly name: string;
+  /** The stored file of the variable. @default the one that has it, or `.env` */
+  readonly chosen: string | undefined;
+  /** Asks the person. That happens only after the checks of the name. */
+  readValue(): Promise<Uint8Array>;
+}
+
+/** `secrets set` @throws OperateError, AWS's errors */
+export async function setSecret(store: OpenStore, { name, chosen, readValue }: SecretToSet): Promise<SecretsOutcome> {
+  const stored = filesOf(store.newest);
+  const { file, variables }: NamedSecret =
+    chosen === undefined
+      ? await findNamed(name, await projectOf(store, stored), { ...store, files: stored })
+      : { variables: [name] };
+  if (!variables.every((one) => VARIABLE_NAME.test(one))) throw oneName();
+  const lines = variables.map((variable) => ({ variable, key: fileWith(stored, variable, chosen) }));
+  for (const { key } of lines) {
+    if (stored.get(key)?.hasVariables === false) throw notForVariables(key, store);
+    if (!stored.has(key)) await checkNewFile(store, key);
+  }
+  if (file !== undefined && (stored.get(file)?.hasVariables ?? hasVariables(await projectOf(store), file)))
+    throw refused(`${file} is a file of variables`, 'Name one of them, or use `everswarm secrets edit`.');
+  const bytes = notEmpty(await readValue(), name);
+  const value = lines.length === 0 ? '' : textOf(bytes, name);
+  const apply = (files: StoredFiles): StoredFiles => {
+    const changed = new Map(files);
+    const fileAt = (key: string) => changed.get(key) ?? fileOfVariables('');
+    if (file !== undefined) changed.set(file, { ...fileAt(file), hasVariables: false, content: contentOf(bytes) });
+    for (const { key, variable } of lines)
+      changed.set(key, { ...fileAt(key), content: withVariable(fileAt(key).content, variable, value) });
+    return changed;
+  };
+  const next = apply(stored);
+  const project = await projectOf(store, next);
+  if (changesBetween(stored, next).length > 0) refuseTemplate(name, value, project);
+  const reasons = [
+    ...(file === undefined ? [] : [whyUnread(project, file)]),
+    ...lines.map(({ key, variable }) => whyUnread(project, key, variable)),
+  ];
+  return await storeChange(store, { apply, unread: reasons.every((one) => one !== undefined) ? reasons : [] });
+}
+
+export function oneName(): OperateError {
+  const remedy =
+    'Name only the secret or the variable: letters, digits and _. Then type the value, or pipe it in. ' +
+    'If you typed a secret here, the history of your shell has it.';
+  return new OperateError('WrongArguments', 'this command takes one name, and no value', remedy);
+}
+
+function notForVariables(key: string, { stack }: OpenStore): Error {
+  return refused(`${key} is no file of variables`, `Replace it with \`everswarm secrets import ${stack} ${key}\`.`);
+}
+
+/** A stored file takes the place of the local one, with all its other variables. */
+async function checkNewFile(store: OpenStore, key: string): Promise<void> {
+  const { stack, person, operator } = store;
+  const project = await projectOf(store);
+  const local = project.used.find((one) => one.key === key);
+  if (local !== undefined && !hasVariables(project, key)) throw notForVariables(key, store);
+  const hasValues = variablesOf(local?.file).size > 0;
+  if (!hasValues && !local?.uses.has('env_file') && project.composeFiles.length > 0) return;
+  const { services } = await withSession(operator, readKnown);
+  if (services.some(({ labels }) => labels[STACK_LABEL] === stack)) {
+    const found = `${stack} runs, and the store has no ${key}. With only this variable in it, ${stack} could lose the others`;
+    throw refused(
+      found,
+      `First run \`everswarm secrets import ${stack} ${key}\`, or write it with \`everswarm secrets edit ${stack} ${key}\`.`,
+    );
+  }
+  if (hasValues) person.tell(`note: ${stack} gets a new ${key}, without the variables of the one on this computer`);
+}
+
+function notEmpty(bytes: Uint8Array, name: string): Uint8Array {
+  if (trimmed(bytes) !== '') return bytes;
+  const remedy = 'Nothing has changed. For an empty value, use `everswarm secrets edit`.';
+  throw new OperateError('WrongArguments', `the value of ${name} is empty`, remedy);
+}
+
+const isText = (bytes: Uint8Array): boolean => isUtf8(bytes) && !bytes.includes(0);
+
+/** PowerShell may begin a pipe with a byte order mark. */
+const trimmed = (bytes: Uint8Array): string => `${Buffer.from(bytes)}`.replace(/^\uFEFF|\r?\n$/g, '');
+
+function textOf(bytes: Uint8Array, name: string): string {
+  if (isText(bytes)) return trimmed(bytes);
+  const remedy = 'Use Base64, or import it as a file of `secrets`.';
+  throw new OperateError('WrongArguments', `the value of ${name} is no text in UTF-8`, remedy);
+}
+
+/** OpenSSH refuses a key without its last line end. */
+function contentOf(bytes: Uint8Array): Uint8Array {
+  return isText(bytes) && !trimmed(bytes).includes('\n') ? Buffer.from(trimmed(bytes)) : bytes;
+}

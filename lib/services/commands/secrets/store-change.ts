@@ -1,0 +1,66 @@
+import { errorMessage } from '../../../aws/errors.ts';
+import { OperateError } from '../../../operate/errors.ts';
+import { changesBetween, type SecretFileChange } from '../../project/secrets/differences.ts';
+import { filesOf, type SecretsChange, writeChange } from '../../project/secrets/store.ts';
+import { pack } from '../../project/secrets/stored-files.ts';
+import { recordUse } from '../../project/secrets/swarm-record.ts';
+import { SessionError, withSession } from '../../swarm/session.ts';
+import type { OpenStore } from './open-store.ts';
+
+interface AskedChange extends SecretsChange {
+  /** @returns the question, if this change needs one. @default none does */
+  question?(changes: readonly SecretFileChange[]): string | undefined;
+  /** Why no service gets the change. @default `deploy` tells */
+  readonly unread?: readonly string[];
+}
+
+export interface SecretsOutcome {
+  readonly stack: string;
+  readonly version: number | undefined;
+  /** Whether `deploy` reads the store from now on. */
+  readonly isUsed: boolean;
+  readonly changes: readonly SecretFileChange[];
+  /** The result, in sentences. */
+  readonly said: readonly string[];
+  readonly notes: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** Shows a change by its names, asks, and stores it. */
+export async function storeChange(store: OpenStore, change: AskedChange): Promise<SecretsOutcome> {
+  const { stack, operator, record, newest } = store;
+  const files = change.apply(filesOf(newest));
+  // Too many bytes are refused before the question.
+  pack({ version: 1, by: operator.by, at: 0, files });
+  const planned = changesBetween(filesOf(newest), files);
+  store.showChanges(planned, files);
+  const question = change.question?.(planned);
+  if (question !== undefined) await store.person.confirm(question);
+  // With its record left, the Swarm would stop each deployment.
+  if (change.leaves) await withSession(operator, (session) => recordUse(session, stack, undefined));
+  const { version, changes } = await writeChange(store, store, change);
+  const begins = !change.leaves && !record?.isUsed;
+  if (begins) await recordInSwarm(store);
+  const { unread = [] } = change;
+  const stored =
+    changes.length === 0
+      ? `Nothing to change: ${stack} has version ${version}.`
+      : `Stored version ${version}.${unread.length > 0 ? '' : ` No service changes before \`everswarm deploy ${stack}\`.`}`;
+  const lines = change.leaves ? [`${stack} uses the files of the computer that deploys it again.`] : [stored];
+  if (begins)
+    lines.push(
+      `From now on, ${stack} gets these files from Secrets Manager, on every computer. That costs $0.40 a month.`,
+    );
+  return { stack, version, isUsed: !change.leaves, changes, said: lines, notes: [], warnings: unread };
+}
+
+/** Safety 36: the Swarm remembers the store, also if the table is lost. */
+async function recordInSwarm({ person, operator, stack }: OpenStore): Promise<void> {
+  try {
+    await withSession(operator, (session) => recordUse(session, stack, 'own'));
+  } catch (error) {
+    if (!(error instanceof OperateError || error instanceof SessionError)) throw error;
+    const warning = `until the next deployment, only the table knows that ${stack} uses the store: ${errorMessage(error)}`;
+    person.tell({ kind: 'warnings', warnings: [warning] });
+  }
+}

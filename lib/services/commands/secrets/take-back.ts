@@ -1,0 +1,63 @@
+import { stackSecretName } from '../../../base/names.ts';
+import { refused } from '../../project/secrets/choose-files.ts';
+import { variablesOf } from '../../project/secrets/differences.ts';
+import { filesOf, readVersion } from '../../project/secrets/store.ts';
+import type { StoredFiles } from '../../project/secrets/stored-files.ts';
+import { VARIABLE_NAME, withVariable } from '../../project/secrets/variables.ts';
+import { fileWith, keyIn, noSecrets, type OpenStore, withFile } from './open-store.ts';
+import { type SecretsOutcome, storeChange } from './store-change.ts';
+
+/** `secrets remove` @param chosen the stored file of the variables @throws OperateError, AWS's errors */
+export async function removeSecrets(
+  store: OpenStore,
+  names: readonly string[],
+  chosen: string | undefined,
+): Promise<SecretsOutcome> {
+  const stored = filesOf(store.newest);
+  if (stored.size === 0) throw noSecrets(store.stack);
+  const without = (files: StoredFiles, name: string): StoredFiles => {
+    const path = keyIn(stored, name);
+    if (chosen === undefined && stored.has(path)) return new Map([...files].filter(([key]) => key !== path));
+    const key = fileWith(stored, name, chosen);
+    if (!variablesOf(stored.get(key)).has(name)) {
+      const what = name.includes('=') && !VARIABLE_NAME.test(name) ? 'such name' : name;
+      throw refused(`the secrets of ${store.stack} have no ${what}`, `See \`everswarm secrets list ${store.stack}\`.`);
+    }
+    const file = files.get(key);
+    return file === undefined
+      ? files
+      : withFile(files, key, { ...file, content: withVariable(file.content, name, undefined) });
+  };
+  return await storeChange(store, {
+    apply: (files) => names.reduce(without, files),
+    question: () => `Remove this from the secrets of ${store.stack}?`,
+  });
+}
+
+/** `secrets remove --all` */
+export async function leaveStore(store: OpenStore): Promise<SecretsOutcome> {
+  const { stack, operator, newest } = store;
+  const question = `Let ${stack} use the files of the computer that deploys it?`;
+  const outcome = await storeChange(store, { apply: () => new Map(), leaves: true, question: () => question });
+  if (newest === undefined) return outcome;
+  const command = `aws secretsmanager delete-secret --secret-id ${stackSecretName(operator.cluster, stack)}`;
+  return { ...outcome, notes: [`the earlier versions stay for $0.40 a month, until you run \`${command}\``] };
+}
+
+/** `secrets rollback` @param to @default the version before the newest */
+export async function returnToVersion(store: OpenStore, to: number | undefined): Promise<SecretsOutcome> {
+  const { stack, newest } = store;
+  if (newest === undefined) throw noSecrets(stack);
+  const number = to ?? newest.version - 1;
+  const former = number === 0 ? undefined : await readVersion(store, number);
+  if (former === undefined || former.hasLeft) {
+    throw refused(
+      `the store has no files of ${stack} in version ${number}`,
+      `See \`everswarm secrets list ${stack}\`.`,
+    );
+  }
+  return await storeChange(store, {
+    apply: () => former.files,
+    question: () => `Return the secrets of ${stack} to version ${number}?`,
+  });
+}

@@ -1,0 +1,39 @@
+import { leakWarnings } from '../compose/leaks/leak.ts';
+import { databaseWarnings, forecast } from '../compose/mounts/unnamed/words.ts';
+import { movingImage, movingNote } from '../compose/moving-tags.ts';
+import { printCompose } from '../compose/print-compose.ts';
+import { assertNoProblems } from '../compose/problems.ts';
+import { repeatNotes } from '../compose/repeats.ts';
+import { servicesOf } from '../compose/values/tree.ts';
+import type { Dialogue } from '../model/dialogue.ts';
+import type { ComposeFiles } from '../model/options.ts';
+import { bundleStack } from '../project/read-stack.ts';
+import { SecretFiles } from '../project/secrets/local-secrets.ts';
+import { withLocalSecrets } from '../project/secrets/with-source.ts';
+
+const OFFLINE = 'this command reads only the files of this computer, and never the stored secrets of a stack';
+
+/**
+ * Translates Compose files as for a new stack, without a cluster, and tells its notes and warnings.
+ * @returns one Compose file
+ * @throws SpecError with all mistakes of the files
+ */
+export async function showConfig(person: Dialogue, files: ComposeFiles): Promise<string> {
+  const seen = new SecretFiles(files);
+  const bundle = await bundleStack(withLocalSecrets(files, seen));
+  // The store may have what is missing here.
+  const lacks = bundle.problems.all.length > 0 || bundle.results.uses?.some(({ gives }) => gives === 'unset');
+  if (lacks && (await seen.needed(bundle)).length > 0) person.tell({ kind: 'notes', notes: [OFFLINE] });
+  assertNoProblems(bundle.problems);
+  const unnamed = forecast(bundle.results.unnamed);
+  const moving = servicesOf(bundle.tree).flatMap(([name, service]) => {
+    const image = movingImage(name, service, bundle);
+    return image === undefined ? [] : [movingNote(name, image, bundle.results)];
+  });
+  const notes = [...bundle.notes, ...unnamed.notes, ...moving, ...repeatNotes(bundle.results.order)];
+  person.tell({ kind: 'notes', notes });
+  const databases = (bundle.results.leftOut ?? []).flatMap(databaseWarnings);
+  const warnings = [...bundle.warnings, ...unnamed.warnings, ...databases, ...leakWarnings(bundle.results.leaks)];
+  person.tell({ kind: 'warnings', warnings });
+  return printCompose(bundle.shown);
+}
