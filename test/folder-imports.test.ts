@@ -20,7 +20,8 @@ interface Import {
   readonly isType: boolean;
 }
 
-const STATEMENT = /^(?:import|export)\s(type\s)?[^;]*?from\s+'([^']+)';/gm;
+/** An import or export statement, or an `import()` of one of our files. */
+const STATEMENT = /^(?:import|export)\s(type\s)?[^;]*?from\s+'([^']+)';|\bimport\('(\.[^']+)'\)/gm;
 
 function importsBelow(...folders: readonly string[]): readonly Import[] {
   return folders.flatMap((folder) =>
@@ -32,7 +33,7 @@ function importsBelow(...folders: readonly string[]): readonly Import[] {
 
 function importsOf(file: string): readonly Import[] {
   const text = readFileSync(join(ROOT, file), 'utf8');
-  return [...text.matchAll(STATEMENT)].map(([, type, from = '']) => ({
+  return [...text.matchAll(STATEMENT)].map(([, type, stated, from = stated ?? '']) => ({
     file,
     target: from.startsWith('.') ? relative(ROOT, resolve(ROOT, dirname(file), from)) : from,
     isType: type !== undefined,
@@ -210,5 +211,81 @@ describe('the folders of lib/services', () => {
       left = left.filter(({ file, target }) => targets.has(file) && files.has(target));
     }
     assertNone(left, 'circles');
+  });
+});
+
+/** The inner files of `lib/services` that the command line needs, by their purpose. A decision belongs into a story. */
+const INNER_FILES_OF_CLI = {
+  'to read arguments, and to find the files that they mean': [
+    'compose/problems',
+    'compose/read/parse-files',
+    'compose/read/project',
+    'project/read-stack',
+    'swarm/specs/disk-size',
+  ],
+  "to give `services` this computer's files, Git and terminal": [
+    'compose/local-files',
+    'compose/mounts/paths',
+    'compose/read/origin',
+    'compose/variables/use',
+    'project/secrets/mask-stored',
+    'swarm/terminal/in-container',
+    'swarm/terminal/piped-input',
+    'swarm/terminal/streams',
+    'swarm/terminal/tunnel',
+  ],
+  'to write the files of `init`': [
+    'compose/mounts/evidence/ignore-file',
+    'compose/read/merge',
+    'compose/read/read-compose',
+    'compose/values/tree',
+  ],
+  'to read what runs, and its logs': [
+    'follow/explain-tasks',
+    'follow/follow-stack',
+    'swarm/cloudwatch-logs',
+    'swarm/manager',
+    'swarm/service-logs',
+    'swarm/session',
+    'swarm/stack-state',
+  ],
+  "to add checks to `operate`, which can't import them": ['build/other-processor', 'verdict/ask-address'],
+  'to print plans and outcomes': [
+    'compose/mounts/labels',
+    'compose/values/command-words',
+    'disks/orders/carry-out-orders',
+    'docker/service-spec',
+    'docker/spec-parts',
+    'docker/stand-in',
+    'follow/progress',
+    'plan/plan-stack',
+    'plan/release-steps',
+    'project/secrets/differences',
+    'rules/settings/check-jobs',
+    'swarm/specs/compare-specs',
+    'swarm/specs/condition',
+    'swarm/specs/job-template',
+  ],
+};
+
+describe('the command line', () => {
+  const layers = LAYERS.filter((layer) => layer !== 'commands' && layer !== 'model').map(
+    (layer) => `lib/services/${layer}`,
+  );
+  const inner = importsBelow('lib/cli').filter(({ target }) => below(target, ...layers));
+  const listed = Object.values(INNER_FILES_OF_CLI).flatMap((names) => names.map((name) => `lib/services/${name}.ts`));
+
+  it('imports of lib/services only the stories, `commands`, `model` and the listed files', () => {
+    assertNone(
+      inner.filter(({ target }) => !listed.includes(target)),
+      'INNER_FILES_OF_CLI',
+    );
+  });
+
+  it('needs each listed file', () => {
+    assert.deepEqual(
+      listed.filter((file) => !inner.some(({ target }) => target === file)),
+      [],
+    );
   });
 });

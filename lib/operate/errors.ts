@@ -119,6 +119,8 @@ export type OperateErrorCode =
   | 'UnknownService'
   /** The name matches several services. */
   | 'WhichService'
+  /** A run of the job has not ended. */
+  | 'JobUnderWay'
   /** The cluster has no disk, no backup and no record of a volume with this name. */
   | 'UnknownVolume'
   /** The logical ID can't have this disk. */

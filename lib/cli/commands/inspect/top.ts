@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { OperateError } from '../../../operate/errors.ts';
+import { chooseServices } from '../../../services/commands/choose-service.ts';
 import { readUsage } from '../../../services/commands/usage/read-usage.ts';
 import type { UsageOverview } from '../../../services/commands/usage/usage-overview.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
@@ -7,7 +8,6 @@ import { EXIT } from '../../exit-codes.ts';
 import { keepDrawing } from '../../terminal/keep-drawing.ts';
 import { print } from '../../terminal/output.ts';
 import { topLines } from '../../views/top-view.ts';
-import { chooseServices } from '../services/choose-service.ts';
 import { serviceNamed } from '../services/project.ts';
 
 const OPTIONS = z.object({ watch: z.boolean().default(false) });

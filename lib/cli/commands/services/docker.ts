@@ -1,7 +1,5 @@
-import { mayScale, notesAfter } from '../../../services/commands/replicas/by-hand.ts';
-import { readStack } from '../../../services/follow/follow-stack.ts';
-import { lacksBeginning, MOST_SECONDS, OUTPUT_CUT, runDocker } from '../../../services/swarm/manager.ts';
-import { withSession } from '../../../services/swarm/session.ts';
+import { passToDocker } from '../../../services/commands/pass-to-docker.ts';
+import { MOST_SECONDS } from '../../../services/swarm/manager.ts';
 import { CliError } from '../../cli-error.ts';
 import type { CommandDefinition } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
@@ -22,12 +20,7 @@ export const docker: CommandDefinition = {
   async run(context, given) {
     const { operator } = await context.connect();
     const input = await context.world.readInput();
-    const { exitCode, stdout, stderr, notes } = await withSession(operator, async (session) => {
-      const ended = await runDocker(session, given.operands, { input });
-      const read = ended.exitCode === 0 && mayScale(given.operands) ? await readStack(session, undefined) : undefined;
-      const cut = lacksBeginning(ended) ? [`the output lacks its beginning, because ${OUTPUT_CUT}`] : [];
-      return { ...ended, notes: [...cut, ...notesAfter(given.operands, read?.services ?? [])] };
-    });
+    const { exitCode, stdout, stderr, notes } = await passToDocker(operator, given.operands, input);
     for (const line of linesOf(stderr)) context.terminal.note(line);
     print(context, { data: { exitCode, stdout, stderr }, lines: () => linesOf(stdout) });
     for (const note of notes) context.terminal.note(`note: ${note}`);

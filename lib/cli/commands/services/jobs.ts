@@ -1,5 +1,6 @@
 import { OperateError } from '../../../operate/errors.ts';
 import { loadMemory } from '../../../operate/situation.ts';
+import { chooseServices } from '../../../services/commands/choose-service.ts';
 import { type JobOverview, jobData, jobOverviews } from '../../../services/commands/jobs/job-overview.ts';
 import { isUnderWay, runsWithoutJob } from '../../../services/commands/jobs/runs.ts';
 import { PAUSED } from '../../../services/rules/settings/check-jobs.ts';
@@ -10,7 +11,6 @@ import { EXIT } from '../../exit-codes.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print } from '../../terminal/output.ts';
 import { jobLines, jobListLines } from '../../views/services/jobs-view.ts';
-import { chooseServices } from './choose-service.ts';
 import { fullName } from './project.ts';
 
 const HOW = 'A service with the label everswarm.schedule is one: see `everswarm docs jobs`.';

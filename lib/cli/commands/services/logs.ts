@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { chooseServices } from '../../../services/commands/choose-service.ts';
 import { isUnderWay, runsOf } from '../../../services/commands/jobs/runs.ts';
 import { readStack } from '../../../services/follow/follow-stack.ts';
 import { readKeptLogs } from '../../../services/swarm/cloudwatch-logs.ts';
@@ -12,7 +13,6 @@ import { EXIT } from '../../exit-codes.ts';
 import { limitOf } from '../../option-values.ts';
 import { print, printWarnings } from '../../terminal/output.ts';
 import { durationOf } from '../../terminal/times.ts';
-import { chooseServices } from './choose-service.ts';
 import { printJobLogs } from './job-logs.ts';
 import { formatted, keepPrinting, keyOf, MAX_LINES, noteCuts, noteTooLong } from './log-lines.ts';
 import { fullName, ownStack } from './project.ts';

@@ -1,14 +1,8 @@
-/** In a project's folder, `web` is enough for `shop_web`. A full name always keeps its meaning. */
-
 import { resolve } from 'node:path';
 import { hasVolume, readDiskSituation } from '../../../operate/disks/disk-situation.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import { createComposeProblems } from '../../../services/compose/problems.ts';
-import { compareMarks, type OriginMarks } from '../../../services/compose/read/origin.ts';
-import { parseFiles, STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
-import { readVariables } from '../../../services/compose/read/project.ts';
-import { isNamedByFolder, nameOfStack } from '../../../services/compose/read/stack-name.ts';
-import { fieldAt } from '../../../services/compose/values/tree.ts';
+import { identifyProject, type ProjectIdentity, stacksFrom } from '../../../services/commands/own-stacks.ts';
+import { STANDARD_INPUT } from '../../../services/compose/read/parse-files.ts';
 import type { ComposeFiles } from '../../../services/model/options.ts';
 import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import { withSession } from '../../../services/swarm/session.ts';
@@ -20,6 +14,8 @@ import { EXIT } from '../../exit-codes.ts';
 import { localDisk } from '../stacks/compose-files.ts';
 import { findComposeFiles } from '../stacks/find-compose-files.ts';
 
+/** In a project's folder, `web` is enough for `shop_web`. A full name always keeps its meaning. */
+
 /** The Compose files of this directory. `undefined` without any, and if they can't be read: `deploy` says why. */
 async function projectHere(world: CliWorld, chosen?: Pick<ComposeFiles, 'paths' | 'envFiles'>) {
   const disk = localDisk(world);
@@ -30,13 +26,7 @@ async function projectHere(world: CliWorld, chosen?: Pick<ComposeFiles, 'paths' 
       envFiles: [],
       ...(await findComposeFiles({ ...local, environment: world.variables, envFiles: [] })),
     };
-    const files = await parseFiles(paths, local.read);
-    const unheard = { ...local, folder: resolve(paths[0], '..'), problems: createComposeProblems(), notes: [] };
-    const variables = await readVariables(envFiles, world.variables, unheard);
-    const stack = nameOfStack(files, { ...unheard, variables });
-    const mayHave = (service: string) =>
-      files.some((one) => fieldAt(one, 'services', service) ?? fieldAt(one, 'include'));
-    return { stack, folder: unheard.folder, mayHave, isNamed: !isNamedByFolder(files, variables) };
+    return await identifyProject({ ...local, paths, envFiles, environment: world.variables });
   } catch (error) {
     if (error instanceof CliError || error instanceof SpecError) return undefined;
     throw error;
@@ -48,15 +38,9 @@ export async function ownStacks(world: CliWorld, read: ServicesRead): Promise<re
   return await stacksOf(await projectHere(world), world, read);
 }
 
-async function stacksOf(project: Awaited<ReturnType<typeof projectHere>>, world: CliWorld, { projects }: ServicesRead) {
+async function stacksOf(project: ProjectIdentity | undefined, world: CliWorld, read: ServicesRead) {
   const own = await world.marksOf?.(project?.folder ?? resolve());
-  const verdicts = (marks: readonly OriginMarks[]) => marks.flatMap((one) => (own ? compareMarks(one, own) : []));
-  return [...projects].flatMap(([stack, marks]) => {
-    // Without Git, only the same computer can tell that two folders are the same.
-    const isCertain = verdicts(marks.filter(({ computer }) => computer === own?.computer)).includes('same');
-    const isOther = verdicts(marks).length > 0 && verdicts(marks).every((verdict) => verdict === 'other');
-    return isCertain || (stack === project?.stack && !isOther) ? [stack] : [];
-  });
+  return stacksFrom({ stack: project?.stack, own }, read);
 }
 
 /** The stack of a command that names none. @throws CliError `usage` */

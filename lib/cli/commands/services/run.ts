@@ -1,15 +1,8 @@
-import type { Operator } from '../../../operate/operator.ts';
-import { isUnderWay, runsOf } from '../../../services/commands/jobs/runs.ts';
-import { containerOf, nameOf } from '../../../services/docker/service-spec.ts';
-import { withSession } from '../../../services/swarm/session.ts';
-import { readServices, readSpecs } from '../../../services/swarm/stack-state.ts';
+import { commandOfJob } from '../../../services/commands/jobs/try-job.ts';
 import { withPipedInput } from '../../../services/swarm/terminal/piped-input.ts';
 import type { OperatorStreams } from '../../../services/swarm/terminal/streams.ts';
-import { CliError } from '../../cli-error.ts';
 import type { CommandDefinition } from '../../command.ts';
-import { EXIT } from '../../exit-codes.ts';
 import { printWarnings } from '../../terminal/output.ts';
-import { chooseService } from './choose-service.ts';
 import { CONTAINER_OPTIONS, containerCommandOf, OWN_FAILURE, SERVICE_OPERAND, withOwnStreams } from './in-container.ts';
 import { serviceNamed } from './project.ts';
 
@@ -44,21 +37,3 @@ export const run: CommandDefinition = {
     return await withOwnStreams(context, tty, (streams) => withPipedInput(streams, start, warn));
   },
 };
-
-/** @throws CliError if the service is no job, or one of its runs is under way */
-function commandOfJob(operator: Operator, typed: string): Promise<{ service: string; command: readonly string[] }> {
-  return withSession(operator, async (session) => {
-    const read = await readServices(session);
-    const { name, stack, jobLabels } = chooseService(read.services, typed);
-    if (jobLabels === undefined) {
-      const remedy = `Name one, e.g. \`everswarm run ${name} sh\`.`;
-      throw new CliError(EXIT.usage, `${name} is no job, so it needs a command`, remedy);
-    }
-    if (runsOf(read, name).some(isUnderWay)) {
-      const remedy = `Wait for its end: \`everswarm jobs ${name}\`. To run beside it, name the command.`;
-      throw new CliError(EXIT.failed, `a run of ${name} is under way`, remedy);
-    }
-    const { Spec } = (await readSpecs(session, stack)).find((one) => nameOf(one) === name) ?? {};
-    return { service: name, command: containerOf(Spec).Args ?? [] };
-  });
-}

@@ -6,6 +6,7 @@ import type { IngressOverview } from '../../../operate/addresses/ingress-overvie
 import { readIngress } from '../../../operate/addresses/read-ingress.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
+import { chooseServices } from '../../../services/commands/choose-service.ts';
 import { isUnderWay } from '../../../services/commands/jobs/runs.ts';
 import { listReleases } from '../../../services/commands/list-releases.ts';
 import { readReasons, scalingData } from '../../../services/commands/replicas/read-reasons.ts';
@@ -20,7 +21,6 @@ import { print } from '../../terminal/output.ts';
 import { ingressLines } from '../../views/services/address-view.ts';
 import { newestLines } from '../../views/services/releases-view.ts';
 import { scalingLines } from '../../views/services/scaling-view.ts';
-import { chooseServices } from './choose-service.ts';
 import { fullName, ownStacks } from './project.ts';
 
 export const services: CommandDefinition = {

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { changeRunning, type RestartOrReplicas } from '../../../services/change-running.ts';
+import { chooseServices } from '../../../services/commands/choose-service.ts';
 import { openDeployment } from '../../../services/model/tools.ts';
 import { maskStored } from '../../../services/project/secrets/mask-stored.ts';
 import { readServices, type ServiceState, type ServicesRead } from '../../../services/swarm/stack-state.ts';
@@ -8,7 +9,6 @@ import { type CommandDefinition, optionsOf, type TypedArguments } from '../../co
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { timeoutOf } from '../../option-values.ts';
-import { chooseServices } from '../services/choose-service.ts';
 import { ownStack, ownStacks } from '../services/project.ts';
 import { SKIP_OPTION, VERBOSE_OPTION } from './compose-files.ts';
 import { toolsOf } from './dialogue.ts';

@@ -1,12 +1,9 @@
-import { readDiskSituation, recordOf, refuseUnknown } from '../../../operate/disks/disk-situation.ts';
-import { OperateError } from '../../../operate/errors.ts';
-import { watcherOf } from '../../../services/disks/orders/follow-orders.ts';
-import { awaitSnapshots, takeBackup } from '../../../services/disks/orders/take-snapshots.ts';
+import { backUpVolume } from '../../../services/back-up-volume.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { timeoutOf } from '../../option-values.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
-import { note, print } from '../../terminal/output.ts';
+import { print } from '../../terminal/output.ts';
 import { FOLLOW } from '../change/carry-out.ts';
 import { volumeNamed } from '../services/project.ts';
 import { commandToolsOf } from '../stacks/dialogue.ts';
@@ -26,17 +23,8 @@ export const backupCommand: CommandDefinition = {
     const options = optionsOf(given, FOLLOW);
     const timeout = timeoutOf(options.timeout);
     const { operator } = await context.connect();
-    const situation = await readDiskSituation(operator);
-    refuseUnknown(situation, volume);
-    const record = recordOf(situation.cluster, volume);
-    if (record?.state !== 'used' || record.diskId === undefined) {
-      throw new OperateError('UnfitDisk', `${volume} has no disk with data`, `See \`everswarm volumes ${volume}\`.`);
-    }
-    const watcher = watcherOf(commandToolsOf(context), timeout);
-    const backup = await takeBackup(operator, { volume, id: record.diskId }, watcher);
-    if (options.wait) note(context, "Waiting for AWS to complete it. Ctrl-C doesn't stop the backup.");
-    const awaited = { volume, ids: [backup], ifFailed: `${volume} has no new backup` };
-    const isComplete = options.wait && (await awaitSnapshots(operator, awaited, watcher));
+    const waiting = { waits: options.wait, timeout };
+    const { backup, isComplete, isInterrupted } = await backUpVolume(commandToolsOf(context), volume, waiting);
     const state = isComplete ? 'is complete' : `is not complete yet; \`everswarm volumes ${volume}\` shows when it is`;
     print(context, {
       data: { cluster: operator.cluster, volume, backup, done: isComplete },
@@ -47,6 +35,6 @@ export const backupCommand: CommandDefinition = {
       ],
     });
     if (isComplete || !options.wait) return EXIT.done;
-    return watcher.signal.aborted ? EXIT.interrupted : EXIT.notWhole;
+    return isInterrupted ? EXIT.interrupted : EXIT.notWhole;
   },
 };

@@ -1,6 +1,6 @@
-import { suggest } from '../../../base/text/suggest.ts';
-import { OperateError } from '../../../operate/errors.ts';
-import type { ServiceState } from '../../../services/swarm/stack-state.ts';
+import { suggest } from '../../base/text/suggest.ts';
+import { OperateError } from '../../operate/errors.ts';
+import type { ServiceState } from '../swarm/stack-state.ts';
 
 /**
  * The services of a stack, or one service by its name. The stack's name can be left out: `web` finds `shop_web`.

@@ -1,0 +1,28 @@
+import { OperateError } from '../../../operate/errors.ts';
+import type { Operator } from '../../../operate/operator.ts';
+import { containerOf, nameOf } from '../../docker/service-spec.ts';
+import { withSession } from '../../swarm/session.ts';
+import { readServices, readSpecs } from '../../swarm/stack-state.ts';
+import { chooseService } from '../choose-service.ts';
+import { isUnderWay, runsOf } from './runs.ts';
+
+/** What `run` starts without a command. @throws OperateError if the service is no job, or one of its runs is under way */
+export function commandOfJob(
+  operator: Operator,
+  typed: string,
+): Promise<{ service: string; command: readonly string[] }> {
+  return withSession(operator, async (session) => {
+    const read = await readServices(session);
+    const { name, stack, jobLabels } = chooseService(read.services, typed);
+    if (jobLabels === undefined) {
+      const remedy = `Name one, e.g. \`everswarm run ${name} sh\`.`;
+      throw new OperateError('WrongArguments', `${name} is no job, so it needs a command`, remedy);
+    }
+    if (runsOf(read, name).some(isUnderWay)) {
+      const remedy = `Wait for its end: \`everswarm jobs ${name}\`. To run beside it, name the command.`;
+      throw new OperateError('JobUnderWay', `a run of ${name} is under way`, remedy);
+    }
+    const { Spec } = (await readSpecs(session, stack)).find((one) => nameOf(one) === name) ?? {};
+    return { service: name, command: containerOf(Spec).Args ?? [] };
+  });
+}

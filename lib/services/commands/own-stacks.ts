@@ -1,0 +1,56 @@
+import { resolve } from 'node:path';
+import type { LocalFiles } from '../compose/local-files.ts';
+import { createComposeProblems } from '../compose/problems.ts';
+import { compareMarks, type OriginMarks } from '../compose/read/origin.ts';
+import { parseFiles } from '../compose/read/parse-files.ts';
+import { readVariables } from '../compose/read/project.ts';
+import { isNamedByFolder, nameOfStack } from '../compose/read/stack-name.ts';
+import { fieldAt } from '../compose/values/tree.ts';
+import type { ComposeFiles } from '../model/options.ts';
+import type { ServicesRead } from '../swarm/stack-state.ts';
+
+/** What Compose files say about their stack, also if they have mistakes. */
+export interface ProjectIdentity {
+  /** The one that `deploy` would change. */
+  readonly stack: string;
+  /** The files or their variables name it. Otherwise the folder does. */
+  readonly isNamed: boolean;
+  readonly folder: string;
+  mayHave(service: string): boolean;
+}
+
+type ChosenFiles = Pick<ComposeFiles, 'paths' | 'envFiles' | 'environment'> & Pick<LocalFiles, 'read' | 'inspect'>;
+
+/** @throws SpecError if a file is no YAML */
+export async function identifyProject({
+  paths,
+  envFiles = [],
+  environment,
+  ...local
+}: ChosenFiles): Promise<ProjectIdentity> {
+  const files = await parseFiles(paths, local.read);
+  const unheard = { ...local, folder: resolve(paths[0], '..'), problems: createComposeProblems(), notes: [] };
+  const variables = await readVariables(envFiles, environment, unheard);
+  const stack = nameOfStack(files, { ...unheard, variables });
+  const mayHave = (service: string) =>
+    files.some((one) => fieldAt(one, 'services', service) ?? fieldAt(one, 'include'));
+  return { stack, folder: unheard.folder, mayHave, isNamed: !isNamedByFolder(files, variables) };
+}
+
+/**
+ * The stacks that were deployed from a project, and the one that `deploy` would change.
+ * @param project `own`: the marks of its folder
+ */
+export function stacksFrom(
+  project: { readonly stack: string | undefined; readonly own: OriginMarks | undefined },
+  { projects }: ServicesRead,
+): readonly string[] {
+  const { own } = project;
+  const verdicts = (marks: readonly OriginMarks[]) => marks.flatMap((one) => (own ? compareMarks(one, own) : []));
+  return [...projects].flatMap(([stack, marks]) => {
+    // Without Git, only the same computer can tell that two folders are the same.
+    const isCertain = verdicts(marks.filter(({ computer }) => computer === own?.computer)).includes('same');
+    const isOther = verdicts(marks).length > 0 && verdicts(marks).every((verdict) => verdict === 'other');
+    return isCertain || (stack === project.stack && !isOther) ? [stack] : [];
+  });
+}

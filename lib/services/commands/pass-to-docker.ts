@@ -1,0 +1,15 @@
+import type { Operator } from '../../operate/operator.ts';
+import { readStack } from '../follow/follow-stack.ts';
+import { lacksBeginning, OUTPUT_CUT, runDocker } from '../swarm/manager.ts';
+import { withSession } from '../swarm/session.ts';
+import { mayScale, notesAfter } from './replicas/by-hand.ts';
+
+/** `everswarm docker`: runs a person's words on a manager. @returns also what the person should know afterwards */
+export function passToDocker(operator: Operator, words: readonly string[], input: Uint8Array) {
+  return withSession(operator, async (session) => {
+    const ended = await runDocker(session, words, { input });
+    const read = ended.exitCode === 0 && mayScale(words) ? await readStack(session, undefined) : undefined;
+    const cut = lacksBeginning(ended) ? [`the output lacks its beginning, because ${OUTPUT_CUT}`] : [];
+    return { ...ended, notes: [...cut, ...notesAfter(words, read?.services ?? [])] };
+  });
+}
