@@ -17,7 +17,7 @@ import { failureOf, OLD_VERSION } from './plan/plan-answer.ts';
 import { planOf } from './plan/plan-stack.ts';
 import { readPlanInput } from './plan/read-input.ts';
 import { readPast } from './plan/record/past.ts';
-import { unfinishedRestore } from './plan/stops.ts';
+import { unfinishedRestore } from './plan/stopped-for-restore.ts';
 import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { releaseFormer } from './release/release.ts';
 import { type KeptOrder, needsIn } from './swarm/about.ts';

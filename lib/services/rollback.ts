@@ -15,7 +15,7 @@ import { planRestore, replacedDisks } from './plan/rollback/plan-restore.ts';
 import { planReturn, type ReturnPlan } from './plan/rollback/plan-return.ts';
 import { readSpared } from './plan/rollback/spared.ts';
 import { readTarget, type TargetChoice } from './plan/rollback/target.ts';
-import { refuseDuringRestore, stopsOf } from './plan/stops.ts';
+import { refuseDuringRestore, stopsOf } from './plan/stopped-for-restore.ts';
 import { holderInWords, locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { releaseFormer } from './release/release.ts';
 import { restoreData } from './release/restore/restore-data.ts';

@@ -1,7 +1,7 @@
 import { SERVICE_NOTICE } from '../../aws/store/keys.ts';
 import type { EventRecord } from '../../aws/store/store.ts';
 import { type JobTrouble, SWARM_EVENT } from '../../cluster/swarm-events.ts';
-import type { JobMessage } from './plan/telling.ts';
+import type { JobMessage } from './plan/when-to-notify.ts';
 
 const VERBS: Readonly<Record<JobTrouble, string>> = {
   failed: 'failed',

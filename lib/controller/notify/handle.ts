@@ -2,8 +2,8 @@ import { errorCode, isAwsError } from '../../aws/errors.ts';
 import { type Channel, ChannelError, problemOf } from './channel.ts';
 import { type DeliveryTools, deliver } from './deliver.ts';
 import { CONFIRM, type MailChannel } from './mail-channel.ts';
+import { type ClusterInRegion, messageOf } from './message-of-event.ts';
 import { type Delivery, type Listener, type NotifyQuestion, QUESTION } from './questions.ts';
-import { type ClusterInRegion, messageOf } from './read-event.ts';
 import type { TestDetail } from './test-event.ts';
 
 export interface NotifyTools extends DeliveryTools {

@@ -18,10 +18,9 @@ import { planNetworkRepairs } from './network/repairs.ts';
 import { endDrains } from './nodes/end-drains.ts';
 import { planEngineLabels } from './nodes/engine-labels.ts';
 import { runsFirst } from './nodes/job-runs-first.ts';
+import { planWorkloads } from './nodes/managers-without-workloads.ts';
 import { planNodeLabels } from './nodes/node-labels.ts';
 import { closeOrders, drainAsOrdered } from './nodes/operator-orders.ts';
-import { planWorkloads } from './nodes/workloads.ts';
-import { withoutOutages } from './outages.ts';
 import { paused } from './paused.ts';
 import { removeFormerManagers } from './removal/former-managers.ts';
 import { planReturnedStateVolumes } from './removal/returned-state-volumes.ts';
@@ -40,7 +39,7 @@ import { rollSizedGroups } from './rollout/sized-groups.ts';
 import { planWayBack } from './rollout/way-back.ts';
 import { HOLDINGS_LISTED, type PlanScope, scopeOf, sideWorkHeld, withinScope } from './scope.ts';
 import { rebalance } from './services/rebalance.ts';
-import { successorsFirst } from './services/successors.ts';
+import { successorsFirst } from './services/start-first-drains.ts';
 import { planSizes } from './sizes/sizes.ts';
 import { mayBeOurSwarm, planInitialisation } from './swarm/initialise.ts';
 import { planDeadNodes, planFormerMembers, planManagerJoins, planPromotions } from './swarm/membership.ts';
@@ -48,6 +47,7 @@ import { demotePromotedWorkers, removeDeadVote } from './swarm/promoted-workers.
 import { planRecovery } from './swarm/recover.ts';
 import { discardUnusedStateVolumes } from './swarm/restore.ts';
 import { planRotation } from './swarm/rotate-tokens.ts';
+import { withoutOutages } from './zone-outages.ts';
 
 /** They delay the drains and the ends of machines that work. Each sees only what the gates before it have left. */
 const ROLLOUT_GATES: readonly ((cluster: Cluster, plan: Plan) => Plan)[] = [

@@ -17,7 +17,7 @@ import { isOrdered } from '../../cluster/groups/replacement.ts';
 import type { InstanceSeen } from '../../cluster/seen/observation.ts';
 import { takesTasks } from '../../cluster/swarm/swarm-view.ts';
 import { canReplaceMachines } from '../../controller/plan/disruption-budget.ts';
-import { staysDrained } from '../../controller/plan/nodes/workloads.ts';
+import { staysDrained } from '../../controller/plan/nodes/managers-without-workloads.ts';
 import { windowText } from '../../spec/settings/disks.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 import type { ChangeRefusal, DataAtRisk, HomePause, NextRefresh } from './change-preview.ts';

@@ -7,12 +7,12 @@ import type { DeployTools } from '../model/tools.ts';
 import { hasNewLeaks } from '../project/judge-leaks.ts';
 import type { ReadFiles } from '../project/read-stack.ts';
 import { buildsWithLocalValues } from '../project/secrets/check-source.ts';
-import { buildLacksValues } from '../rules/settings/keep-values.ts';
-import { platformsOf } from '../rules/updates/check-images.ts';
+import { buildLacksValues } from '../rules/settings/keep-variable-values.ts';
+import { platformsOf } from '../rules/updates/check-processor.ts';
 import { buildAll } from './build-all.ts';
+import { type BuildMode, isCertain } from './build-or-pull.ts';
 import { askDocker, type DockerAnswers } from './builder.ts';
 import { missingSources } from './check-sources.ts';
-import { type BuildMode, isCertain } from './choose.ts';
 import { type BuildJob, jobsOf, platformProblems, servicesOf } from './jobs.ts';
 import { type BuildNeed, EC2_PLATFORMS } from './survey.ts';
 

@@ -3,7 +3,7 @@ import type { ImageRepository } from '../../aws/ecr.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { isRemote } from '../compose/build/recipe.ts';
 import type { DeployTools } from '../model/tools.ts';
-import { inWords } from '../rules/updates/check-images.ts';
+import { inWords } from '../rules/updates/check-processor.ts';
 import { ANY_BUILDER, builderOf, type DockerAnswers } from './builder.ts';
 import { unsupportedCaches } from './buildx-arguments.ts';
 import { type BuildJob, servicesOf } from './jobs.ts';

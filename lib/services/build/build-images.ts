@@ -9,12 +9,12 @@ import { plannedServices } from '../plan/plan-answer.ts';
 import { readDeployInput } from '../plan/read-input.ts';
 import { heedLeaks } from '../project/judge-leaks.ts';
 import type { ReadFiles } from '../project/read-stack.ts';
-import { lostByBuild } from '../rules/settings/keep-values.ts';
+import { lostByBuild } from '../rules/settings/keep-variable-values.ts';
 import { containersOf } from '../swarm/look.ts';
 import type { BegunBuild } from './begin-build.ts';
 import { originOf } from './build-all.ts';
+import { isCertain } from './build-or-pull.ts';
 import { missingSources } from './check-sources.ts';
-import { isCertain } from './choose.ts';
 import { type BuildJob, jobsOf, platformProblems } from './jobs.ts';
 import { type BuildNeed, questionsAfter, surveyStack, withImages } from './survey.ts';
 

@@ -1,7 +1,7 @@
 import type { ServiceBuild } from '../compose/build/recipe.ts';
 import type { ComposeProblem } from '../compose/problems.ts';
 import type { ServiceBuilds } from '../compose/results.ts';
-import { inWords } from '../rules/updates/check-images.ts';
+import { inWords } from '../rules/updates/check-processor.ts';
 import type { BuildNeed } from './survey.ts';
 
 /** One run of buildx. */

@@ -3,7 +3,7 @@ import type { ImageRepository } from '../../aws/ecr.ts';
 import { OperateError } from '../../operate/errors.ts';
 import type { Variables } from '../compose/variables/use.ts';
 import type { LocalDocker } from '../model/local-docker.ts';
-import { inWords } from '../rules/updates/check-images.ts';
+import { inWords } from '../rules/updates/check-processor.ts';
 import type { BuilderAbilities } from './builder.ts';
 import { buildCall } from './buildx-arguments.ts';
 import { type BuildJob, servicesOf } from './jobs.ts';

@@ -11,12 +11,12 @@ import { withIntent } from '../model/plan-input.ts';
 import { likelyQuestions } from '../plan/evidence.ts';
 import { failureOf, OLD_VERSION, plannedServices } from '../plan/plan-answer.ts';
 import { askForWrites, planOrRefuse } from '../plan/plan-stack.ts';
-import { platformsOf } from '../rules/updates/check-images.ts';
+import { platformsOf } from '../rules/updates/check-processor.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import type { EngineQuestion } from '../swarm/look.ts';
 import { askForPlan } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
-import { type BuildMode, isCertain, whyMissing } from './choose.ts';
+import { type BuildMode, isCertain, whyMissing } from './build-or-pull.ts';
 
 /** A service that needs an image from its sources. */
 export interface BuildNeed {

@@ -7,7 +7,7 @@ import type { Operator } from '../../operate/operator.ts';
 import { runningManagers } from '../../operate/running-managers.ts';
 import { containerOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import { givenUpBy, hostNameInUse, risksInWords, risksOf, skipLines } from '../rules/data/at-risk.ts';
-import { hostNameInWords, wayToKeep } from '../rules/data/before-end.ts';
+import { hostNameInWords, wayToKeep } from '../rules/data/before-task-ends.ts';
 import { rivalInWords, rivalsOf } from '../rules/data/one-writer.ts';
 import { databaseIn, databaseInWords } from '../rules/shared/databases.ts';
 import { lacksStartPeriod, servesDisk, shortStartInWords, startLimitOf } from '../rules/start/disk-defaults.ts';

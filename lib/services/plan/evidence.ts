@@ -10,7 +10,7 @@ import { eligibleNodes } from '../rules/places.ts';
 import type { PlannedService } from '../rules/rule.ts';
 import { doubtfulVolumes } from '../rules/shared/judge-sharing.ts';
 import { keptPaths } from '../rules/unnamed/mounts.ts';
-import { getsImage } from '../rules/updates/check-images.ts';
+import { getsImage } from '../rules/updates/check-processor.ts';
 import type { PlanAnswer } from '../swarm/answers.ts';
 import {
   type AskEngines,

@@ -4,7 +4,7 @@ import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import { withNamedNetworks } from '../docker/spec-parts.ts';
 import type { NextRelease } from '../model/planned.ts';
 import { labelOf, type StackChange, type StackNow, writtenServices } from '../model/stack-plan.ts';
-import { onlyTriesAgain } from '../rules/updates/try-again.ts';
+import { onlyTriesAgain } from '../rules/updates/force-new-tasks.ts';
 import type { ReleaseMetadata } from '../swarm/about.ts';
 import { expired, historyOf, type NumberedRelease, standingIn } from '../swarm/history.ts';
 import { neverRestarts } from '../swarm/specs/condition.ts';

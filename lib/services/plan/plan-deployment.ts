@@ -24,7 +24,7 @@ import { askForWrites, planOrRefuse } from './plan-stack.ts';
 import { readDeployInput } from './read-input.ts';
 import { readPast } from './record/past.ts';
 import { comingRuns, planRuns } from './record/plan-runs.ts';
-import { refuseDuringRestore, unfinishedRestore } from './stops.ts';
+import { refuseDuringRestore, unfinishedRestore } from './stopped-for-restore.ts';
 
 /** Plans a deployment of Compose files. It changes nothing. @throws as `planStack` */
 export async function plan(

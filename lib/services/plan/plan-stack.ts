@@ -13,10 +13,10 @@ import { mostReplicas } from '../swarm/specs/scaling-of.ts';
 import { checkAgainstSwarm } from './checks/check-swarm.ts';
 import type { JudgedPlan } from './decide-plan.ts';
 import { decidePlan } from './decide-plan.ts';
+import { setAside } from './docker-refusals.ts';
 import { gatherPlanFacts } from './gather-facts.ts';
 import { withoutKnownFiles } from './known-files.ts';
 import { failureOf, OLD_VERSION } from './plan-answer.ts';
-import { setAside } from './refusal.ts';
 
 /** Docker reports one error of a file at a time. A person fixes a few at once. */
 const MOST_PROBLEMS = 10;

@@ -2,7 +2,7 @@ import { reachedFrom, type ServiceNeed, type ServiceNeeds } from '../compose/ord
 import { mountsOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import { publishedPorts } from '../plan/order-changes.ts';
-import type { GateVerdict } from './gates.ts';
+import type { GateVerdict } from './depends-on-conditions.ts';
 
 /** What happens to the services that a deployment has not written yet. */
 export interface ReleaseWave {

@@ -16,7 +16,7 @@ import type { PlannedStack } from '../model/planned.ts';
 import { type StackChange, writtenServices } from '../model/stack-plan.ts';
 import type { DeployTools } from '../model/tools.ts';
 import { runsOnce } from '../swarm/specs/condition.ts';
-import { type GateVerdict, verdictOf } from './gates.ts';
+import { type GateVerdict, verdictOf } from './depends-on-conditions.ts';
 import { isInTheWay, nextWave, type ReleaseWave, withHandovers } from './next-services.ts';
 import type { StackWriter } from './stack-writer.ts';
 import type { ApprovedPlan } from './write-plan.ts';

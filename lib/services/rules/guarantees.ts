@@ -12,7 +12,7 @@
  */
 
 import type { ServiceSpec } from '../docker/service-spec.ts';
-import { judgeEnd } from './data/before-end.ts';
+import { judgeEnd } from './data/before-task-ends.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
 import { keepDisks } from './data/keep-disks.ts';
 import { judgeNewDisks } from './data/new-disks.ts';
@@ -26,29 +26,29 @@ import { adjustVolumes } from './disks/adjust-disks.ts';
 import { copyCommand } from './disks/copy-steps.ts';
 import { adjustFolders } from './disks/mounted-folders.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from './rule.ts';
-import { adjustAdditions } from './settings/adjust-additions.ts';
-import { recordReading } from './settings/adjust-variables.ts';
+import { checkFirstStart } from './settings/changed-database-variables.ts';
 import { checkJobs } from './settings/check-jobs.ts';
-import { checkFirstStart } from './settings/first-start.ts';
+import { adjustAdditions } from './settings/fields-docker-ignores.ts';
 import { checkFormerSecrets } from './settings/former-secrets.ts';
 import { checkRoleMachines, giveRole } from './settings/give-role.ts';
-import { checkScaling, keepNumber } from './settings/keep-number.ts';
 import { keepPublishedPorts } from './settings/keep-ports.ts';
-import { keepValues } from './settings/keep-values.ts';
+import { checkScaling, keepNumber } from './settings/keep-scaled-replicas.ts';
+import { keepValues } from './settings/keep-variable-values.ts';
+import { recordReading } from './settings/record-env-reading.ts';
 import { runOnce, stayFinished } from './settings/run-once.ts';
 import { boundLastTask } from './shared/end-sharing.ts';
 import { judgeSharing } from './shared/judge-sharing.ts';
 import { diskDefaults } from './start/disk-defaults.ts';
 import { earlyChecks } from './start/early-checks.ts';
-import { ownName } from './start/own-name.ts';
+import { ownName } from './start/own-host-name.ts';
 import { taskChangeOf } from './task-change.ts';
 import { keepUnnamed } from './unnamed/keep-unnamed.ts';
+import { checkVersions } from './updates/check-database-versions.ts';
 import { checkIdentity } from './updates/check-engine.ts';
-import { checkProcessor } from './updates/check-images.ts';
-import { checkVersions } from './updates/check-versions.ts';
+import { checkProcessor } from './updates/check-processor.ts';
+import { tryAgain } from './updates/force-new-tasks.ts';
 import { makeRoom } from './updates/make-room.ts';
 import { safeUpdates } from './updates/safe-updates.ts';
-import { tryAgain } from './updates/try-again.ts';
 
 /** What the files mean for this cluster. The later rules judge the result. */
 const MEANING: readonly ServiceRule[] = [

@@ -7,7 +7,7 @@ import { problemInWords, readSchedule } from '../../../spec/jobs/schedule.ts';
 import type { JobCommand } from './commands.ts';
 import { beginningOf, decideDueTimes, withEntry } from './due-times.ts';
 import { endings, followRuns, type JobPlanContext, mayBeAstray, removals } from './runs.ts';
-import { type JobMessage, tell, withNews, withProblem } from './telling.ts';
+import { type JobMessage, tell, withNews, withProblem } from './when-to-notify.ts';
 
 export interface JobsInput extends JobPlanContext {
   readonly list: JobList;

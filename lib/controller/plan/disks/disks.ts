@@ -14,7 +14,7 @@ import { planDiskLabels } from './labels.ts';
 import { hasTraces, holdLost, isLabelled } from './lost.ts';
 import { toCarryOut, withoutChange } from './orders.ts';
 import { isCleared, toAskAgain, toReserve } from './reserve.ts';
-import { toAdjust, toRetireFormer, toServe } from './serve.ts';
+import { toAdjust, toRetireFormer, toServe } from './serve-and-grow.ts';
 import { DiskSteps, type NextDiskStep, NOTHING, recordAs, waitFor } from './steps.ts';
 
 /** What a pass knows about one volume besides its record. */

@@ -9,7 +9,7 @@ import { holderOf, isInOutage, SEE_HEALTH, SEE_STATUS, sourceOf, toAttach, toDet
 import { toCreate } from './find.ts';
 import { isLabelled } from './lost.ts';
 import { isCleared, toGiveUpLocal, toReserve } from './reserve.ts';
-import { withoutDisk } from './serve.ts';
+import { withoutDisk } from './serve-and-grow.ts';
 import { act, hold, type NextDiskStep, recordAs, waitFor } from './steps.ts';
 
 /** A volume whose order the controller has begun. */

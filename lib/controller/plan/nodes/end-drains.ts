@@ -2,7 +2,7 @@ import type { ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import { isOrdered } from '../../../cluster/groups/replacement.ts';
 import type { Draft } from '../draft.ts';
-import { staysDrained } from './workloads.ts';
+import { staysDrained } from './managers-without-workloads.ts';
 
 /** Ends the controller's own drains of machines that stay after all or came back. */
 export function endDrains(cluster: ClusterWithQuorum, draft: Draft): void {

@@ -13,7 +13,7 @@ import { needsLeader } from '../action-table.ts';
 import { allVotersWork, canReplaceMachines, replacementRefusal } from '../disruption-budget.ts';
 import type { Draft } from '../draft.ts';
 import { drainBeforeLeaving } from '../nodes/drain.ts';
-import { isUpdating } from '../services/successors.ts';
+import { isUpdating } from '../services/start-first-drains.ts';
 import { holdWithoutConsent, prepareOutage } from './only-manager.ts';
 import { holdPausedRollout } from './outcome.ts';
 

@@ -5,7 +5,7 @@ import type { FollowingService, ReplicaList } from '../../../cluster/seen/replic
 import { canonicalJson } from '../../../spec/canonical-json.ts';
 import { IpAddresses } from './ip-addresses.ts';
 import { figuresOf, isWarm, type ReplicaReadings, type TaskFigures } from './readings.ts';
-import { largestStep, usedPercent, wantedReplicas } from './rule.ts';
+import { largestStep, usedPercent, wantedReplicas } from './wanted-replicas.ts';
 
 /** Gives a service this many replicas, if it still has this version. */
 export interface ScaleOrder {

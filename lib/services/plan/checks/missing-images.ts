@@ -6,7 +6,7 @@ import { isNotBuilt } from '../../docker/stand-in.ts';
 import type { FindImage } from '../../model/plan-input.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
 import type { PlannedService } from '../../rules/rule.ts';
-import { hasNewImage } from '../../rules/updates/check-images.ts';
+import { hasNewImage } from '../../rules/updates/check-processor.ts';
 import type { SwarmFacts } from '../../swarm/answers.ts';
 
 const NOT_FOUND = 404;

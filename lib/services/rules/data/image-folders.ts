@@ -7,7 +7,7 @@ import { imageIn } from '../../swarm/look.ts';
 import { mountOf, outlineOf } from '../../swarm/specs/mounts.ts';
 import type { ServiceDefault } from '../defaults.ts';
 import type { ServiceRule } from '../rule.ts';
-import { getsImage } from '../updates/check-images.ts';
+import { getsImage } from '../updates/check-processor.ts';
 
 const kindAt = ({ Labels }: ServiceSpec, path: string) =>
   deployedIn(Labels).find(({ target }) => target === path)?.kind;

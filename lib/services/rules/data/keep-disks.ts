@@ -9,7 +9,7 @@ import { isNotBuilt } from '../../docker/stand-in.ts';
 import { knownOutline, mayLose, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { keptPaths } from '../unnamed/mounts.ts';
-import { getsImage } from '../updates/check-images.ts';
+import { getsImage } from '../updates/check-processor.ts';
 import { refusedUnlessSkipped, together } from '../verdicts.ts';
 
 /** Safety 28: a running service keeps its disk, until a person names it. */

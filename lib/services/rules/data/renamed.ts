@@ -8,7 +8,7 @@ import { copiedBy } from '../disks/copy-steps.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { keptPaths, volumeFor } from '../unnamed/mounts.ts';
 import { refusedUnlessSkipped, together } from '../verdicts.ts';
-import { judgeHostName } from './before-end.ts';
+import { judgeHostName } from './before-task-ends.ts';
 
 /** A new service may be one that `--prune` removes, with another name. Two things depend on that name. */
 export const takeOver: ServiceRule = (service, context) => {

@@ -8,7 +8,7 @@ import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { isSharing } from '../../swarm/specs/sharing.ts';
 import type { PlannedService, RuleContext } from '../rule.ts';
-import { getsImage } from '../updates/check-images.ts';
+import { getsImage } from '../updates/check-processor.ts';
 import { risksOf } from './at-risk.ts';
 
 /**

@@ -5,7 +5,7 @@ import { containerOf, fileOf, type ServiceSpec } from '../../docker/service-spec
 import { recordedUse } from '../../project/secrets/swarm-record.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
 import type { ServiceRule } from '../rule.ts';
-import { recordOf } from './keep-values.ts';
+import { recordOf } from './keep-variable-values.ts';
 
 /** People replace a secret because it has leaked. So a rollback says which ones it brings back. */
 export const checkFormerSecrets: ServiceRule = ({ name, spec, current }, { stack, known, intent }) => {

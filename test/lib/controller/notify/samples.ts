@@ -5,7 +5,7 @@ import {
   type SwarmEventType,
 } from '../../../../lib/cluster/swarm-events.ts';
 import type { NotifyMessage } from '../../../../lib/controller/notify/message.ts';
-import { messageOf } from '../../../../lib/controller/notify/read-event.ts';
+import { messageOf } from '../../../../lib/controller/notify/message-of-event.ts';
 
 export const PLACE = { cluster: 'demo', region: 'eu-west-1' };
 

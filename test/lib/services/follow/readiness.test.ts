@@ -4,7 +4,7 @@ import type { ServiceNeed } from '../../../../lib/services/compose/order/needs.t
 import { progressOf } from '../../../../lib/services/follow/progress.ts';
 import { StackReadiness } from '../../../../lib/services/follow/readiness.ts';
 import type { StackChange } from '../../../../lib/services/model/stack-plan.ts';
-import { verdictOf } from '../../../../lib/services/release/gates.ts';
+import { verdictOf } from '../../../../lib/services/release/depends-on-conditions.ts';
 import { checkStateOf } from '../../../../lib/services/swarm/specs/check-state.ts';
 import type { ServiceState, TaskState } from '../../../../lib/services/swarm/stack-state.ts';
 import type { ContainerFacts } from '../../../../lib/services/swarm/terminal/examine.ts';

@@ -2,7 +2,7 @@ import type { JobRecord } from '../../../../../lib/cluster/jobs/records.ts';
 import type { JobList, JobTemplate, ListedRun } from '../../../../../lib/cluster/seen/job-list.ts';
 import type { JobCommand } from '../../../../../lib/controller/jobs/plan/commands.ts';
 import { type JobsInput, type JobsPlan, planJobs } from '../../../../../lib/controller/jobs/plan/jobs.ts';
-import type { JobMessage } from '../../../../../lib/controller/jobs/plan/telling.ts';
+import type { JobMessage } from '../../../../../lib/controller/jobs/plan/when-to-notify.ts';
 import { dueOfRun } from '../../../../../lib/spec/jobs/run-name.ts';
 
 export const MIDNIGHT = Date.parse('2026-06-01T00:00Z');

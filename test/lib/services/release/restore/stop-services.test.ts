@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { OperateError } from '../../../../../lib/operate/errors.ts';
 import { SERVICE_SPEC, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { ReturnPlan } from '../../../../../lib/services/plan/rollback/plan-return.ts';
-import { refuseDuringRestore, stopsOf } from '../../../../../lib/services/plan/stops.ts';
+import { refuseDuringRestore, stopsOf } from '../../../../../lib/services/plan/stopped-for-restore.ts';
 import { stoppedSpec, stopServices } from '../../../../../lib/services/release/restore/stop-services.ts';
 import { type ManagerSession, SessionError } from '../../../../../lib/services/swarm/session.ts';
 import { task } from '../../../cli/services-world.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ClusterStatus } from '../../../../lib/aws/store/store.ts';
 import type { StackChange } from '../../../../lib/services/model/stack-plan.ts';
-import { growDisks, growingDisks } from '../../../../lib/services/release/grow-first.ts';
+import { growDisks, growingDisks } from '../../../../lib/services/release/grow-disks.ts';
 import { withDisks } from '../../../../lib/services/rules/disks/with-disks.ts';
 import type { ManagerSession } from '../../../../lib/services/swarm/session.ts';
 import { changeDisk, DATA, serving } from '../../controller/plan/disks/with-disk.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { type BuildableImage, whyMissing } from '../../../../lib/services/build/choose.ts';
+import { type BuildableImage, whyMissing } from '../../../../lib/services/build/build-or-pull.ts';
 
 const DIGEST = `@sha256:${'0'.repeat(64)}`;
 const CASES: readonly (readonly [what: string, seen: Partial<BuildableImage>, isBuilt: boolean])[] = [

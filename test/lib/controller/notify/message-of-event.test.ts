@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { SWARM_EVENT } from '../../../../lib/cluster/swarm-events.ts';
 import { mailOf } from '../../../../lib/controller/notify/message.ts';
-import { messageOf } from '../../../../lib/controller/notify/read-event.ts';
+import { messageOf } from '../../../../lib/controller/notify/message-of-event.ts';
 import { templateOf } from '../../infra/constructs/synth.ts';
 import { messageFor, PLACE, serviceEvent, WEB } from './samples.ts';
 

@@ -8,7 +8,7 @@ import { labelsIn } from '../../../../../lib/services/compose/labels.ts';
 import { commandWords } from '../../../../../lib/services/compose/values/command-words.ts';
 import { fieldAt, fieldsOf, type Tree, textOf, textsOf } from '../../../../../lib/services/compose/values/tree.ts';
 import { imageOf, type ServiceSpec, withValue } from '../../../../../lib/services/docker/service-spec.ts';
-import { keepValues } from '../../../../../lib/services/rules/settings/keep-values.ts';
+import { keepValues } from '../../../../../lib/services/rules/settings/keep-variable-values.ts';
 import { compareSpecs } from '../../../../../lib/services/swarm/specs/compare-specs.ts';
 import { contextWith } from '../../plan-input.ts';
 import { bundleOf, type StackFolder } from '../../samples.ts';

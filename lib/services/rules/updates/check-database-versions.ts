@@ -1,7 +1,7 @@
 import { movingImage, movingNote } from '../../compose/moving-tags.ts';
 import { imageOf } from '../../docker/service-spec.ts';
 import type { ServiceRule } from '../rule.ts';
-import { getsImage } from './check-images.ts';
+import { getsImage } from './check-processor.ts';
 
 /** `docker compose up` keeps the image that it has. A deployment takes the one that the tag stands for today. */
 export const checkVersions: ServiceRule = (service, { results, evidence }) => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { fieldAt } from '../../../../../lib/services/compose/values/tree.ts';
-import { checkVersions } from '../../../../../lib/services/rules/updates/check-versions.ts';
+import { checkVersions } from '../../../../../lib/services/rules/updates/check-database-versions.ts';
 import { contextWith } from '../../plan-input.ts';
 import { bundleOf, serviceSpec } from '../../samples.ts';
 
