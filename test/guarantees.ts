@@ -65,4 +65,8 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
     tests: ['unless their repair needs what is broken'],
   },
   38: { tests: ['managers stay while their boot script is too long'] },
+  39: {
+    rules: ['half-dead-is-repaired-or-named', 'the-healthy-are-spared'],
+    tests: ['is only named if it has local data', 'ten bad releases and the outage of a registry restart nothing'],
+  },
 };

@@ -21,6 +21,7 @@ import { LoadsReader } from '../../lib/controller/observe/loads.ts';
 import { observeNetwork } from '../../lib/controller/observe/network.ts';
 import { probeMachines } from '../../lib/controller/observe/probe.ts';
 import { listServices } from '../../lib/controller/observe/services.ts';
+import { tryStarts } from '../../lib/controller/observe/start-trial.ts';
 import { ReplicaChore, type ReplicaChoreOptions, replicaChoreOptions } from '../../lib/controller/replicas/chore.ts';
 import { measureFailedPass, measurePass } from '../../lib/controller/telemetry/measure-pass.ts';
 import { passLine } from '../../lib/controller/telemetry/pass-line.ts';
@@ -84,6 +85,7 @@ export function assemble(surroundings: Surroundings, create = WORKERS): (wake: W
         clock,
         correlationId: wake.correlationId,
         list: (via, signal) => listServices(runner, via, signal),
+        tryStarts: (instanceIds, signal) => tryStarts(runner, instanceIds, signal),
         refreshTargets: (seen, signal) => access.refreshTargets(seen, signal),
         chores: [
           create.jobs(jobChoreOptions({ ...parts, onEvents: () => sender.start() })),

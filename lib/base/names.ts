@@ -232,6 +232,7 @@ export const DOCUMENTS = [
   'addresses',
   'loads',
   'services',
+  'start-trial',
   'jobs',
   'job-runs',
   'disks',

@@ -9,6 +9,7 @@ const SYMPTOMS = [
   'engine-down',
   'service-unhealthy',
   'worker-services',
+  'tasks-fail',
   'volume-unmounted',
   'volume-full',
   'unreachable',

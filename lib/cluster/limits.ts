@@ -44,6 +44,14 @@ export const LIMITS = {
   restartAgain: 5 * MINUTE,
   /** Pause of an action that keeps failing. The schedule's next minute tries it again. */
   failingPause: 45 * SECOND,
+  /** A failed trial confirms one that is this much older. The controller checks about once a minute. */
+  secondTrial: 50 * SECOND,
+  /** An older trial justifies no remedy. */
+  oldTrial: 100 * SECOND,
+  /** EC2 resets a machine that has not obeyed a reboot after some minutes. */
+  reboot: 4 * MINUTE,
+  /** If tasks fail to start again within this time after a remedy, that remedy has not helped. */
+  remedyRemembered: 6 * HOUR,
   /** Delay after the first failed launch. Each further failure doubles it. */
   backoffBase: 5 * SECOND,
   /**

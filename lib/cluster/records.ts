@@ -6,6 +6,7 @@ import type { JobsRecord } from './jobs/records.ts';
 import type { LaunchRecord } from './launches/launch-record.ts';
 import type { ScalingRecord } from './replicas/records.ts';
 import type { WatchRecord } from './services/records.ts';
+import type { StartRepair } from './starts/records.ts';
 import { count, type Stored, time } from './stored.ts';
 import type { UnreadableRecord } from './unreadable.ts';
 
@@ -21,6 +22,8 @@ export interface Records {
   readonly suspicions: ReadonlyMap<string, Suspicion>;
   /** By instance id: operations that the controller has started on machines. */
   readonly operations: ReadonlyMap<string, Operation>;
+  /** By instance id: repairs of machines that start no tasks. @default none */
+  readonly startRepairs?: ReadonlyMap<string, StartRepair> | undefined;
   /** By logical ID: volumes that EC2 doesn't list. */
   readonly missingVolumes: ReadonlyMap<string, MissingStateVolume>;
   readonly mode: ControllerMode;
@@ -80,6 +83,7 @@ export const ID_FIELDS = {
   genesis: undefined,
   suspicions: 'instanceId',
   operations: 'instanceId',
+  startRepairs: 'instanceId',
   missingVolumes: 'logicalId',
   mode: undefined,
   rollouts: 'group',

@@ -55,6 +55,7 @@ export const IF_UNREADABLE: { readonly [K in RecordKind]: 'discard' | HeldWork |
   rotation: 'discard',
   retry: 'discard',
   suspicions: 'discard',
+  startRepairs: 'discard',
   // It remembers an AMI that has failed. Even that one is better than a withdrawn one, so repairs don't wait.
   imageChecks: { work: ['new AMIs'] },
   sizes: { work: ['sizes of groups'] },

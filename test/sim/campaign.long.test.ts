@@ -25,6 +25,7 @@ const RARE: ReadonlySet<ActionKind> = new Set([
   'closeRecovery',
   'forceNewCluster',
   'forceTermination',
+  'forgetStartRepair',
   'pauseRollout',
   'prepareOutage',
   'recordOutage',

@@ -90,6 +90,7 @@ export function endFaults(world: World): void {
   });
   world.region.internals.ec2.outages.clear();
   repairByHand(world);
+  world.fleet.world.startFaults.machines.clear();
   world.fleet.faults.restoreNetwork();
   world.lambda.thawAll();
   for (const [id, machine] of world.fleet.machines) if (machine.power === 'on') world.fleet.faults.agentOnline(id);

@@ -130,7 +130,19 @@ export class Invariants {
         before.push(...this.#parts.truth.live().filter((one) => one.id === id));
       }
     }
+    if (name === 'RebootInstances' && !invocation.isJustThawed) {
+      for (const id of textsOf(input, 'InstanceIds')) this.#reboots(id);
+    }
     if (name === 'RunInstances') this.#launched(invocation, input);
+  }
+
+  #reboots(id: string): void {
+    const { truth, report } = this.#parts;
+    const worked = this.#health.workedFor(id) ?? 0;
+    if (worked >= PROVEN_AFTER && !truth.lies(id) && !this.#health.outdatedLately(id)) {
+      report('the-healthy-are-spared', `the controller reboots ${id}, which has worked for ${worked} ms`);
+    }
+    this.#checkQuorum(id, 'is rebooted');
   }
 
   #launched(invocation: Invocation, input: object): void {

@@ -144,8 +144,11 @@ export class MessageRules {
   }
 }
 
-function isDown({ tasks }: SwarmState, { id, replicas, labels, crashesAfter }: ServiceRecord): boolean {
+function isDown({ tasks }: SwarmState, service: ServiceRecord): boolean {
+  const { id, replicas, labels, crashesAfter, updater, rejectedAt, changedAt } = service;
   if (replicas === 0 || RUN_LABEL in labels || labels[NOTIFY_LABEL.key] === NOTIFY_LABEL.off) return false;
   const running = [...tasks.values()].filter(({ serviceId, state }) => serviceId === id && state === 'running');
-  return crashesAfter !== undefined || running.length < replicas;
+  // The old tasks may still run, but the new ones fail again and again.
+  const isRejected = updater !== undefined && [...(rejectedAt?.values() ?? [])].some(([at = 0]) => at >= changedAt);
+  return crashesAfter !== undefined || isRejected || running.length < replicas;
 }

@@ -10,6 +10,7 @@ import { answerHolds, changeOnlyManager } from './outages/people.ts';
 import { drawFollowingWorkers, hasReplicas, LONGER_FAULTS, ShopKeeper } from './replicas/people.ts';
 import { beginSideFaults, drawSidePlan, expectRepairs, hasSideFaults } from './side/ordeal.ts';
 import { specOf, withEnsemble } from './spec.ts';
+import { breakStartsAmidFaults, breakStartsAtRest, hasStartFaults } from './starts/ordeal.ts';
 import { drawHomes, hasVolumes, useVolumes } from './volumes/people.ts';
 import { createWorld, type WorldOptions } from './world.ts';
 
@@ -71,6 +72,9 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   const deeds: string[] = [...(lasting?.kinds ?? [])];
   world.sideRules.knowsAllFaults = !isPlain;
   if (!isPlain) world.adversary.invention = world.dice(95).pick([0, 0.2, 1]) ?? 0;
+  const starts =
+    !isPlain && !side && options.faults === undefined && hasStartFaults(seed) && !without.includes('half-dead');
+  if (starts) deeds.push('half-dead');
   const atRest = new AbortController();
   const wholeAfter = await live(world, plan, {
     // A task that reserves nothing keeps its machine, so the machines could not follow the replicas.
@@ -84,6 +88,7 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
         void answerHolds(world);
         if (options.faults === undefined && !without.includes('outages')) void changeOnlyManager(world);
       }
+      if (starts) void breakStartsAmidFaults(world, plan.duration);
       if (crashes) void crashServices(world, atRest.signal);
       if (overrides.checksServices) void expectMessages(world, atRest.signal);
       if (shop !== undefined) deeds.push(...shop.begin(plan.duration, without));
@@ -95,6 +100,7 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   });
   atRest.abort();
   if (crashes && wholeAfter !== undefined && !world.removal.begun) await hearOfCrashes(world);
+  if (starts && world.violations.length === 0 && !world.removal.begun) await breakStartsAtRest(world);
   if (lasting?.isEarly === false && world.violations.length === 0 && !world.removal.begun) {
     beginSideFaults(world, lasting.kinds);
     await expectRepairs(world);

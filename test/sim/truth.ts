@@ -4,6 +4,7 @@ import { answers } from '../../lab/machines/simulated/swarm/client.ts';
 import type { Engine, Participant } from '../../lab/machines/simulated/swarm/engine.ts';
 import type { NodeRecord, SwarmState } from '../../lab/machines/simulated/swarm/log.ts';
 import { following, leaders } from '../../lab/machines/simulated/swarm/raft.ts';
+import { machineFaultOf } from '../../lab/machines/simulated/swarm/start-faults.ts';
 import { userDataText } from '../../lab/region/ec2/directory.ts';
 import type { Instance } from '../../lab/region/ec2/model.ts';
 import type { RegionInternals } from '../../lab/region/region.ts';
@@ -89,6 +90,7 @@ export class Truth {
   /** Must the machine be replaced although it works? */
   isOutdated({ id, tags, scheduled }: Instance): boolean {
     if (this.ordered.has(id) || scheduled.length > 0 || this.cannotFreeVolume(id)) return true;
+    if (this.#startsNoTasks(id)) return true;
     // A worker with broken services is drained and replaced like an outdated one.
     if (!tags.has(TAG.logicalId) && this.#hasBrokenServices(id)) return true;
     const desired = this.desiredHash(tags.get(TAG.group) ?? '');
@@ -271,6 +273,13 @@ export class Truth {
     const node = leader?.raft.head.state.nodes.get(engine.disk.swarm?.nodeId ?? '');
     if (node === undefined || node.state !== 'ready' || node.hostname !== engine.hostname) return false;
     return !manager || this.votes(instance.id);
+  }
+
+  /** A fault that no trial can show allows no repair. */
+  #startsNoTasks(instanceId: string): boolean {
+    const engine = this.engine(instanceId);
+    const cause = engine && machineFaultOf(this.#fleet.world, engine);
+    return cause !== undefined && cause !== 'hidden';
   }
 
   #hasBrokenServices(instanceId: string): boolean {

@@ -15,6 +15,7 @@ import { probe } from './documents/probe.ts';
 import { swarmLeave, swarmRecover } from './documents/recovery.ts';
 import { replicas, scale } from './documents/replicas.ts';
 import { services } from './documents/service-list.ts';
+import { startTrial } from './documents/start-trial.ts';
 import { makeKey, rotateTokens, sealToken, swarmInit, swarmJoin } from './documents/swarm.ts';
 import { reservations, usage } from './documents/usage.ts';
 import { createAliveCheck, type Machine } from './machine.ts';
@@ -27,6 +28,7 @@ const SCRIPTS: Readonly<Record<DocumentKey, (script: Script) => Promise<Outcome>
   addresses,
   loads,
   services,
+  'start-trial': startTrial,
   'swarm-init': swarmInit,
   'swarm-join': swarmJoin,
   'make-key': makeKey,
@@ -66,6 +68,7 @@ const READS: ReadonlySet<DocumentKey> = new Set([
   'addresses',
   'loads',
   'services',
+  'start-trial',
   'jobs',
   'job-runs',
   'node-list',

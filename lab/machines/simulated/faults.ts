@@ -3,6 +3,7 @@ import { hang, type Machine, unmount } from './machine.ts';
 import type { Engine } from './swarm/engine.ts';
 import { killEngine, startEngine, stopEngine, unlockEngine } from './swarm/lifecycle.ts';
 import { leave } from './swarm/membership.ts';
+import type { BrokenStarts } from './swarm/start-faults.ts';
 import type { World } from './swarm/world.ts';
 
 /** Breaks and repairs simulated machines, named by instance id or volume id. */
@@ -35,6 +36,8 @@ export interface Faults {
   /** The services of the machine's flavors fail. */
   breakServices(instanceId: string, lasts: 'until-reboot' | 'forever'): void;
   repairServices(instanceId: string): void;
+  /** The engine rejects new tasks, although its node stays ready. */
+  breakStarts(instanceId: string, fault: BrokenStarts): void;
   /** Disconnects the machine from Systems Manager. */
   agentOffline(instanceId: string): void;
   agentOnline(instanceId: string): void;
@@ -117,6 +120,10 @@ export function createFaults(
     },
     repairServices(id) {
       find.machine(id).brokenServices = undefined;
+    },
+    breakStarts(id, fault) {
+      world.startFaults.machines.set(id, { ...fault, run: engine(id).run });
+      world.settle();
     },
     hangMachine: (id) => hang(world, find.machine(id)),
     agentOffline(id) {

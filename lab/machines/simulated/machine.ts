@@ -154,6 +154,9 @@ export async function powerOn(world: World, host: Host, machine: Machine, link: 
   machine.keptUsage = undefined;
   machine.nodeLists.clear();
   machine.tasksNetwork = healthyNetwork();
+  const { machines: halfDead } = world.startFaults;
+  if (halfDead.get(machine.launchRequest.instanceId)?.lasts !== 'forever')
+    halfDead.delete(machine.launchRequest.instanceId);
   if (machine.brokenServices === 'until-reboot') machine.brokenServices = undefined;
   machine.boot = { state: 'running' };
   machine.workers = new AgentWorkers();

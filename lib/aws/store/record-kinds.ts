@@ -22,6 +22,7 @@ import {
 } from '../../cluster/records.ts';
 import { SCALING } from '../../cluster/replicas/records.ts';
 import { WATCH } from '../../cluster/services/records.ts';
+import { START_REPAIR } from '../../cluster/starts/records.ts';
 import { type ItemKey, read, type TableItem } from './items.ts';
 
 /** How the records of one kind are stored. */
@@ -42,6 +43,7 @@ const KINDS: { readonly [K in RecordKind]: StoredKind<RecordOf<K>> } = {
   genesis: { key: 'STATE#GENESIS', words: 'the genesis', schema: GENESIS },
   suspicions: { key: 'STATE#SUSPICION#', words: 'the suspicion of', schema: SUSPICION },
   operations: { key: 'STATE#OPERATION#', words: 'the operation of', schema: OPERATION },
+  startRepairs: { key: 'STATE#START-REPAIR#', words: 'the repair of', schema: START_REPAIR },
   missingVolumes: { key: 'STATE#MISSING-VOLUME#', words: 'the missing volume of', schema: MISSING_VOLUME },
   mode: {
     key: 'STATE#MODE',

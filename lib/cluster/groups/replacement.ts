@@ -7,6 +7,7 @@ import type { Machine } from '../machine.ts';
 import { hasBegun } from '../operations.ts';
 import type { MachineOrder, Records } from '../records.ts';
 import type { InstanceSeen } from '../seen/observation.ts';
+import { isDrainedForRemedy } from '../starts/faults.ts';
 import { type Group, isLive, isOutdated } from './groups.ts';
 
 interface Facts {
@@ -37,6 +38,7 @@ export function isReplacementUrgent(cluster: Cluster, instance: InstanceSeen): b
 /** True if only the spec or an order makes the machine give up its tasks. Otherwise its drain is part of a repair. */
 export function isDrainVoluntary(cluster: Cluster, instance: InstanceSeen): boolean {
   if (!isLive(instance) || hasStuckStateVolume(cluster, instance)) return false;
+  if (isDrainedForRemedy(cluster, instance.id)) return false;
   return !isReplacementUrgent(cluster, instance) || cluster.healthy.has(instance.id);
 }
 

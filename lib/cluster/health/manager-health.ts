@@ -2,6 +2,7 @@ import type { Cluster } from '../cluster.ts';
 import { slotOfLogicalId } from '../groups/groups.ts';
 import { LIMITS } from '../limits.ts';
 import type { InstanceSeen, MachineProbe } from '../seen/observation.ts';
+import { restartingHealth } from '../starts/faults.ts';
 import { isMemberOf, nodeAt } from '../swarm/node-owner.ts';
 import { isBeforeTheSwarm, isHealthyVoter, isUnknownToLeader } from '../swarm/swarm-view.ts';
 import {
@@ -18,7 +19,7 @@ import {
 } from './health.ts';
 
 export function healthOfManager(cluster: Cluster, logicalId: string, instance: InstanceSeen): Health {
-  const health = healthRegardlessOfSpace(cluster, logicalId, instance);
+  const health = restartingHealth(cluster, instance) ?? healthRegardlessOfSpace(cluster, logicalId, instance);
   const full = fullStateVolume(cluster, instance);
   if (full === undefined || health.kind !== 'broken' || NEVER_BOOTED.has(health.symptom)) return health;
   // A new machine would get the same volume, and joining again needs space too.

@@ -2,6 +2,7 @@ import { declaredGroup } from '../../spec/groups/groups.ts';
 import type { Cluster } from '../cluster.ts';
 import { LIMITS } from '../limits.ts';
 import type { InstanceSeen, ProbeOutcome } from '../seen/observation.ts';
+import { restartingHealth } from '../starts/faults.ts';
 import { machinesAt, nodeAt } from '../swarm/node-owner.ts';
 import { isUnknownToLeader, mayRunTasks } from '../swarm/swarm-view.ts';
 import {
@@ -23,6 +24,8 @@ export function healthOfWorker(cluster: Cluster, instance: InstanceSeen): Health
   const { swarm: view } = cluster;
   if (instance.state === 'pending') return pendingHealth(cluster, instance);
   if (view.kind !== 'quorum') return { kind: 'starting', what: 'the Swarm to have a quorum' };
+  const restarting = restartingHealth(cluster, instance);
+  if (restarting !== undefined) return restarting;
   const age = cluster.now - instance.launchedAt;
   const nodes = cluster.nodesOn(instance.id);
   if (nodes.some((node) => node.state === 'ready')) return healthOfServices(cluster, instance);

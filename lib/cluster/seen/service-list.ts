@@ -38,4 +38,28 @@ export interface ListedService {
   readonly lacksIpAddress?: true;
   /** `clock`: it has a schedule, or is a job's run. `load`: it has a label for replicas that follow its CPU. */
   readonly follows?: 'clock' | 'load';
+  /** @default none, also in the report of an older cluster */
+  readonly failedStarts?: readonly FailedStart[];
+  /** The instance ids of the machines with `failedStarts`. `withMachineNames` adds them. */
+  readonly failsOn?: readonly string[];
+}
+
+/** A node on which a service's last task has failed or hangs before its program started. */
+export interface FailedStart {
+  readonly nodeId: string;
+  /** Milliseconds. 0 while the task hangs. */
+  readonly age: number;
+  /** True if it was no single failure, and a task with the same spec runs on another node. */
+  readonly runsElsewhere: boolean;
+  /** The VXLAN ids of the task's networks. */
+  readonly vxlans: readonly number[];
+}
+
+/** A machine's own claim about whether it can start tasks (the document `start-trial`). */
+export interface StartTrial {
+  /** What became of a container that needs no registry, volume, port, network or log server. */
+  readonly container: 'started' | 'failed' | 'unknown';
+  /** The ids of VXLAN interfaces that are outside of Docker's networks. */
+  readonly leftovers: readonly number[];
+  readonly runningTasks: number;
 }

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { WATCHED_MACHINE } from '../starts/records.ts';
 import { count, type Stored, time } from '../stored.ts';
 import { TROUBLE_KINDS } from '../swarm-events.ts';
 
@@ -30,4 +31,6 @@ export const WATCH = z.object({
   /** Counts the writes from 1, so that only one of two runs stores its verdict. @default 0 */
   revision: count.optional(),
   services: z.array(WATCHED_SERVICE),
+  /** @default none */
+  machines: z.array(WATCHED_MACHINE).optional(),
 });

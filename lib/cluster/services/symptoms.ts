@@ -1,3 +1,4 @@
+import { shortList } from '../../base/text/few.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ListedService } from '../seen/service-list.ts';
 import type { TroubleKind } from '../swarm-events.ts';
@@ -55,7 +56,8 @@ export function symptomOf(service: ListedService, address: boolean | undefined):
   const isLooping = wanted > 0 && loopOf(service).length > 0 && !seemsFixed(service);
   if (isLooping && (running >= wanted || !isResting(service))) return crashesOf(service);
   if (running < wanted) {
-    const failed = lastEnd === undefined || service.isStarting ? '' : ` (the last one failed: ${endInWords(lastEnd)})`;
+    const failed =
+      lastEnd === undefined || service.isStarting ? '' : ` (the last one failed: ${failureInWords(service)})`;
     const other = unplaced > 0 ? ` (no machine is suitable for ${unplaced})` : failed;
     const cause = service.lacksIpAddress ? ` (${NO_IP_ADDRESS})` : other;
     return { kind: 'tasks', why: `${running} of ${wanted} ${wanted === 1 ? 'task runs' : 'tasks run'}${cause}` };
@@ -63,8 +65,8 @@ export function symptomOf(service: ListedService, address: boolean | undefined):
   return address === true ? { kind: 'address', why: 'its address has no healthy target' } : undefined;
 }
 
-export function crashesOf({ lastEnd }: ListedService): ServiceSymptom {
-  return { kind: 'crashes', why: `its tasks fail again and again (${endInWords(lastEnd)})` };
+export function crashesOf(service: ListedService): ServiceSymptom {
+  return { kind: 'crashes', why: `its tasks fail again and again (${failureInWords(service)})` };
 }
 
 /** Part of `why`. Such a service has no logs. */
@@ -74,6 +76,21 @@ export const NO_START = "the container can't start";
 export const KILLED = 137;
 /** Part of `why`. Docker kills only unhealthy and unwanted tasks, and these end in other ways. */
 export const NO_MEMORY = 'killed, probably because it ran out of memory';
+
+function failureInWords({ lastEnd, failsOn = [] }: ListedService): string {
+  if (failsOn.length === 0) return endInWords(lastEnd);
+  const where = `${NO_START} on ${shortList(failsOn)}`;
+  return lastEnd === 'rejected' ? where : `${endInWords(lastEnd)}; ${where}`;
+}
+
+/** Lets the service's symptom name the machines on which its tasks don't start (Safety 39). */
+export function withMachineNames({ swarm }: Pick<Cluster, 'swarm'>, service: ListedService): ListedService {
+  if (service.failedStarts === undefined || swarm.kind !== 'quorum') return service;
+  // A task that hangs may only be slow.
+  const failed = service.failedStarts.filter(({ age }) => age > 0);
+  const failsOn = failed.flatMap(({ nodeId }) => swarm.machines.get(nodeId) ?? []);
+  return { ...service, failsOn: failsOn.sort() };
+}
 
 function endInWords(end: ListedService['lastEnd']): string {
   if (end === KILLED) return `exit code ${end}: ${NO_MEMORY}`;

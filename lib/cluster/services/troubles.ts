@@ -2,7 +2,15 @@ import { compareText } from '../../base/text/text-order.ts';
 import type { PlanInput } from '../input.ts';
 import type { ListedService } from '../seen/service-list.ts';
 import type { TroubleKind } from '../swarm-events.ts';
-import { type AddressFacts, deadAddressesOf, NO_MEMORY, NO_START, type ServiceSymptom, symptomOf } from './symptoms.ts';
+import {
+  type AddressFacts,
+  deadAddressesOf,
+  NO_MEMORY,
+  NO_START,
+  type ServiceSymptom,
+  symptomOf,
+  withMachineNames,
+} from './symptoms.ts';
 
 /** A service that is down: `Service Down` has named it, and `Service Back` has not yet. */
 export interface ServiceTrouble {
@@ -51,6 +59,7 @@ export function serviceStatesOf(
   const hasDeadAddress = deadAddressesOf(cluster);
   const rank = ({ trouble, symptom }: ServiceHealth) => (trouble ? 0 : symptom ? 1 : 2);
   return services
+    .map((one) => withMachineNames(cluster, one))
     .map((one) => ({ ...one, trouble: troubles.get(one.name), symptom: symptomOf(one, hasDeadAddress(one.name)) }))
     .sort((a, b) => rank(a) - rank(b) || compareText(a.name, b.name));
 }

@@ -3,9 +3,11 @@ import { awaitAtMost, type Clock } from '../../base/clock.ts';
 import { type Cluster, type ClusterWithQuorum, hasQuorum } from '../../cluster/cluster.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
-import type { ServiceList } from '../../cluster/seen/service-list.ts';
+import type { ServiceList, StartTrial } from '../../cluster/seen/service-list.ts';
 import { judgeServices } from '../../cluster/services/judge.ts';
-import { deadAddressesOf } from '../../cluster/services/symptoms.ts';
+import { deadAddressesOf, withMachineNames } from '../../cluster/services/symptoms.ts';
+import { judgeMachine, needsTrial, startSuspects } from '../../cluster/starts/judge.ts';
+import { WATCHED_MACHINE, type WatchedMachine } from '../../cluster/starts/records.ts';
 import { CHORE_LASTS, type Chore, type ChoreOccasion, Chores } from './chores.ts';
 import { serviceEventsOf } from './events/service-events.ts';
 import type { OnFailure } from './side-work.ts';
@@ -15,6 +17,8 @@ export interface ServiceWatchOptions {
   readonly clock: Clock;
   readonly correlationId?: string | undefined;
   list(via: string, signal: AbortSignal): Promise<Sighting<ServiceList>>;
+  /** Has machines start a container. Those without an answer are missing in the result. */
+  tryStarts(instanceIds: readonly string[], signal: AbortSignal): Promise<ReadonlyMap<string, StartTrial>>;
   /** Reads the targets again whose state is too old for a verdict. */
   refreshTargets(seen: BalancerSeen, signal: AbortSignal): Promise<BalancerSeen>;
   /** What follows each list. @default nothing */
@@ -31,6 +35,8 @@ const EVERY = 30_000;
 const LONGEST = 30_000;
 /** Targets that are not read by then stay unknown. */
 const TARGETS_WITHIN = 15_000;
+/** Trials end this long after the check began, so that a machine that stalls can't cost the verdict (Safety 17). */
+const TRIALS_UNTIL = 25_000;
 
 /**
  * Checks the services beside the controller's work, and starts the chores. So no repair waits for either.
@@ -106,19 +112,32 @@ export class ServiceWatch {
     const { store, clock, correlationId, onEvents } = this.#options;
     const listed = this.#list(cluster).then((found) => {
       if (!this.#isLate()) this.#chores.start({ ...found, cluster, signal: this.#over.signal, holdsLease });
-      return found.list;
+      const services = found.list.services.map((one) => withMachineNames(cluster, one));
+      return { list: { ...found.list, services }, now: clock.now() };
     });
-    const [list, balancer] = await Promise.all([listed, this.#balancer(cluster)]);
+    const tried = listed.then(({ list }) => this.#machines(cluster, list));
+    const [{ list, now }, machines, balancer] = await Promise.all([listed, tried, this.#balancer(cluster)]);
     if (this.#isLate()) return;
-    const { revision = 0, services: before = [] } = cluster.records.watch ?? {};
-    const now = clock.now();
+    const { revision = 0, services: before = [], machines: known = [] } = cluster.records.watch ?? {};
     const isRollingOut = [...cluster.records.operations.values()].some(({ kind }) => kind !== 'settings');
     const hasDeadAddress = deadAddressesOf(cluster, balancer);
     const verdict = judgeServices(before, { list, hasDeadAddress, isRollingOut, now });
-    if (fingerprint(verdict.services) === fingerprint(before)) return;
+    if (fingerprint([verdict.services, machines]) === fingerprint([before, known])) return;
     const events = serviceEventsOf(verdict, cluster.name, now).map((event) => ({ ...event, correlationId }));
-    const isStored = await store.putWatch({ revision: revision + 1, services: verdict.services }, events);
+    const record = { revision: revision + 1, services: verdict.services, ...(machines.length > 0 && { machines }) };
+    const isStored = await store.putWatch(record, events);
     if (isStored && events.length > 0) onEvents();
+  }
+
+  async #machines(cluster: ClusterWithQuorum, list: ServiceList): Promise<readonly WatchedMachine[]> {
+    const { clock, tryStarts } = this.#options;
+    const now = clock.now();
+    const suspects = startSuspects(cluster, list, now);
+    const ids = suspects.filter(needsTrial).map(({ instanceId }) => instanceId);
+    const patience = this.#startedAt + TRIALS_UNTIL - clock.monotonic();
+    const isDue = ids.length > 0 && patience > 0;
+    const trials = isDue ? await this.#within(patience, (signal) => tryStarts(ids, signal)) : undefined;
+    return suspects.map((suspect) => judgeMachine(suspect, trials?.get(suspect.instanceId), now));
   }
 
   /** Asks a follower first, because the commands of repairs go to the leader. */
@@ -135,13 +154,20 @@ export class ServiceWatch {
 
   async #balancer({ observation: { balancer } }: Cluster): Promise<Sighting<BalancerSeen> | undefined> {
     if (balancer?.seen !== true) return balancer;
-    const { clock, refreshTargets } = this.#options;
+    const { refreshTargets } = this.#options;
+    return {
+      seen: true,
+      value: await this.#within(TARGETS_WITHIN, (signal) => refreshTargets(balancer.value, signal)),
+    };
+  }
+
+  async #within<T>(patience: number, read: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const ended = new AbortController();
     const signal = AbortSignal.any([ended.signal, this.#over.signal]);
     const end = () => ended.abort('the read is over');
-    clock.sleep(TARGETS_WITHIN, signal).then(end, end);
+    this.#options.clock.sleep(patience, signal).then(end, end);
     try {
-      return { seen: true, value: await refreshTargets(balancer.value, signal) };
+      return await read(signal);
     } finally {
       end();
     }
@@ -154,7 +180,7 @@ class ServicesUnknownError extends Error {
 }
 
 /** The table returns the fields in another order. */
-function fingerprint(services: readonly object[]): string {
+function fingerprint(watched: readonly object[]): string {
   const fields = ['name', 'kind', 'why', 'since', 'checks', 'seenAt', 'isMoved', 'toldAt', 'worksSince'];
-  return JSON.stringify(services, fields);
+  return JSON.stringify(watched, [...fields, ...Object.keys(WATCHED_MACHINE.shape)]);
 }

@@ -19,7 +19,7 @@ interface PassFacts extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at' |
   readonly knowsNetwork: boolean;
   /** True if a group's size depends on the load. */
   readonly choosesSizes: boolean;
-  /** All side work that fails. The machines may be whole all the same. @default none */
+  /** All side work that fails, and machines that are only named. The cluster may be whole all the same. @default none */
   readonly failing?: readonly Held[];
 }
 

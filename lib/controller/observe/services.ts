@@ -1,6 +1,6 @@
 import type { CommandRunner } from '../../aws/ssm/run-command.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
-import type { ListedService, ServiceList } from '../../cluster/seen/service-list.ts';
+import type { FailedStart, ListedService, ServiceList } from '../../cluster/seen/service-list.ts';
 import { askForList, parseListReport } from './reports/list-report.ts';
 import { choice, matched, ReportError, shown, wholeNumber } from './reports/report-fields.ts';
 
@@ -33,9 +33,9 @@ const NAME = /^[a-zA-Z0-9][\w-]{0,62}$/;
 
 function serviceOf(line: string): ListedService {
   const words = line.split(' ');
-  if (words.length !== 10) throw new ReportError(`a service is ${shown(line)}`);
+  if (words.length < 10) throw new ReportError(`a service is ${shown(line)}`);
   const [name = '', mode = '', wanted = '', running = '', done = '', unplaced = '', changed = ''] = words;
-  const [flags = '', failures = '', end = ''] = words.slice(7);
+  const [flags = '', failures = '', end = '', ...starts] = words.slice(7);
   const ages = matched('failures', failures, /^(-|\d+(,\d+){0,2})$/) === '-' ? [] : failures.split(',');
   return {
     name: matched('name', name, NAME),
@@ -54,5 +54,18 @@ function serviceOf(line: string): ListedService {
     ...(flags.includes('n') && { lacksIpAddress: true }),
     ...(flags.includes('r') && { follows: 'load' }),
     ...(flags.includes('j') && { follows: 'clock' }),
+    ...(starts.length > 0 && { failedStarts: starts.map(failedStartOf) }),
+  };
+}
+
+const FAILED_START = /^[0-9a-z]{1,64}:\d+:[e-](:\d+)*$/;
+
+function failedStartOf(word: string): FailedStart {
+  const [nodeId = '', age = '', flag, ...vxlans] = matched('start', word, FAILED_START).split(':');
+  return {
+    nodeId,
+    age: wholeNumber('start', age) * 1000,
+    runsElsewhere: flag === 'e',
+    vxlans: vxlans.map((id) => wholeNumber('start', id)),
   };
 }

@@ -166,6 +166,16 @@ export const ACTIONS: { readonly [K in ActionKind]: ActionTraits<ActionOf<K>> } 
   orderReplacement: { words: 'order its replacement', effect: 'change', subjects: ({ order }) => [order.instanceId] },
   suspect: { words: 'check it again', effect: 'change', subjects: ({ suspicion }) => [suspicion.instanceId] },
   absolve: { words: 'clear its recorded problem', effect: 'note', subjects: ({ instanceId }) => [instanceId] },
+  recordStartRepair: {
+    words: 'record the step of its repair',
+    effect: 'note',
+    subjects: ({ repair }) => [repair.instanceId],
+  },
+  forgetStartRepair: {
+    words: 'record that its repair is over',
+    effect: 'note',
+    subjects: ({ instanceId }) => [instanceId],
+  },
   beginOperation: {
     words: 'start work on it',
     effect: 'change',

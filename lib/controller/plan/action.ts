@@ -17,6 +17,7 @@ import type {
 } from '../../cluster/records.ts';
 import type { BalancerTarget, RouteSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { VolumeMark } from '../../cluster/seen/observation.ts';
+import type { StartRepair } from '../../cluster/starts/records.ts';
 import type { DiskAction } from './disks/actions.ts';
 import type { PrepareOutage } from './rollout/actions.ts';
 
@@ -166,15 +167,28 @@ export type Action = {
     }
   /** Moves the tasks of nodes to other nodes, and doesn't wait for the end. */
   | { readonly kind: 'drainNodes'; readonly nodeIds: readonly string[]; readonly via: string }
-  | { readonly kind: 'restartEngine'; readonly instanceId: string; readonly suspicion: Suspicion }
-  /** Reboots a machine that hangs. The executor stores the record first. */
-  | { readonly kind: 'rebootMachine'; readonly instanceId: string; readonly suspicion: Suspicion }
+  | {
+      readonly kind: 'restartEngine';
+      readonly instanceId: string;
+      readonly suspicion: Suspicion;
+      readonly repair?: StartRepair;
+    }
+  /** Reboots a machine that hangs or starts no tasks. The executor stores the records first. */
+  | {
+      readonly kind: 'rebootMachine';
+      readonly instanceId: string;
+      readonly suspicion: Suspicion;
+      readonly repair?: StartRepair;
+    }
   /** Orders a replacement, as an operator could. */
   | { readonly kind: 'orderReplacement'; readonly order: MachineOrder }
   /** Records that a machine looks broken. The executor stores the record unchanged. */
   | { readonly kind: 'suspect'; readonly suspicion: Suspicion }
   /** Deletes a suspicion, because the machine is healthy or gone, or no longer shows the symptom. */
   | { readonly kind: 'absolve'; readonly instanceId: string }
+  /** Records how far the repair of a machine that starts no tasks has come. */
+  | { readonly kind: 'recordStartRepair'; readonly repair: StartRepair }
+  | { readonly kind: 'forgetStartRepair'; readonly instanceId: string }
   /** Records an operation on a machine before its first step. */
   | { readonly kind: 'beginOperation'; readonly operation: Operation }
   /** Deletes an operation that is done or given up, or whose machine is gone. */

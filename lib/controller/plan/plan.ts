@@ -29,6 +29,7 @@ import { endOperations } from './repair/end-operations.ts';
 import { askManagers, planManagerRepairs } from './repair/managers.ts';
 import { deleteStaleRecords } from './repair/repair.ts';
 import { orderReplacements } from './repair/scheduled-events.ts';
+import { planStartRepairs } from './repair/starts.ts';
 import { planVanillaRepairs } from './repair/vanilla.ts';
 import { planWorkers } from './repair/workers.ts';
 import { rollLogicalIds } from './rollout/logical-ids.ts';
@@ -210,6 +211,8 @@ function planWithQuorum(cluster: ClusterWithQuorum, draft: Draft): void {
     rollLogicalIds(cluster, draft);
     // After `fillSizedGroups`: a plan can't launch twice for one slot, and missing machines come first.
     rollSizedGroups(cluster, draft);
+    // These machines still work in part, so they need the records of a rollout, and hold no step above.
+    planStartRepairs(cluster, draft);
     // It takes a vote, perhaps the leader's. So it must see each drastic action and each command to the Swarm above.
     demotePromotedWorkers(cluster, draft);
   });

@@ -1,5 +1,6 @@
 import type { ClusterWithQuorum } from '../../cluster/cluster.ts';
 import { isReplacementUrgent } from '../../cluster/groups/replacement.ts';
+import { isDrainedForRemedy } from '../../cluster/starts/faults.ts';
 import type { Action, Plan } from './action.ts';
 
 /** Removes the beginning of work on machines, and their drains. @param machines instance ids, by node id */
@@ -20,7 +21,8 @@ export function voluntaryDrains(cluster: ClusterWithQuorum, { actions }: Plan): 
   return new Map(
     swarm.nodes.flatMap(({ id: nodeId, state }) => {
       const instance = drained.has(nodeId) ? instancesById.get(swarm.machines.get(nodeId) ?? '') : undefined;
-      const isVoluntary = instance !== undefined && state === 'ready' && !isReplacementUrgent(cluster, instance);
+      if (instance === undefined || isDrainedForRemedy(cluster, instance.id)) return [];
+      const isVoluntary = state === 'ready' && !isReplacementUrgent(cluster, instance);
       return isVoluntary ? [[nodeId, instance.id]] : [];
     }),
   );

@@ -5,6 +5,7 @@ import { answerOf } from '../../cluster/health/health.ts';
 import { LIMITS } from '../../cluster/limits.ts';
 import type { MachineOrder } from '../../cluster/records.ts';
 import type { InstanceSeen, InstanceState, SwarmNode } from '../../cluster/seen/observation.ts';
+import { isProven, startFaultsOf } from '../../cluster/starts/faults.ts';
 import { isUnknownToLeader } from '../../cluster/swarm/swarm-view.ts';
 import { unansweredManagers } from '../../cluster/swarm/unanswered.ts';
 import { isFreeOfWorkloads } from '../../spec/groups/groups.ts';
@@ -124,6 +125,10 @@ function conditionOf(
     return { condition: 'leaving', note: { kind: 'waiting', text: 'being replaced or removed' } };
   }
   if (group === undefined) return { condition: 'unknown' };
+  const fault = startFaultsOf(cluster).find(({ instanceId }) => instanceId === instance.id);
+  if (fault !== undefined && isInService(cluster, { group, logicalId, instance })) {
+    return { condition: isProven(fault) ? 'unhealthy' : 'healthy', note: { kind: 'held', text: fault.reason } };
+  }
   if (isInService(cluster, { group, logicalId, instance }))
     return { condition: 'healthy', ...unreachable(cluster, instance) };
   if (instance.state === 'pending') return { condition: 'starting' };

@@ -10,6 +10,7 @@ from typing import Any
 
 from everswarm.engine import read_engine
 from everswarm.report import needs_engine, print_packed
+from everswarm.reports.failed_starts import failed_starts
 from everswarm.swarm import ADDRESS, ENDED, ONCE, RUN, SCALING, SCHEDULE, Json, seconds
 
 # Seconds. A task that exits with 0 sooner, and is started again sooner, has not done any work.
@@ -158,12 +159,15 @@ class Service:
         mode = "replicated" if "Replicated" in spec["Mode"] else "global" if "Global" in spec["Mode"] else "job"
         ages = ",".join(str(max(0, self.now - seconds(task["UpdatedAt"]))) for task in failures)
         changed = max(0, self.now - seconds(self.listed["UpdatedAt"]))
+        starts = failed_starts(list(filter(self.is_up, tasks)), self.now)
         words = [
             spec["Name"], mode, wanted, running, done, unplaced, changed,
             "".join(flag for flag, is_set in flags.items() if is_set), ages, end_of(failures[0]) if failures else "",
+            *starts,
         ]
         is_suspect = not flags["q"] and (running < wanted or len(failures) > 0)
-        urgency = 0 if is_suspect else 1 if ADDRESS in labels or flags["j"] or flags["r"] or flags["a"] else 2
+        is_needed = ADDRESS in labels or flags["j"] or flags["r"] or flags["a"] or len(starts) > 0
+        urgency = 0 if is_suspect else 1 if is_needed else 2
         return urgency, " ".join(str(word) or "-" for word in words)
 
 

@@ -21,6 +21,7 @@ import { LoadsReader } from '../../../lib/controller/observe/loads.ts';
 import { observeNetwork } from '../../../lib/controller/observe/network.ts';
 import { probeMachines } from '../../../lib/controller/observe/probe.ts';
 import { listServices } from '../../../lib/controller/observe/services.ts';
+import { tryStarts } from '../../../lib/controller/observe/start-trial.ts';
 
 interface ControllerParts {
   readonly clock: Clock;
@@ -57,6 +58,7 @@ export function assembleReconciler(parts: ControllerParts, owner: string) {
       store,
       clock,
       list: (via, signal) => listServices(runner, via, signal),
+      tryStarts: (instanceIds, signal) => tryStarts(runner, instanceIds, signal),
       refreshTargets: (seen, signal) => access.refreshTargets(seen, signal),
       onEvents: () => {},
       // A manager may die during a check. The region records the calls that it refuses.

@@ -60,6 +60,8 @@ export const OCCASIONS: Readonly<Record<ActionKind, Occasion | string>> = {
   suspect: ENGINE_DIES,
   restartEngine: ENGINE_DIES,
   absolve: ENGINE_DIES,
+  recordStartRepair: 'it only writes a record, after the repairs of dead machines are planned',
+  forgetStartRepair: 'it comes hours after a repair, and only removes a record',
   rebootMachine: when((world) => world.fleet.faults.hangMachine(worker(world).id)),
   restoreTag: when((world) => worker(world).tags.delete(TAG.cluster)),
   repairNetwork: when((world) => world.fleet.faults.loseForwarding(worker(world).id), protectEveryMachine),

@@ -31,6 +31,7 @@ const KINDS: { readonly [K in RecordKind]: Row } = {
   rotation: { fate: 'discarded' },
   retry: { fate: 'discarded' },
   suspicions: { fate: 'discarded', id: worker },
+  startRepairs: { fate: 'discarded', id: worker },
   imageChecks: { fate: [] },
   sizes: { fate: [] },
   orders: { fate: [], id: worker },

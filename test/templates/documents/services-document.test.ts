@@ -42,6 +42,10 @@ const exits = (ExitCode: number, ages: Task['ages'], more: Partial<Task> = {}): 
   const status = { ContainerStatus: { ExitCode }, Err: 'the password is hunter2' };
   return { state: ExitCode === 0 ? 'complete' : 'failed', ages, status, ...more };
 };
+const rejected = (age: number, status = {}): Task => ({ state: 'rejected', ages: [age + 1, age], status });
+const failedStart = (age: number, runsElsewhere = false) => ({
+  failedStarts: [{ nodeId: 'up', age, runsElsewhere, vxlans: [] }],
+});
 const replicas = (Replicas: number) => ({ Mode: { Replicated: { Replicas } } });
 const GLOBAL = { Mode: { Global: {} } };
 
@@ -82,6 +86,16 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
     { spec: replicas(0), tasks: [exits(1, [20, 10])] },
     { wanted: 0, failures: [] },
   ],
+  'is-rejected-by-one-node': [
+    { tasks: [rejected(30), rejected(20), runs({ node: 'other', ages: [19, 9] })] },
+    failedStart(20_000, true),
+  ],
+  'was-rejected-once': [{ tasks: [rejected(20), runs({ node: 'other', ages: [19, 9] })] }, failedStart(20_000)],
+  'fails-in-the-runtime': [
+    { tasks: [exits(128, [9, 4], { status: { Err: 'starting container failed: x' } })] },
+    failedStart(4_000),
+  ],
+  'hangs-before-its-start': [{ tasks: [runs({ state: 'preparing' })] }, failedStart(0)],
   'is-on-a-dead-machine': [{ tasks: [runs({ node: 'dead' })] }, { running: 0, isStarting: false }],
   'has-lost-its-machine': [
     { tasks: [runs({ node: 'dead', desired: 'shutdown' }), waits(30)] },
@@ -209,4 +223,17 @@ describe("a manager's list of services", () => {
     const names = new Set(list.services.map(({ name }) => name));
     for (let index = 1; index < 500; index += 5) assert.ok(names.has(nameOf(index)), 'it has an address');
   });
+});
+
+it('no node has a failed start because of an exit code, a constraint, or a failure that is over', async () => {
+  const { services } = await listed({
+    exits: { tasks: [exits(128, [9, 4])] },
+    moved: { tasks: [rejected(9, { Message: 'task rejected by constraint enforcer' })] },
+    started: { tasks: [rejected(30), runs({ ages: [29, 20] })] },
+    old: { tasks: [rejected(700)] },
+  });
+  assert.deepEqual(
+    services.map(({ failedStarts }) => failedStarts),
+    Array(4).fill(undefined),
+  );
 });

@@ -1,6 +1,7 @@
 import { JOB_LABELS, NOTIFY_LABEL, REPLICA_LABELS, RUN_LABEL } from '../../../../lib/base/names.ts';
 import type { ServiceRecord, SwarmState } from '../swarm/log.ts';
 import { eligible } from '../swarm/orchestrator.ts';
+import { VXLAN_ID } from '../swarm/start-faults.ts';
 import type { Outcome, Script } from './document.ts';
 import { listReport } from './list-report.ts';
 
@@ -28,6 +29,17 @@ function lineOf(state: SwarmState, service: ServiceRecord, now: number): string 
   })
     .map(([flag, isSet]) => (isSet ? flag : ''))
     .join('');
-  const ends = failures.length === 0 ? ['-', '-'] : [failures.join(), 1];
-  return [name, 'replicated', replicas, running, 0, unplaced, age(changedAt), flags || '-', ...ends].join(' ');
+  const rejections = [...(service.rejectedAt ?? [])];
+  const starts = rejections.flatMap(([nodeId, [newest = 0, ...older]]) => {
+    if (age(newest) >= 600 || state.nodes.get(nodeId)?.state !== 'ready') return [];
+    const runsElsewhere = own.some(
+      (task) => task.state === 'running' && task.nodeId !== nodeId && task.force === service.force,
+    );
+    return [`${nodeId}:${Math.max(1, age(newest))}:${runsElsewhere && older.length > 0 ? 'e' : '-'}:${VXLAN_ID}`];
+  });
+  const end = rejections.some(([, [newest]]) => newest === failedAt[0]) ? 'rejected' : 1;
+  const ends = failures.length === 0 ? ['-', '-'] : [failures.join(), end];
+  return [name, 'replicated', replicas, running, 0, unplaced, age(changedAt), flags || '-', ...ends, ...starts].join(
+    ' ',
+  );
 }

@@ -127,6 +127,8 @@ export interface ServiceRecord extends NamedRecord {
   readonly crashesAfter?: number | undefined;
   /** When one of its replicas failed the last three times, the newest first. @default never */
   readonly failedAt?: readonly number[] | undefined;
+  /** By node id: when the node rejected its last tasks, the newest first. A start there ends the list. @default never */
+  readonly rejectedAt?: ReadonlyMap<string, readonly number[]> | undefined;
   /** When it lost a task with its machine, unless it has had all its tasks since. @default never */
   readonly lostAt?: number | undefined;
   /** `none`: it has one replica, whose task isn't replaced when it ends. @default any */

@@ -1,6 +1,6 @@
 import { plan } from './dispatcher.ts';
 import type { Engine, Participant } from './engine.ts';
-import { crash, note } from './failures.ts';
+import { avoids, crash, note, reject, withoutRejections } from './failures.ts';
 import {
   changeService,
   type NodeRecord,
@@ -14,6 +14,7 @@ import { canMount, mount } from './mounts.ts';
 import { NODE_CPUS } from './processors.ts';
 import { append, leaders } from './raft.ts';
 import { settleSingleTask, withSingleTask } from './single-task.ts';
+import { rejects } from './start-faults.ts';
 import type { World } from './world.ts';
 
 /** Keeps every service at its number of replicas, on nodes that are ready and active. */
@@ -94,8 +95,13 @@ function start(world: World, leader: Participant, task: TaskRecord): void {
     if (current === undefined || current.state === 'stopping' || engine === undefined) return before;
     const service = before.services.get(task.serviceId);
     if (service?.mounts !== undefined && !canMount(engine, service.mounts)) return before;
+    if (service !== undefined && rejects(world, engine, service.name)) return reject(before, task, world.clock.now());
     engine.containers.add(task.id);
-    const started = withTask(before, { ...current, state: 'running', since: world.clock.now() });
+    const started = withTask(withoutRejections(before, task), {
+      ...current,
+      state: 'running',
+      since: world.clock.now(),
+    });
     const isRestored = service?.lostAt !== undefined && tasksOf(before, service).length >= service.replicas;
     const next = isRestored ? note(started, task, { lostAt: undefined }) : started;
     if (service?.mounts === undefined) return next;
@@ -190,7 +196,8 @@ function place(world: World, leader: Participant, before: SwarmState, service: S
     const order = (one: NodeRecord, other: NodeRecord) =>
       (own.get(one.id) ?? 0) - (own.get(other.id) ?? 0) || (all.get(one.id) ?? 0) - (all.get(other.id) ?? 0);
     const nodes = eligible(next, service).toSorted(order);
-    const node = nodes.find((one) => canRunOn(world, one, service)) ?? nodes[0];
+    const able = nodes.filter((one) => canRunOn(world, one, service));
+    const node = able.find(({ id }) => !avoids(service, id, world.clock.now())) ?? able[0] ?? nodes[0];
     if (node === undefined) return next;
     const [id, force] = [world.newId(), next.services.get(service.id)?.force ?? 0];
     if (service.restart === 'none') next = withSingleTask(next, service, { id, nodeId: node.id }, world.clock.now());

@@ -7,6 +7,7 @@ import { Engines } from './engines.ts';
 import type { Execution } from './executions.ts';
 import type { LogPosition } from './log.ts';
 import { Processors } from './processors.ts';
+import type { StartFaults } from './start-faults.ts';
 import type { Scaling } from './updates.ts';
 
 /** A write that the Swarm acknowledged to a client. */
@@ -26,6 +27,7 @@ export interface World {
   /** The engines that take part in Raft. Most engines don't, so this set saves a search through all. */
   readonly voting: Set<Engine>;
   readonly networkFaults: NetworkFaults;
+  readonly startFaults: StartFaults;
   readonly acknowledged: Acknowledged[];
   readonly processors: Processors;
   /** What the document `scale` has done, the oldest first. */
@@ -68,6 +70,7 @@ export function createWorld(
     acknowledged: [],
     processors: new Processors(),
     scalings: [],
+    startFaults: { machines: new Map(), services: new Map() },
     executions: new Map(),
     runs: 0,
     draw: (span) => within(options.random, span),

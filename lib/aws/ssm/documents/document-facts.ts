@@ -53,6 +53,12 @@ const FACTS: Readonly<Record<DocumentKey, DocumentFacts>> = {
     description: 'Lists all services of the Swarm with the state of their tasks',
     ...REPORT,
   },
+  'start-trial': {
+    description: 'Starts and removes an empty container, and reports whether this machine can start tasks',
+    ...REPORT,
+    executionSeconds: 45,
+    waitSeconds: 20,
+  },
   jobs: {
     description: 'Lists the services with a schedule, and their runs',
     ...REPORT,

@@ -8,11 +8,12 @@ import type { ActContext } from '../context.ts';
  * RebootInstances). The controller's role allows this only for machines with the cluster's instance profiles.
  */
 export async function rebootMachine(
-  { instanceId, suspicion }: ActionOf<'rebootMachine'>,
+  { instanceId, suspicion, repair }: ActionOf<'rebootMachine'>,
   { ec2, store, lease, isCurrent }: ActContext,
 ): Promise<ActionOutcome> {
   if (!isCurrent()) return outdated();
   await store.put(lease, 'suspicions', suspicion);
+  if (repair !== undefined) await store.put(lease, 'startRepairs', repair);
   await ec2.send(new RebootInstancesCommand({ InstanceIds: [instanceId] }));
   return done(`rebooted ${instanceId}`);
 }

@@ -88,6 +88,7 @@ export function stopEngine(action: ActionOf<'stopEngine'>, context: ActContext):
 /** Stores the suspicion first: without it the controller would restart the engine forever and try no other remedy. */
 export async function restartEngine(action: ActionOf<'restartEngine'>, context: ActContext): Promise<ActionOutcome> {
   await context.store.put(context.lease, 'suspicions', action.suspicion);
+  if (action.repair !== undefined) await context.store.put(context.lease, 'startRepairs', action.repair);
   return await runScriptOn('engine-restart', action.instanceId, { expires: soon(context) }, context);
 }
 

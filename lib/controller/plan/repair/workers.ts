@@ -3,11 +3,12 @@ import type { HeldSymptom } from '../../../cluster/held-rules.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import { nameOf } from '../../../cluster/machine.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
-import { type Refusal, workerRefusal } from '../disruption-budget.ts';
+import { workerRefusal } from '../disruption-budget.ts';
 import type { Draft } from '../draft.ts';
 import { planWorkerJoins } from '../swarm/membership.ts';
 import { askInTurn } from './ask-in-turn.ts';
 import { planRepair } from './repair.ts';
+import { isWave, waveRefusal } from './wave.ts';
 
 /** Repairs workers that stay, and joins new ones to the Swarm. */
 export function planWorkers(cluster: ClusterWithQuorum, draft: Draft): void {
@@ -21,27 +22,23 @@ export function planWorkers(cluster: ClusterWithQuorum, draft: Draft): void {
     workers.filter(({ group }) => group.spec.flavors.length > 0),
   );
   const down = workers.filter(({ health }) => health.kind === 'broken' && DOWN.has(health.symptom)).length;
-  const isWave = down > 1 && down > workers.length * LIMITS.waveShare;
-  if (isWave) {
+  const isInWave = isWave(down, workers.length);
+  if (isInWave) {
     const share = `${down} of ${workers.length} workers are down at once`;
     const next = `after ${LIMITS.wave / 60_000} min the controller replaces them one at a time`;
     draft.hold('wave', 'workers', `${share}; check the network between the zones; ${next}`);
   }
-  // The limit uses EC2's launch time, so that a machine that never finishes its boot can't block other replacements.
-  const isOneComing = workers.some(
-    ({ health, instance }) => OPEN.has(health.kind) && cluster.now - instance.launchedAt < LIMITS.wave,
-  );
   for (const worker of workers) {
     const { instance, health } = worker;
     if (health.kind === 'notAsked') draft.ask(instance.id);
+    const since = cluster.records.suspicions.get(instance.id)?.since ?? cluster.now;
     planRepair(cluster, draft, {
       name: nameOf(worker),
       instance,
       health,
       restart: () => workerRefusal(cluster, draft, instance),
       replace: () =>
-        workerRefusal(cluster, draft, instance) ??
-        (isWave ? allowInWave(cluster, draft, { instance, isOneComing }) : undefined),
+        workerRefusal(cluster, draft, instance) ?? (isInWave ? waveRefusal(cluster, draft, since) : undefined),
     });
   }
   const blank = workers.filter(({ health }) => health.kind === 'blank');
@@ -65,22 +62,5 @@ function noteOutside(cluster: ClusterWithQuorum, draft: Draft, { id }: InstanceS
   draft.act({ kind: 'suspect', suspicion, reason: `the engine of ${id} works, but is in no Swarm` });
 }
 
-const OPEN: ReadonlySet<string> = new Set(['starting', 'blank']);
-
 /** Symptoms that a network failure can cause. */
 const DOWN: ReadonlySet<string> = new Set<HeldSymptom>(['node-down', 'engine-down']);
-
-/**
- * Many workers down at once suggest a network failure, which passes, rather than many broken machines. So the controller
- * waits first. Then it replaces them one at a time, each only after the previous one has joined.
- */
-function allowInWave(
-  { records, now }: ClusterWithQuorum,
-  draft: Draft,
-  { instance, isOneComing }: { readonly instance: InstanceSeen; readonly isOneComing: boolean },
-): Refusal | undefined {
-  const since = records.suspicions.get(instance.id)?.since ?? now;
-  if (now - since < LIMITS.wave) return { rule: 'wave', reason: 'too many workers are down at once' };
-  if (isOneComing || draft.terminates) return { rule: 'wave', reason: 'another worker is being replaced' };
-  return undefined;
-}

@@ -17,7 +17,16 @@ export function allowLoads(scope: Construct, controller: iam.IRole, spec: Cluste
     description: 'Lets the controller find out how many workers the services need',
     roles: [controller],
     statements: [
-      documentStatement(scope, spec.cluster, ['loads', 'services', 'replicas', 'usage', 'scale', 'jobs', 'job-runs']),
+      documentStatement(scope, spec.cluster, [
+        'loads',
+        'services',
+        'start-trial',
+        'replicas',
+        'usage',
+        'scale',
+        'jobs',
+        'job-runs',
+      ]),
       new iam.PolicyStatement({
         sid: 'ReadTypes',
         actions: [...offerings, 'ec2:DescribeInstanceTypes'],

@@ -3,6 +3,7 @@ import { age, counted, inWords } from '../../../base/text/words.ts';
 import { fullManagerDisks, fullWorkers } from '../../../cluster/disks/fullness.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { MachineProbe } from '../../../cluster/seen/observation.ts';
+import { isProven, startFaultsOf, TASKS_FAIL } from '../../../cluster/starts/faults.ts';
 import { bytesInWords } from '../../disks/in-words.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
@@ -83,6 +84,11 @@ export function checkMachines({ overview, cluster, silent }: DoctorFacts): Check
     "work in the Swarm, but don't answer, so the controller can't repair them",
     unanswered.filter(([id]) => healthy.has(id)),
   );
+  for (const fault of startFaultsOf(cluster)) {
+    const { reason } =
+      overview.held.find(({ rule, subject }) => rule === TASKS_FAIL && subject === fault.name) ?? fault;
+    add(isProven(fault) ? 'error' : 'warning', reason, 'See `everswarm docs held-tasks-fail`.');
+  }
   const { others } = overview;
   if (others.length > 0) {
     const names = shortList(others.map(({ instanceId }) => instanceId ?? '?'));

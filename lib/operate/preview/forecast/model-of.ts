@@ -33,6 +33,8 @@ export function modelOf(cluster: Cluster, before: CommittedSpec = cluster.commit
         jobs: undefined,
         launches: new Map([...records.launches].map(([slot, record]) => [slot, { ...record, failures: 0 }])),
         suspicions: new Map(),
+        watch: undefined,
+        startRepairs: new Map(),
         rollouts: new Map([...records.rollouts].map(([name, record]) => [name, { ...record, resumedAt: now }])),
         pause: undefined,
         retry: undefined,

@@ -123,6 +123,10 @@ export const RECORD_SAMPLES: { readonly [K in RecordKind]: Sample<K> } = {
     record: { instanceId: 'i-1', symptom: 'silent', since: 3, restartedAt: undefined },
     item: { sk: 'STATE#SUSPICION#i-1', instanceId: 'i-1', symptom: 'silent', since: 3, restartedAt: null },
   },
+  startRepairs: {
+    record: { instanceId: 'i-1', group: 'workers', tried: { remedy: 'reboot', at: 3 } },
+    item: { sk: 'STATE#START-REPAIR#i-1', instanceId: 'i-1', group: 'workers', tried: { remedy: 'reboot', at: 3 } },
+  },
   operations: { record: OPERATION, item: { sk: 'STATE#OPERATION#i-1', ...OPERATION } },
   missingVolumes: {
     record: { logicalId: '10.42.0.10', since: 7 },

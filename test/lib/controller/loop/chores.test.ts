@@ -47,6 +47,7 @@ async function play({ service = { ...PLAIN, follows: 'clock' }, hasRecord = true
       await clock.sleep(2_000);
       return { seen: true, value: { services: [service], total: 1, hasAllSuspects: true } };
     },
+    tryStarts: async () => new Map(),
     refreshTargets: async (seen) => seen,
     onEvents() {},
     onError: (error) => errors.push(error),

@@ -19,6 +19,8 @@ describe('the clusters that the properties draw', () => {
   it('lead to every kind of action', () => {
     // `backups.test.ts` and `test/sim/outages` have the last four.
     const others = [...keysOf(DISK_ACTIONS), 'expireSnapshots', 'prepareOutage', 'recordOutage', 'closeOutage'];
+    // `repair/starts.test.ts` has these.
+    others.push('recordStartRepair', 'forgetStartRepair');
     const all = keysOf(ACTIONS).filter((kind) => !others.includes(kind));
     assert.deepEqual([...kindsIn(anyCluster, 4_000)].sort(), all.sort());
   });

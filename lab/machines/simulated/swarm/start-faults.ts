@@ -1,0 +1,30 @@
+import type { Engine } from './engine.ts';
+import type { World } from './world.ts';
+
+/** All simulated services share one network. */
+export const VXLAN_ID = 4097;
+
+/** Why an engine rejects all new tasks, while its node is ready and its containers keep running. */
+export interface BrokenStarts {
+  /** `hidden`: a plain container starts. */
+  readonly cause: 'runtime' | 'vxlan' | 'hidden';
+  readonly lasts: 'until-restart' | 'until-reboot' | 'forever';
+}
+
+/** What keeps tasks from starting. */
+export interface StartFaults {
+  /** By instance id, with the engine's process at the time of the fault. */
+  readonly machines: Map<string, BrokenStarts & { readonly run: number }>;
+  /** By service: on which machines its tasks lack something of their own, such as their image or a path. */
+  readonly services: Map<string, (instanceId: string) => boolean>;
+}
+
+export function machineFaultOf({ startFaults }: World, { instanceId, run }: Engine): BrokenStarts['cause'] | undefined {
+  const fault = startFaults.machines.get(instanceId);
+  return fault?.lasts === 'until-restart' && fault.run !== run ? undefined : fault?.cause;
+}
+
+export function rejects(world: World, engine: Engine, service: string): boolean {
+  if (machineFaultOf(world, engine) !== undefined) return true;
+  return world.startFaults.services.get(service)?.(engine.instanceId) === true;
+}

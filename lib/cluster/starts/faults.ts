@@ -1,0 +1,66 @@
+import { shortList } from '../../base/text/few.ts';
+import type { Cluster } from '../cluster.ts';
+import { isLive } from '../groups/groups.ts';
+import type { Health } from '../health/health.ts';
+import type { HeldSymptom } from '../held-rules.ts';
+import { LIMITS } from '../limits.ts';
+import type { InstanceSeen } from '../seen/observation.ts';
+import type { WatchedMachine } from './records.ts';
+
+export const TASKS_FAIL = 'tasks-fail' satisfies HeldSymptom;
+
+/**
+ * A machine on which tasks can't start. This is no `Health`: the machine still votes and runs tasks, so it must not
+ * hold the repairs that wait for healthy machines.
+ */
+export interface StartFault extends WatchedMachine {
+  /** Its logical ID, or else its instance id. */
+  readonly name: string;
+  /** It has no text from containers or machines. */
+  readonly reason: string;
+}
+
+/** True if the machine has failed its last trial. */
+export function isProven(machine: WatchedMachine | undefined): boolean {
+  return machine?.finding === 'container' || machine?.finding === 'vxlan';
+}
+
+const FINDINGS = {
+  container: 'Docker starts no container there',
+  vxlan: 'a leftover VXLAN interface blocks their network',
+  elsewhere: 'they run elsewhere, but the machine starts other containers',
+  unknown: 'its trial has no result',
+} as const;
+
+/** The proven and the possible faults, the oldest first. This needs only the records. */
+export function startFaultsOf({ records, instancesById }: Cluster): readonly StartFault[] {
+  const faults = (records.watch?.machines ?? []).flatMap((watched) => {
+    const { instanceId, services, finding } = watched;
+    const instance = instancesById.get(instanceId);
+    if (finding === 'none' || instance === undefined || !isLive(instance)) return [];
+    const found = `tasks of ${shortList(services)} can't start on ${instanceId}: ${FINDINGS[finding]}`;
+    const advice = `the controller changes nothing; run "everswarm ps ${services[0]}" for Docker's error`;
+    const reason = isProven(watched) ? found : `${found}; ${advice}`;
+    return [{ ...watched, name: instance.logicalId ?? instanceId, reason }];
+  });
+  return faults.sort((a, b) => a.since - b.since);
+}
+
+export function hasProvenFault({ records }: Cluster, instanceId: string | undefined): boolean {
+  return isProven(records.watch?.machines?.find((one) => one.instanceId === instanceId));
+}
+
+/** True while the controller drains the machine for a remedy. */
+export function isDrainedForRemedy({ records }: Pick<Cluster, 'records'>, instanceId: string): boolean {
+  return records.startRepairs?.get(instanceId)?.drainsSince !== undefined;
+}
+
+/**
+ * The health of a machine that has just been told to restart or reboot; `undefined`: it has not. It may look healthy
+ * until it obeys, and nothing must count on its vote meanwhile (Safety 2).
+ */
+export function restartingHealth({ records, now }: Cluster, { id }: InstanceSeen): Health | undefined {
+  const { symptom, restartedAt = 0 } = records.suspicions.get(id) ?? {};
+  if (symptom !== TASKS_FAIL || now - restartedAt >= LIMITS.engine) return undefined;
+  return { kind: 'starting', what: 'its restart' };
+}

@@ -1,0 +1,68 @@
+/**
+ * Decides whether a machine is to blame for tasks that don't start (Safety 39). A failed task proves nothing: it only
+ * causes a trial, which needs nothing of the task but its networks.
+ * Why: docs/decisions/0047-a-trial-proves-a-half-dead-machine.md
+ */
+
+import { compareText } from '../../base/text/text-order.ts';
+import type { ClusterWithQuorum } from '../cluster.ts';
+import { isLive } from '../groups/groups.ts';
+import { LIMITS } from '../limits.ts';
+import type { FailedStart, ServiceList, StartTrial } from '../seen/service-list.ts';
+import { isProven } from './faults.ts';
+import type { WatchedMachine } from './records.ts';
+
+/** The record shares its item in the table with the services. */
+const MOST = { services: 3, vxlans: 32 } as const;
+
+export interface StartSuspect {
+  readonly instanceId: string;
+  readonly before: WatchedMachine | undefined;
+  readonly failures: readonly (FailedStart & { readonly service: string; readonly at: number })[];
+}
+
+/** The machines with failed starts, and those with a proven fault, which Swarm may no longer give any task. */
+export function startSuspects(cluster: ClusterWithQuorum, list: ServiceList, now: number): readonly StartSuspect[] {
+  const known = new Map(cluster.records.watch?.machines?.map((one) => [one.instanceId, one]));
+  const all = list.services.flatMap(({ name: service, failedStarts = [] }) =>
+    failedStarts.map((one) => ({ ...one, service, at: now - one.age })),
+  );
+  const byMachine = Map.groupBy(all, ({ nodeId }) => cluster.swarm.machines.get(nodeId));
+  const suspects = cluster.instances
+    .filter(isLive)
+    .map(({ id }) => ({ instanceId: id, before: known.get(id), failures: byMachine.get(id) ?? [] }));
+  const proven = suspects.filter(({ before }) => isProven(before));
+  const others = suspects.filter(({ before, failures }) => !isProven(before) && failures.length > 0);
+  return [...proven, ...others].slice(0, LIMITS.command);
+}
+
+/** False if the machine has passed a trial since its last failure. */
+export function needsTrial({ before, failures }: StartSuspect): boolean {
+  return isProven(before) || failures.some(({ at }) => at >= (before?.triedAt ?? 0));
+}
+
+/** @param trial `undefined`: the machine was not asked, or gave no answer. That neither begins nor ends a fault */
+export function judgeMachine(suspect: StartSuspect, trial: StartTrial | undefined, now: number): WatchedMachine {
+  const { instanceId, before, failures } = suspect;
+  const fault = isProven(before) ? before : undefined;
+  const names = new Set([...(fault?.services ?? []), ...failures.map(({ service }) => service)]);
+  const services = [...names].slice(0, MOST.services).sort(compareText);
+  const needed = new Set([...(fault?.vxlans ?? []), ...failures.flatMap((one) => one.vxlans)]);
+  const vxlans = [...needed].filter((id) => trial?.leftovers.includes(id)).slice(0, MOST.vxlans);
+  const found = (finding: WatchedMachine['finding']): WatchedMachine => {
+    const since = before?.finding === finding ? before.since : now;
+    return { ...before, instanceId, services, vxlans, finding, since };
+  };
+
+  const runsElsewhere = failures.some((one) => one.runsElsewhere && one.at > (before?.curedAt ?? 0));
+  const unproven = found(runsElsewhere ? 'elsewhere' : 'none');
+  if (!needsTrial(suspect)) return unproven;
+  if (trial === undefined) return fault ?? found('unknown');
+
+  const tried = { triedAt: now, runningTasks: trial.runningTasks };
+  if (vxlans.length > 0) return { ...found('vxlan'), ...tried };
+  if (trial.container === 'failed') return { ...found('container'), ...tried };
+  if (trial.container === 'unknown') return fault ?? found('unknown');
+  if (fault !== undefined) return { ...found('none'), ...tried, curedAt: now };
+  return { ...unproven, ...tried };
+}

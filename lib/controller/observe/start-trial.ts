@@ -1,0 +1,35 @@
+import type { CommandRunner } from '../../aws/ssm/run-command.ts';
+import type { StartTrial } from '../../cluster/seen/service-list.ts';
+import { choice, ReportError, ReportFields, reportLines, wholeNumber } from './reports/report-fields.ts';
+
+/** Has these machines start a container. @returns the valid answers, by instance id */
+export async function tryStarts(
+  runner: CommandRunner,
+  instanceIds: readonly string[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, StartTrial>> {
+  const trials = new Map<string, StartTrial>();
+  for (const [id, outcome] of await runner.run({ document: 'start-trial', instanceIds, parameters: {}, signal })) {
+    const trial = outcome.kind === 'finished' ? parseStartTrial(outcome.stdout, id) : undefined;
+    if (trial !== undefined) trials.set(id, trial);
+  }
+  return trials;
+}
+
+/** Reads the report of the document `start-trial`. @returns `undefined` for any other text */
+export function parseStartTrial(text: string, instanceId: string): StartTrial | undefined {
+  try {
+    const facts = new ReportFields(['instance', 'tasks', 'leftovers', 'container']);
+    for (const { name, value } of reportLines(text, 'everswarm-start-trial 1')) facts.add(name, value);
+    if (facts.required('instance') !== instanceId) return undefined;
+    const leftovers = facts.optional('leftovers')?.split(',') ?? [];
+    return {
+      container: choice('container', facts.required('container'), ['started', 'failed', 'unknown']),
+      leftovers: leftovers.map((id) => wholeNumber('leftovers', id)),
+      runningTasks: wholeNumber('tasks', facts.required('tasks')),
+    };
+  } catch (error) {
+    if (error instanceof ReportError) return undefined;
+    throw error;
+  }
+}

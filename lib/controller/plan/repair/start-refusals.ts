@@ -1,0 +1,96 @@
+import type { ClusterWithQuorum } from '../../../cluster/cluster.ts';
+import { localDataRefusal } from '../../../cluster/disks/local-data.ts';
+import { countInService } from '../../../cluster/groups/in-service.ts';
+import { isOnlyManager } from '../../../cluster/groups/only-manager.ts';
+import { hasSuccessor } from '../../../cluster/groups/replacement.ts';
+import { LIMITS } from '../../../cluster/limits.ts';
+import type { Machine } from '../../../cluster/machine.ts';
+import { hasProvenFault, type StartFault } from '../../../cluster/starts/faults.ts';
+import type { StartRepair } from '../../../cluster/starts/records.ts';
+import { machineCount } from '../../../spec/groups/groups.ts';
+import { isDrastic } from '../action-table.ts';
+import { allVotersWork, replacementRefusal } from '../disruption-budget.ts';
+import type { Draft } from '../draft.ts';
+import { isWave, waveRefusal } from './wave.ts';
+
+/** A machine with a proven fault, and the remedy whose turn it is. */
+export interface StartRepairStep {
+  readonly machine: Machine;
+  readonly fault: StartFault;
+  readonly repair: StartRepair;
+  readonly remedy: NonNullable<StartRepair['tried']>['remedy'];
+}
+
+/** Why only a person may repair the machine, with the command. `undefined`: the controller may (Safety 39). */
+export function whyPersonDecides(cluster: ClusterWithQuorum, step: StartRepairStep): string | undefined {
+  const { machine, fault, remedy } = step;
+  const { instance, group } = machine;
+  const reboot = `to reboot it, run "aws ec2 reboot-instances --instance-ids ${instance.id}"`;
+  const replace = `to replace it, run "everswarm machine replace ${fault.name}"`;
+  const data = localDataRefusal(cluster, [instance]);
+  if (data !== undefined) return `${data}; ${reboot}`;
+  if (isOnlyManager(group.spec)) {
+    if (remedy === 'replace') return `it is the only manager; ${replace}`;
+    if (fault.runningTasks !== 0) return `it is the only manager, and services work on it; ${reboot}`;
+  }
+  // Safety 2
+  if (group.spec.flavor === 'swarm-manager' && cluster.swarm.voters.length === 2) {
+    return `the quorum needs both managers; ${reboot}`;
+  }
+  if (remedy !== 'replace') return undefined;
+  // Safety 38
+  if (!hasSuccessor(cluster, group)) return 'no new machine can be launched; run "everswarm doctor"';
+  return isFailedSuccessor(cluster, step) ? `a new machine has not helped; fix the cause; ${replace}` : undefined;
+}
+
+/** True if the machine was the first of its group after a recent replacement for the same symptom. */
+function isFailedSuccessor({ records, instances }: ClusterWithQuorum, { machine }: StartRepairStep): boolean {
+  const replacements = [...(records.startRepairs?.values() ?? [])].flatMap(({ group, tried }) =>
+    group === machine.group.name && tried?.remedy === 'replace' ? [tried.at] : [],
+  );
+  const { group, logicalId, launchedAt } = machine.instance;
+  const older = instances.filter(
+    (one) => one.group === group && one.logicalId === logicalId && one.launchedAt < launchedAt,
+  );
+  return replacements.some((at) => launchedAt >= at && older.every((one) => one.launchedAt < at));
+}
+
+/** Why the remedy must wait for other machines. `undefined`: it need not. */
+export function whyRemedyWaits(cluster: ClusterWithQuorum, draft: Draft, step: StartRepairStep): string | undefined {
+  return whyStillNeeded(cluster, draft, step.machine) ?? whyWaveWaits(cluster, draft, step);
+}
+
+/** Unlike a dead machine, it has a vote or a place in an ensemble to lose (Safety 2 and 19). */
+function whyStillNeeded(cluster: ClusterWithQuorum, draft: Draft, machine: Machine): string | undefined {
+  const { group, logicalId } = machine;
+  const isManager = group.spec.flavor === 'swarm-manager';
+  if (!isManager && cluster.nodesOf(machine).some(({ role, raft }) => role === 'manager' || raft !== undefined)) {
+    return 'the controller demotes it first';
+  }
+  const isEnsemble = logicalId !== undefined && group.spec.flavors.length > 0;
+  if (!isManager && !isEnsemble) return undefined;
+  if (draft.dueActions.some((action) => isDrastic(action) || action.kind === 'beginOperation')) {
+    return 'the controller works on another machine';
+  }
+  if (countInService(cluster, group) < machineCount(group.spec) || !allVotersWork(cluster)) {
+    return 'another machine is unhealthy or being replaced';
+  }
+  return isManager ? replacementRefusal(cluster, machine)?.reason : undefined;
+}
+
+function whyWaveWaits(cluster: ClusterWithQuorum, draft: Draft, step: StartRepairStep): string | undefined {
+  const { machine, fault, remedy } = step;
+  const peers = cluster.machines.filter(({ group }) => group.spec.flavor === machine.group.spec.flavor);
+  const failing = peers.filter(({ instance }) => hasProvenFault(cluster, instance.id)).length;
+  // One of them may lie, and that must not hold a restart (Safety 17).
+  const counted = remedy === 'replace' ? failing : failing - 1;
+  return isWave(counted, peers.length) ? waveRefusal(cluster, draft, fault.since)?.reason : undefined;
+}
+
+/** Remedies begin one at a time. A turn ends by the clock, so that no machine can keep it (Safety 17). */
+export function isTurnOfAnother({ records, now }: ClusterWithQuorum, draft: Draft, instanceId: string): boolean {
+  const planned = draft.dueActions.flatMap((action) => ('repair' in action ? (action.repair ?? []) : []));
+  return [...(records.startRepairs?.values() ?? []), ...planned]
+    .filter((other) => other.instanceId !== instanceId)
+    .some(({ drainsSince, tried }) => now - (drainsSince ?? tried?.at ?? 0) < LIMITS.suspicion);
+}

@@ -1,0 +1,149 @@
+import { compareText } from '../../../base/text/text-order.ts';
+import type { Cluster, ClusterWithQuorum } from '../../../cluster/cluster.ts';
+import { localDataOn } from '../../../cluster/disks/local-data.ts';
+import { isBeingRemoved, isInService } from '../../../cluster/groups/in-service.ts';
+import { LIMITS } from '../../../cluster/limits.ts';
+import {
+  hasProvenFault,
+  isProven,
+  type StartFault,
+  startFaultsOf,
+  TASKS_FAIL,
+} from '../../../cluster/starts/faults.ts';
+import type { StartRepair } from '../../../cluster/starts/records.ts';
+import { takesTasks } from '../../../cluster/swarm/swarm-view.ts';
+import type { Held } from '../action.ts';
+import type { Draft } from '../draft.ts';
+import { drainBeforeLeaving } from '../nodes/drain.ts';
+import { isTurnOfAnother, type StartRepairStep, whyPersonDecides, whyRemedyWaits } from './start-refusals.ts';
+
+/** After each remedy: how long it may take until a failed trial counts, and what follows then. */
+const AFTER = {
+  restart: { patience: LIMITS.suspicion, next: 'reboot' },
+  reboot: { patience: LIMITS.reboot, next: 'replace' },
+  // The machine is still there, so the request has failed or the order was withdrawn. No new trial is needed.
+  replace: { patience: -Infinity, next: 'replace' },
+} as const;
+
+const DOING = { restart: 'restarting Docker', reboot: 'rebooting it', replace: 'replacing it' } as const;
+
+/**
+ * Repairs machines on which tasks can't start (Safety 39): restarts Docker, then reboots, then replaces. Each remedy
+ * needs a new failed trial. The hold keeps its rule throughout, so that people hear of a repair that takes long.
+ */
+export function planStartRepairs(cluster: ClusterWithQuorum, draft: Draft): void {
+  const faults = startFaultsOf(cluster).filter(isProven);
+  const advancing = new Set<string>();
+  for (const fault of faults) {
+    const step = stepFor(cluster, fault);
+    if (step === undefined) continue;
+    const obstacle = obstacleTo(cluster, draft, step);
+    draft.hold(TASKS_FAIL, fault.name, `${fault.reason}; ${obstacle ?? DOING[step.remedy]}`);
+    if (obstacle !== undefined) continue;
+    advancing.add(fault.instanceId);
+    advance(cluster, draft, step);
+  }
+  const repairs = [...(cluster.records.startRepairs?.values() ?? [])];
+  for (const repair of repairs.sort((a, b) => compareText(a.instanceId, b.instanceId))) {
+    if (!advancing.has(repair.instanceId)) tidyUp(cluster, draft, repair);
+  }
+}
+
+/** The faults that the plan doesn't name. People hear of them, but the cluster may be whole all the same. */
+export function unplannedStartFaults(cluster: Cluster, held: readonly Held[]): readonly Held[] {
+  return startFaultsOf(cluster)
+    .filter(({ name }) => !held.some(({ rule, subject }) => rule === TASKS_FAIL && subject === name))
+    .map(({ name, reason }) => ({ rule: TASKS_FAIL, subject: name, reason, until: undefined }));
+}
+
+function stepFor({ machines, records }: Cluster, fault: StartFault): StartRepairStep | undefined {
+  const { instanceId } = fault;
+  const machine = machines.find(({ instance }) => instance.id === instanceId);
+  if (machine === undefined) return undefined;
+  const repair = records.startRepairs?.get(instanceId) ?? { instanceId, group: machine.group.name };
+  return { machine, fault, repair, remedy: repair.tried === undefined ? 'restart' : AFTER[repair.tried.remedy].next };
+}
+
+function obstacleTo(cluster: ClusterWithQuorum, draft: Draft, step: StartRepairStep): string | undefined {
+  const { machine, fault, repair, remedy } = step;
+  const order = cluster.records.orders?.get(fault.instanceId);
+  if (order !== undefined) return `${order.by} ordered to ${order.what} it`;
+  if (!isInService(cluster, machine) || !isConfirmed(cluster, step)) {
+    return `checking again ${repair.tried === undefined ? 'before a repair' : `after ${DOING[repair.tried.remedy]}`}`;
+  }
+  const refusal = whyPersonDecides(cluster, step) ?? whyRemedyWaits(cluster, draft, step);
+  if (refusal !== undefined) return `not ${DOING[remedy]}, because ${refusal}`;
+  const mustQueue = repair.drainsSince === undefined && isTurnOfAnother(cluster, draft, fault.instanceId);
+  return mustQueue ? 'the controller repairs another machine first' : undefined;
+}
+
+/** One trial alone never leads to a repair, and neither does an old one (Safety 7 and 8). */
+function isConfirmed({ now }: Cluster, { fault: { since, triedAt = 0 }, repair: { tried } }: StartRepairStep): boolean {
+  if (triedAt - since < LIMITS.secondTrial || now - triedAt > LIMITS.oldTrial) return false;
+  return tried === undefined || triedAt - tried.at >= AFTER[tried.remedy].patience;
+}
+
+function advance(cluster: ClusterWithQuorum, draft: Draft, step: StartRepairStep): void {
+  const { now } = cluster;
+  const { machine, remedy } = step;
+  const { instanceId, reason, since } = step.fault;
+  const repair = { instanceId, group: machine.group.name, tried: { remedy, at: now } };
+  if (remedy === 'replace' && machine.logicalId !== undefined) {
+    // The rollout drains it, and looks after its vote, its disks and its requests.
+    const order = { instanceId, what: 'replace', by: 'the controller', reason, at: now } as const;
+    draft.act({ kind: 'recordStartRepair', repair, reason });
+    draft.act({ kind: 'orderReplacement', order, reason });
+    return;
+  }
+  if (!drainFirst(cluster, draft, step)) return;
+  if (remedy === 'replace') {
+    // The drain stays on record, because EC2 may refuse.
+    const isRecorded = step.repair.tried?.remedy === 'replace';
+    if (!isRecorded) draft.act({ kind: 'recordStartRepair', repair: { ...step.repair, ...repair }, reason });
+    draft.act({ kind: 'terminate', instanceIds: [instanceId], reason: `${reason}; a new machine replaces it` });
+    return;
+  }
+  const suspicion = { instanceId, symptom: TASKS_FAIL, since, restartedAt: now };
+  draft.act({ kind: remedy === 'restart' ? 'restartEngine' : 'rebootMachine', instanceId, suspicion, repair, reason });
+}
+
+/** @returns true if the tasks have left the machine, or have nowhere to go */
+function drainFirst(cluster: ClusterWithQuorum, draft: Draft, { machine, fault, repair }: StartRepairStep): boolean {
+  const { swarm, now } = cluster;
+  const { name, reason } = fault;
+  const others = swarm.nodes.filter(({ id }) => !hasProvenFault(cluster, swarm.machines.get(id)));
+  if (!others.some(takesTasks)) return true;
+  const since = repair.drainsSince;
+  if (since === undefined) {
+    draft.act({ kind: 'recordStartRepair', repair: { ...repair, drainsSince: now }, reason });
+    return false;
+  }
+  return cluster.nodesOf(machine).every((node) => drainBeforeLeaving(cluster, draft, node, { since, name, reason }));
+}
+
+/** Takes back a drain or an order that has lost its reason, and forgets a repair that is long over. */
+function tidyUp(cluster: Cluster, draft: Draft, { drainsSince, ...repair }: StartRepair): void {
+  const { instanceId } = repair;
+  if (drainsSince !== undefined) {
+    draft.act({ kind: 'recordStartRepair', repair, reason: `no remedy is due for ${instanceId}` });
+  } else if (isOrderObsolete(cluster, repair)) {
+    draft.act({ kind: 'closeOrder', instanceId, reason: `${instanceId} starts tasks again, or has local data` });
+  } else if (isOver(cluster, repair)) {
+    draft.act({ kind: 'forgetStartRepair', instanceId, reason: `the repair of ${instanceId} is over` });
+  }
+}
+
+function isOrderObsolete(cluster: Cluster, { instanceId, tried }: StartRepair): boolean {
+  const instance = cluster.instancesById.get(instanceId);
+  const isOurs = tried !== undefined && cluster.records.orders?.get(instanceId)?.at === tried.at;
+  if (!isOurs || instance?.state !== 'running' || isBeingRemoved(cluster, instance)) return false;
+  return !hasProvenFault(cluster, instanceId) || localDataOn(cluster, [instance]).length > 0;
+}
+
+/** The record stays while the machine or a successor fails, so that the remedies don't begin again. */
+function isOver(cluster: Cluster, { instanceId, group, tried }: StartRepair): boolean {
+  if (tried === undefined) return true;
+  if (cluster.now - tried.at < LIMITS.remedyRemembered || hasProvenFault(cluster, instanceId)) return false;
+  const successors = cluster.instances.filter((one) => one.group === group && one.launchedAt >= tried.at);
+  return tried.remedy !== 'replace' || !successors.some(({ id }) => hasProvenFault(cluster, id));
+}
