@@ -69,4 +69,5 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
     rules: ['half-dead-is-repaired-or-named', 'the-healthy-are-spared'],
     tests: ['is only named if it has local data', 'ten bad releases and the outage of a registry restart nothing'],
   },
+  40: { rules: ['bad-ami-is-taken-back'], tests: ['that breaks the overlay networks gets one machine'] },
 };

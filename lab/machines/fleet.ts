@@ -71,7 +71,12 @@ export interface LaunchRequest {
   readonly vpcCidr: string;
   /** What the machine's AMI lacks. @default nothing */
   readonly lacks?: readonly Software[];
+  /** @default its AMI works */
+  readonly flaw?: AmiFlaw | undefined;
 }
+
+/** What is wrong with a bad AMI. Each has a folder in `image/flaws`. */
+export type AmiFlaw = 'drops-vxlan';
 
 /** What some AMIs have and others don't: Docker, and the SSM agent. */
 export type Software = 'docker' | 'agent';

@@ -22,6 +22,7 @@ import { observeNetwork } from '../../lib/controller/observe/network.ts';
 import { probeMachines } from '../../lib/controller/observe/probe.ts';
 import { listServices } from '../../lib/controller/observe/services.ts';
 import { tryStarts } from '../../lib/controller/observe/start-trial.ts';
+import { observeTrial } from '../../lib/controller/observe/trial.ts';
 import { ReplicaChore, type ReplicaChoreOptions, replicaChoreOptions } from '../../lib/controller/replicas/chore.ts';
 import { measureFailedPass, measurePass } from '../../lib/controller/telemetry/measure-pass.ts';
 import { passLine } from '../../lib/controller/telemetry/pass-line.ts';
@@ -99,6 +100,7 @@ export function assemble(surroundings: Surroundings, create = WORKERS): (wake: W
       probe: (instanceIds, witnesses, signal) => probeMachines({ runner, instanceIds, witnesses, signal }),
       listAddresses: (instanceIds, signal) => observeAddresses(runner, instanceIds, signal),
       askAboutNetwork: (via, instanceIds, signal) => observeNetwork({ runner, via, instanceIds, signal }),
+      askAboutTrial: (via, question, signal) => observeTrial({ runner, via, ...question, signal }),
       askAboutLoads: (via, types, signal) => loads.read(via, types, signal),
       observeBalancer: (ingress, look) => access.observe(ingress, look),
       perform: (action, context) =>

@@ -241,6 +241,7 @@ export const DOCUMENTS = [
   'reservations',
   'replicas',
   'scale',
+  'ami-trial',
 ] as const;
 export type DocumentKey = (typeof DOCUMENTS)[number];
 

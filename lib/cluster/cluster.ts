@@ -89,7 +89,7 @@ export class Cluster implements PlanInput {
     const volumes = [...own.observation.volumes].sort((a, b) => compareText(a.id, b.id));
     this.volumes = volumes.filter(({ disk }) => disk === undefined);
     this.diskVolumes = volumes.filter(({ disk }) => disk !== undefined);
-    this.groups = declaredGroups(own);
+    this.groups = declaredGroups(own, this.instances);
     this.formerIds = formerIdsOf(this.groups, own.records);
   }
 

@@ -125,6 +125,14 @@ export const LIMITS = {
   imageCheck: 24 * HOUR,
   /** … or after this long while EC2 refuses to launch the image. */
   goneImageCheck: 5 * MINUTE,
+  /** A new AMI has proven itself when all has worked for this long. Docker's default health check fails after 90 s. */
+  trialWorks: 3 * MINUTE,
+  /** It has failed when a fault lasts this long. That is longer than a new machine needs for its networks (`names`). */
+  trialFails: 2 * MINUTE,
+  /** Its trial waits this long for what may never come: tasks for the new machine, or the end of trouble elsewhere. */
+  trialDoubt: 15 * MINUTE,
+  /** If its failure may have had another cause, it gets another trial after this long. */
+  trialAgain: 7 * DAY,
   /** The controller looks at the age of the backups this often. */
   backupCheck: HOUR,
   /** One check of the backups records at most this many expired snapshots of releases … */

@@ -8,6 +8,7 @@ import type { ScalingRecord } from './replicas/records.ts';
 import type { WatchRecord } from './services/records.ts';
 import type { StartRepair } from './starts/records.ts';
 import { count, type Stored, time } from './stored.ts';
+import { TRIAL } from './trials/records.ts';
 import type { UnreadableRecord } from './unreadable.ts';
 
 export type { LaunchRetry, MachineOrder, Pause, Recovery } from './decisions.ts';
@@ -218,6 +219,8 @@ export const IMAGE_CHECK = z.object({
   refreshedTo: z.string().optional(),
   /** True if there is a newer image, but the refresh would have cost local data. */
   isHeld: z.boolean().optional(),
+  /** The last trial of a new AMI in this group. */
+  trial: TRIAL.optional(),
 });
 
 /** A running machine that looks broken. */

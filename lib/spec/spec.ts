@@ -199,6 +199,15 @@ export interface PinnedImage {
   readonly rootSizeGiB?: number | undefined;
   /** Milliseconds since the epoch. */
   readonly pinnedAt: number;
+  /** Set if a refresh has pinned it, and it must prove itself. */
+  readonly refresh?: AmiRefresh | undefined;
+}
+
+export interface AmiRefresh {
+  /** What the group returns to if the new AMI fails. */
+  readonly from: Omit<PinnedImage, 'refresh'>;
+  /** Of the group's last good configuration. */
+  readonly fromHash: string;
 }
 
 /** What `cdk deploy` created for the controller to launch machines with. */

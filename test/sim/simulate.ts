@@ -1,3 +1,4 @@
+import { checkAmis, hasNewAmis, refreshSometime } from './amis/new-amis.ts';
 import { live } from './course.ts';
 import { crashServices, expectMessages, hasCrashes, hearOfCrashes } from './crashes.ts';
 import { createDice, type Dice } from './dice.ts';
@@ -75,6 +76,8 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   const starts =
     !isPlain && !side && options.faults === undefined && hasStartFaults(seed) && !without.includes('half-dead');
   if (starts) deeds.push('half-dead');
+  const amis = !isPlain && options.faults === undefined && hasNewAmis(seed) && !without.includes('new-amis');
+  if (amis) deeds.push('new-amis');
   const atRest = new AbortController();
   const wholeAfter = await live(world, plan, {
     // A task that reserves nothing keeps its machine, so the machines could not follow the replicas.
@@ -89,6 +92,7 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
         if (options.faults === undefined && !without.includes('outages')) void changeOnlyManager(world);
       }
       if (starts) void breakStartsAmidFaults(world, plan.duration);
+      if (amis) void refreshSometime(world, plan.duration);
       if (crashes) void crashServices(world, atRest.signal);
       if (overrides.checksServices) void expectMessages(world, atRest.signal);
       if (shop !== undefined) deeds.push(...shop.begin(plan.duration, without));
@@ -99,6 +103,7 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
     },
   });
   atRest.abort();
+  if (amis && wholeAfter !== undefined) checkAmis(world);
   if (crashes && wholeAfter !== undefined && !world.removal.begun) await hearOfCrashes(world);
   if (starts && world.violations.length === 0 && !world.removal.begun) await breakStartsAtRest(world);
   if (lasting?.isEarly === false && world.violations.length === 0 && !world.removal.begun) {

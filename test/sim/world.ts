@@ -2,7 +2,7 @@ import type { SimulatedFleet } from '../../lab/machines/simulated/fleet.ts';
 import type { Region } from '../../lab/region/region.ts';
 import { afterMicrotasks, createVirtualClock, type VirtualClock } from '../../lab/sim/clock.ts';
 import type { Store } from '../../lib/aws/store/store.ts';
-import type { ClusterSpec, IngressDeployment } from '../../lib/spec/spec.ts';
+import type { ClusterSpec, IngressDeployment, PinnedImage } from '../../lib/spec/spec.ts';
 import type { MemoryTable } from '../support/memory-table/table.ts';
 import { AddressRules } from './address-rules.ts';
 import type { Adversary } from './adversary/adversary.ts';
@@ -108,6 +108,8 @@ export interface World {
   report(rule: string, what: string): void;
   /** Commits a changed spec and wakes the controller, as a deployment does. */
   commit(change: (spec: ClusterSpec) => ClusterSpec, ingress?: IngressDeployment): Promise<void>;
+  /** Commits other pins of the AMIs, and wakes the controller. */
+  pin(change: (pin: PinnedImage, group: string) => PinnedImage): Promise<void>;
 }
 
 const START = Date.UTC(2026, 0, 5, 12);
@@ -317,6 +319,14 @@ export async function createWorld(options: WorldOptions): Promise<World> {
     dice,
     now,
     report,
+    async pin(change) {
+      const { committed } = await table.store.load();
+      if (committed === undefined) throw new Error('No spec was ever committed.');
+      const { version, ...rest } = committed;
+      const pins = Object.entries(rest.images).map(([group, pin]) => [group, change(pin, group)] as const);
+      await store.commit(version, { ...rest, images: Object.fromEntries(pins) });
+      lambda.invoke('by hand');
+    },
     async commit(change, ingress) {
       const { committed } = await table.store.load();
       if (committed === undefined) throw new Error('No spec was ever committed.');

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { cp, mkdir, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Software } from '../fleet.ts';
+import type { AmiFlaw, Software } from '../fleet.ts';
 import { run } from '../real/run.ts';
 import { bootstrapArguments, hostAptOptions, hostAptSources } from './bootstrap.ts';
 import { writeBusyboxArchive } from './busybox.ts';
@@ -21,7 +21,7 @@ export interface Image {
   /** The lab's own files and settings. */
   readonly layer: string;
   /** Returns the trees of an AMI, the top one first. */
-  treesOf(lacks: readonly Software[]): readonly string[];
+  treesOf(lacks: readonly Software[], flaw?: AmiFlaw): readonly string[];
 }
 
 /** The names of an image's trees in the cache. */
@@ -86,7 +86,8 @@ export async function ensureImage(
   }
   return {
     layer,
-    treesOf: (lacks) => [
+    treesOf: (lacks, flaw) => [
+      ...(flaw === undefined ? [] : [join(import.meta.dirname, 'flaws', flaw)]),
       ...(lacks.includes('agent') ? [] : [pathOf(names.agent)]),
       layer,
       ...(lacks.includes('docker') ? [join(pathOf(names.plain), 'upper')] : []),

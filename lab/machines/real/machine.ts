@@ -207,7 +207,7 @@ export class Machine {
         ...this.#order,
         directory: this.#directory,
         namespace: this.#namespace,
-        trees: image.treesOf(this.#order.lacks ?? []),
+        trees: image.treesOf(this.#order.lacks ?? [], this.#order.flaw),
         cgroups: groups,
         mounts: innerMounts(cgroups),
         devices: this.#devices(),

@@ -1,6 +1,7 @@
 import { DOCUMENTS, type DocumentKey } from '../../../lib/base/names.ts';
 import type { AgentResult, AgentTask, Host } from '../host.ts';
 import { addresses } from './documents/addresses.ts';
+import { amiTrial } from './documents/ami-trial.ts';
 import { disks } from './documents/disks.ts';
 import { EXIT, failed, type Outcome, type Script } from './documents/document.ts';
 import { engineRestart, engineSettings, engineStop } from './documents/engine.ts';
@@ -42,6 +43,7 @@ const SCRIPTS: Readonly<Record<DocumentKey, (script: Script) => Promise<Outcome>
   'node-label': nodeLabel,
   'node-list': nodeList,
   network,
+  'ami-trial': amiTrial,
   'network-repair': networkRepair,
   'engine-restart': engineRestart,
   'engine-stop': engineStop,
@@ -73,6 +75,7 @@ const READS: ReadonlySet<DocumentKey> = new Set([
   'job-runs',
   'node-list',
   'network',
+  'ami-trial',
   'session',
   'usage',
   'reservations',

@@ -85,12 +85,12 @@ export function images(): Collection<Image> {
 }
 
 /** Publishes a newer version of the image that a public parameter names. @returns its id */
-export function publishImage(world: Ec2World, parameter: string): string {
+export function publishImage(world: Ec2World, parameter: string, flaw?: Image['flaw']): string {
   const former = world.images.get(world.publicParameters.get(parameter) ?? '');
   if (former === undefined) throw new Error(`no public parameter ${parameter} names an image`);
   const { random, clock } = world.context;
   const createdAt = new Date(clock.now()).toISOString();
-  const { id } = world.images.add({ ...former, id: resourceId(random, 'ami'), tags: new Map(), createdAt });
+  const { id } = world.images.add({ ...former, id: resourceId(random, 'ami'), tags: new Map(), createdAt, flaw });
   world.publicParameters.set(parameter, id);
   return id;
 }

@@ -81,9 +81,9 @@ async function switchOn(world: Ec2World, instance: Instance): Promise<void> {
   const { id: instanceId, privateIp, mac: macAddress } = instance;
   if (instance.machine === 'none') {
     const vpcCidr = world.vpcs.get(instance.vpcId)?.cidr ?? '';
-    const lacks = world.images.get(instance.imageId)?.lacks ?? [];
+    const { lacks = [], flaw } = world.images.get(instance.imageId) ?? {};
     try {
-      await world.fleet.boot({ instanceId, privateIp, macAddress, vpcCidr, lacks });
+      await world.fleet.boot({ instanceId, privateIp, macAddress, vpcCidr, lacks, ...(flaw && { flaw }) });
     } catch (error) {
       instance.stateReason = HOST_FAILED;
       finishTermination(world, instance);

@@ -1,6 +1,6 @@
 /** The state of the region's EC2 as plain records. */
 
-import type { Software } from '../../machines/fleet.ts';
+import type { AmiFlaw, Software } from '../../machines/fleet.ts';
 
 export type Tags = Map<string, string>;
 
@@ -229,4 +229,5 @@ export interface Image extends Resource {
   /** The public parameter that holds this image's ID. */
   readonly parameter: string;
   readonly lacks: readonly Software[];
+  readonly flaw?: AmiFlaw | undefined;
 }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { configHash } from '../../spec/groups/config-hash.ts';
 import { refreshTime } from '../../spec/groups/update-policy.ts';
 import type { CommittedSpec, GroupSpec, PinnedImage } from '../../spec/spec.ts';
-import { checkPin, type ImageClients, newestImage } from './images.ts';
+import { checkPin, type ImageClients, newestImage, seeImages } from './images.ts';
 
 type Pinned = Pick<CommittedSpec, 'spec' | 'images'>;
 
@@ -67,4 +67,25 @@ function launches(
 function hasNewMachines({ allocation: before }: GroupSpec, { allocation: after }: GroupSpec): boolean {
   if (after.kind === 'size') return before.kind !== 'size' || after.size > before.size;
   return after.logicalIds.some((logicalId) => before.kind === 'size' || !before.logicalIds.includes(logicalId));
+}
+
+interface PinnedGroup {
+  readonly spec: GroupSpec;
+  readonly pinned: PinnedImage;
+  /** Of its last good configuration. */
+  readonly goodHash: string | undefined;
+}
+
+/** The pin of a refresh. Its image is on trial, if the group runs tasks and has an image to return to (Safety 40). */
+export async function refreshedPin(
+  { spec, pinned, goodHash }: PinnedGroup,
+  newest: PinnedImage,
+  { ec2 }: ImageClients,
+): Promise<PinnedImage> {
+  if (spec.flavor === 'vanilla' || goodHash === undefined) return newest;
+  const { refresh, ...present } = pinned;
+  const from = refresh?.fromHash === goodHash ? refresh.from : present;
+  const [former] = await seeImages([from.imageId], ec2);
+  if (former?.state !== 'available' || from.imageId === newest.imageId) return newest;
+  return { ...newest, refresh: { from, fromHash: goodHash } };
 }

@@ -41,6 +41,7 @@ const WHOLE_OUTPUT: ReadonlySet<DocumentKey> = new Set<DocumentKey>([
   'jobs',
   'job-runs',
   'network',
+  'ami-trial',
   'usage',
   'reservations',
   'replicas',

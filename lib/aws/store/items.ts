@@ -47,6 +47,13 @@ const DEPLOYMENT = {
   // A field that is missing here would be lost without an error.
 } satisfies Record<keyof Deployment, z.ZodType>;
 
+const PIN = z.object({
+  imageId: z.string(),
+  rootDeviceName: z.string(),
+  rootSizeGiB: z.number().optional(),
+  pinnedAt: time,
+});
+
 const COMMITTED = z.object({
   version: z.number().int().positive(),
   spec: z.string(),
@@ -56,11 +63,9 @@ const COMMITTED = z.object({
   // Specs stored before refreshes existed don't say when their images were pinned.
   images: z.record(
     z.string(),
-    z.object({
-      imageId: z.string(),
-      rootDeviceName: z.string(),
-      rootSizeGiB: z.number().optional(),
+    PIN.extend({
       pinnedAt: time.optional(),
+      refresh: z.object({ from: PIN, fromHash: z.string() }).optional(),
     }),
   ),
   committedAt: time,

@@ -1,10 +1,12 @@
 import { compareText } from '../../base/text/text-order.ts';
 import { configHash } from '../../spec/groups/config-hash.ts';
-import type { GroupSpec } from '../../spec/spec.ts';
+import { machineCount } from '../../spec/groups/groups.ts';
+import type { GroupSpec, PinnedImage } from '../../spec/spec.ts';
 import type { PlanInput } from '../input.ts';
 import { wasImageRefused } from '../launches/refused-image.ts';
 import type { Records, RolloutRecord } from '../records.ts';
 import type { InstanceSeen, InstanceState } from '../seen/observation.ts';
+import { type AmiTrial, trialOf } from '../trials/trial.ts';
 
 /** A declared group with the state of its rollout. */
 export interface Group {
@@ -15,33 +17,47 @@ export interface Group {
   readonly rollout: RolloutRecord;
   /** Set while the rollout of this configuration is paused. */
   readonly pause: RolloutRecord['pause'];
+  /** Set until the new AMI of a refresh has proven itself. */
+  readonly trial?: AmiTrial | undefined;
   /**
-   * The spec version for launches. In a paused or unbuildable group, lost machines come back with the last good
-   * configuration, unless its image is gone.
+   * The spec version for launches. In a group that is paused, is unbuildable or awaits a trial, lost machines come back
+   * with the last good configuration, unless its image is gone.
    */
   readonly version: number;
 }
 
 /** The declared groups, sorted by name, so that their order in the spec doesn't change the plan. */
-export function declaredGroups({
-  committed,
-  records,
-  lastGoodGroups: former,
-  unbuildable,
-}: Pick<PlanInput, 'committed' | 'records' | 'lastGoodGroups' | 'unbuildable'>): readonly Group[] {
+export function declaredGroups(
+  input: Pick<PlanInput, 'committed' | 'records' | 'lastGoodGroups' | 'unbuildable'>,
+  instances: readonly InstanceSeen[] = [],
+): readonly Group[] {
+  const { committed, records, lastGoodGroups: former, unbuildable } = input;
+  const live = instances.filter(isLive);
   return Object.entries(committed.spec.groups)
     .map(([name, spec]): Group => {
       const image = ownEntry(committed.images, name);
       const hash = image === undefined ? undefined : configHash(spec, image, name);
       const none = { group: name, good: undefined, pause: undefined, resumedAt: undefined };
       const rollout = records.rollouts.get(name) ?? none;
-      const pause = rollout.pause?.hash === hash ? rollout.pause : undefined;
-      const good = pause !== undefined || unbuildable?.has(name) ? former.get(name) : undefined;
+      const pause = rollout.pause?.hash === hash && !isFromEarlierRefresh(rollout, image) ? rollout.pause : undefined;
+      const trial = trialOf({ image, hash, rollout }, records, live);
+      const isKeptBack = pause !== undefined || unbuildable?.has(name) || awaitsTrial({ spec, trial });
+      const good = isKeptBack ? former.get(name) : undefined;
       const isGone = good !== undefined && wasImageRefused(records, name, good.image.imageId);
       const version = good === undefined || isGone ? committed.version : good.version;
-      return { name, spec, hash, rollout, pause, version };
+      return { name, spec, hash, rollout, pause, trial, version };
     })
     .sort((a, b) => compareText(a.name, b.name));
+}
+
+/** A rollback leaves its pause behind. That must not stop the next attempt with the same AMI. */
+function isFromEarlierRefresh({ pause }: RolloutRecord, image: PinnedImage | undefined): boolean {
+  return image?.refresh !== undefined && pause?.by === 'controller' && pause.at < image.pinnedAt;
+}
+
+/** True if no further machine may get the new AMI now (Safety 40). An only manager has no further one. */
+export function awaitsTrial({ spec, trial }: Pick<Group, 'spec' | 'trial'>): boolean {
+  return trial?.needsMachine === false && (spec.flavor !== 'swarm-manager' || machineCount(spec) > 1);
 }
 
 /** True if the machine has another configuration than its group declares. Without the tag it counts as up to date. */

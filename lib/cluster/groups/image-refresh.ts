@@ -1,3 +1,4 @@
+import { machineCount } from '../../spec/groups/groups.ts';
 import { refreshTime } from '../../spec/groups/update-policy.ts';
 import type { Cluster } from '../cluster.ts';
 import { wasImageRefused } from '../launches/refused-image.ts';
@@ -24,6 +25,12 @@ export function isRefusedImageDue(cluster: Cluster, group: Group): boolean {
   if (imageExpiry(cluster, group) === undefined || group.pause !== undefined) return false;
   const imageId = ownEntry(committed.images, group.name)?.imageId ?? '';
   return wasImageRefused(records, group.name, imageId) && isCheckDue(cluster, group, LIMITS.goneImageCheck);
+}
+
+/** The group that gets a new AMI first: workers before managers. An empty group can't try it, so it is last. */
+export function firstToRefresh(groups: readonly Group[]): Group | undefined {
+  const filled = groups.filter(({ spec }) => machineCount(spec) > 0);
+  return filled.find(({ spec }) => spec.flavor !== 'swarm-manager') ?? filled[0] ?? groups[0];
 }
 
 function isCheckDue({ records, now }: Cluster, { name }: Group, pause: number): boolean {

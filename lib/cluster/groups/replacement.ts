@@ -8,7 +8,7 @@ import { hasBegun } from '../operations.ts';
 import type { MachineOrder, Records } from '../records.ts';
 import type { InstanceSeen } from '../seen/observation.ts';
 import { isDrainedForRemedy } from '../starts/faults.ts';
-import { type Group, isLive, isOutdated } from './groups.ts';
+import { awaitsTrial, type Group, isLive, isOutdated } from './groups.ts';
 
 interface Facts {
   readonly records: Records;
@@ -53,13 +53,14 @@ function hasUnhealthyServices(cluster: Cluster, instance: InstanceSeen): boolean
 }
 
 /**
- * True if the machine must be replaced now. A paused rollout keeps outdated machines, and a shared fault keeps those with
- * unhealthy services. While the declared configuration is unbuildable, only repairs continue (Safety 38).
+ * True if the machine must be replaced now. A pause and a trial keep outdated machines, and a shared fault keeps those
+ * with unhealthy services. While the declared configuration is unbuildable, only repairs continue (Safety 38).
  */
 export function isReplacementDue(cluster: Cluster, machine: Member): boolean {
   const { group, instance } = machine;
   if (!hasSuccessor(cluster, group)) return false;
-  const isWanted = (isOutdated(machine) && group.pause === undefined) || isOrdered(cluster, instance.id, 'replace');
+  const mayRoll = group.pause === undefined && !awaitsTrial(group);
+  const isWanted = (isOutdated(machine) && mayRoll) || isOrdered(cluster, instance.id, 'replace');
   if (isWanted && !cluster.unbuildable?.has(group.name)) return true;
   if (hasStuckStateVolume(cluster, instance)) return true;
   return hasUnhealthyServices(cluster, instance) && keptByFault(cluster, machine) === undefined;

@@ -1,6 +1,7 @@
 import type { BalancerSeen } from './balancer-seen.ts';
 import type { LoadsSeen } from './loads-seen.ts';
 import type { ServicesSeen } from './services-seen.ts';
+import type { TrialSeen } from './trial-seen.ts';
 import type { DiskLink, VolumeUseSeen } from './volume-use-seen.ts';
 
 /** A fact that may be unknown. "Could not find out" does not mean "is gone" (Safety 7). */
@@ -34,6 +35,8 @@ export interface Observation {
   readonly probes: ReadonlyMap<string, ProbeOutcome> | undefined;
   /** How tasks reach each other, by instance id; `undefined` until this pass has asked. Not every machine answers. */
   readonly network?: ReadonlyMap<string, NetworkSeen> | undefined;
+  /** The evidence about a new AMI; `undefined` until this pass has asked. */
+  readonly trial?: TrialSeen | undefined;
   /** What services reserve; `undefined` until this pass has asked. */
   readonly loads?: Sighting<LoadsSeen> | undefined;
   /** The load balancer; `undefined` if the cluster has none. */

@@ -1,4 +1,5 @@
 import type { Store } from '../../aws/store/store.ts';
+import { declaredGroups } from '../../cluster/groups/groups.ts';
 import type { PlanInput } from '../../cluster/input.ts';
 import { committedAtVersion } from '../act/earlier-configuration.ts';
 import { requestProblem, unbuildableGroups } from '../act/machines/unbuildable.ts';
@@ -10,7 +11,9 @@ export async function readConfigurations(
   { committed, records }: Pick<PlanInput, 'committed' | 'records'>,
 ): Promise<Pick<PlanInput, 'lastGoodGroups' | 'unbuildable' | 'records'>> {
   const unbuildable = unbuildableGroups(committed, records);
-  const { lastGoodGroups, unreadable } = await lastGoodGroupsOf(store, records, unbuildable);
+  const onTrial = declaredGroups({ committed, records, lastGoodGroups: new Map() }).filter(({ trial }) => trial);
+  const others = new Set([...(unbuildable?.keys() ?? []), ...onTrial.map(({ name }) => name)]);
+  const { lastGoodGroups, unreadable } = await lastGoodGroupsOf(store, records, others);
   const buildable = [...lastGoodGroups].filter(([group, { version }]) => {
     const configured = committedAtVersion(version, group, { committed, lastGoodGroups });
     return !('ok' in configured) && requestProblem(configured, group, records) === undefined;

@@ -4,21 +4,21 @@ import { versionKey } from '../../aws/store/keys.ts';
 import type { Store } from '../../aws/store/store.ts';
 import { printableLine } from '../../base/text/printable.ts';
 import { ownEntry } from '../../cluster/groups/groups.ts';
-import type { LastGoodGroup, PlanInput } from '../../cluster/input.ts';
+import type { LastGoodGroup } from '../../cluster/input.ts';
 import type { Records } from '../../cluster/records.ts';
 import type { UnreadableRecord } from '../../cluster/unreadable.ts';
 
-/** The last good configuration of each paused or unbuildable group. Lost machines come back with it. */
+/** The last good configuration of each paused group, and of `others`. Lost machines come back with it. */
 export async function lastGoodGroupsOf(
   store: Pick<Store, 'version'>,
   { rollouts }: Pick<Records, 'rollouts'>,
-  unbuildable?: PlanInput['unbuildable'],
+  others?: ReadonlySet<string>,
 ): Promise<{
   readonly lastGoodGroups: ReadonlyMap<string, LastGoodGroup>;
   readonly unreadable: readonly UnreadableRecord[];
 }> {
   const unreadable: UnreadableRecord[] = [];
-  const paused = [...rollouts.values()].filter(({ group, pause }) => pause !== undefined || unbuildable?.has(group));
+  const paused = [...rollouts.values()].filter(({ group, pause }) => pause !== undefined || others?.has(group));
   const groups = await Promise.all(
     paused.map(async ({ group, good }): Promise<[string, LastGoodGroup][]> => {
       if (good === undefined) return [];

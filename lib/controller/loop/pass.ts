@@ -6,6 +6,7 @@ import type { Records } from '../../cluster/records.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { LoadsSeen } from '../../cluster/seen/loads-seen.ts';
 import type { NetworkSeen, Observation, Sighting } from '../../cluster/seen/observation.ts';
+import type { TrialQuestion, TrialSeen } from '../../cluster/seen/trial-seen.ts';
 import { IF_UNREADABLE, type UnreadableRecord } from '../../cluster/unreadable.ts';
 import type { CommittedSpec, IngressDeployment } from '../../spec/spec.ts';
 import type { MachineQuestions } from '../observe/addresses.ts';
@@ -33,6 +34,8 @@ export interface PassDependencies extends MachineQuestions {
     instanceIds: readonly string[],
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, NetworkSeen>>;
+  /** Asks for the evidence about a new AMI. @default it asks no machine, so no AMI proves itself */
+  askAboutTrial?(via: string, question: TrialQuestion, signal: AbortSignal): Promise<TrialSeen>;
   /** Asks a manager what services reserve, and EC2 what such machines have. @default it asks neither */
   askAboutLoads?(via: string, instanceTypes: readonly string[], signal: AbortSignal): Promise<Sighting<LoadsSeen>>;
   /** Reads the load balancer. Its failure must not keep the controller from repairs. @default there is none */

@@ -15,6 +15,7 @@ interface Planned {
 
 const ADDRESSES = 'listing the addresses';
 const NETWORK = 'checking the overlay networks';
+const TRIAL = 'trying the new AMI';
 const LOADS = 'listing the reservations';
 
 /** Asks machines for their own reports. */
@@ -43,13 +44,13 @@ export function probeOf({ deps, side }: Pass, { cluster, plan }: Planned, unansw
 }
 
 /**
- * The next question that no repair needs: about the load balancer, how tasks reach each other, or what services reserve.
+ * The next question that no repair needs: about the load balancer, networks, a new AMI, or reservations.
  * @param asked the questions of this pass so far, which it adds to
  */
 export function sideQuestionOf(pass: Pass, { cluster, plan }: Planned, asked: Set<string>): Question | undefined {
   const { deps, side } = pass;
   const { swarm, observation, committed } = cluster;
-  const { askAboutNetwork: instanceIds = [], askAboutLoads: types = [] } = plan;
+  const { askAboutNetwork: instanceIds = [], askAboutLoads: types = [], askAboutTrial: question } = plan;
   const takes = (work: string) => !asked.has(work) && !side.mustWait(work, cluster, plan) && asked.add(work);
   const { ingress } = committed.deployment;
   if (observation.balancer === NOT_READ && takes(BALANCER)) {
@@ -65,6 +66,11 @@ export function sideQuestionOf(pass: Pass, { cluster, plan }: Planned, asked: Se
       const network = await side.timed(NETWORK, () => deps.askAboutNetwork?.(swarm.via, instanceIds, signal), signal);
       return { network: network ?? new Map() };
     };
+  }
+  if (question !== undefined && takes(TRIAL)) {
+    return async (signal) => ({
+      trial: await side.timed(TRIAL, () => deps.askAboutTrial?.(swarm.via, question, signal), signal),
+    });
   }
   if (deps.askAboutLoads === undefined || types.length === 0 || !takes(LOADS)) return undefined;
   return async (signal) => {

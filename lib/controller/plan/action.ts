@@ -18,6 +18,9 @@ import type {
 import type { BalancerTarget, RouteSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { VolumeMark } from '../../cluster/seen/observation.ts';
 import type { StartRepair } from '../../cluster/starts/records.ts';
+import type { TrialQuestion } from '../../cluster/seen/trial-seen.ts';
+import type { TrialRecord } from '../../cluster/trials/records.ts';
+import type { PinnedImage } from '../../spec/spec.ts';
 import type { DiskAction } from './disks/actions.ts';
 import type { PrepareOutage } from './rollout/actions.ts';
 
@@ -142,7 +145,15 @@ export type Action = {
   | { readonly kind: 'settleRollout'; readonly record: RolloutRecord }
   | { readonly kind: 'pauseRollout'; readonly record: RolloutRecord }
   /** Commits the group's configuration of an earlier spec version again, because the newest one failed. */
-  | { readonly kind: 'rollBack'; readonly group: string; readonly toVersion: number; readonly record: RolloutRecord }
+  | {
+      readonly kind: 'rollBack';
+      readonly group: string;
+      readonly toVersion: number;
+      /** @default that of this version */
+      readonly image?: PinnedImage;
+      readonly record: RolloutRecord;
+    }
+  | { readonly kind: 'recordTrial'; readonly group: string; readonly trial: TrialRecord }
   | PrepareOutage
   | { readonly kind: 'recordOutage'; readonly outage: Outage }
   | { readonly kind: 'closeOutage' }
@@ -300,6 +311,8 @@ export interface Plan {
   readonly isPressing?: boolean | undefined;
   /** Instances to ask how their tasks reach each other, before the pass acts. @default none */
   readonly askAboutNetwork?: readonly string[] | undefined;
+  /** What the pass asks for the trial of a new AMI, before it plans again. @default nothing */
+  readonly askAboutTrial?: TrialQuestion | undefined;
   /** Instance types: the pass asks what they have and what services reserve, and plans again. @default none */
   readonly askAboutLoads?: readonly string[] | undefined;
   /** `undefined`: the plan chooses no size. */

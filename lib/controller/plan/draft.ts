@@ -4,6 +4,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { HeldRule } from '../../cluster/held-rules.ts';
 import type { LoadsNoted, Wait } from '../../cluster/input.ts';
 import { LIMITS } from '../../cluster/limits.ts';
+import type { TrialQuestion } from '../../cluster/seen/trial-seen.ts';
 import type { SkippableWork } from '../../cluster/unreadable.ts';
 import type { Action, Held, Plan } from './action.ts';
 import { dueActions } from './failing-actions.ts';
@@ -45,6 +46,7 @@ export class Draft {
   #isPressing = false;
   readonly #ask = new Set<string>();
   #askAboutNetwork: readonly string[] = [];
+  #askAboutTrial: TrialQuestion | undefined;
   #askAboutLoads: readonly string[] = [];
   #loads: LoadsNoted | undefined;
 
@@ -123,6 +125,10 @@ export class Draft {
     this.#askAboutNetwork = instanceIds;
   }
 
+  askAboutTrial(question: TrialQuestion): void {
+    this.#askAboutTrial = question;
+  }
+
   /** Has the pass ask what the services reserve and what such machines have, and plan again. */
   askAboutLoads(instanceTypes: readonly string[]): void {
     this.#askAboutLoads = instanceTypes;
@@ -178,6 +184,7 @@ export class Draft {
       askCanWait: this.#hurry,
       ...(this.#isPressing && { isPressing: true }),
       ...(this.#askAboutLoads.length > 0 && { askAboutLoads: this.#askAboutLoads }),
+      ...(this.#askAboutTrial && { askAboutTrial: this.#askAboutTrial }),
       ...(this.#loads && { loads: this.#loads }),
       ...(this.#askAboutNetwork.length > 0 && { askAboutNetwork: this.#askAboutNetwork }),
     };

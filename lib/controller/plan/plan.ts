@@ -37,6 +37,8 @@ import { replaceBrokenOnlyManager } from './rollout/only-manager.ts';
 import { planRolloutOutcomes } from './rollout/outcome.ts';
 import { refreshOldImages, replaceGoneImages } from './rollout/refresh-images.ts';
 import { rollSizedGroups } from './rollout/sized-groups.ts';
+import { planTrials } from './rollout/trial.ts';
+import { oneMachineOnTrial } from './rollout/trial-launches.ts';
 import { planWayBack } from './rollout/way-back.ts';
 import { HOLDINGS_LISTED, type PlanScope, scopeOf, sideWorkHeld, withinScope } from './scope.ts';
 import { rebalance } from './services/rebalance.ts';
@@ -119,7 +121,7 @@ function planAll(cluster: Cluster, draft: Draft): Plan {
   draft.side('addresses', () => planAddresses(cluster, draft));
   // After all others, so that no repair waits for it.
   if (!isRecovering) draft.side('backups', () => planExpiry(cluster, draft));
-  const drafted = draft.plan();
+  const drafted = draft.side('new AMIs', () => oneMachineOnTrial(cluster, draft.plan())) ?? draft.plan();
   const gated = draft.side('rollouts', () => ROLLOUT_GATES.reduce((decided, gate) => gate(cluster, decided), drafted));
   // After all gates that add actions, waits or questions, so that none of these concerns what must stay untouched.
   const allowed = withinScope(draft.scope, withoutOutages(cluster, gated ?? drafted));
@@ -203,6 +205,7 @@ function planWithQuorum(cluster: ClusterWithQuorum, draft: Draft): void {
   planConfirmations(cluster, draft);
   planReturnedStateVolumes(cluster, draft);
   draft.side('rollouts', () => {
+    draft.side('new AMIs', () => planTrials(cluster, draft));
     planRolloutOutcomes(cluster, draft);
 
     // These two terminate a machine only if no step before them does. The removal is first, because no replacement of a

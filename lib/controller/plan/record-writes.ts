@@ -76,6 +76,10 @@ const WRITES = {
   settleRollout: ({ record }) => put('rollouts', record, `recorded version ${record.good?.version ?? 'none'} as good`),
   pauseRollout: ({ record }) =>
     put('rollouts', record, `paused the rollout to configuration ${record.pause?.hash ?? 'unknown'}`),
+  recordTrial: ({ group, trial }, { records, now }) => {
+    const problem = trial.failure && `the newer ${trial.imageId} has failed, because ${trial.failure.why}`;
+    return put('imageChecks', { group, at: now, ...records.imageChecks?.get(group), trial, problem }, '');
+  },
   recordOutage: ({ outage }) => put('outage', outage, 'recorded the state of the new machine'),
   closeOutage: () => remove('outage', undefined, 'the replacement is over'),
   orderReplacement: ({ order }) => put('orders', order, 'recorded the order'),

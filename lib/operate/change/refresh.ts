@@ -1,4 +1,5 @@
 import { type AmiSeen, newestImage, seeImages } from '../../aws/ec2/images.ts';
+import { refreshedPin } from '../../aws/ec2/pin-images.ts';
 import { age } from '../../base/text/words.ts';
 import type { Group } from '../../cluster/groups/groups.ts';
 import { canReplaceMachines } from '../../controller/plan/disruption-budget.ts';
@@ -43,7 +44,8 @@ export async function proposeRefresh(
   const pins = chosen.map(async (group): Promise<[string, PinnedImage]> => {
     const newest = await newestImage(group.name, group.spec, aws, clock.now());
     const pinned = committed.images[group.name];
-    return [group.name, pinned?.imageId === newest.imageId ? pinned : newest];
+    if (pinned === undefined || pinned.imageId === newest.imageId) return [group.name, pinned ?? newest];
+    return [group.name, await refreshedPin({ ...group, pinned, goodHash: group.rollout.good?.hash }, newest, aws)];
   });
   const images = { ...committed.images, ...Object.fromEntries(await Promise.all(pins)) };
   return {

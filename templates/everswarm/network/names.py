@@ -2,19 +2,17 @@
 
 import base64
 import collections
-import ctypes
 import json
 import socket
 import struct
-import sys
 import zlib
 
 from everswarm.engine import read_engine
+from everswarm.network.namespaces import socket_in
 
 # Docker's DNS server answers with at most 512 bytes, which hold fewer than 30 addresses.
 MOST_TASKS = 20
 MOST_NETWORKS = 100
-CLONE_NEWNET = 0x40000000
 
 
 def choose_lookups():
@@ -58,19 +56,6 @@ def networks_here():
     running = {"status": ["running"], "label": ["com.docker.swarm.task.id"]}
     return {network["NetworkID"]: container["Id"] for container in read_engine("/containers/json", 5, filters=running)
             for network in (container["NetworkSettings"].get("Networks") or {}).values()}
-
-
-def socket_in(namespace):
-    """Returns a UDP socket of another network namespace. The socket stays there, this process doesn't."""
-    libc = ctypes.CDLL(None, use_errno=True)
-    with open("/proc/self/ns/net", "rb") as own, open(namespace, "rb") as other:
-        if libc.setns(other.fileno(), CLONE_NEWNET) != 0:
-            raise OSError(ctypes.get_errno(), "setns")
-        try:
-            return socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-        finally:
-            if libc.setns(own.fileno(), CLONE_NEWNET) != 0:
-                sys.exit("this process can't return to its network namespace")
 
 
 def query(name):

@@ -22,6 +22,7 @@ import { observeNetwork } from '../../../lib/controller/observe/network.ts';
 import { probeMachines } from '../../../lib/controller/observe/probe.ts';
 import { listServices } from '../../../lib/controller/observe/services.ts';
 import { tryStarts } from '../../../lib/controller/observe/start-trial.ts';
+import { observeTrial } from '../../../lib/controller/observe/trial.ts';
 
 interface ControllerParts {
   readonly clock: Clock;
@@ -72,6 +73,7 @@ export function assembleReconciler(parts: ControllerParts, owner: string) {
     probe: (instanceIds) => probeMachines({ runner, instanceIds }),
     listAddresses: (instanceIds, signal) => observeAddresses(runner, instanceIds, signal),
     askAboutNetwork: (via, instanceIds, signal) => observeNetwork({ runner, via, instanceIds, signal }),
+    askAboutTrial: (via, question, signal) => observeTrial({ runner, via, ...question, signal }),
     askAboutLoads: (via, types, signal) => loads.read(via, types, signal),
     observeBalancer: (ingress, look) => access.observe(ingress, look),
     perform: (action, context) =>

@@ -78,6 +78,8 @@ const DEPENDENCIES: {
     'the list of addresses takes 10 s': { begin: ({ troubles }) => troubles.delays.set('addresses', 10_000) },
   },
   askAboutNetwork: { 'the check of the networks throws': throwing('askAboutNetwork') },
+  // It is asked only during a refresh. `../amis/stories.long.test.ts` breaks it.
+  askAboutTrial: {},
   askAboutLoads: {
     'the reader of reservations throws': throwing('askAboutLoads'),
     'the list of reservations takes 10 s': lasting('loads-slow'),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { terminate } from '../../../lab/region/ec2/lifecycle.ts';
 import { TAG } from '../../../lib/base/names.ts';
 import type { ActionKind } from '../../../lib/controller/plan/action.ts';
+import { publishAll, refreshByHand } from '../amis/new-amis.ts';
 import { withGroup } from '../changes.ts';
 import { AFTER_FAILED_BOOT, AFTER_SILENCE, BY_ORDER } from '../outages/stories.ts';
 import { HOME_IDS, specOf, withWorkers } from '../spec.ts';
@@ -108,6 +109,7 @@ export const OCCASIONS: Readonly<Record<ActionKind, Occasion | string>> = {
     void STRIKES['images-withdrawn'](world);
     cut(world, worker(world));
   }),
+  recordTrial: when((world) => refreshByHand(world, publishAll(world)), protectEveryMachine),
   recordDisk: NEW_DISK,
   reserveVolumes: NEW_DISK,
   allowDisk: NEW_DISK,

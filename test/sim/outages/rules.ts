@@ -68,10 +68,19 @@ export class OutageRules {
     return (this.#accepted.size > 0 || outage === 'window') && isLate && !this.#confirmed.has(id);
   }
 
-  #ends({ id }: Instance): void {
+  /** A consent also covers the way back from a new AMI, for half an hour. */
+  #returnsFromNewAmi(machine: Instance, time: number): boolean {
+    const { truth } = this.#parts;
+    const former = truth.instances().filter((one) => isManager(one) && one.imageId !== machine.imageId);
+    const isRecent = time - machine.launchedAt < PREPARED_FOR;
+    return isRecent && truth.isOutdated(machine) && former.some(({ id }) => this.#accepted.has(id));
+  }
+
+  #ends(machine: Instance): void {
+    const { id } = machine;
     const { inside, now, report } = this.#parts;
     const time = inside.ec2.context.clock.now();
-    if (now() >= (this.#accepted.get(id) ?? 0) && !this.#isInWindow(time)) {
+    if (now() >= (this.#accepted.get(id) ?? 0) && !this.#isInWindow(time) && !this.#returnsFromNewAmi(machine, time)) {
       report('outage-needs-consent', `the controller ends ${id}, the only manager, at ${new Date(time).toUTCString()}`);
     }
     const volumes = [...inside.ec2.volumes].filter(

@@ -13,7 +13,8 @@ export function crash(world: World, leader: Participant, task: TaskRecord, { cra
     const { failedAt = [] } = service;
     // Only one replica counts, and that can't fail again so soon.
     const isOther = now - (failedAt[0] ?? -Infinity) <= crashesAfter + world.timings.reschedule[0];
-    const noted = isOther ? before : note(before, task, { failedAt: [now, ...failedAt].slice(0, 3) });
+    const crashes = [{ nodeId: task.nodeId, at: now }, ...(service.crashes ?? [])].slice(0, 5);
+    const noted = note(before, task, { crashes, failedAt: isOther ? failedAt : [now, ...failedAt].slice(0, 3) });
     return { ...noted, tasks: without(noted.tasks, task.id) };
   });
 }
@@ -43,7 +44,7 @@ export function avoids({ rejectedAt }: ServiceRecord, nodeId: string, now: numbe
 export function note(
   state: SwarmState,
   { serviceId }: TaskRecord,
-  facts: Pick<ServiceRecord, 'failedAt' | 'lostAt' | 'rejectedAt'>,
+  facts: Pick<ServiceRecord, 'crashes' | 'failedAt' | 'lostAt' | 'rejectedAt'>,
 ): SwarmState {
   const changedAt = state.services.get(serviceId)?.changedAt;
   return changedAt === undefined ? state : changeService(state, serviceId, { ...facts, changedAt });

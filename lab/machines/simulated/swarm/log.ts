@@ -123,6 +123,8 @@ export interface ServiceRecord extends NamedRecord {
   readonly order?: 'stop-first' | undefined;
   /** If it has volumes: the nodes on which it had a container. @default none */
   readonly ranOn?: readonly string[] | undefined;
+  /** Its last five tasks that have crashed, the newest first. @default none */
+  readonly crashes?: readonly { readonly nodeId: string; readonly at: number }[] | undefined;
   /** Milliseconds after which each of its containers exits with 1. @default they keep running */
   readonly crashesAfter?: number | undefined;
   /** When one of its replicas failed the last three times, the newest first. @default never */

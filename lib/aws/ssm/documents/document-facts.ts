@@ -249,6 +249,20 @@ const FACTS: Readonly<Record<DocumentKey, DocumentFacts>> = {
     deliverySeconds: 5,
     waitSeconds: 15,
   },
+  'ami-trial': {
+    description: 'Reports whether a machine with a new AMI works',
+    parameters: {
+      step: { description: 'List where tasks run, or try the overlay networks', allowedPattern: '^(places|reach)$' },
+      candidate: {
+        description: 'The node on trial, and the age of its machine in seconds',
+        allowedPattern: '^([0-9a-z]{1,64}:[0-9]{1,10})?$',
+        default: '',
+      },
+    },
+    executionSeconds: 20,
+    deliverySeconds: 5,
+    waitSeconds: 10,
+  },
   'engine-restart': {
     description: 'Restarts the Docker Engine',
     parameters: effect,

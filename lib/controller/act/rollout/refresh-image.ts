@@ -1,10 +1,12 @@
 import { ImageError, newestImage, seeImages } from '../../../aws/ec2/images.ts';
+import { refreshedPin } from '../../../aws/ec2/pin-images.ts';
 import { errorCode, errorMessage, isAwsError, isUnavailable } from '../../../aws/errors.ts';
 import { LOCAL_DATA_RULE } from '../../../cluster/disks/local-data.ts';
 import { ownEntry } from '../../../cluster/groups/groups.ts';
 import type { RefreshHold } from '../../../cluster/groups/refresh-delays.ts';
 import type { ImageCheck } from '../../../cluster/records.ts';
 import { SWARM_EVENT } from '../../../cluster/swarm-events.ts';
+import { failedTrials, nextTrialAt } from '../../../cluster/trials/trial.ts';
 import { configHash } from '../../../spec/groups/config-hash.ts';
 import type { PinnedImage } from '../../../spec/spec.ts';
 import type { ActionOf } from '../../plan/action.ts';
@@ -31,6 +33,7 @@ export async function refreshImage(action: ActionOf<'refreshImage'>, context: Ac
       at: clock.now(),
       problem: undefined,
       refreshedTo: before?.refreshedTo,
+      ...(before?.trial && { trial: before.trial }),
       ...result,
     });
   let newest: PinnedImage;
@@ -41,6 +44,10 @@ export async function refreshImage(action: ActionOf<'refreshImage'>, context: Ac
       return done(`EC2 still offers ${pinned.imageId}, so it stays`);
     }
     newest = await newestImage(name, group, context, clock.now());
+    if (!action.onlyIfGone && newest.imageId !== pinned.imageId) {
+      const goodHash = records.rollouts.get(name)?.good?.hash;
+      newest = await refreshedPin({ spec: group, pinned, goodHash }, newest, context);
+    }
   } catch (error) {
     const cause = error instanceof ImageError && error.cause !== undefined ? error.cause : error;
     if (isUnavailable(cause)) return failed(errorCode(cause), errorMessage(cause), 'soon');
@@ -53,8 +60,8 @@ export async function refreshImage(action: ActionOf<'refreshImage'>, context: Ac
     return done(`${pinned.imageId} is still the newest image`);
   }
   const hash = configHash(group, newest, name);
-  if (hash === before?.refreshedTo && !action.onlyIfGone) {
-    const problem = `the newest image, ${newest.imageId}, was rolled back; the controller waits for another one`;
+  const problem = action.onlyIfGone ? undefined : whyNotAgain({ ...newest, hash }, before, context);
+  if (problem !== undefined) {
     await note({ problem });
     return done(problem);
   }
@@ -70,6 +77,25 @@ export async function refreshImage(action: ActionOf<'refreshImage'>, context: Ac
   // There is no way back to an image that is gone.
   if (outcome.ok) await note({ refreshedTo: action.onlyIfGone ? undefined : hash });
   return outcome;
+}
+
+/** Why an image that has failed gets no further attempt now; `undefined`: it gets one, or has not failed. */
+function whyNotAgain(
+  { imageId, hash }: { readonly imageId: string; readonly hash: string },
+  before: ImageCheck | undefined,
+  { records, clock }: ActContext,
+): string | undefined {
+  const rolledBack = `the newest image, ${imageId}, was rolled back`;
+  const waits = 'the controller waits for another one';
+  const trials = failedTrials(records, imageId);
+  const recent = trials.find((trial) => clock.now() < nextTrialAt(trial));
+  if (recent !== undefined) {
+    const at = nextTrialAt(recent);
+    const again = Number.isFinite(at) ? `, or tries it again after ${new Date(at).toISOString().slice(0, 10)}` : '';
+    return `${rolledBack}, because ${recent.failure?.why}; ${waits}${again}`;
+  }
+  const isDueAgain = trials.some((trial) => trial.hash === hash);
+  return hash === before?.refreshedTo && !isDueAgain ? `${rolledBack}; ${waits}` : undefined;
 }
 
 async function tell(

@@ -16,7 +16,7 @@ export async function rollBack(action: ActionOf<'rollBack'>, context: ActContext
   const { group, toVersion } = action;
   const former = await store.version(toVersion);
   const spec = ownEntry(former?.spec.groups ?? {}, group);
-  const image = ownEntry(former?.images ?? {}, group);
+  const image = action.image ?? ownEntry(former?.images ?? {}, group);
   const newest = ownEntry(committed.spec.groups, group);
   if (spec === undefined || image === undefined || newest === undefined) {
     const where = newest === undefined ? `version ${committed.version}, the newest,` : `version ${toVersion}`;
@@ -30,7 +30,7 @@ export async function rollBack(action: ActionOf<'rollBack'>, context: ActContext
     if (!(error instanceof SpecError)) throw error;
     return failed(error.code, error.message, 'backoff');
   }
-  const what = `rolls group "${group}" back to version ${toVersion}`;
+  const what = `rolls group "${group}" back to ${action.image?.imageId ?? `version ${toVersion}`}`;
   const outcome = await commitChange(merged, { name: action.kind, group, reason: action.reason, what }, context);
   if (outcome.ok) await store.putRollout(lease, action.record);
   return outcome;

@@ -2,6 +2,7 @@ import type { ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
 import { isOrdered } from '../../../cluster/groups/replacement.ts';
 import { isDrainedForRemedy, restartingHealth } from '../../../cluster/starts/faults.ts';
+import { isDonor } from '../../../cluster/trials/trial.ts';
 import type { Draft } from '../draft.ts';
 import { staysDrained } from './managers-without-workloads.ts';
 
@@ -9,10 +10,11 @@ import { staysDrained } from './managers-without-workloads.ts';
 export function endDrains(cluster: ClusterWithQuorum, draft: Draft): void {
   const { swarm } = cluster;
   for (const machine of cluster.machines) {
-    const { instance } = machine;
+    const { instance, group } = machine;
     if (isBeingRemoved(cluster, instance) || isOrdered(cluster, instance.id, 'drain')) continue;
     if (staysDrained(cluster, machine)) continue;
     if (isDrainedForRemedy(cluster, instance.id) || restartingHealth(cluster, instance) !== undefined) continue;
+    if (group.pause === undefined && isDonor(group.trial, instance.id, cluster.now)) continue;
     for (const node of cluster.nodesOf(machine)) {
       if (!node.drainedByUs || node.availability === 'active' || node.state !== 'ready') continue;
       const reason = `the controller drained ${instance.id}, which now stays`;

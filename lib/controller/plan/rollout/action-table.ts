@@ -29,6 +29,7 @@ export const ROLLOUT_ACTIONS = {
     subjects: ({ group }) => [group],
     names: () => [],
   },
+  recordTrial: { words: 'record the trial of its new AMI', effect: 'note', subjects: ({ group }) => [group] },
   prepareOutage: {
     words: 'check the launch and take a snapshot',
     effect: 'change',

@@ -67,6 +67,9 @@ function rollOnlyManager(cluster: ClusterWithQuorum, draft: Draft, machine: Mach
     draft.wait('the replacement of other machines', nameOf(machine));
     return false;
   }
+  // The trial of a new AMI must know what works now.
+  const { trial, pause } = machine.group;
+  if (trial !== undefined && pause === undefined && trial.record?.baseline === undefined) return false;
   if (!prepareOutage(cluster, draft, machine)) return !draft.isHeld('outage-checks');
   if (hasStarted) replace(cluster, draft, machine);
   else begin(cluster, draft, machine);

@@ -25,7 +25,8 @@ export function planRolloutOutcomes(cluster: ClusterWithQuorum, draft: Draft): v
     if (holdUnbuildable(cluster, draft, group)) continue;
     if (hash === undefined || pause !== undefined) continue;
     const members = cluster.machines.filter((machine) => machine.group === group);
-    if (rollout.good?.hash !== hash && isDone(cluster, group, members)) {
+    if (returnFromTrial(cluster, draft, group)) continue;
+    if (rollout.good?.hash !== hash && group.trial === undefined && isDone(cluster, group, members)) {
       const good = { version: cluster.committed.version, hash };
       const reason = `all ${members.length} machines of ${name} have the configuration ${hash} and are healthy`;
       const record = { group: name, good, pause: undefined, resumedAt: undefined };
@@ -38,6 +39,17 @@ export function planRolloutOutcomes(cluster: ClusterWithQuorum, draft: Draft): v
     const failure = isUnderWay || members.some(isOutdated) ? failureOf(cluster, group) : undefined;
     if (failure !== undefined) planFailure(cluster, draft, { group, hash, failure });
   }
+}
+
+/** Takes back only the AMI, because a person may have changed more meanwhile. @returns true if its trial has failed */
+function returnFromTrial({ now, committed }: Cluster, draft: Draft, { name, rollout, trial }: Group): boolean {
+  const why = trial?.record?.failure?.why;
+  if (trial === undefined || why === undefined) return false;
+  const { hash, imageId } = trial.subject;
+  const reason = `the new AMI ${imageId} has failed, because ${why}`;
+  const record = { ...rollout, pause: { hash, by: 'controller', reason, at: now }, resumedAt: undefined };
+  draft.act({ kind: 'rollBack', group: name, toVersion: committed.version, image: trial.formerImage, record, reason });
+  return true;
 }
 
 function isDone(cluster: Cluster, { spec }: Group, members: readonly Machine[]): boolean {

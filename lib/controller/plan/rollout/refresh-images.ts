@@ -1,7 +1,7 @@
 import type { Cluster, ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import { localDataOf } from '../../../cluster/disks/local-data.ts';
 import type { Group } from '../../../cluster/groups/groups.ts';
-import { isRefreshDue, isRefusedImageDue } from '../../../cluster/groups/image-refresh.ts';
+import { firstToRefresh, isRefreshDue, isRefusedImageDue } from '../../../cluster/groups/image-refresh.ts';
 import { countInService } from '../../../cluster/groups/in-service.ts';
 import { isOnlyManager } from '../../../cluster/groups/only-manager.ts';
 import { awaitsWindow, refreshRefusal, wasRefreshHeld } from '../../../cluster/groups/refresh-delays.ts';
@@ -16,7 +16,7 @@ import type { Draft } from '../draft.ts';
 export function refreshOldImages(cluster: ClusterWithQuorum, draft: Draft): void {
   const { groups } = cluster;
   const due = groups.filter((group) => canReplaceMachines(group) && isLookDue(cluster, group));
-  const next = due.find(({ spec }) => spec.flavor !== 'swarm-manager') ?? due[0];
+  const next = firstToRefresh(due);
   if (next === undefined || !draft.isIdle || !allVotersWork(cluster)) return;
   if (!groups.every((group) => isAtRest(cluster, group, next))) return;
   const reason = `the image of ${next.name} was pinned more than ${next.spec.update.refresh} ago`;

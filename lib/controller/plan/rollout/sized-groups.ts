@@ -46,7 +46,7 @@ function roll(cluster: ClusterWithQuorum, draft: Draft, { group, size, live, sta
   const proven = staying.filter((machine) => isHealthy(machine) && hasProven(cluster, machine));
   const whole = allowance(group.spec.update, size);
   const isKnown = group.rollout.good?.hash === group.hash || proven.some((machine) => !isOutdated(machine));
-  const { surge, unavailable } = isKnown ? whole : oneOf(whole);
+  const { surge, unavailable } = isKnown && group.trial === undefined ? whole : oneOf(whole);
   const spare = proven.length - (size - unavailable);
   // An unhealthy machine whose replacement is urgent can go as soon as enough others are healthy, or a new one has taken
   // its place.

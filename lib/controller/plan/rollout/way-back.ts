@@ -3,7 +3,15 @@ import { type Cluster, hasQuorum } from '../../../cluster/cluster.ts';
 import { type Group, logicalIdsOf, slotOfLogicalId } from '../../../cluster/groups/groups.ts';
 import { hasProven } from '../../../cluster/groups/healthy-seconds.ts';
 import type { Manager } from '../../../cluster/groups/managers.ts';
-import { consentFor, isOnlyManager, nextHash, type Outage, openOutage } from '../../../cluster/groups/only-manager.ts';
+import {
+  changesProcessor,
+  checksEnd,
+  consentFor,
+  isOnlyManager,
+  nextHash,
+  type Outage,
+  openOutage,
+} from '../../../cluster/groups/only-manager.ts';
 import { isReplacementDue } from '../../../cluster/groups/replacement.ts';
 import { answerOf, NEVER_BOOTED } from '../../../cluster/health/health.ts';
 import { launchOutcome } from '../../../cluster/launches/launches.ts';
@@ -78,11 +86,33 @@ function settle(cluster: Cluster, draft: Draft, machine: Machine): void {
   }
   if (outage === undefined) return;
   const isOld = instance.id === outage.instanceId;
+  // The consent covers the way back from a failed trial, but not hours later (Safety 2).
+  const isCovered = !isOld && instance.configHash === outage.hash && cluster.now < checksEnd(outage);
+  if (isCovered && orderFormerAmi(cluster, draft, machine)) return;
+  const isOnTrial = isCovered && group.trial !== undefined;
   const isOver = isOld
     ? !isReplacementDue(cluster, machine) || consentFor(cluster, machine) === undefined
-    : hasProven(cluster, machine);
+    : hasProven(cluster, machine) && !isOnTrial;
   if (isOver) draft.act({ kind: 'closeOutage', reason: `${instance.id} is healthy and stays` });
   else if (outage.failing !== undefined) note(draft, { ...outage, failing: undefined }, `${instance.id} is healthy`);
+}
+
+/**
+ * Orders the replacement of a machine whose AMI has failed its trial. It runs services, so it gets the checks, the
+ * snapshot and the drain of any other order.
+ * @returns true if it is such a machine
+ */
+function orderFormerAmi(cluster: Cluster, draft: Draft, machine: Machine): boolean {
+  const { group, instance } = machine;
+  const trial = cluster.records.imageChecks?.get(group.name)?.trial;
+  if (trial?.failure === undefined || trial.hash !== instance.configHash) return false;
+  const outageFor = nextHash(cluster, group);
+  if (outageFor === undefined || outageFor === trial.hash || changesProcessor(cluster, machine)) return false;
+  if (cluster.records.orders?.get(instance.id)?.outageFor === outageFor) return true;
+  const reason = `its AMI has failed: ${trial.failure.why}`;
+  const order = { instanceId: instance.id, what: 'replace', by: 'the controller', reason, at: cluster.now } as const;
+  draft.act({ kind: 'orderReplacement', order: { ...order, outageFor }, reason });
+  return true;
 }
 
 function failedMachine(cluster: Cluster, draft: Draft, { machine, health }: Manager): Failure | undefined {

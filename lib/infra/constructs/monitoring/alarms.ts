@@ -96,7 +96,8 @@ const FIRST_STEPS: Readonly<Record<AlarmKey, string>> = {
   'reconciler-silent': 'Run `everswarm reconcile`. If nothing happens, deploy the stack again.',
   'launches-parked':
     '`everswarm events` shows why EC2 refused them, such as a quota. Fix that, then run `everswarm reconcile`.',
-  'rollout-failed': '`everswarm rollout status` shows why. `everswarm rollout undo` brings the last good version back.',
+  'rollout-failed':
+    '`everswarm events` shows why. After a pause, `everswarm rollout undo` brings the last good version back.',
   'spec-refused': "The stack's events list every mistake. Correct them and deploy again.",
   'credentials-old': '`everswarm doctor` shows which. Check whether the controller is paused: `everswarm status`.',
   'backups-old': '`everswarm doctor` shows which. Check their policy with `aws dlm get-lifecycle-policies`.',

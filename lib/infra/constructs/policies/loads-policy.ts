@@ -26,6 +26,7 @@ export function allowLoads(scope: Construct, controller: iam.IRole, spec: Cluste
         'scale',
         'jobs',
         'job-runs',
+        'ami-trial',
       ]),
       new iam.PolicyStatement({
         sid: 'ReadTypes',

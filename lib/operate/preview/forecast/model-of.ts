@@ -21,7 +21,7 @@ export function modelOf(cluster: Cluster, before: CommittedSpec = cluster.commit
   const deployment = { ...committed.deployment, volumes: { ...committed.deployment.volumes, ...ids } };
   const model: ClusterModel = {
     cluster: {
-      committed: built.length === 0 ? committed : { ...committed, deployment },
+      committed: withoutTrials(built.length === 0 ? committed : { ...committed, deployment }),
       instances: observation.instances.map((one) => (one.state === 'unknown' ? { ...one, state: 'running' } : one)),
       interfaces: [...observation.interfaces, ...built.map(({ networkInterface }) => networkInterface)],
       volumes: [...observation.volumes.filter(({ disk }) => disk === undefined), ...built.map(({ volume }) => volume)],
@@ -103,4 +103,10 @@ function historyOf({ committed, lastGoodGroups: former }: Cluster): Map<number, 
     history.set(version, { ...known, spec: { ...known.spec, groups }, images: { ...known.images, [name]: image } });
   }
   return history;
+}
+
+/** In the model everything succeeds, so a new AMI has nothing to prove. */
+function withoutTrials(committed: CommittedSpec): CommittedSpec {
+  const pins = Object.entries(committed.images).map(([name, { refresh: _, ...pin }]) => [name, pin] as const);
+  return { ...committed, images: Object.fromEntries(pins) };
 }

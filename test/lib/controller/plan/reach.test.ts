@@ -21,6 +21,8 @@ describe('the clusters that the properties draw', () => {
     const others = [...keysOf(DISK_ACTIONS), 'expireSnapshots', 'prepareOutage', 'recordOutage', 'closeOutage'];
     // `repair/starts.test.ts` has these.
     others.push('recordStartRepair', 'forgetStartRepair');
+    // `test/sim/amis` has this one.
+    others.push('recordTrial');
     const all = keysOf(ACTIONS).filter((kind) => !others.includes(kind));
     assert.deepEqual([...kindsIn(anyCluster, 4_000)].sort(), all.sort());
   });

@@ -32,7 +32,9 @@ describe('everswarm refresh', () => {
       ],
     );
     const { images } = await commitProposal(world.operator, proposal);
-    assert.deepEqual(images['workers'], { imageId: NEWER, rootDeviceName: '/dev/xvda', pinnedAt: now });
+    const { refresh, ...pin } = images['workers'] ?? assert.fail();
+    assert.deepEqual(pin, { imageId: NEWER, rootDeviceName: '/dev/xvda', pinnedAt: now });
+    assert.equal(refresh?.from.imageId, 'ami-1', 'it is on trial');
   });
 
   it('proposes it for one group, and changes nothing if that has it already', async () => {

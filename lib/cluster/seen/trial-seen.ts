@@ -1,0 +1,34 @@
+import type { ListedService } from './service-list.ts';
+
+/** What the trial of a new AMI needs to know. */
+export interface TrialQuestion {
+  /** The machines that try their overlay networks. */
+  readonly instanceIds: readonly string[];
+  /** The node on trial, and the age of its machine. @default there is none yet */
+  readonly candidate?: { readonly nodeId: string; readonly seconds: number };
+}
+
+export interface TrialSeen {
+  /** `undefined`: the manager doesn't list them. */
+  readonly services: readonly PlacedService[] | undefined;
+  /** By instance id, without the machines that don't answer. */
+  readonly reach: ReadonlyMap<string, OverlayReach>;
+}
+
+/** By the name of each overlay network that a machine shares with others: whether it reaches any of them. */
+export type OverlayReach = ReadonlyMap<string, boolean>;
+
+/** The name of the routing mesh's network in an `OverlayReach`. Every machine has it, also without tasks. */
+export const MESH_NETWORK = 'ingress';
+
+/** Where the tasks of a service run and fail. "Here" is the machine on trial. */
+export interface TaskPlaces {
+  /** A hash of the service's id and of its tasks' spec. A release changes it, but a restart and scaling don't. */
+  readonly version: string;
+  readonly runningHere: number;
+  readonly failedHere: number;
+  /** Up to two nodes on which its tasks have failed, or don't run yet. The one on trial comes first. */
+  readonly troubledNodes: readonly string[];
+}
+
+export type PlacedService = ListedService & TaskPlaces;

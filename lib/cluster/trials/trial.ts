@@ -1,0 +1,64 @@
+import type { PinnedImage } from '../../spec/spec.ts';
+import { LIMITS } from '../limits.ts';
+import type { Records, RolloutRecord } from '../records.ts';
+import type { InstanceSeen } from '../seen/observation.ts';
+import type { TrialRecord } from './records.ts';
+
+/** The trial of a new AMI that has not passed (Safety 40). Why: docs/decisions/0048-a-new-ami-is-on-trial.md */
+export interface AmiTrial {
+  readonly subject: Pick<TrialRecord, 'imageId' | 'pinnedAt' | 'hash'>;
+  readonly formerImage: PinnedImage;
+  /** `undefined`: it has not begun. */
+  readonly record: TrialRecord | undefined;
+  /** Ids of the machines that have the new AMI, and have not been judged. */
+  readonly newcomers: readonly string[];
+  /** True if the next machine may get the new AMI. */
+  readonly needsMachine: boolean;
+}
+
+interface RefreshedGroup {
+  readonly image: PinnedImage | undefined;
+  readonly hash: string | undefined;
+  readonly rollout: RolloutRecord;
+}
+
+/** @param live the cluster's pending and running machines */
+export function trialOf(
+  { image, hash, rollout }: RefreshedGroup,
+  records: Records,
+  live: readonly InstanceSeen[],
+): AmiTrial | undefined {
+  if (image?.refresh === undefined || hash === undefined) return undefined;
+  const { imageId, pinnedAt, refresh } = image;
+  const isRolledOut = rollout.good?.hash !== refresh.fromHash || hash === refresh.fromHash;
+  if (isRolledOut) return undefined;
+  const stored = records.imageChecks?.get(rollout.group)?.trial;
+  const record = stored?.pinnedAt === pinnedAt && stored.hash === hash ? stored : undefined;
+  const hasPassed = record !== undefined && record.baseline === undefined && record.failure === undefined;
+  if (hasPassed) return undefined;
+  const newcomers = live.filter(({ id, configHash }) => configHash === hash && !record?.idle?.includes(id));
+  return {
+    subject: { imageId, pinnedAt, hash },
+    formerImage: refresh.from,
+    record,
+    newcomers: newcomers.map(({ id }) => id).sort(),
+    needsMachine: record?.baseline !== undefined && record.candidate === undefined && newcomers.length === 0,
+  };
+}
+
+/** True while this machine must stay drained, so that its tasks go to the one on trial. */
+export function isDonor(trial: AmiTrial | undefined, instanceId: string, now: number): boolean {
+  const donor = trial?.record?.candidate?.donor;
+  return donor?.instanceId === instanceId && now < donor.until;
+}
+
+/** The trials in which an AMI has failed, in any group. */
+export function failedTrials({ imageChecks }: Records, imageId: string): readonly TrialRecord[] {
+  const trials = [...(imageChecks?.values() ?? [])].flatMap(({ trial }) => trial ?? []);
+  return trials.filter((one) => one.imageId === imageId && one.failure !== undefined).sort((a, b) => a.at - b.at);
+}
+
+/** When the controller may try the AMI of a failed trial again; infinite: never. */
+export function nextTrialAt({ at, failure }: TrialRecord): number {
+  return failure?.isConclusive === true ? Number.POSITIVE_INFINITY : at + LIMITS.trialAgain;
+}

@@ -1,0 +1,30 @@
+import type { OverlayReach, TaskPlaces } from '../../../cluster/seen/trial-seen.ts';
+import { parseListReport } from './list-report.ts';
+import { matched } from './report-fields.ts';
+
+/* The output of the document `ami-trial`; `templates/README.md` describes it. Any other text gives `undefined`. */
+
+const version = 'everswarm-ami-trial 1';
+
+/** By the name of a service. */
+export function parsePlaces(text: string, instanceId: string): ReadonlyMap<string, TaskPlaces> | undefined {
+  const format = { version, name: 'places', most: 4_097 };
+  return parseListReport(text, instanceId, format, (lines) => new Map(lines.map(placesOf)));
+}
+
+export function parseReach(text: string, instanceId: string): OverlayReach | undefined {
+  const format = { version, name: 'reach', most: 51 };
+  return parseListReport(text, instanceId, format, (lines) => new Map(lines.map(reachOf)));
+}
+
+const PLACES = /^[\w-]{1,63} [0-9a-f]{8} \d{1,6} \d{1,6}( [0-9a-z]{1,64}){0,2}$/;
+
+function placesOf(line: string): [string, TaskPlaces] {
+  const [name = '', hash = '', running, failed, ...troubledNodes] = matched('places', line, PLACES).split(' ');
+  return [name, { version: hash, runningHere: Number(running), failedHere: Number(failed), troubledNodes }];
+}
+
+function reachOf(line: string): [string, boolean] {
+  const [network = '', state] = matched('reach', line, /^[\w.-]{1,63} (ok|cut)$/).split(' ');
+  return [network, state === 'ok'];
+}

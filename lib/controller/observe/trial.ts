@@ -1,0 +1,43 @@
+import type { CommandRunner } from '../../aws/ssm/run-command.ts';
+import type { TrialQuestion, TrialSeen } from '../../cluster/seen/trial-seen.ts';
+import { parsePlaces, parseReach } from './reports/trial-report.ts';
+import { listServices } from './services.ts';
+
+interface TrialOptions extends TrialQuestion {
+  readonly runner: CommandRunner;
+  /** The manager that lists the services. */
+  readonly via: string;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Asks what the trial of a new AMI needs to know. What no valid answer tells is not in the result. */
+export async function observeTrial(options: TrialOptions): Promise<TrialSeen> {
+  const [services, reach] = await Promise.all([placedServices(options), reachOf(options)]);
+  return { services, reach };
+}
+
+async function placedServices({ runner, via, candidate, signal }: TrialOptions): Promise<TrialSeen['services']> {
+  const parameters = { step: 'places', ...(candidate && { candidate: `${candidate.nodeId}:${candidate.seconds}` }) };
+  const [list, outcomes] = await Promise.all([
+    listServices(runner, via, signal),
+    runner.run({ document: 'ami-trial', instanceIds: [via], parameters, signal }),
+  ]);
+  const outcome = outcomes.get(via);
+  const places = outcome?.kind === 'finished' ? parsePlaces(outcome.stdout, via) : undefined;
+  if (!list.seen || places === undefined) return undefined;
+  return list.value.services.flatMap((service) => {
+    const own = places.get(service.name);
+    return own === undefined ? [] : [{ ...service, ...own }];
+  });
+}
+
+async function reachOf({ runner, instanceIds, signal }: TrialOptions): Promise<TrialSeen['reach']> {
+  if (instanceIds.length === 0) return new Map();
+  const outcomes = await runner.run({ document: 'ami-trial', instanceIds, parameters: { step: 'reach' }, signal });
+  return new Map(
+    [...outcomes].flatMap(([id, outcome]) => {
+      const reach = outcome.kind === 'finished' ? parseReach(outcome.stdout, id) : undefined;
+      return reach === undefined ? [] : [[id, reach] as const];
+    }),
+  );
+}

@@ -1,0 +1,28 @@
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { launchOutcome } from '../../../cluster/launches/launches.ts';
+import { wasImageRefused } from '../../../cluster/launches/refused-image.ts';
+import type { Action, ActionOf, Plan } from '../action.ts';
+
+/**
+ * Lets only a single launch have an AMI that is on trial (Safety 40). If several machines are lost before the first one
+ * has it, they all come back with the former AMI, and none waits.
+ */
+export function oneMachineOnTrial(cluster: Cluster, plan: Plan): Plan {
+  const onTrial = new Set(cluster.groups.flatMap(({ name, trial }) => (trial?.needsMachine ? name : [])));
+  if (onTrial.size === 0) return plan;
+  const actions = plan.actions.map((action): Action => {
+    if (action.kind !== 'launch' || !onTrial.has(action.group) || isAlone(cluster, plan, action)) return action;
+    const good = cluster.lastGoodGroups.get(action.group);
+    if (good === undefined || wasImageRefused(cluster.records, action.group, good.image.imageId)) return action;
+    return { ...action, version: good.version };
+  });
+  return { ...plan, actions };
+}
+
+function isAlone(cluster: Cluster, { actions }: Plan, { group, slot, order }: ActionOf<'launch'>): boolean {
+  if (order.kind === 'subnet' && order.count > 1) return false;
+  if (actions.some((one) => one.kind === 'launch' && one.group === group && one.slot !== slot)) return false;
+  // EC2 may not list the machine of the last launch yet.
+  const others = [...cluster.records.launches.values()].filter((one) => one.group === group && one.slot !== slot);
+  return others.every((one) => launchOutcome(cluster, one.slot).kind !== 'unseen');
+}

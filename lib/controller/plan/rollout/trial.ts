@@ -1,0 +1,192 @@
+import type { Cluster, ClusterWithQuorum } from '../../../cluster/cluster.ts';
+import { type Group, isLive, isOutdated } from '../../../cluster/groups/groups.ts';
+import { firstToRefresh } from '../../../cluster/groups/image-refresh.ts';
+import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
+import { consentFor, isOnlyManager } from '../../../cluster/groups/only-manager.ts';
+import { machinesWithTasks } from '../../../cluster/health/tasks-network.ts';
+import { wasImageRefused } from '../../../cluster/launches/refused-image.ts';
+import { LIMITS } from '../../../cluster/limits.ts';
+import type { Machine } from '../../../cluster/machine.ts';
+import type { TrialQuestion, TrialSeen } from '../../../cluster/seen/trial-seen.ts';
+import { baselineOf, findingOf, type TrialEvidence } from '../../../cluster/trials/judge.ts';
+import type { TrialBaseline, TrialCandidate, TrialFinding, TrialRecord } from '../../../cluster/trials/records.ts';
+import { type AmiTrial, failedTrials } from '../../../cluster/trials/trial.ts';
+import { machineCount } from '../../../spec/groups/groups.ts';
+import { sideWorkOf } from '../action-table.ts';
+import type { Draft } from '../draft.ts';
+import { dueActions } from '../failing-actions.ts';
+import { chooseDonor, drainDonor, hasTasks } from './trial-donor.ts';
+
+/** A machine that has begun to fail so often has failed, although it recovers each time. */
+const MOST_SETBACKS = 5;
+const BASELINE = 'a manager to list what works before the new AMI';
+
+/** One group's trial in one plan. */
+interface Trying {
+  readonly cluster: ClusterWithQuorum;
+  readonly draft: Draft;
+  readonly group: Group;
+  readonly trial: AmiTrial;
+  readonly members: readonly Machine[];
+}
+
+/**
+ * Tries a new AMI on one machine (Safety 40): notes what works, lets the rollout bring that machine, gives it tasks, and
+ * records the verdict. Until then `isReplacementDue` keeps the other machines. `planRolloutOutcomes` rolls back.
+ *
+ * Groups take turns, so that a bad AMI reaches only one.
+ */
+export function planTrials(cluster: ClusterWithQuorum, draft: Draft): void {
+  const open = cluster.groups.flatMap((group): Trying[] => {
+    const { trial, pause, name } = group;
+    if (trial === undefined || trial.record?.failure !== undefined) return [];
+    if (pause !== undefined || cluster.unbuildable?.has(name)) return [];
+    return [{ cluster, draft, group, trial, members: cluster.machines.filter((one) => one.group === group) }];
+  });
+  const groups = open.map(({ group }) => group);
+  const next = groups.find(({ trial }) => trial?.newcomers[0] !== undefined) ?? firstToRefresh(groups);
+  for (const trying of open) {
+    if (trying.group === next) planTrial(trying);
+    else draft.wait("the trial of another group's new AMI", trying.group.name);
+  }
+}
+
+function planTrial(trying: Trying): void {
+  const { cluster, group, trial } = trying;
+  const { imageId, pinnedAt } = trial.subject;
+  const elsewhere = failedTrials(cluster.records, imageId).find(({ at }) => at > pinnedAt)?.failure;
+  const { baseline, candidate } = trial.record ?? {};
+  if (wasImageRefused(cluster.records, group.name, trial.formerImage.imageId)) pass(trying, 'the former AMI is gone');
+  else if (elsewhere !== undefined) fail(trying, elsewhere);
+  else if (baseline === undefined || isBaselineOld(trying)) takeBaseline(trying);
+  else if (candidate === undefined) findCandidate(trying);
+  else examine(trying, baseline, candidate);
+}
+
+/** The first machine may come days later, after a pause or a consent. */
+function isBaselineOld({ cluster, trial, members }: Trying): boolean {
+  const isAtRest = members.every(({ instance }) => !isBeingRemoved(cluster, instance));
+  return trial.needsMachine && isAtRest && cluster.now - (trial.record?.at ?? 0) >= LIMITS.trialDoubt;
+}
+
+function takeBaseline(trying: Trying): void {
+  const { cluster, draft, group, members } = trying;
+  const old = members.filter(isOutdated);
+  if (isOnlyManager(group.spec) && old.some((machine) => consentFor(cluster, machine) === undefined)) return;
+  const instanceIds = old.slice(0, LIMITS.command).map(({ instance }) => instance.id);
+  const seen = answersTo(trying, { instanceIds });
+  if (seen?.services === undefined) {
+    draft.waitForAws({ what: BASELINE, remedy: 'check "docker service ls" on a manager' }, group.name);
+    return;
+  }
+  note(trying, { at: cluster.now, baseline: baselineOf(cluster, seen) }, 'noted what works before the new AMI');
+}
+
+/** A machine that never gets healthy fails the rollout without a trial. */
+function findCandidate(trying: Trying): void {
+  const { cluster, group, trial, members } = trying;
+  const instanceId = trial.newcomers.find((id) => cluster.healthy.has(id));
+  if (instanceId !== undefined) {
+    const candidate = { instanceId, since: cluster.now, setbacks: 0 };
+    note(trying, { candidate }, `${instanceId} tries ${trial.subject.imageId}`);
+  } else if (trial.needsMachine && members.length >= machineCount(group.spec) && !members.some(isOutdated)) {
+    pass(trying, 'no machine is left to try it');
+  }
+}
+
+function examine(trying: Trying, baseline: TrialBaseline, candidate: TrialCandidate): void {
+  const { cluster, draft } = trying;
+  const { instanceId, donor } = candidate;
+  if (hasEnded(cluster, candidate)) {
+    fail(trying, { why: `${instanceId} has ended during its trial` });
+    return;
+  }
+  showProgress(trying, candidate);
+  if (donor !== undefined && cluster.now < donor.until) {
+    if (!drainDonor(cluster, draft, donor.instanceId)) return;
+    const released = { ...candidate, donor: { ...donor, until: cluster.now } };
+    note(trying, { candidate: released }, `${donor.instanceId} may take tasks again`);
+    return;
+  }
+  const node = cluster.nodesOn(instanceId).find(({ state }) => state === 'ready');
+  const launchedAt = cluster.instancesById.get(instanceId)?.launchedAt;
+  if (node === undefined || launchedAt === undefined) return;
+  const seconds = Math.max(0, Math.floor((cluster.now - launchedAt) / 1000));
+  const seen = answersTo(trying, { instanceIds: [instanceId], candidate: { nodeId: node.id, seconds } });
+  const reach = seen?.reach.get(instanceId);
+  // No answer is no verdict (Safety 7).
+  if (seen?.services === undefined || reach === undefined) return;
+  weigh(trying, { baseline, candidate, services: seen.services, reach });
+}
+
+function hasEnded({ instancesById, now }: Cluster, { instanceId, since }: TrialCandidate): boolean {
+  const instance = instancesById.get(instanceId);
+  return instance === undefined ? now - since >= LIMITS.replay : !isLive(instance);
+}
+
+function showProgress({ cluster, draft, group }: Trying, { instanceId, since, finding }: TrialCandidate): void {
+  draft.wait(`the new AMI to prove itself on ${instanceId}`, group.name);
+  const isOverdue = cluster.now - since >= group.spec.update.timeout * 1000;
+  if (!isOverdue && finding?.kind !== 'unclear') return;
+  const state = finding === undefined ? `${instanceId} or the manager doesn't answer` : `last seen: ${finding.why}`;
+  const remedy = `to give it up, run "everswarm cluster rollout undo ${group.name}"`;
+  draft.hold('rollout', group.name, `the new AMI has not proven itself yet; ${state}; ${remedy}`);
+}
+
+/** Only a finding that lasts is a verdict. */
+function weigh(trying: Trying, evidence: TrialEvidence): void {
+  const { cluster, group, members } = trying;
+  const { candidate } = evidence;
+  const finding = findingOf(cluster, evidence);
+  const { kind, why } = finding;
+  const donor = kind === 'works' ? chooseDonor(cluster, members, evidence) : undefined;
+  if (donor !== undefined) {
+    const reason = `${candidate.instanceId} needs the tasks of ${donor.instanceId}`;
+    note(trying, { candidate: { ...candidate, donor, finding: undefined } }, reason);
+    return;
+  }
+  if (candidate.finding?.kind !== kind) {
+    const setbacks = candidate.setbacks + (kind === 'fails' ? 1 : 0);
+    if (setbacks >= MOST_SETBACKS) fail(trying, { why });
+    else note(trying, { candidate: { ...candidate, setbacks, finding: { ...finding, since: cluster.now } } }, why);
+    return;
+  }
+  const lasted = cluster.now - candidate.finding.since;
+  if (kind === 'works' && lasted >= LIMITS.trialWorks) accept(trying, evidence, why);
+  if (kind === 'fails' && lasted >= LIMITS.trialFails) fail(trying, finding);
+  if (kind === 'starting' && lasted >= group.spec.update.timeout * 1000) fail(trying, finding);
+}
+
+function accept(trying: Trying, { candidate, services }: TrialEvidence, why: string): void {
+  const { cluster, trial, members } = trying;
+  const isIdle = services.every(({ runningHere }) => runningHere === 0);
+  if (isIdle && members.some((machine) => isOutdated(machine) && hasTasks(cluster, machine))) {
+    const idle = [...(trial.record?.idle ?? []), candidate.instanceId];
+    note(trying, { candidate: undefined, idle }, `${candidate.instanceId} gets no task; the next machine is tried too`);
+  } else pass(trying, why);
+}
+
+/** The pass asks before it acts. So it asks only if no repair would wait for the answers. */
+function answersTo({ cluster, draft }: Trying, question: TrialQuestion): TrialSeen | undefined {
+  const { network, trial } = cluster.observation;
+  if (dueActions(cluster, draft.actions).some((action) => sideWorkOf(action) === undefined)) return trial;
+  if (network === undefined) draft.askAboutNetwork(machinesWithTasks(cluster));
+  if (trial === undefined) draft.askAboutTrial(question);
+  return trial;
+}
+
+function note({ cluster, draft, group, trial }: Trying, change: Partial<TrialRecord>, reason: string): void {
+  const record = { ...trial.subject, at: cluster.now, ...trial.record, ...change };
+  draft.act({ kind: 'recordTrial', group: group.name, trial: record, reason });
+}
+
+const ENDED = { baseline: undefined, candidate: undefined, idle: undefined } as const;
+
+function pass(trying: Trying, why: string): void {
+  note(trying, { ...ENDED, at: trying.cluster.now }, `all machines may get ${trying.trial.subject.imageId}: ${why}`);
+}
+
+function fail(trying: Trying, { why, isConclusive }: Omit<TrialFinding, 'kind'>): void {
+  const reason = `${trying.trial.subject.imageId} has failed: ${why}`;
+  note(trying, { ...ENDED, at: trying.cluster.now, failure: { why, isConclusive } }, reason);
+}

@@ -1,0 +1,20 @@
+"""Sockets in the network namespaces of containers."""
+
+import ctypes
+import socket
+import sys
+
+CLONE_NEWNET = 0x40000000
+
+
+def socket_in(namespace: str, kind: socket.SocketKind = socket.SOCK_DGRAM) -> socket.socket:
+    """Returns a socket of another network namespace. The socket stays there, this process doesn't."""
+    libc = ctypes.CDLL(None, use_errno=True)
+    with open("/proc/self/ns/net", "rb") as own, open(namespace, "rb") as other:
+        if libc.setns(other.fileno(), CLONE_NEWNET) != 0:
+            raise OSError(ctypes.get_errno(), "setns")
+        try:
+            return socket.socket(socket.AF_INET, kind)
+        finally:
+            if libc.setns(own.fileno(), CLONE_NEWNET) != 0:
+                sys.exit("this process can't return to its network namespace")

@@ -1,0 +1,104 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { withdrawImage } from '../../../lab/region/ec2/images.ts';
+import { powerCut } from '../../../lab/region/ec2/lifecycle.ts';
+import { acceptOutage, allowOutage } from '../outages/people.ts';
+import type { Overrides } from '../overrides.ts';
+import { specOf } from '../spec.ts';
+import { isManager } from '../victims.ts';
+import { refreshByHand } from './new-amis.ts';
+import { DAY, shop } from './shop.ts';
+
+describe('a new AMI', () => {
+  it('that works runs tasks before a second machine gets it', async () => {
+    const { world, expire, until, settle, tried, withNewAmi } = await shop(specOf(3, 2));
+    await expire();
+    await until(() => [...tried].some((id) => (world.truth.engine(id)?.containers.size ?? 0) > 0));
+    assert.deepEqual([tried.size, world.truth.live().length], [1, 6]);
+    await settle();
+    assert.deepEqual([tried.size, withNewAmi()], [5, 5]);
+  });
+
+  it('is taken back from the only manager', async () => {
+    const { world, expire, settle, tried, withNewAmi } = await shop(specOf(1, 1), 'drops-vxlan');
+    await allowOutage(world, 'any');
+    await expire('managers');
+    await settle();
+    assert.deepEqual([tried.size, withNewAmi()], [1, 0]);
+  });
+
+  it('is taken back from the only manager with the consent of one order', async () => {
+    const { world, newer, minute, until, settle, tried, withNewAmi } = await shop(specOf(1, 1), 'drops-vxlan');
+    const workers = (await world.store.load()).committed?.images['workers'];
+    await refreshByHand(world, newer);
+    await world.pin((pin, group) => (group === 'workers' ? (workers ?? pin) : pin));
+    await minute();
+    await acceptOutage(world);
+    await until(() => tried.size > 0);
+    await settle();
+    assert.deepEqual([tried.size, withNewAmi()], [1, 0]);
+  });
+
+  it("of a person's refresh gets one machine, and repairs get the former one", async () => {
+    const { world, newer, until, settle, tried, withNewAmi } = await shop(specOf(3, 3), 'drops-vxlan');
+    await refreshByHand(world, newer);
+    await until(() => tried.size > 0);
+    const victims = world.truth.live().filter(({ id }) => !tried.has(id));
+    for (const victim of victims) void powerCut(world.region.internals.ec2, victim);
+    await settle();
+    assert.deepEqual([tried.size, withNewAmi()], [1, 0]);
+  });
+
+  it('is not held by a service that was down before', async () => {
+    const { expire, crash, minute, settle, withNewAmi } = await shop(specOf(1, 2));
+    crash(2_000);
+    await minute();
+    await expire();
+    await settle();
+    assert.equal(withNewAmi(), 2);
+  });
+
+  it('is taken back if a service breaks meanwhile, and gets another trial after a week', async () => {
+    const { world, expire, crash, until, settle, tried, withNewAmi, returns } = await shop(specOf(1, 2));
+    await expire();
+    await until(() => tried.size > 0);
+    crash(2_000);
+    await settle();
+    assert.match(await returns(), /because (web worked before|the tasks of web fail)/);
+    crash(undefined);
+    await settle();
+    await world.clock.advance(2 * DAY);
+    await settle();
+    assert.deepEqual([tried.size, withNewAmi()], [1, 0]);
+    await world.clock.advance(6 * DAY);
+    await settle();
+    assert.equal(withNewAmi(), 2);
+  });
+
+  it('needs no proof if the former one is withdrawn', async () => {
+    const { world, newer, expire, settle, withNewAmi } = await shop(specOf(1, 2), 'drops-vxlan');
+    for (const former of newer.keys()) withdrawImage(world.region.internals.ec2, former);
+    await expire();
+    await settle();
+    assert.equal(withNewAmi(), 2);
+  });
+
+  it('waits while no machine answers about it, people are told, and repairs continue', async () => {
+    let isMute = false;
+    const dependencies: Overrides['dependencies'] = (real) => ({
+      ...real,
+      askAboutTrial: (...given) =>
+        (isMute ? undefined : real.askAboutTrial?.(...given)) ?? Promise.reject(new Error('no')),
+    });
+    const { world, expire, until, tried } = await shop(specOf(3, 2), undefined, { dependencies });
+    const { truth, store, region } = world;
+    await expire();
+    await until(() => tried.size > 0);
+    isMute = true;
+    await until(async () => (await store.events(5)).some(({ notice, reason }) => notice && /not proven/.test(reason)));
+    const victim = truth.live().find(isManager) ?? assert.fail();
+    void powerCut(region.internals.ec2, victim);
+    await until(() => truth.live().filter(({ id }) => id !== victim.id && truth.votes(id)).length === 3);
+    assert.equal(tried.size, 1);
+  });
+});

@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { documentScript } from '../../../lib/aws/ssm/documents/documents.ts';
+import { parsePlaces } from '../../../lib/controller/observe/reports/trial-report.ts';
+import { StubMachine } from '../../lib/aws/machine.ts';
+import { ME } from '../../lib/aws/ssm/documents/manager-machine.ts';
+
+const task = (NodeID: string | undefined, State: string, age = 10) => ({
+  ServiceID: 's1',
+  NodeID,
+  Status: { State },
+  DesiredState: State === 'failed' || State === 'rejected' ? 'shutdown' : 'running',
+  CreatedAt: new Date(Date.now() - age * 1000).toISOString(),
+});
+
+it('ami-trial counts the tasks of the new machine, and only a release changes the version', async () => {
+  await using made = await StubMachine.create();
+  await made.serveEngine();
+  await made.stub('systemctl', 'echo active');
+  await made.stub('curl', `case "$*" in */tasks*) cat tasks ;; */services*) cat services ;; *) echo ${ME} ;; esac`);
+  const here = [task('new', 'running'), task('new', 'rejected'), task('new', 'failed', 5_000)];
+  const elsewhere = [task('a', 'running'), task('b', 'starting'), task(undefined, 'pending')];
+  await made.put('tasks', JSON.stringify([...here, ...elsewhere]));
+  const script = documentScript('demo', 'ami-trial', made.paths);
+  const placesWith = async (Image: string, ForceUpdate: number) => {
+    const Spec = { Name: 'web', TaskTemplate: { ContainerSpec: { Image }, ForceUpdate } };
+    await made.put('services', JSON.stringify([{ ID: 's1', Spec }]));
+    const ran = await made.run(script.replace('{{ step }}', 'places').replace('{{ candidate }}', 'new:1000'));
+    return parsePlaces(ran.stdout, ME)?.get('web') ?? assert.fail(ran.stderr);
+  };
+  const { version, ...places } = await placesWith('web:1', 0);
+  assert.deepEqual(places, { runningHere: 1, failedHere: 1, troubledNodes: ['new', 'b'] });
+  assert.equal((await placesWith('web:1', 1)).version, version);
+  assert.notEqual((await placesWith('web:2', 0)).version, version);
+});
