@@ -9,6 +9,7 @@ export const BENCHMARKS: ReadonlyMap<string, readonly [program: string, about: s
   ['one-machine', ['one-machine/main.ts', 'the pauses of a site on one machine']],
   ['outage', ['one-machine/outage.ts', 'the replacement of the only manager']],
   ['releases', ['releases/main.ts', 'failed requests during bad releases']],
+  ['repair', ['repair/main.ts', 'the repair of a killed machine, compared with a script']],
   ['replicas', ['replicas/main.ts', 'the time from a jump in load to enough tasks']],
   ['roles', ['roles/main.ts', 'the credentials of services with a role']],
   ['roll', ['roll/main.ts', 'a rollout of all machines under load']],

@@ -2,6 +2,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import type { Observation } from '../../cluster/seen/observation.ts';
 import { askMachines, type MachineQuestions } from '../observe/addresses.ts';
 import type { Plan } from '../plan/action.ts';
+import { awaitAgents, bootingWorkers } from './booting-workers.ts';
 import type { Pass } from './pass.ts';
 import { ALL_TARGETS, BALANCER, hasPostponed, NOT_READ, seeBalancer } from './see-balancer.ts';
 
@@ -17,6 +18,7 @@ const ADDRESSES = 'listing the addresses';
 const NETWORK = 'checking the overlay networks';
 const TRIAL = 'trying the new AMI';
 const LOADS = 'listing the reservations';
+const AGENTS = 'awaiting the agents of new workers';
 
 /** Asks machines for their own reports. */
 export function probeOf({ deps, side }: Pass, { cluster, plan }: Planned, unanswered: readonly string[]): Question {
@@ -44,7 +46,7 @@ export function probeOf({ deps, side }: Pass, { cluster, plan }: Planned, unansw
 }
 
 /**
- * The next question that no repair needs: about the load balancer, networks, a new AMI, or reservations.
+ * The next question that no repair needs: about the load balancer, new agents, networks, a new AMI, or reservations.
  * @param asked the questions of this pass so far, which it adds to
  */
 export function sideQuestionOf(pass: Pass, { cluster, plan }: Planned, asked: Set<string>): Question | undefined {
@@ -61,6 +63,8 @@ export function sideQuestionOf(pass: Pass, { cluster, plan }: Planned, asked: Se
     return async (urgent) => ({ balancer: await seeBalancer(pass, ingress, urgent) });
   }
   if (swarm.kind !== 'quorum') return undefined;
+  const booting = bootingWorkers(cluster, plan);
+  if (booting.length > 0 && takes(AGENTS)) return (signal) => awaitAgents(deps, { cluster, booting }, signal);
   if (deps.askAboutNetwork !== undefined && instanceIds.length > 0 && takes(NETWORK)) {
     return async (signal) => {
       const network = await side.timed(NETWORK, () => deps.askAboutNetwork?.(swarm.via, instanceIds, signal), signal);
