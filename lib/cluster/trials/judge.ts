@@ -45,7 +45,8 @@ function cutNetworksOf({ swarm }: ClusterWithQuorum, reach: OverlayReach): reado
 
 /** Compares the machine on trial and the services with the baseline. */
 export function findingOf(cluster: ClusterWithQuorum, evidence: TrialEvidence): TrialFinding {
-  const finding = networkFinding(cluster, evidence) ?? serviceFinding(cluster, evidence);
+  const finding =
+    networkFinding(cluster, evidence) ?? serviceFinding(cluster, evidence) ?? machineFinding(cluster, evidence);
   const { instanceId } = evidence.candidate;
   if (finding === undefined) return { kind: 'works', why: `${instanceId} works, and so do the services` };
   if (!isAnotherMachineBroken(cluster, instanceId)) return finding;
@@ -57,6 +58,16 @@ function isAnotherMachineBroken(cluster: ClusterWithQuorum, candidate: string): 
   return cluster.groups.some(
     (group) => group.spec.flavor !== 'vanilla' && countInService(cluster, group) < machineCount(group.spec),
   );
+}
+
+/** Services work again when their tasks have left a bad machine. That must not count for it. */
+function machineFinding(cluster: ClusterWithQuorum, evidence: TrialEvidence): TrialFinding | undefined {
+  const { baseline, candidate, services } = evidence;
+  const { instanceId } = candidate;
+  const hasFailures = services.some(({ version, failedHere }) => failedHere > 0 && baseline.services.includes(version));
+  const hasOnlyFailures = hasFailures && services.every(({ runningHere }) => runningHere === 0);
+  if (hasOnlyFailures) return { kind: 'fails', why: `all tasks have failed on ${instanceId}` };
+  return cluster.healthy.has(instanceId) ? undefined : { kind: 'unclear', why: `${instanceId} is not healthy` };
 }
 
 function networkFinding(cluster: ClusterWithQuorum, evidence: TrialEvidence): TrialFinding | undefined {

@@ -14,7 +14,6 @@ import { type AmiTrial, failedTrials } from '../../../cluster/trials/trial.ts';
 import { machineCount } from '../../../spec/groups/groups.ts';
 import { sideWorkOf } from '../action-table.ts';
 import type { Draft } from '../draft.ts';
-import { dueActions } from '../failing-actions.ts';
 import { chooseDonor, drainDonor, hasTasks } from './trial-donor.ts';
 
 /** A machine that has begun to fail so often has failed, although it recovers each time. */
@@ -169,7 +168,7 @@ function accept(trying: Trying, { candidate, services }: TrialEvidence, why: str
 /** The pass asks before it acts. So it asks only if no repair would wait for the answers. */
 function answersTo({ cluster, draft }: Trying, question: TrialQuestion): TrialSeen | undefined {
   const { network, trial } = cluster.observation;
-  if (dueActions(cluster, draft.actions).some((action) => sideWorkOf(action) === undefined)) return trial;
+  if (draft.dueActions.some((action) => sideWorkOf(action) === undefined)) return trial;
   if (network === undefined) draft.askAboutNetwork(machinesWithTasks(cluster));
   if (trial === undefined) draft.askAboutTrial(question);
   return trial;

@@ -53,6 +53,7 @@ describe('a machine on trial', () => {
 
   it('fails if Swarm has moved its failing tasks elsewhere', () => {
     assert.equal(found({}, { web: { failedHere: 4 } }), 'fails');
+    assert.equal(found({}, { web: { failedHere: 1 } }), 'fails');
     assert.equal(found({}, { web: { failedHere: 4, runningHere: 1 } }), 'works');
   });
 
