@@ -5,6 +5,7 @@ import { machinesWithWrongNames } from '../health/tasks-network.ts';
 import { LIMITS } from '../limits.ts';
 import { MESH_NETWORK, type OverlayReach, type PlacedService, type TrialSeen } from '../seen/trial-seen.ts';
 import { deadAddressesOf, symptomOf } from '../services/symptoms.ts';
+import { hasProvenFault } from '../starts/faults.ts';
 import type { TrialBaseline, TrialCandidate, TrialFinding } from './records.ts';
 
 /** Each pass reads the baseline, so it must stay small. */
@@ -64,6 +65,7 @@ function isAnotherMachineBroken(cluster: ClusterWithQuorum, candidate: string): 
 function machineFinding(cluster: ClusterWithQuorum, evidence: TrialEvidence): TrialFinding | undefined {
   const { baseline, candidate, services } = evidence;
   const { instanceId } = candidate;
+  if (hasProvenFault(cluster, instanceId)) return { kind: 'fails', why: `tasks can't start on ${instanceId}` };
   const hasFailures = services.some(({ version, failedHere }) => failedHere > 0 && baseline.services.includes(version));
   const hasOnlyFailures = hasFailures && services.every(({ runningHere }) => runningHere === 0);
   if (hasOnlyFailures) return { kind: 'fails', why: `all tasks have failed on ${instanceId}` };

@@ -17,8 +17,8 @@ import type {
 } from '../../cluster/records.ts';
 import type { BalancerTarget, RouteSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { VolumeMark } from '../../cluster/seen/observation.ts';
-import type { StartRepair } from '../../cluster/starts/records.ts';
 import type { TrialQuestion } from '../../cluster/seen/trial-seen.ts';
+import type { StartRepair } from '../../cluster/starts/records.ts';
 import type { TrialRecord } from '../../cluster/trials/records.ts';
 import type { PinnedImage } from '../../spec/spec.ts';
 import type { DiskAction } from './disks/actions.ts';

@@ -19,6 +19,30 @@ describe('a new AMI', () => {
     assert.deepEqual([tried.size, withNewAmi()], [5, 5]);
   });
 
+  for (const [managers, workers] of [
+    [3, 2],
+    [3, 0],
+    [1, 0],
+  ] as const) {
+    it(`on which no task starts is taken back: ${managers} + ${workers} machines`, async () => {
+      const { world, expire, until, settle, tried, withNewAmi, returns } = await shop(specOf(managers, workers));
+      const { fleet } = world;
+      const { boot } = fleet;
+      fleet.boot = (order) => {
+        const booting = boot(order);
+        for (const id of tried)
+          fleet.world.startFaults.machines.set(id, { cause: 'runtime', lasts: 'forever', run: 0 });
+        return booting;
+      };
+      if (managers === 1) await allowOutage(world, 'any');
+      await expire();
+      await until(async () => (await returns()) !== '');
+      await settle();
+      assert.match(await returns(), /because .*tasks/);
+      assert.deepEqual([tried.size, withNewAmi()], [1, 0]);
+    });
+  }
+
   it('is taken back from the only manager', async () => {
     const { world, expire, settle, tried, withNewAmi } = await shop(specOf(1, 1), 'drops-vxlan');
     await allowOutage(world, 'any');

@@ -21,13 +21,14 @@ export async function amiTrial(script: Script): Promise<Outcome> {
 
 function placesOf(
   state: SwarmState,
-  { id, name, mounts, nodeLabels, memoryMiB, crashes = [] }: ServiceRecord,
+  { id, name, mounts, nodeLabels, memoryMiB, crashes = [], rejectedAt }: ServiceRecord,
   candidate: { readonly nodeId: string; readonly since: number },
 ): string {
   const isHere = ({ nodeId }: { readonly nodeId: string }) => nodeId === candidate.nodeId;
   const own = [...state.tasks.values()].filter((task) => task.serviceId === id && task.state !== 'stopping');
   const running = own.filter((task) => task.state === 'running');
-  const failures = crashes.filter(({ at }) => at >= candidate.since);
+  const rejections = [...(rejectedAt ?? [])].flatMap(([nodeId, times]) => times.map((at) => ({ nodeId, at })));
+  const failures = [...crashes, ...rejections].filter(({ at }) => at >= candidate.since);
   const troubled = [...failures, ...own.filter((task) => task.state !== 'running')];
   const nodes = new Set([...troubled.filter(isHere), ...troubled].map(({ nodeId }) => nodeId));
   const version = crc32(JSON.stringify([id, mounts, nodeLabels, memoryMiB]));
