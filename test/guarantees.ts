@@ -70,4 +70,5 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
     tests: ['is only named if it has local data', 'ten bad releases and the outage of a registry restart nothing'],
   },
   40: { rules: ['bad-ami-is-taken-back'], tests: ['that breaks the overlay networks gets one machine'] },
+  41: { tests: ['people hear of a failing disk within five minutes'] },
 };

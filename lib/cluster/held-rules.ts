@@ -72,6 +72,10 @@ export const HELD_RULES = [
   ...NETWORK_RULES,
   // A service's volume lacks its disk, or an order about it can't be carried out.
   'disk',
+  // A disk is read-only, fails, or can soon take no further file.
+  'remount',
+  'disk-fails',
+  'inodes',
   // A change of the spec has to wait.
   'rollout',
   'rollout-paused',
@@ -96,6 +100,9 @@ interface HoldMessage {
 /** These holds get a message by mail and chat, because an alarm can name neither the machine nor the cause. */
 export const HOLD_MESSAGES: ReadonlyMap<string, HoldMessage> = new Map<HeldRule, HoldMessage>([
   ['action-fails', { title: 'an action keeps failing', after: 180_000 }],
+  ['remount', { title: 'its disk has failed, and is being mounted again', after: 0 }],
+  ['disk-fails', { title: 'a disk fails', after: 45_000 }],
+  ['inodes', { title: 'a disk runs out of inodes', after: 45_000 }],
 ]);
 
 /** The only manager waits for a person's order, or for the window. */

@@ -109,6 +109,10 @@ export const LIMITS = {
    * `SegmentSizeBytes`).
    */
   fullVolume: 256 * 2 ** 20,
+  /** The same for its free inodes. Each container takes some dozens. */
+  fullVolumeInodes: 1_000,
+  /** A disk that works this long after it was mounted again gets that remedy for its next fault, too. */
+  remountAgain: DAY,
   /** A volume counts as lost after EC2 has not listed it for this long. */
   volumeLost: 2 * MINUTE,
   /** The Swarm shows new settings after about 20 s. After this long the controller applies them again … */

@@ -87,9 +87,18 @@ export async function readMachines(operator: Operator): Promise<Cluster> {
 /** Most failures of side work pass within this many milliseconds, for example while the managers elect a leader. */
 const PASSING = 90_000;
 
-/** What only the controller finds: faults between the tasks of machines that are still there, and failures of its own. */
-function heldByController({ instancesById, now }: Cluster, own: Plan, status: ClusterStatus | undefined): Plan['held'] {
+/** What only the controller finds: faults of networks and disks on machines that are still there, and its own. */
+function heldByController(
+  { instancesById, observation, now }: Cluster,
+  own: Plan,
+  status: ClusterStatus | undefined,
+): Plan['held'] {
   return (status?.held ?? []).flatMap(({ rule, subject, reason, since = 0 }): Plan['held'] => {
+    if (rule === 'disk-fails') {
+      const isUnasked = instancesById.has(subject) && observation.probes?.has(subject) !== true;
+      const isKnown = own.held.some((one) => one.rule === rule && one.subject === subject);
+      return isUnasked && !isKnown ? [{ rule, subject, reason, until: undefined }] : [];
+    }
     if (rule !== 'side-work' && !isNetworkRule(rule)) return [];
     const counts =
       rule === 'side-work'

@@ -65,6 +65,20 @@ for (const docker of ['recent', ...variants('oldest', 'newest')] as const)
       assert.equal(await worker.inContainer('side.before-disk-2', 'cat /data/file'), 'later');
     });
 
+    it('only mounts a disk that has failed, and never repairs it', async () => {
+      const disk = await worker.newDisk();
+      const damage = async (how: string) => {
+        assert.equal(await worker.finish('unlink', `hurt:${disk}`), 'hurt ok');
+        await worker.run(`debugfs -w -R '${how}' ${deviceOf(disk)}`);
+        return await worker.finish('link', `hurt:${disk}:failed`);
+      };
+      await worker.finish('link', `hurt:${disk}:blank`);
+      assert.equal(await damage('set_super_value state 3'), 'hurt ok');
+      assert.match(await worker.run(`dumpe2fs -h ${deviceOf(disk)}`), /with errors/);
+      assert.match(await damage('clri <2>'), /^hurt failed .* can't be mounted/);
+      assert.match(await worker.inContainer('hurt', 'true'), REFUSED);
+    });
+
     it('formats a disk once, and hands it to another machine only after its unmount', async () => {
       const [disk, other] = [await worker.newDisk(), await worker.newDisk()];
       await worker.step('link', `db:${disk}:blank`, `other:${other}:blank`);

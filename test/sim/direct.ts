@@ -105,6 +105,7 @@ const ANSWERS: Readonly<Record<string, (answer: XmlElement) => object>> = {
   DescribeInstanceStatus: (answer) => ({
     InstanceStatuses: elements(answer['instanceStatusSet']).map((one) => ({
       InstanceId: text(one['instanceId']),
+      AttachedEbsStatus: statusSummary(element(one['attachedEbsStatus'])),
       SystemStatus: statusSummary(element(one['systemStatus'])),
       InstanceStatus: statusSummary(element(one['instanceStatus'])),
       Events: elements(one['eventsSet']).map((event) => ({

@@ -12,6 +12,7 @@ import { drawFollowingWorkers, hasReplicas, LONGER_FAULTS, ShopKeeper } from './
 import { beginSideFaults, drawSidePlan, expectRepairs, hasSideFaults } from './side/ordeal.ts';
 import { specOf, withEnsemble } from './spec.ts';
 import { breakStartsAmidFaults, breakStartsAtRest, hasStartFaults } from './starts/ordeal.ts';
+import { failDisks } from './volumes/failing-disks.ts';
 import { drawHomes, hasVolumes, useVolumes } from './volumes/people.ts';
 import { createWorld, type WorldOptions } from './world.ts';
 
@@ -86,6 +87,10 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
     begins() {
       if (lasting?.isEarly) beginSideFaults(world, lasting.kinds);
       if (volumes) deeds.push(...useVolumes(world, plan.duration, without));
+      if (volumes && !isPlain && !without.includes('disk-fails')) {
+        deeds.push('disk-fails');
+        void failDisks(world, plan.duration);
+      }
       if (owner !== undefined) deeds.push(...owner.begin(plan.duration, without));
       if (world.truth.managerIds().length === 1) {
         void answerHolds(world);

@@ -28,6 +28,10 @@ export interface Disk {
   data: number;
   /** What `df` reports. @default a small part */
   usedBytes?: number | undefined;
+  /** @default nearly all */
+  freeInodes?: number | undefined;
+  /** What is wrong with its file system, and what a new mount does. @default nothing */
+  fault?: { readonly condition: 'read-only' | 'failing'; readonly nextMount: 'helps' | 'fails' } | undefined;
 }
 
 /** The data of an empty volume. */

@@ -211,6 +211,8 @@ export interface Instance extends Resource {
   machine: 'none' | 'on' | 'off';
   /** When its host failed, in milliseconds since the epoch. */
   hostFailedAt: number | undefined;
+  /** Since when one of its EBS volumes completes no I/O. Only the status check shows it. @default all work */
+  ebsImpairedAt?: number | undefined;
   /** Since when its machine has not answered EC2, as far as a status check has seen. */
   unreachableSince: number | undefined;
   /** Events that EC2 has scheduled for it. */

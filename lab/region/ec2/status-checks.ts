@@ -31,6 +31,7 @@ function render(world: Ec2World, instance: Instance): XmlElement {
     systemStatus: summary(instance, host),
     // A failed host fails both checks.
     instanceStatus: summary(instance, host ?? reported(world, checkMachine(world, instance))),
+    attachedEbsStatus: summary(instance, reported(world, instance.ebsImpairedAt)),
     eventsSet: instance.scheduled.map(({ id, code, notBefore }) => ({
       instanceEventId: id,
       code,

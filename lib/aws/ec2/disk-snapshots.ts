@@ -4,12 +4,17 @@ import type { VolumeMark } from '../../cluster/seen/observation.ts';
 import { tagOf } from '../calls/aws-fields.ts';
 import { describeSnapshots, type SnapshotSeen, snapshotFacts, snapshotSeen } from './state-volume-snapshots.ts';
 
+/** The mark of a snapshot whose disk had failed. */
+const FAILED = 'failed';
+
 /** A snapshot of the disk of a service's volume. */
 export interface DiskSnapshot extends Omit<SnapshotSeen, 'logicalId' | 'group'> {
   /** The volume's name in Docker. */
   readonly volume: string;
   /** True if a person has deleted the volume since. Then its name is free for a new disk. */
   readonly isRetired: boolean;
+  /** True if the controller took it of a disk that had failed. A restore takes it only by name. @default false */
+  readonly isOfFailedDisk?: true;
   /** The release before which `deploy` took it. Such a snapshot expires. @default it is a backup */
   readonly release?: SnapshotRelease;
 }
@@ -20,8 +25,10 @@ export interface SnapshotRelease {
   readonly number: number;
 }
 
-/** Why a command takes a snapshot. A `backup` and the `last` one of a deleted disk stay until a person deletes them. */
-export type SnapshotPurpose = { readonly kind: 'backup' | 'last' } | ({ readonly kind: 'release' } & SnapshotRelease);
+/** Why a snapshot is taken. The `last` one is of a deleted disk. Only that of a `release` expires. */
+export type SnapshotPurpose =
+  | { readonly kind: 'backup' | 'last' | 'failure' }
+  | ({ readonly kind: 'release' } & SnapshotRelease);
 
 export interface SnapshotSource {
   readonly cluster: string;
@@ -63,6 +70,11 @@ function marksOf(source: SnapshotSource, purpose: SnapshotPurpose) {
         Description: `The last snapshot of ${source.volume}`,
         tags: { [TAG.mark]: 'retired' satisfies VolumeMark },
       };
+    case 'failure':
+      return {
+        Description: `${source.volume} after its disk had failed. It is no backup.`,
+        tags: { [TAG.madeBy]: 'controller', [TAG.mark]: FAILED },
+      };
     case 'release':
       return {
         Description: releaseDescription(source, purpose),
@@ -88,8 +100,8 @@ function releaseOf({ Tags, Description = '', VolumeId = '' }: Snapshot, cluster:
 }
 
 /** True for a backup of the volume that has this name now. It keeps a new volume with that name from beginning empty. */
-export function isCurrentBackup({ isRetired, release }: Pick<DiskSnapshot, 'isRetired' | 'release'>): boolean {
-  return !isRetired && release === undefined;
+export function isCurrentBackup(snapshot: Pick<DiskSnapshot, 'isRetired' | 'release' | 'isOfFailedDisk'>): boolean {
+  return !snapshot.isRetired && !snapshot.isOfFailedDisk && snapshot.release === undefined;
 }
 
 /** The snapshots of all disks of the cluster, or of one volume's, the newest first. @throws AWS's errors */
@@ -114,9 +126,18 @@ function diskSnapshotsAmong(found: readonly Snapshot[], cluster: string): DiskSn
       const facts = snapshotFacts(snapshot);
       const name = tagOf(snapshot.Tags, TAG.volume);
       const isRetired = tagOf(snapshot.Tags, TAG.mark) === 'retired';
+      const isOfFailedDisk = tagOf(snapshot.Tags, TAG.mark) === FAILED;
       const release = releaseOf(snapshot, cluster);
       if (facts === undefined || name === undefined) return [];
-      return [{ ...facts, volume: name, isRetired, ...(release !== undefined && { release }) }];
+      return [
+        {
+          ...facts,
+          volume: name,
+          isRetired,
+          ...(isOfFailedDisk && { isOfFailedDisk }),
+          ...(release !== undefined && { release }),
+        },
+      ];
     })
     .sort((a, b) => b.takenAt - a.takenAt);
 }

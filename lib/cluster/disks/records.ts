@@ -31,6 +31,21 @@ const DISK_CHANGE = z.object({
   isCopied: z.boolean().optional(),
 });
 
+/** `failing`: the kernel has shut the file system down, or has noted a new error in it. */
+export type DiskFault = Stored<typeof DISK_FAULT>;
+export const DISK_FAULT = z.enum(['read-only', 'failing']);
+
+/** How far the controller has got with mounting a disk again. */
+export type DiskRemount = Stored<typeof DISK_REMOUNT>;
+const DISK_REMOUNT = z.object({
+  diskId: z.string(),
+  fault: DISK_FAULT,
+  /** When it began, in milliseconds since the epoch. */
+  at: time,
+  /** What comes next. `stop`: its services stop, and the machine unmounts it. */
+  step: z.enum(['snapshot', 'stop', 'mount', 'done']),
+});
+
 /** What the controller stores about the disk of a Docker volume. The record, not a tag, says which disk has the data. */
 export type DiskRecord = Stored<typeof DISK>;
 export const DISK = z.object({
@@ -63,6 +78,7 @@ export const DISK = z.object({
   isLost: z.boolean().optional(),
   obstacle: DISK_OBSTACLE.optional(),
   change: DISK_CHANGE.optional(),
+  remount: DISK_REMOUNT.optional(),
   /** Ids of disks that the volume had, until they have the tag `stale` and are detached. */
   former: z.array(z.string()).optional(),
   /** `DiskOrder.at` of the last order that was carried out. */

@@ -29,10 +29,14 @@ export function healthOfManager(cluster: Cluster, logicalId: string, instance: I
 /** Says that the manager's volume is nearly full, and what to do; `undefined`: it is not, or that is unknown. */
 export function fullStateVolume(cluster: Cluster, { id }: InstanceSeen): string | undefined {
   const answer = cluster.answerOf(id);
-  const free = answer?.kind === 'answered' && answer.probe.volumeMounted ? answer.probe.freeBytes : undefined;
-  if (free === undefined || free >= LIMITS.fullVolume) return undefined;
-  const found = `/var/lib/docker has less than ${LIMITS.fullVolume / 2 ** 20} MiB free`;
-  return `${found}; run "docker system prune" on ${id}, or declare a larger volume and deploy`;
+  if (answer?.kind !== 'answered' || !answer.probe.volumeMounted) return undefined;
+  const { freeBytes = Number.POSITIVE_INFINITY, fileSystem } = answer.probe;
+  const remedy = `run "docker system prune" on ${id}, or declare a larger volume and deploy`;
+  if (freeBytes < LIMITS.fullVolume) {
+    return `/var/lib/docker has less than ${LIMITS.fullVolume / 2 ** 20} MiB free; ${remedy}`;
+  }
+  if (fileSystem === undefined || fileSystem.freeInodes >= LIMITS.fullVolumeInodes) return undefined;
+  return `/var/lib/docker has fewer than ${LIMITS.fullVolumeInodes} free inodes; ${remedy}`;
 }
 
 function healthRegardlessOfSpace(cluster: Cluster, logicalId: string, instance: InstanceSeen): Health {

@@ -2,7 +2,7 @@ import type { BalancerSeen } from './balancer-seen.ts';
 import type { LoadsSeen } from './loads-seen.ts';
 import type { ServicesSeen } from './services-seen.ts';
 import type { TrialSeen } from './trial-seen.ts';
-import type { DiskLink, VolumeUseSeen } from './volume-use-seen.ts';
+import type { DiskLink, FileSystemSeen, VolumeUseSeen } from './volume-use-seen.ts';
 
 /** A fact that may be unknown. "Could not find out" does not mean "is gone" (Safety 7). */
 export type Sighting<T> =
@@ -52,8 +52,13 @@ export interface NetworkSeen {
   /** `undefined` if its tasks find services by name. */
   readonly wrongNames: { /** Milliseconds. */ readonly lastFor: number; readonly what: string } | undefined;
   /** Of its disks, as in a probe. @default unknown */
-  readonly space?: Pick<MachineProbe, 'usedBytes' | 'freeBytes' | 'rootFreeBytes'> | undefined;
+  readonly space?: MachineSpace | undefined;
 }
+
+export type MachineSpace = Pick<
+  MachineProbe,
+  'usedBytes' | 'freeBytes' | 'rootFreeBytes' | 'fileSystem' | 'rootFileSystem'
+>;
 
 /** `unknown`: EC2 can't describe the instance now, because its zone has an outage, or names a state that is new to us. */
 export type InstanceState = 'pending' | 'running' | 'shutting-down' | 'terminated' | 'stopping' | 'stopped' | 'unknown';
@@ -64,6 +69,8 @@ export interface StatusChecks {
   readonly hostFailedSince: number | undefined;
   /** Since when the instance status check fails: the machine doesn't answer on its network interface. */
   readonly unreachableSince: number | undefined;
+  /** True if one of its EBS volumes is unreachable, or completes no I/O. @default false */
+  readonly isEbsImpaired?: true;
   /** The next scheduled event that stops or reboots the instance, e.g. `instance-retirement`. */
   readonly scheduledEvent: { readonly event: string; readonly at: number | undefined } | undefined;
 }
@@ -186,6 +193,9 @@ export interface MachineProbe {
   readonly usedBytes?: number;
   /** Free bytes of the root disk. @default unknown */
   readonly rootFreeBytes?: number;
+  /** Of `/var/lib/docker`, and of the root disk. @default unknown */
+  readonly fileSystem?: FileSystemSeen;
+  readonly rootFileSystem?: FileSystemSeen;
   /** Whether `/var/lib/docker` is its own mount. */
   readonly volumeMounted: boolean;
   /**

@@ -1,4 +1,5 @@
 import type { DiskWish } from '../disks/labels.ts';
+import type { DiskFault } from '../disks/records.ts';
 
 /** How the Swarm's services use named volumes, as a manager lists it. */
 export interface VolumeUseSeen {
@@ -30,4 +31,14 @@ export interface DiskLink {
   readonly sizeGiB: number;
   /** Of the file system, as `df` counts it. `undefined` while no container has mounted it. */
   readonly use?: { readonly usedBytes: number; readonly freeBytes: number } | undefined;
+  /** @default unknown */
+  readonly fileSystem?: FileSystemSeen | undefined;
+}
+
+/** What a mounted file system has besides its bytes. Each file takes one inode. */
+export interface FileSystemSeen {
+  readonly usedInodes: number;
+  readonly freeInodes: number;
+  /** @default it works */
+  readonly fault?: DiskFault | undefined;
 }

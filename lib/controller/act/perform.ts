@@ -7,8 +7,17 @@ import { closeAddress, openAddress } from './balancer/addresses.ts';
 import { deregisterManager, registerManager } from './balancer/managers.ts';
 import { orderAddresses, removeStrayRules } from './balancer/rules.ts';
 import type { ActContext } from './context.ts';
-import { allowDisk, attachDisk, createDisk, freeDisk, growDisk, markDisk, snapshotDisk } from './disks/ec2.ts';
-import { fillDisk, labelDisks, linkDisks, reserveVolumes } from './disks/machines.ts';
+import {
+  allowDisk,
+  attachDisk,
+  createDisk,
+  freeDisk,
+  growDisk,
+  markDisk,
+  snapshotDisk,
+  snapshotFailedDisk,
+} from './disks/ec2.ts';
+import { fillDisk, labelDisks, linkDisks, reserveVolumes, unmountDisk } from './disks/machines.ts';
 import { launch } from './machines/launch.ts';
 import { rebootMachine } from './machines/reboot.ts';
 import { restoreTag } from './machines/restore-tag.ts';
@@ -82,6 +91,8 @@ const EXECUTORS: { readonly [K in Exclude<ActionKind, RecordActionKind>]: Execut
   growDisk,
   freeDisk,
   snapshotDisk,
+  snapshotFailedDisk,
+  unmountDisk,
   fillDisk,
   markDisk,
   reserveVolumes,

@@ -1,5 +1,6 @@
 import type { ClusterStatus, HeldNoted, StrangersNoted } from '../../aws/store/store.ts';
 import { compareText } from '../../base/text/text-order.ts';
+import { isVolumeSubject } from '../../cluster/disks/disks.ts';
 import { HOLD_MESSAGES, isNetworkRule } from '../../cluster/held-rules.ts';
 import type { Wait } from '../../cluster/input.ts';
 import type { MachinesNoted } from '../../cluster/machine.ts';
@@ -19,7 +20,7 @@ interface PassFacts extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at' |
   readonly knowsNetwork: boolean;
   /** True if a group's size depends on the load. */
   readonly choosesSizes: boolean;
-  /** All side work that fails, and machines that are only named. The cluster may be whole all the same. @default none */
+  /** All side work that fails, and faults that are only named. The cluster may be whole all the same. @default none */
   readonly failing?: readonly Held[];
 }
 
@@ -79,8 +80,15 @@ function noteHeld(
     return { rule, subject, reason, since };
   });
   const known = new Set(now.map(heldKey));
-  const isUnknown = ({ rule }: HeldNoted) => rule !== 'side-work' && (!asked || (isNetworkRule(rule) && !knowsNetwork));
+  const isUnknown = (one: HeldNoted) =>
+    one.rule !== 'side-work' && (!asked || (needsNetworkCheck(one) && !knowsNetwork));
   return [...now, ...before.filter((one) => isUnknown(one) && !known.has(heldKey(one)))];
+}
+
+/** Most workers report on their disks only in the check of the networks. */
+function needsNetworkCheck({ rule, subject }: HeldNoted): boolean {
+  const isAboutDisk = rule === 'disk-fails' || rule === 'inodes';
+  return isNetworkRule(rule) || (isAboutDisk && !isVolumeSubject(subject));
 }
 
 function heldKey({ rule, subject }: Pick<HeldNoted, 'rule' | 'subject'>): string {

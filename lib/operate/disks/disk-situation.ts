@@ -74,11 +74,12 @@ export function refuseUnknown(situation: DiskSituation, volume: string): void {
 /**
  * The backup that a restore takes unless a person names one. Those of the present disk come first, because everybody with
  * `ec2:CreateTags` can give another snapshot the volume's tags. Those of a deleted volume count only while no other volume
- * has its name. The snapshot of a release never counts.
+ * has its name. The snapshot of a release or of a failed disk never counts.
  */
 export function newestBackup({ cluster, snapshots }: DiskSituation, volume: string): DiskSnapshot | undefined {
   const diskId = recordOf(cluster, volume)?.diskId;
-  const complete = snapshots.filter((one) => one.volume === volume && one.state === 'completed' && !one.release);
+  const backups = snapshots.filter((one) => one.volume === volume && !one.release && !one.isOfFailedDisk);
+  const complete = backups.filter(({ state }) => state === 'completed');
   const current = complete.filter(({ isRetired }) => !isRetired);
   if (diskId === undefined) return current[0] ?? complete[0];
   const source = cluster.diskVolumes.find(({ id }) => id === diskId)?.snapshotId;

@@ -25,8 +25,10 @@ export function isReady({ state }: VolumeOverview): boolean {
 }
 
 /** E.g. `93 % full, 700 MiB left`; `undefined` if its disk has room. */
-export function fullInWords({ isAlmostFull, use }: VolumeOverview): string | undefined {
-  return isAlmostFull && use !== undefined ? `${use.percent} % full, ${bytesInWords(use.freeBytes)} left` : undefined;
+export function fullInWords({ isAlmostFull, use, filesLeft }: VolumeOverview): string | undefined {
+  if (!isAlmostFull || use === undefined) return undefined;
+  if (filesLeft === undefined) return `${use.percent} % full, ${bytesInWords(use.freeBytes)} left`;
+  return `at ${use.percent} % of its inodes, with room for ${counted(filesLeft, 'more file')}`;
 }
 
 /** `undefined` if its backups are on time. */

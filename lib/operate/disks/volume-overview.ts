@@ -2,7 +2,7 @@ import { compareText } from '../../base/text/text-order.ts';
 import { diskBackupKey, overdueDiskBackups } from '../../cluster/backups.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type Disk, disksOf, volumeSubject } from '../../cluster/disks/disks.ts';
-import { isAlmostFull, percentUsed } from '../../cluster/disks/fullness.ts';
+import { filesLeft, isAlmostFull, percentUsed } from '../../cluster/disks/fullness.ts';
 import type { DiskOrder } from '../../cluster/disks/records.ts';
 import { volumeUseOf } from '../../cluster/disks/volume-use.ts';
 import { isThere } from '../../cluster/seen/is-there.ts';
@@ -26,6 +26,8 @@ export interface VolumeOverview {
   readonly sizeGiB: number;
   /** As its home reports it; `undefined` while no container has mounted it. */
   readonly use: { readonly usedBytes: number; readonly freeBytes: number; readonly percent: number } | undefined;
+  /** How many more files it can take. Only set if its inodes are fuller than its bytes: `percent` is then theirs. */
+  readonly filesLeft?: number;
   readonly isAlmostFull: boolean;
   /** `undefined` if no manager could list them. */
   readonly services: readonly string[] | undefined;
@@ -62,6 +64,7 @@ export function volumeOverviews(cluster: Cluster, notes: PlanNotes): readonly Vo
       const { volume, record, seen, home, link, order } = disk;
       const own = notes.about([volumeSubject(volume)]);
       const services = servicesOf(cluster, volume);
+      const files = filesLeft(disk);
       const percent = percentUsed(disk);
       return {
         name: volume,
@@ -71,6 +74,7 @@ export function volumeOverviews(cluster: Cluster, notes: PlanNotes): readonly Vo
         diskId: record.diskId,
         sizeGiB: seen?.disk?.sizeGiB ?? record.sizeGiB,
         use: link?.use === undefined || percent === undefined ? undefined : { ...link.use, percent },
+        ...(files !== undefined && { filesLeft: files }),
         isAlmostFull: isAlmostFull(disk),
         services,
         backedUpAt: cluster.records.backupCheck?.volumes[diskBackupKey(volume)]?.newest,

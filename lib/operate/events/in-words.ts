@@ -89,6 +89,8 @@ export const PURPOSES: readonly WorkPurpose[] = (
     ['growDisk', 'growing the disk of %', 'grew the disk of %'],
     ['attachDisk', 'attaching the disk of %', 'attached the disk of %'],
     ['freeDisk', 'detaching the disk of %', 'detached the disk of %'],
+    ['unmountDisk', 'unmounting the disk of %', 'unmounted the disk of %'],
+    ['snapshotFailedDisk', 'taking a snapshot of the failed %', 'took a snapshot of the failed %'],
     ['snapshotDisk', 'taking a snapshot of %', 'took a snapshot of %'],
     ['openAddress', 'opening the address of %', 'opened the address of %'],
     ['closeAddress', 'closing the address of %', 'closed the address of %'],

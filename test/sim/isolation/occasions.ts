@@ -16,6 +16,7 @@ import {
   KEPT_VOLUME,
   MOVE_TO_ZONE,
   NEW_DISK,
+  READ_ONLY_DISK,
   RELEASED_VOLUME,
 } from '../stories/volumes.ts';
 import { STRIKES } from '../strikes.ts';
@@ -126,6 +127,8 @@ export const OCCASIONS: Readonly<Record<ActionKind, Occasion | string>> = {
   },
   fillDisk: KEPT_VOLUME,
   snapshotDisk: MOVE_TO_ZONE,
+  snapshotFailedDisk: READ_ONLY_DISK,
+  unmountDisk: READ_ONLY_DISK,
   freeDisk: RELEASED_VOLUME,
   markDisk: RELEASED_VOLUME,
   closeDiskOrder: RELEASED_VOLUME,

@@ -73,6 +73,20 @@ export const SIDE_FAULTS = {
     },
   },
   'stopped-worker-is-protected': { begin: stopProtectedWorker },
+  'ebs-check-fails': {
+    begin(world, dice) {
+      const machine = dice.pick(running(world));
+      if (machine !== undefined) machine.ebsImpairedAt = world.clock.now();
+    },
+  },
+  'machine-disk-fails': {
+    begin({ fleet }, dice) {
+      const disk = dice.pick([...fleet.world.engines.values()])?.disk;
+      if (disk === undefined) return;
+      disk.fault = { condition: 'failing', nextMount: 'fails' };
+      disk.freeInodes = 5_000;
+    },
+  },
 } satisfies Readonly<Record<string, SideFault>>;
 
 export type SideFaultKind = keyof typeof SIDE_FAULTS;

@@ -6,6 +6,7 @@ import { HOME_IDS, specOf, withHomes } from '../spec.ts';
 import { cut } from '../victims.ts';
 import { VolumeCommands } from '../volumes/commands.ts';
 import { RELEASE_SNAPSHOTS_LAST } from '../volumes/expiry-rules.ts';
+import { mountedDisks } from '../volumes/failing-disks.ts';
 import { beginVolumes } from '../volumes/people.ts';
 import type { World } from '../world.ts';
 import { MINUTE, type Story } from './story.ts';
@@ -127,6 +128,18 @@ export const EXPIRED_SNAPSHOT: Story = {
   isDone: (world) => db(world).backups.length === 2,
 };
 
+export const READ_ONLY_DISK: Story = {
+  name: 'a disk turns read-only',
+  spec: NEW_DISK.spec,
+  async prepare(world) {
+    await deployDb(world, 'on a disk');
+    return () => {
+      for (const disk of mountedDisks(world)) disk.fault = { condition: 'read-only', nextMount: 'helps' };
+    };
+  },
+  isDone: (world) => mountedDisks(world).some(({ fault }) => fault === undefined),
+};
+
 export const VOLUME_STORIES = [
   NEW_DISK,
   KILLED_HOME,
@@ -135,6 +148,7 @@ export const VOLUME_STORIES = [
   RESTORED_VOLUME,
   KEPT_VOLUME,
   RELEASED_VOLUME,
+  READ_ONLY_DISK,
 ];
 
 /** A service that has left a local volume behind asks for a disk. The controller must hold that for a person. */

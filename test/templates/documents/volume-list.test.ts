@@ -58,7 +58,7 @@ async function withDevices(made: StubMachine) {
     'mountpoint',
     `case "$*" in -x*) ${isDevice} ;; -d*/shop_data/_data) echo 259:1 ;; *) exit 1 ;; esac`,
   );
-  await made.stub('df', 'case "$*" in *used*) printf "Used Avail\\n 400 600\\n" ;; *) echo 5 ;; esac');
+  await made.stub('df', 'echo Title; echo 400 600 30 70 /none');
 }
 
 describe("a manager's list of volumes", () => {
@@ -177,7 +177,13 @@ describe("a machine's list of disks", () => {
     await link(made, 'shop_detached', 'vol-0000000d 10\n', 'nothing');
     await made.put('unit', 'inactive');
     assert.deepEqual((await probe(made)).disks, [
-      { volume: 'shop_data', diskId: 'vol-0000000a', sizeGiB: 10, use: { usedBytes: 400, freeBytes: 600 } },
+      {
+        volume: 'shop_data',
+        diskId: 'vol-0000000a',
+        sizeGiB: 10,
+        use: { usedBytes: 400, freeBytes: 600 },
+        fileSystem: { usedInodes: 30, freeInodes: 70 },
+      },
       { volume: 'shop_idle', diskId: 'vol-0000000b', sizeGiB: 20 },
     ]);
   });

@@ -165,10 +165,16 @@ describe('the report about the network', () => {
   it('has the space of the disks, as the script prints it', async () => {
     await using made = await manager(3);
     await made.stub('python3', `printf 'forwarding 0 0\\nnames ok 0\\n'`);
-    await made.stub('df', `echo Title; case "$*" in *used*) echo 90 ;; *' /') echo 7 ;; *) echo 10 ;; esac`);
+    await made.stub('df', `echo Title; case "$*" in *' /') echo 1 7 2 3 /none ;; *) echo 90 10 4 5 /none ;; esac`);
     const script = documentScript('demo', 'network', made.paths).replace('{{ step }}', 'check');
     const { stdout } = await made.run(script);
-    assert.deepEqual(parseNetworkReport(stdout, ME)?.space, { usedBytes: 90, freeBytes: 10, rootFreeBytes: 7 });
+    assert.deepEqual(parseNetworkReport(stdout, ME)?.space, {
+      usedBytes: 90,
+      freeBytes: 10,
+      rootFreeBytes: 7,
+      fileSystem: { usedInodes: 4, freeInodes: 5 },
+      rootFileSystem: { usedInodes: 2, freeInodes: 3 },
+    });
   });
 
   it('gives what is wrong', () => {

@@ -1,5 +1,5 @@
 import { DISK_IS_HERE, diskLabel } from '../../../../lib/cluster/disks/labels.ts';
-import { type Disk, formatDisk } from '../disk.ts';
+import { type Disk, formatDisk, NO_DATA } from '../disk.ts';
 import { createAliveCheck, type Machine } from '../machine.ts';
 import { answers } from '../swarm/client.ts';
 import type { Engine } from '../swarm/engine.ts';
@@ -114,6 +114,14 @@ async function link(run: Run, [volume = '', diskId = '', history]: readonly stri
   }
   if (disk.label === undefined) return `failed ${diskId} holds ext4 without our label; it was not changed`;
   if (disk.label === 'copying') return `failed ${diskId} holds only a part of a copy`;
+  if (linked !== diskId && !isUsed(machine, volume) && disk.fault !== undefined) {
+    if (disk.fault.nextMount === 'fails') {
+      if (history === 'failed') return `failed ${diskId} can't be mounted: Structure needs cleaning`;
+      // The worst that a repair by e2fsck can do.
+      disk.data = NO_DATA;
+    }
+    disk.fault = undefined;
+  }
   disk.label = 'in-use';
   const isReserved = () => machine.engine?.disk.dockerVolumes.get(volume)?.kind === 'reserved';
   const canReserve = await run.soon(() => isReserved() || (machine.engine !== undefined && answers(machine.engine)));

@@ -14,7 +14,7 @@ export async function network({ world, machine, parameter, text }: Script): Prom
   const now = world.clock.now();
   const wrong = `names wrong ${Math.floor((now - namesWrongFrom) / 1000)} 1 of 2 tasks of web are missing`;
   // A released controller refuses a report with lines that its own script doesn't print.
-  const space = text.includes('root_free') ? [spaceLine(machine)] : [];
+  const space = text.includes('root_free') ? [spaceLine(machine, text)] : [];
   const found =
     parameter('step') === 'list'
       ? [`lookups ${LOOKUPS}`]

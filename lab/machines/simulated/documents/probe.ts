@@ -11,7 +11,7 @@ import type { World } from '../swarm/world.ts';
 import type { Outcome, Script } from './document.ts';
 import { listLines } from './node-list.ts';
 import { servicesLine } from './services.ts';
-import { disksLine, volumesLine } from './volumes.ts';
+import { disksLine, fileSystemField, volumesLine } from './volumes.ts';
 
 /**
  * `probe`. The machine's report about itself, in the format that `templates/README.md` describes. Succeeds even if the
@@ -36,12 +36,14 @@ export async function probe({ world, machine, key, text }: Script): Promise<Outc
     ...(text.includes('root-free')
       ? [`used ${usedBytes(disk ?? machine.root)}`, `root-free ${freeBytes(machine.root)}`]
       : []),
+    ...fileSystemField(disk ?? machine.root, text).map((field) => `file-system ${field}`),
+    ...fileSystemField(machine.root, text).map((field) => `root-file-system ${field}`),
     `mounted ${machine.mounted ? 'yes' : 'no'}`,
     `raft ${disk?.swarm?.raft === undefined || disk.damage === 'raft-deleted' ? 'none' : 'present'}`,
     `raft-age ${raftAge(disk, machine.clockSkew)}`,
     `certificate ${ends === undefined ? 'none' : seconds(ends)}`,
     `software ${machine.brokenServices === undefined ? 'ok' : 'failed connection refused'}`,
-    ...disksLine(machine),
+    ...disksLine(machine, text),
   ];
   const stopped = engine === undefined || engine.stopped;
   if (engine === undefined || !answers(engine)) {
@@ -61,9 +63,10 @@ export async function probe({ world, machine, key, text }: Script): Promise<Outc
 }
 
 /** The line `space` of the document `network`. */
-export function spaceLine({ engine, root }: Machine): string {
+export function spaceLine({ engine, root }: Machine, script: string): string {
   const disk = engine?.disk ?? root;
-  return `space ${usedBytes(disk)} ${freeBytes(disk)} ${freeBytes(root)}`;
+  const fileSystems = [disk, root].flatMap((one) => fileSystemField(one, script));
+  return ['space', usedBytes(disk), freeBytes(disk), freeBytes(root), ...fileSystems].join(' ');
 }
 
 function usedBytes(disk: Disk): number {

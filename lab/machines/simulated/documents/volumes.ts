@@ -1,6 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { DISK_LABEL_PREFIX, VOLUME_LABELS } from '../../../../lib/base/names.ts';
 import { DISK_IS_HERE } from '../../../../lib/cluster/disks/labels.ts';
+import type { Disk } from '../disk.ts';
 import type { Machine } from '../machine.ts';
 import type { ServiceRecord, SwarmState } from '../swarm/log.ts';
 import { mountsOf } from '../swarm/mounts.ts';
@@ -8,14 +9,26 @@ import { mountsOf } from '../swarm/mounts.ts';
 /** What a disk counts as used, because simulated disks have no bytes. */
 const USED_BYTES = 2 ** 27;
 
+/** The default of mkfs.ext4. */
+const INODES_PER_GIB = 65_536;
+
+/** The state of a file system in a report. It is empty for the script of a version that doesn't print it. */
+export function fileSystemField(disk: Disk, script: string): readonly string[] {
+  if (!script.includes('iavail')) return [];
+  const inodes = disk.sizeGiB * INODES_PER_GIB;
+  const { freeInodes = inodes - 11, fault } = disk;
+  return [`${inodes - freeInodes}:${freeInodes}:${fault?.condition ?? 'ok'}`];
+}
+
 /** The `disks` line of a probe: the links that lead to a device. */
-export function disksLine({ links, attached, engine }: Machine): readonly string[] {
+export function disksLine({ links, attached, engine }: Machine, script: string): readonly string[] {
   const items = [...links].flatMap(([volume, { diskId, sizeGiB }]) => {
     const disk = attached.get(diskId);
     if (disk === undefined) return [];
     const { usedBytes = USED_BYTES } = disk;
     const isMounted = mountsOf(engine).some((one) => one.disk === disk);
-    return [[volume, diskId, sizeGiB, ...(isMounted ? [usedBytes, sizeGiB * 2 ** 30 - usedBytes] : [])].join(':')];
+    const use = [usedBytes, sizeGiB * 2 ** 30 - usedBytes, ...fileSystemField(disk, script)];
+    return [[volume, diskId, sizeGiB, ...(isMounted ? use : [])].join(':')];
   });
   return items.length === 0 ? [] : [`disks ${items.join(' ')}`];
 }

@@ -66,6 +66,6 @@ export const LOOKUPS = '^[A-Za-z0-9+/]*={0,2}$';
 export const VOLUMES = `^(${VOLUME_NAME}(,${VOLUME_NAME})*)?$`;
 
 const DISK = 'vol-[0-9a-f]{8,17}';
-const DISK_ITEM = `(${VOLUME_NAME}:(keep|aside|free|${DISK}(:blank|:used)?)|[0-9a-z]{1,64}:${VOLUME_NAME}:(on|off))`;
+const DISK_ITEM = `(${VOLUME_NAME}:(keep|aside|free|${DISK}(:blank|:used|:failed)?)|[0-9a-z]{1,64}:${VOLUME_NAME}:(on|off))`;
 /** The items of all steps of the document `disks`. */
 export const DISK_ITEMS = `^${DISK_ITEM}(,${DISK_ITEM})*$`;

@@ -128,13 +128,13 @@ export function volumeLines(list: VolumeList, look: VolumesLook): readonly strin
     section(look, {
       title: 'Backups',
       header: ['BACKUP', 'TAKEN', 'AGE', 'SIZE', 'OF DISK', ''],
-      rows: backups.map(({ id, takenAt, state, bytes, volumeId = '-', isRetired, release }) => [
+      rows: backups.map(({ id, takenAt, state, bytes, volumeId = '-', ...marks }) => [
         id,
         clockTime(takenAt, look.now),
         age(look.now - takenAt),
         backupSizeInWords({ state, bytes }),
         volumeId === volumes[0]?.diskId ? 'the present one' : volumeId,
-        release ? `before release ${release.number} of ${release.stack}` : isRetired ? 'deleted' : '',
+        occasionOf(marks),
       ]),
       expendable: [1, 3, 4],
       advice: `\`everswarm volumes restore ${backups[0]?.volume} --backup BACKUP\` returns to one.`,
@@ -143,10 +143,19 @@ export function volumeLines(list: VolumeList, look: VolumesLook): readonly strin
   ]);
 }
 
+function occasionOf(snapshot: Pick<DiskSnapshot, 'release' | 'isRetired' | 'isOfFailedDisk'>): string {
+  const { release, isRetired, isOfFailedDisk } = snapshot;
+  if (release !== undefined) return `before release ${release.number} of ${release.stack}`;
+  if (isOfFailedDisk) return 'of the failed disk';
+  return isRetired ? 'deleted' : '';
+}
+
 function factLines(volume: ListedVolume, look: VolumesLook): readonly string[] {
   const { name, state, home, zone, diskId, sizeGiB, use, services } = volume;
   const { paint, columns } = look;
-  const used = use && `${use.percent} %: ${bytesInWords(use.usedBytes)} used, ${bytesInWords(use.freeBytes)} left`;
+  const unit = volume.filesLeft === undefined ? '%' : '% of its inodes';
+  const used =
+    use && `${use.percent} ${unit}: ${bytesInWords(use.usedBytes)} used, ${bytesInWords(use.freeBytes)} left`;
   const facts = [
     { lead: 'home', text: zone === undefined ? home : `${home} in ${zone}` },
     { lead: 'disk', text: diskId === undefined ? 'none yet' : `${diskId}, ${sizeGiB} GiB` },

@@ -5,7 +5,7 @@ import {
   DetachVolumeCommand,
   ModifyVolumeCommand,
 } from '@aws-sdk/client-ec2';
-import { isCurrentBackup, readDiskSnapshots } from '../../../aws/ec2/disk-snapshots.ts';
+import { isCurrentBackup, readDiskSnapshots, takeDiskSnapshot } from '../../../aws/ec2/disk-snapshots.ts';
 import { errorCode, errorMessage } from '../../../aws/errors.ts';
 import { TAG } from '../../../base/names.ts';
 import type { ActionOf } from '../../plan/action.ts';
@@ -134,6 +134,17 @@ export function snapshotDisk({ attempt, diskId }: ActionOf<'snapshotDisk'>, cont
       detail: `took ${snapshotId} of ${diskId}`,
       learnt: { change: change && { ...change, snapshotId } },
     };
+  });
+}
+
+/** A snapshot has the data of the moment of its request, so the next step need not wait until it is complete. */
+export function snapshotFailedDisk({ attempt, diskId }: ActionOf<'snapshotFailedDisk'>, context: ActContext): Outcome {
+  const { volume, remount } = attempt.record;
+  const source = { cluster: context.committed.spec.cluster, volume, id: diskId };
+  return attempted(attempt, context, async () => {
+    const snapshotId = await takeDiskSnapshot(context.ec2, source, { kind: 'failure' });
+    const detail = `took ${snapshotId} of ${diskId}`;
+    return { ok: true, detail, learnt: { remount: remount && { ...remount, step: 'stop' } } };
   });
 }
 

@@ -1,5 +1,6 @@
 import { batchesOf } from '../../../aws/calls/in-batches.ts';
 import { shortList } from '../../../base/text/few.ts';
+import { remountOf } from '../../../cluster/disks/faults.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, done, failed } from '../../plan/action-outcome.ts';
 import { COMMANDS_AT_ONCE, INSTANCES_PER_COMMAND } from '../batches.ts';
@@ -76,7 +77,11 @@ export async function linkDisks(
   { attempts, instanceId }: ActionOf<'linkDisks'>,
   context: ActContext,
 ): Promise<ActionOutcome> {
-  const items = attempts.map(({ record }) => [record.volume, record.diskId ?? '', record.state]);
+  const items = attempts.map(({ record }) => {
+    // No check may repair a disk that has failed, also on a new machine (Safety 41).
+    const history = remountOf({ record }) === undefined ? record.state : 'failed';
+    return [record.volume, record.diskId ?? '', history];
+  });
   const answers = answersOf(await runStep('link', items, [instanceId], context), instanceId);
   const outcomes = attempts.map((attempt) => {
     const { volume } = attempt.record;
@@ -111,6 +116,15 @@ export async function reserveVolumes(
 
 function combined(outcomes: readonly ActionOutcome[]): ActionOutcome {
   return outcomes.find(({ ok }) => !ok) ?? done(shortList(outcomes.flatMap((one) => (one.ok ? one.detail : []))));
+}
+
+export function unmountDisk({ attempt, diskId, instanceId }: ActionOf<'unmountDisk'>, context: ActContext) {
+  const { volume, remount } = attempt.record;
+  return attempted(attempt, context, async () => {
+    const answer = await runStepOn('unlink', { volume, diskId, instanceId }, context);
+    if (!answer.ok) return answer;
+    return { ok: true, detail: `unmounted ${diskId}`, learnt: { remount: remount && { ...remount, step: 'mount' } } };
+  });
 }
 
 export function fillDisk({ attempt, diskId, instanceId }: ActionOf<'fillDisk'>, context: ActContext) {

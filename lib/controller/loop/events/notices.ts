@@ -1,6 +1,7 @@
-import type { ClusterStatus, EventRecord } from '../../../aws/store/store.ts';
+import type { ClusterStatus, EventRecord, HeldNoted } from '../../../aws/store/store.ts';
 import { age } from '../../../base/text/words.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { HOLD_MESSAGES } from '../../../cluster/held-rules.ts';
 import type { LostMachine } from '../../../cluster/machine.ts';
 import { type EventNotice, rolloutPausedNotice, SWARM_EVENT } from '../../../cluster/swarm-events.ts';
 import type { Action } from '../../plan/action.ts';
@@ -55,16 +56,23 @@ export function noticesOf(
       reason: `${logicalId === undefined ? `a machine of ${group}` : 'its machine'} is no longer missing`,
       notice: { type: SWARM_EVENT.machineBack, id: `machine-back/${instanceId}`, group, instanceId },
     })),
-    ...[...lastingHolds(now)]
-      .filter(([key]) => !heldBefore.has(key))
-      .map(([, { rule, subject, reason, since }]) => ({
-        kind: 'warning' as const,
-        name: rule,
-        subject,
-        reason: `held for ${age(lastingAfter(rule))}: ${reason}`,
-        notice: { type: SWARM_EVENT.actionHeld, id: `action-held/${rule}/${subject}/${since}`, rule },
-      })),
+    ...[...lastingHolds(now)].filter(([key]) => !heldBefore.has(key)).map(([, held]) => heldEvent(held)),
   ];
+}
+
+const HOUR = 3_600_000;
+
+function heldEvent({ rule, subject, reason, since = 0 }: HeldNoted) {
+  const after = lastingAfter(rule);
+  // A hold that comes and goes sends one mail an hour, because its events have the same id.
+  const when = HOLD_MESSAGES.has(rule) ? since - (since % HOUR) : since;
+  return {
+    kind: 'warning' as const,
+    name: rule,
+    subject,
+    reason: after === 0 ? reason : `held for ${age(after)}: ${reason}`,
+    notice: { type: SWARM_EVENT.actionHeld, id: `action-held/${rule}/${subject}/${when}`, rule },
+  };
 }
 
 /** The notice for a cluster that is whole again; `undefined`: that took too little time to tell people. */

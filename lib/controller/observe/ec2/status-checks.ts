@@ -43,7 +43,7 @@ export async function readStatusChecks(
   return found;
 }
 
-function checksOf({ SystemStatus, InstanceStatus, Events = [] }: InstanceStatus): StatusChecks {
+function checksOf({ SystemStatus, InstanceStatus, AttachedEbsStatus, Events = [] }: InstanceStatus): StatusChecks {
   // EC2 lists an event for up to a week after its end, and says so only in the description.
   const [next] = Events.filter(
     ({ Code = '', Description = '' }) => INTERRUPTIONS.has(Code) && !/^\[(Completed|Canceled)\]/.test(Description),
@@ -51,6 +51,7 @@ function checksOf({ SystemStatus, InstanceStatus, Events = [] }: InstanceStatus)
   return {
     hostFailedSince: failedSince(SystemStatus),
     unreachableSince: failedSince(InstanceStatus),
+    ...(AttachedEbsStatus?.Status === 'impaired' && { isEbsImpaired: true }),
     scheduledEvent: next && { event: next.Code ?? '', at: next.NotBefore?.getTime() },
   };
 }

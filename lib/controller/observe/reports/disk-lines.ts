@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { diskLabel, isVolumeName, readWish, VOLUME_NAME } from '../../../cluster/disks/labels.ts';
-import type { DiskLink, VolumeUserSeen, VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
+import { DISK_FAULT } from '../../../cluster/disks/records.ts';
+import type { DiskLink, FileSystemSeen, VolumeUserSeen, VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
 import { json, ReportError, shown, unpack } from './report-fields.ts';
 
 const NODE_ID = '[0-9a-z]{1,64}';
@@ -60,7 +61,7 @@ function userOf(text: string): VolumeUserSeen {
 /** More than an instance can attach. */
 const MOST_LINKS = 128;
 
-const LINK = new RegExp(`^(${VOLUME_NAME}):(vol-[0-9a-f]{8,17}):(\\d{1,5})(?::(\\d{1,15}):(\\d{1,15}))?$`);
+const LINK = new RegExp(`^(${VOLUME_NAME}):(vol-[0-9a-f]{8,17}):(\\d{1,5})(?::(\\d{1,15}):(\\d{1,15})(?::(.+))?)?$`);
 
 /**
  * Parses the `disks` line of a probe. A link that can't be read refuses the whole report, because a missing link tells
@@ -71,11 +72,33 @@ export function linksOf(value: string): readonly DiskLink[] {
   const items = value.split(' ');
   if (items.length > MOST_LINKS) throw new ReportError(`"disks" has ${items.length} links, more than ${MOST_LINKS}`);
   const links = items.map((item): DiskLink => {
-    const [, volume, diskId, size, used, free] = LINK.exec(item) ?? [];
+    const [, volume, diskId, size, used, free, more] = LINK.exec(item) ?? [];
     if (volume === undefined || diskId === undefined) throw new ReportError(`"disks" has the link ${shown(item)}`);
     const use = used === undefined ? undefined : { usedBytes: Number(used), freeBytes: Number(free) };
-    return { volume, diskId, sizeGiB: Number(size), ...(use && { use }) };
+    return {
+      volume,
+      diskId,
+      sizeGiB: Number(size),
+      ...(use && { use }),
+      ...(more && { fileSystem: fileSystemOf(more) }),
+    };
   });
   if (new Set(links.map(({ volume }) => volume)).size < links.length) throw new ReportError('a disk is listed twice');
   return links;
+}
+
+/** Parses `<used inodes>:<free inodes>:<condition>`. @throws ReportError */
+function fileSystemOf(value: string): FileSystemSeen {
+  const [, used, free, condition] = /^(\d{1,20}):(\d{1,20}):([a-z-]+)$/.exec(value) ?? [];
+  const fault = DISK_FAULT.options.find((one) => one === condition);
+  if (fault === undefined && condition !== 'ok') throw new ReportError(`a file system is ${shown(value)}`);
+  return { usedInodes: Number(used), freeInodes: Number(free), ...(fault && { fault }) };
+}
+
+/** The two file systems of a machine. Older versions report neither. @throws ReportError */
+export function fileSystemsOf(docker: string | undefined, root: string | undefined) {
+  return {
+    ...(docker !== undefined && { fileSystem: fileSystemOf(docker) }),
+    ...(root !== undefined && { rootFileSystem: fileSystemOf(root) }),
+  };
 }

@@ -1,6 +1,7 @@
 import { LOOKUPS } from '../../../aws/ssm/documents/document-parameters.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import type { NetworkSeen } from '../../../cluster/seen/observation.ts';
+import { fileSystemsOf } from './disk-lines.ts';
 import { matched, ReportError, ReportFields, reportLines, shown, wholeNumber } from './report-fields.ts';
 
 /*
@@ -31,11 +32,12 @@ export function parseNetworkReport(text: string, instanceId: string): NetworkSee
 }
 
 function spaceOf(value: string): NetworkSeen['space'] {
-  const [used = '', free = '', rootFree = ''] = value.split(' ');
+  const [used = '', free = '', rootFree = '', docker, root] = value.split(' ');
   return {
     usedBytes: wholeNumber('space', used),
     freeBytes: wholeNumber('space', free),
     rootFreeBytes: wholeNumber('space', rootFree),
+    ...fileSystemsOf(docker, root),
   };
 }
 

@@ -8,7 +8,7 @@ import type {
   SwarmNode,
 } from '../../../cluster/seen/observation.ts';
 import { type PagedList, partOfList } from '../node-pages.ts';
-import { linksOf, parseVolumeUse } from './disk-lines.ts';
+import { fileSystemsOf, linksOf, parseVolumeUse } from './disk-lines.ts';
 import { checkCount, optionalText, PACKED, readNodes } from './node-lines.ts';
 import { choice, json, matched, ReportError, ReportFields, shown, wholeNumber } from './report-fields.ts';
 import { rolesOf } from './role-line.ts';
@@ -48,6 +48,8 @@ const FACTS = [
   'free',
   'used',
   'root-free',
+  'file-system',
+  'root-file-system',
   'mounted',
   'raft',
   'raft-age',
@@ -99,6 +101,7 @@ function parse(text: string): { probe: MachineProbe; more: PagedList | undefined
     freeBytes: fact('free') === 'none' ? undefined : wholeNumber('free', fact('free')),
     ...(used !== undefined && { usedBytes: wholeNumber('used', used) }),
     ...(rootFree !== undefined && { rootFreeBytes: wholeNumber('root-free', rootFree) }),
+    ...fileSystemsOf(facts.optional('file-system'), facts.optional('root-file-system')),
     volumeMounted,
     raftState: raft === 'none' && !volumeMounted ? ('unknown' as const) : raft,
     raftAge: raftAge(facts.optional('raft-age')),

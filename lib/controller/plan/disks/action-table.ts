@@ -20,6 +20,8 @@ export const DISK_ACTIONS: Traits = {
   growDisk: step('grow its disk'),
   freeDisk: step('detach its disk'),
   snapshotDisk: step('take a snapshot of its disk'),
+  snapshotFailedDisk: step('take a snapshot of its failed disk'),
+  unmountDisk: step('unmount its disk'),
   fillDisk: step('copy its data to its disk'),
   markDisk: step('tag its disk'),
   recordDisk: { words: 'record its state', effect: 'note', subjects: (action) => [subjectOf(action)] },

@@ -45,6 +45,10 @@ export type DiskStep =
   /** Has the machine give the disk up, and detaches it when it is unmounted. */
   | { readonly kind: 'freeDisk'; readonly diskId: string; readonly instanceId: string }
   | { readonly kind: 'snapshotDisk'; readonly diskId: string }
+  /** Takes the snapshot before a disk is mounted again. It is no backup. */
+  | { readonly kind: 'snapshotFailedDisk'; readonly diskId: string }
+  /** Has the machine give the disk up. It stays attached. */
+  | { readonly kind: 'unmountDisk'; readonly diskId: string; readonly instanceId: string }
   /** Copies the machine's local volume to the disk. */
   | { readonly kind: 'fillDisk'; readonly diskId: string; readonly instanceId: string }
   | { readonly kind: 'markDisk'; readonly diskId: string; readonly mark: VolumeMark | undefined };

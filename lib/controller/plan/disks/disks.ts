@@ -9,10 +9,12 @@ import type { VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
 import { unreadableVolumes } from '../../../cluster/unreadable.ts';
 import type { Draft } from '../draft.ts';
 import { holderOf, SEE_STATUS } from './attachments.ts';
+import { holdFailingDisks } from './failing-disks.ts';
 import { holdForOtherDisk, newRecord, toCreateFirst, toRecordWish, toTakeAttached } from './find.ts';
 import { planDiskLabels } from './labels.ts';
 import { hasTraces, holdLost, isLabelled } from './lost.ts';
 import { toCarryOut, withoutChange } from './orders.ts';
+import { toRemount } from './remount.ts';
 import { isCleared, toAskAgain, toReserve } from './reserve.ts';
 import { toAdjust, toRetireFormer, toServe } from './serve-and-grow.ts';
 import { DiskSteps, type NextDiskStep, NOTHING, recordAs, waitFor } from './steps.ts';
@@ -40,6 +42,7 @@ export function planDisks(cluster: Cluster, draft: Draft): void {
   ]);
   for (const volume of unreadableVolumes(cluster.records)) names.delete(volume);
   const isAsked = cluster.observation.probes !== undefined;
+  holdFailingDisks(cluster, draft);
   const steps = new DiskSteps(cluster, draft);
   for (const volume of [...names].sort(compareText)) {
     const disk = disks.get(volume);
@@ -154,7 +157,7 @@ function toBegin(cluster: Cluster, disk: Disk, { wish, use }: Asked): NextDiskSt
 /** The next step for a volume with a disk. */
 function toKeep(cluster: Cluster, disk: Disk, { wish, use }: Asked): NextDiskStep {
   const { record } = disk;
-  const urgent = toServe(cluster, disk);
+  const urgent = toRemount(cluster, disk, use) ?? toServe(cluster, disk);
   if (urgent !== undefined && !isIdle(urgent)) return urgent;
   if (use === undefined) return urgent ?? NOTHING;
   // A former disk must get its tag even while the present one waits.

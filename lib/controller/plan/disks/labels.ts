@@ -1,6 +1,7 @@
 import { compareText } from '../../../base/text/text-order.ts';
 import type { ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import { type Disk, disksNamed } from '../../../cluster/disks/disks.ts';
+import { openRemountOf } from '../../../cluster/disks/faults.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
 import { unreadableVolumes } from '../../../cluster/unreadable.ts';
@@ -53,7 +54,9 @@ export function planDiskLabels(
   draft.act({ kind: 'labelDisks', labels, via: cluster.swarm.via, reason: 'its services run only beside its disk' });
 }
 
-function mayRun({ record }: Disk): boolean {
+function mayRun(disk: Disk): boolean {
+  const { record } = disk;
+  if (openRemountOf(disk)?.step === 'stop') return false;
   return record.state === 'used' && record.change?.isStopping !== true;
 }
 

@@ -1,6 +1,6 @@
 import { shortList } from '../../../base/text/few.ts';
 import { age, counted, inWords } from '../../../base/text/words.ts';
-import { fullManagerDisks, fullWorkers } from '../../../cluster/disks/fullness.ts';
+import { fullManagerDisks, fullWorkers, machineInodeShortageOf } from '../../../cluster/disks/fullness.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { MachineProbe } from '../../../cluster/seen/observation.ts';
 import { isProven, startFaultsOf, TASKS_FAIL } from '../../../cluster/starts/faults.ts';
@@ -155,7 +155,7 @@ export function checkEngines({ answers, cluster }: DoctorFacts): CheckResult {
     add('error', what, 'See `everswarm docs certificate-ending`.');
   }
   const ofManagers = fullManagerDisks(cluster);
-  for (const { logicalId, instanceId, kind, freeBytes } of ofManagers) {
+  for (const { logicalId, instanceId, kind, freeBytes, inodeShortage } of ofManagers) {
     const [disk, remedy] =
       kind === 'root'
         ? [
@@ -163,12 +163,14 @@ export function checkEngines({ answers, cluster }: DoctorFacts): CheckResult {
             `Delete files on ${instanceId}, or get a new root disk with \`everswarm replace ${logicalId}\`.`,
           ]
         : ['volume', `Run \`docker system prune --all\` on ${instanceId}, or see \`everswarm docs disk-full\`.`];
-    add('error', `the ${disk} of manager ${logicalId} is almost full: ${bytesInWords(freeBytes)} left`, remedy);
+    const left = inodeShortage === undefined ? `${bytesInWords(freeBytes)} left` : `it has ${inodeShortage}`;
+    add('error', `the ${disk} of manager ${logicalId} is almost full: ${left}`, remedy);
   }
   const workers = fullWorkers(cluster, (id) => answers.find(({ instanceId }) => instanceId === id));
-  if (workers.length > 0) {
-    const which = named(answers.filter(({ instanceId }) => workers.includes(instanceId)));
-    add('warning', `a disk is almost full on ${which}`, 'See `everswarm docs worker-full`.');
+  const ofWorkers = answers.filter(({ instanceId }) => workers.includes(instanceId));
+  for (const [shortage, alike] of Map.groupBy(ofWorkers, machineInodeShortageOf)) {
+    const why = shortage === undefined ? '' : `: ${shortage}`;
+    add('warning', `a disk is almost full on ${named(alike)}${why}`, 'See `everswarm docs worker-full`.');
   }
   const full = answers
     .filter(({ instanceId }) => !workers.includes(instanceId))

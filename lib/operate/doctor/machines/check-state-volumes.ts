@@ -1,5 +1,6 @@
 import { VOLUME_LABELS } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
+import { isVolumeSubject } from '../../../cluster/disks/disks.ts';
 import {
   localDataOf,
   localDataRemedy,
@@ -14,10 +15,18 @@ import type { VolumeOverview } from '../../disks/volume-overview.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 
-/** What the check `disks` finds about the services' volumes. */
+/** What the check `disks` finds about the services' volumes, and about failing disks of machines. */
 export function diskFindings({ cluster, overview }: DoctorFacts): readonly Finding[] {
   const { volumes, spareDisks } = overview;
   const findings = volumes.flatMap(troublesOf);
+  for (const { rule, subject, reason } of overview.held) {
+    if (rule !== 'disk-fails' || isVolumeSubject(subject)) continue;
+    findings.push({
+      severity: 'error',
+      what: `${subject}: ${reason}`,
+      remedy: 'See `everswarm docs held-disk-fails`.',
+    });
+  }
   const local = localDataOf(cluster);
   for (const one of local.volumes) {
     const what = `${localVolumeInWords(one)}${one.isGlobal ? '' : '; it has no disk that outlives a machine'}`;

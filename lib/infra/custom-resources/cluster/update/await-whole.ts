@@ -44,7 +44,8 @@ export async function awaitWhole(committed: CommittedSpec, tools: DeploymentTool
  * that, and its rollback would not fix it.
  */
 function waitsOnlyForVolumes({ held, waiting, machines }: ClusterStatus, { spec }: CommittedSpec): boolean {
-  const subjects = [...held.filter(({ rule }) => rule !== 'side-work'), ...waiting].map(({ subject }) => subject);
+  const blocking = held.filter(({ rule }) => rule !== 'side-work' && rule !== 'inodes');
+  const subjects = [...blocking, ...waiting].map(({ subject }) => subject);
   // A pass that launches machines doesn't wait for them yet.
   const declared = Object.values(spec.groups).reduce((sum, group) => sum + machineCount(group), 0);
   return subjects.length > 0 && subjects.every(isVolumeSubject) && (machines?.inService.length ?? 0) >= declared;

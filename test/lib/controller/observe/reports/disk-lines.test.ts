@@ -83,6 +83,17 @@ describe('the line "disks" of a probe', () => {
     );
   });
 
+  it('keeps the inodes and the fault of a file system, and refuses other words', () => {
+    const link = 'disks data:vol-0123456789abcdef0:10:1:2';
+    fc.assert(
+      fc.property(fc.nat(), fc.nat(), fc.constantFrom('read-only', 'failing'), (usedInodes, freeInodes, fault) => {
+        const report = parsed(`${link}:${usedInodes}:${freeInodes}:${fault}`);
+        assert.deepEqual(report.ok && report.probe.disks?.[0]?.fileSystem, { usedInodes, freeInodes, fault });
+      }),
+    );
+    fc.assert(fc.property(hostileText, (text) => !parsed(`${link}:3:4:x${text}`).ok));
+  });
+
   it('refuses the report if a link is garbled, repeated or one of too many', () => {
     const link = 'data:vol-0123456789abcdef0:10';
     const many = Array.from({ length: 129 }, (_, index) => `a${index}${link}`).join(' ');

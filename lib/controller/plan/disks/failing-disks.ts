@@ -1,0 +1,91 @@
+import { shortList } from '../../../base/text/few.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { type Disk, volumeSubject } from '../../../cluster/disks/disks.ts';
+import { FAULT_WORDS, hasImpairedEbs, openRemountOf, remountOf, reportedSpace } from '../../../cluster/disks/faults.ts';
+import { inodeShortageOf, machineInodeShortageOf } from '../../../cluster/disks/fullness.ts';
+import type { DiskRemount } from '../../../cluster/disks/records.ts';
+import type { HeldRule } from '../../../cluster/held-rules.ts';
+import { LIMITS } from '../../../cluster/limits.ts';
+import type { Held } from '../action.ts';
+import type { Draft } from '../draft.ts';
+import { SEE_HEALTH } from './attachments.ts';
+
+const SEE_DOCS = 'see "everswarm docs held-disk-fails"';
+/** More machines than these share one message, because a failure of EBS can hit a whole zone. */
+const NAMED = 5;
+
+/** Reports each disk that is read-only or fails (Safety 41). A machine speaks only for its own disks (Safety 17). */
+export function holdFailingDisks(cluster: Cluster, draft: Draft): void {
+  for (const disk of cluster.disks) {
+    const trouble = troubleOfVolume(cluster, disk);
+    if (trouble !== undefined) draft.hold(trouble.rule, volumeSubject(disk.volume), trouble.reason);
+  }
+  const held = heldMachines(cluster, 'disk-fails', (id) => troubleOfMachine(cluster, id));
+  for (const { rule, subject, reason } of held) draft.hold(rule, subject, reason);
+}
+
+/** The disks that run out of inodes. They are in no plan, because a deployment that grows them needs a whole cluster. */
+export function inodeHolds(cluster: Cluster): readonly Held[] {
+  const remedy = 'delete files, or see "everswarm docs held-inodes"';
+  const ofVolumes = cluster.disks.flatMap(({ volume, link }): Held[] => {
+    const shortage = inodeShortageOf(link?.fileSystem);
+    if (shortage === undefined) return [];
+    const reason = `its disk has ${shortage}; ${remedy}`;
+    return [{ rule: 'inodes', subject: volumeSubject(volume), reason, until: undefined }];
+  });
+  const ofMachines = heldMachines(cluster, 'inodes', (id) => {
+    const shortage = machineInodeShortageOf(reportedSpace(cluster, id));
+    return shortage && `${shortage}; ${remedy}`;
+  });
+  return [...ofVolumes, ...ofMachines];
+}
+
+function heldMachines(cluster: Cluster, rule: HeldRule, why: (id: string) => string | undefined): readonly Held[] {
+  const held = cluster.machines.flatMap(({ instance: { id } }): Held[] => {
+    const reason = why(id);
+    return reason === undefined ? [] : [{ rule, subject: id, reason, until: undefined }];
+  });
+  const [first] = held;
+  if (first === undefined || held.length <= NAMED) return held;
+  const reason = `${shortList(held.map(({ subject }) => subject))}; the first: ${first.reason}`;
+  return [{ ...first, subject: cluster.name, reason }];
+}
+
+function troubleOfMachine(cluster: Cluster, id: string): string | undefined {
+  const replace = `run "everswarm machine replace ${id}"`;
+  // A failed host has its own repair.
+  if (cluster.observation.statusChecks?.get(id)?.hostFailedSince !== undefined) return undefined;
+  if (hasImpairedEbs(cluster, id)) return `${impaired(id)}; if it lasts, ${replace}`;
+  const { fileSystem, rootFileSystem } = reportedSpace(cluster, id) ?? {};
+  if (rootFileSystem?.fault !== undefined) return `its root disk ${FAULT_WORDS[rootFileSystem.fault]}; ${replace}`;
+  return fileSystem?.fault && `its disk for Docker ${FAULT_WORDS[fileSystem.fault]}; ${replace}`;
+}
+
+function impaired(instanceId: string | undefined): string {
+  return `EC2 reports that an EBS volume of ${instanceId} completes no I/O; ${SEE_HEALTH}`;
+}
+
+type Trouble = Pick<Held, 'rule' | 'reason'>;
+
+function troubleOfVolume(cluster: Cluster, disk: Disk): Trouble | undefined {
+  const { record, machine, link } = disk;
+  // The machine has the message, for all its volumes.
+  if (hasImpairedEbs(cluster, machine?.id)) return { rule: 'disk', reason: impaired(machine?.id) };
+  const open = openRemountOf(disk);
+  if (open !== undefined) return troubleOfRemount(cluster, disk, open);
+  const fault = link?.fileSystem?.fault;
+  if (fault === undefined) return undefined;
+  const again = remountOf(disk)?.step === 'done' ? ', although the controller has mounted it again' : '';
+  const reason = `its disk ${record.diskId} at ${record.home} ${FAULT_WORDS[fault]}${again}; ${SEE_DOCS}`;
+  return { rule: 'disk-fails', reason };
+}
+
+function troubleOfRemount({ now }: Cluster, { record }: Disk, { diskId, fault, at }: DiskRemount): Trouble {
+  const found = `its disk ${diskId} at ${record.home} ${FAULT_WORDS[fault]}`;
+  if (record.obstacle === undefined && now - at < LIMITS.stuck) {
+    const steps = 'the controller takes a snapshot, stops its services and mounts it again';
+    return { rule: 'remount', reason: `${found}; ${steps}` };
+  }
+  const why = record.obstacle === undefined ? '' : `: ${record.obstacle.reason}`;
+  return { rule: 'disk-fails', reason: `${found}, and is not mounted again${why}; ${SEE_DOCS}` };
+}

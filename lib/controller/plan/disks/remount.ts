@@ -1,0 +1,45 @@
+import type { Cluster } from '../../../cluster/cluster.ts';
+import type { Disk } from '../../../cluster/disks/disks.ts';
+import { FAULT_WORDS, hasImpairedEbs, remountOf } from '../../../cluster/disks/faults.ts';
+import type { DiskRemount } from '../../../cluster/disks/records.ts';
+import { LIMITS } from '../../../cluster/limits.ts';
+import type { VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
+import { SEE_STATUS } from './attachments.ts';
+import { isLabelled } from './lost.ts';
+import { act, type NextDiskStep, recordAs, waitFor } from './steps.ts';
+
+/**
+ * The next step for a disk that is read-only or fails: take a snapshot, stop its services, and mount it again, once
+ * (Safety 41). Why: docs/decisions/0046-a-failing-disk-is-mounted-again-once.md
+ * @returns `undefined` if the usual steps apply. They also attach the disk to a new machine, and link it again
+ */
+export function toRemount(cluster: Cluster, disk: Disk, use: VolumeUseSeen | undefined): NextDiskStep | undefined {
+  const { record, seen, machine, link } = disk;
+  if (record.state !== 'used' || machine === undefined) return undefined;
+  if (seen?.attachedTo !== machine.id || seen.state !== 'in-use') return undefined;
+  const remount = remountOf(disk);
+  if (remount?.step === 'stop') {
+    if (use === undefined || isLabelled(use, disk.volume)) return waitFor('its services to stop', SEE_STATUS);
+    return act(`${machine.id} to unmount its disk`, { kind: 'unmountDisk', diskId: seen.id, instanceId: machine.id });
+  }
+  if (link === undefined) return undefined;
+  if (remount?.step === 'mount') return recordRemount(disk, { ...remount, step: 'done' }, 'its disk is mounted again');
+  const fault = link.fileSystem?.fault;
+  if (fault === undefined) return remount && toForget(cluster, disk, remount);
+  // Without a quorum no service stops, and without I/O the unmount would hang.
+  if (remount?.step === 'done' || use === undefined || hasImpairedEbs(cluster, machine.id)) return undefined;
+  if (remount !== undefined) return act(`a snapshot of ${seen.id}`, { kind: 'snapshotFailedDisk', diskId: seen.id });
+  const begun = { diskId: seen.id, fault, at: cluster.now, step: 'snapshot' } as const;
+  return recordRemount(disk, begun, `its disk ${FAULT_WORDS[fault]}`);
+}
+
+/** For a disk that shows no fault. */
+function toForget({ now }: Cluster, disk: Disk, { step, at }: DiskRemount): NextDiskStep | undefined {
+  if (step === 'snapshot') return recordRemount(disk, undefined, 'the fault of its disk has passed');
+  const hasRecovered = disk.link?.fileSystem !== undefined && now - at >= LIMITS.remountAgain;
+  return hasRecovered ? recordRemount(disk, undefined, 'its disk still works after it was mounted again') : undefined;
+}
+
+function recordRemount({ record }: Disk, remount: DiskRemount | undefined, why: string): NextDiskStep {
+  return recordAs({ ...record, remount }, why);
+}
