@@ -80,6 +80,8 @@ describe('faults that leave a machine half working', { skip: await unfitHost() }
       mail(test, /shop_store.*100 % of its inodes/s),
       mail(test, /alarm disk-full/),
     ]);
+    const snapshots = [...get().lab.region.internals.ec2.snapshots].map(({ state }) => state);
+    assert.deepEqual(snapshots, ['completed', 'completed', 'completed']);
     assert.match(await everswarm('doctor'), /shop_store.*of\s+its\s+inodes/s);
     assert.match(await everswarm('volumes shop_journal'), /shop_journal: ready.*of the failed disk/s);
     assert.match(await everswarm('volumes restore shop_book --yes'), /no .*backup/);

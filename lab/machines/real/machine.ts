@@ -152,7 +152,13 @@ export class Machine {
    */
   async whileFrozen(mountPoint: string, command: readonly string[]): Promise<void> {
     // The open directory keeps the file system mounted, even if the machine dies. So it never stays frozen.
-    const script = `exec 9< "$1" && shift && fsfreeze --freeze /proc/self/fd/9 || exit
+    // One that has failed can't be frozen, but takes no writes either.
+    const script = `exec 9< "$1" && shift || exit
+if ! why=$(LC_ALL=C fsfreeze --freeze /proc/self/fd/9 2>&1); then
+  case $why in *'Read-only file system' | *'Input/output error') exec "$@" ;; esac
+  echo "$why" >&2
+  exit 1
+fi
 "$@"; code=$?; fsfreeze --unfreeze /proc/self/fd/9 && exit $code`;
     await run('sh', ['-c', script, 'sh', `/proc/${this.#mustRun().init}/root${mountPoint}`, ...command]);
   }
