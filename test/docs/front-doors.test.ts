@@ -7,6 +7,10 @@ import { fileURLToPath } from 'node:url';
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const PAGE = readFileSync(join(ROOT, 'docs', 'architecture.md'), 'utf8');
 
+function pathsIn(text: string): readonly string[] {
+  return [...text.matchAll(/`([\w./-]+(?:\.ts|\/))`/g)].map(([, path = '']) => path);
+}
+
 describe('the front door that docs/architecture.md names', () => {
   for (const part of readdirSync(join(ROOT, 'lib')).filter((name) => name !== 'index.ts')) {
     it(`for ${part} begins with a comment that names the part, and files to read next`, () => {
@@ -14,7 +18,7 @@ describe('the front door that docs/architecture.md names', () => {
       assert.ok(door !== undefined, `the table has no row for ${part}`);
       const comment = /^\/\*\*.*?\*\//s.exec(readFileSync(join(ROOT, door), 'utf8'))?.[0] ?? '';
       assert.ok(comment.includes(`\`${part}\``), `${door} does not begin with a comment about \`${part}\``);
-      const next = [...comment.matchAll(/`([\w./-]+(?:\.ts|\/))`/g)].map(([, path = '']) => path);
+      const next = pathsIn(comment);
       assert.ok(next.length > 0, `${door} does not say where to read on`);
       assert.deepEqual(
         next.filter((path) => !existsSync(join(ROOT, dirname(door), path))),
@@ -22,4 +26,16 @@ describe('the front door that docs/architecture.md names', () => {
       );
     });
   }
+});
+
+describe('the tables of docs/architecture.md', () => {
+  it('name only files that exist', () => {
+    const tables = PAGE.matchAll(/^\| behaviour \| in `(.+)` \|\n((?:\|.*\n)+)/gm);
+    const paths = [...tables].flatMap(([, part = '', rows = '']) => pathsIn(rows).map((path) => join(part, path)));
+    assert.ok(paths.length > 50);
+    assert.deepEqual(
+      paths.filter((path) => !existsSync(join(ROOT, path))),
+      [],
+    );
+  });
 });
