@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { changeRunning, type RestartOrReplicas } from '../../../services/change-running.ts';
 import { chooseServices } from '../../../services/commands/choose-service.ts';
 import { openDeployment } from '../../../services/model/tools.ts';
 import { maskStored } from '../../../services/project/secrets/mask-stored.ts';
+import { changeRunning, type RestartOrReplicas } from '../../../services/restart-and-scale.ts';
 import { readServices, type ServiceState, type ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf, type TypedArguments } from '../../command.ts';
