@@ -75,8 +75,8 @@ const FORMER_NAMES: Names = {
   'data-rules#which-volumes-without-a-name-get-a-disk':
     'data-checks#volumes-without-a-name mount-rules#volumes-without-a-name',
   'data-rules#services-with-a-disk': 'volume-rules#labels',
-  'simulation#the-simulation-of-deployments': 'data-checks#how-it-is-tested',
-  'simulation#the-simulation-of-releases': 'release-simulation',
+  'simulation#the-simulation-of-deployments':
+    'data-checks#how-it-is-tested release-simulation the-simulation-of-releases',
   'swarm-yaml#groups': 'what-a-change-leads-to',
   'measurements#repairs': 'lab#measurements lab#ensembles',
   'measurements#rollouts':
