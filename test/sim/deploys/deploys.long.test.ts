@@ -5,11 +5,17 @@ import { hunt, PLANTED_BUGS } from './planted.ts';
 
 const MOST_SEEDS = 500;
 
-/** Where the hunt for a rare bug begins. It only saves time: `npm run sim -- --deploys --planted` prints these seeds. */
+/** Where the hunt for a rare bug begins. It only saves time: `npm run sim -- --deploys --planted` prints such seeds. */
 const LIKELY_SEEDS: Readonly<Record<string, number>> = {
   'the look misses a folder with settings': 34,
   'the look misses data below a new mount': 39,
-  'no image has a VOLUME': 48,
+  'only names make a file data': 25,
+  '`volumes keep` forgets the host name': 26,
+  'a rollback does not look': 332,
+  'no image has a VOLUME': 858,
+  'a disk moves without a warning': 27,
+  'the mounts of other stacks count as read-only': 14,
+  'the replicas still run when a volume loses its label': 27,
   'a silent machine gets no warning': 154,
   'two old writers get no warning': 67,
   'a new service with a disk gets no host name': 64,

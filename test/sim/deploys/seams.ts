@@ -3,6 +3,8 @@ import {
   CONTAINER,
   containerOf,
   HOSTNAME,
+  MOUNTS,
+  mountsOf,
   SERVICE_SPEC,
   type ServiceSpec,
   withValue,
@@ -67,17 +69,20 @@ export const WITHOUT_RIVALS = changedPlans((plan, { stack }) => {
   return { ...plan, known: { ...plan.known, services } };
 });
 
-/** It writes the specs as Docker has made them. */
-function withoutRules(): Seams {
+/** It writes the specs as Docker has made them, except for the folders below mounted files. */
+function withoutDisks(): Seams {
   const made = new Map<unknown, ServiceSpec>();
   const noting = changedPlans((plan) => {
     for (const { body } of z.array(z.object({ body: SERVICE_SPEC })).parse(plan.writes)) made.set(body.Name, body);
     return plan;
   });
-  return olderRelease(
-    noting,
-    changedSpecs((spec) => made.get(spec.Name) ?? spec),
-  );
+  const writing = changedSpecs((spec) => {
+    const plain = made.get(spec.Name) ?? spec;
+    const folders = mountsOf(spec).filter(({ Source }) => !Source);
+    const mounts = mountsOf(plain).map((mount) => folders.find(({ Target }) => Target === mount.Target) ?? mount);
+    return withValue(plain, MOUNTS, mounts);
+  });
+  return olderRelease(noting, writing);
 }
 
 /** It asks no engine about data, and records no release. */
@@ -97,5 +102,5 @@ const WITHOUT_START_PERIOD = changedSpecs((spec) => withValue(spec, [...CONTAINE
 
 export const OLDER_RELEASES: Readonly<Record<string, Seams>> = {
   'a release without guards': olderRelease(WITHOUT_HOST_NAMES, WITHOUT_START_PERIOD),
-  'a release without disks': withoutRules(),
+  'a release without disks': withoutDisks(),
 };

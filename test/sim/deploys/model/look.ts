@@ -96,7 +96,7 @@ function writtenIn(mount: Mounted): WrittenFile[] {
   return [...found.values()];
 }
 
-/** `templates/programs/layers.py`. The images of the model have no files in the folders below a mount. */
+/** The images of the model have no files in the folders below a mount. */
 function writtenBelow(root: string, container: Container, skipped: readonly string[]): MountedFile[] {
   const mount = container.mounts.find(({ target }) => target === root || target === '');
   return (mount === undefined ? [] : pathsIn(mount))
