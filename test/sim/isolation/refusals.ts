@@ -72,7 +72,7 @@ async function repairAnother(world: World, concerned: readonly string[]): Promis
   const { truth, fleet, clock } = world;
   const managers = truth.live().filter(({ tags }) => truth.managerIds().includes(tags.get(TAG.logicalId) ?? ''));
   const isComplete = managers.length === truth.managerIds().length && managers.every((one) => truth.works(one));
-  const victim = managers.findLast(({ id }) => !concerned.includes(id));
+  const victim = managers.findLast(({ id }) => !concerned.includes(id) && fleet.machines.get(id)?.agent === 'on');
   const { records } = await world.store.load();
   if (!isComplete || victim === undefined || records.recovery !== undefined) return 'the managers need the action';
   const began = world.now();
