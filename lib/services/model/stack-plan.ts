@@ -4,7 +4,7 @@ import type { ObjectSpec, Service, ServiceSpec } from '../docker/service-spec.ts
 import type { SpecDifference } from '../docker/spec-parts.ts';
 import type { ReleaseRecord, TaskFacts } from '../swarm/answers.ts';
 import type { EngineEvidence } from '../swarm/look.ts';
-import type { ReplicaBounds } from '../swarm/manager.ts';
+import type { ReplicaBounds } from '../swarm/requests.ts';
 import type { PriorConditions } from '../swarm/specs/condition.ts';
 
 /** What `deploy` must know while a service starts. */

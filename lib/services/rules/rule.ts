@@ -5,7 +5,7 @@ import type { ClusterFacts, PlanIntent } from '../model/plan-input.ts';
 import type { ServiceProblem, StackNow, StartWatch } from '../model/stack-plan.ts';
 import type { NodeFacts, SwarmFacts, SwarmInventory } from '../swarm/answers.ts';
 import type { EngineEvidence } from '../swarm/look.ts';
-import type { ReplicaBounds } from '../swarm/manager.ts';
+import type { ReplicaBounds } from '../swarm/requests.ts';
 import type { RoleAccess } from '../swarm/specs/role-variables.ts';
 
 /** A service that a deployment writes. */

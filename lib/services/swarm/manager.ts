@@ -11,8 +11,8 @@ import { VERSION_LABEL } from '../compose/objects.ts';
 import { SERVICE, SERVICE_SPEC, type ServiceSpec, TASK } from '../docker/service-spec.ts';
 import type { ReleaseMetadata } from './about.ts';
 import { KEPT, KNOWN, LOOK, PLAN, type PlanAnswer, type ReleaseRecord, type SwarmInventory } from './answers.ts';
+import type { ApplyRequest, ContainerQuestion, FolderCopyRequest, ImageQuestion } from './requests.ts';
 import type { ManagerSession } from './session.ts';
-import type { GuardedPaths } from './specs/guarded.ts';
 
 /** A session that shows each answer to a listener first. */
 export function withListener(session: ManagerSession, listen: (answer: unknown) => void): ManagerSession {
@@ -50,22 +50,6 @@ export function askForPlan(
   const all = [...cargo, ['compose.yaml', Buffer.from(compose)] as const];
   const files = Object.fromEntries(all.map(([name, bytes]) => [name, Buffer.from(bytes).toString('base64')]));
   return session.ask({ action: 'plan', stack, files, prune, addressLabel: ADDRESS_LABELS.host }, PLAN, PLAN_SECONDS);
-}
-
-/** The fewest and the most replicas of a service that the controller scales. */
-export interface ReplicaBounds {
-  readonly min: number;
-  readonly max: number;
-  /** The running spec gets the lower number first, so that a rollback of Swarm has room, too. */
-  readonly shrinksFirst?: boolean;
-}
-
-interface ApplyRequest {
-  /** Those of the writes that the manager has noted down. */
-  readonly ids: readonly string[];
-  /** By id. They take the place of the noted bodies. */
-  readonly specs: Readonly<Record<string, ServiceSpec | undefined>>;
-  readonly bounds: Readonly<Record<string, ReplicaBounds>>;
 }
 
 const APPLIED = z.object({
@@ -241,25 +225,6 @@ export async function runDocker(
   return { exitCode: exitCode ?? undefined, ...output };
 }
 
-export interface ImageQuestion {
-  readonly name: string;
-  /** Folders in which to list its files. */
-  readonly paths: readonly string[];
-  /** The `VOLUME` paths whose files don't matter. */
-  readonly mounted: readonly string[];
-  /** Whether the machine pulls the image if it lacks it. */
-  readonly pull: boolean;
-  /** The paths of its services' volumes, for `InspectedImage.folders`. */
-  readonly disks: readonly string[];
-  /** Their `user`, for `InspectedImage.owners`. */
-  readonly users: readonly string[];
-}
-
-export interface ContainerQuestion extends Partial<GuardedPaths & Pick<ImageQuestion, 'disks'>> {
-  readonly id: string;
-  readonly paths: readonly string[];
-}
-
 /** The machine ends its pulls after 90 s. */
 const LOOK_SECONDS = { pull: 120, look: 30 };
 
@@ -278,12 +243,6 @@ export function lookAt(
 /** Tells a home to whom the disks belong that it formats next. @param owners `uid:gid` by volume */
 export async function noteOwners(session: ManagerSession, owners: Readonly<Record<string, string>>): Promise<void> {
   await session.ask({ action: 'owners', owners }, z.object({}));
-}
-
-export interface FolderCopyRequest {
-  readonly container: string;
-  /** The paths by volume. */
-  readonly folders: Readonly<Record<string, string>>;
 }
 
 const COPY = z.object({ state: z.enum(['copying', 'copied', 'done', 'failed']), why: z.string() });

@@ -6,6 +6,7 @@ import type { Operator } from '../../operate/operator.ts';
 import { runningManagers, runningSwarmMachines } from '../../operate/running-managers.ts';
 import { readMachines } from '../../operate/situation.ts';
 import { agreeWith } from './encryption.ts';
+import type { SessionRequest } from './requests.ts';
 import { askThrough, outputOf, type RunStep, SessionError, type StepParameters } from './session-steps.ts';
 
 export { SessionError };
@@ -29,14 +30,6 @@ export interface ManagerSession {
   hasLostPlan?(): boolean;
   /** The Swarm's running machines when it first connected. @default unknown */
   readonly machines?: readonly string[];
-}
-
-export interface SessionRequest {
-  readonly action:
-    | ('known' | 'plan' | 'apply' | 'write' | 'state' | 'unused' | 'docker')
-    | ('begin' | 'end' | 'previous')
-    | ('look' | 'owners' | 'copy');
-  readonly [field: string]: unknown;
 }
 
 /** Whether another manager may answer, or this one later, e.g. after an election. */

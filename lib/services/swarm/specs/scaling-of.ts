@@ -1,7 +1,7 @@
 import { type ReplicaReading, type ReplicaWish, readReplicaLabels } from '../../../cluster/replicas/labels.ts';
 import { type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
-import type { ReplicaBounds } from '../manager.ts';
+import type { ReplicaBounds } from '../requests.ts';
 import { isJob } from './condition.ts';
 
 /** Reads the labels of a spec as the controller does. @returns `undefined` if it has none for replicas */

@@ -12,10 +12,9 @@ import { bundleOf, NOTHING_KNOWN, planned, refused, service, serviceSpec, write 
 /** A session whose Docker answers to the Compose file that it gets. */
 function dockerThat(answer: (compose: ReturnType<typeof parse>) => object): ManagerSession {
   return {
-    async ask({ files }, schema) {
-      const [text = ''] = Object.entries(files as Record<string, string>)
-        .filter(([name]) => name === 'compose.yaml')
-        .map(([, content]) => Buffer.from(content, 'base64').toString());
+    async ask(request, schema) {
+      assert.ok(request.action === 'plan');
+      const text = Buffer.from(request.files['compose.yaml'] ?? '', 'base64').toString();
       return schema.parse(answer(parse(text)));
     },
     reconnect: async () => {},

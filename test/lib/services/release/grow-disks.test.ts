@@ -27,9 +27,9 @@ async function grow(looks: readonly Look[], { isRunning = true } = {}) {
   const [commands, told]: [string[], unknown[]] = [[], []];
   const services = isRunning ? [] : [{ ID: 'db', CreatedAt: '', UpdatedAt: '', Spec: specWith(10) }];
   const session: ManagerSession = {
-    async ask({ action, words }, answer) {
-      if (action === 'state') return answer.parse({ services });
-      commands.push([words].flat().join(' '));
+    async ask(request, answer) {
+      if (request.action !== 'docker') return answer.parse({ services });
+      commands.push(request.words.join(' '));
       return answer.parse({ exitCode: 0, stdout: '', stderr: '' });
     },
     reconnect: async () => {},

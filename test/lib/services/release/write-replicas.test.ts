@@ -64,7 +64,7 @@ describe('a manager', () => {
     await withSession(manager.operator, async (session) => {
       const { changes } = await planStack(session, await bundle(), inputWith());
       const { id, spec, bounds } = changes[0] ?? assert.fail();
-      const apply = async (own = bounds) => {
+      const apply = async (own = bounds ?? assert.fail()) => {
         await session.ask({ action: 'apply', ids: [id], specs: { [id]: spec }, bounds: { [id]: own } }, z.unknown());
         const { body, query } = manager.writes.at(-1) ?? assert.fail();
         return [replicasOf(JSON.parse(body)), query];

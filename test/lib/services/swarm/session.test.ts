@@ -145,7 +145,12 @@ describe('a session with a manager', () => {
     await withSession(manager.operator, async (session) => {
       const { changes } = await planStack(session, await shopBundle(), inputWith());
       const ids = changes.flatMap(({ id, kind }) => (kind === 'service' ? [id] : []));
-      const request = { action: 'apply', ids, specs: Object.fromEntries(ids.map((id) => [id, db])) } as const;
+      const request = {
+        action: 'apply',
+        ids,
+        specs: Object.fromEntries(ids.map((id) => [id, db])),
+        bounds: {},
+      } as const;
       const apply = async () => JSON.stringify(await session.ask(request, z.unknown()));
       manager.lists.set('/nodes', nodes);
       manager.lists.set('/tasks', [task]);

@@ -39,13 +39,13 @@ function swarmWith(specs: readonly ServiceSpec[], machines: readonly string[] = 
   );
   const writes: string[] = [];
   const session: ManagerSession = {
-    async ask({ action, id, spec }, schema) {
-      const service = services[Number(id)];
-      if (action === 'state' || service === undefined) {
+    async ask(request, schema) {
+      if (request.action !== 'write') {
         return schema.parse({ clock: Date.parse(CREATED_AT) + 3 * 3_600_000, services, tasks });
       }
+      const service = services[Number(request.id)] ?? assert.fail();
       writes.push(service.ID);
-      Object.assign(service, { PreviousSpec: service.Spec, Spec: spec });
+      Object.assign(service, { PreviousSpec: service.Spec, Spec: request.spec });
       return schema.parse({});
     },
     reconnect: async () => {},

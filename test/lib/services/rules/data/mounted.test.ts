@@ -144,7 +144,8 @@ describe('--prune', async () => {
     const { whole, problems } = await plan([renamed], { running, prune: true });
     const requests: unknown[] = [];
     const session: ManagerSession = {
-      async ask({ ids }, schema) {
+      async ask(request, schema) {
+        const ids = request.action === 'apply' ? request.ids : undefined;
         requests.push(ids);
         return schema.parse({ done: ids });
       },
