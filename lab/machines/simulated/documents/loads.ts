@@ -21,15 +21,21 @@ function linesOf(state: SwarmState): readonly string[] {
       const isStalled =
         service.updater !== undefined && service.order !== 'stop-first' && awaitsSuccessor(service, own);
       const missing = service.single === undefined ? Math.max(replicas - own.length, isStalled ? 1 : 0) : 0;
-      const refusal =
-        eligible(state, service).length > 0 ? '' : ` no suitable node (insufficient resources on ${nodes.size} nodes)`;
       const counts = [
-        ...(missing > 0 ? [`${missing} -${refusal}`] : []),
+        ...(missing > 0 ? [`${missing} -${refusalOf(state, service)}`] : []),
         ...placed.map(([nodeId, some = []]) => `${some.length} ${nodeId}`),
       ];
       return counts.length === 0 ? [] : [serviceLine(service, counts)];
     }),
   ];
+}
+
+/** The scheduler's reason after a space, if no node can take another task. */
+function refusalOf(state: SwarmState, service: ServiceRecord): string {
+  if (eligible(state, service).length > 0) return '';
+  const hasRoom = eligible(state, { ...service, maxPerNode: undefined }).length > 0;
+  const reason = hasRoom ? 'max replicas per node limit exceed' : `insufficient resources on ${state.nodes.size} nodes`;
+  return ` no suitable node (${reason})`;
 }
 
 /** True if outdated tasks run, and no new one is starting. */
