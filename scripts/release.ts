@@ -55,9 +55,8 @@ async function main(): Promise<boolean> {
     return false;
   }
   const date = new Date().toISOString().slice(0, 10);
-  console.log(
-    `This sets the version ${version}, dates the entries in ${CHANGELOG} (${date}), freezes the SSM documents, commits, and tags v${version}.`,
-  );
+  console.log(`This sets the version ${version}, and dates the entries in ${CHANGELOG} (${date}).`);
+  console.log(`It also freezes the SSM documents, commits, and tags v${version}.`);
   if (!(values.yes || (await isConfirmed()))) {
     console.error('Not confirmed; nothing changed.');
     return false;

@@ -174,7 +174,10 @@ export const PROJECT_LABEL = 'everswarm.project';
 /** On the services of a stack that reads `env_file` as `docker compose` does, with the value `compose`. */
 export const READING_LABEL = 'everswarm.env-file';
 
-/** On a service: which of its variables had values (`rules/settings/keep-variable-values.ts`). Alone, it causes no write. */
+/**
+ * On a service: which of its variables had values (`rules/settings/keep-variable-values.ts`). Alone, it causes no
+ * write.
+ */
 export const VARIABLES_LABEL = 'everswarm.variables';
 
 /** On a service that follows the fields which `docker stack deploy` ignores. Alone, it causes no write. */

@@ -12,9 +12,9 @@ import { shellQuote } from './text/shell-words.ts';
  *
  * Shell sources (`.sh.hbs`) are not escaped, because Handlebars only knows HTML: write `{{quote value}}` unless the value
  * is known to be safe. Other files (`.html.hbs`) are escaped as usual. `{{param 'name'}}` writes `{{ name }}`, which
- * Systems Manager replaces with the value of the parameter. `{{python 'reports.loads'}}` inserts a program with modules of
- * `everswarm/`, and `{{program 'name.py'}}` a file of `programs/` without its docstrings. Comments of shell sources stay in
- * the source, because user data has a size limit.
+ * Systems Manager replaces with the value of the parameter. `{{python 'reports.loads'}}` inserts a program with modules
+ * of `everswarm/`, and `{{program 'name.py'}}` a file of `programs/` without its docstrings. Comments of shell sources
+ * stay in the source, because user data has a size limit.
  */
 export function renderTemplate(name: string, values: object): string {
   const kind = name.endsWith('.sh.hbs') ? 'shell' : 'markup';

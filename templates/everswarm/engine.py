@@ -81,7 +81,7 @@ class Request:
 
 
 def ask_engine(method: str, path: str, body: Any = None, headers: Headers = None, seconds: float = 60) -> Answer:
-    """Returns the answer, whatever its status."""
+    """Returns the answer, regardless of its status."""
     return Request(method, path, body, headers, seconds).answer(seconds)
 
 

@@ -41,7 +41,7 @@ describe('a release', () => {
     );
   });
 
-  it('commits and tags only after a yes, and changes nothing but versions, the changelog and new documents', async () => {
+  it('commits and tags only after a yes, and changes only versions, the changelog and new documents', async () => {
     const cwd = await mkdtemp(join(tmpdir(), 'everswarm-release-'));
     const person = { NAME: 'A', EMAIL: 'a@example.com' };
     const env = Object.fromEntries(

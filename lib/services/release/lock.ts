@@ -1,6 +1,6 @@
 /**
- * One release of a stack at a time. The newest release is the lock (`templates/everswarm/session/releases.py`). A command takes the
- * lock after its question.
+ * One release of a stack at a time. The newest release is the lock (`templates/everswarm/session/releases.py`). A
+ * command takes the lock after its question.
  */
 
 import { errorMessage, isAwsError } from '../../aws/errors.ts';

@@ -24,7 +24,7 @@ function modulesIn(text: string): Record<string, string> {
 const FILES: Readonly<Record<string, string>> = {
   'everswarm/tools/greet.py':
     '"""Greets."""\nimport sys\n\n\ndef main():\n    from everswarm.words import HELLO\n    print(HELLO, sys.argv[1:])\n',
-  'everswarm/words.py': `class Empty:\n    """Has no more."""\n\n\n# A comment.\nHELLO = "{{ it's }} $&"\n`,
+  'everswarm/words.py': `class Empty:\n    """Is empty."""\n\n\n# A comment.\nHELLO = "{{ it's }} $&"\n`,
   'everswarm/long.py': Array.from({ length: 3000 }, (_, at) => `value_${at ** 2 % 977} = ${at % 31}\n`).join(''),
 };
 const programOf = (entry: string) => pythonProgram([entry], (name) => FILES[name] ?? read(name));

@@ -33,8 +33,9 @@ const COMPILED = [
 ].join('|');
 
 /**
- * What the path of a written file says. `templates/everswarm/session/look.py` uses these patterns too, so Python must read them
- * alike. Below a mounted path, all is data that `excused` doesn't match. Elsewhere, the first of the others decides.
+ * What the path of a written file says. `templates/everswarm/session/look.py` uses these patterns too, so Python must
+ * read them alike. Below a mounted path, all is data that `excused` doesn't match. Elsewhere, the first of the others
+ * decides.
  */
 export const SIGNS = {
   /** It sees only the part below the mounted path. A folder ends with a slash. */
