@@ -35,7 +35,7 @@ ${ROW_LINES.join('\n')}
   --verbose       print the output of each command
   --help          show this help
 
-Exit codes: 0 every cell says yes, 1 a cell says NO, 2 wrong usage.`;
+Exit codes: 0 every cell says yes, 1 a cell says NO or a working machine was repaired, 2 wrong usage.`;
 
 async function judgeApps(
   { rows, verbose, docker }: Options<App>,
@@ -55,6 +55,9 @@ async function judgeApps(
   await judge.deployAndUpdate();
   progress.heading('Killing each machine');
   await judge.kill('workers', 'managers');
+  // No machine here is half dead, so each such repair is false (Safety 39).
+  const falseRepairs = (await stage.store.load()).records.startRepairs?.size ?? 0;
+  if (falseRepairs > 0) process.exitCode = 1;
   stage.close();
 
   for (const { app, faults } of judge.trials.filter(({ faults }) => faults.length > 0)) {
@@ -65,6 +68,7 @@ async function judgeApps(
   progress.heading(`Results after ${Math.round(progress.seconds)} s`);
   const cells = judge.trials.map(({ app, cells }) => [app.name, ...COLUMNS.map((column) => cells.get(column) ?? '-')]);
   progress.say(table(['ROW', ...COLUMNS.map((column) => column.toUpperCase())], cells).join('\n'));
+  progress.say(`False repairs: ${falseRepairs}`);
 }
 
 try {
