@@ -86,14 +86,22 @@ export function volumeOverviews(cluster: Cluster, notes: PlanNotes): readonly Vo
 }
 
 function stateOf(
-  { observation }: Cluster,
-  { link, record }: Disk,
+  cluster: Cluster,
+  disk: Disk,
   { notes, services }: Pick<VolumeOverview, 'notes' | 'services'>,
 ): VolumeOverview['state'] {
+  const { link, record } = disk;
   if (notes.some(({ kind }) => kind === 'held')) return 'held';
-  if (observation.probes === undefined) return 'unknown';
+  if (cluster.observation.probes === undefined) return 'unknown';
   if (link === undefined || record.state !== 'used' || record.change?.isStopping === true) return 'waiting';
+  if (mayFailToMount(cluster, disk, services)) return 'waiting';
   return services?.length === 0 ? 'unused' : 'ready';
+}
+
+/** A disk that Docker can't mount reports no fault. Only the failed starts of its services show it (Safety 41). */
+function mayFailToMount({ records }: Cluster, { link, machine }: Disk, services: readonly string[] = []): boolean {
+  const failing = records.watch?.machines?.find(({ instanceId }) => instanceId === machine?.id)?.services ?? [];
+  return link?.use === undefined && services.some((service) => failing.includes(service));
 }
 
 /**

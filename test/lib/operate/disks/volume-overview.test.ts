@@ -66,6 +66,15 @@ describe('status, volumes, doctor, the dashboard and the metrics', () => {
     assert.deepEqual([doctor, metrics], [[], {}]);
   });
 
+  it("call no disk ready that is not mounted while its service can't start", async () => {
+    const cluster = backedUp(1);
+    const home = { instanceId: M1, services: [DB.name], vxlans: [], finding: 'none', since: NOW } as const;
+    cluster.records.watch = { services: [], machines: [home] };
+    assert.match((await shown(cluster)).status, /volumes 0 of 1 ready/);
+    report(cluster, M1, claim(1));
+    assert.match((await shown(cluster)).status, /volumes 1 of 1 ready/);
+  });
+
   it('report a disk that is almost full', async () => {
     const cluster = backedUp(1);
     report(cluster, M1, claim(9.5));
