@@ -100,6 +100,8 @@ interface HoldMessage {
 /** These holds get a message by mail and chat, because an alarm can name neither the machine nor the cause. */
 export const HOLD_MESSAGES: ReadonlyMap<string, HoldMessage> = new Map<HeldRule, HoldMessage>([
   ['action-fails', { title: 'an action keeps failing', after: 180_000 }],
+  ['refused', { title: 'EC2 refuses its launch', after: 120_000 }],
+  ['tasks-fail', { title: "tasks can't start on it", after: 300_000 }],
   ['remount', { title: 'its disk has failed, and is being mounted again', after: 0 }],
   ['disk-fails', { title: 'a disk fails', after: 45_000 }],
   ['inodes', { title: 'a disk runs out of inodes', after: 45_000 }],

@@ -1,6 +1,8 @@
-import type { PutEventsCommand } from '@aws-sdk/client-eventbridge';
+import type { PutEventsCommand, PutEventsRequestEntry } from '@aws-sdk/client-eventbridge';
 import type { Surroundings } from '../../lambdas/reconcile/assemble.ts';
 import type { Measurement } from '../../lib/base/metrics.ts';
+import { SWARM_EVENT } from '../../lib/cluster/swarm-events.ts';
+import { messageOf } from '../../lib/controller/notify/message-of-event.ts';
 import { awsError } from './aws-error.ts';
 import type { Dice } from './dice.ts';
 import type { Invocation } from './invocation.ts';
@@ -16,12 +18,23 @@ interface OutletParts {
   report(rule: string, what: string): void;
 }
 
+const MAILED: readonly string[] = [SWARM_EVENT.serviceDown, SWARM_EVENT.actionHeld];
+
+function mailedFor({ Source, DetailType = '', Detail = '', Time }: PutEventsRequestEntry): readonly string[] {
+  if (!MAILED.includes(DetailType)) return [];
+  const detail = JSON.parse(Detail);
+  const event = { source: Source, 'detail-type': DetailType, time: Time?.toISOString(), detail };
+  return messageOf(event, { cluster: detail.cluster, region: 'us-east-1' })?.lines ?? [];
+}
+
 /** Where the function reports to: its log, its metrics and EventBridge. */
 export class Outlets {
   readonly #parts: OutletParts;
   readonly dice: Dice;
   /** The texts of the events that EventBridge has accepted. */
   readonly sent: string[] = [];
+  /** The lines of the messages that people get for these events. */
+  readonly mailed: string[] = [];
   /** The newest value of each metric. */
   readonly metrics = new Map<Measurement['metric'], number>();
 
@@ -55,6 +68,7 @@ export class Outlets {
     const { dice, weather } = this.#parts;
     await clock.sleep(dice.within(weather.latency));
     if (dice.chance(weather.failed)) throw awsError('InternalException', 500);
+    for (const entry of Entries) this.mailed.push(...mailedFor(entry));
     return {
       Entries: Entries.map(({ Detail = '' }) => ({ EventId: String(this.sent.push(JSON.parse(Detail).text)) })),
     };

@@ -49,8 +49,8 @@ export function isHalfDead({ truth, fleet }: World, instanceId: string): boolean
 /** Guarantee 39. @returns the milliseconds until the machine was repaired, or a message named it */
 export async function expectRepairOrMessage(world: World, instanceId: string): Promise<number> {
   const { outlets, clock, violations, coverage } = world;
-  const [began, earlier] = [world.now(), outlets.sent.length];
-  const isNamed = () => outlets.sent.slice(earlier).some((text) => text.includes(`can't start on ${instanceId}`));
+  const [began, earlier] = [world.now(), outlets.mailed.length];
+  const isNamed = () => outlets.mailed.slice(earlier).some((text) => text.includes(`can't start on ${instanceId}`));
   const isOver = await clock.run(() => violations.length > 0 || !isHalfDead(world, instanceId) || isNamed(), LIMIT);
   if (isOver) coverage.reached(`a half-dead machine is ${isNamed() ? 'named' : 'repaired'}`);
   else world.report('half-dead-is-repaired-or-named', `${instanceId} has started no task for ${LIMIT / MINUTE} min`);

@@ -18,7 +18,7 @@ async function story(play: (world: World) => Promise<void>, spec = specOf(3, 2))
 
 const workers = ({ truth }: World) => truth.sizedGroup('workers').map(({ id }) => id);
 const worker = (world: World) => workers(world)[0] ?? assert.fail();
-const messages = ({ outlets }: World) => outlets.sent.join('\n');
+const messages = ({ outlets }: World) => outlets.mailed.join('\n');
 
 async function remedies({ store }: World): Promise<readonly string[]> {
   const events = (await store.events(1_000)).toSorted((a, b) => a.at - b.at);

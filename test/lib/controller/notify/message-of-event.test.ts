@@ -121,5 +121,9 @@ describe('the message about a held action', () => {
     assert.match(text, /^demo: i-1: an action keeps failing\n\nHeld for 3 min: OperationNotPermitted\.\n/);
   });
 
+  it("has AWS's reason for a refused launch", () => {
+    assert.match(mailOf(messageFor(held('refused'))).text, /EC2 refuses its launch\n\n.*OperationNotPermitted/);
+  });
+
   it('is left out for other rules', () => assert.equal(messageOf(held('window'), PLACE), undefined));
 });
