@@ -97,7 +97,7 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
         if (options.faults === undefined && !without.includes('outages')) void changeOnlyManager(world);
       }
       if (starts) void breakStartsAmidFaults(world, plan.duration);
-      if (amis) void refreshSometime(world, plan.duration);
+      if (amis) void refreshSometime(world, plan);
       if (crashes) void crashServices(world, atRest.signal);
       if (overrides.checksServices) void expectMessages(world, atRest.signal);
       if (shop !== undefined) deeds.push(...shop.begin(plan.duration, without));

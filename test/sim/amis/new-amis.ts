@@ -1,6 +1,7 @@
 import type { AmiFlaw } from '../../../lab/machines/fleet.ts';
 import { publishImage } from '../../../lab/region/ec2/images.ts';
 import type { Instance } from '../../../lab/region/ec2/model.ts';
+import type { FaultPlan } from '../fault-plan.ts';
 import type { World } from '../world.ts';
 
 export function hasNewAmis(seed: number): boolean {
@@ -25,12 +26,14 @@ export async function refreshByHand(world: World, newer: ReadonlyMap<string, str
 }
 
 /** In the middle of the faults, a person rolls out a new AMI. Most are bad. */
-export async function refreshSometime(world: World, within: number): Promise<void> {
+export async function refreshSometime(world: World, { duration, strikes }: FaultPlan): Promise<void> {
   const dice = world.dice(88);
-  await world.clock.sleep(dice.within([0, within / 2]));
+  await world.clock.sleep(dice.within([0, duration / 2]));
   if (world.removal.begun) return;
+  // After a withdrawal, no good AMI may be left to return to. The guarantee names that exception.
+  const hasWayBack = strikes.every(({ kind }) => kind !== 'images-withdrawn');
   // A single machine needs no overlay network. So it can't show the flaw.
-  const flaw = world.truth.managerIds().length > 1 && dice.chance(0.7) ? 'drops-vxlan' : undefined;
+  const flaw = hasWayBack && world.truth.managerIds().length > 1 && dice.chance(0.7) ? 'drops-vxlan' : undefined;
   world.coverage.fault('new-amis');
   world.timeline.add('fault', `a person refreshes all groups, and the new AMI ${flaw ?? 'works'}`);
   await refreshByHand(world, publishAll(world, flaw));

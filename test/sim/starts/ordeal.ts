@@ -20,10 +20,15 @@ function drawFault(dice: Dice): BrokenStarts {
   };
 }
 
+function activeNodes({ truth }: World) {
+  const nodes = [...(truth.state()?.nodes.values() ?? [])];
+  return nodes.filter(({ state, availability }) => state === 'ready' && availability === 'active');
+}
+
 /** The honest machines whose nodes take tasks. */
-export function takers({ truth }: World): readonly string[] {
-  return [...(truth.state()?.nodes.values() ?? [])]
-    .filter(({ state, availability }) => state === 'ready' && availability === 'active')
+export function takers(world: World): readonly string[] {
+  const { truth } = world;
+  return activeNodes(world)
     .map((node) => truth.machineOf(node))
     .filter((id) => truth.answers(id) && !truth.lies(id));
 }
@@ -36,7 +41,7 @@ export function breakStarts({ fleet, timeline, coverage }: World, instanceId: st
 
 /** Creates a service with a task for each machine. */
 export async function deployEverywhere(world: World, name: string): Promise<void> {
-  void world.fleet.swarm.createService(viaLeader(world), { name, replicas: takers(world).length });
+  void world.fleet.swarm.createService(viaLeader(world), { name, replicas: activeNodes(world).length });
   await run(world, 1_000);
 }
 
