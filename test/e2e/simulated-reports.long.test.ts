@@ -12,6 +12,7 @@ import { parseProbeReport } from '../../lib/controller/observe/reports/probe-rep
 import { parseReservations } from '../../lib/controller/observe/reports/reservations-report.ts';
 import { parseUsageReport } from '../../lib/controller/observe/reports/usage-report.ts';
 import { parseServiceReport } from '../../lib/controller/observe/services.ts';
+import { parseStartTrial } from '../../lib/controller/observe/start-trial.ts';
 import { parseReplicaReport } from '../../lib/controller/replicas/observe.ts';
 import { createBench, volume } from '../lab/machines/simulated/bench.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
@@ -113,7 +114,7 @@ interface Compared {
 }
 
 const probeOf = (text: string) => Reflect.get(parseProbeReport(text), 'probe');
-const SPACE = ['freeBytes', 'usedBytes', 'rootFreeBytes'];
+const SPACE = ['freeBytes', 'usedBytes', 'rootFreeBytes', 'usedInodes', 'freeInodes'];
 const TIMES = ['clock', 'uptimeSeconds', 'certificateEnds', 'raftAge', 'quietFor', 'changedFor'];
 const OF_PROBES = [...SPACE, ...TIMES, 'bootId', 'version'];
 const COMPARED: readonly Compared[] = [
@@ -127,6 +128,7 @@ const COMPARED: readonly Compared[] = [
   { key: 'replicas', parse: parseReplicaReport, varying: ['age', 'version'] },
   { key: 'reservations', parse: parseReservations, varying: [] },
   { key: 'usage', parse: parseUsageReport, varying: ['slot', 'cpus', 'memoryBytes', 'seconds'], on: WORKER },
+  { key: 'start-trial', parse: parseStartTrial, varying: [], on: WORKER },
   { key: 'network', parse: parseNetworkReport, varying: SPACE, on: WORKER },
 ];
 

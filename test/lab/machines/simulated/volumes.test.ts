@@ -50,7 +50,7 @@ describe('a simulated service with a volume', () => {
     assert.deepEqual(mounted(), []);
     assert.equal(await step('link', `data:${DISK}:blank`), 'ok');
     assert.deepEqual(mounted(), ['disk']);
-    assert.match(given((await bench.probe('i-m1')).facts.get('disks')), /^data:vol-000000d1:10:\d+:\d+$/);
+    assert.match(given((await bench.probe('i-m1')).facts.get('disks')), /^data:vol-000000d1:10:(\d+:){4}ok$/);
     assert.equal(await step('unlink', `data:${DISK}`), 'busy');
     assert.equal(await bench.fleet.detach('i-m1', DISK), false);
     await label('off');
