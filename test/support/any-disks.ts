@@ -60,16 +60,20 @@ function anyVolume(volume: string) {
 
 type Drawn = ReturnType<typeof anyVolume> extends fc.Arbitrary<infer T> ? T : never;
 
-/** States that chance seldom gives: a disk that works and must grow, and a copy that can begin. */
+/** States that chance seldom gives: a disk that works and must grow, a copy that can begin, and a remount. */
 function likely(drawn: Drawn, story: number): Drawn {
   const { volume } = drawn;
-  if (story > 1) return drawn;
+  if (story > 3) return drawn;
   const [id, machine, home] = [`vol-${volume}-1`, instanceId(1), MANAGER_IPS[0]];
   const attached = { state: 'in-use', attachedTo: machine, attachment: 'attached', device: '/dev/sdg' } as const;
   const disk = { id, createdAt: NOW, logicalId: undefined, zone: ZONES[0], mark: undefined, ...attached };
   const common = { ...drawn, disks: [{ ...disk, disk: { volume, sizeGiB: 10 } }], linkedOn: machine };
   const record = { volume, home, sizeGiB: 20, since: 1, isReserved: true };
   if (story === 0) return { ...common, record: { ...record, state: 'used', diskId: id }, ordered: undefined };
+  if (story > 1) {
+    const remount = { diskId: id, fault: 'read-only', at: NOW, step: story === 2 ? 'snapshot' : 'stop' } as const;
+    return { ...common, record: { ...record, state: 'used', diskId: id, remount }, ordered: undefined };
+  }
   const order = { volume, by: 'ada', at: 7, what: 'copy', home, sizeGiB: 10, from: machine } as const;
   const change = { order: 7, isStopping: false, snapshotId: undefined, diskId: id, isCopied: false };
   return { ...common, record: { ...record, state: 'wanted' }, ordered: { order, change } };
@@ -106,7 +110,12 @@ export const anyClusterWithDisks: fc.Arbitrary<TestCluster> = fc
       if (outcome.kind !== 'answered') continue;
       const disks = volumes
         .filter(({ linkedOn }) => linkedOn === id)
-        .map(({ volume }) => ({ volume, diskId: `vol-${volume}-1`, sizeGiB: 10 }));
+        .map(({ volume, record }) => ({
+          volume,
+          diskId: `vol-${volume}-1`,
+          sizeGiB: 10,
+          fileSystem: { usedInodes: 1, freeInodes: 99, fault: record?.remount?.fault },
+        }));
       const probe = { ...outcome.probe, disks, volumes: { services, labelled, isCut: false } };
       cluster.probes?.set(id, { kind: 'answered', probe });
     }
