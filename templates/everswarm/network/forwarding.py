@@ -1,11 +1,11 @@
 """Forwarding entries (moby#52661): without one, connections to a task on another machine time out."""
 
 import glob
-import json
 import os
 import subprocess
 
 from everswarm.engine import read_engine
+from everswarm.network.namespaces import run_in
 
 
 class Lost:
@@ -21,11 +21,6 @@ class Lost:
         # The machines of the addresses that have an entry on this network.
         self.lasting = lasting
         self.key = f"{self.network} {self.address}"
-
-
-def run_in(namespace, *words):
-    ended = subprocess.run(["nsenter", "--net=" + namespace, *words], capture_output=True, check=True, timeout=5)
-    return json.loads(ended.stdout or "[]")
 
 
 def lost_entries(namespaces):

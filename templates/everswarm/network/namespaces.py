@@ -1,10 +1,19 @@
-"""Sockets in the network namespaces of containers."""
+"""Sockets and commands in the network namespaces of containers."""
 
 import ctypes
+import json
 import socket
+import subprocess
 import sys
+from typing import Any
 
 CLONE_NEWNET = 0x40000000
+
+
+def run_in(namespace: str, *words: str) -> Any:
+    """Returns the JSON that a command prints in another network namespace."""
+    ended = subprocess.run(["nsenter", "--net=" + namespace, *words], capture_output=True, check=True, timeout=5)
+    return json.loads(ended.stdout or "[]")
 
 
 def socket_in(namespace: str, kind: socket.SocketKind = socket.SOCK_DGRAM) -> socket.socket:

@@ -9,17 +9,15 @@ pass both ways. So it needs nothing of any image, and no program gets a request.
 import contextlib
 import errno
 import glob
-import json
 import os
 import random
 import selectors
 import socket
-import subprocess
 import sys
 import time
 
 from everswarm.engine import read_engine
-from everswarm.network.namespaces import socket_in
+from everswarm.network.namespaces import run_in, socket_in
 from everswarm.report import print_packed
 from everswarm.swarm import Json
 
@@ -36,8 +34,7 @@ MOST_MESH_ADDRESSES = 300
 def remote_addresses(namespaces: str, network: Json) -> list[str]:
     """Docker writes a lasting entry for each address on another machine into the namespace of the network."""
     for namespace in glob.glob(os.path.join(namespaces, f"*-{network['Id'][:8]}*")):
-        words = ["nsenter", f"--net={namespace}", "ip", "-json", "neighbour", "show", "nud", "permanent"]
-        entries = json.loads(subprocess.run(words, stdout=subprocess.PIPE, check=True, timeout=5).stdout or "[]")
+        entries = run_in(namespace, "ip", "-json", "neighbour", "show", "nud", "permanent")
         addresses = [one["dst"] for one in entries if one["dev"].startswith("vxlan") and ":" not in one["dst"]]
         most = MOST_MESH_ADDRESSES if network.get("Ingress") else MOST_ADDRESSES
         return random.sample(addresses, min(len(addresses), most))
