@@ -2,7 +2,6 @@
 
 from everswarm.engine import ask_engine
 from everswarm.session.arguments import DOCKER, SESSION
-from everswarm.session.copy_out import copy_out
 from everswarm.session.docker import configuration
 from everswarm.session.layers import with_layers
 from everswarm.session.look import inspector, look
@@ -19,7 +18,3 @@ def note_owners(request):
         with open(f"{SESSION}/../../owner-{volume}", "w", encoding="ascii") as file:
             file.write(owner)
     return {}
-
-
-def copy_folders(request):
-    return copy_out(request, DOCKER)

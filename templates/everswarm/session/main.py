@@ -11,6 +11,7 @@ import subprocess
 from typing import Any, Callable
 
 from everswarm.engine import Refused
+from everswarm.session.arguments import DOCKER
 from everswarm.session.docker import docker
 from everswarm.session.history import previous, releases_of, unused, write_release
 from everswarm.session.messages import read_request, write_answer
@@ -29,9 +30,12 @@ def action_named(name: str) -> Callable[[Json], Any]:
     if name in ("apply", "write"):
         from everswarm.session.apply import apply, write_service
         return apply if name == "apply" else write_service
-    if name in ("look", "owners", "copy"):
-        from everswarm.session.data import copy_folders, look_closely, note_owners
-        return {"look": look_closely, "owners": note_owners, "copy": copy_folders}[name]
+    if name in ("look", "owners"):
+        from everswarm.session.data import look_closely, note_owners
+        return look_closely if name == "look" else note_owners
+    if name == "copy":
+        from everswarm.session.copy_out import copy_out
+        return lambda request: copy_out(request, DOCKER)
     return {
         "begin": write_release,
         "end": write_release,
