@@ -1,0 +1,192 @@
+import { LeaseLostError } from '../../aws/store/store.ts';
+import { sideWorkOf } from '../plan/action-table.ts';
+import { errorEvent } from './events/event-log.ts';
+import type { LeaseKeeper } from './lease-keeper.ts';
+import { Pace } from './pace.ts';
+import { type PassResult, runPass } from './pass.ts';
+import type { Convergence, ConvergenceRun, ReconcileDependencies } from './reconcile.ts';
+import { METRICS, report } from './report.ts';
+import { isRepairing } from './side-work.ts';
+import { waitsOf } from './status.ts';
+
+/** No action starts this close to the end of the invocation. */
+export const NO_ACTIONS_BEFORE_END = 10_000;
+/** The controller releases the lease this long before the end. */
+export const HAND_OVER_BEFORE_END = 20_000;
+/** The machines are asked at least this often, even while the plan has something to do first. */
+const ASK_AT_LEAST_EVERY = 20_000;
+/** After this many failed passes in a row the invocation ends with the error. */
+const FAILURES_TO_GIVE_UP = 5;
+/** The pause before the last attempt to write the status and the events. */
+const RECORD_AGAIN = 2_000;
+
+/** What one pass leaves for the next. */
+interface LoopState {
+  readonly pace: Pace;
+  /** When the machines were last asked, by the monotonic clock. */
+  askedAt: number;
+  /** The count of wake-ups when the newest pass began. */
+  seenWakeUps: number;
+  failuresInARow: number;
+  /** The status or the events could not be written, and have had their extra pass. */
+  hasRetriedRecording: boolean;
+}
+
+/** The milliseconds until the next pass, or `done` if another pass would not help. */
+type NextPass = number | 'done';
+
+/** Makes passes under the lease until another one would not help, and then releases the lease. */
+export async function converge(deps: ReconcileDependencies, run: ConvergenceRun): Promise<Convergence> {
+  const { keeper, recorder, remaining, progress } = run;
+  const { fence } = keeper.lease;
+  await recorder.record([]);
+  const state: LoopState = {
+    pace: new Pace(),
+    askedAt: deps.clock.monotonic(),
+    seenWakeUps: keeper.wanted,
+    failuresInARow: 0,
+    hasRetriedRecording: false,
+  };
+  for (;;) {
+    const afterPass = await passOrBackOff(deps, run, state);
+    if (afterPass === 'undeclared') return { outcome: 'undeclared', fence };
+
+    const next = retryFailedRecording(afterPass, run, state);
+    if (next === 'done') {
+      const isReleased = await releaseUnlessWoken(keeper, state.seenWakeUps);
+      if (!isReleased) continue;
+      const outcome = recorder.status?.whole === true ? 'whole' : 'held';
+      return { outcome, fence, ...progress };
+    }
+    if (remaining() - next <= HAND_OVER_BEFORE_END) {
+      await handOver(run);
+      return { outcome: 'out-of-time', fence, ...progress };
+    }
+    await keeper.pause(next);
+  }
+}
+
+/** Makes one pass. If it fails, logs the error and asks for a pause that doubles with each failure in a row. */
+async function passOrBackOff(
+  deps: ReconcileDependencies,
+  run: ConvergenceRun,
+  state: LoopState,
+): Promise<NextPass | 'undeclared'> {
+  const { keeper, side, recorder, progress } = run;
+  const { fence } = keeper.lease;
+  progress.passes += 1;
+  try {
+    const next = await passAndReport(deps, run, state);
+    state.failuresInARow = 0;
+    return next;
+  } catch (error) {
+    if (error instanceof LeaseLostError) throw error;
+    state.failuresInARow += 1;
+    await side.attempt(METRICS, () => deps.onFailedPass?.({ fence, pass: progress.passes, error }));
+    await recorder.record([errorEvent(error, fence, deps.cluster, deps.clock.now())]);
+    if (state.failuresInARow >= FAILURES_TO_GIVE_UP) throw error;
+    return 500 * 2 ** state.failuresInARow;
+  }
+}
+
+async function passAndReport(
+  deps: ReconcileDependencies,
+  run: ConvergenceRun,
+  state: LoopState,
+): Promise<NextPass | 'undeclared'> {
+  const { keeper, side, recorder, remaining, progress } = run;
+  const { clock } = deps;
+  const startedAt = clock.monotonic();
+  if (progress.passes > 1) await keeper.renew();
+  state.seenWakeUps = keeper.wanted;
+  const { status, isRead: knewStatus } = recorder;
+
+  const result = await runPass({
+    deps,
+    keeper,
+    side,
+    log: (events) => recorder.record(events),
+    lastWaits: waitsOf(status),
+    lastLoads: status?.loads,
+    lastFailures: status?.failures,
+    askNow: clock.monotonic() - state.askedAt >= ASK_AT_LEAST_EVERY,
+    mayAct: () => remaining() > NO_ACTIONS_BEFORE_END,
+  });
+  if (result.kind === 'undeclared') {
+    await releaseLease(keeper);
+    return 'undeclared';
+  }
+  if (result.asked) state.askedAt = clock.monotonic();
+  if (remaining() > HAND_OVER_BEFORE_END) deps.watch?.start(result.cluster, () => keeper.isHeld(), side.fail);
+  progress.actions += result.performed.length;
+  const milliseconds = clock.monotonic() - startedAt;
+  await report(deps, run, { ...result, pass: progress.passes, milliseconds, knewStatus });
+
+  if (result.interrupted) return 0;
+  const delay = state.pace.next(result.plan, pacing(result), clock.now(), remaining() - HAND_OVER_BEFORE_END);
+  if (delay !== undefined) return delay;
+  if (keeper.wanted === state.seenWakeUps) await finishSideWork(deps, run);
+  // The stored status says since when the controller waits. A pass that planned without it must not be the last.
+  const hasStatusArrivedLate = !knewStatus && recorder.isRead;
+  return hasStatusArrivedLate ? 0 : 'done';
+}
+
+/**
+ * Adds one pass to a convergence that would end while its status or its events are not written.
+ *
+ * @throws the table's error after that pass. No repair is left to suffer, and the alarm of the failed invocation tells
+ * what the table can't.
+ */
+function retryFailedRecording(next: NextPass, { keeper, recorder }: ConvergenceRun, state: LoopState): NextPass {
+  if (recorder.error === undefined) {
+    state.hasRetriedRecording = false;
+    return next;
+  }
+  const wouldEnd = next === 'done' && keeper.wanted === state.seenWakeUps;
+  if (!wouldEnd) return next;
+  if (state.hasRetriedRecording) throw recorder.error;
+  state.hasRetriedRecording = true;
+  return RECORD_AGAIN;
+}
+
+/** Returns false and keeps the lease if a wake-up has arrived that no pass has seen (Safety 13). */
+async function releaseUnlessWoken(keeper: LeaseKeeper, seenWakeUps: number): Promise<boolean> {
+  const release = await keeper.release(seenWakeUps);
+  if (release === 'lost') throw new LeaseLostError(keeper.lease, 'the release');
+  return release !== 'wanted-again';
+}
+
+/** Leaves the remaining work to the next invocation, once the status and the events are written. */
+async function handOver({ keeper, recorder, remaining }: ConvergenceRun): Promise<void> {
+  await recorder.settled(remaining() - NO_ACTIONS_BEFORE_END);
+  if (recorder.error !== undefined) throw recorder.error;
+  await releaseLease(keeper);
+}
+
+/** The actions that set the pace. Side work that fails must not slow a repair down. */
+function pacing({ cluster, plan, performed }: PassResult): PassResult['performed'] {
+  if (!isRepairing(cluster, plan)) return performed;
+  return performed.filter(({ action, outcome }) => outcome.ok || sideWorkOf(action) === undefined);
+}
+
+/** Keeps the lease for the status and the chores. A wake-up ends the wait, and they continue beside the next pass. */
+async function finishSideWork(
+  { watch }: ReconcileDependencies,
+  { keeper, recorder, remaining }: ConvergenceRun,
+): Promise<void> {
+  const woken = new AbortController();
+  const finish = async () => {
+    await recorder.settled(remaining() - NO_ACTIONS_BEFORE_END, woken.signal);
+    if (watch?.needsLease === true) await watch.settled(remaining() - HAND_OVER_BEFORE_END, woken.signal);
+  };
+  await keeper.during(finish, () => woken.abort('a wake-up'));
+}
+
+/** Releases the lease despite newer wake-ups, which the scheduled invocation handles. */
+export async function releaseLease(keeper: LeaseKeeper): Promise<void> {
+  for (;;) {
+    const release = await keeper.release(keeper.wanted);
+    if (release !== 'wanted-again') return;
+    await keeper.renew();
+  }
+}
