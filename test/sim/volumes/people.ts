@@ -124,7 +124,8 @@ class Owner {
     if (this.#remedies === MAX_REMEDIES) return;
     const subject = volumeSubject(this.#commands.volume);
     const { held = [], waiting = [] } = (await world.store.status()) ?? {};
-    const reason = held.find((one) => one.subject === subject)?.reason;
+    const reasons = held.filter((one) => one.subject === subject).map((one) => one.reason);
+    const reason = reasons.find((text) => REMEDIES.some(([words]) => words.test(text))) ?? reasons[0];
     // A pass that asks no machine reports no hold.
     if (reason === undefined && waiting.some((one) => one.subject === subject)) return;
     const remedy = REMEDIES.find(([words]) => words.test(reason ?? ''))?.[1];
