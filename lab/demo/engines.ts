@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import type { LabClient } from '../cli/client.ts';
 import type { Machines } from './machines.ts';
@@ -24,11 +25,15 @@ const NodeLine = z.object({
   ManagerStatus: z.string(),
 });
 
+/** The other managers are asked if the usual one hasn't answered by then. */
+const HEAD_START_MS = 500;
+
 /** Runs commands on the machines directly, without the controller and Systems Manager. */
 export class Engines {
   readonly #lab: LabClient;
   readonly #machines: Machines;
   readonly #open = new Map<string, Promise<Ran>>();
+  #lastToAnswer: string | undefined;
 
   constructor(lab: LabClient, machines: Machines) {
     this.#lab = lab;
@@ -63,8 +68,14 @@ export class Engines {
   /** The node list of the first manager that answers, or `undefined` when none answers. */
   async nodes(): Promise<readonly SeenNode[] | undefined> {
     const managers = await this.#machines.running('managers');
-    const lists = managers.map(async ({ id }) => parseNodes(succeeded(await this.#list(id))));
-    return await Promise.any(lists).catch(() => undefined);
+    const ask = async ({ id }: { readonly id: string }) => ({ id, nodes: parseNodes(succeeded(await this.#list(id))) });
+    const firstOf = (some: typeof managers) => Promise.any(some.map(ask)).catch(() => undefined);
+    // Each question starts Docker's client, which takes a processor from the repair that the caller watches.
+    const usual = firstOf(managers.filter(({ id }) => id === this.#lastToAnswer));
+    const early = await Promise.race([usual, sleep(HEAD_START_MS, undefined, { ref: false })]);
+    const answer = early ?? (await firstOf(managers));
+    this.#lastToAnswer = answer?.id;
+    return answer?.nodes;
   }
 
   /** Starts no second request on a machine while one is open: an engine without a leader answers late. */

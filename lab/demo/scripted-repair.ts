@@ -29,17 +29,13 @@ export async function measureScriptedRepair(stage: Stage, fault: Fault, progress
     const [victims, { records }] = await Promise.all([victimsOf(stage, fault), stage.store.load()]);
     const all = [...records.launches.values()];
     const began = performance.now();
-    await Promise.all(
-      victims.map(async (victim) => {
-        const request = requestOf(victim, all);
-        await stage.kill(victim.machine.id);
-        await (fault === 'kill-worker'
-          ? replaceWorker(stage, victim, request)
-          : replaceManager(stage, victim, request));
-      }),
-    );
-    await waitUntilWhole(stage, 'a script without the controller repaired the same fault', progress);
-    return (performance.now() - began) / 1000;
+    await Promise.all(victims.map(({ machine }) => stage.kill(machine.id)));
+    const replace = fault === 'kill-worker' ? replaceWorker : replaceManager;
+    const repairs = victims.map((victim) => replace(stage, victim, requestOf(victim, all)));
+    // The watch costs time, so it runs from the kill on, as it does for the controller.
+    const watch = waitUntilWhole(stage, 'a script without the controller repaired the same fault', progress);
+    const [wholeAt] = await Promise.all([watch.then(() => performance.now()), ...repairs]);
+    return (wholeAt - began) / 1000;
   } finally {
     await stage.switchControllerOn();
   }
