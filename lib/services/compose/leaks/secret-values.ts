@@ -24,11 +24,14 @@ const HOST = /^([\w.+-]+@|\*?\.)?([a-z\d-]+(\.[a-z\d-]+)*\.[a-z]{2,12}(:\d+)?|[a
 const NUMBERS = /^(?!.*\d{12})v?[\d.:/*+-]*$/;
 const LOCATION = /^([a-z][a-z\d+:]*:\/\/\S*|[.~]{0,2}\/[\w./-]*)$/;
 
-const LOGIN = /:\/\/[^\s/:@]{0,200}:(\S{1,500})@/g;
+/** The user may be a mail address. */
+const LOGIN = /:\/\/[^\s/:]{0,200}:(\S{1,500})@/g;
 const SETTING = /(?<![\w.-])([\w.-]{1,60})["']?[ \t]{0,9}[:=][ \t]{0,9}(?=(?:"([^"]+)"|'([^']+)'|([^\s"';&,]+)))/g;
 
 export const hasSecretName = (name: string): boolean => SECRET_NAME.test(name);
 export const hasPublicName = (name: string): boolean => PUBLIC_NAME.test(name) && !MENTIONS_SECRET.test(name);
+/** In a connection string, `pwd` is a password. The variable `PWD` is a folder. */
+const isPasswordSetting = (name: string): boolean => /^pwd$/i.test(name) || (hasSecretName(name) && /pass/i.test(name));
 
 /** Also true for a password that is too short for a mask. */
 export function isSecret(name: string, value: string): boolean {
@@ -46,7 +49,7 @@ function passwordsIn(text: string): readonly string[] {
   const settings = [...text.matchAll(SETTING)]
     .map(([, name = '', ...forms]) => ({ name, value: forms.join('') }))
     // Settings have many a `key: word`.
-    .filter(({ name, value }) => hasSecretName(name) && (/pass/i.test(name) || !WORD.test(value)));
+    .filter(({ name, value }) => isPasswordSetting(name) || (hasSecretName(name) && !WORD.test(value)));
   return [
     ...[...text.matchAll(LOGIN)].flatMap(([, password = '']) => [password, percentDecoded(password)]),
     ...settings.map(({ value }) => value).filter((value) => !LOCATION.test(value)),
@@ -86,6 +89,8 @@ export function maskPasswordsIn(mask: Mask, text: string): void {
 function addForms(mask: Mask, text: string, { shown, hasParts }: { shown: string; hasParts: boolean }): void {
   if (text.length < LEAST.named || USUAL.test(text)) return;
   mask.add(text, shown, hasParts);
+  // A host name is printed in lower case.
+  if (!WORD.test(text)) mask.add(text.toLowerCase(), shown);
   mask.add(JSON.stringify(text).slice(1, -1), shown);
   mask.add(encodeURIComponent(text.toWellFormed()), shown);
   mask.add(Buffer.from(text).toString('base64'), HIDDEN, true);

@@ -64,6 +64,21 @@ describe('the mask', () => {
     assert.equal(mask.hide('service_account hunter2'), 'service_account ***');
   });
 
+  it('hides the passwords of mail servers and of connection strings', () => {
+    for (const value of [
+      'smtp://shop@example.com:zq7x81Mw@smtp.example.com:587',
+      'jdbc:sqlserver://db;user=app;pwd=zq7x81Mw',
+      'Server=db;Uid=app;Pwd=zq7x81Mw;',
+    ])
+      assert.equal(shown(`ConnectionStrings__Database=${value}`, 'wrong: zq7x81Mw'), 'wrong: ***', value);
+    assert.equal(shown('PWD=/srv/bookshop'), '/srv/bookshop');
+  });
+
+  it('hides a password in base64, and in a host name', () => {
+    assert.equal(shown('PASSWORD=zq7x81Mw', 'AUTH enE3eDgxTXc='), 'AUTH ***');
+    assert.match(shown('PASSWORD=zq7x81Mw', 'zq7x81mw.example.com'), /^\$\{PASSWORD\}\.example/);
+  });
+
   it('hides any password in any text, also if it is escaped', () => {
     const forms = fc.constantFrom<(text: string) => string>(String, JSON.stringify, encodeURIComponent);
     const any = fc.string({
