@@ -1,5 +1,5 @@
 // Runs the bundle of the command line. docs/decisions/0044-the-command-line-keeps-its-compiled-code.md has the reasons.
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, fstatSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -10,6 +10,7 @@ import * as zlib from 'node:zlib';
 const LONG_COMMAND_MS = 2_000;
 /** Each command compiles a few functions that no earlier one has called. */
 const WORTHWHILE_GROWTH = 1.01;
+const OTHERS_MAY_WRITE = 0o022;
 
 /** The file with the compiled code. It begins with a checksum of the source and the code. */
 interface Cache {
@@ -19,7 +20,7 @@ interface Cache {
 
 /**
  * Runs a result of `bundleCommandLine` until its command ends.
- * @param folder for the compiled code. Only this user may write it. If it can't be used, the command is only slower.
+ * @param folder for the compiled code. If it can't be used, the command is only slower.
  */
 export async function runBundle(file: string, folder: string): Promise<void> {
   const source = readFileSync(file);
@@ -48,10 +49,27 @@ function cacheOf(file: string, source: Buffer, folder: string): Cache | undefine
 /** V8 compares only the length of the source, and may crash on damaged code. */
 function readCode({ path, checksum }: Cache): Buffer | undefined {
   return ifPossible(() => {
-    const kept = readFileSync(path);
+    const kept = readIfPrivate(path);
+    if (kept === undefined) return undefined;
     const code = kept.subarray(Uint32Array.BYTES_PER_ELEMENT);
     return checksum(code).equals(kept.subarray(0, Uint32Array.BYTES_PER_ELEMENT)) ? code : undefined;
   });
+}
+
+/**
+ * Anybody can compute a checksum, so only a file counts that no other user can have written. It examines the open file,
+ * because others may exchange the files of a shared folder. Windows has no such modes, and protects the user's profile.
+ */
+function readIfPrivate(path: string): Buffer | undefined {
+  const file = openSync(path, 'r');
+  try {
+    const { uid, mode } = fstatSync(file);
+    const user = process.getuid?.();
+    const isPrivate = user === undefined || (uid === user && (mode & OTHERS_MAY_WRITE) === 0);
+    return isPrivate ? readFileSync(file) : undefined;
+  } finally {
+    closeSync(file);
+  }
 }
 
 function writeCode({ path, checksum }: Cache, code: Buffer): void {
@@ -59,7 +77,8 @@ function writeCode({ path, checksum }: Cache, code: Buffer): void {
   ifPossible(() => {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     try {
-      writeFileSync(draft, Buffer.concat([checksum(code), code]), { mode: 0o600 });
+      // `wx` follows no link that somebody has put into a shared folder.
+      writeFileSync(draft, Buffer.concat([checksum(code), code]), { mode: 0o600, flag: 'wx' });
       renameSync(draft, path);
     } finally {
       rmSync(draft, { force: true });

@@ -1,5 +1,15 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -82,6 +92,19 @@ describe('the compiled code of the command line', () => {
       assert.notDeepEqual(readFileSync(own.kept), damaged);
     });
   }
+
+  it('is replaced if another user can have written it', async () => {
+    using own = new Installation();
+    await own.run();
+    const shares = [() => chmodSync(own.kept, 0o620), () => chmodSync(own.kept, 0o602)];
+    if (process.getuid?.() === 0) shares.push(() => chownSync(own.kept, 1, 1));
+    for (const share of shares) {
+      share();
+      await own.run();
+      const { uid, mode } = statSync(own.kept);
+      assert.deepEqual([uid, mode & 0o777], [process.getuid?.(), 0o600]);
+    }
+  });
 
   it('stops no command if it has no place, and leaves no draft', async () => {
     using own = new Installation();
