@@ -301,6 +301,7 @@ export const ALARMS = [
   'worker-full',
   'refresh-held',
   'managers-silent',
+  'requests-failing',
 ] as const;
 export type AlarmKey = (typeof ALARMS)[number];
 

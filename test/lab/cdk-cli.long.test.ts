@@ -106,7 +106,9 @@ describe('the real CDK command line', () => {
     }
     assert.deepEqual(
       alarms.list().map(({ definition: { name }, state }) => [name, state === 'ALARM']),
-      ALARMS.map((key) => [alarmName('demo', key), false]).toSorted(),
+      ALARMS.filter((key) => key !== 'requests-failing')
+        .map((key) => [alarmName('demo', key), false])
+        .toSorted(),
     );
     const lines = lab.services.logs.store.list().flatMap((group) => group.lines.map(({ message }) => message));
     const passes = lines

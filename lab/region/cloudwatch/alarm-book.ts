@@ -1,5 +1,6 @@
 import type { RegionContext } from '../service.ts';
 import type { AlarmDefinition } from './alarm.ts';
+import { pointsOf } from './alarm-source.ts';
 import { type AlarmState, evaluate, evaluationRange } from './evaluation.ts';
 import type { MetricStore } from './metric-store.ts';
 
@@ -73,8 +74,7 @@ export class AlarmBook {
       const { definition } = alarm;
       const periods = evaluationRange(definition.rule);
       const end = Math.floor(this.#context.clock.now() / MINUTE) * MINUTE;
-      const range = { periodMs: definition.periodSeconds * 1000, periods, end };
-      const points = this.#metrics.statistics(definition.metric, definition.statistic, range);
+      const points = pointsOf(definition.source, this.#metrics, { periods, end });
       const state = evaluate(definition.rule, points, alarm.state);
       if (state !== alarm.state) this.#change(alarm, state, reasonOf(definition, points));
     }

@@ -55,7 +55,7 @@ export function alarmOperations(alarms: AlarmBook, putOne: () => void): Readonly
 }
 
 function shape({ arn, definition, state, reason, since }: Alarm) {
-  const { metric, rule, actions } = definition;
+  const { source, rule, actions } = definition;
   return {
     AlarmName: definition.name,
     AlarmArn: arn,
@@ -67,11 +67,7 @@ function shape({ arn, definition, state, reason, since }: Alarm) {
     StateValue: state,
     StateReason: reason,
     StateUpdatedTimestamp: since / 1000,
-    Namespace: metric.namespace,
-    MetricName: metric.name,
-    Dimensions: Object.entries(metric.dimensions).map(([Name, Value]) => ({ Name, Value })),
-    Statistic: definition.statistic,
-    Period: definition.periodSeconds,
+    ...source,
     EvaluationPeriods: rule.evaluationPeriods,
     DatapointsToAlarm: rule.datapointsToAlarm,
     Threshold: rule.threshold,

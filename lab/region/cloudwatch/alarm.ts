@@ -1,16 +1,14 @@
 import { z } from 'zod';
 import { parseInput, TagList } from '../protocol/input.ts';
 import { ServiceError } from '../protocol/service-error.ts';
+import { type AlarmSource, METRIC_MATH, ONE_METRIC } from './alarm-source.ts';
 import { type AlarmRule, type AlarmState, COMPARISONS, MISSING_DATA } from './evaluation.ts';
-import { type MetricId, STATISTICS, type Statistic } from './metric-store.ts';
 
-/** An alarm on one metric. The lab has no alarms on expressions, anomalies or other alarms. */
+/** The lab has no alarms on anomalies or other alarms. */
 export interface AlarmDefinition {
   readonly name: string;
   readonly description: string | undefined;
-  readonly metric: MetricId;
-  readonly statistic: Statistic;
-  readonly periodSeconds: number;
+  readonly source: AlarmSource;
   readonly rule: AlarmRule;
   readonly actionsEnabled: boolean;
   /** The ARNs to notify when the alarm enters each state. */
@@ -27,11 +25,6 @@ const Put = z.strictObject({
   AlarmActions: arns,
   OKActions: arns,
   InsufficientDataActions: arns,
-  Namespace: z.string().min(1),
-  MetricName: z.string().min(1),
-  Dimensions: z.array(z.strictObject({ Name: z.string().min(1), Value: z.string().min(1) })).default([]),
-  Statistic: z.enum(STATISTICS),
-  Period: count.multipleOf(60),
   EvaluationPeriods: count,
   DatapointsToAlarm: count.optional(),
   Threshold: z.number(),
@@ -42,7 +35,10 @@ const Put = z.strictObject({
 
 /** @throws ServiceError `ValidationError` with every problem, including unsupported features */
 export function readAlarm(input: unknown): { readonly definition: AlarmDefinition; readonly tags: TagList } {
-  const put = parseInput(Put, input, 'ValidationError');
+  const hasMath = typeof input === 'object' && input !== null && 'Metrics' in input;
+  const put = hasMath
+    ? parseInput(Put.extend(METRIC_MATH.shape), input, 'ValidationError')
+    : parseInput(Put.extend(ONE_METRIC.shape), input, 'ValidationError');
   const { EvaluationPeriods: evaluationPeriods, DatapointsToAlarm: datapointsToAlarm = evaluationPeriods } = put;
   if (datapointsToAlarm > evaluationPeriods) {
     throw new ServiceError('ValidationError', 'DatapointsToAlarm must not be more than EvaluationPeriods');
@@ -50,13 +46,7 @@ export function readAlarm(input: unknown): { readonly definition: AlarmDefinitio
   const definition = {
     name: put.AlarmName,
     description: put.AlarmDescription,
-    metric: {
-      namespace: put.Namespace,
-      name: put.MetricName,
-      dimensions: Object.fromEntries(put.Dimensions.map(({ Name, Value }) => [Name, Value])),
-    },
-    statistic: put.Statistic,
-    periodSeconds: put.Period,
+    source: (hasMath ? METRIC_MATH : ONE_METRIC).parse(put),
     rule: {
       comparison: put.ComparisonOperator,
       threshold: put.Threshold,

@@ -195,6 +195,7 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
     this.alarms = new SwarmAlarms(this, 'Alarms', {
       spec,
       controller,
+      balancer: this.ingress?.balancer,
       topic: props.alarmTopic,
       runbookUrl: props.runbookUrl,
     });

@@ -21,11 +21,18 @@ export function alarmsOf(spec: ClusterSpec): readonly AlarmKey[] {
   return ALARMS.filter((key) => !pointless.includes(key));
 }
 
+/** CloudWatch bills an alarm once for each of its metrics. Only `requests-failing` has several. */
+export function billedAlarmsOf(spec: ClusterSpec): number {
+  return alarmsOf(spec).reduce((sum, key) => sum + (key === 'requests-failing' ? 3 : 1), 0);
+}
+
 function pointlessAlarms(spec: ClusterSpec): readonly AlarmKey[] {
   const hasBackups = declaredBackups(spec).length > 0 || diskBackupOf(spec) !== undefined;
-  const backups: readonly AlarmKey[] = hasBackups ? [] : ['backups-old'];
   const hasWorkers = Object.values(spec.groups).some(({ flavor }) => flavor === 'swarm-worker');
-  const unused: readonly AlarmKey[] = hasWorkers ? backups : [...backups, 'worker-full'];
+  const unused: AlarmKey[] = [];
+  if (!hasBackups) unused.push('backups-old');
+  if (!hasWorkers) unused.push('worker-full');
+  if (spec.ingress === undefined) unused.push('requests-failing');
   if (!hasSwarm(spec)) return [...unused, ...OF_A_SWARM];
   return machineCount(managerGroup(spec).group) < 3 ? [...unused, 'quorum-at-risk'] : unused;
 }

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { METRIC } from '../../../lib/base/metrics.ts';
-import { ALARMS, type AlarmKey } from '../../../lib/base/names.ts';
+import { ALARMS as ALL_ALARMS, type AlarmKey } from '../../../lib/base/names.ts';
 import { withGroup } from '../../sim/changes.ts';
 import { given } from '../region/support/lab-region.ts';
 import { createWithDisks } from '../volumes/services.ts';
 import { createWatchedCluster, type WatchedCluster } from './watched-cluster.ts';
+
+/** `requests.test.ts` has the alarm of the load balancer. */
+const ALARMS = ALL_ALARMS.filter((key) => key !== 'requests-failing');
 
 const MINUTE = 60_000;
 /** In minutes. */

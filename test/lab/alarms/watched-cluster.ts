@@ -148,7 +148,7 @@ export async function createWatchedCluster({ first, ...options }: Options = {}) 
     store,
     /** Alarms in the state ALARM. */
     alarming: (): readonly AlarmKey[] => ALARMS.filter((key) => stateOf(key) === 'ALARM'),
-    states: () => ALARMS.map((key) => [key, stateOf(key)] as const),
+    states: () => ALARMS.filter(stateOf).map((key) => [key, stateOf(key)] as const),
     minutes: (count: number) => clock.advance(count * MINUTE),
     /** Runs until the alarm goes off. Returns how many minutes that took. */
     async untilAlarm(key: AlarmKey, within: number): Promise<number> {

@@ -7,6 +7,7 @@ import {
   UntagResourceCommand,
 } from '@aws-sdk/client-cloudwatch';
 import { z } from 'zod';
+import { METRIC_MATH } from '../../../region/cloudwatch/alarm-source.ts';
 import { partitionOf } from '../../template/scope.ts';
 import { flag, integer, tags, text, texts } from '../fields.ts';
 import { defineResource } from '../handler.ts';
@@ -25,11 +26,12 @@ export const alarm = defineResource({
     Dimensions: z.array(z.strictObject({ Name: text, Value: text })).optional(),
     EvaluationPeriods: integer,
     InsufficientDataActions: texts.optional(),
-    MetricName: text,
-    Namespace: text,
+    MetricName: text.optional(),
+    Metrics: METRIC_MATH.shape.Metrics.optional(),
+    Namespace: text.optional(),
     OKActions: texts.optional(),
-    Period: integer,
-    Statistic: z.enum(Statistic),
+    Period: integer.optional(),
+    Statistic: z.enum(Statistic).optional(),
     Tags: tags,
     Threshold: z.union([z.number(), z.string().transform(Number)]),
     TreatMissingData: text.optional(),

@@ -1,4 +1,5 @@
 import * as cloudwatch from 'aws-cdk-lib/aws-cloudwatch';
+import { HttpCodeElb, HttpCodeTarget, type IApplicationLoadBalancer } from 'aws-cdk-lib/aws-elasticloadbalancingv2';
 import { METRIC, type MetricName } from '../../../base/metrics.ts';
 import type { AlarmKey } from '../../../base/names.ts';
 import { hasOnlyManager } from '../../../cluster/groups/only-manager.ts';
@@ -14,6 +15,8 @@ const { MAXIMUM, MINIMUM, SUM, SAMPLE_COUNT } = cloudwatch.Stats;
 export interface AlarmConditionsProps {
   readonly spec: ClusterSpec;
   readonly controller: Controller;
+  /** @default none, and so no alarm about requests */
+  readonly balancer?: IApplicationLoadBalancer | undefined;
 }
 
 /** When an alarm goes off. Its periods are one minute long, because the controller runs at least one pass a minute. */
@@ -21,7 +24,7 @@ export interface AlarmCondition {
   readonly key: AlarmKey;
   /** What happened, as a clause that follows `Swarm "demo": `. */
   readonly what: string;
-  readonly metric: cloudwatch.Metric;
+  readonly metric: cloudwatch.Metric | cloudwatch.MathExpression;
   readonly threshold: number;
   readonly comparisonOperator: cloudwatch.ComparisonOperator;
   /** How many minutes CloudWatch looks at. */
@@ -48,10 +51,10 @@ const SENT_WITHIN_5_MINUTES = {
 };
 
 /**
- * CloudWatch charges for each metric of an alarm, and ten are free in an account. So there are few alarms, each with one
+ * CloudWatch charges for each metric of an alarm, and ten are free in an account. So there are few alarms, most with one
  * metric.
  */
-export function alarmConditions({ spec, controller }: AlarmConditionsProps): readonly AlarmCondition[] {
+export function alarmConditions({ spec, controller, balancer }: AlarmConditionsProps): readonly AlarmCondition[] {
   const metric = (name: MetricName, statistic: string) => swarmMetric(spec.cluster, name, statistic);
   const all: readonly AlarmCondition[] = [
     {
@@ -182,7 +185,33 @@ export function alarmConditions({ spec, controller }: AlarmConditionsProps): rea
       // One late pass can fall into two minutes.
       datapointsToAlarm: 3,
     },
+    ...(balancer === undefined ? [] : [requestsFailing(balancer)]),
   ];
   const wanted = alarmsOf(spec);
   return all.filter(({ key }) => wanted.includes(key));
+}
+
+/** Sees what visitors get, also while the health path answers. */
+function requestsFailing({ metrics }: IApplicationLoadBalancer): AlarmCondition {
+  const sum = { period: PERIOD, statistic: SUM };
+  return {
+    key: 'requests-failing',
+    what: 'for 5 minutes, a fifth or more of the requests to its services have failed',
+    metric: new cloudwatch.MathExpression({
+      label: 'failed requests, if they are a fifth of all',
+      // No division: `requests` lacks those that found no target, so it can be 0 while all fail.
+      expression: 'IF(5 * (app + balancer) - requests >= 0, app + balancer, 0)',
+      usingMetrics: {
+        app: metrics.httpCodeTarget(HttpCodeTarget.TARGET_5XX_COUNT, sum),
+        balancer: metrics.httpCodeElb(HttpCodeElb.ELB_5XX_COUNT, sum),
+        requests: metrics.requestCount(sum),
+      },
+      period: PERIOD,
+    }),
+    // A few errors on a quiet site wake nobody.
+    threshold: 5,
+    comparisonOperator: GREATER_THAN_OR_EQUAL_TO_THRESHOLD,
+    evaluationPeriods: 5,
+    treatMissingData: NOT_BREACHING,
+  };
 }

@@ -106,5 +106,6 @@ const FIRST_STEPS: Readonly<Record<AlarmKey, string>> = {
     '`everswarm doctor` shows which. For a volume, raise its label `everswarm.size`, and run `everswarm deploy`.',
   'worker-full': '`everswarm doctor` names it. `everswarm machine replace MACHINE` gives it an empty root disk.',
   'refresh-held': '`everswarm doctor` names the volume. `everswarm volumes keep NAME` gives it a disk.',
+  'requests-failing': '`everswarm logs` shows the errors. If a release has caused them, run `everswarm rollback`.',
   strangers: '`everswarm status` names it. Ask your team who joined it. If no one did, treat it as an attack.',
 };

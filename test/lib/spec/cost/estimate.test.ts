@@ -101,7 +101,7 @@ ${more}
     );
     const difference = costDifference(swarm(''), swarm('ingress: {}'), NONE);
     assert.equal(difference?.after, month);
-    assert.equal(((difference?.after ?? 0) - (difference?.before ?? 0)).toFixed(2), '23.73');
+    assert.equal(((difference?.after ?? 0) - (difference?.before ?? 0)).toFixed(2), '24.03');
   });
 });
 
