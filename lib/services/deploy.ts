@@ -19,6 +19,7 @@ import { release } from './release/release.ts';
 import { undo } from './rollback.ts';
 import { withAdvice } from './verdict/advice.ts';
 import { judge } from './verdict/judge-stack.ts';
+import { probeVersion } from './verdict/probe-version.ts';
 
 /**
  * Deploys Compose files as a stack. No service changes before `carryOut`.
@@ -37,7 +38,7 @@ async function deployFiles(tools: DeployTools, files: ReadFiles, options: Deploy
   deployment.looks.expectAny(deployment.session.machines);
 
   const build = builderOf(deployment, files, images);
-  const buildAndPlan = async () => plan(deployment, await build(), options);
+  const buildAndPlan = async () => plan(deployment, await build(), { ...options, probe: probeVersion });
   if (isDryRun) return showOnly(deployment, await buildAndPlan());
 
   const question = `Deploy this to ${deployment.operator.cluster}?`;

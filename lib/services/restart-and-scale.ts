@@ -30,6 +30,7 @@ import { isScheduled } from './swarm/specs/job-template.ts';
 import { scalingOf } from './swarm/specs/scaling-of.ts';
 import { readSpecs } from './swarm/stack-state.ts';
 import { judge } from './verdict/judge-stack.ts';
+import { probeVersion } from './verdict/probe-version.ts';
 
 /** New tasks, or this number of replicas. */
 export type RestartOrReplicas = 'restart' | number;
@@ -93,7 +94,7 @@ async function plan(deployment: DeployContext, asked: RunningChange) {
   const intent = intentTo(commandOf(asked), { prune: false, skip: change.skip });
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
   const plan = await planWishes(session, { ...change, specs }, input);
-  const past = await readPast(deployment, plan, input);
+  const past = await readPast(deployment, plan, { ...input, probe: probeVersion });
   // The stack keeps the files of its last release.
   const { commit } = plan.before.kept[0]?.about ?? {};
   const content = { id: newId(), by: operator.by, commit, changes: plan.changes, migrations: [], isByHand: true };

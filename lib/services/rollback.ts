@@ -10,18 +10,21 @@ import { nextRelease } from './plan/next-release.ts';
 import { readPlanInput } from './plan/read-input.ts';
 import { servicesIn } from './plan/record/content.ts';
 import { readPast } from './plan/record/past.ts';
-import { readOffers, returnCommand, servicesWithDisks } from './plan/rollback/offers.ts';
+import { readOffers, servicesWithDisks } from './plan/rollback/offers.ts';
 import { planRestore, replacedDisks } from './plan/rollback/plan-restore.ts';
 import { planReturn, type ReturnPlan } from './plan/rollback/plan-return.ts';
 import { readSpared } from './plan/rollback/spared.ts';
-import { readTarget, type TargetChoice } from './plan/rollback/target.ts';
+import { readTarget, returnCommand, type TargetChoice, targetIn } from './plan/rollback/target.ts';
+import { unknownWarnings } from './plan/rollback/unknown-versions.ts';
 import { refuseDuringRestore, stopsOf } from './plan/stopped-for-restore.ts';
 import { holderInWords, locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { releaseFormer } from './release/release.ts';
 import { restoreData } from './release/restore/restore-data.ts';
+import { historyOf } from './swarm/history.ts';
 import { underLock } from './swarm/manager.ts';
 import { withAnyManager } from './swarm/session.ts';
 import { judge } from './verdict/judge-stack.ts';
+import { probeVersion } from './verdict/probe-version.ts';
 
 export interface RollbackOptions extends TargetChoice, Pick<DeployOptions, 'skip' | 'waits' | 'timeout'> {
   /** The volumes whose data returns, too. @default none */
@@ -31,14 +34,14 @@ export interface RollbackOptions extends TargetChoice, Pick<DeployOptions, 'skip
 }
 
 /**
- * Returns a stack to what a good release asked for. It needs no files, and it stops a release that is under way.
+ * Returns a stack to what an earlier release asked for. It needs no files, and it stops a release that is under way.
  * @throws as `deploy`
  */
 export async function rollback(tools: DeployTools, options: RollbackOptions): Promise<DeployOutcome> {
   await using connected = await openDeployment(tools);
   const data = options.restore?.length ? ', with its data' : '';
   const question = `Return ${options.stack} to this deployment${data}?`;
-  const planned = await planAskAndLock(connected, () => plan(connected, options), { ...options, question });
+  const planned = await planAskAndLock(connected, () => planByEvidence(connected, options), { ...options, question });
   return await returnAndUnlock(connected, planned, options);
 }
 
@@ -51,7 +54,8 @@ export async function undo(
   { release: failed, plan: failedPlan }: PlannedDeployment,
   { skip, timeout }: DeployOptions,
 ): Promise<DeployOutcome | undefined> {
-  if (failed === undefined || failed.about.isSame || failed.isTooLarge) return undefined;
+  if (failed === undefined || failed.isTooLarge) return undefined;
+  if (failed.about.isSame && failed.about.continues === undefined) return undefined;
   const { person, session } = connected;
   const options = { stack: failed.stack, skip, timeout, waits: true };
   person.tell(`Rolling ${failed.stack} back.`);
@@ -67,32 +71,46 @@ export async function undo(
   }
 }
 
+/** The plan may find that an unknown version serves or fails. That can change the target, which takes a second plan. */
+async function planByEvidence(deployment: DeployContext, options: RollbackOptions) {
+  const first = await plan(deployment, options);
+  const { history, holder, now } = first.target;
+  const informed = { ...options, found: first.found };
+  const better = targetIn({ ...now, kept: history }, informed);
+  return better === undefined || better.holder.number === holder.number ? first : await plan(deployment, informed);
+}
+
 /** @param failed the plan of this command's own release, which is the newest */
 async function plan(deployment: DeployContext, options: RollbackOptions, failed?: PlannedDeployment['plan']) {
   const { session, operator, newId } = deployment;
   const good = await readTarget(session, options);
   const { stack, history, now } = good;
   const [newest = good.holder] = history;
-  const before = { holder: newest, release: newest === good.holder ? good.release : undefined };
-  const target = failed === undefined ? good : { ...good, ...before, services: servicesIn(newest) };
+  const firstRun = history.find(({ number }) => number === newest.about?.continues) ?? newest;
+  const before = { holder: firstRun, release: firstRun === good.holder ? good.release : undefined };
+  const target = failed === undefined ? good : { ...good, ...before, services: servicesIn(firstRun) };
   const { holder } = target;
   const restored = [...new Set(options.restore)];
-  const volumes = await planRestore(deployment, target, { volumes: restored, backups: options.backups });
+  const volumes = await planRestore(deployment, target, { ...options, volumes: restored });
   const addresses = target.services.some(({ spec }) => spec.Labels?.[ADDRESS_LABELS.host] !== undefined);
   const intent = intentTo('rollback', { prune: true, skip: options.skip });
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
-  const given = { input, restored, failed, stopsCode: isDue({ volumes }) };
+  // The plan of a repeated command lacks what its first run has written.
+  const given = { input, restored, failed: firstRun === newest ? failed : undefined, stopsCode: isDue({ volumes }) };
   const found = await planSparing(deployment, target, given);
   refuseDuringRestore(found.before, input.cluster.volumes, restored);
   // The target belongs to this history, so a newer release must make the plan stale.
   const own = { ...found, before: { ...found.before, kept: history } };
-  const past = await readPast(deployment, own, input);
-  const plan = { ...own, warnings: [...own.warnings, ...past.warnings] };
+  const past = await readPast(deployment, own, { ...input, probe: probeVersion });
+  const late = { ...options.found, ...past.forRelease };
+  const doubts = failed === undefined ? unknownWarnings({ ...target, history: historyOf(history, late) }, options) : [];
+  const plan = { ...own, warnings: [...doubts, ...own.warnings, ...past.warnings] };
   // An earlier version of Everswarm has recorded no order. That of a later release is better than none.
   const order = [good.release, ...history].find((one) => one?.about?.order)?.about?.order;
   const release = nextRelease(plan.before, {
-    ...past.forRelease,
+    ...late,
     id: newId(),
+    command: failed === undefined ? commandOf(options) : 'undo',
     by: operator.by,
     commit: target.release?.about?.commit,
     from: holder.number,
@@ -103,7 +121,7 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
     asked: good.services.map(({ spec }) => spec),
     backups: Object.fromEntries(volumes.map(({ volume, snapshot }) => [volume, snapshot.id])),
   });
-  // From now on, `--earlier` would lead further back.
+  // Once it has ended, `--earlier` would lead further back.
   const command = returnCommand({ stack, to: options.to }, restored);
   const takesOver = now.isBusy || failed !== undefined;
   const shown = {
@@ -119,8 +137,10 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
     earlierUntil: plan.changes.length + volumes.length === 0 && !takesOver ? target.earlier?.beganAt : undefined,
     stops: now.isBusy && newest.isOpen && failed === undefined ? holderInWords(stack, newest) : undefined,
   };
-  return { target, given, plan, release, shown, takesOver, order, marks: past.marks };
+  return { target, given, plan, release, shown, takesOver, order, marks: past.marks, found: late };
 }
+
+const commandOf = ({ earlier }: TargetChoice) => (earlier ? 'rollback --earlier' : 'rollback');
 
 async function planSparing(...[deployment, target, given]: Parameters<typeof readSpared>) {
   const { spared, running, warnings } = await readSpared(deployment, target, given);

@@ -1,6 +1,7 @@
 import { compareText } from '../../base/text/text-order.ts';
 import { historyOf, holderOf, MOST_RELEASES, replacedBy, stateOf } from '../swarm/history.ts';
 import { readPrevious } from '../swarm/manager.ts';
+import type { VersionVerdict } from '../swarm/release-end.ts';
 import type { ManagerSession } from '../swarm/session.ts';
 
 /** A release as `everswarm releases` shows it. Earlier versions of Everswarm recorded only the time and the end. */
@@ -14,7 +15,10 @@ export interface ListedRelease {
   readonly changes: readonly string[] | undefined;
   /** For a rollback: the release to which it returned. */
   readonly returnedTo: number | undefined;
+  /** How its command has ended. */
   readonly state: ReturnType<typeof stateOf>;
+  /** What is known of its version. A restart or a scaling has none. */
+  readonly version: VersionVerdict | undefined;
   /** Whether `rollback --to` finds its specs. A restart or a scaling has none. */
   readonly canReturn: boolean;
 }
@@ -40,6 +44,7 @@ export async function listReleases(session: ManagerSession, chosen?: string): Pr
         returnedTo:
           about?.from === undefined ? undefined : ((holder && replacedBy(history, holder)?.number) ?? about.from - 1),
         state: stateOf(release, history, isLocked === true),
+        version: about?.isByHand ? undefined : release.verdict,
         canReturn: !about?.isByHand && holderOf(history, number) !== undefined,
       });
     }

@@ -7,7 +7,7 @@ const REACTION_MS = 1_000;
 /** A task that crashed within this time has shown how long the next one must last. */
 const SHORT_LIFE_MS = 40_000;
 /** An older crash says little about the tasks of today. */
-const RECENT_MS = 300_000;
+export const RECENT_MS = 300_000;
 
 /** Finds out whether tasks have stayed up. Uptime from before the first look counts. All times are the managers'. */
 export class Uptimes {

@@ -11,6 +11,8 @@ export interface DeployOutcome extends Pick<PlannedDeployment, 'plan' | 'ingress
   /** `written`: it did not wait. `running`: all services run and answer. `stopped`: `error` says why not. */
   readonly kind: 'written' | 'running' | 'stopped';
   readonly error?: OperateError;
+  /** When the command stopped, a service had been down for long, or answered with errors. @default false */
+  readonly hasOutage?: boolean;
   /** The snapshots that the release took first, by volume. */
   readonly snapshotIds?: ReadonlyMap<string, string> | undefined;
   readonly services: readonly ServiceState[];

@@ -6,13 +6,15 @@ import type { NextRelease } from '../model/planned.ts';
 import { labelOf, type StackChange, type StackNow, writtenServices } from '../model/stack-plan.ts';
 import { onlyTriesAgain } from '../rules/updates/force-new-tasks.ts';
 import type { ReleaseMetadata } from '../swarm/about.ts';
-import { expired, historyOf, type NumberedRelease, standingIn } from '../swarm/history.ts';
+import { expired, historyOf, isBlindReturn, isCutShort, type NumberedRelease, standingIn } from '../swarm/history.ts';
 import { neverRestarts } from '../swarm/specs/condition.ts';
 import { type KeptService, packed } from './record/content.ts';
+import type { Settlement } from './record/settle.ts';
 
 /** What a command knows about its release. */
 export interface ReleaseContent
-  extends Omit<ReleaseMetadata, 'number' | 'changes' | 'hasSpecs' | 'isSame' | 'replaces' | 'files'> {
+  extends Omit<ReleaseMetadata, 'number' | 'changes' | 'hasSpecs' | 'isSame' | 'replaces' | 'files' | 'continues'>,
+    Settlement {
   readonly changes: readonly StackChange[];
   /** The services that run, but are not in the files. @default none */
   readonly orphans?: readonly string[];
@@ -32,11 +34,9 @@ const hashOf = (text: string): string => createHash('sha256').update(text).diges
  * @returns `undefined` if the history has nothing to learn: nothing changes, and a good release has asked for the same
  */
 export function nextRelease(now: StackNow, given: ReleaseContent): NextRelease | undefined {
-  const { changes, orphans: _, asked = askedOf(now, given), text, hasNews, mask, ...intent } = given;
+  const { changes, orphans: _, asked = askedOf(now, given), text, hasNews, isWhole, mask, ...intent } = given;
   const { stack, kept } = now;
-  const history = historyOf(kept).map(
-    (one): NumberedRelease => (one.number === intent.settles ? { ...one, end: 'good' } : one),
-  );
+  const history = historyOf(kept, intent);
   const [after] = history;
   const restored = Object.keys(intent.replacedDisks ?? {}).map((volume) => `${volume}: restored`);
   if (changes.length + restored.length === 0 && !hasNews && isRepeated(history, given)) return undefined;
@@ -45,21 +45,27 @@ export function nextRelease(now: StackNow, given: ReleaseContent): NextRelease |
     intent.isByHand === true ||
     (restored.length === 0 && !changes.some((change) => change.kind === 'service' && !onlyTriesAgain(change)));
   const data = intent.isByHand ? packed([], []) : (packed(specsOf(now), asked) ?? packed(specsOf(now), []));
-  const hasSpecs = !isSame && data !== undefined && now.services.length > 0 && isWorthKeeping(history, now);
+  const standing = standingIn(history);
+  const isBlind = standing !== undefined && isBlindReturn(history, standing);
+  const isHolder = !isSame && data !== undefined && now.services.length > 0 && !isBlind;
+  const hasServed = standing === undefined || standing.verdict === 'served';
+  const wasWritten = hasServed || isWhole || standing.end === 'unjudged';
+  const continues = firstRunOf(history, given);
   // What ran before the first recorded release counts as number 1.
   const number = Math.max(now.services.length > 0 ? 1 : 0, ...history.map((one) => one.number)) + 1;
   const target = history.find((one) => one.number === intent.from);
-  const needed = [intent.from, target?.about?.replaces];
+  const needed = [intent.from, target?.about?.replaces, continues];
   return {
     stack,
     name: `everswarm-kept-${hashOf(stack)}-${number}`,
     about: {
       ...intent,
       number,
-      hasSpecs,
+      hasSpecs: isHolder && hasServed,
+      continues,
       isSame,
       changes: [...restored, ...inWords(changes, intent.isByHand)].map((words) => mask?.hide(words) ?? words),
-      replaces: hasSpecs ? standingIn(history)?.number : undefined,
+      replaces: isHolder && wasWritten ? standing?.number : undefined,
       files: text && hashOf(intent.id + text),
     },
     data: data ?? packed([], []) ?? '',
@@ -97,13 +103,14 @@ function specsOf({ stack, services, conditions, networks }: StackNow): readonly 
   });
 }
 
-function isWorthKeeping(history: readonly NumberedRelease[], { services, conditions }: StackNow): boolean {
-  const { end = 'good', about } = standingIn(history) ?? {};
-  // `deploy --rollback` has returned to what an earlier failure left.
-  if (history.find(({ number }) => number === about?.from)?.about?.hasSpecs === false) return false;
-  if (end !== 'unjudged') return end === 'good';
-  const hasFailed = [...conditions.values()].some((condition) => condition === 'failed' || condition === 'paused');
-  return !hasFailed && !services.some(({ UpdateStatus }) => UpdateStatus?.State?.startsWith('rollback'));
+/** A repeated `deploy --rollback` must return to what ran before its first run. @returns the number of that run */
+function firstRunOf(history: readonly NumberedRelease[], { command, text }: ReleaseContent): number | undefined {
+  const [newest, former] = history;
+  if (command !== 'deploy --rollback' || newest === undefined || !isCutShort(newest)) return undefined;
+  if (standingIn(history)?.verdict === 'served') return undefined;
+  const { about } = (newest.about?.command === 'undo' ? former : newest) ?? {};
+  if (about?.command !== command || hashOf(about.id + text) !== about.files) return undefined;
+  return about.continues ?? (about.isSame ? undefined : about.number);
 }
 
 /** Each request for the releases has these words, so they must stay short. */

@@ -24,13 +24,16 @@ import { askForWrites, planOrRefuse } from './plan-stack.ts';
 import { readDeployInput } from './read-input.ts';
 import { readPast } from './record/past.ts';
 import { comingRuns, planRuns } from './record/plan-runs.ts';
+import type { ProbeVersion } from './record/settle.ts';
 import { refuseDuringRestore, unfinishedRestore } from './stopped-for-restore.ts';
+
+type DeployPlanOptions = DeployOptions & { readonly probe: ProbeVersion };
 
 /** Plans a deployment of Compose files. It changes nothing. @throws as `planStack` */
 export async function plan(
   deployment: DeployContext,
   bundle: Bundle,
-  options: DeployOptions,
+  options: DeployPlanOptions,
 ): Promise<PlannedDeployment> {
   await checkVersion(deployment, bundle);
   const input = await readDeployInput(deployment, bundle, options);
@@ -41,7 +44,7 @@ export async function plan(
 async function planRelease(
   deployment: DeployContext,
   { bundle, input }: Pick<PlannedDeployment, 'bundle' | 'input'>,
-  { skip, rerun, commit, files }: DeployOptions,
+  { skip, rerun, commit, files, undoes, probe }: DeployPlanOptions,
 ): Promise<PlannedDeployment> {
   const { cluster } = input;
   const { order = NO_ORDER } = bundle.results;
@@ -50,7 +53,7 @@ async function planRelease(
   const lacking = await keepIgnoredFiles(first.plan, { inspect: deployment.inspect, folder: folderOf(files), skip });
 
   // The history may show that a migration must run again. That takes a second plan.
-  const past = await readPast(deployment, first.plan, input);
+  const past = await readPast(deployment, first.plan, { ...input, probe });
   const wishes = { past, order, skip, rerun };
   const runs = await planRuns(deployment, first.plan, wishes);
   const withReruns = withIntent(input, { reruns: runs.again });
@@ -65,6 +68,7 @@ async function planRelease(
     ...past.forRelease,
     id,
     by: deployment.operator.by,
+    command: undoes ? 'deploy --rollback' : 'deploy',
     commit,
     sent: sentBy(bundle),
     mask: deployment.mask,

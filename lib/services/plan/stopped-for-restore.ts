@@ -5,9 +5,8 @@ import type { StackNow } from '../model/stack-plan.ts';
 import type { VolumeFacts } from '../model/volume-facts.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
 import { STOPPED_LABEL } from '../swarm/specs/condition.ts';
-import { returnCommand } from './rollback/offers.ts';
 import type { ReturnPlan } from './rollback/plan-return.ts';
-import type { RollbackTarget } from './rollback/target.ts';
+import { type RollbackTarget, returnCommand } from './rollback/target.ts';
 
 /** Swarm can still start tasks of the other spec. */
 const UNSETTLED: ReadonlySet<string> = new Set(['updating', 'paused', 'rollback_started', 'rollback_paused']);

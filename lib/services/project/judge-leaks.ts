@@ -59,7 +59,7 @@ export function sentBy({ tree, results }: Bundle): ReleaseMetadata['sent'] {
 function mayHaveBeenSent(leak: Leak, kept: readonly ReleaseRecord[]): boolean {
   let isRecorded = false;
   let undoneFrom = Number.POSITIVE_INFINITY;
-  for (const { number, about, end } of historyOf(kept)) {
+  for (const { number, about, verdict } of historyOf(kept)) {
     if (number >= undoneFrom || about?.isByHand) continue;
     if (about?.from !== undefined) {
       undoneFrom = about.from;
@@ -68,8 +68,8 @@ function mayHaveBeenSent(leak: Leak, kept: readonly ReleaseRecord[]): boolean {
     if (about?.sent === undefined) return true;
     const marks = Object.hasOwn(about.sent, leak.service) ? about.sent[leak.service] : undefined;
     if (marks?.includes(markOf(leak))) return true;
-    // After any other end, the service may still be that of the release before.
-    if (marks !== undefined && end === 'good') return false;
+    // Otherwise the service may still be that of the release before.
+    if (marks !== undefined && verdict === 'served') return false;
     isRecorded ||= marks !== undefined;
   }
   return !isRecorded;

@@ -17,6 +17,7 @@ import { writeMarks } from '../plan/record/first-starts.ts';
 import { inEvent } from '../swarm/about.ts';
 import type { ReleaseRecord } from '../swarm/answers.ts';
 import { beginRelease, endRelease, readPrevious, removeUnused, underLock } from '../swarm/manager.ts';
+import type { ReleaseEnd } from '../swarm/release-end.ts';
 import { mayPass, withAnyManager } from '../swarm/session.ts';
 
 interface Lockable {
@@ -114,16 +115,13 @@ export async function unlockAfter(
   if (release === undefined) return await steps.running;
   const own = locked(deployment, planned);
   const { stack } = release;
-  const finish = async (
-    end: ReleaseRecord['end'],
-    troubled: readonly string[] = [],
-  ): Promise<DeployOutcome | undefined> => {
+  const finish = async (ending: Ending, troubled: readonly string[] = []): Promise<DeployOutcome | undefined> => {
     try {
-      await logEnd(deployment, release, { end, troubled });
-      return end === 'failed' || end === 'timeout' ? await steps.onFailure?.() : undefined;
+      await logEnd(deployment, release, { end: ending.end, troubled });
+      return ending.isFailure ? await steps.onFailure?.() : undefined;
     } finally {
       const note = `note: no manager has recorded the end of release ${release.about.number}; run the command again`;
-      await orNote(deployment, note, () => endRelease(deployment.session, release, end));
+      await orNote(deployment, note, () => endRelease(deployment.session, release, ending));
     }
   };
   let outcome: DeployOutcome;
@@ -133,12 +131,12 @@ export async function unlockAfter(
     if (outcome.kind === 'running') await orNote(own, note, () => removeUnused(own.session, stack));
   } catch (error) {
     // The first error says more than one that follows from it.
-    const undone = await finish(endOf(error)).catch(() => undefined);
+    const undone = await finish(endingOf({ error })).catch(() => undefined);
     if (!(error instanceof OperateError) || !undone?.plan.changes.length) throw error;
     // The remedy says what was in force before the rollback.
     throw new OperateError(error.code, error.message, undoneInWords(undone));
   }
-  const ends = { running: 'good', written: 'unjudged', stopped: endOf(outcome.error) } as const;
+  const ends = { running: { end: 'good' }, written: { end: 'unjudged' }, stopped: endingOf(outcome) } as const;
   const troubled = (outcome.failures ?? []).map(({ service }) => service);
   return { ...outcome, release: release.about.number, undone: await finish(ends[outcome.kind], troubled) };
 }
@@ -175,9 +173,19 @@ async function logEnd(
   }
 }
 
-function endOf(error: unknown): ReleaseRecord['end'] {
+interface Ending extends ReleaseEnd {
+  /** `--rollback` undoes the release. @default false */
+  readonly isFailure?: boolean;
+}
+
+/** Only what tasks and addresses have done is a verdict on the version. */
+function endingOf({ error, hasOutage }: { readonly error?: unknown; readonly hasOutage?: boolean }): Ending {
   const code = error instanceof OperateError ? error.code : undefined;
-  return code === 'Interrupted' ? 'interrupted' : code === 'StackUnfinished' ? 'timeout' : 'failed';
+  const verdict = code === 'StackFailed' || hasOutage ? 'failed' : 'unknown';
+  if (code === 'Interrupted') return { end: 'interrupted', verdict };
+  if (code === 'StackUnfinished') return { end: 'timeout', verdict, isFailure: true };
+  // An error of AWS or of the connection is no reason to take a version back.
+  return { end: 'failed', verdict, isFailure: code !== undefined };
 }
 
 /** A lost manager doesn't make a deployment fail that has ended. */

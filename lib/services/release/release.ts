@@ -152,10 +152,11 @@ type Planned = Pick<PlannedDeployment, 'plan' | 'ingress'>;
 /** Starts the clock of a change. */
 function begin(deployment: DeployContext, { plan, ingress }: Planned, limit: number) {
   const { clock, operator } = deployment;
-  const watchOutage = outageWatcher(deployment, plan);
+  const outages = new Set<string>();
+  const watchOutage = outageWatcher(deployment, plan, outages);
   const { stack, rolledBack, changes } = plan;
   const progress = { began: clock.monotonic(), told: new Map<string, string>(), findRoom: roomFinder(operator) };
-  return { plan, ingress, stack, rolledBack, limit, changed: changes.length > 0, watchOutage, ...progress };
+  return { plan, ingress, stack, rolledBack, limit, changed: changes.length > 0, watchOutage, outages, ...progress };
 }
 
 async function writeInOrder(
@@ -238,6 +239,8 @@ async function wakeFor(
 export interface ReleasedChange
   extends Omit<FollowOptions, 'only' | 'signal' | 'steer'>,
     Pick<DeployOutcome, 'plan' | 'ingress' | 'snapshotIds'> {
+  /** The services that it has taken down. */
+  readonly outages: ReadonlySet<string>;
   /** Why the deployment has left services as they were, and their names. @default it has written all */
   readonly stopped?: { readonly outcome: StackOutcome; readonly held: readonly string[] } | undefined;
 }

@@ -57,12 +57,21 @@ export const ABOUT = z.object({
   commit: z.string().optional(),
   /** For people. They have no values of variables. */
   changes: z.array(z.string()),
-  /** What ran before it was a good release, so a rollback may return there. */
+  /** For a deployment or a rollback. `undo` is the second release of `deploy --rollback`. */
+  command: z
+    .enum(['deploy', 'deploy --rollback', 'undo', 'rollback', 'rollback --earlier'])
+    .optional()
+    .catch(undefined),
+  /** What ran before it had served, so a rollback may return there. */
   hasSpecs: z.boolean(),
-  /** The number of that release. */
+  /** The number of the release that was in force before it, unless that was only half written. */
   replaces: z.number().optional(),
-  /** The number of a release whose command gave no verdict, and which this one has found running. */
+  /** The number of an earlier release whose version this one has found serving. */
   settles: z.number().optional(),
+  /** The same for one that it has found failing. */
+  blames: z.number().optional(),
+  /** For a repeated `deploy --rollback`: the number of the command's first release. */
+  continues: z.number().optional(),
   /** For a deployment or a rollback. */
   order: ORDER.optional(),
   /** For a deployment: a hash of its id and its files. */

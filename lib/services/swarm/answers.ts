@@ -6,6 +6,7 @@ import { NETWORK_USE } from '../../cluster/services/network-use.ts';
 import { IMAGE_SEEN, SEEN_PATH } from '../compose/mounts/evidence/image.ts';
 import { MOUNT, OBJECT_SPEC, SERVICE, SERVICE_SPEC } from '../docker/service-spec.ts';
 import { ABOUT, type ReleaseMetadata } from './about.ts';
+import { endIn } from './release-end.ts';
 
 const NETWORK_SETTINGS = z.object({
   isInternal: z.boolean(),
@@ -55,14 +56,6 @@ export function networkNames({ networks }: SwarmInventory): ReadonlyMap<string, 
 }
 
 /**
- * How a release has ended.
- * - `unfinished`: it has not. It is under way, or its command was killed or overtaken.
- * - `unjudged`: its command did not wait.
- * - `good`: its command has seen it run.
- */
-const END = z.enum(['unfinished', 'unjudged', 'good', 'failed', 'timeout', 'interrupted']);
-
-/**
  * The config of a release. It can't be a secret, because the engine never returns one. No service refers to it, so it
  * stays on the managers, like the specs of the services themselves.
  */
@@ -73,7 +66,7 @@ export const KEPT = z
     at: z.string(),
     Labels: z.object({
       [STACK_LABEL]: z.string().default(''),
-      'everswarm.kept': END.catch('unfinished'),
+      'everswarm.kept': z.string().catch(''),
       'everswarm.kept.about': z.string().optional(),
       'everswarm.kept.lock': z.string().optional(),
     }),
@@ -85,7 +78,7 @@ export const KEPT = z
     stack: Labels[STACK_LABEL],
     /** Milliseconds since the epoch. */
     beganAt: Date.parse(at),
-    end: Labels['everswarm.kept'],
+    ...endIn(Labels['everswarm.kept']),
     /** `undefined` if an earlier version of Everswarm wrote the config. */
     about: aboutIn(Labels['everswarm.kept.about']),
     /** Its command has not ended it. The lock may have expired. */

@@ -1,34 +1,66 @@
 /**
  * A release is a command that has begun to change a stack. Before its first write, its config records what it asks for
- * and what ran before (`plan/record`). It is open, good or bad. Its command gives the verdict, or else the next one does.
- * The release that replaces a good one is its holder: it marks a way back, also for earlier versions of Everswarm.
+ * and what ran before (`plan/record`). Its command or a later one gives the verdict on its version. The release that
+ * replaces a version is its holder: it marks a way back, also for earlier versions of Everswarm.
  */
+import type { ReleaseMetadata } from './about.ts';
 import type { ReleaseRecord } from './answers.ts';
+import { impliedBy, type VersionVerdict } from './release-end.ts';
 
 export interface NumberedRelease extends ReleaseRecord {
   readonly number: number;
+  /** With what later commands have seen. */
+  readonly verdict: VersionVerdict;
 }
+
+/** What a command has found out about earlier releases. */
+export type LateVerdicts = Pick<ReleaseMetadata, 'settles' | 'blames'>;
 
 /** So many releases of a stack stay. */
 export const MOST_RELEASES = 10;
 
-/** Numbers the configs of one stack, also those that an earlier version of Everswarm wrote. The newest comes first. */
-export function historyOf(kept: readonly ReleaseRecord[]): readonly NumberedRelease[] {
+/**
+ * Numbers the configs of one stack, also those that an earlier version of Everswarm wrote. The newest comes first.
+ * @param found what no config records yet
+ */
+export function historyOf(kept: readonly ReleaseRecord[], found: LateVerdicts = {}): readonly NumberedRelease[] {
   const oldestFirst = kept.toReversed();
   const first = oldestFirst.findIndex(({ about }) => about !== undefined);
   let number = (oldestFirst[first]?.about?.number ?? 1) - first - 1;
-  return oldestFirst
-    .map((one) => {
+  const late = [found, ...kept.flatMap(({ about }) => about ?? [])];
+  const history = oldestFirst
+    .map((one): NumberedRelease => {
       number = one.about?.number ?? number + 1;
-      const isSettled = kept.some(({ about }) => about?.settles === number);
-      return { ...one, number, ...(isSettled && ({ end: 'good', isOpen: false } as const)) };
+      if (late.some(({ settles }) => settles === number)) return { ...one, number, verdict: 'served' };
+      if (late.some(({ blames }) => blames === number)) return { ...one, number, verdict: 'failed' };
+      return { ...one, number, verdict: one.verdict ?? impliedBy(one.end) };
     })
     .toReversed();
+  const proven = history.map((one) => provenBy(history, one));
+  return history.map((one) => (proven.includes(one.number) ? { ...one, verdict: 'served' } : one));
+}
+
+/** For a rollback that has served: the number of its target, whose version is the same. */
+function provenBy(history: readonly NumberedRelease[], { about, verdict }: NumberedRelease): number | undefined {
+  if (verdict !== 'served' || !about?.command?.startsWith('rollback')) return undefined;
+  return history.find(({ number }) => number === about.from)?.about?.replaces;
+}
+
+/** Whether `deploy --rollback` has returned to what had not served. Then what runs isn't what its record asks for. */
+export function isBlindReturn(history: readonly NumberedRelease[], { about }: NumberedRelease): boolean {
+  if (about?.command?.startsWith('rollback')) return false;
+  return history.find(({ number }) => number === about?.from)?.about?.hasSpecs === false;
+}
+
+/** Whether its command has ended before it had a result. Then the same command finishes it. */
+export function isCutShort({ end, verdict }: NumberedRelease): boolean {
+  if (end === 'failed') return verdict !== 'failed';
+  return end !== 'good' && end !== 'unjudged';
 }
 
 /** The release that has last decided what runs. One that changed nothing and failed says nothing about that. */
 export function standingIn(history: readonly NumberedRelease[]): NumberedRelease | undefined {
-  return history.find(({ about, end }) => !about?.isByHand && (end === 'good' || !about?.isSame));
+  return history.find(({ about, verdict }) => !about?.isByHand && (verdict === 'served' || !about?.isSame));
 }
 
 /** The release that a holder has replaced; `undefined` if the history no longer has it. */
@@ -39,11 +71,15 @@ export function replacedBy(history: readonly NumberedRelease[], holder: Numbered
   return standingIn(older.filter(({ number }, index) => number === holder.number - 1 - index));
 }
 
-const hasSpecs = ({ about }: NumberedRelease): boolean => about?.hasSpecs !== false;
+/** The verdict on the version that a release has replaced; `undefined` if it holds no whole version. */
+export function heldIn(history: readonly NumberedRelease[], { about }: NumberedRelease): VersionVerdict | undefined {
+  if (about?.hasSpecs !== false) return 'served';
+  return history.find(({ number }) => number === about.replaces)?.verdict;
+}
 
 /**
  * The releases whose configs have the specs for `rollback`, for `--earlier`, and so on. A rollback leads to its own target,
- * so a second one goes no further.
+ * so a second one goes no further. An unknown version counts only if no older one has served.
  */
 export function waysBack(history: readonly NumberedRelease[]): readonly NumberedRelease[] {
   const ways: NumberedRelease[] = [];
@@ -52,9 +88,10 @@ export function waysBack(history: readonly NumberedRelease[]): readonly Numbered
     if (release.number > target) continue;
     const { from } = release.about ?? {};
     if (from !== undefined && release.number !== target) target = from;
-    else if (hasSpecs(release)) ways.push(release);
+    else ways.push(release);
   }
-  return ways;
+  const oldestServed = ways.findLastIndex((one) => heldIn(history, one) === 'served');
+  return ways.filter((one, index) => heldIn(history, one) === (index > oldestServed ? 'unknown' : 'served'));
 }
 
 /** The release that replaced the specs of this one; `undefined` if none has. */
@@ -62,13 +99,16 @@ export function successorOf(history: readonly NumberedRelease[], number: number)
   return history.findLast((one) => one.number > number && !one.about?.isSame);
 }
 
-/** The release whose config has the specs of this one; `undefined` if it was not good, or still runs. */
+/** The release whose config has the specs of this one; `undefined` if it has failed, or still runs. */
 export function holderOf(history: readonly NumberedRelease[], number: number): NumberedRelease | undefined {
-  const { end = 'good' } = history.find((one) => one.number === number) ?? {};
+  const { end, verdict = 'served' } = history.find((one) => one.number === number) ?? {};
   const successor = successorOf(history, number);
   // Without the release that followed it, nothing says that later specs are its own.
   const isKnown = history.some((one) => one.number === number + 1);
-  return isKnown && (end === 'good' || end === 'unjudged') && successor && hasSpecs(successor) ? successor : undefined;
+  if (!isKnown || successor === undefined || verdict === 'failed') return undefined;
+  if (successor.about?.replaces === number) return successor;
+  const wasWritten = verdict === 'served' || end === 'unjudged';
+  return wasWritten && heldIn(history, successor) === 'served' ? successor : undefined;
 }
 
 /** What the next release removes. However many releases fail, the ways back stay. */
@@ -79,10 +119,15 @@ export function expired(history: readonly NumberedRelease[]): readonly NumberedR
   // Its end says whether what runs is worth keeping.
   const deployed = history.find(({ about }) => !about?.isByHand);
   const asking = [standingIn(history), ...needed.map((holder) => replacedBy(history, holder))];
-  return history.slice(MOST_RELEASES - 1).filter((one) => ![...needed, ...asking, rollback, deployed].includes(one));
+  // The verdict on an unknown version can be in a later release.
+  const witnesses = needed
+    .filter(({ about }) => about?.hasSpecs === false)
+    .map(({ about }) => history.find((one) => [one.about?.settles, provenBy(history, one)].includes(about?.replaces)));
+  const staying = [...needed, ...asking, ...witnesses, rollback, deployed];
+  return history.slice(MOST_RELEASES - 1).filter((one) => !staying.includes(one));
 }
 
-/** How a release has ended, for people. @param isBusy whether its stack is locked */
+/** How the command of a release has ended, for people. @param isBusy whether its stack is locked */
 export function stateOf(release: NumberedRelease, history: readonly NumberedRelease[], isBusy: boolean) {
   const { end, isOpen } = release;
   if (!isOpen) return END_IN_WORDS[end];

@@ -11,6 +11,7 @@ import { VERSION_LABEL } from '../compose/objects.ts';
 import { SERVICE, SERVICE_SPEC, type ServiceSpec, TASK } from '../docker/service-spec.ts';
 import type { ReleaseMetadata } from './about.ts';
 import { KEPT, KNOWN, LOOK, PLAN, type PlanAnswer, type ReleaseRecord, type SwarmInventory } from './answers.ts';
+import { endLabel, type ReleaseEnd } from './release-end.ts';
 import type { ApplyRequest, ContainerQuestion, FolderCopyRequest, ImageQuestion } from './requests.ts';
 import type { ManagerSession } from './session.ts';
 
@@ -109,9 +110,9 @@ export async function beginRelease(session: ManagerSession, opening: ReleaseOpen
 export async function endRelease(
   session: ManagerSession,
   { stack, name }: ReleaseOpening,
-  end: ReleaseRecord['end'],
+  end: ReleaseEnd,
 ): Promise<void> {
-  await session.ask({ action: 'end', stack, name, end }, WRITTEN);
+  await session.ask({ action: 'end', stack, name, end: endLabel(end) }, WRITTEN);
 }
 
 const OVERTAKEN = z.object({ overtaken: z.array(KEPT) });

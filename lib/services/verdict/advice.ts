@@ -57,7 +57,10 @@ async function readWayBack(deployment: DeployContext, stack: string): Promise<Wa
     const target = targetIn(await readPrevious(deployment.session, stack, true), { stack });
     if (target === undefined) return NO_WAY_BACK;
     wayBack = true;
-    return { wayBack, offers: target.holder.end === 'good' ? [] : await readOffers(deployment, target, { stack }) };
+    return {
+      wayBack,
+      offers: target.holder.verdict === 'served' ? [] : await readOffers(deployment, target, { stack }),
+    };
   } catch (error) {
     if (mayPass(error) || isAwsError(error)) return { wayBack, offers: [] };
     throw error;

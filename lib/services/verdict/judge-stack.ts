@@ -25,11 +25,13 @@ export async function judge(deployment: DeployContext, released: ReleasedChange)
     return { kind: 'running', ...seen, notes: lastNotes(outcome.services, stack) };
   }
   const error = opened === undefined ? notRunning(stack, outcome) : notAnswering(stack, opened);
-  if (error.code === 'Interrupted') return { kind: 'stopped', ...seen, error };
+  const hasErrors = opened?.kind === 'unfinished' && opened.addresses.some((one) => one.errorStatus !== undefined);
+  const hasOutage = hasErrors || released.outages.size > 0;
+  if (error.code === 'Interrupted') return { kind: 'stopped', ...seen, error, hasOutage };
   const troubled = opened === undefined ? outcome.troubled : silentServices(outcome, opened);
   const failures = await explainServices(deployment, troubled);
   const services = await tellWhatRuns(deployment, { ...released, held: stopped?.held }, outcome);
-  return { kind: 'stopped', ...seen, error, services, failures, held: stopped?.held };
+  return { kind: 'stopped', ...seen, error, hasOutage, services, failures, held: stopped?.held };
 }
 
 interface Ended {

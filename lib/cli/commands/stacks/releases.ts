@@ -24,7 +24,8 @@ export const releases: CommandDefinition = {
       return found;
     });
     const stacks = [...Map.groupBy(all, (release) => release.stack)].flatMap(([name, own]) => {
-      const good = own.find(({ canReturn }) => canReturn);
+      const ways = own.filter(({ canReturn }) => canReturn);
+      const good = ways.find(({ version }) => version === 'served') ?? ways[0];
       const back = good === undefined ? [] : [`  To return to one: everswarm rollback ${name} --to ${good.number}`];
       return ['', context.paint('strong', name), ...releaseLines(own, context), ...back];
     });

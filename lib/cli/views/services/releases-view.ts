@@ -15,6 +15,14 @@ const TONES: Readonly<Record<ListedRelease['state'], TextTone>> = {
   abandoned: 'bad',
 };
 
+const VERDICTS = { served: 'its version served', failed: 'its version failed', unknown: 'not seen serving' } as const;
+
+/** Only where the end of the command doesn't say it. */
+function verdictOf({ state, version }: ListedRelease): readonly string[] {
+  const isEvident = state === 'succeeded' || state === 'under way' || state === version;
+  return version === undefined || isEvident ? [] : [VERDICTS[version]];
+}
+
 /** The releases of one stack, each with its changes below it. */
 export function releaseLines(releases: readonly ListedRelease[], context: CommandContext): readonly string[] {
   const { paint, terminal, world } = context;
@@ -25,7 +33,8 @@ export function releaseLines(releases: readonly ListedRelease[], context: Comman
     const { number, state, at, changes, returnedTo } = release;
     const lead = `  ${paint('strong', `${number}`.padStart(digits))}  ${paint(TONES[state], state.padEnd(width))}  `;
     const what = changes?.length === 0 ? ['no change'] : (changes ?? []);
-    const text = [...(returnedTo === undefined ? [] : [`rollback to release ${returnedTo}`]), ...what].join('; ');
+    const target = returnedTo === undefined ? [] : [`rollback to release ${returnedTo}`];
+    const text = [...verdictOf(release), ...target, ...what].join('; ');
     return [
       ...wrapAfterLead(lead, [clockTime(at, world.clock.now()), ...originOf(release)].join(', '), terminal.columns),
       ...(text === '' ? [] : wrapAfterLead(margin, text, terminal.columns)),

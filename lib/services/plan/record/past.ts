@@ -5,7 +5,7 @@ import type { DeployContext } from '../../model/tools.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
 import { cutWarnings, incompleteWarning, markOf, nextFirstStarts, readFirstStarts } from './first-starts.ts';
 import { hasStep, presentRuns, type StepDiskFacts, stepsIn, volumesIn } from './runs.ts';
-import { settle } from './settle.ts';
+import { type ProbeVersion, settle } from './settle.ts';
 
 export type StackPast = Awaited<ReturnType<typeof readPast>>;
 
@@ -13,11 +13,11 @@ export type StackPast = Awaited<ReturnType<typeof readPast>>;
 export async function readPast(
   deployment: DeployContext,
   plan: StackPlan,
-  { intent, cluster, lookups }: StackPlanInput,
+  { intent, cluster, lookups, probe }: StackPlanInput & { readonly probe: ProbeVersion },
 ) {
   const records = cluster.diskRecords;
   const { before } = plan;
-  const settles = await settle(deployment.session, before);
+  const settled = await settle(deployment, before, { probe, isRollback: intent.command === 'rollback' });
   const starts = await readFirstStarts(deployment, before, records);
   const specs = [
     ...before.services.map(({ Spec }) => Spec),
@@ -42,6 +42,6 @@ export async function readPast(
   }
   const firstStarts = nextFirstStarts(plan, starts);
   const passed = before.kept.find(({ about }) => about?.firstStarts)?.about?.firstStarts?.filter(({ since }) => since);
-  const hasNews = settles !== undefined || cut.length > 0 || (passed?.length ?? 0) > firstStarts.length;
-  return { volumes, facts, marks, warnings, forRelease: { settles, firstStarts, runs, hasNews } };
+  const hasNews = settled.settles !== undefined || cut.length > 0 || (passed?.length ?? 0) > firstStarts.length;
+  return { volumes, facts, marks, warnings, forRelease: { ...settled, firstStarts, runs, hasNews } };
 }

@@ -5,7 +5,8 @@ import type { DataOffer } from '../../model/data-return.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import type { ReturnPlan } from './plan-return.ts';
-import type { RollbackTarget, TargetChoice } from './target.ts';
+import { type RollbackTarget, returnCommand, type TargetChoice } from './target.ts';
+import { numberOf, skippedBy } from './unknown-versions.ts';
 
 /** The names of the target's services that mount a disk, without the stack's name. */
 export function servicesWithDisks(
@@ -38,12 +39,6 @@ export function snapshotsBefore(
   return new Map(bestLast.map((one) => [one.volume, one]));
 }
 
-/** The command that returns a stack with these volumes. */
-export function returnCommand({ stack, earlier, to }: TargetChoice, volumes: readonly string[]): string {
-  const which = [...(earlier ? ['--earlier'] : []), ...(to === undefined ? [] : [`--to ${to}`])];
-  return ['everswarm rollback', stack, ...which, ...volumes.map((volume) => `--restore ${volume}`)].join(' ');
-}
-
 /** What `--restore` could add to a rollback. It needs only the rights of `grantDeploy`. @throws AWS's errors */
 export async function readOffers(
   { operator }: DeployContext,
@@ -53,8 +48,9 @@ export async function readOffers(
   if (servicesWithDisks(target).length === 0) return [];
   const all = await readDiskSnapshots(operator.aws.ec2, operator.cluster);
   const { history, holder } = target;
-  const returns = history[0]?.end === 'good' ? history.filter(({ about }) => about?.from === holder.number) : [];
+  const returns = history[0]?.verdict === 'served' ? history.filter(({ about }) => about?.from === holder.number) : [];
   const restored = returns.flatMap(({ about }) => Object.keys(about?.replacedDisks ?? {}));
   const snapshots = [...snapshotsBefore(target, all).values()].filter(({ volume }) => !restored.includes(volume));
-  return snapshots.map(({ volume, takenAt }) => ({ command: returnCommand(choice, [volume]), takenAt }));
+  const exact = skippedBy(target) === undefined ? choice : { ...choice, to: numberOf(target) };
+  return snapshots.map(({ volume, takenAt }) => ({ command: returnCommand(exact, [volume]), takenAt }));
 }

@@ -11,7 +11,8 @@ import { isDue, type VolumeReturn } from '../../model/data-return.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { readKnown } from '../../swarm/manager.ts';
 import { snapshotsBefore, snapshotsOf } from './offers.ts';
-import type { RollbackTarget } from './target.ts';
+import type { RollbackTarget, TargetChoice } from './target.ts';
+import { refuseOlderData } from './unknown-versions.ts';
 
 /** The ids of the disks that a restore replaces, by volume. */
 export function replacedDisks(volumes: readonly VolumeReturn[]): Record<string, string> | undefined {
@@ -21,14 +22,19 @@ export function replacedDisks(volumes: readonly VolumeReturn[]): Record<string, 
 
 /**
  * Plans the data's part of a rollback. It changes nothing.
- * @throws OperateError `MayNotOrder`, `NoBackup`, `NotRestorable`, `OrderOpen`, `UnfitHome`; AWS's errors
+ * @throws OperateError `MayNotOrder`, `NoBackup`, `NotRestorable`, `NoWayBack`, `OrderOpen`, `UnfitHome`; AWS's errors
  */
 export async function planRestore(
   { operator, session, prices }: DeployContext,
   target: RollbackTarget,
-  { volumes, backups = [] }: { readonly volumes: readonly string[]; readonly backups?: readonly string[] | undefined },
+  {
+    volumes,
+    backups = [],
+    ...choice
+  }: TargetChoice & { readonly volumes: readonly string[]; readonly backups?: readonly string[] | undefined },
 ): Promise<readonly VolumeReturn[]> {
   if (volumes.length === 0) return [];
+  if (!volumes.every((volume) => earlierRun(target, volume))) refuseOlderData(target, choice, volumes);
   await refuseWithoutOrders(operator);
   const [situation, { services }] = await Promise.all([readDiskSituation(operator), readKnown(session)]);
   const { cluster } = situation;

@@ -1,6 +1,16 @@
 import { suggest } from '../../../base/text/suggest.ts';
 import { OperateError } from '../../../operate/errors.ts';
-import { historyOf, holderOf, type NumberedRelease, replacedBy, successorOf, waysBack } from '../../swarm/history.ts';
+import {
+  heldIn,
+  historyOf,
+  holderOf,
+  isCutShort,
+  type LateVerdicts,
+  type NumberedRelease,
+  replacedBy,
+  successorOf,
+  waysBack,
+} from '../../swarm/history.ts';
 import { type PreviousSpecs, readPrevious } from '../../swarm/manager.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import { readServices } from '../../swarm/stack-state.ts';
@@ -21,6 +31,8 @@ export interface RollbackTarget {
   readonly harmless: readonly string[];
   /** The holder of the specs that `--earlier` would choose. */
   readonly earlier: NumberedRelease | undefined;
+  /** A rollback to it was cut short, and this one finishes that. */
+  readonly isResumed: boolean;
   readonly history: readonly NumberedRelease[];
   /** Also the ids that secrets and configs have now. */
   readonly now: Omit<PreviousSpecs, 'kept'>;
@@ -32,6 +44,14 @@ export interface TargetChoice {
   readonly earlier?: boolean;
   /** The number of a release. @default the previous one */
   readonly to?: number | undefined;
+  /** What this command has found out. @default nothing */
+  readonly found?: LateVerdicts;
+}
+
+/** The command that returns a stack with these volumes. */
+export function returnCommand({ stack, earlier, to }: TargetChoice, volumes: readonly string[]): string {
+  const which = [...(earlier ? ['--earlier'] : []), ...(to === undefined ? [] : [`--to ${to}`])];
+  return ['everswarm rollback', stack, ...which, ...volumes.map((volume) => `--restore ${volume}`)].join(' ');
 }
 
 /** @throws OperateError `NoWayBack`, `UnknownTarget`; SessionError */
@@ -48,11 +68,12 @@ export async function readTarget(session: ManagerSession, choice: TargetChoice):
 /** `undefined` if the Swarm keeps no such specs. */
 export function targetIn(
   { kept, ...now }: PreviousSpecs,
-  { stack, earlier, to }: TargetChoice,
+  { stack, earlier, to, found }: TargetChoice,
 ): RollbackTarget | undefined {
-  const history = historyOf(kept);
-  const ways = waysWithServices(history);
-  const holder = to === undefined ? ways[earlier ? 1 : 0] : holderOf(history, to);
+  const history = historyOf(kept, found);
+  const begun = unfinishedRollback(history);
+  const ways = [...new Set([...(begun ? [begun.holder] : []), ...waysWithServices(history)])];
+  const holder = to === undefined ? ways[earlier && !begun?.isEarlier ? 1 : 0] : holderOf(history, to);
   const before = holder === undefined ? [] : servicesIn(holder);
   if (holder === undefined || before.length === 0) return undefined;
   const release = history.find(({ number, about }) => number === to && !about?.isByHand) ?? replacedBy(history, holder);
@@ -72,15 +93,27 @@ export function targetIn(
     release,
     harmless: harmlessOf(later, before),
     undone: later.flatMap(({ about }) => about?.id ?? []).toReversed(),
+    isResumed: holder === begun?.holder,
     earlier: to === undefined && !earlier ? ways[1] : undefined,
   };
+}
+
+/** Where the newest rollback leads, if no run of it has come to its end. */
+function unfinishedRollback(history: readonly NumberedRelease[]) {
+  const own = history.filter(({ about }) => !about?.isByHand);
+  const holder = history.find(({ number }) => number === own[0]?.about?.from);
+  if (holder === undefined || heldIn(history, holder) === 'failed') return undefined;
+  const count = own.findIndex((one) => one.about?.from !== holder.number || !isCutShort(one));
+  const commands = own.slice(0, count).map(({ about }) => about?.command);
+  if (!commands[0]?.startsWith('rollback')) return undefined;
+  return { holder, isEarlier: commands.includes('rollback --earlier') };
 }
 
 function harmlessOf(undone: readonly NumberedRelease[], before: readonly KeptService[]): readonly string[] {
   const all = undone.filter(({ about }) => !about?.isByHand).toReversed();
   const end = all.findIndex((release, index) => {
     const next = all[index + 1];
-    if (next === undefined || (release.end === 'good' && release.about?.from === undefined)) return true;
+    if (next === undefined || (release.verdict === 'served' && release.about?.from === undefined)) return true;
     const left = servicesIn(next);
     return !before.every(({ spec, isFinished }) => isFinished || left.some((one) => isSameVersion(one.spec, spec)));
   });
@@ -93,12 +126,14 @@ function waysWithServices(history: readonly NumberedRelease[]): readonly Numbere
 }
 
 function noRelease(stack: string, history: readonly NumberedRelease[], to: number): OperateError {
-  const { end } = history.find(({ number }) => number === to) ?? {};
-  const good = history.flatMap(({ number, about }) => (!about?.isByHand && holderOf(history, number) ? [number] : []));
+  const { end, verdict } = history.find(({ number }) => number === to) ?? {};
+  const good = history
+    .filter((one) => !one.about?.isByHand && one.verdict === 'served' && holderOf(history, one.number))
+    .map(({ number }) => number);
   const remedy = `${good.length === 0 ? 'See' : `The good ones are: ${good.join(', ')}. See`} \`everswarm releases ${stack}\`.`;
   if (end === undefined)
     return new OperateError('UnknownTarget', `the Swarm keeps no release ${to} of ${stack}`, remedy);
-  const isGood = end === 'good' || end === 'unjudged';
+  const isGood = verdict === 'served' || (verdict === 'unknown' && end === 'unjudged');
   const kept = successorOf(history, to) === undefined ? 'it is the one that runs' : 'the Swarm has not kept its specs';
   return new OperateError(
     'NoWayBack',

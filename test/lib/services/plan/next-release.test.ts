@@ -52,11 +52,9 @@ describe('the next release of a stack', () => {
     assert.equal(next(stackWith([kept('b', 'unfinished'), kept('a', 'good')])).about.hasSpecs, false);
   });
 
-  it('keeps a deployment that no command waited for, unless it has failed since', () => {
-    const keeps = (...more: [object?, string?]) => next(stackWith([kept('a', 'unjudged')], ...more)).about.hasSpecs;
-    assert.equal(keeps(), true);
-    assert.equal(keeps({}, 'failed'), false);
-    assert.equal(keeps({ UpdateStatus: { State: 'rollback_completed' } }), false);
+  it('takes a deployment that no command waited for as good only on evidence', () => {
+    const keeps = (found: object) => next(stackWith([kept('a', 'unjudged')]), found).about.hasSpecs;
+    assert.deepEqual([{}, { blames: 2 }, { settles: 2 }].map(keeps), [false, false, true]);
   });
 
   it('is none without a change, unless it can learn that a slow deployment runs', () => {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { returnCommand, snapshotsBefore } from '../../../../../lib/services/plan/rollback/offers.ts';
+import { snapshotsBefore } from '../../../../../lib/services/plan/rollback/offers.ts';
 import { hasReturned } from '../../../../../lib/services/plan/rollback/plan-restore.ts';
+import { returnCommand } from '../../../../../lib/services/plan/rollback/target.ts';
 import type { ReleaseMetadata } from '../../../../../lib/services/swarm/about.ts';
 import type { NumberedRelease } from '../../../../../lib/services/swarm/history.ts';
 import { DATA, serving } from '../../../controller/plan/disks/with-disk.ts';

@@ -1,0 +1,58 @@
+/** What a rollback says about versions that no command has seen serving or failing. */
+import { OperateError } from '../../../operate/errors.ts';
+import { heldIn, holderOf, type NumberedRelease, successorOf } from '../../swarm/history.ts';
+import { askedIn } from '../record/content.ts';
+import { isSameVersion } from '../record/settle.ts';
+import { type RollbackTarget, returnCommand, type TargetChoice } from './target.ts';
+
+/** The newest unknown version between the target and the last deployment. It may have served for weeks. */
+export function skippedBy({ history, holder, harmless }: RollbackTarget): NumberedRelease | undefined {
+  const undone = history.filter(({ number, about }) => number >= holder.number && !about?.from && !about?.isByHand);
+  return undone.find((release) => {
+    const { number, about, verdict } = release;
+    if (verdict !== 'unknown' || about === undefined || about.isSame || harmless.includes(about.id)) return false;
+    // The histories of earlier versions of Everswarm keep their targets.
+    if (successorOf(history, number)?.about?.command === undefined) return false;
+    const later = undone.filter((one) => one.number > number);
+    const isJudgedLater = later.some(
+      (one) => (one === later[0] || one.verdict !== 'unknown') && asksForSame(one, release),
+    );
+    return later.length > 0 && !isJudgedLater;
+  });
+}
+
+function asksForSame(a: NumberedRelease, b: NumberedRelease): boolean {
+  const [own, other] = [askedIn(a), askedIn(b)];
+  const hasTwin = own.every((spec) => other.some((one) => one.Name === spec.Name && isSameVersion(one, spec)));
+  return hasTwin && own.length === other.length;
+}
+
+/** The number for `--to`. What ran before the first recorded release has no record. */
+export const numberOf = ({ release, holder }: RollbackTarget): number => release?.number ?? holder.number - 1;
+
+export function unknownWarnings(target: RollbackTarget, { stack, to }: TargetChoice): readonly string[] {
+  const { history, holder, isResumed } = target;
+  const isChosen = to !== undefined || isResumed;
+  if (heldIn(history, holder) !== 'served') {
+    const lead = isChosen ? '' : `${stack} has no earlier version that is known to work: `;
+    return [`${lead}it is unknown whether release ${numberOf(target)} has ever served`];
+  }
+  const skipped = isChosen ? undefined : skippedBy(target);
+  if (skipped === undefined || holderOf(history, skipped.number) === undefined) return [];
+  const { number } = skipped;
+  return [`this skips release ${number}, because no command has seen it serving. \`--to ${number}\` returns to it`];
+}
+
+/** The data of a version that may have served is lost only by a person's choice. @throws OperateError `NoWayBack` */
+export function refuseOlderData(target: RollbackTarget, { stack, to }: TargetChoice, volumes: readonly string[]): void {
+  const skipped = to === undefined ? skippedBy(target) : undefined;
+  if (skipped === undefined) return;
+  const command = (number: number): string => `\`${returnCommand({ stack, to: number }, volumes)}\``;
+  const { number } = skipped;
+  const nearer = holderOf(target.history, number) ? ` To return to that release, run ${command(number)}.` : '';
+  throw new OperateError(
+    'NoWayBack',
+    `it is unknown whether release ${number} of ${stack} has served, and this would lose the writes of its time, too`,
+    `Nothing has changed.${nearer} To skip it, run ${command(numberOf(target))}.`,
+  );
+}
