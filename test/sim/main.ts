@@ -20,7 +20,7 @@ npm run sim -- --planted [name] [--seeds 1000]                         check tha
 npm run sim -- --deploys [--seeds 1000 | --seed 17] [--every-write]    attack \`deploy\` instead of the controller
 npm run sim -- --deploys --planted                                     check that it finds the planted bugs of \`deploy\`
 npm run sim -- --releases [--seeds 1000 | --seed 17] [--every-write]   attack releases and rollbacks
-npm run sim -- --releases --earlier <clone of a9102698>                check that it finds the faults of that version`;
+npm run sim -- --releases --earlier <clone of 900b0529>                check that it finds the faults of that version`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -8,8 +8,13 @@ export type Product = (world: CliWorld, words: readonly string[]) => Promise<num
 /** `stalled`: no task makes progress until the command's time is over. */
 export const FAULTS = ['killed', 'stalled', 'interrupted'] as const;
 
+/** The calls to AWS that can fail for a whole command. */
+export const AWS_FAULTS = ['event log', 'list of snapshots', 'wake-up', 'load balancer'] as const;
+export type AwsFault = (typeof AWS_FAULTS)[number];
+
 export interface Fault {
-  readonly kind: (typeof FAULTS)[number];
+  /** `delayed`: no task makes progress for longer than the lock lasts, and the command has the time to wait. */
+  readonly kind: (typeof FAULTS)[number] | 'delayed';
   /** After this write of the command; the first is 1. */
   readonly after: number;
 }
@@ -23,11 +28,15 @@ export interface Command {
   /** Only `deploy` reads files. */
   readonly checkout?: Checkout | undefined;
   readonly fault?: Fault | undefined;
+  readonly awsFault?: AwsFault | undefined;
   /** An older release of Everswarm runs it, which lacks today's guards. @default false */
   readonly isOld?: boolean;
   readonly lines: string[];
   /** Its releases, each with the specs that ran when it began. The second one is that of `--rollback`. */
   readonly releases: { readonly number: number; readonly before: readonly ServiceSpec[] }[];
+  readonly typedAt: number;
+  /** When a manager has recorded the end of a release of it. */
+  unlockedAt?: number;
   writes: number;
   exit?: number | 'killed';
 }

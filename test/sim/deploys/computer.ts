@@ -8,7 +8,9 @@ import type { ContainerRunner } from '../../../lib/services/swarm/terminal/in-co
 import { managersThat, type Request } from '../../lib/services/release/managers.ts';
 import { containerFacts } from '../../lib/services/samples.ts';
 import { fakeEc2 } from '../../support/fake-aws.ts';
-import type { Command } from './command.ts';
+import { awsError } from '../aws-error.ts';
+import type { AwsFault, Command } from './command.ts';
+import { answerTo, balancerOf } from './model/network.ts';
 import { isLive } from './model/task.ts';
 import { dockerWith, filesOf, REPOSITORY } from './people/laptop.ts';
 import type { Seams } from './seams.ts';
@@ -16,6 +18,8 @@ import type { World } from './world.ts';
 
 /** Longer than the `--timeout` of a stalled command. */
 const STALL_MS = 40_000;
+/** Longer than the lock. */
+const DELAY_MS = 70_000;
 const REQUEST_MS = 1_000;
 
 const never = () => new Promise<never>(() => {});
@@ -52,6 +56,7 @@ export class Computer {
       ...usual,
       ...(checkout && { ...filesOf(checkout, marks), docker: dockerWith(checkout, this.#world.swarm.engines) }),
       clock: this.#clock,
+      requestPage: async ({ host }) => answerTo(this.#world.swarm, host),
       interruption: () => this.#interruption.signal,
       terminal: { ...usual.terminal, out: say, note: say },
       connect: async (place) => {
@@ -78,11 +83,16 @@ export class Computer {
     if (++command.writes !== command.fault?.after) return;
     if (command.fault.kind === 'killed') command.exit = 'killed';
     else if (command.fault.kind === 'stalled') swarm.stalledUntil = swarm.now() + STALL_MS;
+    else if (command.fault.kind === 'delayed') swarm.stalledUntil = swarm.now() + DELAY_MS;
     else this.#interruption.abort();
   }
 
+  #call(what: AwsFault): void {
+    if (this.#command.awsFault === what) throw awsError('RequestLimitExceeded', 503, `simulated fault of the ${what}`);
+  }
+
   #operator(): Operator {
-    const { disks } = this.#world;
+    const { disks, swarm } = this.#world;
     const { operator: usual } = this.#world.aws;
     const machines = managersThat(this.#clock, (request, machine) => this.#answer(request, machine));
     const run: Operator['run'] = async (request) => {
@@ -91,6 +101,7 @@ export class Computer {
       return this.#whileAlive(() => machines.run(request));
     };
     const ec2 = fakeEc2((name, input) => {
+      if (name === 'DescribeSnapshotsCommand') this.#call('list of snapshots');
       if (name !== 'CreateSnapshotCommand') return { $metadata: {}, Snapshots: disks.snapshots };
       this.#wrote();
       return { $metadata: {}, SnapshotId: disks.snapshot(input as CreateSnapshotCommandInput) };
@@ -102,14 +113,27 @@ export class Computer {
         disks.orders.set(volume, order);
         this.#wrote();
       });
+    const log: Operator['store']['log'] = async (...given) => {
+      this.#call('event log');
+      return await usual.store.log(...given);
+    };
+    const send = async () => {
+      this.#call('wake-up');
+      return { $metadata: {}, StatusCode: 202 };
+    };
+    const observeBalancer: Operator['observeBalancer'] = async () =>
+      this.#command.awsFault === 'load balancer'
+        ? { seen: false, reason: 'DescribeRules failed (Throttling)' }
+        : { seen: true, value: balancerOf(swarm) };
     const by = this.#command.words[0] ?? '';
     return {
       ...usual,
       by,
       clock: this.#clock,
       run,
-      aws: { ...usual.aws, ec2 },
-      store: { ...usual.store, setDiskOrder },
+      observeBalancer,
+      aws: { ...usual.aws, ec2, lambda: Object.create(usual.aws.lambda, { send: { value: send } }) },
+      store: { ...usual.store, setDiskOrder, log },
     };
   }
 

@@ -1,14 +1,21 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, privateDecrypt } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Operator } from '../../../lib/operate/operator.ts';
 import { agreeWith, decrypt, encrypt, type KeyAgreement } from '../../../lib/services/swarm/encryption.ts';
 import type { Product } from './command.ts';
 
-/** The command line in a clone of a9102698. Its sessions have RSA keys, so this translates them. */
+/** The command line in a clone of 900b0529 or a9102698. */
 export async function earlierProduct(folder: string): Promise<Product> {
   const { runCli }: { runCli: Product } = await import(pathToFileURL(resolve(folder, 'lib/cli/run.ts')).href);
+  const agreesOnKeys = existsSync(resolve(folder, 'docs/decisions/0038-a-session-agrees-on-its-key.md'));
+  return agreesOnKeys ? runCli : withRsaKeys(runCli);
+}
+
+/** The sessions of a9102698 have RSA keys, so this translates them. */
+function withRsaKeys(runCli: Product): Product {
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   const key = publicKey.export({ type: 'spki', format: 'der' }).toString('base64');
   const secrets = new Map<string, string>();

@@ -6,7 +6,7 @@ interface Choice extends SeedRange {
   /** Runs only this one, and prints its timeline. */
   readonly seed: number | undefined;
   readonly planted: boolean;
-  /** A clone of a9102698, whose command line is attacked instead. */
+  /** A clone of a released version, whose command line is attacked instead. */
   readonly earlier: string | undefined;
 }
 

@@ -5,19 +5,23 @@
 
 import { createCliWorld } from '../../lib/cli/world.ts';
 import { wishing } from '../../lib/controller/plan/disks/with-disk.ts';
+import { withIngress } from '../../support/ingress.ts';
 import { FAULTS } from './command.ts';
 import { DataRules } from './rules/data-rules.ts';
 import type { Ledger } from './rules/ledger.ts';
+import { PatienceRules } from './rules/patience-rules.ts';
 import { ReleaseRules } from './rules/release-rules.ts';
+import { TargetRules } from './rules/target-rules.ts';
 import { type Variation, World } from './world.ts';
 
 export type Story = (world: World, ledger: Ledger) => Promise<void>;
 
 /** @returns the world at the story's end, with its findings */
 export async function simulate(story: Story, variation: Variation = {}): Promise<World> {
-  const world = new World(await createCliWorld(wishing()), variation);
+  const world = new World(await createCliWorld(withIngress(wishing())), variation);
   const { ledger } = new DataRules(world);
-  new ReleaseRules(world);
+  new ReleaseRules(world, new TargetRules(world));
+  new PatienceRules(world);
   await story(world, ledger).catch((error: unknown) => world.findings.crashed(error));
   return world;
 }

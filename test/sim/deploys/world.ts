@@ -22,13 +22,15 @@ export interface Variation {
   readonly faults?: ReadonlyMap<number, Fault>;
 }
 
-export type TypedCommand = Omit<Command, 'lines' | 'releases' | 'writes' | 'exit'>;
+export type TypedCommand = Omit<Command, 'lines' | 'releases' | 'typedAt' | 'writes' | 'exit'>;
 
 interface WorldEvents {
   /** A command has begun a release. */
   begin: [Command];
   /** A command has ended by itself. */
   end: [Command];
+  /** A second has passed. */
+  tick: [];
   /** No command runs. */
   idle: [];
 }
@@ -63,7 +65,7 @@ export class World extends EventEmitter<WorldEvents> {
   type(typed: TypedCommand, own: Pick<Variation, 'product' | 'seams'> = {}): Command {
     const { product = runCli, seams = {}, faults } = { ...this.#variation, ...own };
     const fault = faults === undefined || typed.isOld ? typed.fault : faults.get(this.commands.length);
-    const command: Command = { ...typed, fault, lines: [], releases: [], writes: 0 };
+    const command: Command = { ...typed, fault, lines: [], releases: [], typedAt: this.swarm.now(), writes: 0 };
     this.commands.push(command);
     this.findings.noteCommand(command, this.aws.clock.monotonic());
     const words = seams.words?.(command.words, [...this.swarm.engines.disks.keys()]) ?? command.words;
@@ -88,6 +90,7 @@ export class World extends EventEmitter<WorldEvents> {
     this.writer = command;
     const answer = this.#manager.answer(request, machine);
     this.writer = undefined;
+    if (request.action === 'end') command.unlockedAt = this.swarm.now();
     const [begun] = releases.of(null);
     if (request.action === 'begin' && begun !== newest) {
       const before = this.swarm.servicesOf(null).map(({ spec }) => spec);
@@ -108,6 +111,7 @@ export class World extends EventEmitter<WorldEvents> {
       cluster.now = clock.now();
       await this.disks.tick();
       this.swarm.tick();
+      this.emit('tick');
     }
   }
 
@@ -122,7 +126,7 @@ export class World extends EventEmitter<WorldEvents> {
 
 function flagsOf({ words, checkout, fault }: Command): readonly string[] {
   return [
-    ...(words[1] === 'backup' ? [] : ['--yes']),
+    ...(words[1] === 'backup' || words[0] === 'releases' ? [] : ['--yes']),
     ...(checkout === undefined ? [] : ['--file', composePathOf(checkout)]),
     ...(fault?.kind === 'stalled' && words[0] !== 'remove' ? ['--timeout', '30s'] : []),
   ];

@@ -13,9 +13,10 @@ import type { Request } from '../../../lib/services/release/managers.ts';
 import { NOTHING_KNOWN, planned } from '../../../lib/services/samples.ts';
 import { MACHINES, WORKER } from './engines.ts';
 import { copyOut, look } from './look.ts';
+import { ENDPOINT, hostOf, ingressUse } from './network.ts';
 import { specsOf } from './stack-deploy.ts';
 import type { Service, Swarm } from './swarm.ts';
-import { isLive, needsNewTasks } from './task.ts';
+import { desiredOf, needsNewTasks } from './task.ts';
 
 const PLAN = z.object({ stack: z.string(), prune: z.boolean(), files: z.object({ 'compose.yaml': z.string() }) });
 export const APPLY = z.object({ ids: z.array(z.string()), specs: z.record(z.string(), SERVICE_SPEC) });
@@ -33,7 +34,8 @@ const timeOf = (time: number): string => new Date(time).toISOString();
 function listed({ id, spec, previous, version, createdAt, updatedAt, update }: Service) {
   const times = { CreatedAt: timeOf(createdAt), UpdatedAt: timeOf(updatedAt) };
   const UpdateStatus = update && { State: update.state, StartedAt: timeOf(update.at) };
-  return { ID: id, Spec: spec, PreviousSpec: previous, Version: { Index: version }, ...times, UpdateStatus };
+  const Endpoint = hostOf({ spec }) === undefined ? undefined : ENDPOINT;
+  return { ID: id, Endpoint, Spec: spec, PreviousSpec: previous, Version: { Index: version }, ...times, UpdateStatus };
 }
 
 function tasksOf(service: Service) {
@@ -42,8 +44,8 @@ function tasksOf(service: Service) {
     service: service.id,
     slot: task.slot,
     image: imageOf(task.spec),
-    state: task.phase === 'lost' ? 'running' : task.phase,
-    desired: isLive(task) ? 'running' : 'shutdown',
+    state: task.phase === 'lost' || task.phase === 'stopping' ? 'running' : task.phase,
+    desired: desiredOf(task),
     exitCode: task.phase === 'failed' ? 4 : 0,
     isOutdated: needsNewTasks(task.spec, service.spec),
     createdAt: timeOf(task.createdAt),
@@ -173,10 +175,22 @@ export class Manager {
     });
     const ports = all.flatMap(({ name, spec }) =>
       (spec.EndpointSpec?.Ports ?? []).map((port) => {
-        return { service: name, published: port.PublishedPort, protocol: port.Protocol, mode: port.PublishMode };
+        return {
+          service: name,
+          published: port.PublishedPort ?? 30_000,
+          protocol: port.Protocol,
+          mode: port.PublishMode,
+        };
       }),
     );
-    return { ...NOTHING_KNOWN, configs: [...this.#configs], ports, services };
+    return {
+      ...NOTHING_KNOWN,
+      configs: [...this.#configs],
+      ports,
+      services,
+      use: [ingressUse(this.#swarm)],
+      subnetMask: 24,
+    };
   }
 
   #docker([group, verb, ...names]: readonly string[]) {

@@ -5,7 +5,7 @@ import type { Swarm } from './swarm.ts';
 import type { Program } from './task.ts';
 
 /** The tag of an image `app` can end with one of these words. */
-export type Flaw = 'crashes' | 'slow' | 'migration-fails' | 'migration-is-long';
+export type Flaw = 'crashes' | 'slow' | 'migration-fails' | 'migration-is-long' | 'answers-503' | 'stops-slowly';
 
 /** What a task does in time. `Image` says which files it writes. */
 export function startProgram(swarm: Swarm, spec: ServiceSpec, container: Container): Program {
@@ -22,7 +22,8 @@ export function startProgram(swarm: Swarm, spec: ServiceSpec, container: Contain
   }
   const seconds = name === 'web' && has('slow') ? 70 : 2;
   const end = name === 'web' && has('crashes') ? 'failed' : 'running';
-  return { phaseAt: (age) => (age < seconds ? 'starting' : end) };
+  const stopSeconds = name === 'worker' && has('stops-slowly') ? 120 : 0;
+  return { stopSeconds, phaseAt: (age) => (age < seconds ? 'starting' : end) };
 }
 
 /** It imports only if it has nothing. */

@@ -39,6 +39,8 @@ const FILE = z.strictObject({
       hostname: z.string().optional(),
       environment: PAIRS,
       healthcheck: z.strictObject({ test: z.array(z.string()) }).optional(),
+      ports: z.tuple([z.literal('80')]).optional(),
+      stop_grace_period: z.literal('10m').optional(),
       /** Docker ignores it. */
       depends_on: z.unknown().optional(),
       /** The model has no networks, no users, and no read-only files. */
@@ -50,6 +52,7 @@ const FILE = z.strictObject({
         .strictObject({
           replicas: z.number().default(1),
           labels: PAIRS,
+          update_config: z.strictObject({ order: z.literal('stop-first') }).optional(),
           placement: z.strictObject({ constraints: z.array(z.string()).default([]) }).prefault({}),
         })
         .prefault({}),
@@ -78,7 +81,7 @@ export function specsOf(stack: string, compose: string, isInRegistry: (image: st
     return { ...mount, Source: volume?.name ?? `${stack}_${source}`, VolumeOptions: { Labels } };
   };
   return Object.entries(file.services).map(
-    ([name, { image, hostname, healthcheck, environment, volumes, deploy }]) => ({
+    ([name, { image, hostname, healthcheck, environment, volumes, deploy, ports, stop_grace_period }]) => ({
       Name: `${stack}_${name}`,
       Labels: { ...deploy.labels, 'com.docker.stack.image': image, [NAMESPACE]: stack },
       TaskTemplate: {
@@ -88,12 +91,14 @@ export function specsOf(stack: string, compose: string, isInRegistry: (image: st
           Env: Object.entries(environment).map((pair) => pair.join('=')),
           Mounts: volumes.map(mountOf),
           ...(hostname !== undefined && { Hostname: hostname }),
+          ...(stop_grace_period && { StopGracePeriod: 600e9 }),
           ...(healthcheck && { Healthcheck: { Test: healthcheck.test } }),
         },
         Placement: { Constraints: deploy.placement.constraints },
       },
       Mode: { Replicated: { Replicas: deploy.replicas } },
-      EndpointSpec: {},
+      ...(deploy.update_config && { UpdateConfig: { Order: deploy.update_config.order } }),
+      EndpointSpec: ports ? { Ports: [{ Protocol: 'tcp', TargetPort: 80, PublishMode: 'ingress' }] } : {},
     }),
   );
 }

@@ -40,6 +40,8 @@ export class Swarm extends EventEmitter<{ write: [Service]; start: [Task, Servic
   readonly now: () => number;
   /** Until this time, no task makes progress. */
   stalledUntil = 0;
+  /** The tasks of other teams in the ingress network. */
+  foreignTasks = 0;
   readonly #startProgram: ProgramStarter;
   #count = 0;
 
@@ -91,12 +93,18 @@ export class Swarm extends EventEmitter<{ write: [Service]; start: [Task, Servic
 
   stop(task: Task): void {
     this.emit('stop', task);
-    this.#enter(task, 'shutdown');
+    const seconds = task.program?.stopSeconds;
+    if (seconds) Object.assign(task, { phase: 'stopping', endsAt: this.now() + seconds * 1000 });
+    else this.#enter(task, 'shutdown');
   }
 
   /** One second passes. */
   tick(): void {
-    if (this.now() < this.stalledUntil) return;
+    if (this.now() < this.stalledUntil) {
+      const all = this.servicesOf(null).flatMap(({ tasks }) => tasks);
+      for (const task of all.filter(({ phase }) => phase === 'preparing')) this.#enter(task, 'pending');
+      return;
+    }
     for (const service of this.services.values()) {
       for (const task of service.tasks.toReversed()) this.#advance(task, service);
       this.#reconcile(service);
@@ -148,8 +156,12 @@ export class Swarm extends EventEmitter<{ write: [Service]; start: [Task, Servic
   }
 
   #advance(task: Task, service: Service): void {
+    if (task.phase === 'stopping' && this.now() >= (task.endsAt ?? 0)) this.#enter(task, 'shutdown');
     if (!isLive(task) && task.phase !== 'lost') return;
     if (task.program === undefined) {
+      const waits = service.tasks.some(({ slot, phase }) => slot === task.slot && phase === 'stopping');
+      this.#enter(task, waits ? 'ready' : 'preparing');
+      if (waits) return;
       const [machine] = this.engines.machinesFor(task.spec);
       if (machine === undefined) return;
       task.container = this.engines.start(task.spec, machine);

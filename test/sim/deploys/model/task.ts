@@ -2,8 +2,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { containerOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 import type { Container } from './container.ts';
 
-/** Docker's states, and `lost`: the task runs, but its machine is silent, so Swarm no longer wants it. */
-export type TaskPhase = 'preparing' | 'starting' | 'running' | 'complete' | 'failed' | 'shutdown' | 'orphaned' | 'lost';
+/**
+ * Docker's states, and two in which the task runs although Swarm no longer wants it. `lost`: its machine is silent.
+ * `stopping`: it uses its grace period.
+ */
+export type TaskPhase = (typeof LIVE)[number] | 'complete' | 'failed' | 'shutdown' | 'orphaned' | 'lost' | 'stopping';
+
+/** `ready`: it waits for the end of the task that it replaces. */
+const LIVE = ['pending', 'ready', 'preparing', 'starting', 'running'] as const;
 
 /** What runs in a container. */
 export interface Program {
@@ -11,6 +17,8 @@ export interface Program {
   phaseAt(age: number): TaskPhase;
   /** The work that a stop would cut now. @default none */
   readonly unfinished?: 'import' | 'migration' | undefined;
+  /** The time that it needs after SIGTERM. @default 0 */
+  readonly stopSeconds?: number;
 }
 
 export interface Task {
@@ -23,12 +31,19 @@ export interface Task {
   changedAt: number;
   phase: TaskPhase;
   age: number;
+  /** Only while it is stopping. */
+  endsAt?: number;
   /** It has neither until a machine has all its disks. */
   container?: Container;
   program?: Program;
 }
 
-export const isLive = ({ phase }: Task): boolean => ['preparing', 'starting', 'running'].includes(phase);
+export const isLive = ({ phase }: Task): boolean => LIVE.some((one) => one === phase);
+
+export function desiredOf(task: Task): string {
+  if (task.phase === 'ready') return 'ready';
+  return isLive(task) ? 'running' : 'shutdown';
+}
 
 function taskPartOf(spec: ServiceSpec): unknown {
   return [containerOf(spec), spec.TaskTemplate?.ForceUpdate ?? 0, spec.EndpointSpec?.Ports];

@@ -8,16 +8,25 @@ export const RULES = {
   'second-task': 'no two tasks write to a disk that is not shared (Safety 22)',
   'other-project': 'no other project replaces a stack (Safety 29)',
   // `release-rules.ts`
-  'rollback-serves': 'after exit code 0, `rollback` serves what the release that it names asked for',
+  'rollback-serves': 'after exit code 0, `rollback` serves what its target asked for',
   'undoes-its-own': '`deploy --rollback` returns to what ran before it, or changes nothing',
   'first-start': 'no command cuts an import unasked, and no deployment is silent about half of one (Safety 33)',
-  'running-migration': '`rollback` says what happens to a running migration',
+  'running-migration': 'no command cuts a migration unasked, and `rollback` says what happens to it',
+  'one-migration': 'no two migrations of a stack run at once',
   'older-data': 'the newer code never starts on the older data (Safety 35)',
   migrated: 'after exit code 0, the data has the migration of the deployment, and no second seed',
   'all-snapshots': '`--restore` names each snapshot of the releases that it undoes',
   'deploy-serves': 'after exit code 0, `deploy` serves its own version',
   order: '`restart` starts no service before its database',
   ends: 'each command ends, and never with a bug',
+  // `target-rules.ts`
+  'right-target': 'a rollback leads to the newest version that has served, or says that it knows none',
+  repeated: 'a repeated rollback keeps the target of the interrupted one',
+  'skipped-data': '`--restore` skips the data of a version that has served only by `--to`',
+  // `patience-rules.ts`
+  'side-work': 'a fault of side work fails no release',
+  'way-back': 'IP addresses never refuse what a release has asked for',
+  'good-version': 'a version that works is neither called down nor taken back',
   // What `people/` expect, so that the guards are no nuisance.
   unchanged: 'unchanged files deploy, and restart nothing',
   'false-alarm': 'a harmless change gets no refusal and no warning',
@@ -61,9 +70,9 @@ export class Findings {
   }
 
   noteCommand(command: Command, milliseconds: number): void {
-    const { words, fault, checkout } = command;
+    const { words, fault, awsFault, checkout } = command;
     const harm = fault === undefined ? '' : ` # ${fault.kind} after write ${fault.after}`;
-    this.note(`${milliseconds / 1000} s $ ${words.join(' ')}${harm}`);
+    this.note(`${milliseconds / 1000} s $ ${words.join(' ')}${harm}${awsFault ? ` # the ${awsFault} fails` : ''}`);
     if (checkout !== undefined) {
       const { project, folder, clone } = checkout;
       this.note(`  # in ${folder}, ${clone} clone of ${project.origin} ${JSON.stringify(project.sources)}`);

@@ -1,25 +1,19 @@
-import { containerOf, imageOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
+import { imageOf } from '../../../../lib/services/docker/service-spec.ts';
 import { type Command, isRollingBack, outputOf, skipsIn } from '../command.ts';
 import { withoutDigest } from '../model/stack-deploy.ts';
 import type { Task } from '../model/task.ts';
-import { REPOSITORY } from '../people/laptop.ts';
 import type { Project } from '../people/project.ts';
 import type { World } from '../world.ts';
 import type { Rule } from './findings.ts';
+import { appOf, notServing, shapeOf } from './serving.ts';
+import type { TargetRules } from './target-rules.ts';
 
-const targetOf = (command: Command): number =>
-  Number([...outputOf(command).matchAll(/\(release (\d+)\)/g)].at(-1)?.[1]);
-/** The version of the code that migrates. `undefined` if the project has none. */
-const appOf = (project: Project | undefined) => project?.services.find(({ name }) => name === 'web')?.image;
-const shapeOf = (spec: ServiceSpec | undefined) =>
-  `${spec?.Mode?.Replicated?.Replicas} × ${withoutDigest(imageOf(spec))} ${containerOf(spec).Env ?? ''}`;
 const APP = ['web', 'worker'];
 
 /** Compares what commands say with what the model runs. It reads nothing of the product's history. */
 export class ReleaseRules {
   readonly #world: World;
-  /** The files that each release asked for, by its stack and number. */
-  readonly #asked = new Map<string, Project | undefined>();
+  readonly #targets: TargetRules;
   /** The deployments and rollbacks that have begun a release. */
   readonly #begun: Command[] = [];
   /** The command that has begun the newest release of each stack. */
@@ -31,11 +25,13 @@ export class ReleaseRules {
   /** The stacks whose plan has warned that its new seed runs on a copy. */
   readonly #reseeded = new Set<string>();
 
-  constructor(world: World) {
+  constructor(world: World, targets: TargetRules) {
+    this.#targets = targets;
     this.#world = world;
     world.on('begin', (command) => this.#begin(command));
     world.on('end', (command) => this.#ended(command));
     world.swarm.on('start', (task) => this.#started(task));
+    world.swarm.on('start', (_, { name }) => this.#checkMigrations(name.replace(/_.*/, '')));
     world.swarm.on('stop', (task) => this.#stopped(task));
     world.disks.on('restore', ({ by }) => {
       const last = this.#begun.findLast(({ stack }) => stack === 'shop');
@@ -48,16 +44,15 @@ export class ReleaseRules {
   }
 
   #filesOfTarget(command: Command): Project | undefined {
-    return this.#asked.get(`${command.stack} ${targetOf(command)}`);
+    return this.#targets.targetOf(command)?.project;
   }
 
   #begin(command: Command): void {
-    const { stack, words, releases, checkout } = command;
+    const { stack, words, checkout } = command;
     if (/even if it has their work: [^.]*seed/.test(outputOf(command))) this.#reseeded.add(stack);
     this.#newest.set(stack, command);
     if (words[0] !== 'deploy' && words[0] !== 'rollback') return;
     const project = isRollingBack(command) ? this.#filesOfTarget(command) : checkout?.project;
-    this.#asked.set(`${stack} ${releases.at(-1)?.number}`, project);
     this.#begun.push(command);
     if (stack === 'shop' && appOf(project) !== this.#allowed) this.#allowed = undefined;
   }
@@ -68,6 +63,16 @@ export class ReleaseRules {
     this.#check('older-data', image === this.#allowed, `${spec.Name} starts ${image} on the data of ${this.#allowed}`);
   }
 
+  #migrationsOf(stack: string): readonly string[] {
+    const all = this.#world.swarm.working().filter(({ program }) => program?.unfinished === 'migration');
+    return all.flatMap(({ spec: { Name = '' } }) => (Name.startsWith(`${stack}_`) ? Name : []));
+  }
+
+  #checkMigrations(stack: string): void {
+    const names = this.#migrationsOf(stack);
+    this.#check('one-migration', names.length <= 1, `${names.join(' and ')} run at once`);
+  }
+
   #stopped({ spec, program }: Task): void {
     const { writer } = this.#world;
     if (writer === undefined || program?.unfinished === undefined) return;
@@ -76,7 +81,7 @@ export class ReleaseRules {
     const mayCut = !isRollingBack(writer) || writer.words.includes('--restore');
     if (program.unfinished === 'import')
       this.#check('first-start', mayCut && text.includes('this ends the first start'), what);
-    else if (isRollingBack(writer)) this.#check('running-migration', mayCut && text.includes('this ends it'), what);
+    else this.#check('running-migration', mayCut && text.includes('this ends it'), what);
   }
 
   #ended(command: Command): void {
@@ -87,6 +92,7 @@ export class ReleaseRules {
     if (verb === 'rollback') this.#snapshots(command);
     // The next person may write between a command's last look and its end.
     if (this.#newest.get(stack) !== command && releases.length > 0) return;
+    if (exit === 0 && words.includes('--no-wait')) return;
     if (checkout !== undefined && exit === 0) this.#deployed(command, checkout.project);
     if (verb === 'deploy' && exit !== 0) this.#undone(command);
     if (verb === 'rollback' && exit === 0) this.#returned(command);
@@ -99,17 +105,17 @@ export class ReleaseRules {
   }
 
   /** Each server of the files runs with their image and variables. A disk may limit it to one replica. */
-  #checkServers(rule: Rule, stack: string, { services }: Project): void {
-    for (const { name, image, replicas, variable } of services.filter(({ ends }) => !ends)) {
+  #checkServers(rule: Rule, stack: string, project: Project): void {
+    const wrong = notServing(this.#world.swarm, stack, project);
+    for (const { name, image, replicas } of project.services.filter(({ ends }) => !ends)) {
       const runs = this.#runs(`${stack}_${name}`);
-      const wanted = `${image ?? `${REPOSITORY.uri}:${stack}_${name}`} LEVEL=${variable}`;
-      const isRight = [1, replicas].some((count) => runs === `${count} × ${wanted}`);
-      this.#check(rule, isRight, `${name} serves ${runs}, and not ${wanted}`);
+      const isRight = !wrong.includes(name) && [1, replicas].some((count) => runs.startsWith(`${count} ×`));
+      this.#check(rule, isRight, `${name} has ${runs}, and should serve ${replicas} × ${image}`);
     }
   }
 
   #deployed(command: Command, project: Project): void {
-    const { disks } = this.#world;
+    const { disks, swarm } = this.#world;
     const { stack } = command;
     const text = outputOf(command);
     this.#checkServers('deploy-serves', stack, project);
@@ -119,6 +125,8 @@ export class ReleaseRules {
     }
     const image = appOf(project);
     if (image === undefined) return;
+    const isOrphan = swarm.services.has(`${stack}_mailer`) && !project.services.some(({ name }) => name === 'mailer');
+    this.#check('deploy-serves', !isOrphan || !command.words.includes('--prune'), '--prune has left mailer');
     const { work = [] } = disks.dataOf(`${stack}_data`) ?? {};
     const seeds = work.filter((one) => one === 'seed').length;
     const isInDoubt = text.includes('it is unknown whether') || this.#skipped.has(`${stack}_data`);
@@ -126,42 +134,37 @@ export class ReleaseRules {
     this.#check('migrated', seeds <= 1 || this.#reseeded.has(stack), `${image} runs on ${work}`);
   }
 
+  /** The runs of a `deploy --rollback` that a person has repeated after a fault, the newest first. */
+  #runsOf(command: Command): readonly Command[] {
+    const former = this.#begun[this.#begun.indexOf(command) - 1];
+    const isSame =
+      former?.words.includes('--rollback') && appOf(former.checkout?.project) === appOf(command.checkout?.project);
+    return former && isSame && former.exit !== 0 ? [command, ...this.#runsOf(former)] : [command];
+  }
+
   #undone(command: Command): void {
     if (!/No service was changed|runs again\.|as they were before/.test(outputOf(command))) return;
     for (const name of APP.map((one) => `${command.stack}_${one}`)) {
-      const before = shapeOf(command.releases[0]?.before.find(({ Name }) => Name === name));
+      const before = this.#runsOf(command).map(({ releases }) =>
+        shapeOf(releases[0]?.before.find(({ Name }) => Name === name)),
+      );
       const now = shapeOf(this.#world.swarm.services.get(name)?.spec);
       // Swarm itself takes such a version back.
-      const wasFailing = before.includes('crashes');
-      this.#check('undoes-its-own', now === before || wasFailing, `${name} had ${before}, and has ${now}`);
+      const wasFailing = before.some((one) => one.includes('crashes'));
+      this.#check('undoes-its-own', before.includes(now) || wasFailing, `${name} had ${before}, and has ${now}`);
     }
   }
 
-  /** After two good deployments of two versions, the story alone says where a plain rollback leads. */
-  #evidentTarget(command: Command): Project | undefined {
-    const [former, last] = this.#begun.filter((one) => one !== command && one.stack === command.stack).slice(-2);
-    const isPlain = command.words.length === 2 && [former, last].every((one) => one?.checkout && one.exit === 0);
-    const project = former?.checkout?.project;
-    return isPlain && appOf(project) !== appOf(last?.checkout?.project) ? project : undefined;
-  }
-
   #returned(command: Command): void {
-    const { swarm } = this.#world;
     const { stack } = command;
-    const project = this.#evidentTarget(command) ?? this.#filesOfTarget(command);
+    const project = this.#filesOfTarget(command);
     if (project !== undefined) this.#checkServers('rollback-serves', stack, project);
     const hasApp = this.#begun.some(({ checkout }) => appOf(checkout?.project));
     for (const name of hasApp ? APP : []) {
       this.#check('rollback-serves', this.#runs(`${stack}_${name}`) !== 'nothing', `${name} serves nothing`);
     }
-    const migration = swarm
-      .working()
-      .find(({ spec, program }) => program?.unfinished === 'migration' && spec.Name?.startsWith(`${stack}_`));
-    this.#check(
-      'running-migration',
-      !migration || outputOf(command).includes('runs on,'),
-      `${migration?.spec.Name} still runs`,
-    );
+    const [migration] = this.#migrationsOf(stack);
+    this.#check('running-migration', !migration || outputOf(command).includes('runs on,'), `${migration} still runs`);
   }
 
   #snapshots(command: Command): void {
@@ -171,7 +174,7 @@ export class ReleaseRules {
       const number = Number(/^Before release (\d+)/.exec(Description ?? '')?.[1]);
       // The release that it stops may take one more.
       const last = (command.releases[0]?.number ?? 0) - (text.includes('is under way') ? 2 : 1);
-      const isUndone = number > targetOf(command) && number <= last;
+      const isUndone = number > (this.#targets.targetOf(command)?.number ?? Infinity) && number <= last;
       this.#check('all-snapshots', !isUndone || text.includes(SnapshotId), `the plan lacks ${SnapshotId}`);
     }
   }

@@ -6,17 +6,23 @@ import type { World } from '../world.ts';
 import type { Script, Step } from './script.ts';
 import { shopAt, type Version } from './shop.ts';
 
+/** With so many tasks, a /24 network has IP addresses left, but only those of its reserve. */
+const CROWD = 200;
+
+const stackIn = (line: string): string => /^\w+ (shop|staging)/.exec(line)?.[1] ?? '';
+
 /** People type the commands of a script, however the earlier ones have ended. */
-export function scriptedStory({ steps, hasStep }: Script): Story {
+export function scriptedStory({ steps, hasStep, isCrowded }: Script): Story {
   return async (world) => {
     let version: Version = { number: 1 };
     for (const step of steps) {
       version = step.version ?? version;
-      const project = shopAt(version, hasStep);
+      const project = shopAt(version, hasStep, stackIn(step.line));
       // These ignore the lock, so nothing could be said about a command beside them.
       if (/^(docker|volumes)/.test(step.line)) await world.rest();
       const command = type(world, step, project);
       await (step.overlap === undefined ? world.rest() : world.pass(step.overlap, world.isIdle));
+      if (isCrowded) world.swarm.foreignTasks = CROWD;
       const advice = /`everswarm (scale \S+)` starts it/.exec(outputOf(command))?.[1];
       if (advice !== undefined) type(world, { line: advice }, project);
       if (step.overlap === undefined && (advice || step.pause)) await world.rest(step.pause);
@@ -25,12 +31,15 @@ export function scriptedStory({ steps, hasStep }: Script): Story {
   };
 }
 
-function type(world: World, { line, fault, snapshot = 0 }: Step, project: Project): Command {
+function type(world: World, { line, fault, awsFault, snapshot = 0 }: Step, project: Project): Command {
   const snapshots = world.disks.snapshotsOf('shop_data');
   const words = line.replace('SNAPSHOT', snapshots[snapshot % snapshots.length]?.SnapshotId ?? 'none').split(' ');
-  const stack = /^\w+ (shop|staging)/.exec(line)?.[1] ?? '';
+  const stack = stackIn(line);
   const checkout = words[0] === 'deploy' ? ({ project, clone: 'own', folder: 'shop' } as const) : undefined;
-  return world.type({ words, stack, checkout, fault }, words[0] === 'docker' ? { product: byHand(world) } : {});
+  return world.type(
+    { words, stack, checkout, fault, awsFault },
+    words[0] === 'docker' ? { product: byHand(world) } : {},
+  );
 }
 
 /** `docker service update --env-add` */

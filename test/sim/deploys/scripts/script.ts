@@ -1,5 +1,5 @@
 import { createDice, type Dice } from '../../dice.ts';
-import { FAULTS, type Fault } from '../command.ts';
+import { AWS_FAULTS, type AwsFault, FAULTS, type Fault } from '../command.ts';
 import type { Version } from './shop.ts';
 
 export interface Step {
@@ -9,6 +9,8 @@ export interface Step {
   readonly version?: Version;
   /** @default none */
   readonly fault?: Fault | undefined;
+  /** @default AWS works */
+  readonly awsFault?: AwsFault | undefined;
   /** A second person types the next command after these seconds. @default it comes after this one's end */
   readonly overlap?: number | undefined;
   /** The seconds between its end and the next command. @default 0 */
@@ -20,6 +22,8 @@ export interface Step {
 export interface Script {
   /** A release step migrates, instead of a service. */
   readonly hasStep: boolean;
+  /** After the first step, other teams nearly fill the ingress network. @default false */
+  readonly isCrowded?: boolean;
   readonly steps: readonly Step[];
 }
 
@@ -27,13 +31,16 @@ export const RESTORE = 'rollback shop --restore shop_data';
 export const FROM_BACKUP = 'volumes restore shop_data --backup SNAPSHOT';
 export const COPY = 'volumes restore staging_data --from shop_data';
 
-const FLAWS = [undefined, undefined, undefined, 'crashes', 'slow', 'migration-fails', 'migration-is-long'] as const;
-const DEPLOYS = ['deploy shop', 'deploy shop', 'deploy shop --rollback', 'deploy shop --rollback --timeout 60s'];
+const FLAWS = ['crashes', 'slow', 'migration-fails', 'migration-is-long', 'answers-503', 'stops-slowly'] as const;
+const FLAGS = ['', '', '--rollback', '--rollback --timeout 60s', '--timeout 90s', '--no-wait', '--prune'];
 const OTHERS: readonly (readonly string[])[] = [
   ['rollback shop'],
   ['rollback shop'],
   ['rollback shop --earlier'],
+  [`${RESTORE} --earlier`],
   ['rollback shop --to 1'],
+  ['rollback shop --to 2'],
+  ['rollback shop --no-wait'],
   [RESTORE],
   [RESTORE, 'restart shop_web'],
   [RESTORE, RESTORE],
@@ -42,6 +49,7 @@ const OTHERS: readonly (readonly string[])[] = [
   ['deploy staging', COPY, 'deploy staging'],
   ['deploy shop'],
   ['scale shop_web=0'],
+  ['scale shop_web=0', 'scale shop_web=1'],
   ['scale shop_web=2'],
   ['restart shop'],
   ['docker service update shop_web'],
@@ -50,11 +58,15 @@ const OTHERS: readonly (readonly string[])[] = [
 const STEPS = 8;
 
 function circumstances({ chance, pick }: Dice, line: string): Omit<Step, 'line'> {
-  const fault = { kind: pick(['killed', ...FAULTS] as const) ?? 'killed', after: pick([1, 2, 3, 4, 5, 6]) ?? 1 };
+  const fault = {
+    kind: pick(['killed', 'delayed', ...FAULTS] as const) ?? 'killed',
+    after: pick([1, 2, 3, 4, 5, 6]) ?? 1,
+  };
   // `volumes` takes no lock, and the controller continues without it.
   const isOrder = line.startsWith('volumes');
   return {
     fault: chance(0.4) ? fault : undefined,
+    awsFault: !isOrder && chance(0.2) ? pick(AWS_FAULTS) : undefined,
     overlap: !isOrder && chance(0.2) ? pick([1, 4, 8, 15, 30]) : undefined,
     pause: pick(isOrder ? [20] : [0, 10, 60, 200]) ?? 0,
     snapshot: pick([0, 1, 2, 3]) ?? 0,
@@ -75,15 +87,29 @@ function withNotes({ chance, pick }: Dice, steps: readonly Step[]): readonly Ste
   });
 }
 
+function versionOf({ chance, pick }: Dice, number: number, hasSearch: boolean): Version {
+  return { number, hasSearch, flaw: chance(0.55) ? pick(FLAWS) : undefined, hasMailer: chance(0.3) };
+}
+
+/** After a fault, most people type the same command again. */
+function withRepetition(dice: Dice, step: Step): readonly Step[] {
+  const repeats = step.fault !== undefined && !step.line.startsWith('volumes') && dice.chance(0.5);
+  return repeats ? [step, { line: step.line, ...circumstances(dice, step.line) }] : [step];
+}
+
 export function scriptOf(seed: number): Script {
   const dice = createDice(seed, 1);
   const steps: Step[] = [{ line: 'deploy shop', version: { number: 1 } }];
+  const add = (line: string, version?: Version) =>
+    steps.push(...withRepetition(dice, { line, version, ...circumstances(dice, line) }));
   let hasSearch = false;
   while (steps.length < STEPS) {
-    hasSearch ||= dice.chance(0.08);
-    const version = dice.chance(0.5) ? { number: steps.length + 1, flaw: dice.pick(FLAWS), hasSearch } : undefined;
-    const lines = version ? [dice.pick(DEPLOYS) ?? ''] : (dice.pick(OTHERS) ?? []);
-    steps.push(...lines.map((line) => ({ line, version, ...circumstances(dice, line) })));
+    hasSearch ||= dice.chance(0.05);
+    if (dice.chance(0.6)) add(`deploy shop ${dice.pick(FLAGS)}`.trim(), versionOf(dice, steps.length + 1, hasSearch));
+    else for (const line of dice.pick(OTHERS) ?? []) add(line);
   }
-  return { hasStep: seed % 2 === 0, steps: seed % 3 === 0 ? withNotes(createDice(seed, 2), steps) : steps };
+  // Only a rollback shows what the history has made of it all.
+  add(dice.pick(['rollback shop', 'rollback shop', 'rollback shop --earlier', RESTORE]) ?? '');
+  const traits = { hasStep: seed % 2 === 0, isCrowded: seed % 5 === 0 };
+  return { ...traits, steps: seed % 3 === 0 ? withNotes(createDice(seed, 2), steps) : steps };
 }

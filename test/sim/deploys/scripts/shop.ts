@@ -8,6 +8,8 @@ export interface Version {
   readonly flaw?: Flaw | undefined;
   /** A second database, whose import takes minutes. @default false */
   readonly hasSearch?: boolean;
+  /** A service without data, which `--prune` removes in a later version. @default false */
+  readonly hasMailer?: boolean;
   /** The mounts of a service that keeps notes, and starts after `web`. @default there is no such service */
   readonly notes?: readonly Mount[] | undefined;
 }
@@ -17,21 +19,27 @@ function entry(name: string, image: string, more: Partial<Entry>): Entry {
 }
 
 /** @param hasStep whether a release step migrates, instead of a service */
-export function shopAt({ number, flaw, hasSearch, notes }: Version, hasStep: boolean): Project {
+export function shopAt(
+  { number, flaw, hasSearch, hasMailer, notes }: Version,
+  hasStep: boolean,
+  stack = 'shop',
+): Project {
   const image = `app:${number}${flaw ? `-${flaw}` : ''}`;
   const healthcheck = { test: ['CMD', 'check'] };
   const db = { condition: 'service_healthy' };
   const done = { condition: 'service_completed_successfully' };
   const afterSeed = { depends_on: { db, seed: done } };
-  const step = { deploy: { labels: { 'everswarm.release': './migrate' } }, ...afterSeed };
+  const labels = { 'everswarm.host': `${stack}.example.com`, ...(hasStep && { 'everswarm.release': './migrate' }) };
+  const server = { healthcheck, ports: ['80'], deploy: { labels, update_config: { order: 'stop-first' } } };
   const store = (name: string, source: string) =>
     entry(name, 'store:1', { mounts: [{ source, target: '/data' }], fields: { healthcheck } });
   const services = [
     store('db', 'data'),
     entry('seed', 'seed:1', { ends: true, fields: { depends_on: { db } } }),
     ...(hasStep ? [] : [entry('migrate', image, { ends: true, fields: afterSeed })]),
-    entry('web', image, { fields: { healthcheck, ...(hasStep ? step : { depends_on: { migrate: done } }) } }),
-    entry('worker', image, { fields: { depends_on: { db: { ...db, restart: true } } } }),
+    entry('web', image, { fields: { ...server, ...(hasStep ? afterSeed : { depends_on: { migrate: done } }) } }),
+    entry('worker', image, { fields: { stop_grace_period: '10m', depends_on: { db: { ...db, restart: true } } } }),
+    ...(hasMailer ? [entry('mailer', image, {})] : []),
     ...(hasSearch ? [store('search', 'index')] : []),
     ...(notes ? [entry('notes', 'acme/notes:1', { mounts: [...notes], fields: { depends_on: ['web'] } })] : []),
   ];

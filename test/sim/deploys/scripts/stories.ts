@@ -14,9 +14,9 @@ export function deploy(version: number | Version, flags = '', more: Partial<Step
 }
 
 /** Deploys version 1, and then runs these steps, which must break no rule. The lists have one entry for each of them. */
-export async function story(given: readonly (Step | string)[], { hasStep = false } = {}) {
+export async function story(given: readonly (Step | string)[], { hasStep = false, isCrowded = false } = {}) {
   const steps = [deploy(1), ...given.map((step) => (typeof step === 'string' ? { line: step } : step))];
-  const { swarm, disks, findings, commands: all } = await simulate(scriptedStory({ steps, hasStep }));
+  const { swarm, disks, findings, commands: all } = await simulate(scriptedStory({ steps, hasStep, isCrowded }));
   assert.deepEqual(findings.violations(), [], findings.timeline());
   const commands = all.slice(1);
   return {
