@@ -76,7 +76,7 @@ async function planByEvidence(deployment: DeployContext, options: RollbackOption
   const first = await plan(deployment, options);
   const { history, holder, now } = first.target;
   const informed = { ...options, found: first.found };
-  const better = targetIn({ ...now, kept: history }, informed);
+  const better = targetIn({ ...now, kept: [...history] }, informed);
   return better === undefined || better.holder.number === holder.number ? first : await plan(deployment, informed);
 }
 

@@ -6,7 +6,7 @@ import type { NextRelease } from '../model/planned.ts';
 import { labelOf, type StackChange, type StackNow, writtenServices } from '../model/stack-plan.ts';
 import { onlyTriesAgain } from '../rules/updates/force-new-tasks.ts';
 import type { ReleaseMetadata } from '../swarm/about.ts';
-import { expired, historyOf, isBlindReturn, isCutShort, type NumberedRelease, standingIn } from '../swarm/history.ts';
+import { expired, historyOf, isBlindReturn, type NumberedRelease, standingIn } from '../swarm/history.ts';
 import { neverRestarts } from '../swarm/specs/condition.ts';
 import { type KeptService, packed } from './record/content.ts';
 import type { Settlement } from './record/settle.ts';
@@ -106,7 +106,7 @@ function specsOf({ stack, services, conditions, networks }: StackNow): readonly 
 /** A repeated `deploy --rollback` must return to what ran before its first run. @returns the number of that run */
 function firstRunOf(history: readonly NumberedRelease[], { command, text }: ReleaseContent): number | undefined {
   const [newest, former] = history;
-  if (command !== 'deploy --rollback' || newest === undefined || !isCutShort(newest)) return undefined;
+  if (command !== 'deploy --rollback' || !newest?.isCutShort) return undefined;
   if (standingIn(history)?.verdict === 'served') return undefined;
   const { about } = (newest.about?.command === 'undo' ? former : newest) ?? {};
   if (about?.command !== command || hashOf(about.id + text) !== about.files) return undefined;

@@ -5,12 +5,14 @@
  */
 import type { ReleaseMetadata } from './about.ts';
 import type { ReleaseRecord } from './answers.ts';
-import { impliedBy, type VersionVerdict } from './release-end.ts';
+import { hasResult, impliedBy, type VersionVerdict } from './release-end.ts';
 
 export interface NumberedRelease extends ReleaseRecord {
   readonly number: number;
   /** With what later commands have seen. */
   readonly verdict: VersionVerdict;
+  /** Its command has ended without a result, so the same command finishes it. */
+  readonly isCutShort: boolean;
 }
 
 /** What a command has found out about earlier releases. */
@@ -31,9 +33,10 @@ export function historyOf(kept: readonly ReleaseRecord[], found: LateVerdicts = 
   const history = oldestFirst
     .map((one): NumberedRelease => {
       number = one.about?.number ?? number + 1;
-      if (late.some(({ settles }) => settles === number)) return { ...one, number, verdict: 'served' };
-      if (late.some(({ blames }) => blames === number)) return { ...one, number, verdict: 'failed' };
-      return { ...one, number, verdict: one.verdict ?? impliedBy(one.end) };
+      const own = { ...one, number, isCutShort: !hasResult(one) };
+      if (late.some(({ settles }) => settles === number)) return { ...own, verdict: 'served' };
+      if (late.some(({ blames }) => blames === number)) return { ...own, verdict: 'failed' };
+      return { ...own, verdict: one.verdict ?? impliedBy(one.end) };
     })
     .toReversed();
   const proven = history.map((one) => provenBy(history, one));
@@ -50,12 +53,6 @@ function provenBy(history: readonly NumberedRelease[], { about, verdict }: Numbe
 export function isBlindReturn(history: readonly NumberedRelease[], { about }: NumberedRelease): boolean {
   if (about?.command?.startsWith('rollback')) return false;
   return history.find(({ number }) => number === about?.from)?.about?.hasSpecs === false;
-}
-
-/** Whether its command has ended before it had a result. Then the same command finishes it. */
-export function isCutShort({ end, verdict }: NumberedRelease): boolean {
-  if (end === 'failed') return verdict !== 'failed';
-  return end !== 'good' && end !== 'unjudged';
 }
 
 /** The release that has last decided what runs. One that changed nothing and failed says nothing about that. */

@@ -25,6 +25,11 @@ export function impliedBy(end: CommandEnd): VersionVerdict {
   return end === 'failed' ? 'failed' : 'unknown';
 }
 
+/** Whether the command has done its work, or has seen that it can't succeed. */
+export function hasResult({ end, verdict = impliedBy(end) }: ReleaseEnd): boolean {
+  return end === 'failed' ? verdict === 'failed' : end === 'good' || end === 'unjudged';
+}
+
 /** E.g. `good` or `timeout:failed`. The managers of released versions can write only this one label at the end. */
 export function endLabel({ end, verdict = impliedBy(end) }: ReleaseEnd): string {
   return verdict === impliedBy(end) ? end : `${end}:${verdict}`;

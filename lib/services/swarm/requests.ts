@@ -2,7 +2,6 @@
 
 import type { SIGNS } from '../compose/mounts/evidence/signs.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
-import type { ReleaseRecord } from './answers.ts';
 import type { GuardedPaths } from './specs/guarded.ts';
 
 /** The fields of each request, by its action. `manager.ts` has a function for each, which says what it does. */
@@ -28,7 +27,7 @@ interface FieldsByAction {
     readonly force: boolean;
     readonly drop: readonly string[];
   };
-  readonly end: ReleaseName & { readonly end: ReleaseRecord['end'] };
+  readonly end: ReleaseName & { readonly end: string };
   readonly previous: StackFilter & { readonly withSpecs: boolean };
   readonly state: StackFilter;
   readonly unused: { readonly stack: string; readonly label: string };

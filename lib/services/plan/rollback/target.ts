@@ -4,7 +4,6 @@ import {
   heldIn,
   historyOf,
   holderOf,
-  isCutShort,
   type LateVerdicts,
   type NumberedRelease,
   replacedBy,
@@ -103,7 +102,7 @@ function unfinishedRollback(history: readonly NumberedRelease[]) {
   const own = history.filter(({ about }) => !about?.isByHand);
   const holder = history.find(({ number }) => number === own[0]?.about?.from);
   if (holder === undefined || heldIn(history, holder) === 'failed') return undefined;
-  const count = own.findIndex((one) => one.about?.from !== holder.number || !isCutShort(one));
+  const count = own.findIndex((one) => one.about?.from !== holder.number || !one.isCutShort);
   const commands = own.slice(0, count).map(({ about }) => about?.command);
   if (!commands[0]?.startsWith('rollback')) return undefined;
   return { holder, isEarlier: commands.includes('rollback --earlier') };

@@ -65,7 +65,7 @@ export class ReleaseRules {
 
   #migrationsOf(stack: string): readonly string[] {
     const all = this.#world.swarm.working().filter(({ program }) => program?.unfinished === 'migration');
-    return all.flatMap(({ spec: { Name = '' } }) => (Name.startsWith(`${stack}_`) ? Name : []));
+    return all.flatMap(({ spec: { Name } }) => (Name?.startsWith(`${stack}_`) ? Name : []));
   }
 
   #checkMigrations(stack: string): void {

@@ -14,7 +14,7 @@ const before = (number: number, more: Parameters<typeof backup>[2] = {}) =>
 function release(number: number, more: Partial<ReleaseMetadata> = {}): NumberedRelease {
   const about = { number, id: `id-${number}`, by: 'ada', changes: [], hasSpecs: true, isSame: false, migrations: [] };
   const config = { name: '', version: 1, stack: 'shop', beganAt: 0, isOpen: false, data: '' };
-  return { ...config, number, end: 'good', about: { ...about, ...more } };
+  return { ...config, number, end: 'good', verdict: 'served', isCutShort: false, about: { ...about, ...more } };
 }
 
 describe('the data of a rollback', () => {
