@@ -97,7 +97,16 @@ async function plan(deployment: DeployContext, asked: RunningChange) {
   const past = await readPast(deployment, plan, { ...input, probe: probeVersion });
   // The stack keeps the files of its last release.
   const { commit } = plan.before.kept[0]?.about ?? {};
-  const content = { id: newId(), by: operator.by, commit, changes: plan.changes, migrations: [], isByHand: true };
+  const formerReplicas = Object.fromEntries(specs.map((Spec) => [nameOf({ Spec }), replicasOf(Spec) ?? 0]));
+  const content = {
+    id: newId(),
+    by: operator.by,
+    commit,
+    changes: plan.changes,
+    migrations: [],
+    isByHand: true,
+    formerReplicas,
+  };
   const release =
     plan.changes.length === 0 ? undefined : nextRelease({ ...plan.before, kept }, { ...past.forRelease, ...content });
   const warned = { ...plan, warnings: [...plan.warnings, ...past.warnings] };

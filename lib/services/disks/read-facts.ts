@@ -5,9 +5,10 @@ import { homesOf } from '../../cluster/disks/homes.ts';
 import { isLive } from '../../cluster/groups/groups.ts';
 import { isThere } from '../../cluster/seen/is-there.ts';
 import type { Operator } from '../../operate/operator.ts';
-import { readSituation } from '../../operate/situation.ts';
+import { readMachines } from '../../operate/situation.ts';
 import type { OwnPrices } from '../../spec/cost/prices.ts';
 import { diskBackupOf } from '../../spec/settings/disks.ts';
+import { attempt } from '../model/side-work.ts';
 import type { DiskFound, VolumeFacts } from '../model/volume-facts.ts';
 import { isOfStack } from '../rules/disks/services.ts';
 import { disksLeft, type StayingDisk } from '../rules/disks/staying.ts';
@@ -28,11 +29,15 @@ export async function readStayingDisks(
   return disksLeft(own, others, await readVolumeFacts(operator, prices));
 }
 
-/** Needs only the rights of `grantDeploy`, and asks no machine. @throws OperateError, AWS's errors */
-export async function readVolumeFacts(operator: Operator, prices: OwnPrices): Promise<VolumeFacts> {
-  const [{ cluster }, snapshots] = await Promise.all([
-    readSituation(operator, { ask: false }),
-    readDiskSnapshots(operator.aws.ec2, operator.cluster),
+/**
+ * Needs only the rights of `grantDeploy`, and asks no machine.
+ * @param patience with the list of snapshots, in milliseconds. @default no limit
+ * @throws OperateError, AWS's errors
+ */
+export async function readVolumeFacts(operator: Operator, prices: OwnPrices, patience?: number): Promise<VolumeFacts> {
+  const [cluster, snapshots] = await Promise.all([
+    readMachines(operator),
+    attempt(operator.clock, () => readBackups(operator), patience),
   ]);
   const { disks: records = [], diskOrders: orders = [] } = cluster.records;
   return {
@@ -49,11 +54,16 @@ export async function readVolumeFacts(operator: Operator, prices: OwnPrices): Pr
     orders: new Map([...orders].filter(([volume, { at }]) => at !== cluster.records.disks?.get(volume)?.doneOrder)),
     ...(cluster.records.unreadable && { unreadable: cluster.records.unreadable }),
     disks: disksFound(cluster),
-    snapshots: snapshots.filter((one) => isCurrentBackup(one) && one.state !== 'error'),
+    snapshots,
     backup: diskBackupOf(cluster.committed.spec),
     prices,
     now: operator.clock.now(),
   };
+}
+
+async function readBackups({ aws, cluster }: Operator) {
+  const all = await readDiskSnapshots(aws.ec2, cluster);
+  return all.filter((one) => isCurrentBackup(one) && one.state !== 'error');
 }
 
 function disksFound({ diskVolumes, instancesById }: Cluster): readonly DiskFound[] {

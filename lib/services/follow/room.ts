@@ -2,6 +2,7 @@ import type { Operator } from '../../operate/operator.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
 import { loadMemory } from '../../operate/situation.ts';
 import { rangeOf } from '../../spec/groups/groups.ts';
+import { attempt, SIDE_WORK_MS } from '../model/side-work.ts';
 import { diskFinder } from './disk-waits.ts';
 
 /** What the controller does for tasks that no machine has room for. */
@@ -28,6 +29,10 @@ export interface WaitingService {
 export type FindRoom = (services: readonly WaitingService[]) => Promise<RoomOf>;
 
 const COMING: RoomOutlook = { why: 'waiting for a new machine', isHopeless: false };
+const UNKNOWN: RoomOutlook = {
+  why: "waiting for room or a disk; the controller's status is unknown",
+  isHopeless: false,
+};
 
 /**
  * Finds out whether tasks without a machine will get one. The first call wakes the controller, because nothing else tells
@@ -36,7 +41,7 @@ const COMING: RoomOutlook = { why: 'waiting for a new machine', isHopeless: fals
 export function roomFinder(operator: Operator): FindRoom {
   const findMachines = machineFinder(operator);
   const findDisks = diskFinder(operator);
-  return async (services) => {
+  const find: FindRoom = async (services) => {
     const machineFor = services.every(({ disks }) => disks !== undefined) ? undefined : await findMachines();
     const waitOf = services.some(({ disks }) => disks !== undefined) ? await findDisks() : undefined;
     return (service) => {
@@ -46,6 +51,10 @@ export function roomFinder(operator: Operator): FindRoom {
       const wait = waitOf?.(disks);
       return wait && { ...wait, isHopeless: wait.isFinal };
     };
+  };
+  return async (services) => {
+    const found = await attempt(operator.clock, () => find(services), SIDE_WORK_MS);
+    return found instanceof Error ? () => UNKNOWN : found;
   };
 }
 

@@ -2,6 +2,7 @@ import type { DiskRecord } from '../../cluster/disks/records.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ClusterSpec, IngressDeployment, IngressSpec } from '../../spec/spec.ts';
+import type { ServiceSpec } from '../docker/service-spec.ts';
 import type { AskEngines, EngineQuestion } from '../swarm/look.ts';
 import type { RoleAccess } from '../swarm/specs/role-variables.ts';
 import type { StackPlan } from './stack-plan.ts';
@@ -51,6 +52,8 @@ export interface PlanLookups {
   readonly lookAhead: (questions: readonly EngineQuestion[]) => void;
   readonly findImage: FindImage;
   readonly findRole: FindRole;
+  /** Reads what the kept releases of a stack asked for. */
+  readonly readReleased: (stack: string) => Promise<readonly ServiceSpec[]>;
   /** Reads `ClusterFacts.volumes`, at most once. */
   readonly readVolumes: () => Promise<VolumeFacts>;
 }

@@ -14,6 +14,7 @@ import type { ContainerRunner } from '../swarm/terminal/in-container.ts';
 import type { Dialogue } from './dialogue.ts';
 import type { LocalDocker } from './local-docker.ts';
 import type { RequestPage } from './page.ts';
+import { sideWork } from './side-work.ts';
 
 /** What `deploy` and `rollback` need from the computer that runs them. */
 export interface DeployTools {
@@ -64,8 +65,19 @@ export async function openDeployment(tools: DeployTools): Promise<DeployContext 
   const session = await openSession(access.operator, waitingFor(tools));
   const close = () => looks.close().finally(() => session[Symbol.asyncDispose]());
   const { mask } = tools;
-  const masking = mask && { session: withListener(session, specMasker(mask)), operator: { ...access.operator, mask } };
-  return { ...tools, ...access, session, ...masking, looks, [Symbol.asyncDispose]: close };
+  const operator = withOptionalLog(tools, access.operator);
+  const masking = mask && { session: withListener(session, specMasker(mask)), operator: { ...operator, mask } };
+  const own = await sideWork(tools, 'costs are at list prices', tools.prices);
+  const prices = (): OwnPrices => own ?? new Map();
+  return { ...tools, ...access, operator, session, ...masking, prices, looks, [Symbol.asyncDispose]: close };
+}
+
+/** An operator whose events are side work, wherever a step writes them. */
+function withOptionalLog(tools: DeployTools, operator: Operator): Operator {
+  const { store } = operator;
+  const log: typeof store.log = (events) =>
+    sideWork(tools, 'the event log lacks an event of this command', () => store.log(events));
+  return { ...operator, store: { ...store, log } };
 }
 
 export function waitingFor({ person }: Pick<DeployTools, 'person'>): (reason: string) => void {

@@ -19,7 +19,8 @@ export interface VolumeFacts {
   readonly unreadable?: readonly UnreadableRecord[] | undefined;
   /** What EC2 has, without what a person has deleted. */
   readonly disks: readonly DiskFound[];
-  readonly snapshots: readonly Pick<DiskSnapshot, 'id' | 'volume' | 'takenAt'>[];
+  /** Or why EC2 has not listed them. That stops only a plan that asks for `newestBackup`. */
+  readonly snapshots: readonly Pick<DiskSnapshot, 'id' | 'volume' | 'takenAt'>[] | Error;
   readonly backup: BackupSpec | undefined;
   readonly prices: OwnPrices;
   /** Milliseconds since the epoch. */
@@ -53,6 +54,12 @@ export interface DiskFound {
   readonly snapshotId?: string;
   /** The logical ID whose machine it is attached to. */
   readonly attachedAt: string | undefined;
+}
+
+/** Safety 21: an unknown backup never counts as absent. @throws AWS's errors */
+export function newestBackup({ snapshots }: Pick<VolumeFacts, 'snapshots'>, volume: string) {
+  if (snapshots instanceof Error) throw snapshots;
+  return snapshots.find((one) => one.volume === volume);
 }
 
 /** The home and size that a volume has, or gets by an open order. `undefined`: the controller knows no such disk. */

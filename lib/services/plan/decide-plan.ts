@@ -25,6 +25,8 @@ export interface JudgedPlan {
   readonly plan: StackPlan;
   /** What is sure to fail. Their paths begin at the top of the Compose files. */
   readonly problems: readonly ServiceProblem[];
+  /** One of them is a full network. `GatheredFacts.released` may turn it into a warning. */
+  readonly lacksIpAddresses: boolean;
 }
 
 /** Turns the writes that a manager has noted into a plan, by the rules of `../rules/guarantees.ts`. It is pure. */
@@ -61,7 +63,11 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
     rolledBack: rolledBackTo(services, context.before),
     managers: managers.map(({ hostname }) => hostname),
   };
-  return { plan, problems: collectProblems(decisions, facts) };
+  return {
+    plan,
+    problems: collectProblems(decisions, facts),
+    lacksIpAddresses: decisions.networkUse.problems.length > 0,
+  };
 }
 
 function contextOf(intent: PlanIntent, facts: GatheredFacts, writes: readonly DockerWrite[]): RuleContext {
@@ -105,7 +111,8 @@ interface Decisions {
   readonly networkUse: Required<Pick<RuleResult, 'warnings' | 'problems'>>;
 }
 
-function decide(context: RuleContext, { source, answer }: GatheredFacts, writes: readonly DockerWrite[]): Decisions {
+function decide(context: RuleContext, facts: GatheredFacts, writes: readonly DockerWrite[]): Decisions {
+  const { source, answer } = facts;
   const { intent, stack, before } = context;
   const ids = servicesWritten(answer).map(({ id }) => id);
   const adjusted = new Map(applyRules(SERVICE_RULES, context).map((service, index) => [ids[index] ?? '', service]));
@@ -116,18 +123,21 @@ function decide(context: RuleContext, { source, answer }: GatheredFacts, writes:
   const unordered = listChanges(writes, adjusted, { source, before });
   const ports = new Map(before.services.map((service) => [nameOf(service), publishedPorts(service.Spec)]));
   const { changes, exchange } = orderChanges(unordered, ports);
-  return { adjusted, removals, changes, exchange, networkUse: judgeNetworkUse(intent, changes, answer) };
+  return { adjusted, removals, changes, exchange, networkUse: judgeNetworkUse(intent, changes, facts) };
 }
 
-/** A full network stops neither a rollback nor the rest of an approved plan. */
+/** A full network stops neither a way back nor the rest of an approved plan. */
 function judgeNetworkUse(
   intent: PlanIntent,
   changes: readonly StackChange[],
-  answer: PlanAnswer,
+  { answer, released = [] }: GatheredFacts,
 ): Decisions['networkUse'] {
-  const overfull = intent.approved === undefined ? overfullNetworks(changes, answer) : [];
-  if (intent.command !== 'rollback') return { warnings: [], problems: overfull };
-  return { warnings: overfull.map(({ path: [, name], found }) => `${name} ${found}`), problems: [] };
+  const overfull = intent.approved === undefined ? overfullNetworks(changes, answer, released) : [];
+  const allowed = overfull.filter(({ isReturn }) => isReturn || intent.command === 'rollback');
+  return {
+    warnings: allowed.map(({ path: [, name], found }) => `${name} ${found}`),
+    problems: overfull.filter((one) => !allowed.includes(one)),
+  };
 }
 
 /** The ids of the services that Swarm is rolling back, or has rolled back, to the spec that the plan wants. */

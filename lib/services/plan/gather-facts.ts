@@ -1,6 +1,6 @@
 import { isUnauthorized } from '../../aws/errors.ts';
 import type { TranslationResults } from '../compose/results.ts';
-import { nameOf, shortName } from '../docker/service-spec.ts';
+import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import type { ClusterFacts, PlanLookups, StackPlanInput } from '../model/plan-input.ts';
 import type { PlanSource } from '../model/stack-plan.ts';
 import type { VolumeFacts } from '../model/volume-facts.ts';
@@ -29,6 +29,8 @@ export interface GatheredFacts {
   readonly roles: ReadonlyMap<string, RoleAccess>;
   /** The new images that neither their registry nor any machine has. */
   readonly missingImages: ReadonlySet<string>;
+  /** What the stack's kept releases asked for. @default not read, because no network is full */
+  readonly released?: readonly ServiceSpec[];
 }
 
 /** Asks the engines and AWS for all that the rules need. It decides nothing. @throws OperateError, AWS's errors */
@@ -77,7 +79,8 @@ async function readVolumesIfNeeded(
   const isAtRisk = running.some(({ name, current }) => risksOf(current, evidence.tasks.get(name) ?? []).length > 0);
   if (!hasDisks && !addsData && !isAtRisk) return undefined;
   try {
-    return await readVolumes();
+    const volumes = await readVolumes();
+    return !hasDisks && isUnauthorized(volumes.snapshots) ? undefined : volumes;
   } catch (error) {
     // Files without a volume need no such rights. The plan warns of the data.
     if (!hasDisks && isUnauthorized(error)) return undefined;

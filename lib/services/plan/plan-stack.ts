@@ -42,7 +42,9 @@ export async function planOrRefuse(bundle: Bundle, answer: PlanAnswer, input: St
 /** The planner of all four commands: it gathers the facts, and then decides. @throws OperateError, AWS's errors */
 export async function planOf(source: PlanSource, answer: PlanAnswer, input: StackPlanInput): Promise<JudgedPlan> {
   const facts = await gatherPlanFacts(source, answer, input);
-  return decidePlan(input.intent, facts);
+  const judged = decidePlan(input.intent, facts);
+  if (!judged.lacksIpAddresses) return judged;
+  return decidePlan(input.intent, { ...facts, released: await input.lookups.readReleased(source.stack) });
 }
 
 /**

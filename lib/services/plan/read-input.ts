@@ -6,11 +6,14 @@ import { readVolumeFacts } from '../disks/read-facts.ts';
 import type { DeployOptions } from '../model/options.ts';
 import type { PlanIntent, PlanLookups, PlannedIngress, StackPlanInput } from '../model/plan-input.ts';
 import { intentTo } from '../model/plan-input.ts';
+import { SIDE_WORK_MS } from '../model/side-work.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { VolumeFacts } from '../model/volume-facts.ts';
 import { hasVolumes } from '../project/check-volume-labels.ts';
+import { readPrevious } from '../swarm/manager.ts';
 import { imageFinder } from './lookups/find-image.ts';
 import { roleFinder } from './lookups/find-role.ts';
+import { askedIn } from './record/content.ts';
 
 /** What a stack needs of the cluster. Each need costs requests, and rights for them. */
 interface StackWants {
@@ -36,7 +39,7 @@ export async function readPlanInput(
 ): Promise<StackPlanInput> {
   const { operator } = deployment;
   const { committed, records } = await loadMemory(operator);
-  const lookups = lookupsOf(deployment, committed);
+  const lookups = lookupsOf(deployment, committed, intent);
   const ingress = wants.addresses ? ingressOf(committed) : undefined;
   const [balancer, volumes] = await Promise.all([
     ingress && operator.observeBalancer(ingress.deployment, []),
@@ -52,16 +55,18 @@ function ingressOf({ deployment, spec }: CommittedSpec): PlannedIngress | undefi
   return { deployment: deployment.ingress, spec: spec.ingress ?? {} };
 }
 
-function lookupsOf(deployment: DeployContext, committed: CommittedSpec): PlanLookups {
-  const { operator, prices, looks } = deployment;
+function lookupsOf(deployment: DeployContext, committed: CommittedSpec, { command }: PlanIntent): PlanLookups {
+  const { operator, session, prices, looks } = deployment;
   let volumes: Promise<VolumeFacts> | undefined;
   return {
     look: looks.look,
     lookAhead: looks.ahead,
     findImage: imageFinder(operator),
     findRole: roleFinder(deployment, committed),
+    readReleased: async (stack) => (await readPrevious(session, stack, true)).kept.flatMap(askedIn),
     readVolumes() {
-      volumes ??= readVolumeFacts(operator, prices());
+      // Only Compose files bring new volumes, whose guard needs the snapshots.
+      volumes ??= readVolumeFacts(operator, prices(), command === 'deploy' ? undefined : SIDE_WORK_MS);
       return volumes;
     },
   };

@@ -3,7 +3,6 @@
  * command takes the lock after its question.
  */
 
-import { errorMessage, isAwsError } from '../../aws/errors.ts';
 import { shortList } from '../../base/text/few.ts';
 import { age } from '../../base/text/words.ts';
 import { OperateError } from '../../operate/errors.ts';
@@ -149,7 +148,7 @@ const FAILED: Readonly<Partial<Record<ReleaseRecord['end'], string>>> = {
 
 /** `status` and the dashboard show a failed release until the next event about its stack. A write logs its own. */
 async function logEnd(
-  { operator, person }: DeployContext,
+  { operator }: DeployContext,
   { stack, about }: NextRelease,
   { end, troubled }: { readonly end: ReleaseRecord['end']; readonly troubled: readonly string[] },
 ): Promise<void> {
@@ -164,13 +163,7 @@ async function logEnd(
     correlationId: about.id,
     ...(verb === undefined && { release: inEvent(about) }),
   };
-  try {
-    await logDecision(operator, { ...event, kind: verb === undefined ? 'action' : 'action-failed' });
-  } catch (error) {
-    // The rollback and the verdict matter more than this event.
-    if (!isAwsError(error)) throw error;
-    person.tell(`info: the event log lacks the end of release ${about.number}: ${errorMessage(error)}`);
-  }
+  await logDecision(operator, { ...event, kind: verb === undefined ? 'action' : 'action-failed' });
 }
 
 interface Ending extends ReleaseEnd {

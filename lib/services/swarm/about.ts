@@ -86,6 +86,8 @@ export const ABOUT = z.object({
   isSame: z.boolean(),
   /** It is a `restart` or a `scale`. That is no deployment to return to, and says nothing about the last one. */
   isByHand: z.boolean().optional(),
+  /** For the same: the replicas that its services had, by their whole names. */
+  formerReplicas: z.record(z.string(), z.number()).optional(),
   /** For a rollback: the number of the release whose config has the specs to which it returns. */
   from: z.number().optional(),
   /** For `rollback --restore`: the ids of the disks that it takes out of use, by volume. */

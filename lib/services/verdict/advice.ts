@@ -19,7 +19,7 @@ export async function withAdvice(
   planned: PlannedDeployment & { readonly undoes: boolean },
   ending: Promise<DeployOutcome>,
 ): Promise<DeployOutcome> {
-  const { person, session } = deployment;
+  const { person } = deployment;
   const { stack, results } = planned.bundle;
   const outcome = await ending.catch(async (error: unknown) => {
     // A release step that has failed may have done a part of its work.
@@ -28,7 +28,7 @@ export async function withAdvice(
       person.tell({ kind: 'offers', offers: (await readWayBack(deployment, stack)).offers });
     throw error;
   });
-  if (outcome.kind === 'running') person.tell({ kind: 'warnings', warnings: await lookAgain(session, planned) });
+  if (outcome.kind === 'running') person.tell({ kind: 'warnings', warnings: await lookAgain(deployment, planned) });
   else person.tell({ kind: 'warnings', warnings: returnedSecrets(planned, outcome) });
   const canReturn = outcome.failures !== undefined && outcome.services.length > 0 && outcome.undone === undefined;
   return { ...outcome, order: results.order, ...(canReturn ? await readWayBack(deployment, stack) : NO_WAY_BACK) };

@@ -1,29 +1,24 @@
-import { SpecError } from '../../spec/error.ts';
 import { unnamedIn } from '../compose/mounts/unnamed/unnamed-volumes.ts';
 import { addVolume, lossWarning } from '../compose/mounts/unnamed/words.ts';
 import { nameOf } from '../docker/service-spec.ts';
 import type { PlannedStack } from '../model/planned.ts';
+import { attempt } from '../model/side-work.ts';
 import type { StackPlan } from '../model/stack-plan.ts';
+import type { DeployContext } from '../model/tools.ts';
 import { planStack } from '../plan/plan-stack.ts';
 import { risksOf } from '../rules/data/at-risk.ts';
-import { type ManagerSession, mayPass } from '../swarm/session.ts';
 import { outlineOf } from '../swarm/specs/mounts.ts';
 
 /**
  * Checks after the first start what no engine could tell before it. It plans the same files again.
  * @returns the warnings that the first plan lacked
  */
-export async function lookAgain(session: ManagerSession, planned: PlannedStack): Promise<readonly string[]> {
+export async function lookAgain({ clock, session }: DeployContext, planned: PlannedStack): Promise<readonly string[]> {
   const { plan, bundle } = planned;
   const names = plan.changes.flatMap(({ name, watch }) => (watch?.needsSecondLook ? [name] : []));
   if (names.length === 0) return [];
-  let again: StackPlan;
-  try {
-    again = await planStack(session, bundle, planned.input);
-  } catch (error) {
-    if (!mayPass(error) && !(error instanceof SpecError)) throw error;
-    return [`can't check where ${names.join(', ')} keeps data; run \`everswarm doctor\``];
-  }
+  const again = await attempt(clock, () => planStack(session, bundle, planned.input));
+  if (again instanceof Error) return [`can't check where ${names.join(', ')} keeps data; run \`everswarm doctor\``];
   const empty = names
     .filter((name) => !plan.evidence?.images.has(name))
     .flatMap((name) => emptyVolumes(name, again, planned));

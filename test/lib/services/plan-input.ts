@@ -24,13 +24,14 @@ export function inputWith({
   lookAhead = () => {},
   findImage = async () => undefined,
   findRole = async () => undefined,
+  readReleased = async () => [],
   readVolumes = () => Promise.reject(Object.assign(new Error('denied'), { name: 'UnauthorizedOperation' })),
   ...intent
 }: InputChoices = {}): StackPlanInput {
   return {
     intent: { ...intentTo('deploy', { prune: false }), ...intent },
     cluster: { spec, isPaused, ingress, balancer, diskRecords, volumes },
-    lookups: { look, lookAhead, findImage, findRole, readVolumes },
+    lookups: { look, lookAhead, findImage, findRole, readReleased, readVolumes },
   };
 }
 

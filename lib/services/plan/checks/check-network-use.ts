@@ -5,16 +5,26 @@ import {
   needInWords,
   remedyFor,
 } from '../../../cluster/services/network-use.ts';
-import { networksOf, portsOf, type ServiceSpec } from '../../docker/service-spec.ts';
-import { replicasOf } from '../../docker/spec-parts.ts';
+import { networksOf, portsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
 import type { ServiceProblem, StackChange } from '../../model/stack-plan.ts';
 import type { PlanAnswer } from '../../swarm/answers.ts';
+
+interface OverfullNetwork extends ServiceProblem {
+  /** No service gets more of it than it has had before. */
+  readonly isReturn: boolean;
+}
 
 /**
  * Reports each network in which the changes need more IP addresses than today, and more than it has. The problem belongs
  * to the service that grows most. A cluster of an earlier version doesn't count them.
+ * @param released what the stack's releases asked for
  */
-export function overfullNetworks(changes: readonly StackChange[], answer: PlanAnswer): readonly ServiceProblem[] {
+export function overfullNetworks(
+  changes: readonly StackChange[],
+  answer: PlanAnswer,
+  released: readonly ServiceSpec[],
+): readonly OverfullNetwork[] {
   const { use, subnetMask } = answer.known;
   if (use === undefined) return [];
   const created = changes.flatMap(({ id, kind, verb, spec }): readonly NetworkUse[] => {
@@ -26,18 +36,30 @@ export function overfullNetworks(changes: readonly StackChange[], answer: PlanAn
   });
   const present = new Map(answer.writes.map(({ id, current }) => [id, current?.Spec]));
   const services = changes.filter(({ kind }) => kind === 'service');
+  const former = [...released, ...formerSpecs(answer)];
   return [...use, ...created].flatMap((network) => {
     const steps = services.map(({ id, name, verb, spec }) => {
       const from = shareOf(present.get(id), network);
       const to = shareOf(verb === 'remove' ? undefined : spec, network);
-      return { name, services: to.services - from.services, tasks: to.tasks - from.tasks };
+      const had = [from, ...former.filter(({ Name }) => Name === spec?.Name).map((one) => shareOf(one, network))];
+      const isReturn = had.some((share) => share.tasks >= to.tasks && share.services >= to.services);
+      return { name, isReturn, services: to.services - from.services, tasks: to.tasks - from.tasks };
     });
     const total = (what: 'services' | 'tasks') => steps.reduce((sum, step) => sum + step[what], network[what]);
     const after = { ...network, services: total('services'), tasks: total('tasks') };
-    const [most] = steps.toSorted((a, b) => b.tasks + b.services - a.tasks - a.services);
+    const byGrowth = steps.toSorted((a, b) => b.tasks + b.services - a.tasks - a.services);
+    const most = byGrowth.find(({ isReturn }) => !isReturn) ?? byGrowth[0];
     if (most === undefined || neededIn(after) <= Math.max(neededIn(network), capacityOf(network))) return [];
     const found = `doesn't fit: the Swarm would need ${needInWords(after)}`;
-    return [{ path: ['services', most.name], found, remedy: remedyFor(network) }];
+    return [{ path: ['services', most.name], found, remedy: remedyFor(network), isReturn: most.isReturn }];
+  });
+}
+
+/** The services before their last change, and before each `scale`. An older stack has no release that tells. */
+function formerSpecs({ services, facts }: PlanAnswer): readonly ServiceSpec[] {
+  return services.flatMap(({ Spec, PreviousSpec }) => {
+    const numbers = facts.kept.flatMap(({ about }) => about?.formerReplicas?.[Spec.Name ?? ''] ?? []);
+    return [PreviousSpec ?? Spec, ...numbers.map((number) => withValue(Spec, REPLICAS, number))];
   });
 }
 

@@ -2,6 +2,7 @@ import { type DiskSnapshot, readDiskSnapshots } from '../../../aws/ec2/disk-snap
 import { compareText } from '../../../base/text/text-order.ts';
 import { shortName } from '../../docker/service-spec.ts';
 import type { DataOffer } from '../../model/data-return.ts';
+import { sideWork } from '../../model/side-work.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import type { ReturnPlan } from './plan-return.ts';
@@ -39,14 +40,16 @@ export function snapshotsBefore(
   return new Map(bestLast.map((one) => [one.volume, one]));
 }
 
-/** What `--restore` could add to a rollback. It needs only the rights of `grantDeploy`. @throws AWS's errors */
+/** What `--restore` could add to a rollback. It needs only the rights of `grantDeploy`. */
 export async function readOffers(
-  { operator }: DeployContext,
+  deployment: DeployContext,
   target: RollbackTarget,
   choice: TargetChoice,
 ): Promise<readonly DataOffer[]> {
   if (servicesWithDisks(target).length === 0) return [];
-  const all = await readDiskSnapshots(operator.aws.ec2, operator.cluster);
+  const { aws, cluster } = deployment.operator;
+  const loss = "can't list the snapshots that --restore could use";
+  const all = (await sideWork(deployment, loss, () => readDiskSnapshots(aws.ec2, cluster))) ?? [];
   const { history, holder } = target;
   const returns = history[0]?.verdict === 'served' ? history.filter(({ about }) => about?.from === holder.number) : [];
   const restored = returns.flatMap(({ about }) => Object.keys(about?.replacedDisks ?? {}));

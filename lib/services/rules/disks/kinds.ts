@@ -1,6 +1,6 @@
 import { age } from '../../../base/text/words.ts';
 import { type DiskWish, isVolumeName } from '../../../cluster/disks/labels.ts';
-import { type DiskFound, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { type DiskFound, newestBackup, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { isTemplate, mayLose, mountOf, wishOf } from '../../swarm/specs/mounts.ts';
 import { type SwarmServices, usersOf, type WrittenService } from './services.ts';
 
@@ -49,7 +49,8 @@ export function kindOf(volume: string, services: SwarmServices, facts: VolumeFac
       return kind;
   }
   if (recorded !== undefined && !isLeftOver) return { kind: 'disk', home: recorded.home, sizeGiB: recorded.sizeGiB };
-  const unrecorded = runsLocally ? undefined : withoutRecord(volume, wish, facts);
+  const hasOwnDriver = wish === undefined && services.running.some((one) => mountOf(one, volume)?.kind === 'other');
+  const unrecorded = runsLocally || hasOwnDriver ? undefined : withoutRecord(volume, wish, facts);
   return unrecorded ?? withoutDisk(volume, services, runsLocally);
 }
 
@@ -70,7 +71,7 @@ function withoutRecord(volume: string, wish: DiskWish | undefined, facts: Volume
     const found = `has the data of an earlier deployment on ${list}, and only you know which is right`;
     return { kind: 'refused', found, remedy: `\`${restore} --disk ID\`, ${orEmpty}` };
   }
-  const newest = facts.snapshots.find((one) => one.volume === volume);
+  const newest = newestBackup(facts, volume);
   if (newest !== undefined) {
     const found = `has no disk, but a backup of ${age(facts.now - newest.takenAt)} ago, so it would start empty`;
     return { kind: 'refused', found, remedy: `\`${restore}\`, ${orEmpty}` };

@@ -1,7 +1,7 @@
 import { unnamedLine } from '../../compose/mounts/unnamed/names.ts';
 import { addVolume, lossWarning, withoutDisk } from '../../compose/mounts/unnamed/words.ts';
 import { modeOf } from '../../docker/spec-parts.ts';
-import { recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { newestBackup, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { outlineOf, volumesOf, whySeveral, wishOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeTrouble } from '../disks/kinds.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
@@ -73,7 +73,8 @@ function hasData(volume: string, facts: VolumeFacts | undefined): boolean {
   if (facts === undefined) return false;
   return (
     recordedDisk(facts, volume) !== undefined ||
-    [...facts.disks, ...facts.snapshots].some((one) => one.volume === volume)
+    facts.disks.some((one) => one.volume === volume) ||
+    newestBackup(facts, volume) !== undefined
   );
 }
 
