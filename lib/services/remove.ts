@@ -10,7 +10,7 @@ import { startsBeforeRemoval, writeMarks } from './plan/record/first-starts.ts';
 import { isOfStack } from './rules/disks/services.ts';
 import { findLeftovers, removeLocalNetworks } from './swarm/leftovers.ts';
 import { type ManagerSession, withSession } from './swarm/session.ts';
-import { readServices, unknownStack } from './swarm/stack-state.ts';
+import { readServices, runInWords, unknownStack } from './swarm/stack-state.ts';
 import { readUsers } from './swarm/volume-users.ts';
 
 export interface RemoveOptions {
@@ -77,6 +77,9 @@ async function findStack({ person, operator, session, stack }: Removal) {
   );
   for (const { runOf } of runsOfStack(read, stack).filter(isUnderWay)) {
     person.tell(`A run of ${runOf} is under way, and will be stopped.`);
+  }
+  for (const { name } of services.filter((one) => one.runsOnce && runInWords(one) === 'running')) {
+    person.tell(`${name} still runs, and will be stopped. If it is a migration, half of it can harm the data.`);
   }
   return { read, services, left };
 }

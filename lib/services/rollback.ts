@@ -17,7 +17,8 @@ import { readSpared } from './plan/rollback/spared.ts';
 import { readTarget, returnCommand, type TargetChoice, targetIn } from './plan/rollback/target.ts';
 import { unknownWarnings } from './plan/rollback/unknown-versions.ts';
 import { refuseDuringRestore, stopsOf } from './plan/stopped-for-restore.ts';
-import { holderInWords, locked, planAskAndLock, unlockAfter } from './release/lock.ts';
+import { holderInWords } from './release/await-turn.ts';
+import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { releaseFormer } from './release/release.ts';
 import { restoreData } from './release/restore/restore-data.ts';
 import { historyOf } from './swarm/history.ts';
@@ -137,7 +138,7 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
     earlierUntil: plan.changes.length + volumes.length === 0 && !takesOver ? target.earlier?.beganAt : undefined,
     stops: now.isBusy && newest.isOpen && failed === undefined ? holderInWords(stack, newest) : undefined,
   };
-  return { target, given, plan, release, shown, takesOver, order, marks: past.marks, found: late };
+  return { target, given, plan, release, shown, takesOver, sparesMigrations: true, order, marks: past.marks, found: late };
 }
 
 const commandOf = ({ earlier }: TargetChoice) => (earlier ? 'rollback --earlier' : 'rollback');

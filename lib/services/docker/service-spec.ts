@@ -164,6 +164,8 @@ export const TASK = z.object({
   exitCode: z.number().nullish(),
   container: z.string().nullish(),
   isOutdated: z.boolean().optional(),
+  /** It has no machine that answers. A cluster of an earlier version doesn't tell. */
+  isLost: z.boolean().optional(),
 });
 export type Task = z.output<typeof TASK>;
 

@@ -104,6 +104,8 @@ export interface StackNow {
   readonly tasks?: readonly TaskFacts[];
   /** The names of all configs in the Swarm. @default none */
   readonly configs?: readonly string[];
+  /** The Swarm has a service for one of its release steps. @default false */
+  readonly hasStep?: boolean;
   /** Names by id. */
   readonly networks: ReadonlyMap<string, string>;
   /** The newest first. */

@@ -1,5 +1,5 @@
 import { fieldAt, fieldsOf, textOf } from '../compose/values/tree.ts';
-import { nameOf, shortName } from '../docker/service-spec.ts';
+import { nameOf, ONE_COMMAND_LABEL, shortName } from '../docker/service-spec.ts';
 import type { PlanIntent } from '../model/plan-input.ts';
 import type { PlanSource, ServiceProblem, StackChange, StackNow, StackPlan } from '../model/stack-plan.ts';
 import { restingServices } from '../rules/disks/services.ts';
@@ -80,7 +80,17 @@ function contextOf(intent: PlanIntent, facts: GatheredFacts, writes: readonly Do
     .filter(({ method, path }) => method === 'DELETE' && path.startsWith('/services'))
     .flatMap(({ current }) => current?.Spec ?? []);
   const conditions = conditionsOf(stack, services, tasks);
-  const before = { stack, services, conditions, networks: networkNames(known), kept, tasks, configs: known.configs };
+  const hasStep = known.services.some(({ labels }) => labels[ONE_COMMAND_LABEL] === stack);
+  const before = {
+    stack,
+    services,
+    conditions,
+    networks: networkNames(known),
+    kept,
+    tasks,
+    configs: known.configs,
+    hasStep,
+  };
   return {
     intent,
     cluster,

@@ -22,6 +22,7 @@ import { nextRelease } from './next-release.ts';
 import { planSnapshots } from './plan-snapshots.ts';
 import { askForWrites, planOrRefuse } from './plan-stack.ts';
 import { readDeployInput } from './read-input.ts';
+import { cutRunWarnings, runningMigrations } from './record/migrations.ts';
 import { readPast } from './record/past.ts';
 import { comingRuns, planRuns } from './record/plan-runs.ts';
 import type { ProbeVersion } from './record/settle.ts';
@@ -83,7 +84,7 @@ async function planRelease(
   });
 
   const stopped = unfinishedRestore(plan.before);
-  const warnings = [...plan.warnings, ...lacking, ...past.warnings, ...runs.warnings];
+  const warnings = [...plan.warnings, ...lacking, ...past.warnings, ...runs.warnings, ...cutRunWarnings(plan)];
   if (stopped) warnings.push(`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`);
   const snapshots = planSnapshots(plan, new Set([...ending, ...runs.again.keys()]), cluster);
   return {
@@ -132,6 +133,7 @@ export function showOnly(
   person.tell({ kind: 'plan', cluster: operator.cluster, region, plan, release });
   if (plan.before.kept[0]?.isOpen)
     person.tell(`info: a release of ${plan.stack} has not ended, so the plan may change`);
+  for (const { what } of runningMigrations(plan.before)) person.tell(`info: ${what} still runs`);
   person.tell('This was a dry run. Nothing has changed.');
   return { kind: 'written', plan, ingress: undefined, services: [] };
 }

@@ -4,23 +4,22 @@
  */
 
 import { shortList } from '../../base/text/few.ts';
-import { age } from '../../base/text/words.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { logDecision } from '../../operate/operator.ts';
 import { type DeployOutcome, undoneInWords } from '../model/outcome.ts';
 import type { NextRelease } from '../model/planned.ts';
-import type { StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { ask } from '../plan/plan-deployment.ts';
 import { writeMarks } from '../plan/record/first-starts.ts';
 import { inEvent } from '../swarm/about.ts';
 import type { ReleaseRecord } from '../swarm/answers.ts';
-import { beginRelease, endRelease, readPrevious, removeUnused, underLock } from '../swarm/manager.ts';
+import { beginRelease, endRelease, removeUnused, underLock } from '../swarm/manager.ts';
 import type { ReleaseEnd } from '../swarm/release-end.ts';
+import { renewLock } from '../swarm/renew-lock.ts';
 import { mayPass, withAnyManager } from '../swarm/session.ts';
+import { awaitTurn, mayHaveToWait, type TurnRequest } from './await-turn.ts';
 
-interface Lockable {
-  readonly plan: StackPlan;
+interface Lockable extends TurnRequest {
   /** What the person sees before the question. @default the plan and its release */
   readonly shown?: Parameters<typeof ask>[2];
   /** `undefined` if the plan needs none. */
@@ -31,10 +30,8 @@ interface Lockable {
   readonly takesOver?: boolean;
 }
 
-const POLL_MS = 2_000;
-
 /**
- * Plans, asks, and takes the lock. If another release has the lock or was faster, it waits and begins again.
+ * Plans, asks, and takes the lock. If another release or a migration is in the way, it waits and begins again.
  * @param timeout the most milliseconds to wait
  * @throws OperateError `StackUnfinished` after that time
  */
@@ -44,51 +41,21 @@ export async function planAskAndLock<Planned extends Lockable>(
   { question, timeout }: { readonly question: string; readonly timeout: number },
 ): Promise<Planned> {
   let left = timeout;
-  const wait = async (stack: string): Promise<boolean> => {
-    const waited = await awaitLock(deployment, stack, left);
+  const wait = async (planned: Planned): Promise<boolean> => {
+    const waited = await awaitTurn(deployment, planned, left);
     left -= waited ?? 0;
     return waited !== undefined;
   };
   for (;;) {
     const planned = await makePlan();
     const { plan, release, takesOver = false } = planned;
-    if (!takesOver && plan.before.kept[0]?.isOpen && (await wait(plan.stack))) continue;
+    if (!takesOver && mayHaveToWait(planned) && (await wait(planned))) continue;
     await ask(deployment, question, planned.shown ?? { plan, release });
     await withAnyManager(deployment, () => writeMarks(deployment.session, planned.marks));
     if (release === undefined) return planned;
     if (await withAnyManager(deployment, () => beginRelease(deployment.session, release, takesOver))) return planned;
-    if (!(await wait(plan.stack))) deployment.person.tell(`Another release has changed ${plan.stack}. Planning again.`);
+    if (!(await wait(planned))) deployment.person.tell(`Another release has changed ${plan.stack}. Planning again.`);
   }
-}
-
-/** @returns the milliseconds that it has waited; `undefined` if the lock was free */
-async function awaitLock(deployment: DeployContext, stack: string, timeout: number): Promise<number | undefined> {
-  const { clock, person, session } = deployment;
-  const began = clock.monotonic();
-  let told: string | undefined;
-  for (;;) {
-    const { kept, isBusy } = await withAnyManager(deployment, () => readPrevious(session, stack));
-    if (!isBusy && told === undefined) return undefined;
-    if (!isBusy) {
-      person.tell(`${stack} is free. Planning again.`);
-      return clock.monotonic() - began;
-    }
-    const holder = holderInWords(stack, kept[0]);
-    if (clock.monotonic() - began >= timeout) {
-      const remedy = `Nothing has changed. Run the command again, or stop that release with \`everswarm rollback ${stack}\`.`;
-      throw new OperateError('StackUnfinished', `${holder} is still under way`, remedy);
-    }
-    const since = kept[0]?.isOpen ? ` It began ${age(clock.now() - kept[0].beganAt)} ago.` : '';
-    if (holder !== told) person.tell(`Waiting until ${holder} has ended.${since}`);
-    told = holder;
-    await clock.sleep(POLL_MS);
-  }
-}
-
-/** Who keeps a stack busy. */
-export function holderInWords(stack: string, newest: ReleaseRecord | undefined): string {
-  const about = newest?.isOpen ? newest.about : undefined;
-  return about === undefined ? `a release step of ${stack}` : `release ${about.number} of ${stack} by ${about.by}`;
 }
 
 /**
@@ -112,6 +79,7 @@ export async function unlockAfter(
 ): Promise<DeployOutcome> {
   const { release } = planned;
   if (release === undefined) return await steps.running;
+  using _ = renewLock(deployment, release);
   const own = locked(deployment, planned);
   const { stack } = release;
   const finish = async (ending: Ending, troubled: readonly string[] = []): Promise<DeployOutcome | undefined> => {

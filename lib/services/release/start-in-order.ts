@@ -13,7 +13,7 @@ import {
 } from '../follow/follow-stack.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { PlannedStack } from '../model/planned.ts';
-import { type StackChange, writtenServices } from '../model/stack-plan.ts';
+import { hasServed, type StackChange, writtenServices } from '../model/stack-plan.ts';
 import type { DeployTools } from '../model/tools.ts';
 import { runsOnce } from '../swarm/specs/condition.ts';
 import { type GateVerdict, verdictOf } from './depends-on-conditions.ts';
@@ -124,7 +124,11 @@ class OrderedStart {
     if (!runsOnce(spec) || condition === undefined || condition === 'finished') return false;
     if (look === undefined) return true;
     const { tasks = [] } = look.stack.find((service) => shortName(service.name, plan.stack) === name) ?? {};
-    const isRunning = tasks.some(({ wanted, state }) => !wanted && (state === 'running' || state === 'starting'));
+    // A migration that had no machine at the time of the plan may have begun since.
+    const isSpared = this.#options.ending?.has(name) === true && !hasServed(plan.before, spec.Name ?? '');
+    const isRunning = tasks
+      .filter(({ wanted }) => !wanted || isSpared)
+      .some(({ state }) => state === 'running' || state === 'starting');
     if (isRunning) this.#tell(name, `waiting until its former run has ended, or its machine is gone`);
     return isRunning;
   }

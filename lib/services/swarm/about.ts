@@ -94,7 +94,7 @@ export const ABOUT = z.object({
   replacedDisks: z.record(z.string(), z.string()).optional(),
   /** For the same: the ids of the snapshots, by volume. */
   backups: z.record(z.string(), z.string()).optional(),
-  /** The whole names of services. While one runs, the release keeps its lock. */
+  /** The whole names of the services that it starts, and for whose end others wait. */
   migrations: z.array(z.string()),
   /** For a deployment: marks of the leaks that each of its services has. Earlier versions have none. */
   sent: z.record(z.string(), z.array(z.string())).optional(),

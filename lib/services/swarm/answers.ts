@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { RUN_LABEL, STACK_LABEL } from '../../base/names.ts';
 import { NETWORK_USE } from '../../cluster/services/network-use.ts';
 import { IMAGE_SEEN, SEEN_PATH } from '../compose/mounts/evidence/image.ts';
-import { MOUNT, OBJECT_SPEC, SERVICE, SERVICE_SPEC } from '../docker/service-spec.ts';
+import { MOUNT, OBJECT_SPEC, SERVICE, SERVICE_SPEC, TASK } from '../docker/service-spec.ts';
 import { ABOUT, type ReleaseMetadata } from './about.ts';
 import { endIn } from './release-end.ts';
 
@@ -125,6 +125,7 @@ const TASK_FACTS = z.object({
   desired: z.string(),
   /** It has an earlier spec of its service. */
   isOutdated: z.boolean(),
+  isLost: TASK.shape.isLost,
   /** The instance id. */
   machine: z.string().nullish(),
   container: z.string().nullish(),

@@ -143,7 +143,7 @@ export function underLock(
 const IDS = z.record(z.string(), z.string()).default({});
 const PREVIOUS = z.object({
   kept: z.array(KEPT),
-  /** A release of the stack has the lock, or a release step runs. */
+  /** A release of the stack has the lock. In a cluster of an earlier version, a running release step counts, too. */
   isBusy: z.boolean().default(false),
   secrets: IDS,
   configs: IDS,

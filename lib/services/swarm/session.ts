@@ -28,6 +28,8 @@ export interface ManagerSession {
   reconnect(): Promise<void>;
   /** True if it has connected again since its last plan, and so lacks the manager's notes of it. @default false */
   hasLostPlan?(): boolean;
+  /** The milliseconds since it has sent a request. @default unknown */
+  idleFor?(): number;
   /** The Swarm's running machines when it first connected. @default unknown */
   readonly machines?: readonly string[];
 }
@@ -97,6 +99,7 @@ export async function openSession(
   void Promise.allSettled([connected]);
   let connection = connected;
   let plannedOn: Promise<SessionConnection> | undefined;
+  let askedAt = operator.clock.monotonic();
   const close = () =>
     connection.then(
       (open) => open.close(),
@@ -106,9 +109,11 @@ export async function openSession(
     connected,
     async ask(request, answer, waitSeconds) {
       if (request.action === 'plan') plannedOn = connection;
+      askedAt = operator.clock.monotonic();
       return await (await connection).ask(request, answer, waitSeconds);
     },
     machines: runningSwarmMachines(cluster),
+    idleFor: () => operator.clock.monotonic() - askedAt,
     hasLostPlan: () => plannedOn !== undefined && plannedOn !== connection,
     async reconnect() {
       await close();

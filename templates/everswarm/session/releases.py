@@ -3,11 +3,10 @@
 `KEPT` in lib/services/swarm/answers.ts describes the labels.
 """
 
-import json
 import time
 from typing import Any, Callable, Optional
 
-from everswarm.swarm import NAMESPACE, ONCE, labels_of
+from everswarm.swarm import NAMESPACE
 
 Config = dict[str, Any]
 KEPT = "everswarm.kept"
@@ -20,7 +19,7 @@ LEASE = 45
 class Releases:
     def __init__(self, stack: Optional[str], read: Callable[..., Any], ask: Callable[..., Any]):
         """Reads the releases of a stack, or of all stacks. The newest comes first."""
-        self.stack, self.read, self.ask = stack, read, ask
+        self.stack, self.ask = stack, ask
         found = read("/configs", filters={"label": [KEPT, f"{NAMESPACE}={stack}"] if stack else [KEPT]})
         self.all: list[Config] = [
             {"id": one["ID"], "version": one["Version"]["Index"], "at": one["CreatedAt"], **one["Spec"]}
@@ -43,26 +42,8 @@ class Releases:
             self.label(self.newest, {**self.newest["Labels"], LOCK: str(int(time.time()))})
 
     def is_busy(self) -> bool:
-        if not self.migrates():
-            return self.age() < LEASE
-        # A deployment sends nothing during a release step, and needs its lock afterwards.
-        self.renew()
-        return True
-
-    def migrates(self) -> bool:
-        """Whether a release step runs, or a migration of a release that has not ended."""
-        labels = self.newest["Labels"]
-        names = json.loads(labels.get(ABOUT, "{}")).get("migrations", []) if LOCK in labels else []
-        ids = [
-            one["ID"] for one in self.read("/services")
-            if one["Spec"]["Name"] in names or labels_of(one).get(ONCE) == self.stack
-        ]
-        tasks = self.read("/tasks", filters={"service": ids}) if ids else []
-        # Swarm gives up the tasks of a lost machine, also those that a restored backup lists.
-        return any(
-            one["DesiredState"] == "running" and one["Status"]["State"] in ("preparing", "starting", "running")
-            for one in tasks
-        )
+        """Whether a command has the lock. Migrations don't count: lib/services/release/await-turn.ts waits for them."""
+        return self.age() < LEASE
 
     def begin(self, request: dict[str, Any]) -> Any:
         """Creates the next release, unless another one has begun or changed since the plan. 409 says so."""

@@ -3,7 +3,7 @@
 from everswarm.engine import read_engine
 from everswarm.swarm import NAMESPACE, Json
 
-TASK_FACTS = ("service", "state", "desired", "isOutdated", "machine", "container")
+TASK_FACTS = ("service", "state", "desired", "isOutdated", "isLost", "machine", "container")
 
 
 def node_facts(with_load: bool) -> list[Json]:

@@ -40,6 +40,7 @@ def task_of(task, service, nodes):
         "error": status.get("Err"),
         "exitCode": status.get("ContainerStatus", {}).get("ExitCode"),
         "container": status.get("ContainerStatus", {}).get("ContainerID"),
+        "isLost": node.get("Status", {}).get("State") != "ready",
         "isOutdated": version_of(task.get("Spec", {})) != version_of(service["Spec"].get("TaskTemplate", {})),
     }
 

@@ -2,17 +2,16 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { describe, it } from 'node:test';
 
-/** An engine with configs, services and tasks, and a clock that the test sets. */
+/** An engine with configs, and a clock that the test sets. */
 const ENGINE = `
 import json, time
 from everswarm.session.releases import Releases
 
-now, configs, services, tasks = 1000, {}, [], []
+now, configs = 1000, {}
 time.time = lambda: now
 
 def read(path, filters={}):
-    own = [one for one in tasks if one["ServiceID"] in filters.get("service", [])]
-    return {"/configs": list(configs.values()), "/services": services, "/tasks": own}[path]
+    return list(configs.values())
 
 def ask(method, path, body=None):
     name, _, version = path.removeprefix("/configs/").partition("/update?version=")
@@ -32,13 +31,9 @@ def shop():
     return Releases("shop", read, ask)
 
 def begin(name, by, seen, force=False, drop=(), at=None):
-    about = json.dumps({"by": by, "migrations": ["shop_migrate"]})
+    about = json.dumps({"by": by})
     after = {"after": seen.newest["Name"], "version": seen.newest["version"]}
     return (at or shop()).begin({"name": name, "about": about, "data": "", "force": force, "drop": drop, **after})[0] < 300
-
-def task(name, labels={}, desired="running"):
-    services[:] = [{"ID": name, "Spec": {"Name": name, "Labels": labels}}]
-    tasks[:] = [{"ServiceID": name, "DesiredState": desired, "Status": {"State": "running"}}]
 
 told = []
 say = told.append
@@ -77,25 +72,6 @@ for now in (now + 40, now + 46):
     say(shop().is_busy())
 say(begin("r2", "bob", shop()))`;
     assert.deepEqual(told(script), [true, false, true]);
-  });
-
-  it('lasts while a release step or a migration runs, and a moment longer', () => {
-    const script = `
-begin("r1", "ana", shop())
-step, command = ("a", {"everswarm.once": "shop"}), ("b", {"everswarm.once": ""})
-for running in [step, ("shop_migrate",), command, ("shop_migrate", {}, "shutdown")]:
-    now += 600
-    task(*running)
-    during = shop().is_busy()
-    tasks.clear()
-    now += 10
-    say([during, shop().is_busy()])`;
-    assert.deepEqual(told(script), [
-      [true, true],
-      [true, true],
-      [false, false],
-      [false, false],
-    ]);
   });
 
   it('can be taken only from the release that a person has seen', () => {

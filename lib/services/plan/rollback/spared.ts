@@ -1,11 +1,9 @@
 /** What a rollback doesn't cut unasked: a first start on a new disk, and a migration. */
-import { reachedFrom } from '../../compose/order/needs.ts';
-import { nameOf, ONE_COMMAND_LABEL, shortName } from '../../docker/service-spec.ts';
+import { shortName } from '../../docker/service-spec.ts';
 import type { DeployContext } from '../../model/tools.ts';
-import { servesDisk } from '../../rules/start/disk-defaults.ts';
-import { needsIn } from '../../swarm/about.ts';
 import { readState } from '../../swarm/manager.ts';
 import { readFirstStarts } from '../record/first-starts.ts';
+import { runningMigrations } from '../record/migrations.ts';
 import type { ReturnOptions } from './plan-return.ts';
 import type { RollbackTarget } from './target.ts';
 
@@ -33,34 +31,12 @@ export async function readSpared(
     spared.set(shortName(service, stack), `its first start on ${volumes.join(' and ')} has not ended. ${cut}`);
   }
   const warnings = migrations.map(
-    ({ what, name }) =>
-      `${what} runs on, because half a migration can harm the data. To end it, run ` +
-      `\`everswarm docker -- service scale ${name}=0\``,
+    ({ what, howToEnd }) => `${what} runs on, because half a migration can harm the data. ${howToEnd}`,
   );
   return { spared, running, warnings };
 }
 
-const ENDED: ReadonlySet<string> = new Set(['complete', 'failed', 'rejected', 'shutdown', 'orphaned']);
-
 async function readMigrations({ session }: DeployContext, { stack, history, now }: RollbackTarget) {
-  const names = history.flatMap(({ about, end }) => (end === 'good' ? [] : (about?.migrations ?? [])));
-  if (!now.isBusy && names.length === 0) return [];
-  const { services, tasks } = await readState(session);
-  const needs = needsIn(history.find(({ about }) => about?.order && about.from === undefined)?.about?.order);
-  const own = services.filter((one) => nameOf(one).startsWith(`${stack}_`));
-  const stores = own.flatMap((one) => (servesDisk(one.Spec) ? shortName(nameOf(one), stack) : []));
-  return services.flatMap(({ ID, Spec }) => {
-    const name = nameOf({ Spec });
-    const isStep = Spec.Labels?.[ONE_COMMAND_LABEL] === stack;
-    const runs = tasks.some(
-      ({ service, desired, state, machine }) =>
-        service === ID && machine && ['ready', 'running'].includes(desired ?? '') && !ENDED.has(state ?? ''),
-    );
-    if (!runs || !(isStep || names.includes(name))) return [];
-    const owner = shortName(isStep ? name.replace(/-once-\w+$/, '') : name, stack);
-    // Without `depends_on`, any service with a disk may be its database.
-    const reached = reachedFrom(needs, [owner]);
-    const needed = (reached.size > 1 ? [...reached] : stores).filter((other) => other !== owner);
-    return { name, needed, what: isStep ? `the release step of ${owner}` : `the migration ${owner}` };
-  });
+  if (!now.isBusy && history.every(({ end }) => end === 'good')) return [];
+  return runningMigrations({ stack, kept: history, ...(await readState(session)) });
 }

@@ -18,7 +18,7 @@ import { mayPass } from '../../swarm/session.ts';
 import { stopServices } from './stop-services.ts';
 
 const POLL_MS = 1_000;
-/** Each request to a manager renews the stack's lock. */
+/** Each request to a manager renews the stack's lock, and notices a newer release. */
 const RENEW_MS = 10_000;
 
 /**

@@ -1,0 +1,111 @@
+/** The Swarm's tasks say whether a migration runs, however its release has ended. */
+import { reachedFrom } from '../../compose/order/needs.ts';
+import {
+  nameOf,
+  ONE_COMMAND_LABEL,
+  type Service,
+  type ServiceSpec,
+  shortName,
+  type Task,
+} from '../../docker/service-spec.ts';
+import { hasServed, type StackPlan } from '../../model/stack-plan.ts';
+import { servesDisk } from '../../rules/start/disk-defaults.ts';
+import { needsIn } from '../../swarm/about.ts';
+import type { ReleaseRecord } from '../../swarm/answers.ts';
+import { runsOnce } from '../../swarm/specs/condition.ts';
+
+/** A release step, or a service for whose end another one waits. */
+export interface RunningMigration {
+  /** The whole name of its service. */
+  readonly name: string;
+  /** E.g. `the release step of web`. */
+  readonly what: string;
+  /** The short names of the services that it may use. */
+  readonly needed: readonly string[];
+  /** A sentence without its full stop. */
+  readonly howToEnd: string;
+  /** It keeps failing, and Swarm repeats it without a limit. */
+  readonly isEndless: boolean;
+}
+
+type RunTask = Pick<Task, 'service' | 'state' | 'desired' | 'machine' | 'isOutdated' | 'isLost'>;
+
+interface StackWithTasks {
+  readonly stack: string;
+  readonly kept: readonly ReleaseRecord[];
+  /** Release steps belong to no stack, so only the list of all services has them. */
+  readonly services: readonly Service[];
+  readonly tasks?: readonly RunTask[];
+}
+
+const ENDED: ReadonlySet<string> = new Set(['complete', 'failed', 'rejected', 'shutdown', 'orphaned']);
+const WANTED: ReadonlySet<string> = new Set(['ready', 'running', 'complete']);
+const MOST_FAILURES = 3;
+
+export function runningMigrations(now: StackWithTasks): readonly RunningMigration[] {
+  const { stack, kept, services, tasks = [] } = now;
+  const names = migrationNames(kept);
+  return services.flatMap(({ ID, Spec }) => {
+    const name = nameOf({ Spec });
+    const isStep = Spec.Labels?.[ONE_COMMAND_LABEL] === stack;
+    if (!isStep && !names.has(name)) return [];
+    const own = tasks.filter(({ service }) => service === ID);
+    const open = own.filter(isOpen);
+    const hasBegun = open.some(({ machine }) => machine);
+    // An update replaces a service's task that has no machine yet. A step would start beside the next one.
+    if (isStep ? open.length === 0 : !hasBegun) return [];
+    const owner = shortName(isStep ? name.replace(/-once-\w+$/, '') : name, stack);
+    // The command of a step that has not begun would wait for another task.
+    const ending = hasBegun && !Spec.Mode?.Global ? `scale ${name}=0` : `rm ${name}`;
+    return {
+      name,
+      what: isStep ? `the release step of ${owner}` : `the migration ${owner}`,
+      needed: neededBy(owner, now),
+      howToEnd: `To end it, run \`everswarm docker -- service ${ending}\``,
+      isEndless: isEndless(Spec, own),
+    };
+  });
+}
+
+/** The whole names of the migrations of the last good deployment, and of all releases since. */
+function migrationNames(kept: readonly ReleaseRecord[]): ReadonlySet<string> {
+  const good = kept.findIndex(({ end, about }) => end === 'good' && about?.files !== undefined);
+  const recent = good === -1 ? kept : kept.slice(0, good + 1);
+  return new Set(recent.flatMap(({ about }) => about?.migrations ?? []));
+}
+
+/** Swarm gives up the tasks of a lost machine, and never hears of their end. */
+function isOpen({ state, desired, isLost }: RunTask): boolean {
+  if (ENDED.has(state ?? '')) return false;
+  return WANTED.has(desired ?? '') || (state === 'running' && isLost === false);
+}
+
+function isEndless(spec: ServiceSpec, tasks: readonly RunTask[]): boolean {
+  const { Condition, MaxAttempts } = spec.TaskTemplate?.RestartPolicy ?? {};
+  const ends = tasks.filter(({ state, isOutdated }) => !isOutdated && ENDED.has(state ?? ''));
+  return Condition !== 'none' && !MaxAttempts && ends.length >= MOST_FAILURES;
+}
+
+/** Without `depends_on`, any service with a disk may be its database. */
+function neededBy(owner: string, { stack, kept, services }: StackWithTasks): readonly string[] {
+  const order = kept.find(({ about }) => about?.order && about.from === undefined)?.about?.order;
+  const reached = [...reachedFrom(needsIn(order), [owner])];
+  const stores = services
+    .filter((one) => nameOf(one).startsWith(`${stack}_`) && servesDisk(one.Spec))
+    .map((one) => shortName(nameOf(one), stack));
+  return (reached.length > 1 ? reached : stores).filter((other) => other !== owner);
+}
+
+/** Names the runs that a plan ends, because no command waits for them: they may be servers, or never end. */
+export function cutRunWarnings({ before, changes }: StackPlan): readonly string[] {
+  const { stack, services } = before;
+  const migrations = runningMigrations(before);
+  return changes.flatMap(({ kind, name }) => {
+    const whole = `${stack}_${name}`;
+    const spec = services.find((one) => nameOf(one) === whole)?.Spec;
+    if (kind !== 'service' || spec === undefined) return [];
+    const migration = migrations.find((one) => one.name === whole);
+    const isCut = migration?.isEndless ?? (runsOnce(spec) && hasServed(before, whole));
+    return isCut ? `${name} still runs, and this ends it. If it is a migration, half of it can harm the data` : [];
+  });
+}

@@ -1,0 +1,44 @@
+import { sleepUntilAborted } from '../../base/clock.ts';
+import { OperateError } from '../../operate/errors.ts';
+import type { Operator } from '../../operate/operator.ts';
+import { type ReleaseOpening, readPrevious, underLock } from './manager.ts';
+import { type ManagerSession, openSession } from './session.ts';
+
+/** A lock lasts 45 s, so a few renewals may fail. */
+const RENEW_MS = 10_000;
+const CHECK_MS = 2_000;
+
+/**
+ * Renews the lock of a release whenever its own requests don't, e.g. during a release step. It uses another session,
+ * because a new connection would cost the command its plan.
+ */
+export function renewLock(
+  { operator, session }: { readonly operator: Operator; readonly session: ManagerSession },
+  release: ReleaseOpening,
+): Disposable {
+  const { clock } = operator;
+  const ended = new AbortController();
+  const { signal } = ended;
+  const isDue = async (): Promise<boolean> => {
+    await sleepUntilAborted(clock, RENEW_MS, signal);
+    while (!signal.aborted && (session.idleFor?.() ?? RENEW_MS) < RENEW_MS) {
+      await sleepUntilAborted(clock, CHECK_MS, signal);
+    }
+    return !signal.aborted;
+  };
+  const renewAtOneManager = async (): Promise<void> => {
+    await using own = await openSession(operator);
+    do await readPrevious(underLock(own, release), release.stack);
+    while (await isDue());
+  };
+  const renew = async (): Promise<void> => {
+    while (await isDue()) {
+      // The command's own next request reports what is wrong.
+      await renewAtOneManager().catch((error: unknown) => {
+        if (error instanceof OperateError && error.code === 'StackChanged') ended.abort();
+      });
+    }
+  };
+  void renew();
+  return { [Symbol.dispose]: () => ended.abort() };
+}
