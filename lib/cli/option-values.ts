@@ -1,3 +1,4 @@
+import type { WaitOptions } from '../services/model/options.ts';
 import { CliError } from './cli-error.ts';
 import { EXIT } from './exit-codes.ts';
 import { durationOf } from './terminal/times.ts';
@@ -14,4 +15,9 @@ export function timeoutOf(text: string): number {
   const limit = durationOf(text);
   if (limit !== undefined) return limit;
   throw new CliError(EXIT.usage, `--timeout is ${text}`, 'Use a time such as 90s, 30m or 2h.');
+}
+
+/** What `--no-wait` and `--timeout` mean for a change of a stack. @param usual the command's default time */
+export function waitOptionsOf(wait: boolean, timeout: string | undefined, usual: string): WaitOptions {
+  return { waits: wait, timeout: timeoutOf(timeout ?? usual), isStrict: timeout !== undefined };
 }

@@ -6,7 +6,7 @@ import { OperateError } from '../operate/errors.ts';
 import { reachedFrom } from './compose/order/needs.ts';
 import { imageOf, nameOf, type ServiceSpec, shortName, withValue } from './docker/service-spec.ts';
 import { FORCE_UPDATE, modeOf, REPLICAS, replicasOf, withNamedNetworks } from './docker/spec-parts.ts';
-import type { DeployOptions } from './model/options.ts';
+import type { DeployOptions, WaitOptions } from './model/options.ts';
 import type { DeployOutcome } from './model/outcome.ts';
 import type { PlanIntent, StackPlanInput } from './model/plan-input.ts';
 import { intentTo, withIntent } from './model/plan-input.ts';
@@ -35,7 +35,7 @@ import { probeVersion } from './verdict/probe-version.ts';
 /** New tasks, or this number of replicas. */
 export type RestartOrReplicas = 'restart' | number;
 
-export interface RunningChange extends Pick<DeployOptions, 'skip' | 'waits' | 'timeout'> {
+export interface RunningChange extends WaitOptions, Pick<DeployOptions, 'skip'> {
   readonly stack: string;
   /** By the full name of a service. */
   readonly wishes: ReadonlyMap<string, RestartOrReplicas>;

@@ -1,7 +1,7 @@
 import { ADDRESS_LABELS } from '../base/names.ts';
 import { OperateError } from '../operate/errors.ts';
 import { isDue } from './model/data-return.ts';
-import type { DeployOptions } from './model/options.ts';
+import type { DeployOptions, WaitOptions } from './model/options.ts';
 import type { DeployOutcome } from './model/outcome.ts';
 import { intentTo, withIntent } from './model/plan-input.ts';
 import type { PlannedDeployment } from './model/planned.ts';
@@ -27,7 +27,7 @@ import { withAnyManager } from './swarm/session.ts';
 import { judge } from './verdict/judge-stack.ts';
 import { probeVersion } from './verdict/probe-version.ts';
 
-export interface RollbackOptions extends TargetChoice, Pick<DeployOptions, 'skip' | 'waits' | 'timeout'> {
+export interface RollbackOptions extends TargetChoice, WaitOptions, Pick<DeployOptions, 'skip'> {
   /** The volumes whose data returns, too. @default none */
   readonly restore?: readonly string[];
   /** The ids of their snapshots. @default those from the end of the target's time */
@@ -53,12 +53,12 @@ export async function rollback(tools: DeployTools, options: RollbackOptions): Pr
 export async function undo(
   connected: DeployContext,
   { release: failed, plan: failedPlan }: PlannedDeployment,
-  { skip, timeout }: DeployOptions,
+  { skip, timeout, isStrict }: DeployOptions,
 ): Promise<DeployOutcome | undefined> {
   if (failed === undefined || failed.isTooLarge) return undefined;
   if (failed.about.isSame && failed.about.continues === undefined) return undefined;
   const { person, session } = connected;
-  const options = { stack: failed.stack, skip, timeout, waits: true };
+  const options = { stack: failed.stack, skip, timeout, isStrict, waits: true };
   person.tell(`Rolling ${failed.stack} back.`);
   // If another release has begun, this session refuses to plan.
   const own = { ...connected, session: underLock(session, failed), person: { ...person, confirm: async () => {} } };
@@ -138,7 +138,18 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
     earlierUntil: plan.changes.length + volumes.length === 0 && !takesOver ? target.earlier?.beganAt : undefined,
     stops: now.isBusy && newest.isOpen && failed === undefined ? holderInWords(stack, newest) : undefined,
   };
-  return { target, given, plan, release, shown, takesOver, sparesMigrations: true, order, marks: past.marks, found: late };
+  return {
+    target,
+    given,
+    plan,
+    release,
+    shown,
+    takesOver,
+    sparesMigrations: true,
+    order,
+    marks: past.marks,
+    found: late,
+  };
 }
 
 const commandOf = ({ earlier }: TargetChoice) => (earlier ? 'rollback --earlier' : 'rollback');
@@ -163,11 +174,7 @@ async function returnAndUnlock(
   return { ...outcome, until, restored };
 }
 
-async function carryOut(
-  deployment: DeployContext,
-  planned: Planned,
-  { waits, timeout }: RollbackOptions,
-): Promise<DeployOutcome> {
+async function carryOut(deployment: DeployContext, planned: Planned, times: WaitOptions): Promise<DeployOutcome> {
   const { target, given, shown, order } = planned;
   const { session, person, operator, region } = deployment;
   // The release that this one has stopped may have written more since the plan.
@@ -183,14 +190,14 @@ async function carryOut(
   const planRest = () =>
     planReturn(session, target, { ...given, spared, input: withIntent(given.input, { approved: plan }) });
   if (shown.data !== undefined && isDue(shown.data)) {
-    await restoreData(deployment, { ...shown.data, ...stopsOf(plan, target, running) }, timeout);
+    await restoreData(deployment, { ...shown.data, ...stopsOf(plan, target, running) }, times.timeout);
     plan = await withAnyManager(deployment, planRest);
   }
   const first = new Set(shown.data === undefined ? [] : servicesWithDisks(target, plan));
   const released = await releaseFormer(
     deployment,
     { plan, planRest, first, order, ingress: given.input.cluster.ingress },
-    { waits, timeout },
+    times,
   );
   const outcome = await judge(deployment, { ...released, except: [...plan.untouched, ...held] });
   if (outcome.error !== undefined || held.length === 0) return outcome;

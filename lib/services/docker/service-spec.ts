@@ -62,6 +62,7 @@ const CONTAINER_SPEC = fields({
   Hosts: TEXTS,
   Groups: TEXTS,
   TTY: FLAG,
+  StopGracePeriod: NUMBER,
   Mounts: list(MOUNT),
   Secrets: list(fields({ File: FILE, SecretID: TEXT, SecretName: TEXT })),
   Configs: list(fields({ File: FILE, ConfigID: TEXT, ConfigName: TEXT })),
@@ -170,6 +171,8 @@ export const TASK = z.object({
 export type Task = z.output<typeof TASK>;
 
 export const containerOf = (spec: ServiceSpec | undefined): ContainerSpec => spec?.TaskTemplate?.ContainerSpec ?? {};
+/** For how many milliseconds a task may stop before its engine kills it. */
+export const gracePeriodOf = (spec: ServiceSpec): number => (containerOf(spec).StopGracePeriod ?? 10e9) / 1e6;
 export const imageOf = (spec: ServiceSpec | undefined) => containerOf(spec).Image ?? '';
 export const mountsOf = (spec: ServiceSpec | undefined) => containerOf(spec).Mounts ?? [];
 export const portsOf = (spec: ServiceSpec | undefined) => spec?.EndpointSpec?.Ports ?? [];

@@ -5,21 +5,24 @@ import type { StartWatch } from '../model/stack-plan.ts';
 import type { DeployTools } from '../model/tools.ts';
 import { type ManagerSession, mayPass } from '../swarm/session.ts';
 import type { ServicesRead } from '../swarm/stack-state.ts';
-import { readServices, runInWords, type ServiceState } from '../swarm/stack-state.ts';
+import { readServices, type ServiceState } from '../swarm/stack-state.ts';
 import type { TroubledService } from './explain-tasks.ts';
 import type { WatchOutage } from './outage.ts';
 import { withoutSurplus } from './placed.ts';
 import {
   failuresOf,
   isRolledBack,
+  isStopping,
   lacksPlace,
   progressOf,
   type ReadinessDoubt,
   type ServiceProgress,
 } from './progress.ts';
+import { progressLine } from './progress-line.ts';
 import type { ExamineTask, StackReadiness } from './readiness.ts';
 import type { FindRoom } from './room.ts';
 import { tellSlowStart } from './slow-start.ts';
+import { isOverdue, type TimeLimit } from './stopping.ts';
 import { Uptimes } from './uptime.ts';
 
 export interface StackOutcome {
@@ -34,14 +37,12 @@ export interface StackOutcome {
   readonly troubled: readonly TroubledService[];
   /** When the change began, by the clock of the managers. */
   readonly since: number;
+  /** The time is over, and only old tasks keep new ones from running. @default false */
+  readonly isStopping?: boolean;
 }
 
-export interface FollowOptions {
+export interface FollowOptions extends TimeLimit {
   readonly stack: string;
-  /** Milliseconds. */
-  readonly limit: number;
-  /** When the change began, in monotonic milliseconds. */
-  readonly began: number;
   /** The ids of the services whose rollback by Swarm is no failure. @default those where it ended before `began` */
   readonly rolledBack?: ReadonlySet<string>;
   /** Whether there was a change. */
@@ -112,6 +113,8 @@ export async function followStack(
     const read = await readFromAnyManager(session, following);
     if (typeof read === 'string') return { kind: read, ...NO_ANSWER };
     const reading = await judgeServices(read, following);
+    const waitsForStop = reading.all.some(({ progress }) => isStopping(progress));
+    options.stopTime?.note(waitsForStop, clock.monotonic());
     await tellProgress(reading, following);
 
     const state = await stateOf(reading, following);
@@ -137,9 +140,9 @@ export async function followStack(
 
 type GivenUp = 'interrupted' | 'unfinished';
 
-function whyGiveUp({ clock, signal, began, limit }: Following): GivenUp | undefined {
+function whyGiveUp({ clock, signal, ...time }: Following): GivenUp | undefined {
   if (signal.aborted) return 'interrupted';
-  return clock.monotonic() - began > limit ? 'unfinished' : undefined;
+  return isOverdue(time, clock.monotonic()) ? 'unfinished' : undefined;
 }
 
 /** Tries until a manager answers, or until the waiting must end. */
@@ -195,7 +198,7 @@ async function tellProgress({ all, now }: StackReading, following: Following): P
     const name = shortName(service.name, stack);
     tellLineIfNew(followed, following);
     await tellSlowStart(person, service, { name, limit: watches?.get(name)?.startLimit, now, told, examine });
-    const isDown = progress.kind === 'waiting' && service.running === 0 && !service.runsOnce;
+    const isDown = progress.kind === 'waiting' && service.running === 0 && !service.runsOnce && !progress.isStopping;
     await watchOutage?.(service, isDown ? (progress.reason ?? 'no task is ready') : undefined);
   }
 }
@@ -240,7 +243,13 @@ function outcomeOf(
   const suspects = kind === 'failed' ? all.filter(({ progress }) => progress.kind === 'failed') : all;
   const troubled = suspects.flatMap((one) => troubleOf(one, since) ?? []);
   const problems = troubled.map(({ service, reason }) => `${service.name}: ${reason}`);
-  return { kind, services, addressed, problems, troubled, since };
+  const lacking = all.filter(
+    ({ service, progress }) =>
+      progress.kind !== 'running' && (isStopping(progress) || service.running < service.desired),
+  );
+  const onlyStops =
+    kind === 'unfinished' && lacking.length > 0 && lacking.every(({ progress }) => isStopping(progress));
+  return { kind, services, addressed, problems, troubled, since, isStopping: onlyStops };
 }
 
 const NO_ANSWER = { services: [], addressed: [], problems: ['no manager answers'], troubled: [], since: 0 };
@@ -254,15 +263,6 @@ export async function readStack(session: ManagerSession, stack: string | undefin
     if (mayPass(error)) return undefined;
     throw error;
   }
-}
-
-function progressLine(service: ServiceState, progress: ServiceProgress, stack: string): string {
-  const { name, running, desired, mode, surplus } = service;
-  const verb = mode === 'job' ? 'completed' : 'running';
-  const reason = progress.kind === 'running' ? surplus && `no machine has room for ${surplus} more` : progress.reason;
-  const state = service.runsOnce ? runInWords(service) : `${Math.min(running, desired)} of ${desired} ${verb}`;
-  const count = `${shortName(name, stack)}: ${service.jobLabels && desired === 0 ? 'scheduled' : state}`;
-  return reason === undefined ? count : `${count}; ${reason}`;
 }
 
 export function troubleOf({ service, progress, missing }: FollowedService, since: number): TroubledService | undefined {

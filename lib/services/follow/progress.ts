@@ -1,13 +1,14 @@
 import { DISK_LINKS } from '../../base/names.ts';
 import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { RoomOutlook } from './room.ts';
+import { lastStop, stopInWords, stopTimeLeft } from './stopping.ts';
 
 /** How far a service is after a change. */
 export type ServiceProgress =
   /** All its tasks run, and have its present spec. */
   | { readonly kind: 'running' }
-  /** Swarm still starts or replaces tasks. */
-  | { readonly kind: 'waiting'; readonly reason: string | undefined }
+  /** Swarm still starts or replaces tasks. `isStopping`: a new task waits for an old one. */
+  | { readonly kind: 'waiting'; readonly reason: string | undefined; readonly isStopping?: true }
   /** Waiting longer would not help. */
   | { readonly kind: 'failed'; readonly reason: string };
 
@@ -23,6 +24,7 @@ const WATCHED_MS = 30_000;
 /** So long `deploy` waits for the end of a service that runs once, if no other one needs it. It may be a server. */
 const UNAWAITED_MS = 30_000;
 
+const UNSTARTED: ReadonlySet<string> = new Set(['new', 'pending', 'assigned', 'accepted', 'preparing', 'ready']);
 const ENDED_BADLY: ReadonlySet<string> = new Set(['failed', 'rejected', 'orphaned']);
 /** A manager's new machine has its node's labels some seconds before it has mounted their disks. */
 const DISK_NOT_MOUNTED = 'no such file or directory';
@@ -85,6 +87,8 @@ function serverProgress(service: ServiceState, when: ProgressContext): ServicePr
   const { running, desired, tasks } = service;
   const stopped = whyIncomplete(service, when) ?? whyStopped(service, when);
   if (stopped !== undefined) return { kind: 'failed', reason: stopped };
+  const stopping = stoppingProgress(service, when);
+  if (stopping !== undefined) return stopping;
   const isWhole = running >= desired && !tasks.some(isLeftOver);
   const verdict = isWhole
     ? (placementFailure(service, when) ?? wholeProgress(service, when))
@@ -94,6 +98,14 @@ function serverProgress(service: ServiceState, when: ProgressContext): ServicePr
 
 function failuresOfPresentSpec(service: ServiceState, { since }: ProgressContext): readonly TaskState[] {
   return failuresOf(service, since).filter(({ isOutdated }) => !isOutdated);
+}
+
+/** Once a new task has started or failed, the time is the new version's own. */
+function stoppingProgress(service: ServiceState, when: ProgressContext): ServiceProgress | undefined {
+  const left = stopTimeLeft(service, when.now);
+  const isHeld = service.tasks.some(({ wanted, state }) => wanted && UNSTARTED.has(state));
+  if (left === undefined || !isHeld || failuresOfPresentSpec(service, when).length > 0) return undefined;
+  return { kind: 'waiting', reason: stopInWords(left), isStopping: true };
 }
 
 /** What the failed tasks say about a service that lacks tasks; `undefined` if they are too few to tell. */
@@ -114,10 +126,10 @@ function failingProgress(service: ServiceState, when: ProgressContext): ServiceP
 }
 
 /** A task has waited too long for a machine, and the controller won't add one. */
-function placementFailure({ tasks }: ServiceState, { now, room }: ProgressContext): ServiceProgress | undefined {
-  const unplaced = tasks.find(isUnplaced);
+function placementFailure(service: ServiceState, { now, room }: ProgressContext): ServiceProgress | undefined {
+  const unplaced = service.tasks.find(isUnplaced);
   if (unplaced === undefined || room?.isHopeless === false) return undefined;
-  const isOverdue = now - unplaced.createdAt > UNPLACED_MS;
+  const isOverdue = now - Math.max(unplaced.createdAt, lastStop(service)) > UNPLACED_MS;
   if (!isOverdue) return undefined;
   return { kind: 'failed', reason: `no machine can take a task: ${room?.why ?? unplaced.error}` };
 }
@@ -203,7 +215,8 @@ function diskProgress(service: ServiceState, { since, now, room }: ProgressConte
   if (room?.isHopeless === false) return { kind: 'waiting', reason: room.why };
   const what = `the disk of ${service.disks.join(' and ')}`;
   // A service can be written long after the deployment began.
-  if (now - Math.max(since, service.changedAt) <= DISK_MS) return { kind: 'waiting', reason: `waiting for ${what}` };
+  if (now - Math.max(since, service.changedAt, lastStop(service)) <= DISK_MS)
+    return { kind: 'waiting', reason: `waiting for ${what}` };
   return { kind: 'failed', reason: `no machine with room has ${what}. See \`everswarm volumes\`` };
 }
 
@@ -229,6 +242,10 @@ function lacksDisk({ error = '' }: Pick<TaskState, 'error'>): boolean {
 export function failuresOf({ tasks, endsByItself }: ServiceState, since: number): readonly TaskState[] {
   const hasEnded = ({ state }: TaskState) => ENDED_BADLY.has(state) || (state === 'complete' && !endsByItself);
   return tasks.filter((task) => task.createdAt >= since && hasEnded(task) && !lacksDisk(task));
+}
+
+export function isStopping(progress: ServiceProgress): boolean {
+  return progress.kind === 'waiting' && progress.isStopping === true;
 }
 
 /** True if Swarm returns the service to its former spec, or has done so. */

@@ -2,7 +2,16 @@ import type { Bundle } from '../compose/bundle.ts';
 import type { ProjectOptions } from '../compose/read/project.ts';
 import type { AwsCredentials } from './tools.ts';
 
-export interface DeployOptions extends SourceOptions {
+export interface WaitOptions {
+  /** Whether to wait for the result. What other services need is awaited anyway. */
+  readonly waits: boolean;
+  /** Milliseconds. */
+  readonly timeout: number;
+  /** A person has written the timeout. Only then it ends a release step, and counts while old tasks stop. */
+  readonly isStrict: boolean;
+}
+
+export interface DeployOptions extends SourceOptions, WaitOptions {
   /** True builds every service with sources, and false none. `undefined` builds those whose image no registry has. */
   readonly build: boolean | undefined;
   /** Removes the services that are no longer in the files. */
@@ -11,12 +20,6 @@ export interface DeployOptions extends SourceOptions {
   readonly skip: readonly string[];
   /** The services whose migration or release step runs although they don't change. @default none */
   readonly rerun?: readonly string[] | undefined;
-  /** Whether to wait for the result. What other services need is awaited anyway. */
-  readonly waits: boolean;
-  /** Milliseconds. */
-  readonly timeout: number;
-  /** Whether the timeout ends a release step, too. */
-  readonly endsSteps: boolean;
   /** Whether to roll the stack back if this release fails. */
   readonly undoes: boolean;
   /** Only shows the plan: it builds nothing, takes no lock and changes nothing. @default false */

@@ -13,6 +13,8 @@ export interface DeployOutcome extends Pick<PlannedDeployment, 'plan' | 'ingress
   readonly error?: OperateError;
   /** When the command stopped, a service had been down for long, or answered with errors. @default false */
   readonly hasOutage?: boolean;
+  /** The time ended while old tasks were stopping, which says nothing about the new version. */
+  readonly isStopping?: true;
   /** The snapshots that the release took first, by volume. */
   readonly snapshotIds?: ReadonlyMap<string, string> | undefined;
   readonly services: readonly ServiceState[];

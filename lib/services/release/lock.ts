@@ -140,11 +140,15 @@ interface Ending extends ReleaseEnd {
 }
 
 /** Only what tasks and addresses have done is a verdict on the version. */
-function endingOf({ error, hasOutage }: { readonly error?: unknown; readonly hasOutage?: boolean }): Ending {
+function endingOf({
+  error,
+  hasOutage,
+  isStopping,
+}: Pick<DeployOutcome, 'hasOutage' | 'isStopping'> & { readonly error?: unknown }): Ending {
   const code = error instanceof OperateError ? error.code : undefined;
   const verdict = code === 'StackFailed' || hasOutage ? 'failed' : 'unknown';
   if (code === 'Interrupted') return { end: 'interrupted', verdict };
-  if (code === 'StackUnfinished') return { end: 'timeout', verdict, isFailure: true };
+  if (code === 'StackUnfinished') return { end: 'timeout', verdict, isFailure: !isStopping };
   // An error of AWS or of the connection is no reason to take a version back.
   return { end: 'failed', verdict, isFailure: code !== undefined };
 }

@@ -11,7 +11,8 @@ import { type FollowOptions, followStack, type StackOutcome } from '../follow/fo
 import { outageWatcher } from '../follow/outage.ts';
 import { StackReadiness } from '../follow/readiness.ts';
 import { roomFinder } from '../follow/room.ts';
-import type { DeployOptions } from '../model/options.ts';
+import { StopTime } from '../follow/stopping.ts';
+import type { WaitOptions } from '../model/options.ts';
 import type { DeployOutcome } from '../model/outcome.ts';
 import type { PlannedIngress } from '../model/plan-input.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
@@ -43,8 +44,9 @@ const GROWTH_MS = 300_000;
 export async function release(
   deployment: DeployContext,
   planned: PlannedDeployment,
-  { waits, timeout, endsSteps }: DeployOptions,
+  times: WaitOptions,
 ): Promise<ReleasedChange> {
+  const { waits, timeout, isStrict } = times;
   const { person, session, containers } = deployment;
   const { plan, bundle } = planned;
   await giveDisks(deployment, planned);
@@ -56,14 +58,14 @@ export async function release(
     (await takeSnapshots(deployment, plan.snapshots, { stack: plan.stack, id: about.id, number: about.number }));
   const examine = (task: TaskState) => examineTask(containers, task);
   const begun = {
-    ...begin(deployment, planned, waits ? timeout : 0),
+    ...begin(deployment, planned, times),
     monitored: monitoredServices(bundle.tree),
     ending: endingServices(bundle.results.order),
     watches: new Map(writtenServices(plan).map(({ name, watch = {} }) => [name, watch])),
     examine,
     readiness: new StackReadiness(plan, bundle.results.order?.needs ?? new Map(), examine),
   };
-  const stopped = begun.changed ? await writeInOrder(deployment, planned, { ...begun, timeout, endsSteps }) : undefined;
+  const stopped = begun.changed ? await writeInOrder(deployment, planned, { ...begun, timeout, isStrict }) : undefined;
   person.tell({ kind: 'warnings', warnings: await keptFileWarnings(session, plan) });
   return { ...begun, stopped, snapshotIds };
 }
@@ -93,11 +95,12 @@ interface Former extends ApprovedPlan, Pick<PlannedDeployment, 'ingress'> {
 export async function releaseFormer(
   deployment: DeployContext,
   approved: Former,
-  { waits, timeout }: Pick<DeployOptions, 'waits' | 'timeout'>,
+  times: WaitOptions,
 ): Promise<ReleasedChange> {
+  const { waits, timeout } = times;
   const { person, session, operator } = deployment;
   const { plan } = approved;
-  const begun = begin(deployment, approved, waits ? timeout : 0);
+  const begun = begin(deployment, approved, times);
   if (!begun.changed) return begun;
   const apply = applyOptionsOf(deployment);
   const writer = new StackWriter(session, approved, apply);
@@ -150,19 +153,20 @@ function orderOf({ plan, order, reason }: Former) {
 type Planned = Pick<PlannedDeployment, 'plan' | 'ingress'>;
 
 /** Starts the clock of a change. */
-function begin(deployment: DeployContext, { plan, ingress }: Planned, limit: number) {
+function begin(deployment: DeployContext, { plan, ingress }: Planned, { waits, timeout, isStrict }: WaitOptions) {
   const { clock, operator } = deployment;
   const outages = new Set<string>();
   const watchOutage = outageWatcher(deployment, plan, outages);
   const { stack, rolledBack, changes } = plan;
   const progress = { began: clock.monotonic(), told: new Map<string, string>(), findRoom: roomFinder(operator) };
-  return { plan, ingress, stack, rolledBack, limit, changed: changes.length > 0, watchOutage, outages, ...progress };
+  const time = { limit: waits ? timeout : 0, stopTime: isStrict ? undefined : new StopTime() };
+  return { plan, ingress, stack, rolledBack, ...time, changed: changes.length > 0, watchOutage, outages, ...progress };
 }
 
 async function writeInOrder(
   deployment: DeployContext,
   planned: PlannedDeployment,
-  { timeout, ...begun }: ReleasedChange & ReturnType<typeof begin> & Pick<DeployOptions, 'timeout' | 'endsSteps'>,
+  { timeout, ...begun }: ReleasedChange & ReturnType<typeof begin> & Pick<WaitOptions, 'timeout' | 'isStrict'>,
 ): Promise<ReleasedChange['stopped']> {
   const { operator, session } = deployment;
   const { stack, changes, managers } = planned.plan;

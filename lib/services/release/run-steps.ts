@@ -54,18 +54,18 @@ export async function runReleaseSteps(
 /** Most steps have ended after this time. */
 const HINT_MS = 60_000;
 
-function longStepHint(way: string | undefined, endsSteps: boolean): string {
+function longStepHint(way: string | undefined, isStrict: boolean): string {
   const cause = 'An entrypoint that ignores its arguments starts a server instead, so end its script with `exec "$@"`.';
-  const end = endsSteps ? 'Ctrl-C or --timeout ends it.' : 'Without --timeout, only Ctrl-C ends it.';
+  const end = isStrict ? 'Ctrl-C or --timeout ends it.' : 'Without --timeout, only Ctrl-C ends it.';
   return `the release step has not ended after ${age(HINT_MS)}${way === undefined ? '' : `, and runs ${way}`}. ${cause} ${end}`;
 }
 
-type ReleaseOptions = OrderOptions & { readonly findRoom: FindRoom; readonly endsSteps: boolean };
+type ReleaseOptions = OrderOptions & { readonly findRoom: FindRoom; readonly isStrict: boolean };
 
 async function runStep(
   deployment: DeployContext,
   { service, line, spec, entrypoint, args, way }: ReleaseStep & EntrypointPassage,
-  { signal, state, findRoom, stack, endsSteps, ...time }: ReleaseOptions & { readonly state: string },
+  { signal, state, findRoom, stack, isStrict, ...time }: ReleaseOptions & { readonly state: string },
 ): Promise<void> {
   const { clock, person, containers } = deployment;
   const tell = (text: string): void => person.tell(`${service}: ${text}`);
@@ -97,11 +97,11 @@ async function runStep(
   const hint = async (): Promise<void> => {
     const left = () => waitedAt + HINT_MS - clock.monotonic();
     while (left() > 0 && !ended.signal.aborted) await sleepUntilAborted(clock, Math.min(left(), HINT_MS), ended.signal);
-    if (!ended.signal.aborted) tell(longStepHint(way, endsSteps));
+    if (!ended.signal.aborted) tell(longStepHint(way, isStrict));
   };
   void hint();
   let isLate = false;
-  if (endsSteps) {
+  if (isStrict) {
     void sleepUntilAborted(clock, Math.max(0, time.began + time.limit - began), ended.signal).then(() => {
       isLate = !ended.signal.aborted;
       if (isLate) tellEnding();

@@ -52,7 +52,7 @@ export async function startInOrder(
   if (outcome.kind === 'interrupted' || start.failures.size === 0) return outcome;
   const troubled = [...start.failures.values()];
   const problems = troubled.map(({ service, reason }) => `${service.name}: ${reason}`);
-  return { ...outcome, kind: 'failed', troubled, problems };
+  return { ...outcome, kind: 'failed', troubled, problems, isStopping: false };
 }
 
 class OrderedStart {

@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { OperateError } from '../../operate/errors.ts';
+import { gracePeriodOf } from '../docker/service-spec.ts';
 import { withIntent } from '../model/plan-input.ts';
 import type { PlannedStack } from '../model/planned.ts';
 import { labelOf, type StackChange, type StackPlan } from '../model/stack-plan.ts';
@@ -79,7 +80,8 @@ export async function applyPlan(
     if (result.reason === undefined) return { made, left: [] };
     if (signal.aborted) return { made, left };
     // A lost manager costs time, too. So the time counts from the first failure, and again after each success.
-    if (deadline === undefined || result.made.length > 0) deadline = clock.monotonic() + PATIENCE_MS;
+    if (deadline === undefined || result.made.length > 0)
+      deadline = clock.monotonic() + patienceWith(result, planned.plan);
     if (isFinal(result, former) || clock.monotonic() > deadline) {
       const remedy = `${inForce({ made: [...earlier, ...made], left })} Run the command again to see what is left.`;
       throw new OperateError('EngineRefused', `the Swarm refused the change: ${result.reason}`, remedy);
@@ -149,6 +151,13 @@ interface Result {
   readonly reason: string | undefined;
   /** The engine's HTTP status for it. */
   readonly status?: number;
+  /** An old task is stopping on one of its disks (`busy_disks`). @default false */
+  readonly isDiskBusy?: boolean;
+}
+
+function patienceWith({ isDiskBusy }: Result, { before }: StackPlan): number {
+  const periods = before.services.flatMap(({ Spec, PreviousSpec }) => [Spec, PreviousSpec ?? Spec].map(gracePeriodOf));
+  return PATIENCE_MS + (isDiskBusy ? Math.max(0, ...periods) : 0);
 }
 
 /** The engine refuses an invalid spec with 400, and a change of the mode with 501. */
@@ -173,7 +182,7 @@ async function carryOut(session: ManagerSession, plan: StackPlan): Promise<Resul
     // Swarm itself writes to a service, too, when an update ends.
     const wasWritten = message.includes('update out of sequence');
     const reason = wasWritten ? 'a service was written to meanwhile' : message.replace(/^rpc error: .*? desc = /, '');
-    return { made, reason, status };
+    return { made, reason, status, isDiskBusy: failed.id === '' };
   } catch (error) {
     if (mayPass(error) && error instanceof Error) return { made: [], reason: error.message };
     throw error;

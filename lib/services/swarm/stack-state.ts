@@ -10,6 +10,7 @@ import { type OriginMarks, readMarks } from '../compose/read/origin.ts';
 import {
   constraintsOf,
   containerOf,
+  gracePeriodOf,
   imageOf,
   nameOf,
   type Service,
@@ -100,6 +101,8 @@ export interface TaskState extends Pick<Task, 'id'> {
   readonly container?: string;
   /** It has another spec than the service has now. */
   readonly isOutdated?: true;
+  /** It is stopping, and its engine kills it at about this time. */
+  readonly stopsBy?: number;
 }
 
 export interface ServicesRead {
@@ -143,9 +146,11 @@ export async function readSpecs(session: ManagerSession, stack?: string): Promis
   return services.filter(({ Spec }) => !isRun(Spec));
 }
 
-function serviceState(service: Service, given: readonly Task[]): ServiceState {
+function serviceState(service: StoredService, given: readonly Task[]): ServiceState {
   const { ID, Spec, Endpoint, UpdatedAt } = service;
-  const tasks = given.map(taskState).sort((a, b) => b.createdAt - a.createdAt);
+  const tasks = given
+    .map((task) => ({ ...taskState(task), ...stopOf(task, service, given) }))
+    .sort((a, b) => b.createdAt - a.createdAt);
   const job = isJob(Spec);
   const replicas = replicasOf(Spec);
   const wanted = tasks.filter((task) => task.wanted);
@@ -181,6 +186,22 @@ function serviceState(service: Service, given: readonly Task[]): ServiceState {
     ...(jobLabels && { jobLabels }),
     ...(runOf && { runOf }),
   };
+}
+
+/** Swarm stops a task when it creates the next one of its slot, or with `start-first` when that one runs. */
+function stopOf(task: Task, service: StoredService, all: readonly Task[]): Pick<TaskState, 'stopsBy'> {
+  const { desired, state, isLost, isOutdated } = task;
+  const isStopping = (desired === 'shutdown' || desired === 'remove') && (state === 'running' || state === 'starting');
+  if (!isStopping || isLost) return {};
+  const { Spec, PreviousSpec, UpdatedAt } = service;
+  const own = taskState(task);
+  const [next] = all
+    .map(taskState)
+    .filter(({ slot, createdAt }) => slot === own.slot && createdAt > own.createdAt)
+    .sort((a, b) => a.createdAt - b.createdAt);
+  const since = Spec.UpdateConfig?.Order === 'start-first' ? next?.changedAt : next?.createdAt;
+  const spec = isOutdated ? (PreviousSpec ?? Spec) : Spec;
+  return { stopsBy: (since ?? Date.parse(UpdatedAt)) + gracePeriodOf(spec) };
 }
 
 function scalingState(spec: ServiceSpec): Pick<ServiceState, 'scaling' | 'scalingProblem'> {

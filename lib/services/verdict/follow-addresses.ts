@@ -11,6 +11,7 @@ import { startPass } from '../../operate/reconcile-now.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 import type { RefusedConnectionCause } from '../follow/diagnosis.ts';
 import type { FollowOptions } from '../follow/follow-stack.ts';
+import { isOverdue } from '../follow/stopping.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
 import type { DeployTools } from '../model/tools.ts';
@@ -70,7 +71,7 @@ export async function followAddresses(
   operator: Pick<Operator, 'observeBalancer' | 'aws' | 'reconcileFunction'>,
   options: AddressOptions,
 ): Promise<AddressOutcome> {
-  const { limit, began, services } = options;
+  const { began, services } = options;
   const { clock, person } = world;
   const signal = person.interruption();
   const interrupted = once(signal, 'abort').then(() => undefined);
@@ -99,7 +100,7 @@ export async function followAddresses(
     for (const address of now) await options.onLook?.(address);
     if (now.some(({ answers, isStuck }) => !answers && !isStuck)) hopedAt = elapsed;
     if (elapsed - hopedAt >= STUCK_MS) return { kind: 'stuck', addresses: now };
-    if (elapsed > limit) return { kind: 'unfinished', addresses: now };
+    if (isOverdue(options, clock.monotonic())) return { kind: 'unfinished', addresses: now };
     await sleepUntilAborted(clock, pause, signal);
   }
 }

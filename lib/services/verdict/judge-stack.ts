@@ -6,6 +6,7 @@ import { examineTask, explainServices, type TroubledService } from '../follow/ex
 import { followStack, readStack, type StackOutcome } from '../follow/follow-stack.ts';
 import { OUTAGE_MS } from '../follow/outage.ts';
 import { failuresOf, isRolledBack } from '../follow/progress.ts';
+import { stopInWords, stopTimeLeft } from '../follow/stopping.ts';
 import type { DeployOutcome } from '../model/outcome.ts';
 import { hasServed, type StackPlan, writtenServices } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
@@ -22,7 +23,11 @@ export async function judge(deployment: DeployContext, released: ReleasedChange)
   const { outcome, opened }: Ended = stopped ?? (await follow(deployment, released));
   const seen = { plan, ingress, snapshotIds, services: outcome.services, addresses: opened?.addresses };
   if (outcome.kind === 'running' && (opened === undefined || opened.kind === 'answering')) {
-    return { kind: 'running', ...seen, notes: lastNotes(outcome.services, stack) };
+    const now = outcome.since + deployment.clock.monotonic() - released.began;
+    return { kind: 'running', ...seen, notes: [...lastNotes(outcome.services, stack), ...stopNotes(outcome, now)] };
+  }
+  if (outcome.isStopping) {
+    return { kind: 'stopped', ...seen, error: stillStopping(stack, outcome), held: stopped?.held, isStopping: true };
   }
   const error = opened === undefined ? notRunning(stack, outcome) : notAnswering(stack, opened);
   const hasErrors = opened?.kind === 'unfinished' && opened.addresses.some((one) => one.errorStatus !== undefined);
@@ -118,6 +123,22 @@ function lastNotes(services: readonly ServiceState[], stack: string): readonly s
     ...(watched === '' ? [] : [`Swarm watches ${watched} ${REMARKS.watched}`]),
     ...unfinished.map((name) => `${name} still runs, and nothing will restart it; a server needs restart: always`),
   ];
+}
+
+/** A shorter stop is over before anybody could act on it. */
+const LONG_STOP_MS = 30_000;
+
+/** Unless a disk or a port holds it back, a new task starts beside an old one that is slow to stop. */
+function stopNotes({ services }: StackOutcome, now: number): readonly string[] {
+  return services.flatMap((service) => {
+    const left = stopTimeLeft(service, now) ?? 0;
+    return left > LONG_STOP_MS ? `${service.name}: ${stopInWords(left)}` : [];
+  });
+}
+
+function stillStopping(stack: string, { problems }: StackOutcome): OperateError {
+  const remedy = 'Nothing has failed, so nothing is rolled back. To finish, run the command again without --timeout.';
+  return new OperateError('StackUnfinished', `--timeout is over before ${stack} runs: ${problems.join('; ')}`, remedy);
 }
 
 function notRunning(stack: string, { kind, troubled, problems }: StackOutcome): OperateError {

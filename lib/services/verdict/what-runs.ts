@@ -2,6 +2,7 @@ import { sleepUntilAborted } from '../../base/clock.ts';
 import { shortName } from '../docker/service-spec.ts';
 import { type FollowOptions, POLL_MS, readStack, type StackOutcome } from '../follow/follow-stack.ts';
 import { isRolledBack, progressOf } from '../follow/progress.ts';
+import { isOverdue } from '../follow/stopping.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
 
@@ -11,7 +12,7 @@ import type { ServiceState } from '../swarm/stack-state.ts';
  */
 export async function tellWhatRuns(
   { clock, person, session }: DeployContext,
-  { stack, limit, began, rolledBack, held = [] }: FollowOptions & { readonly held?: readonly string[] | undefined },
+  { stack, rolledBack, held = [], ...time }: FollowOptions & { readonly held?: readonly string[] | undefined },
   outcome: Pick<StackOutcome, 'services' | 'since'>,
 ): Promise<readonly ServiceState[]> {
   const { since } = outcome;
@@ -22,7 +23,7 @@ export async function tellWhatRuns(
     const read = await readStack(session, stack);
     services = read?.services ?? services;
     const returning = services.filter((service) => read !== undefined && isReturning(service, since, read.at));
-    if (returning.length === 0 || clock.monotonic() - began > limit) break;
+    if (returning.length === 0 || isOverdue(time, clock.monotonic())) break;
     if (told.size === 0) person.tell({ kind: 'progress', text: '', state: 'over' });
     for (const { name } of returning) {
       const subject = shortName(name, stack);

@@ -6,7 +6,7 @@ import { rollback as rollbackStack } from '../../../services/rollback.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { timeoutOf } from '../../option-values.ts';
+import { waitOptionsOf } from '../../option-values.ts';
 import { stackToChange, volumeNamed } from '../services/project.ts';
 import { SKIP_OPTION, VERBOSE_OPTION } from '../stacks/compose-files.ts';
 import { toolsOf } from '../stacks/dialogue.ts';
@@ -14,6 +14,7 @@ import { printOutcome } from '../stacks/outcome.ts';
 import { applyProposal, FOLLOW, FOLLOW_OPTIONS } from './carry-out.ts';
 
 const OPTIONS = FOLLOW.extend({
+  timeout: z.string().optional(),
   earlier: z.boolean().default(false),
   to: z
     .string()
@@ -62,7 +63,7 @@ export const rollback: CommandDefinition = {
     if (STACK_NAME.test(text) && (stack || typed === undefined || !/^\d+$/.test(text))) {
       if (earlier && to !== undefined)
         throw new CliError(EXIT.usage, '--earlier and --to both choose a release', 'Use one of them.');
-      const times = { waits: follow.wait, timeout: timeoutOf(follow.timeout) };
+      const times = waitOptionsOf(follow.wait, follow.timeout, '30m');
       const volumes: string[] = [];
       for (const name of restore) volumes.push(await volumeNamed(context, name));
       const options = {

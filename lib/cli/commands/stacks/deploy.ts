@@ -5,7 +5,7 @@ import { STACK_NAME } from '../../../services/project/read-stack.ts';
 import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
-import { timeoutOf } from '../../option-values.ts';
+import { waitOptionsOf } from '../../option-values.ts';
 import { COMPOSE_OPTIONS, composeFiles, SKIP_OPTION, STACK_OPERAND, VERBOSE_OPTION } from './compose-files.ts';
 import { toolsOf } from './dialogue.ts';
 import { printOutcome } from './outcome.ts';
@@ -65,7 +65,7 @@ export const deploy: CommandDefinition = {
     if (rollback && !wait) {
       throw new CliError(EXIT.usage, '--rollback must wait to see a failure', 'Leave out --no-wait or --rollback.');
     }
-    const times = { waits: wait, timeout: timeoutOf(timeout ?? '10m'), endsSteps: timeout !== undefined };
+    const times = waitOptionsOf(wait, timeout, '10m');
     const files = await composeFiles(context.world, given);
     const commit = await context.world.commitOf?.(dirname(files.paths[0]));
     const options = {

@@ -8,7 +8,7 @@ import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf, type TypedArguments } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
-import { timeoutOf } from '../../option-values.ts';
+import { waitOptionsOf } from '../../option-values.ts';
 import { ownStack, ownStacks } from '../services/project.ts';
 import { SKIP_OPTION, VERBOSE_OPTION } from './compose-files.ts';
 import { toolsOf } from './dialogue.ts';
@@ -16,7 +16,7 @@ import { printOutcome } from './outcome.ts';
 
 const OPTIONS = z.object({
   wait: z.boolean(),
-  timeout: z.string().default('10m'),
+  timeout: z.string().optional(),
   skip: z.array(z.string()).default([]),
 });
 
@@ -54,7 +54,7 @@ export async function changeServices(
 
 async function change(context: CommandContext, given: TypedArguments, asked: ReadonlyMap<string, RestartOrReplicas>) {
   const { wait, timeout, skip } = optionsOf(given, OPTIONS);
-  const times = { waits: wait, timeout: timeoutOf(timeout) };
+  const times = waitOptionsOf(wait, timeout, '10m');
   await using deployment = await openDeployment(toolsOf(context));
   const read = await readServices(deployment.session);
   const own = await ownStacks(context.world, read);
