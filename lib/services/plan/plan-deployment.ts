@@ -84,7 +84,13 @@ async function planRelease(
   });
 
   const stopped = unfinishedRestore(plan.before);
-  const warnings = [...plan.warnings, ...lacking, ...past.warnings, ...runs.warnings, ...cutRunWarnings(plan)];
+  const warnings = [
+    ...plan.warnings,
+    ...lacking,
+    ...past.warnings,
+    ...runs.warnings,
+    ...cutRunWarnings(before, plan.changes),
+  ];
   if (stopped) warnings.push(`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`);
   const snapshots = planSnapshots(plan, new Set([...ending, ...runs.again.keys()]), cluster);
   return {

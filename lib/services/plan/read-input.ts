@@ -55,6 +55,9 @@ function ingressOf({ deployment, spec }: CommittedSpec): PlannedIngress | undefi
   return { deployment: deployment.ingress, spec: spec.ingress ?? {} };
 }
 
+/** Compose files may bring new volumes, whose guard needs the list of snapshots. So `deploy` waits longer for it. */
+const SNAPSHOTS_MS = 120_000;
+
 function lookupsOf(deployment: DeployContext, committed: CommittedSpec, { command }: PlanIntent): PlanLookups {
   const { operator, session, prices, looks } = deployment;
   let volumes: Promise<VolumeFacts> | undefined;
@@ -65,8 +68,7 @@ function lookupsOf(deployment: DeployContext, committed: CommittedSpec, { comman
     findRole: roleFinder(deployment, committed),
     readReleased: async (stack) => (await readPrevious(session, stack, true)).kept.flatMap(askedIn),
     readVolumes() {
-      // Only Compose files bring new volumes, whose guard needs the snapshots.
-      volumes ??= readVolumeFacts(operator, prices(), command === 'deploy' ? undefined : SIDE_WORK_MS);
+      volumes ??= readVolumeFacts(operator, prices(), command === 'deploy' ? SNAPSHOTS_MS : SIDE_WORK_MS);
       return volumes;
     },
   };

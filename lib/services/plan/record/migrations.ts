@@ -8,7 +8,7 @@ import {
   shortName,
   type Task,
 } from '../../docker/service-spec.ts';
-import { hasServed, type StackPlan } from '../../model/stack-plan.ts';
+import { hasServed, type StackChange, type StackNow } from '../../model/stack-plan.ts';
 import { servesDisk } from '../../rules/start/disk-defaults.ts';
 import { needsIn } from '../../swarm/about.ts';
 import type { ReleaseRecord } from '../../swarm/answers.ts';
@@ -97,7 +97,10 @@ function neededBy(owner: string, { stack, kept, services }: StackWithTasks): rea
 }
 
 /** Names the runs that a plan ends, because no command waits for them: they may be servers, or never end. */
-export function cutRunWarnings({ before, changes }: StackPlan): readonly string[] {
+export function cutRunWarnings(
+  before: StackNow,
+  changes: readonly Pick<StackChange, 'kind' | 'name'>[],
+): readonly string[] {
   const { stack, services } = before;
   const migrations = runningMigrations(before);
   return changes.flatMap(({ kind, name }) => {

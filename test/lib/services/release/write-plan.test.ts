@@ -6,7 +6,7 @@ import { StackWriter } from '../../../../lib/services/release/stack-writer.ts';
 import { withSession } from '../../../../lib/services/swarm/session.ts';
 import { createOperateWorld } from '../../operate/world.ts';
 import { inputWith } from '../plan-input.ts';
-import { bundleOf, planned, serviceSpec, write } from '../samples.ts';
+import { bundleOf, planned, service, serviceSpec, write } from '../samples.ts';
 import { MachineLost, managersThat, type Request } from './managers.ts';
 
 const COMPOSE = 'services: { web: { image: nginx }, api: { image: nginx } }\n';
@@ -90,6 +90,14 @@ describe('a deployment', () => {
     const { failure, waits } = await deploy(...answers.flatMap((answer) => [planned([WEB]), answer]));
     assert.equal(failure, undefined);
     assert.deepEqual(waits, [busy.failed.message, 'the Swarm refused: no leader']);
+  });
+
+  it('waits for such a task as long as its grace period', async () => {
+    const Spec = { ...OLD, TaskTemplate: { ContainerSpec: { StopGracePeriod: 300e9 } } };
+    const plan = planned([WEB], { services: [service('api', { more: { Spec } })] });
+    const busy = { done: [], failed: { id: '', status: 503, message: 'a former task still has the disk' } };
+    const answers = [...Array.from({ length: 30 }, () => busy), { done: ['w1'] }];
+    assert.equal((await deploy(...answers.flatMap((answer) => [plan, answer]))).failure, undefined);
   });
 
   it('ends if nothing is left, because another person deployed the same', async () => {

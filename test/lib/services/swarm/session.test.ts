@@ -155,6 +155,10 @@ describe('a session with a manager', () => {
       manager.lists.set('/nodes', nodes);
       manager.lists.set('/tasks', [task]);
       assert.match(await apply(), /a former task still has the disk of shop_data/);
+      const ContainerSpec = { ...db.TaskTemplate?.ContainerSpec, StopGracePeriod: 3600e9 };
+      const UpdatedAt = new Date(Date.now() - 600_000).toISOString();
+      manager.lists.set('/tasks', [{ ...task, UpdatedAt, Spec: { ContainerSpec } }]);
+      assert.match(await apply(), /a former task still has the disk/);
       assert.equal(manager.writes.length, 0);
       const others = [
         { Status: { State: 'shutdown' } },

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { NetworkUse } from '../../../../../lib/cluster/services/network-use.ts';
-import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import { SERVICE_SPEC, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { PlanIntent } from '../../../../../lib/services/model/plan-input.ts';
 import { planOf } from '../../../../../lib/services/plan/plan-stack.ts';
 import { PLAN } from '../../../../../lib/services/swarm/answers.ts';
 import { networkUse } from '../../../../support/network-use.ts';
+import { createServicesWorld, task } from '../../../cli/services-world.ts';
 import { inputWith } from '../../plan-input.ts';
-import { NOTHING_KNOWN, planned, serviceSpec, write } from '../../samples.ts';
+import { NOTHING_KNOWN, planned, service, serviceSpec, write } from '../../samples.ts';
 
 function web(replicas: number, { mode = 'ingress', network = '', name = 'web' } = {}): ServiceSpec {
   const spec = serviceSpec(name, { replicas });
@@ -67,6 +68,38 @@ describe('the IP addresses of a plan', () => {
     ];
     assert.match(await refusal(created([]), []), /of the 253 IP addresses of the network shop_back.*larger `subnet`/);
     assert.equal(await refusal(created([{ Subnet: '10.9.0.0/22' }]), []), '');
+  });
+
+  it('only warns up to what a release asked for', async () => {
+    const known = { ...NOTHING_KNOWN, use: [networkUse({ tasks: 200 })] };
+    const input = inputWith({ readReleased: async () => [web(2)] });
+    const judge = (...writes: object[]) =>
+      planOf({ stack: 'shop', tree: undefined, notes: [] }, PLAN.parse({ ...planned(writes), known }), input);
+    const back = write('web', web(2), web(0));
+    const { plan, problems } = await judge(back);
+    assert.deepEqual(problems, []);
+    assert.match(plan.warnings.join(), /web doesn't fit/);
+    assert.equal((await judge(write('web', web(3), web(0)))).problems.length, 1);
+    assert.deepEqual((await judge(back, write('a', web(1, { name: 'a' })))).problems[0]?.path, ['services', 'a']);
+  });
+
+  it('lets `scale` undo itself in a stack without releases', async () => {
+    let Spec = web(2);
+    const services = () => [service('web', { more: { Spec } })];
+    const known = { ...NOTHING_KNOWN, use: [networkUse({ tasks: 200 })] };
+    const world = await createServicesWorld({
+      state: () => ({ services: services(), tasks: [task('web')] }),
+      plan: () => ({ ...planned([write('web', Spec, Spec)], { services: services() }), known }),
+      apply({ ids, specs }) {
+        Spec = SERVICE_SPEC.parse(Object(specs).web);
+        return { done: ids };
+      },
+    });
+    const exits = [];
+    for (const number of [0, 1, 2, 3]) {
+      exits.push((await world.runFor(60_000, 'scale', `shop_web=${number}`, '--yes', '--no-wait')).exit);
+    }
+    assert.deepEqual(exits, [0, 0, 0, 1]);
   });
 
   it('only warns a rollback, and passes in a cluster that does not count', async () => {
