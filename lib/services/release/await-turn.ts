@@ -38,8 +38,10 @@ export async function awaitTurn(
   const began = clock.monotonic();
   let told: string | undefined;
   for (;;) {
-    const obstacle = await withAnyManager(deployment, () => readObstacle(deployment, request));
     const waited = clock.monotonic() - began;
+    // The error names a migration that has begun since the plan, too.
+    const readsTasks = mayMeetMigration(request) || waited >= timeout;
+    const obstacle = await withAnyManager(deployment, () => readObstacle(deployment, request, readsTasks));
     if (obstacle === undefined) {
       // The plan is stale if its migration has ended since.
       const wasInTheWay = told !== undefined || migrationInTheWay(request, runningMigrations(request.plan.before));
@@ -57,13 +59,12 @@ export async function awaitTurn(
   }
 }
 
-async function readObstacle({ session, clock }: DeployContext, request: TurnRequest) {
+async function readObstacle({ session, clock }: DeployContext, request: TurnRequest, readsTasks: boolean) {
   const { stack } = request.plan;
   const { kept, isBusy } = await readPrevious(session, stack);
   const [newest] = kept;
   const holder = isBusy && newest?.isOpen ? newest : undefined;
-  const mayMigrate = isBusy || mayMeetMigration(request);
-  const running = mayMigrate ? runningMigrations({ stack, kept, ...(await readState(session)) }) : [];
+  const running = readsTasks ? runningMigrations({ stack, kept, ...(await readState(session)) }) : [];
   const migration = isBusy ? running[0] : migrationInTheWay(request, running);
   if (migration !== undefined) {
     const { what, howToEnd } = migration;
