@@ -30,7 +30,8 @@ const STACKS = {
   migrate: { image: busybox, init: true, command: "sleep \${RELEASE}" }
   web: { ${APP}, depends_on: { migrate: { condition: service_completed_successfully } } }`,
   step: `services:
-  web: { ${APP}, deploy: { labels: { everswarm.release: sleep 5 }, placement: { constraints: [node.labels.room==yes] } } }`,
+  web: { ${APP},
+    deploy: { labels: { everswarm.release: sleep 5 }, placement: { constraints: [node.labels.room==yes] } } }`,
   tight: `services: { web: { ${APP}, deploy: { replicas: 2 } } }
 networks: { default: { ipam: { config: [{ subnet: 10.99.0.0/28 }] } } }`,
 };
