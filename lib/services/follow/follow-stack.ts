@@ -22,7 +22,7 @@ import { progressLine } from './progress-line.ts';
 import type { ExamineTask, StackReadiness } from './readiness.ts';
 import type { FindRoom } from './room.ts';
 import { tellSlowStart } from './slow-start.ts';
-import { isOverdue, type TimeLimit } from './stopping.ts';
+import { isOverdue, type WaitLimit } from './stopping.ts';
 import { Uptimes } from './uptime.ts';
 
 export interface StackOutcome {
@@ -41,7 +41,7 @@ export interface StackOutcome {
   readonly isStopping?: boolean;
 }
 
-export interface FollowOptions extends TimeLimit {
+export interface FollowOptions extends WaitLimit {
   readonly stack: string;
   /** The ids of the services whose rollback by Swarm is no failure. @default those where it ended before `began` */
   readonly rolledBack?: ReadonlySet<string>;

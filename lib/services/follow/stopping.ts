@@ -42,7 +42,7 @@ export class StopTime {
   }
 }
 
-export interface TimeLimit {
+export interface WaitLimit {
   /** Milliseconds. */
   readonly limit: number;
   /** When the change began, in monotonic milliseconds. */
@@ -51,6 +51,6 @@ export interface TimeLimit {
   readonly stopTime?: StopTime | undefined;
 }
 
-export function isOverdue({ limit, began, stopTime }: TimeLimit, now: number): boolean {
+export function isOverdue({ limit, began, stopTime }: WaitLimit, now: number): boolean {
   return now - began - (stopTime?.total ?? 0) > limit;
 }
