@@ -34,8 +34,8 @@ export const METRIC = {
   /** Machines other than managers that the spec declares. Count, in each pass. */
   declaredWorkers: 'DeclaredWorkers',
   /**
-   * How long the cluster has not been whole; 0 while it is. Seconds, in each completed pass. So its sample count is the
-   * number of passes, and without passes the cluster is not repaired.
+   * How long the cluster has not been whole; 0 while it is. The time with `silentManagers` doesn't count. Seconds, in each
+   * completed pass. So its sample count is the number of passes, and without passes the cluster is not repaired.
    */
   secondsNotWhole: 'SecondsNotWhole',
   /** Time from the first sign of a problem until the cluster is whole again. Seconds, once for each time. */

@@ -25,6 +25,7 @@ import { withOwnResources } from './own-resources.ts';
 import type { LaunchRecord } from './records.ts';
 import type { EbsVolumeSeen, InstanceSeen, MachineProbe, ProbeOutcome, SwarmNode } from './seen/observation.ts';
 import { isMemberOf } from './swarm/node-owner.ts';
+import { type QuorumVerdict, quorumVerdict } from './swarm/quorum-verdict.ts';
 import { type QuorumView, type SwarmView, swarmView } from './swarm/swarm-view.ts';
 import { trustedAnswersOf, trustedManagersOf } from './swarm/trusted-managers.ts';
 import { withUnknownMachines } from './unknown-machines.ts';
@@ -62,6 +63,7 @@ export class Cluster implements PlanInput {
   #testimony: readonly MachineProbe[] | undefined;
   #waits: ReadonlyMap<string, number> | undefined;
   #swarm: SwarmView | undefined;
+  #quorum: QuorumVerdict | undefined;
   #nodes: ReadonlyMap<string, readonly SwarmNode[]> | undefined;
   #serviceAddresses: ServiceAddresses | undefined;
   #atLogicalIds: readonly Machine[] | undefined;
@@ -136,6 +138,11 @@ export class Cluster implements PlanInput {
   get swarm(): SwarmView {
     this.#swarm ??= swarmView(this);
     return this.#swarm;
+  }
+
+  get quorum(): QuorumVerdict {
+    this.#quorum ??= quorumVerdict(this);
+    return this.#quorum;
   }
 
   /** The addresses that services want and get; `undefined`: unknown. If `services.isCut`, some are missing. */

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { CommittedSpec, GroupSpec, PinnedImage } from '../spec/spec.ts';
+import type { LastKnown } from './last-known.ts';
 import type { Records } from './records.ts';
 import type { Observation } from './seen/observation.ts';
 import { count, type Stored, time } from './stored.ts';
@@ -17,6 +18,8 @@ export interface PlanInput {
   readonly lastWaits?: readonly Wait[] | undefined;
   /** What the last pass knew about the load. @default nothing */
   readonly lastLoads?: LoadsNoted | undefined;
+  /** What the machines have said in earlier passes. @default nothing */
+  readonly lastKnown?: LastKnown | undefined;
   /** The actions whose last attempt has failed. @default none */
   readonly lastFailures?: readonly ActionFailure[] | undefined;
   /** Milliseconds since the epoch. */

@@ -8,3 +8,13 @@ export const time = z.number().nonnegative();
 export type Stored<Schema extends z.ZodType> = DeepReadonly<z.output<Schema>>;
 
 type DeepReadonly<T> = { readonly [K in keyof T]: DeepReadonly<T[K]> };
+
+/** The first entries, up to so many bytes of JSON. */
+export function fitting<T>(entries: readonly T[], bytes: number): readonly T[] {
+  let left = bytes;
+  const end = entries.findIndex((entry) => {
+    left -= Buffer.byteLength(JSON.stringify(entry));
+    return left < 0;
+  });
+  return end === -1 ? entries : entries.slice(0, end);
+}

@@ -55,6 +55,7 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
     ...configurations,
     lastWaits: waitsOf(status),
     lastLoads: status?.loads,
+    lastKnown: status?.known,
     lastFailures: status?.failures,
   };
   const withoutAnswers = { ...infrastructure, balancer };

@@ -10,6 +10,7 @@ import { drawRange } from './load.ts';
 import { answerHolds, changeOnlyManager } from './outages/people.ts';
 import { drawFollowingWorkers, hasReplicas, LONGER_FAULTS, ShopKeeper } from './replicas/people.ts';
 import { beginSideFaults, drawSidePlan, expectRepairs, hasSideFaults } from './side/ordeal.ts';
+import { hasSlowManagers, slowManagersAtRest } from './slow/ordeal.ts';
 import { specOf, withEnsemble } from './spec.ts';
 import { breakStartsAmidFaults, breakStartsAtRest, hasStartFaults } from './starts/ordeal.ts';
 import { failDisks } from './volumes/failing-disks.ts';
@@ -79,6 +80,8 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   if (starts) deeds.push('half-dead');
   const amis = !isPlain && options.faults === undefined && hasNewAmis(seed) && !without.includes('new-amis');
   if (amis) deeds.push('new-amis');
+  const slow = !isPlain && !side && options.faults === undefined && hasSlowManagers(seed) && !without.includes('slow');
+  if (slow) deeds.push('slow');
   const atRest = new AbortController();
   const wholeAfter = await live(world, plan, {
     // A task that reserves nothing keeps its machine, so the machines could not follow the replicas.
@@ -110,6 +113,7 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   atRest.abort();
   if (amis && wholeAfter !== undefined) checkAmis(world);
   if (crashes && wholeAfter !== undefined && !world.removal.begun) await hearOfCrashes(world);
+  if (slow && world.violations.length === 0 && !world.removal.begun) await slowManagersAtRest(world);
   if (starts && world.violations.length === 0 && !world.removal.begun) await breakStartsAtRest(world);
   if (lasting?.isEarly === false && world.violations.length === 0 && !world.removal.begun) {
     beginSideFaults(world, lasting.kinds);

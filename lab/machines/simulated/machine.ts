@@ -58,6 +58,8 @@ export interface Machine {
   failNextBoot: string | undefined;
   /** Fault: the services of its flavors fail, until the next boot or forever. */
   brokenServices: 'until-reboot' | 'forever' | undefined;
+  /** Fault: it works, but is so busy that this part of a probe takes too long. */
+  slow?: 'info' | 'nodes' | 'script' | undefined;
   clockSkew: number;
   /** Faults: how its tasks reach those on other machines. Times are milliseconds since the epoch. */
   tasksNetwork: { lostEntries: number; readonly namesWrongFrom: number; readonly namesWrongUntil: number };

@@ -1,3 +1,4 @@
+import { fitting } from '../../cluster/stored.ts';
 import type { ClusterStatus } from './store.ts';
 
 /**
@@ -5,7 +6,7 @@ import type { ClusterStatus } from './store.ts';
  * would fail every pass. A thousand held machines with different reasons come close to that.
  * Source: https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/ServiceQuotas.html (item size)
  */
-const HELD_BYTES = 160_000;
+const HELD_BYTES = 140_000;
 const FAILURES_BYTES = 20_000;
 const UNLOGGED_BYTES = 20_000;
 const WAITING_BYTES = 80_000;
@@ -13,15 +14,18 @@ const WAITING_BYTES = 80_000;
 const MACHINES_BYTES = 50_000;
 const LOST_BYTES = 20_000;
 const UNPLACED_BYTES = 20_000;
+/** About 120 disks. */
+const KNOWN_BYTES = 20_000;
 
 /** The status with its lists cut to the limits. Keeps their first entries. */
 export function storableStatus(status: ClusterStatus): ClusterStatus {
-  const { held, waiting, machines, loads, unlogged, failures } = status;
+  const { held, waiting, machines, loads, unlogged, failures, known } = status;
   return {
     ...status,
     held: fitting(held, HELD_BYTES),
     waiting: fitting(waiting, WAITING_BYTES),
     ...(failures && { failures: fitting(failures, FAILURES_BYTES) }),
+    ...(known && { known: { ...known, disks: fitting(known.disks, KNOWN_BYTES) } }),
     ...(unlogged && { unlogged: fitting(unlogged, UNLOGGED_BYTES) }),
     ...(machines === undefined
       ? {}
@@ -39,13 +43,4 @@ export function storableStatus(status: ClusterStatus): ClusterStatus {
       },
     }),
   };
-}
-
-function fitting<T>(entries: readonly T[], bytes: number): readonly T[] {
-  let left = bytes;
-  const end = entries.findIndex((entry) => {
-    left -= Buffer.byteLength(JSON.stringify(entry));
-    return left < 0;
-  });
-  return end === -1 ? entries : entries.slice(0, end);
 }

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { printableLine } from '../../base/text/printable.ts';
 import type { DiskOrder } from '../../cluster/disks/records.ts';
 import { ACTION_FAILURE, LOADS_NOTED } from '../../cluster/input.ts';
+import { LAST_KNOWN } from '../../cluster/last-known.ts';
 import { MACHINES_NOTED } from '../../cluster/machine.ts';
 import type {
   LaunchRetry,
@@ -158,6 +159,12 @@ export const STATUS = z.object({
   strangers: STRANGERS_NOTED.optional(),
   /** `undefined` only in statuses of older versions. */
   machines: MACHINES_NOTED.optional(),
+  /** @default nothing */
+  known: LAST_KNOWN.optional(),
+  /** Since when the quorum is unknown. @default it is known */
+  silentSince: time.optional(),
+  /** For how many milliseconds since `notWholeSince` it was unknown. @default 0 */
+  silentFor: count.optional(),
   /** `undefined` if the spec declares all sizes. */
   loads: LOADS_NOTED.optional(),
   /** Events with a notice that the log has refused so far. @default none */

@@ -19,3 +19,8 @@ export function age(milliseconds: number): string {
   if (seconds < 7_200) return `${Math.floor(seconds / 60)} min`;
   return seconds < 172_800 ? `${Math.floor(seconds / 3_600)} h` : `${Math.floor(seconds / 86_400)} d`;
 }
+
+/** E.g. `unknown; 2 of 2 ready 3 min ago`. @param milliseconds the age of what was last known */
+export function unknownBut(lastKnown: string, milliseconds: number): string {
+  return `unknown; ${lastKnown} ${age(milliseconds)} ago`;
+}

@@ -1,4 +1,4 @@
-import { age, counted } from '../../base/text/words.ts';
+import { age, counted, unknownBut } from '../../base/text/words.ts';
 import type { AddressOverview } from '../../operate/addresses/address-overview.ts';
 import { answersInWords, isAnswering, problemInWords } from '../../operate/addresses/in-words.ts';
 import type { MachineOverview } from '../../operate/overview/machine-overview.ts';
@@ -52,12 +52,16 @@ export function statusLines(overview: ClusterOverview, look: StatusLook): readon
 function titleLines(overview: ClusterOverview, { paint, columns, region }: StatusLook): readonly string[] {
   const { cluster, spec, at, quorum, whole, asked } = overview;
   const verdict = verdictOnServices(overview.services);
+  const isSilent = asked && quorum.state === 'unknown';
   const machines = whole
     ? paint(
         verdict === undefined || verdict.tone === 'good' ? 'good' : 'plain',
         asked ? 'whole' : 'whole at the last pass',
       )
-    : paint(quorum.state === 'lost' || quorum.state === 'split' ? 'bad' : 'busy', 'not whole');
+    : paint(
+        quorum.state === 'lost' || quorum.state === 'split' ? 'bad' : 'busy',
+        isSilent ? 'state unknown' : 'not whole',
+      );
   const state = verdict ? `${paint(verdict.tone, verdict.text)}, cluster ${machines}` : machines;
   const title = `${paint('strong', cluster)} in ${region}: ${state}`;
   const version = paint('faint', `spec ${spec.version}, ${age(at - spec.committedAt)} old`);
@@ -112,7 +116,7 @@ function machineLines({ groups, others, at }: ClusterOverview, look: StatusLook)
   const { paint, columns } = look;
   const blocks = [
     ...groups.map((group) => ({
-      title: titleOf(group, look),
+      title: titleOf(group, look, at),
       notes: group.notes,
       size: group.size && sizeInWords(group.size, at),
       ...chosen(group.machines, look.all),
@@ -180,15 +184,17 @@ function leftWords(left: readonly MachineOverview[]): string {
 }
 
 function titleOf(
-  { name, healthy, declared, rollout, machines }: GroupOverview,
+  { name, healthy, declared, rollout, machines, lastKnown }: GroupOverview,
   { paint, columns }: StatusLook,
+  now: number,
 ): readonly string[] {
   const count = healthy > declared ? `${healthy} ready, ${declared} declared` : `${healthy} of ${declared} ready`;
   const unknown = machines.filter(({ condition }) => condition === 'unknown').length;
   const rest = unknown === 0 ? '' : `, ${unknown} unknown`;
   const roll = rolloutWords(rollout);
   const tone = healthy === declared ? 'plain' : 'busy';
-  const words = `${paint(tone, count + rest)}${roll === '' ? '' : `, ${paint('busy', roll)}`}`;
+  const state = lastKnown ? unknownBut(`${lastKnown.healthy} of ${declared} ready`, now - lastKnown.at) : count + rest;
+  const words = `${paint(tone, state)}${roll === '' ? '' : `, ${paint('busy', roll)}`}`;
   return wrapAfterLead(`${paint('strong', name)}  `, words, columns);
 }
 

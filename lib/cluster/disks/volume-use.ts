@@ -13,3 +13,12 @@ export function volumeUseOf({ swarm, trustedAnswers }: Cluster): VolumeUseSeen |
   if (best === undefined || best.volumes === 'unknown') return undefined;
   return best.volumes ?? NONE;
 }
+
+/** The volumes of each service that have a disk, or whose data matters. `undefined`: unknown. */
+export function volumesByService(cluster: Cluster): ReadonlyMap<string, readonly string[]> | undefined {
+  const entries = volumeUseOf(cluster)?.services.map(({ name, wishes, local }) => {
+    const names = new Set([...wishes.map(({ volume }) => volume), ...local]);
+    return [name, [...names]] as const;
+  });
+  return entries && new Map(entries);
+}

@@ -21,7 +21,9 @@ export type Health =
     }
   /** It is a declared manager, but its node is a worker. */
   | { readonly kind: 'demoted'; readonly node: SwarmNode }
-  /** Its health is unknown, or a person must act. */
+  /** An answer is late or missing, and nothing else speaks against the machine. */
+  | { readonly kind: 'unknown'; readonly reason: string }
+  /** Only a person, EC2 or the repair of other machines can help. */
   | { readonly kind: 'held'; readonly rule: HeldRule; readonly reason: string };
 
 /**
@@ -49,32 +51,6 @@ export function answerOf(cluster: Cluster, instance: InstanceSeen): ProbeOutcome
   const agents = cluster.observation.agentsOnline;
   if (!agents.seen || agents.value.has(instance.id)) return undefined;
   return { kind: 'silent', why: 'offline', reason: 'its SSM agent is offline' };
-}
-
-/** The reason for a machine that doesn't answer although a node works at its address. */
-export function silentButWorking(
-  { id }: InstanceSeen,
-  { reason }: { readonly reason: string },
-  node: SwarmNode,
-): string {
-  return `${id} does not answer (${reason}), but node ${node.id} (${node.hostname}) works there; check its SSM agent`;
-}
-
-/** The reason for a running machine that doesn't answer, which alone doesn't prove that it is broken (Safety 7). */
-export function silentReason(
-  cluster: Cluster,
-  { id, group }: InstanceSeen,
-  { reason }: { readonly reason: string },
-): string {
-  const asked = cluster.instances.flatMap((one) =>
-    one.group === group && one.state === 'running' ? (answerOf(cluster, one) ?? []) : [],
-  );
-  const silent = asked.filter(({ kind }) => kind === 'silent').length;
-  // Machines rarely break together, and new ones would meet the same cause.
-  if (silent > 1 && silent * 2 > asked.length) {
-    return `no answer (${reason}), like others of its group; they may only be slow, so check their load and Systems Manager`;
-  }
-  return `the machine does not answer (${reason}); check its SSM agent, or run "everswarm replace ${id}"`;
 }
 
 export function waitForLeaderToHear(node: SwarmNode): string {

@@ -13,10 +13,9 @@ import {
   type Health,
   mountHealth,
   NEVER_BOOTED,
-  silentButWorking,
-  silentReason,
   waitForLeaderToHear,
 } from './health.ts';
+import { mayStillBoot, silentHealth, unansweredHealth } from './silence.ts';
 
 export function healthOfManager(cluster: Cluster, logicalId: string, instance: InstanceSeen): Health {
   const health = restartingHealth(cluster, instance) ?? healthRegardlessOfSpace(cluster, logicalId, instance);
@@ -43,33 +42,24 @@ function healthRegardlessOfSpace(cluster: Cluster, logicalId: string, instance: 
   const { swarm: view } = cluster;
   const outcome = answerOf(cluster, instance);
   if (outcome === undefined) return { kind: 'notAsked' };
-  const age = cluster.now - instance.launchedAt;
   const nodes = view.kind === 'quorum' ? view.nodes : [];
   const listed = nodes.filter((node) => isMemberOf(node, logicalId));
   if (outcome.kind === 'silent') {
-    // A launch is confirmed only after the machine has answered.
-    const { confirmedAt = 0 } = cluster.newestLaunches.get(instance.id) ?? {};
-    if (age < LIMITS.boot && confirmedAt <= instance.launchedAt)
-      return { kind: 'starting', what: 'the first answer of its SSM agent' };
+    if (mayStillBoot(cluster, instance)) return { kind: 'starting', what: 'the first answer of its SSM agent' };
     if (listed.some(isHealthyVoter)) {
-      return {
-        kind: 'held',
-        rule: 'silent',
-        reason: `${instance.id} works in the Swarm but does not answer (${outcome.reason}); check its SSM agent`,
-      };
+      return silentHealth(`${instance.id} works in the Swarm but does not answer (${outcome.reason})`);
     }
     if (listed.length > 0 && listed.every((node) => node.state === 'down')) {
       const reason = `${instance.id} does not answer (${outcome.reason}), and the other managers report it down`;
       return { kind: 'broken', symptom: 'silent', reason, remedies: ['replace'] };
     }
     const there = nodeAt(nodes, instance);
-    if (there !== undefined)
-      return { kind: 'held', rule: 'silent', reason: silentButWorking(instance, outcome, there) };
+    if (there !== undefined) return unansweredHealth(instance, outcome, there);
     if (listed.length === 0 && isNoMember(cluster, instance)) {
       const reason = `${instance.id} does not answer (${outcome.reason}) and is not in the Swarm`;
       return { kind: 'broken', symptom: 'silent', reason, remedies: ['replace'] };
     }
-    return { kind: 'held', rule: 'silent', reason: silentReason(cluster, instance, outcome) };
+    return unansweredHealth(instance, outcome);
   }
   const { probe } = outcome;
   const start = bootHealth(probe, instance.id) ?? mountHealth(probe, instance);
@@ -97,9 +87,7 @@ function healthRegardlessOfSpace(cluster: Cluster, logicalId: string, instance: 
     return { kind: 'broken', symptom: 'raft-state', reason, remedies: ['restart', 'rejoin'] };
   }
   if (view.kind !== 'quorum') {
-    return young || view.kind === 'notAsked'
-      ? { kind: 'starting', what: 'a leader' }
-      : { kind: 'held', rule: 'no-quorum', reason: `${instance.id} is up, but the Swarm has no quorum` };
+    return young || view.kind === 'notAsked' ? { kind: 'starting', what: 'a leader' } : withoutQuorum(cluster, probe);
   }
   const node = view.nodes.find((one) => one.id === engine.nodeId);
   if (node === undefined) {
@@ -114,6 +102,14 @@ function healthRegardlessOfSpace(cluster: Cluster, logicalId: string, instance: 
   if (young) return { kind: 'starting', what: `node ${node.id} to be reachable` };
   const reason = `node ${node.id} on ${instance.id} is ${node.state}${raft === undefined ? '' : ` and ${raft.reachability}`}`;
   return { kind: 'broken', symptom: 'unreachable', reason, remedies: ['restart', 'replace'] };
+}
+
+function withoutQuorum({ quorum }: Cluster, { instanceId, isEngineLate }: MachineProbe): Health {
+  if (quorum.kind !== 'unknown') {
+    return { kind: 'held', rule: 'no-quorum', reason: `${instanceId} is up, but the Swarm has no quorum` };
+  }
+  if (isEngineLate) return silentHealth(`the engine of ${instanceId} runs, but does not answer in time`);
+  return { kind: 'unknown', reason: `${instanceId} is up, but too few answers show the state of the Swarm` };
 }
 
 /**

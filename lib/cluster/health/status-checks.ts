@@ -21,7 +21,8 @@ export function isDead(cluster: Cluster, instance: InstanceSeen): boolean {
  * Guide, "Automatic instance recovery"). If only the machine hangs, a reboot may help.
  */
 export function withStatusChecks(cluster: Cluster, instance: InstanceSeen, health: Health): Health {
-  if ((health.kind !== 'broken' && health.kind !== 'held') || !isDead(cluster, instance)) return health;
+  const isInDoubt = health.kind === 'broken' || health.kind === 'held' || health.kind === 'unknown';
+  if (!isInDoubt || !isDead(cluster, instance)) return health;
   const { id, logicalId } = instance;
   const { hostFailedSince } = cluster.observation.statusChecks?.get(id) ?? {};
   const { symptom, reason } =

@@ -9,9 +9,9 @@ import {
   type Health,
   mountHealth,
   pendingHealth,
-  silentReason,
   softwareHealth,
 } from './health.ts';
+import { unansweredHealth } from './silence.ts';
 
 /**
  * The health of a machine outside the Swarm. No manager knows it, so only EC2 and its own answer count, with or without
@@ -24,7 +24,7 @@ export function healthOfVanilla(cluster: Cluster, instance: InstanceSeen): Healt
   if (outcome.kind === 'silent') {
     if (cluster.now - instance.launchedAt < LIMITS.boot)
       return { kind: 'starting', what: 'the first answer of its SSM agent' };
-    return { kind: 'held', rule: 'silent', reason: silentReason(cluster, instance, outcome) };
+    return unansweredHealth(instance, outcome);
   }
   const { probe } = outcome;
   const start = bootHealth(probe, instance.id) ?? mountHealth(probe, instance);

@@ -13,11 +13,11 @@ import {
   type Health,
   mountHealth,
   pendingHealth,
-  silentButWorking,
   softwareHealth,
   WORKER_SERVICES,
   waitForLeaderToHear,
 } from './health.ts';
+import { unansweredHealth } from './silence.ts';
 import { hasWorked } from './vanilla-health.ts';
 
 export function healthOfWorker(cluster: Cluster, instance: InstanceSeen): Health {
@@ -55,8 +55,7 @@ export function healthOfWorker(cluster: Cluster, instance: InstanceSeen): Health
     if (age < LIMITS.boot && outcome.why === 'timeout') return { kind: 'blank' };
     if (age < LIMITS.boot) return { kind: 'starting', what: 'the first answer of its SSM agent' };
     const there = nodeAt(view.nodes, instance);
-    if (there !== undefined)
-      return { kind: 'held', rule: 'silent', reason: silentButWorking(instance, outcome, there) };
+    if (there !== undefined) return unansweredHealth(instance, outcome, there);
     const reason = `${instance.id} never joined and does not answer (${outcome.reason})`;
     return { kind: 'broken', symptom: 'silent', reason, remedies: ['replace'] };
   }

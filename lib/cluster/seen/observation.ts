@@ -208,6 +208,8 @@ export interface MachineProbe {
   /** End of the node certificate, milliseconds since the epoch. */
   readonly certificateEnds: number | undefined;
   readonly engine: EngineProbe;
+  /** True if the engine runs, but the script gave up waiting for it. `engine` and `nodes` then lack facts. */
+  readonly isEngineLate?: true;
   /** The Swarm's nodes as this machine sees them; `undefined` if it is not a manager or could not list them. */
   readonly nodes: readonly SwarmNode[] | undefined;
   /** False if `nodes` has only the first page of a list that is too long for one report. It has all managers. */

@@ -25,12 +25,29 @@ const WATCHED_SERVICE = z.object({
   worksSince: time.optional(),
 });
 
+/** The last list of the services, for views while no manager answers. */
+export type KnownServices = Stored<typeof KNOWN_SERVICES>;
+const KNOWN_SERVICES = z.object({
+  at: time,
+  services: z.array(
+    z.object({
+      name: z.string(),
+      running: count,
+      wanted: count,
+      address: z.object({ hosts: z.array(z.string()), path: z.string() }).optional(),
+      volumes: z.array(z.string()),
+    }),
+  ),
+});
+
 /** What the controller remembers of services that don't work. Times are milliseconds since the epoch. */
 export type WatchRecord = Stored<typeof WATCH>;
 export const WATCH = z.object({
   /** Counts the writes from 1, so that only one of two runs stores its verdict. @default 0 */
   revision: count.optional(),
   services: z.array(WATCHED_SERVICE),
+  /** @default none */
+  known: KNOWN_SERVICES.optional(),
   /** @default none */
   machines: z.array(WATCHED_MACHINE).optional(),
 });

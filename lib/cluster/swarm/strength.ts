@@ -27,7 +27,7 @@ function isAway(cluster: Cluster, view: QuorumView, node: SwarmNode): boolean {
   if (machine === undefined || !isLive(machine)) return true;
   // A promoted worker's own word doesn't count.
   const outcome = cluster.trustedManagers.has(machine.id) ? cluster.answerOf(machine.id) : undefined;
-  return outcome?.kind === 'answered' && outcome.probe.engine.state === 'down';
+  return outcome?.kind === 'answered' && outcome.probe.engine.state === 'down' && !outcome.probe.isEngineLate;
 }
 
 /** @returns `unknown` for a node that is on no known machine of the cluster */

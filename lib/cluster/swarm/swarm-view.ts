@@ -14,7 +14,7 @@ export type SwarmView =
   | { readonly kind: 'none' }
   /** Machines of the cluster are in different Swarms. The controller changes nothing. */
   | { readonly kind: 'split'; readonly clusterIds: readonly string[] }
-  /** A Swarm exists, but no known majority of its voters agrees on a leader. */
+  /** A Swarm exists, but no known majority of its voters agrees on a leader. `Cluster.quorum` says if it is lost. */
   | { readonly kind: 'noQuorum'; readonly clusterId: string; readonly reason: string }
   | QuorumView;
 

@@ -1,4 +1,4 @@
-import { LeaseLostError } from '../../aws/store/store.ts';
+import { type ClusterStatus, LeaseLostError } from '../../aws/store/store.ts';
 import { sideWorkOf } from '../plan/action-table.ts';
 import { errorEvent } from './events/event-log.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
@@ -19,6 +19,9 @@ const ASK_AT_LEAST_EVERY = 20_000;
 const FAILURES_TO_GIVE_UP = 5;
 /** The pause before the last attempt to write the status and the events. */
 const RECORD_AGAIN = 2_000;
+/** An engine that has lost its leader lets requests hang for 20 s, and only then says so (measured). */
+const HANGS_WITHOUT_LEADER = 20_000;
+const LOOK_AGAIN = 2_000;
 
 /** What one pass leaves for the next. */
 interface LoopState {
@@ -108,6 +111,7 @@ async function passAndReport(
     log: (events) => recorder.record(events),
     lastWaits: waitsOf(status),
     lastLoads: status?.loads,
+    lastKnown: status?.known,
     lastFailures: status?.failures,
     askNow: clock.monotonic() - state.askedAt >= ASK_AT_LEAST_EVERY,
     mayAct: () => remaining() > NO_ACTIONS_BEFORE_END,
@@ -125,10 +129,18 @@ async function passAndReport(
   if (result.interrupted) return 0;
   const delay = state.pace.next(result.plan, pacing(result), clock.now(), remaining() - HAND_OVER_BEFORE_END);
   if (delay !== undefined) return delay;
+  if (mayAwaitLeader(result, recorder.status)) return LOOK_AGAIN;
   if (keeper.wanted === state.seenWakeUps) await finishSideWork(deps, run);
   // The stored status says since when the controller waits. A pass that planned without it must not be the last.
   const hasStatusArrivedLate = !knewStatus && recorder.isRead;
   return hasStatusArrivedLate ? 0 : 'done';
+}
+
+/** True while an engine that seems slow may have just lost its leader. That alarm must not wait for the schedule. */
+function mayAwaitLeader({ cluster }: PassResult, status: ClusterStatus | undefined): boolean {
+  const { silentSince = -Infinity } = status ?? {};
+  const isNew = cluster.observation.at - silentSince < HANGS_WITHOUT_LEADER;
+  return isNew && cluster.trustedAnswers.some(({ isEngineLate }) => isEngineLate);
 }
 
 /**

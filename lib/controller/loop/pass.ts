@@ -84,6 +84,7 @@ export interface Pass {
   /** What the last pass waited for. */
   readonly lastWaits: readonly Wait[];
   readonly lastLoads: PlanInput['lastLoads'];
+  readonly lastKnown?: PlanInput['lastKnown'];
   readonly lastFailures?: PlanInput['lastFailures'];
   /** Ask the machines even if the plan has something to do first. */
   readonly askNow: boolean;
@@ -98,13 +99,13 @@ const ANSWERS_LAST = 20_000;
 
 /** Runs one pass: observe, plan, act. */
 export async function runPass(pass: Pass): Promise<PassOutcome> {
-  const { deps, keeper, lastWaits, lastLoads } = pass;
+  const { deps, keeper, lastWaits, lastLoads, lastKnown } = pass;
   const observedAt = deps.clock.monotonic();
   const facts = await readFacts(pass);
   if (facts === undefined) return { kind: 'undeclared' };
   const { committed, records, lastGoodGroups } = facts;
   await discardUnreadable(pass, records);
-  const decision = await decide(pass, { ...facts, lastWaits, lastLoads });
+  const decision = await decide(pass, { ...facts, lastWaits, lastLoads, lastKnown });
   if (decision === 'interrupted') return await runPass({ ...pass, askNow: false });
   const askedAt = decision.askedAt ?? observedAt;
   const contextOf = (action: Action, signal: AbortSignal): PerformContext => ({

@@ -7,6 +7,7 @@ import { unplannedStartFaults } from '../plan/repair/starts.ts';
 import { changesOf, droppedEvent, eventsOf } from './events/event-log.ts';
 import { noteMachines } from './events/losses.ts';
 import { noteFailures } from './note-failures.ts';
+import { noteKnown } from './note-known.ts';
 import type { PassResult } from './pass.ts';
 import type { ConvergenceRun, PassReport, ReconcileDependencies } from './reconcile.ts';
 import { isWorthWriting, statusOf } from './status.ts';
@@ -51,6 +52,8 @@ function statusAfter(result: PassResult, { keeper, side, recorder }: Convergence
     at,
     strangers: strangersOf(cluster),
     machines: noteMachines(cluster, recorder.status?.machines),
+    known: noteKnown(cluster),
+    quorum: cluster.quorum.kind,
     knowsNetwork: isNetworkKnown(cluster),
     choosesSizes: cluster.groups.some(({ spec }) => rangeOf(spec) !== undefined),
     failing: [...side.held, ...unplannedStartFaults(cluster, plan.held), ...inodeHolds(cluster)],

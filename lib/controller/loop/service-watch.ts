@@ -5,6 +5,7 @@ import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, StartTrial } from '../../cluster/seen/service-list.ts';
 import { judgeServices } from '../../cluster/services/judge.ts';
+import { knownServices } from '../../cluster/services/known.ts';
 import { deadAddressesOf, withMachineNames } from '../../cluster/services/symptoms.ts';
 import { judgeMachine, needsTrial, startSuspects } from '../../cluster/starts/judge.ts';
 import { WATCHED_MACHINE, type WatchedMachine } from '../../cluster/starts/records.ts';
@@ -122,10 +123,12 @@ export class ServiceWatch {
     const isRollingOut = [...cluster.records.operations.values()].some(({ kind }) => kind !== 'settings');
     const hasDeadAddress = deadAddressesOf(cluster, balancer);
     const verdict = judgeServices(before, { list, hasDeadAddress, isRollingOut, now });
-    if (fingerprint([verdict.services, machines]) === fingerprint([before, known])) return;
+    const lastList = knownServices(cluster, list, now);
+    const isListStored = lastList === cluster.records.watch?.known;
+    if (isListStored && fingerprint([verdict.services, machines]) === fingerprint([before, known])) return;
     const events = serviceEventsOf(verdict, cluster.name, now).map((event) => ({ ...event, correlationId }));
     const record = { revision: revision + 1, services: verdict.services, ...(machines.length > 0 && { machines }) };
-    const isStored = await store.putWatch(record, events);
+    const isStored = await store.putWatch({ ...record, ...(lastList && { known: lastList }) }, events);
     if (isStored && events.length > 0) onEvents();
   }
 

@@ -1,10 +1,12 @@
 import type { ClusterStatus, HeldNoted, StrangersNoted } from '../../aws/store/store.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import { isVolumeSubject } from '../../cluster/disks/disks.ts';
+import { ALMOST_FULL_PERCENT } from '../../cluster/disks/fullness.ts';
 import { HOLD_MESSAGES, isNetworkRule } from '../../cluster/held-rules.ts';
 import type { Wait } from '../../cluster/input.ts';
 import type { MachinesNoted } from '../../cluster/machine.ts';
 import type { SwarmNode } from '../../cluster/seen/observation.ts';
+import type { QuorumVerdict } from '../../cluster/swarm/quorum-verdict.ts';
 import { strangerInWords } from '../../cluster/swarm/strangers.ts';
 import type { Held, Plan } from '../plan/action.ts';
 
@@ -12,7 +14,9 @@ import type { Held, Plan } from '../plan/action.ts';
 const SIGN_OF_LIFE = 5 * 60_000;
 
 /** The facts of a pass that its status needs. */
-interface PassFacts extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at' | 'slow' | 'failures'> {
+interface PassFacts extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at' | 'slow' | 'failures' | 'known'> {
+  /** @default `notJudged` */
+  readonly quorum?: QuorumVerdict['kind'];
   /** `undefined`: unknown in this pass. */
   readonly strangers: readonly SwarmNode[] | undefined;
   readonly machines: MachinesNoted;
@@ -36,7 +40,7 @@ export function statusOf(
   facts: PassFacts,
 ): ClusterStatus {
   const { specVersion, fence, at, strangers, machines, knowsNetwork, choosesSizes } = facts;
-  const { failing = [], failures = [], slow } = facts;
+  const { failing = [], failures = [], slow, known } = facts;
   const loads = choosesSizes ? (plan.loads ?? before?.loads) : undefined;
   const noted = noteStrangers(before?.strangers, strangers, at);
   const idle = plan.actions.length === 0 && plan.held.length === 0 && plan.waiting.length === 0;
@@ -58,10 +62,22 @@ export function statusOf(
     waiting: plan.waiting,
     ...(noted === undefined ? {} : { strangers: noted }),
     machines,
+    ...(known && { known }),
+    ...(!whole && !isOnSchedule && noteSilence(before, facts)),
     ...(slow && { slow }),
     ...(!whole && failures.length > 0 && { failures }),
     ...(loads === undefined ? {} : { loads }),
   };
+}
+
+function noteSilence(
+  before: ClusterStatus | undefined,
+  { quorum = 'notJudged', at }: PassFacts,
+): Pick<ClusterStatus, 'silentSince' | 'silentFor'> {
+  const wasSilent = before?.silentSince !== undefined;
+  const isSilent = quorum === 'notJudged' ? wasSilent : quorum === 'unknown';
+  const silentFor = (before?.silentFor ?? 0) + (wasSilent ? Math.round(at - before.at) : 0);
+  return { ...(isSilent && { silentSince: before?.silentSince ?? at }), ...(silentFor > 0 && { silentFor }) };
 }
 
 function awaitsOnlyWindow({ held }: Pick<Plan, 'held'>): boolean {
@@ -161,6 +177,14 @@ function fingerprint(status: ClusterStatus): string {
     status.machines,
     status.loads,
     status.slow,
+    status.silentSince,
+    status.known?.swarm?.voters,
+    status.known?.swarm?.fullDisks,
+    status.known?.disks.map(({ volume, offered, percentUsed = 0 }) => [
+      volume,
+      offered,
+      percentUsed >= ALMOST_FULL_PERCENT,
+    ]),
     status.failures?.map(({ kind, subject, at }) => [kind, subject, at]),
   ]);
 }

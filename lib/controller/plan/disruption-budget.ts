@@ -63,7 +63,7 @@ export function terminationRefusal(
   // Its engine never started in this boot, so it has no vote to lose, and only a new machine can help.
   if (health.kind === 'broken' && NEVER_BOOTED.has(health.symptom)) return undefined;
   if (cluster.swarm.kind === 'none' && isBeforeTheSwarm(cluster)) return undefined;
-  if (!hasQuorum(cluster)) return { rule: 'no-quorum', reason: 'the Swarm has no quorum' };
+  if (!hasQuorum(cluster)) return quorumRefusal(cluster);
   // A manager that has not joined yet, or whose node is a worker, has no vote, and may be waiting for this manager.
   const isVoter = (id: string) => cluster.swarm.voters.some((node) => isMemberOf(node, id));
   const unhealthy = cluster.allManagers.filter(
@@ -73,6 +73,11 @@ export function terminationRefusal(
   const isCounted = (node: SwarmNode) => cluster.allManagers.some((other) => isMemberOf(node, other.logicalId));
   const others = votes ? failedVoters(cluster).filter((node) => !isCounted(node)) : [];
   return unhealthyToo([...idsOf(unhealthy), ...others.map(({ id }) => id)]);
+}
+
+/** The refusal of an action that needs a proven quorum. */
+export function quorumRefusal({ quorum }: Cluster): Refusal {
+  return { rule: 'no-quorum', reason: quorum.kind === 'unknown' ? 'the quorum is unknown' : 'the Swarm has no quorum' };
 }
 
 function unhealthyToo(names: readonly string[]): Refusal | undefined {

@@ -166,7 +166,7 @@ function planCluster(cluster: Cluster, draft: Draft): void {
   // Managers are repaired first. Otherwise the termination or restart of any other machine could hold their repair.
   planManagerRepairs(cluster, draft);
   planVanillaRepairs(cluster, draft);
-  if (cluster.swarm.kind === 'noQuorum') {
+  if (cluster.swarm.kind === 'noQuorum' && cluster.quorum.kind !== 'unknown') {
     const rest = 'without a quorum the controller only launches missing machines and restarts engines';
     draft.hold('no-quorum', cluster.name, `${cluster.swarm.reason}; ${rest}`);
   }

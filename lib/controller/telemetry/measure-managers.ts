@@ -1,19 +1,17 @@
 import { METRIC, type Measurement } from '../../base/metrics.ts';
 import { type Cluster, hasQuorum } from '../../cluster/cluster.ts';
-import { isLive, slotOfLogicalId } from '../../cluster/groups/groups.ts';
+import { slotOfLogicalId } from '../../cluster/groups/groups.ts';
 import { countInService } from '../../cluster/groups/in-service.ts';
-import { isOutageExpected, openOutage } from '../../cluster/groups/only-manager.ts';
+import { isOutageExpected } from '../../cluster/groups/only-manager.ts';
 import { strengthOf } from '../../cluster/swarm/strength.ts';
-import { isUnknownToLeader, majorityOf } from '../../cluster/swarm/swarm-view.ts';
-import { unansweredManagers } from '../../cluster/swarm/unanswered.ts';
+import { isUnknownToLeader } from '../../cluster/swarm/swarm-view.ts';
 
 /** Metrics about the managers. A pass that asked no manager sends only what EC2 shows. */
 export function measureManagers(cluster: Cluster, isWhole: boolean): readonly Measurement[] {
   const declaredManagers = { metric: METRIC.declaredManagers, value: cluster.managerIds.declared.size };
   if (cluster.observation.isPartial || (isOutageExpected(cluster) && !hasQuorum(cluster))) return [declaredManagers];
-  // A new machine that has never answered is not just slow.
-  const silent = openOutage(cluster) === undefined ? unansweredManagers(cluster) : 0;
-  if (silent > 0) return [declaredManagers, { metric: METRIC.silentManagers, value: silent }];
+  const { quorum } = cluster;
+  if (quorum.kind === 'unknown') return [declaredManagers, { metric: METRIC.silentManagers, value: quorum.silent }];
   const healthy = healthyManagers(cluster);
   const margin = quorumMargin(cluster);
   const voters = hasQuorum(cluster) ? cluster.swarm.voters.length : 0;
@@ -50,24 +48,14 @@ function healthyManagers(cluster: Cluster): number | undefined {
 
 /** @returns `undefined`: no Swarm exists yet, or the margin is unknown */
 function quorumMargin(cluster: Cluster): number | undefined {
-  const { swarm, records, instances, managerIds, observation } = cluster;
-  if (swarm.kind === 'quorum') return swarm.leader === undefined ? undefined : strengthOf(cluster, swarm).margin;
-  if (swarm.kind === 'split' || records.genesis?.clusterId === undefined) return undefined;
-  const { declared } = managerIds;
-  const majority = majorityOf(declared.size);
-  if (observation.probes !== undefined) return Math.min(-1, enginesInTheSwarm(cluster) - majority);
-  // The new machine of an only manager may run, and never be online to be asked.
-  if (openOutage(cluster)?.failing !== undefined) return -1;
-  const running = instances.filter((one) => isLive(one) && declared.has(one.logicalId ?? '')).length;
-  return running < majority ? running - majority : undefined;
-}
-
-/** Counts declared managers with an active engine. Without a quorum no list shows which managers are reachable. */
-function enginesInTheSwarm(cluster: Cluster): number {
-  return cluster.instances.filter(({ id, logicalId = '' }) => {
-    const outcome = cluster.answerOf(id);
-    if (outcome?.kind !== 'answered' || !cluster.managerIds.declared.has(logicalId)) return false;
-    const { engine } = outcome.probe;
-    return engine.state === 'up' && engine.localState === 'active' && engine.controlAvailable;
-  }).length;
+  const { quorum } = cluster;
+  switch (quorum.kind) {
+    case 'proven':
+      return quorum.view.leader === undefined ? undefined : strengthOf(cluster, quorum.view).margin;
+    case 'lost':
+      return -quorum.missing;
+    case 'unknown':
+    case 'notJudged':
+      return undefined;
+  }
 }

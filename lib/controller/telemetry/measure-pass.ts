@@ -2,8 +2,9 @@ import type { ClusterStatus } from '../../aws/store/store.ts';
 import { METRIC, type Measurement, type MetricName } from '../../base/metrics.ts';
 import { overdueBackups, overdueDiskBackups } from '../../cluster/backups.ts';
 import { type Cluster, hasQuorum } from '../../cluster/cluster.ts';
-import { disksOf, volumeSubject } from '../../cluster/disks/disks.ts';
-import { fullManagerDisks, fullWorkers, isAlmostFull } from '../../cluster/disks/fullness.ts';
+import { type Disk, volumeSubject } from '../../cluster/disks/disks.ts';
+import { ALMOST_FULL_PERCENT, fullManagerDisks, fullWorkers, isAlmostFull } from '../../cluster/disks/fullness.ts';
+import { lastKnownOf, offerOf } from '../../cluster/disks/offer.ts';
 import { volumeUseOf } from '../../cluster/disks/volume-use.ts';
 import type { Group } from '../../cluster/groups/groups.ts';
 import { countInService } from '../../cluster/groups/in-service.ts';
@@ -21,9 +22,9 @@ import { measureManagers } from './measure-managers.ts';
  * @param throttles AWS calls that were throttled since the last pass
  */
 export function measurePass(report: PassReport, throttles: number): readonly Measurement[] {
-  const { at, notWholeSince = at } = report.status;
+  const { at, notWholeSince = at, silentFor = 0 } = report.status;
   return [
-    { metric: METRIC.secondsNotWhole, value: (at - notWholeSince) / 1000 },
+    { metric: METRIC.secondsNotWhole, value: Math.max(0, at - notWholeSince - silentFor) / 1000 },
     ...measureManagers(report.cluster, report.status.whole),
     ...measureWorkers(report.cluster),
     ...measureExceptions(report, throttles),
@@ -111,8 +112,12 @@ function healthyWorkers(cluster: Cluster, groups: readonly Group[]): number | un
   return groups.reduce((sum, group) => sum + countInService(cluster, group), 0);
 }
 
+/** A silent machine's disks stay as full as they were, so that silence doesn't end the alarm. */
 function countFullDisks(cluster: Cluster): number {
-  return disksOf(cluster).filter(isAlmostFull).length + fullManagerDisks(cluster).length;
+  const wasFull = (disk: Disk) => (lastKnownOf(cluster, disk)?.percentUsed ?? 0) >= ALMOST_FULL_PERCENT;
+  const isFull = (disk: Disk) => (offerOf(cluster, disk) === 'unknown' ? wasFull(disk) : isAlmostFull(disk));
+  const remembered = cluster.quorum.kind === 'unknown' ? cluster.input.lastKnown?.swarm?.fullDisks : undefined;
+  return cluster.disks.filter(isFull).length + Math.max(fullManagerDisks(cluster).length, remembered ?? 0);
 }
 
 /**
@@ -123,9 +128,11 @@ function countWaitingVolumes(cluster: Cluster, { held, waiting }: ClusterStatus)
   const use = volumeUseOf(cluster);
   const wished = new Set(use?.services.flatMap(({ wishes }) => wishes.map(({ volume }) => volume)));
   const labelled = new Set(use?.labelled.flatMap(({ volumes }) => volumes));
-  return disksOf(cluster).filter(({ volume, link }) => {
+  return cluster.disks.filter((disk) => {
+    const { volume } = disk;
     if (!troubled.has(volumeSubject(volume))) return false;
-    if (use === undefined) return link === undefined;
-    return (use.isCut || wished.has(volume)) && (link === undefined || !labelled.has(volume));
+    const isMissing = offerOf(cluster, disk) === 'missing';
+    if (use === undefined) return isMissing;
+    return (use.isCut || wished.has(volume)) && (isMissing || !labelled.has(volume));
   }).length;
 }

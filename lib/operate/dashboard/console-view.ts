@@ -1,9 +1,10 @@
 import type { EventRecord } from '../../aws/store/store.ts';
-import { age } from '../../base/text/words.ts';
+import { age, unknownBut } from '../../base/text/words.ts';
+import { SILENCE_ADVICE } from '../../cluster/health/silence.ts';
 import { answersInWords } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
 import { isReady, volumesInWords } from '../disks/in-words.ts';
-import type { ClusterOverview } from '../overview/overview.ts';
+import type { ClusterOverview, GroupOverview } from '../overview/overview.ts';
 import { sizeInWords } from '../overview/size-in-words.ts';
 import { isInTrouble, servicesInWords, verdictOnServices } from '../services/in-words.ts';
 import type { LastReport } from './last-report.ts';
@@ -39,6 +40,8 @@ export interface ConsoleView {
   /** About services, unless their state is unclear. It comes before the headline about the machines. */
   readonly verdict: (ButtonNotice & { readonly sign: string }) | undefined;
   readonly headline: ButtonNotice & { readonly sign: string };
+  /** What to do while the managers are silent. */
+  readonly advice: string | undefined;
   readonly apps: readonly AppRow[];
   readonly facts: readonly { readonly label: string; readonly text: string; readonly tone: DashboardTone | 'plain' }[];
   readonly buttons: readonly OrderButton[];
@@ -81,6 +84,7 @@ export function consoleView(
     verdict: verdictOf(overview),
     apps: appRows(overview),
     headline: { ...headline, sign: SIGNS[headline.tone] },
+    advice: overview.quorum.state === 'unknown' ? `${SILENCE_ADVICE}.` : undefined,
     facts: [...serviceFacts(overview), ...factsOf(overview)],
     buttons: orderButtons(place),
     reasonField: mode === 'active' || mode === 'recovering' ? REASON_FIELD : undefined,
@@ -103,7 +107,7 @@ function verdictOf({ services }: ClusterOverview): ConsoleView['verdict'] {
 }
 
 function serviceFacts(overview: ClusterOverview): ConsoleView['facts'] {
-  const text = servicesInWords(overview.services);
+  const text = servicesInWords(overview.services, overview.at);
   const isDoubtful = overview.services.total === undefined || overview.services.list.some(isInTrouble);
   // With a verdict, the headline has the colour.
   const tone = verdictOf(overview) ? 'plain' : isDoubtful ? 'unsure' : 'good';
@@ -145,21 +149,36 @@ function volumesTone(volumes: ClusterOverview['volumes']): DashboardTone {
   return volumes.every(isReady) ? 'good' : 'busy';
 }
 
+function groupFact(
+  { name, declared, healthy, size, lastKnown }: GroupOverview,
+  now: number,
+): ConsoleView['facts'][number] {
+  if (lastKnown !== undefined) {
+    const text = unknownBut(`${lastKnown.healthy} of ${declared} healthy`, now - lastKnown.at);
+    return { label: name, text, tone: 'unsure' };
+  }
+  const text = `${healthy} of ${declared} healthy${size === undefined ? '' : `, ${sizeInWords(size, now)}`}`;
+  return { label: name, text, tone: healthy >= declared ? 'good' : 'busy' };
+}
+
 function factsOf({ quorum, groups, ingress, volumes, spec, lastPass, at }: ClusterOverview): ConsoleView['facts'] {
   const isSafe = quorum.margin !== undefined && quorum.margin > 0;
   // Each routine replacement of a manager uses up the margin.
   const quorumTone = UNSETTLED[quorum.state] ?? (isSafe ? 'good' : quorum.state === 'quorum' ? 'unsure' : 'bad');
+  const isUnknown = quorum.state === 'unknown';
   // One manager is a choice. It is no fault, but not good either.
   const isAlone = quorum.state === 'quorum' && quorum.voters === 1;
   return [
     ...(quorum.state === 'absent'
       ? []
-      : [{ label: 'quorum', text: quorum.words, tone: isAlone ? ('plain' as const) : quorumTone }]),
-    ...groups.map(({ name, declared, healthy, size }) => ({
-      label: name,
-      text: `${healthy} of ${declared} healthy${size === undefined ? '' : `, ${sizeInWords(size, at)}`}`,
-      tone: healthy >= declared ? ('good' as const) : ('busy' as const),
-    })),
+      : [
+          {
+            label: 'quorum',
+            text: isUnknown ? 'unknown' : quorum.words,
+            tone: isAlone ? ('plain' as const) : quorumTone,
+          },
+        ]),
+    ...groups.map((group) => groupFact(group, at)),
     ...(ingress === undefined
       ? []
       : [
@@ -169,7 +188,9 @@ function factsOf({ quorum, groups, ingress, volumes, spec, lastPass, at }: Clust
             tone: ingressTone(ingress),
           },
         ]),
-    ...(volumes.length === 0 ? [] : [{ label: 'volumes', text: volumesInWords(volumes), tone: volumesTone(volumes) }]),
+    ...(volumes.length === 0
+      ? []
+      : [{ label: 'volumes', text: volumesInWords(volumes, at), tone: volumesTone(volumes) }]),
     {
       label: 'spec',
       text: `version ${spec.version}, ${age(at - spec.committedAt)} ago by ${spec.committedBy}`,

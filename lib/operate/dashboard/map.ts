@@ -110,6 +110,7 @@ function rank({ condition }: MachineOverview): number {
 function summaryOf(machines: readonly MachineOverview[]): string {
   const count = (wanted: MachineOverview['condition']): number =>
     machines.filter(({ condition }) => condition === wanted).length;
+  if (count('unknown') === machines.length) return `${machines.length} unknown`;
   const others = CONDITIONS.filter((condition) => condition !== 'healthy' && count(condition) > 0);
   return [
     `${count('healthy')} of ${machines.length} healthy`,

@@ -46,6 +46,8 @@ export function orderButtons({ cluster, mode, endpoint }: OrderPlace): readonly 
 export function replaceButton(machine: MachineOverview, { mode, endpoint }: OrderPlace): OrderButton | undefined {
   const { instanceId, logicalId, group, condition, order } = machine;
   if (instanceId === undefined || condition === 'leaving' || order !== undefined) return undefined;
+  // Silence is no reason to replace a machine (Safety 42).
+  if (condition === 'unknown') return undefined;
   if (mode === 'removing' || mode === 'recovering') return undefined;
   const what = logicalId === undefined ? `${instanceId} of ${group}` : `the machine of ${logicalId}, ${instanceId}`;
   const successor = logicalId === undefined ? 'a new machine' : 'a new machine with the same address and volume';

@@ -1,3 +1,4 @@
+import { unknownBut } from '../../base/text/words.ts';
 import type { VolumeOverview } from '../disks/volume-overview.ts';
 import type { ClusterOverview } from '../overview/overview.ts';
 import {
@@ -42,6 +43,7 @@ const TONES: Readonly<Record<ServiceCondition, ServiceRow['tone']>> = {
   starting: 'busy',
   recovering: 'busy',
   repeating: 'busy',
+  unknown: 'unsure',
   healthy: 'good',
   done: 'off',
   scheduled: 'off',
@@ -68,7 +70,7 @@ export function appRows({ apps, at }: ClusterOverview): readonly AppRow[] {
 
 /** @returns `undefined` if no service is known */
 export function serviceTable({ services, volumes, at }: ClusterOverview): ServiceTable | undefined {
-  const { list, total = list.length, failedDeployments = [] } = services;
+  const { list, total = list.length, failedDeployments = [], lastKnownAt = at } = services;
   const disks = new Map(volumes.map((volume) => [volume.name, volume]));
   const rows = list.slice(0, ROWS).map((service): ServiceRow => {
     const tone = isInTrouble(service) && !service.isWatched ? 'unsure' : TONES[service.condition];
@@ -76,7 +78,7 @@ export function serviceTable({ services, volumes, at }: ClusterOverview): Servic
       tone,
       sign: SIGNS[isInTrouble(service) ? 'bad' : tone],
       name: service.name,
-      tasks: tasksInWords(service),
+      tasks: tasksInWords(service, at - lastKnownAt),
       news: newsInWords(service, at),
       next: service.next,
       addresses: firstOf(service.urls),
@@ -101,8 +103,9 @@ export function serviceTable({ services, volumes, at }: ClusterOverview): Servic
   };
 }
 
-function tasksInWords({ condition, tasks, isJob }: ServiceOverview): string {
+function tasksInWords({ condition, tasks, isJob, lastKnown }: ServiceOverview, knownAge: number): string {
   if (isJob) return 'failing job';
+  if (lastKnown !== undefined) return unknownBut(`${lastKnown.running} of ${lastKnown.wanted} ran`, knownAge);
   if (tasks === undefined) return 'unknown';
   return ['scheduled', 'done', 'stopped'].includes(condition) ? condition : `${tasks.running} of ${tasks.wanted}`;
 }

@@ -1,6 +1,6 @@
 import type { DiskSnapshot } from '../../aws/ec2/disk-snapshots.ts';
 import { shortList } from '../../base/text/few.ts';
-import { age, counted } from '../../base/text/words.ts';
+import { age, counted, unknownBut } from '../../base/text/words.ts';
 import type { SpareDisk, VolumeOverview } from './volume-overview.ts';
 
 /** `120 MiB`, `3.4 GiB`. */
@@ -15,9 +15,21 @@ export function backupSizeInWords({ state, bytes }: Pick<DiskSnapshot, 'state' |
 }
 
 /** E.g. `2 of 3 ready`. */
-export function volumesInWords(volumes: readonly VolumeOverview[]): string {
-  if (volumes.some(({ state }) => state === 'unknown')) return `${counted(volumes.length, 'disk')} on record`;
-  return `${volumes.filter(isReady).length} of ${volumes.length} ready`;
+export function volumesInWords(volumes: readonly VolumeOverview[], now: number): string {
+  const unknown = volumes.filter(({ state }) => state === 'unknown');
+  const ready = (count: number) => `${count} of ${volumes.length} ready`;
+  if (unknown.length === 0) return ready(volumes.filter(isReady).length);
+  if (unknown.length < volumes.length) return `${ready(volumes.filter(isReady).length)}, ${unknown.length} unknown`;
+  const times = unknown.flatMap(({ lastKnown }) => lastKnown?.at ?? []);
+  if (times.length === 0) return `${counted(volumes.length, 'disk')} on record`;
+  return unknownBut(ready(times.length), now - Math.min(...times));
+}
+
+/** E.g. `no answer from 10.42.0.10; the disk was ready and 12 % full 3 min ago`. */
+export function lastKnownInWords({ home, lastKnown }: VolumeOverview, now: number): string | undefined {
+  if (lastKnown === undefined) return undefined;
+  const full = lastKnown.percent === undefined ? '' : ` and ${lastKnown.percent} % full`;
+  return `no answer from ${home}; the disk was ready${full} ${age(now - lastKnown.at)} ago`;
 }
 
 export function isReady({ state }: VolumeOverview): boolean {

@@ -3,6 +3,7 @@ import { diskBackupKey, overdueDiskBackups } from '../../cluster/backups.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type Disk, disksOf, volumeSubject } from '../../cluster/disks/disks.ts';
 import { filesLeft, isAlmostFull, percentUsed } from '../../cluster/disks/fullness.ts';
+import { lastKnownOf, offerOf } from '../../cluster/disks/offer.ts';
 import type { DiskOrder } from '../../cluster/disks/records.ts';
 import { volumeUseOf } from '../../cluster/disks/volume-use.ts';
 import { isThere } from '../../cluster/seen/is-there.ts';
@@ -15,10 +16,12 @@ export interface VolumeOverview {
   /** Its name in Docker. */
   readonly name: string;
   /**
-   * `ready`: its home offers the disk to Docker. `unused`: the same, but no service uses it. `unknown`: the machines were
-   * not asked.
+   * `ready`: its home offers the disk to Docker. `unused`: the same, but no service uses it. `unknown`: its home was
+   * not asked, or has not answered.
    */
   readonly state: 'ready' | 'unused' | 'waiting' | 'held' | 'unknown';
+  /** While its state is unknown: when it was last seen ready, and how full it was. */
+  readonly lastKnown?: { readonly at: number; readonly percent: number | undefined };
   readonly home: string;
   readonly zone: string | undefined;
   /** `undefined` until it has a disk. */
@@ -66,9 +69,11 @@ export function volumeOverviews(cluster: Cluster, notes: PlanNotes): readonly Vo
       const services = servicesOf(cluster, volume);
       const files = filesLeft(disk);
       const percent = percentUsed(disk);
+      const known = offerOf(cluster, disk) === 'unknown' ? lastKnownOf(cluster, disk) : undefined;
       return {
         name: volume,
         state: stateOf(cluster, disk, { notes: own, services }),
+        ...(known && { lastKnown: { at: known.at, percent: known.percentUsed } }),
         home: record.home,
         zone: seen?.zone ?? home?.zone,
         diskId: record.diskId,
@@ -90,10 +95,11 @@ function stateOf(
   disk: Disk,
   { notes, services }: Pick<VolumeOverview, 'notes' | 'services'>,
 ): VolumeOverview['state'] {
-  const { link, record } = disk;
+  const { record } = disk;
+  const offer = offerOf(cluster, disk);
   if (notes.some(({ kind }) => kind === 'held')) return 'held';
-  if (cluster.observation.probes === undefined) return 'unknown';
-  if (link === undefined || record.state !== 'used' || record.change?.isStopping === true) return 'waiting';
+  if (cluster.observation.probes === undefined || offer === 'unknown') return 'unknown';
+  if (offer === 'missing' || record.state !== 'used' || record.change?.isStopping === true) return 'waiting';
   if (mayFailToMount(cluster, disk, services)) return 'waiting';
   return services?.length === 0 ? 'unused' : 'ready';
 }

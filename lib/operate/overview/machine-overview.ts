@@ -7,7 +7,6 @@ import type { MachineOrder } from '../../cluster/records.ts';
 import type { InstanceSeen, InstanceState, SwarmNode } from '../../cluster/seen/observation.ts';
 import { isProven, startFaultsOf } from '../../cluster/starts/faults.ts';
 import { isUnknownToLeader } from '../../cluster/swarm/swarm-view.ts';
-import { unansweredManagers } from '../../cluster/swarm/unanswered.ts';
 import { isFreeOfWorkloads } from '../../spec/groups/groups.ts';
 import type { ClusterSituation } from '../situation.ts';
 import type { PlanNote, PlanNotes } from './notes.ts';
@@ -33,7 +32,8 @@ export interface MachineOverview {
   readonly volumeId: string | undefined;
   /**
    * `starting`: it is starting and needs only time. `leaving`: it is being drained or terminated. `unhealthy`: it is unhealthy.
-   * `missing`: the logical ID has no machine. `unknown`: it was not asked, or a new leader has not heard from it yet.
+   * `missing`: the logical ID has no machine. `unknown`: it was not asked, its answer is missing, or a new leader has not
+   * heard from it yet.
    */
   readonly condition: 'healthy' | 'starting' | 'leaving' | 'unhealthy' | 'missing' | 'unknown';
   /** The operator's order that is in force. An order to drain stays in force until it is withdrawn. */
@@ -146,14 +146,15 @@ function conditionOf(
       return { condition: 'starting', note: { kind: 'waiting', text: 'waiting to join the Swarm' } };
     case 'notAsked':
       return { condition: 'unknown' };
+    case 'unknown':
+      return { condition: 'unknown', note: { kind: 'held', text: health.reason } };
     case 'broken':
       return { condition: 'unhealthy', note: { kind: 'held', text: health.reason } };
     case 'demoted':
       return { condition: 'unhealthy', note: { kind: 'held', text: 'its node is a worker, but should be a manager' } };
     case 'held': {
       // Without a quorum, the Swarm can't tell whether a running engine works.
-      const isUnknown = health.rule === 'no-quorum' || (health.rule === 'silent' && unansweredManagers(cluster) > 0);
-      const condition = isUnknown ? 'unknown' : 'unhealthy';
+      const condition = health.rule === 'no-quorum' ? 'unknown' : 'unhealthy';
       return { condition, note: { kind: 'held', text: health.reason } };
     }
   }

@@ -76,6 +76,8 @@ export interface GroupOverview {
   readonly flavor: FlavorName;
   readonly declared: number;
   readonly healthy: number;
+  /** While the state of all its machines is unknown: how many were healthy, and when. */
+  readonly lastKnown?: { readonly healthy: number; readonly at: number };
   readonly rollout: RolloutStatus;
   /** `undefined` if the spec declares the number of machines. */
   readonly size: SizeOverview | undefined;
@@ -106,6 +108,7 @@ export function overviewOf(situation: ClusterSituation): ClusterOverview {
       flavor: group.spec.flavor,
       declared: rollout.declared,
       healthy,
+      ...(isAllUnknown(machines) && lastKnownOf(status, group.name)),
       rollout,
       size: sizeOverview(cluster, group),
       notes: [...notes.about([group.name]), ...localDataNotes(cluster, group)],
@@ -145,6 +148,16 @@ export function overviewOf(situation: ClusterSituation): ClusterOverview {
     lastPass:
       status === undefined ? undefined : { at: status.at, whole: status.whole, notWholeSince: status.notWholeSince },
   };
+}
+
+function isAllUnknown(machines: readonly MachineOverview[]): boolean {
+  return machines.length > 0 && machines.every(({ condition }) => condition === 'unknown');
+}
+
+function lastKnownOf(status: ClusterStatus | undefined, group: string): Pick<GroupOverview, 'lastKnown'> {
+  const swarm = status?.known?.swarm;
+  const known = swarm?.groups.find(({ name }) => name === group);
+  return swarm && known ? { lastKnown: { healthy: known.healthy, at: swarm.at } } : {};
 }
 
 function strangerSeen(node: SwarmNode): StrangerSeen {

@@ -1,7 +1,6 @@
 import { counted, inWords } from '../../base/text/words.ts';
 import { strengthOf } from '../../cluster/swarm/strength.ts';
 import { majorityOf } from '../../cluster/swarm/swarm-view.ts';
-import { unansweredManagers } from '../../cluster/swarm/unanswered.ts';
 import type { ClusterSituation } from '../situation.ts';
 
 /** The state of the quorum, and how many more managers may fail. */
@@ -26,7 +25,11 @@ export interface QuorumOverview {
 const NOTHING = { working: 0, voters: 0, margin: undefined, leader: undefined };
 
 export function quorumOf(situation: ClusterSituation): QuorumOverview {
-  const { swarm: view, records } = situation.cluster;
+  const { swarm: view, records, quorum } = situation.cluster;
+  if (quorum.kind === 'unknown') {
+    const words = `no answer from ${counted(quorum.silent, 'manager')}, so the quorum is unknown; see \`everswarm docs managers-silent\``;
+    return { ...NOTHING, state: 'unknown', words };
+  }
   switch (view.kind) {
     case 'notAsked':
       return { ...NOTHING, state: 'unknown', words: 'the managers were not asked' };
@@ -58,11 +61,6 @@ const ELECTION = 60_000;
 
 /** Tells an election from a lost quorum, so that operators don't start a recovery during an election. */
 function leaderless({ cluster, status }: ClusterSituation, reason: string): QuorumOverview {
-  const silent = unansweredManagers(cluster);
-  if (silent > 0) {
-    const words = `no answer from ${counted(silent, 'manager')}, so the quorum is unknown; see \`everswarm docs managers-silent\``;
-    return { ...NOTHING, state: 'unknown', words };
-  }
   const { declared } = cluster.managerIds;
   const running = cluster.instances.filter(
     ({ state, logicalId = '' }) => state === 'running' && declared.has(logicalId),

@@ -1,4 +1,4 @@
-import { age, counted } from '../../base/text/words.ts';
+import { age, counted, unknownBut } from '../../base/text/words.ts';
 import type { AppOverview } from './apps.ts';
 import type { FailedDeployment, ServiceOverview, ServicesOverview } from './services-overview.ts';
 
@@ -36,7 +36,15 @@ export function verdictOnServices(
 }
 
 /** E.g. `4 healthy, 1 in trouble, 2 done`. @returns `undefined` if there are no services, or no manager was asked */
-export function servicesInWords({ total, unknown, list }: ServicesOverview): string | undefined {
+export function servicesInWords(
+  { total, unknown, list, lastKnownAt }: ServicesOverview,
+  now: number,
+): string | undefined {
+  if (lastKnownAt !== undefined) {
+    const ran = list.filter(({ lastKnown }) => lastKnown !== undefined && lastKnown.running >= lastKnown.wanted);
+    const known = unknownBut(`${ran.length} of ${list.length} ran`, now - lastKnownAt);
+    return unknown === undefined ? known : `${known} (${unknown})`;
+  }
   if (unknown !== undefined) return `unknown: ${unknown}`;
   if (total === undefined) return list.length === 0 ? undefined : "at the controller's last check";
   const groups = Map.groupBy(list, (one) => {

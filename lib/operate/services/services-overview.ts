@@ -1,9 +1,11 @@
 import { compareText } from '../../base/text/text-order.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { volumeUseOf } from '../../cluster/disks/volume-use.ts';
+import { volumesByService } from '../../cluster/disks/volume-use.ts';
 import { failingJob } from '../../cluster/jobs/trouble.ts';
+import type { KnownServices } from '../../cluster/services/records.ts';
 import { deadAddressesOf, type ServiceSymptom } from '../../cluster/services/symptoms.ts';
 import { nextCommand, type ServiceHealth, serviceStatesOf, troublesOf } from '../../cluster/services/troubles.ts';
+import { urlsOf } from '../addresses/address-overview.ts';
 import { isAnswering } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
 import type { ClusterSituation } from '../situation.ts';
@@ -13,7 +15,9 @@ export interface ServicesOverview {
   readonly total: number | undefined;
   /** Why no manager has listed them, although the machines were asked. */
   readonly unknown: string | undefined;
-  /** The worst first. Without a manager's list: those that the controller has reported as down. */
+  /** Without a manager's list: when the controller has last got one. Milliseconds since the epoch. */
+  readonly lastKnownAt?: number;
+  /** The worst first. Without a manager's list: those that the controller remembers. */
   readonly list: readonly ServiceOverview[];
   /** The stacks whose last deployment has failed, the newest first. Left out if there are none. */
   readonly failedDeployments?: readonly FailedDeployment[];
@@ -37,6 +41,7 @@ export interface FailedDeployment {
  * - `starting`: it lacks tasks or healthy targets, and Swarm is starting them
  * - `recovering`: it works again, and `Service Back` follows if that lasts
  * - `repeating`: its tasks end with success, and Swarm starts them again
+ * - `unknown`: no manager has listed it now, and the controller has reported no trouble
  * - `scheduled`: it is a job. `everswarm jobs` shows its runs, which are not listed here
  * - `done`: its tasks have ended with success
  * - `stopped`: it has no replicas
@@ -47,6 +52,7 @@ const CONDITIONS = [
   'starting',
   'recovering',
   'repeating',
+  'unknown',
   'healthy',
   'scheduled',
   'done',
@@ -59,6 +65,8 @@ export interface ServiceOverview {
   readonly condition: ServiceCondition;
   /** `undefined` if no manager has listed it. */
   readonly tasks: Pick<ServiceHealth, 'running' | 'wanted' | 'done'> | undefined;
+  /** Its tasks at `lastKnownAt`, if its condition is `unknown`. */
+  readonly lastKnown?: Pick<ServiceHealth, 'running' | 'wanted'>;
   /** What is wrong, as a clause. It has no text from containers. */
   readonly why: string | undefined;
   /** When its trouble began, if the controller has seen it. Milliseconds since the epoch. */
@@ -111,20 +119,32 @@ export function servicesOverview(
     })
     .sort((a, b) => b.at - a.at);
   const urls = new Map(ingress?.addresses?.map((one) => [one.service, one.urls]));
-  const volumes = new Map(
-    volumeUseOf(cluster)?.services.map(({ name, wishes, local }) => [
-      name,
-      [...new Set([...wishes.map(({ volume }) => volume), ...local])],
-    ]),
-  );
+  const volumes = volumesByService(cluster);
+  const judged = [...states.map(judge), ...remembered, ...jobs];
+  const known = listed === undefined ? cluster.records.watch?.known : undefined;
+  const earlier = new Map(known?.services.map((one) => [one.name, unknownService(cluster, one)]));
+  const unknown = [...earlier.values()].filter(({ name }) => !judged.some((one) => one.name === name));
   return {
     total: listed && listed.total - (all.length - own.length),
     unknown: services?.seen === false ? services.reason : undefined,
-    list: [...states.map(judge), ...remembered, ...jobs]
-      .map((one) => ({ ...one, urls: urls.get(one.name) ?? [], volumes: volumes.get(one.name) ?? [] }))
+    ...(known && { lastKnownAt: known.at }),
+    list: [...judged, ...unknown]
+      .map((one) => ({
+        ...one,
+        urls: urls.get(one.name) ?? earlier.get(one.name)?.urls ?? [],
+        volumes: volumes?.get(one.name) ?? earlier.get(one.name)?.volumes ?? [],
+      }))
       .sort((a, b) => rankOf(a) - rankOf(b) || compareText(a.name, b.name)),
     ...(failedDeployments.length > 0 && { failedDeployments }),
   };
+}
+
+function unknownService({ committed }: Cluster, known: KnownServices['services'][number]): ServiceOverview {
+  const { name, running, wanted, address, volumes } = known;
+  const { ingress } = committed.deployment;
+  const urls = address && ingress ? urlsOf(address, ingress) : [];
+  const lastKnown = { running, wanted };
+  return { name, condition: 'unknown', ...CALM, tasks: undefined, lastKnown, isWatched: true, urls, volumes };
 }
 
 /** A first deployment can fail before it has services. After these milliseconds, such a stack counts as removed. */

@@ -21,9 +21,12 @@ export async function withList(
   operator: Pick<Operator, 'run'>,
   situation: ClusterSituation,
 ): Promise<ClusterSituation> {
-  const { swarm, committed, records } = situation.cluster;
+  const { swarm, quorum, committed, records } = situation.cluster;
   if (!situation.asked || !hasSwarm(committed.spec) || records.genesis === undefined) return situation;
-  if (swarm.kind !== 'quorum') return { ...situation, services: { seen: false, reason: 'no leader can list them' } };
+  if (swarm.kind !== 'quorum') {
+    const reason = quorum.kind === 'unknown' ? 'too few managers answer' : 'no leader can list them';
+    return { ...situation, services: { seen: false, reason } };
+  }
   let isOlder = false;
   const run: CommandRunner['run'] = async (request) => {
     const outcomes = await operator.run(request);

@@ -2,6 +2,7 @@ import { jobBugs } from '../jobs/planted.ts';
 import { outageBugs } from '../outages/planted.ts';
 import { replicaBugs } from '../replicas/planted.ts';
 import { sideBugs } from '../side/planted.ts';
+import { slowBugs } from '../slow/planted.ts';
 import { startBugs } from '../starts/planted.ts';
 import { addressBugs } from './addresses.ts';
 import { endingBugs } from './ending.ts';
@@ -54,4 +55,5 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...outageBugs,
   ...sideBugs,
   ...startBugs,
+  ...slowBugs,
 ];

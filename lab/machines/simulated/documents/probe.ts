@@ -19,7 +19,7 @@ import { disksLine, fileSystemField, volumesLine } from './volumes.ts';
  */
 export async function probe({ world, machine, key, text }: Script): Promise<Outcome> {
   const { engine } = machine;
-  await world.clock.sleep(world.draw([150, 300]));
+  await world.clock.sleep(world.draw(machine.slow === 'script' ? [17_000, 25_000] : [150, 300]));
   if (engine !== undefined) renewCertificate(world, engine);
   const disk = engine?.disk;
   const ends = disk?.swarm?.certificateEnds;
@@ -47,16 +47,15 @@ export async function probe({ world, machine, key, text }: Script): Promise<Outc
   ];
   const stopped = engine === undefined || engine.stopped;
   if (engine === undefined || !answers(engine)) {
-    const state = stopped ? 'stopped' : engine.process === 'down' ? 'failed' : 'down';
+    const running = engine?.hung === true && text.includes('engine=late') ? 'late' : 'down';
+    const state = stopped ? 'stopped' : engine.process === 'down' ? 'failed' : running;
     lines.push(`engine ${state}`, 'nodes not-a-manager');
   } else {
     const proof = key === 'prove' ? [`write ${await commitWrite(world, engine)}`] : [];
-    lines.push(
-      'engine up',
-      `info ${JSON.stringify(info(world, engine))}`,
-      ...(await nodes(world, machine, engine)),
-      ...proof,
-    );
+    const facts = info(world, engine);
+    const listed = await nodes(world, machine, engine);
+    const isLate = facts.localState === 'active' && (machine.slow === 'info' || listed.includes(LATE_NODES));
+    lines.push('engine up', `info ${JSON.stringify({ ...facts, ...(isLate && LATE_INFO) })}`, ...listed, ...proof);
   }
   lines.push('end');
   return { exitCode: 0, stdout: `${lines.join('\n')}\n`, stderr: '' };
@@ -127,9 +126,14 @@ async function commitWrite(world: World, engine: Engine): Promise<'committed' | 
 
 /** The real script also gives up after 6 s. */
 const LIST_TIMEOUT = 6000;
+const LATE_NODES = 'nodes failed no answer within 6 s';
+/** The real script then reads the rest from the node's certificate. */
+const LATE_INFO = { nodeAddr: '', error: 'docker info did not answer within 4 s' };
 
 async function nodes(world: World, machine: Machine, engine: Engine): Promise<readonly string[]> {
   if (engine.voter === undefined) return ['nodes not-a-manager'];
+  if (machine.slow === 'nodes') return world.clock.sleep(LIST_TIMEOUT).then(() => [LATE_NODES]);
+  const askedAt = world.clock.now();
   try {
     const { state, leader } = await read(world, engine, LIST_TIMEOUT);
     const seen = listNodes(world, state, leader);
@@ -148,7 +152,7 @@ async function nodes(world: World, machine: Machine, engine: Engine): Promise<re
     ];
   } catch (error) {
     if (!(error instanceof SwarmError)) throw error;
-    return [`nodes failed ${error.message}`];
+    return [world.clock.now() - askedAt >= LIST_TIMEOUT ? LATE_NODES : `nodes failed ${error.message}`];
   }
 }
 

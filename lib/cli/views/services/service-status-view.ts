@@ -62,7 +62,7 @@ function deploymentLines({ failedDeployments = [] }: ServicesOverview, look: Loo
 }
 
 function newsLines(services: ServicesOverview, { paint, columns, all, now }: Look): readonly string[] {
-  const summary = servicesInWords(services);
+  const summary = servicesInWords(services, now);
   if (summary === undefined) return [];
   const news = services.list.flatMap((service) => {
     const text = newsInWords(service, now);

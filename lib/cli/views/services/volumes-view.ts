@@ -8,6 +8,7 @@ import {
   bytesInWords,
   fullInWords,
   isReady,
+  lastKnownInWords,
   overdueInWords,
   unusedInWords,
   volumesInWords,
@@ -51,7 +52,7 @@ export function volumeStatusLines({ volumes, spareDisks }: ClusterOverview, look
   const tone = volumes.every((one) => isReady(one) || one.state === 'unknown') ? 'plain' : 'busy';
   const unused = unusedInWords(volumes, spareDisks);
   return [
-    `${paint('strong', 'volumes')}  ${paint(tone, volumes.length === 0 ? 'none' : volumesInWords(volumes))}`,
+    `${paint('strong', 'volumes')}  ${paint(tone, volumes.length === 0 ? 'none' : volumesInWords(volumes, look.now))}`,
     ...volumes.flatMap((one) => newsOf(one, `  └ ${one.name}: `, look)),
     ...(unused === undefined ? [] : coloured(paint, 'faint', wrapAfterLead('  └ ', unused, columns))),
   ];
@@ -67,6 +68,11 @@ function newsOf(volume: VolumeOverview, lead: string, { paint, columns, now }: V
     ...weightiest(notes).flatMap((note) => noteLines(lead, note, paint, columns)),
     ...troubles.flatMap((text) => coloured(paint, 'bad', wrapAfterLead(lead, text, columns))),
   ];
+}
+
+function detailsOf(volume: VolumeOverview, look: VolumesLook): readonly string[] {
+  const known = lastKnownInWords(volume, look.now);
+  return [...(known === undefined ? [] : wrapAfterLead('  └ ', known, look.columns)), ...newsOf(volume, '  └ ', look)];
 }
 
 /** A hold and an action repeat what the volume waits for. */
@@ -114,7 +120,7 @@ function volumeTable(volumes: readonly ListedVolume[], look: VolumesLook): reado
   ]);
   const header = ['VOLUME', 'STATE', 'HOME', 'SIZE', 'USE', 'BACKUP', 'A MONTH', 'SERVICES'];
   const [head = '', ...lines] = fitTable(header, rows, columns, [7, 6, 3, 5, 4, 2]);
-  return [paint('faint', head), ...volumes.flatMap((one, index) => [lines[index] ?? '', ...newsOf(one, '  └ ', look)])];
+  return [paint('faint', head), ...volumes.flatMap((one, index) => [lines[index] ?? '', ...detailsOf(one, look)])];
 }
 
 /** One volume, with all its disks and backups. */
@@ -159,12 +165,12 @@ function factLines(volume: ListedVolume, look: VolumesLook): readonly string[] {
   const facts = [
     { lead: 'home', text: zone === undefined ? home : `${home} in ${zone}` },
     { lead: 'disk', text: diskId === undefined ? 'none yet' : `${diskId}, ${sizeGiB} GiB` },
-    { lead: 'use', text: used ?? 'unknown until a container mounts it' },
+    { lead: 'use', text: used ?? (state === 'unknown' ? state : 'unknown until a container mounts it') },
     { lead: 'services', text: services === undefined ? 'unknown' : services.join(', ') || 'none' },
   ];
   return [
     `${paint('strong', name)}: ${paint(TONES[state], state)}`,
-    ...newsOf(volume, '  └ ', look),
+    ...detailsOf(volume, look),
     ...wrapList(facts, columns),
   ];
 }

@@ -116,7 +116,19 @@ function parse(text: string): { probe: MachineProbe; more: PagedList | undefined
     disks: disks === undefined ? undefined : linksOf(disks),
     hasCommitted: choice('write', facts.optional('write') ?? 'none', ['committed', 'failed', 'none']) === 'committed',
   };
-  return { probe, more };
+  const isEngineLate = fact('engine') === 'late' || hasTimedOut(probe.engine, fact('nodes'));
+  return { probe: { ...probe, ...(isEngineLate && { isEngineLate }) }, more };
+}
+
+/** The script's own words for a request that it has given up. */
+const GAVE_UP = /^(docker info did not answer|failed no answer) within \d+ s$/;
+
+/** False if either request has an error of the engine, such as that the Swarm has no leader. */
+function hasTimedOut(engine: EngineProbe, nodes: string): boolean {
+  const ofInfo = engine.state === 'up' ? engine.error : undefined;
+  const ofNodes = nodes.startsWith('failed ') ? nodes : undefined;
+  const errors = [ofInfo, ofNodes].filter((error) => error !== undefined);
+  return errors.length > 0 && errors.every((error) => GAVE_UP.test(error));
 }
 
 function boot(value: string): MachineProbe['boot'] {
@@ -145,7 +157,7 @@ function raftAge(value: string | undefined): RaftAge | undefined {
 }
 
 function engine(value: string, info: string | undefined): EngineProbe {
-  const state = choice('engine', value, ['up', 'down', 'stopped', 'failed']);
+  const state = choice('engine', value, ['up', 'late', 'down', 'stopped', 'failed']);
   if (state !== 'up') {
     if (info !== undefined) throw new ReportError('"info" is present although the engine is down');
     if (state === 'failed') return { state: 'down', failed: true };

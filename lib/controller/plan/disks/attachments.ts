@@ -2,6 +2,7 @@ import type { Cluster } from '../../../cluster/cluster.ts';
 import { diskById, linksOn, liveMachineAt } from '../../../cluster/disks/disks.ts';
 import { DISK_LIMITS } from '../../../cluster/disks/labels.ts';
 import { isLive } from '../../../cluster/groups/groups.ts';
+import { SILENCE_ADVICE } from '../../../cluster/health/silence.ts';
 import type { EbsVolumeSeen, InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { act, hold, type NextDiskStep, waitFor } from './steps.ts';
 
@@ -52,9 +53,8 @@ export function toDetach(cluster: Cluster, disk: EbsVolumeSeen): NextDiskStep | 
   const holder = holderOf(cluster, disk);
   if (holder === undefined)
     return waitFor(what, `unmount it there, and run \`aws ec2 detach-volume --volume-id ${id}\``);
-  if (attachment !== 'attached' || linksOn(cluster, holder.id) === undefined) {
-    return waitFor(what, `run \`everswarm replace ${holder.id}\``);
-  }
+  if (attachment !== 'attached') return waitFor(what, `run \`everswarm replace ${holder.id}\``);
+  if (linksOn(cluster, holder.id) === undefined) return waitFor(what, `it does not answer. ${SILENCE_ADVICE}`);
   return act(what, { kind: 'freeDisk', diskId: id, instanceId: holder.id });
 }
 

@@ -173,5 +173,5 @@ function toKeep(cluster: Cluster, disk: Disk, { wish, use }: Asked): NextDiskSte
 }
 
 function isIdle({ next }: NextDiskStep): boolean {
-  return next === 'wait' || next === 'hold';
+  return next === 'wait' || next === 'hold' || next === 'unknown';
 }

@@ -1,5 +1,6 @@
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { type Disk, diskById } from '../../../cluster/disks/disks.ts';
+import { offerOf } from '../../../cluster/disks/offer.ts';
 import type { DiskRecord } from '../../../cluster/disks/records.ts';
 import type { EbsVolumeSeen, InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { holderOf, isInOutage, SEE_STATUS, toAttach, toDetach } from './attachments.ts';
@@ -23,6 +24,7 @@ export function toServe(cluster: Cluster, disk: Disk): NextDiskStep | undefined 
   if (machine === undefined) return waitFor(`its home ${record.home} to have a machine`, SEE_STATUS);
   const first = toAttach(cluster, seen, machine) ?? toFreeFormer(cluster, record, machine);
   if (first !== undefined) return first;
+  if (offerOf(cluster, disk) === 'unknown') return { next: 'unknown', machine };
   if (link === undefined) return toLink(cluster, machine, `${machine.id} to offer the disk to Docker`);
   return record.state === 'blank' ? recordAs({ ...record, state: 'used' }, 'its disk is formatted') : undefined;
 }

@@ -1,7 +1,9 @@
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { volumeSubject } from '../../../cluster/disks/disks.ts';
 import type { DiskRecord } from '../../../cluster/disks/records.ts';
+import { unansweredHealth } from '../../../cluster/health/silence.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
+import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import type { Draft } from '../draft.ts';
 import type { DiskAttempt, DiskStep, ReservationRequest, ReservingMachines } from './actions.ts';
 
@@ -14,6 +16,8 @@ export const SHARE_OF_WAIT = 1 / 8;
 export type NextDiskStep =
   /** Nothing is to do, or the pass must first ask the machines. */
   | { readonly next: 'nothing' }
+  /** Its home has not answered. Its services may well run. */
+  | { readonly next: 'unknown'; readonly machine: InstanceSeen }
   | { readonly next: 'record'; readonly record: DiskRecord; readonly why: string }
   | { readonly next: 'forget' | 'close-order' }
   /** @param remedy for a person, if it takes too long */
@@ -37,6 +41,7 @@ export class DiskSteps {
   readonly #links = new Map<string, DiskAttempt[]>();
   readonly #reservations: (DiskAttempt & ReservationRequest)[] = [];
   readonly #waits = new Set<string>();
+  readonly #silentHomes = new Set<InstanceSeen>();
   #reservers: ReservingMachines = { machines: [] };
 
   constructor(cluster: Cluster, draft: Draft) {
@@ -50,6 +55,9 @@ export class DiskSteps {
     const subject = volumeSubject(volume);
     switch (step.next) {
       case 'nothing':
+        return;
+      case 'unknown':
+        this.#silentHomes.add(step.machine);
         return;
       case 'record':
         draft.act({ kind: 'recordDisk', record: { ...step.record, obstacle: undefined }, reason: step.why });
@@ -72,6 +80,7 @@ export class DiskSteps {
   }
 
   finish(): void {
+    for (const home of this.#silentHomes) this.#nameSilent(home);
     for (const [instanceId, attempts] of this.#links) {
       this.#draft.act({ kind: 'linkDisks', instanceId, attempts, reason: `the disk is attached to ${instanceId}` });
     }
@@ -86,6 +95,13 @@ export class DiskSteps {
     for (const { what, subject } of this.#cluster.lastWaits ?? []) {
       if (subjects.has(subject) && !this.#waits.has(`${subject}: ${what}`)) this.#wait(what, subject);
     }
+  }
+
+  /** A silent worker whose node is ready counts as healthy, so no repair names it. */
+  #nameSilent(home: InstanceSeen): void {
+    const answer = this.#cluster.answerOf(home.id);
+    if (answer?.kind !== 'silent' || !this.#cluster.healthy.has(home.id)) return;
+    this.#draft.hold('silent', home.logicalId ?? home.id, unansweredHealth(home, answer).reason);
   }
 
   /** @returns true if it takes too long */

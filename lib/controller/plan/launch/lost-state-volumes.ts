@@ -93,6 +93,7 @@ function whyNotReplaced(cluster: Cluster, { group, logicalId, stale }: WithoutSt
   }
   if (group.spec.flavor === 'vanilla') return membersToRepairFirst(cluster, group, logicalId);
   if (group.spec.flavor !== 'swarm-manager') return undefined;
+  if (cluster.quorum.kind === 'unknown') return 'the quorum is unknown until the other managers answer';
   if (swarm.kind !== 'quorum') {
     return 'the Swarm has no quorum; bring another manager back, or run "everswarm recover" to keep the newest state';
   }

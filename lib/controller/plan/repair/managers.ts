@@ -6,7 +6,13 @@ import type { Machine } from '../../../cluster/machine.ts';
 import { hasBegun } from '../../../cluster/operations.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { isMemberOf } from '../../../cluster/swarm/node-owner.ts';
-import { type Refusal, rejoinRefusal, restartRefusal, terminationRefusal } from '../disruption-budget.ts';
+import {
+  quorumRefusal,
+  type Refusal,
+  rejoinRefusal,
+  restartRefusal,
+  terminationRefusal,
+} from '../disruption-budget.ts';
 import type { Draft } from '../draft.ts';
 import { planNodeRemoval } from '../swarm/membership.ts';
 import { continuesReplacement } from './end-operations.ts';
@@ -102,7 +108,7 @@ function planRejoin(
 ): Refusal | undefined {
   const refusal = rejoinRefusal(cluster, draft, manager);
   if (refusal !== undefined) return refusal;
-  if (!hasQuorum(cluster)) return { rule: 'no-quorum', reason: 'the Swarm has no quorum' };
+  if (!hasQuorum(cluster)) return quorumRefusal(cluster);
   const { logicalId } = manager;
   const former = cluster.swarm.nodes.filter((node) => isMemberOf(node, logicalId));
   for (const node of former) {

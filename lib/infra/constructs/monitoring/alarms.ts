@@ -6,6 +6,7 @@ import * as sns from 'aws-cdk-lib/aws-sns';
 import { Construct } from 'constructs';
 import { type AlarmKey, alarmName } from '../../../base/names.ts';
 import { hasOnlyManager } from '../../../cluster/groups/only-manager.ts';
+import { SILENCE_ADVICE } from '../../../cluster/health/silence.ts';
 import { type AlarmConditionsProps, alarmConditions } from './alarm-conditions.ts';
 
 interface SwarmAlarmsProps extends AlarmConditionsProps {
@@ -89,8 +90,7 @@ const FIRST_STEPS: Readonly<Record<AlarmKey, string>> = {
   'quorum-lost':
     'The controller launches missing managers again with their volumes, so delete none. ' +
     '`everswarm status` and `everswarm events` show what stops it.',
-  'managers-silent':
-    'They may only be slow, so replace none. Check whether your services answer, the load of the managers, and AWS Health.',
+  'managers-silent': `${SILENCE_ADVICE}. \`everswarm status\` shows what was last known.`,
   'not-whole': '`everswarm status` shows what it waits for, and which rule holds an action.',
   'reconciler-failing': '`everswarm events` shows the errors. Usually somebody changed a permission: restore it.',
   'reconciler-silent': 'Run `everswarm reconcile`. If nothing happens, deploy the stack again.',

@@ -1,6 +1,7 @@
 import { shortList } from '../../../base/text/few.ts';
 import { age, counted, inWords } from '../../../base/text/words.ts';
 import { fullManagerDisks, fullWorkers, machineInodeShortageOf } from '../../../cluster/disks/fullness.ts';
+import { SILENCE_ADVICE } from '../../../cluster/health/silence.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { MachineProbe } from '../../../cluster/seen/observation.ts';
 import { isProven, startFaultsOf, TASKS_FAIL } from '../../../cluster/starts/faults.ts';
@@ -15,8 +16,8 @@ const FREE = 2 * 2 ** 30;
 
 /** The machines of a group share their role and their instance profile. */
 const WHOLE_GROUP =
-  'If `npx cdk drift` shows that somebody deleted their role, run `npx cdk deploy --revert-drift`. Else check their ' +
-  'way to Systems Manager. See `everswarm docs something-was-deleted`.';
+  'If `npx cdk drift` shows that somebody deleted their role, run `npx cdk deploy --revert-drift`. ' +
+  'See `everswarm docs something-was-deleted`.';
 
 export function checkQuorum({ overview: { quorum, groups } }: DoctorFacts): CheckResult {
   const findings: Finding[] = [];
@@ -30,6 +31,8 @@ export function checkQuorum({ overview: { quorum, groups } }: DoctorFacts): Chec
     add('error', quorum.words, remedy);
   } else if (quorum.state === 'electing') {
     add('warning', quorum.words, 'Check again in half a minute.');
+  } else if (quorum.state === 'unknown') {
+    add('error', quorum.words, `${SILENCE_ADVICE}.`);
   } else if (quorum.state !== 'quorum' && quorum.state !== 'absent') {
     add('error', quorum.words, 'Run `everswarm machine describe` for a manager to see its answer.');
   } else if (quorum.margin === 0 && managers.length > 1) {
@@ -69,8 +72,8 @@ export function checkMachines({ overview, cluster, silent }: DoctorFacts): Check
     const names = shortList(ids);
     const isNamed = ({ instanceId = '' }) => ids.includes(instanceId);
     const remedy = overview.groups.some(({ machines }) => machines.length > 1 && machines.every(isNamed))
-      ? WHOLE_GROUP
-      : 'Check that the SSM agent runs there and can reach Systems Manager.';
+      ? `${SILENCE_ADVICE}. ${WHOLE_GROUP}`
+      : `${SILENCE_ADVICE}.`;
     add(severity, `${what}: ${names} (${first[1]})`, remedy);
   };
   addSilent(

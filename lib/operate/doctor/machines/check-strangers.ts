@@ -16,7 +16,7 @@ export function checkStrangers({ overview: { strangers, quorum } }: DoctorFacts)
   const looked = quorum.state === 'quorum';
   return {
     check: 'strangers',
-    said: looked ? 'every node is on a machine of this cluster' : 'without a quorum, no manager can list the nodes',
+    said: looked ? 'every node is on a machine of this cluster' : 'the managers have not listed the nodes',
     looked,
     findings: [
       ...finding('manager', 'error', 'can read every secret and change every service'),

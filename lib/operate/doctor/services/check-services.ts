@@ -41,6 +41,6 @@ export function checkServices({ overview: { services, at } }: DoctorFacts): Chec
       remedy: 'Remove old stacks, or see `everswarm docs limits size-of-a-cluster`.',
     });
   }
-  const said = servicesInWords(services) ?? (services.total === 0 ? 'there are no services' : 'there is no Swarm');
+  const said = servicesInWords(services, at) ?? (services.total === 0 ? 'there are no services' : 'there is no Swarm');
   return { check: 'services', said, looked: services.total !== undefined, findings };
 }

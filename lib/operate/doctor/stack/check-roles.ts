@@ -9,7 +9,7 @@ import type { CheckResult, Finding } from '../finding.ts';
 /** Reports nodes whose role differs from their declaration, and workers that were managers before. */
 export function checkRoles({ cluster, log }: DoctorFacts): CheckResult {
   if (!hasQuorum(cluster)) {
-    return { check: 'roles', said: 'without a quorum, no manager can list the nodes', looked: false, findings: [] };
+    return { check: 'roles', said: 'the managers have not listed the nodes', looked: false, findings: [] };
   }
   const known = new Set(log.filter(showsPromotion).map(({ subject }) => subject));
   const promoted = cluster.machines

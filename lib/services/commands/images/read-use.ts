@@ -24,7 +24,7 @@ export async function readUse(operator: Operator): Promise<ImageUse> {
   const { name, swarm, records, committed } = cluster;
   const repeat = 'Repeat this when `everswarm status` says that the cluster is whole.';
   if (records.recovery !== undefined) throw unknownUse(`a recovery of ${name} is under way`, repeat);
-  if (swarm.kind !== 'quorum') throw unknownUse(`the managers of ${name} have no quorum`, repeat);
+  if (swarm.kind !== 'quorum') throw unknownUse(`no quorum of the managers of ${name} answers`, repeat);
   // A recovery may begin with the older state of the missing one.
   if (swarm.agreeingManagers.length < swarm.voters.length) throw unknownUse(`a manager of ${name} is down`, repeat);
   const managers = new Set<string | undefined>(swarm.agreeingManagers.map(({ instanceId }) => instanceId));

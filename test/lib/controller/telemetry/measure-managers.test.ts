@@ -7,6 +7,7 @@ import {
   instanceId,
   instanceOf,
   nodesOf,
+  planInput,
   probeAll,
   probeOf,
   type TestCluster,
@@ -171,6 +172,30 @@ describe('the metrics of the managers', () => {
     cluster.probes?.set(instanceId(1), answered({ ...alone, nodes: undefined }));
     const figures = measured(cluster);
     assert.deepEqual([...managersOf(figures), figures[METRIC.silentManagers]], [0, 3, -1, undefined]);
+  });
+
+  it('show no answer if engines run but are late, until a restart has not helped', () => {
+    const cluster = wholeCluster({ managers: FIVE.slice(0, 1) });
+    const id = instanceId(1);
+    const late = { ...probeOf(instanceOf(cluster, id)), nodes: undefined, isEngineLate: true } as const;
+    for (const engine of [late.engine, { state: 'down' } as const]) {
+      cluster.probes?.set(id, answered({ ...late, engine }));
+      assert.deepEqual([measured(cluster).QuorumMargin, measured(cluster).SilentManagers], [undefined, 1]);
+    }
+    cluster.records.suspicions.set(id, { instanceId: id, symptom: 'engine-down', since: 0, restartedAt: 1 });
+    assert.equal(measured(cluster).QuorumMargin, -1);
+  });
+
+  it('need no majority of managers that have not joined yet', () => {
+    const cluster = withLate(wholeCluster({ managers: FIVE.slice(0, 1) }), 1);
+    changeGroup(cluster, 'managers', { allocation: { kind: 'logicalIds', logicalIds: FIVE.slice(0, 3) } });
+    const lastKnown = { swarm: { at: cluster.now, voters: [instanceId(1)], groups: [], fullDisks: 0 }, disks: [] };
+    const figures = () => figuresOf(reportOf(cluster, {}, { ...planInput(cluster), lastKnown }));
+    assert.deepEqual([figures().QuorumMargin, figures().SilentManagers], [undefined, 1]);
+    cluster.probes = undefined;
+    assert.equal(figures().QuorumMargin, undefined);
+    terminate(cluster, instanceId(1));
+    assert.equal(figures().QuorumMargin, -1);
   });
 
   it('show a lost quorum if the late managers are no majority', () => {

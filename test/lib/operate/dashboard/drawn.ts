@@ -1,5 +1,5 @@
 import { XMLParser } from 'fast-xml-parser';
-import type { EventRecord } from '../../../../lib/aws/store/store.ts';
+import type { ClusterStatus, EventRecord } from '../../../../lib/aws/store/store.ts';
 import type { MachineOrder, Pause } from '../../../../lib/cluster/records.ts';
 import { consoleView, type ViewOptions } from '../../../../lib/operate/dashboard/console-view.ts';
 import { renderConsole } from '../../../../lib/operate/dashboard/render.ts';
@@ -17,13 +17,16 @@ export async function drawn(
   options: {
     readonly events?: readonly EventRecord[];
     readonly ask?: boolean;
+    readonly status?: ClusterStatus;
     readonly pause?: Pause;
     readonly order?: MachineOrder;
     /** Lines of the document `services`. */
     readonly services?: readonly string[];
   } = {},
 ) {
-  const { operator, store, services } = await createOperateWorld(cluster);
+  const { operator, store, services, write } = await createOperateWorld(cluster);
+  const { status } = options;
+  if (status !== undefined) await write((lease) => store.putStatus(lease, status));
   services.push(...(options.services ?? []));
   await store.setPause(options.pause);
   if (options.order !== undefined) await store.setOrder(options.order.instanceId, options.order);

@@ -58,7 +58,7 @@ describe('everswarm doctor', () => {
     const remedies = async () =>
       (await findings(cluster)).filter(({ check }) => check === 'machines').map(({ remedy }) => remedy);
     silence(M1, M2);
-    for (const remedy of await remedies()) assert.match(remedy, /^Check that the SSM agent runs there/);
+    for (const remedy of await remedies()) assert.match(remedy, /its SSM agent and AWS Health\.$/);
     silence(M3);
     const [remedy = '', ...others] = await remedies();
     assert.match(remedy, /deleted their role, run `npx cdk deploy --revert-drift`/);

@@ -169,7 +169,7 @@ describe('everswarm doctor with services', () => {
     const cluster = healthyCluster();
     for (const id of [M1, M2, M3]) cluster.probes?.set(id, { kind: 'silent', why: 'timeout', reason: 'late' });
     const { out } = await (await clusterWith([], [], { cluster })).run('doctor');
-    assert.equal(out[2], 'services     - skipped  unknown: no leader can list them');
+    assert.equal(out[2], 'services     - skipped  unknown: too few managers answer');
   });
 
   it('warns of more services than the reports are sure to have room for', async () => {

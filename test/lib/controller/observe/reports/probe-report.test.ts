@@ -55,6 +55,27 @@ describe('a probe report', () => {
     );
   });
 
+  it('tells an engine that is late from one that has no leader', () => {
+    const isLate = (text: string) => {
+      const parsed = parseProbeReport(text);
+      return parsed.ok ? parsed.probe.isEngineLate === true : assert.fail(parsed.reason);
+    };
+    const [noInfo, noNodes] = ['docker info did not answer within 4 s', 'failed no answer within 6 s'];
+    const noLeader = 'The swarm does not have a leader.';
+    for (const [error, nodes, expected] of [
+      ['', 'ok 0', false],
+      [noInfo, 'ok 0', true],
+      ['', noNodes, true],
+      [noInfo, noNodes, true],
+      [noInfo, `failed ${noLeader}`, false],
+      [noLeader, noNodes, false],
+    ] as const) {
+      const text = REPORT.replace(/^node .*\n/gm, '').replace('"error":""', `"error":"${error}"`);
+      assert.equal(isLate(text.replace('ok 2', nodes)), expected, `${error}, ${nodes}`);
+    }
+    assert.ok(isLate(REPORT.replace(/^engine up.*^nodes ok 2/ms, 'engine late\nnodes not-a-manager')));
+  });
+
   it('is parsed if the engine is down', () => {
     const down = REPORT.replace('engine up', 'engine down')
       .replace(/^(info|node) .*\n/gm, '')

@@ -263,6 +263,6 @@ describe('a manager whose volume is blank', () => {
       planned(cluster).actions.filter((action) => action.kind !== 'recordMissingVolume'),
       [],
     );
-    assert.ok(rules(cluster).includes('no-quorum'));
+    assert.ok(rules(cluster).includes('silent'));
   });
 });

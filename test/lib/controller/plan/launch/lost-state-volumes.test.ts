@@ -103,6 +103,11 @@ describe('a volume that EC2 does not list', () => {
     silence(cluster, M1);
     silence(cluster, M2);
     assert.deepEqual(ofKind(planned(cluster).actions, 'createVolume'), []);
+    assert.match(
+      heldBy(cluster, 'volume-lost')?.reason ?? '',
+      /the quorum is unknown until the other managers answer$/,
+    );
+    terminate(cluster, M2);
     assert.match(heldBy(cluster, 'volume-lost')?.reason ?? '', /has no quorum.*everswarm recover/);
   });
 

@@ -74,7 +74,7 @@ describe('a manager with corrupt Raft state', () => {
       assert.ok(!done.includes('demoteNode') && !done.includes('removeNodes') && !done.includes('leaveSwarm'));
     }
     assert.ok(
-      planned(lost).held.some(({ reason }) => /not rejoining the Swarm, because the Swarm has no quorum/.test(reason)),
+      planned(lost).held.some(({ reason }) => /not rejoining the Swarm, because the quorum is unknown/.test(reason)),
     );
     assert.match(heldBy(unhealthy, 'others-unhealthy')?.reason ?? '', /10\.42\.2\.11 is unhealthy too/);
   });

@@ -152,7 +152,7 @@ describe('machines outside the Swarm', () => {
     silence(cluster, W1);
     suspected(cluster, W1, 'engine-down', 60 * MINUTE);
     assert.deepEqual(planned(cluster).actions, []);
-    assert.match(heldBy(cluster, 'silent')?.reason ?? '', /does not answer \(no answer\); .*everswarm replace i-/);
+    assert.match(heldBy(cluster, 'silent')?.reason ?? '', /does not answer \(no answer\)\. .*Check its load/);
   });
 
   it('are replaced while they do not answer if an operator orders it, after a new machine works', () => {

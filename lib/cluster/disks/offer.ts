@@ -1,0 +1,32 @@
+import type { Cluster } from '../cluster.ts';
+import { mayStillBoot } from '../health/silence.ts';
+import { isDead } from '../health/status-checks.ts';
+import type { KnownDisk } from '../last-known.ts';
+import { type Disk, linksOn } from './disks.ts';
+import { openRemountOf } from './faults.ts';
+
+/** Whether the home offers the disk to Docker. `unknown`: only the home's answer is missing (Safety 42). */
+export type DiskOffer = 'offered' | 'missing' | 'unknown';
+
+export function offerOf(cluster: Cluster, disk: Disk): DiskOffer {
+  const { record, seen, machine, link } = disk;
+  if (link !== undefined) return 'offered';
+  if (machine?.state !== 'running' || linksOn(cluster, machine.id) !== undefined) return 'missing';
+
+  const isAttached = seen?.attachedTo === machine.id && seen.attachment === 'attached';
+  const isStopped = record.change?.isStopping === true || openRemountOf(disk) !== undefined;
+  if (record.state !== 'used' || !isAttached || isStopped) return 'missing';
+
+  const nodes = cluster.nodesOn(machine.id);
+  const isListedDown = nodes.length > 0 && nodes.every(({ state }) => state === 'down');
+  if (isListedDown || isDead(cluster, machine)) return 'missing';
+
+  const known = lastKnownOf(cluster, disk);
+  if (known === undefined) return mayStillBoot(cluster, machine) ? 'missing' : 'unknown';
+  const wasOffered = known.offered?.instanceId === machine.id && known.offered.diskId === record.diskId;
+  return wasOffered ? 'unknown' : 'missing';
+}
+
+export function lastKnownOf({ input }: Cluster, { volume }: Disk): KnownDisk | undefined {
+  return input.lastKnown?.disks.find((one) => one.volume === volume);
+}

@@ -1,0 +1,31 @@
+import type { Cluster } from '../cluster.ts';
+import { LIMITS } from '../limits.ts';
+import type { InstanceSeen, SwarmNode } from '../seen/observation.ts';
+import type { Health } from './health.ts';
+
+/** The alarm, the events and the commands all give this advice. It names no outage (Safety 42). */
+export const SILENCE_ADVICE =
+  'A silent machine may only be slow, so replace none. Check its load, its SSM agent and AWS Health';
+
+type UnknownHealth = Extract<Health, { readonly kind: 'unknown' }>;
+
+/** The health of a machine about which only an answer is missing. That doesn't prove that it is broken (Safety 7). */
+export function silentHealth(found: string): UnknownHealth {
+  return { kind: 'unknown', reason: `${found}. ${SILENCE_ADVICE}` };
+}
+
+/** True if the machine is new, and may never have answered. A launch is confirmed only after an answer. */
+export function mayStillBoot({ now, newestLaunches }: Cluster, { id, launchedAt }: InstanceSeen): boolean {
+  const { confirmedAt = 0 } = newestLaunches.get(id) ?? {};
+  return now - launchedAt < LIMITS.boot && confirmedAt <= launchedAt;
+}
+
+/** @param working the node that works at its address, if there is one */
+export function unansweredHealth(
+  { id }: InstanceSeen,
+  { reason }: { readonly reason: string },
+  working?: SwarmNode,
+): UnknownHealth {
+  const node = working === undefined ? '' : `, but node ${working.id} (${working.hostname}) works there`;
+  return silentHealth(`${id} does not answer (${reason})${node}`);
+}

@@ -1,0 +1,30 @@
+import * as z from 'zod';
+import { count, type Stored, time } from './stored.ts';
+
+/** The Swarm when a quorum was last proven. */
+export type KnownSwarm = Stored<typeof KNOWN_SWARM>;
+const KNOWN_SWARM = z.object({
+  at: time,
+  /** The members of the Raft group: the ids of their instances, or else of their nodes. */
+  voters: z.array(z.string()),
+  groups: z.array(z.object({ name: z.string(), healthy: count })),
+  /** How many disks of managers were almost full. */
+  fullDisks: count,
+});
+
+/** A volume's disk when its home last answered. */
+export type KnownDisk = Stored<typeof KNOWN_DISK>;
+const KNOWN_DISK = z.object({
+  at: time,
+  volume: z.string(),
+  /** `undefined`: the home did not offer it to Docker. */
+  offered: z.object({ diskId: z.string(), instanceId: z.string() }).optional(),
+  percentUsed: count.optional(),
+});
+
+/**
+ * What the machines have last said, for the time in which they are silent. It is for views and alarms: no repair rests on
+ * it. Times are milliseconds since the epoch.
+ */
+export type LastKnown = Stored<typeof LAST_KNOWN>;
+export const LAST_KNOWN = z.object({ swarm: KNOWN_SWARM.optional(), disks: z.array(KNOWN_DISK) });

@@ -1,0 +1,79 @@
+import type { Cluster } from '../cluster.ts';
+import { isLive } from '../groups/groups.ts';
+import { openOutage } from '../groups/only-manager.ts';
+import { answerOf } from '../health/health.ts';
+import { mayStillBoot } from '../health/silence.ts';
+import { isDead } from '../health/status-checks.ts';
+import type { InstanceSeen, MachineProbe } from '../seen/observation.ts';
+import { restartingHealth } from '../starts/faults.ts';
+import { leaderOf, witnessOf } from './quorum.ts';
+import { majorityOf, type QuorumView } from './swarm-view.ts';
+
+/**
+ * What people hear about the quorum. Actions need a proof that it is there. An alarm needs evidence that it is lost.
+ * Why: docs/decisions/0053-no-answer-means-unknown.md
+ */
+export type QuorumVerdict =
+  | { readonly kind: 'proven'; readonly view: QuorumView }
+  /** A manager says that it has no leader, or too few can vote. At least `missing` votes are missing. */
+  | { readonly kind: 'lost'; readonly missing: number }
+  /** Only late or missing answers speak against it (Safety 42). `silent` counts those managers. */
+  | { readonly kind: 'unknown'; readonly silent: number }
+  /** The managers were not asked, or there is no Swarm yet, or several. */
+  | { readonly kind: 'notJudged' };
+
+/** `led` and `leaderless` are the manager's own word. `absent`: it can't vote. */
+type Vote = 'led' | 'leaderless' | 'silent' | 'absent' | 'notAsked';
+
+export function quorumVerdict(cluster: Cluster): QuorumVerdict {
+  const { swarm, records, instances, trustedManagers } = cluster;
+  if (swarm.kind === 'quorum') return { kind: 'proven', view: swarm };
+  if (swarm.kind === 'split' || records.genesis?.clusterId === undefined) return { kind: 'notJudged' };
+
+  const managers = instances.filter((one) => trustedManagers.has(one.id) && isLive(one));
+  const votes = managers.map((one) => voteOf(cluster, one));
+  const count = (vote: Vote) => votes.filter((one) => one === vote).length;
+  const needed = votesNeeded(cluster);
+  const silent = count('silent');
+  // The new machine of an only manager has never worked, so it is not just slow.
+  const outage = openOutage(cluster);
+  const mayHold = outage === undefined && count('leaderless') === 0 && silent + count('led') >= needed;
+
+  if (swarm.kind !== 'notAsked') {
+    if (mayHold && silent > 0) return { kind: 'unknown', silent };
+    return { kind: 'lost', missing: Math.max(1, needed - count('led') - count('leaderless')) };
+  }
+  // No pass asks a machine whose SSM agent is offline.
+  if (mayHold && count('notAsked') === 0) return { kind: 'unknown', silent };
+  if (outage?.failing !== undefined) return { kind: 'lost', missing: 1 };
+  const missing = needed - managers.filter((one) => !isDead(cluster, one)).length;
+  return missing > 0 ? { kind: 'lost', missing } : { kind: 'notJudged' };
+}
+
+/** While the managers grow, those that have not joined yet don't count. */
+function votesNeeded({ managerIds: { declared }, input }: Cluster): number {
+  const voters = input.lastKnown?.swarm?.voters.length ?? declared.size;
+  return majorityOf(Math.min(declared.size, voters));
+}
+
+function voteOf(cluster: Cluster, instance: InstanceSeen): Vote {
+  const answer = answerOf(cluster, instance);
+  if (answer === undefined) return 'notAsked';
+  if (answer.kind === 'answered') return reportedVote(cluster, answer.probe);
+  if (instance.state !== 'running' || isDead(cluster, instance)) return 'absent';
+  if (restartingHealth(cluster, instance) !== undefined) return 'absent';
+  const hasVoted = cluster.input.lastKnown?.swarm?.voters.includes(instance.id) === true;
+  return hasVoted || !mayStillBoot(cluster, instance) ? 'silent' : 'absent';
+}
+
+function reportedVote({ records }: Cluster, probe: MachineProbe): Vote {
+  const { instanceId, engine, isEngineLate, raftState, nodesComplete } = probe;
+  if (engine.state === 'down') {
+    const hasRestartFailed = records.suspicions.get(instanceId)?.restartedAt !== undefined;
+    return isEngineLate && raftState === 'present' && !hasRestartFailed ? 'silent' : 'absent';
+  }
+  if (engine.localState !== 'active' || !engine.controlAvailable) return 'absent';
+  if (isEngineLate) return 'silent';
+  if (witnessOf(probe).every((witness) => leaderOf(witness) === undefined)) return 'leaderless';
+  return nodesComplete ? 'led' : 'silent';
+}
