@@ -34,6 +34,8 @@ export interface ListedService {
   readonly isWatched: boolean;
   /** A task has just exited with 0, and Swarm has started it again at once. */
   readonly repeats?: true;
+  /** All its tasks ran until a machine went down, seconds ago. */
+  readonly wasJustWhole?: true;
   /** A task stays `new`. */
   readonly lacksIpAddress?: true;
   /** `clock`: it has a schedule, or is a job's run. `load`: it has a label for replicas that follow its CPU. */

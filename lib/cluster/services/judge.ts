@@ -168,9 +168,13 @@ function countedAt(now: number, before: WatchedService | undefined): { checks: n
   return now - seenAt > GAP ? { checks: 1 } : { checks, seenAt: now };
 }
 
-/** A service that keeps growing lacks other tasks at each check. That is no lasting trouble. */
-function hasCaughtUp(before: WatchedService | undefined, { running, isStarting }: ListedService): boolean {
-  return before?.kind === 'tasks' && isStarting && running >= (before.wanted ?? Infinity);
+/** A service that keeps growing or losing machines lacks other tasks at each check. That is no lasting trouble. */
+function hasCaughtUp(before: WatchedService | undefined, service: ListedService): boolean {
+  if (before?.kind !== 'tasks') return false;
+  const { running, isStarting, wasJustWhole, failures } = service;
+  const hasFailedLately = failures.some((age) => age < WATCH.calm);
+  if (wasJustWhole && !hasFailedLately) return true;
+  return isStarting && running >= (before.wanted ?? Infinity);
 }
 
 /** A service that no event has named is forgotten at once. */

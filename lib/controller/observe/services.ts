@@ -52,6 +52,7 @@ function serviceOf(line: string): ListedService {
     isWatched: !flags.includes('q'),
     ...(flags.includes('a') && { repeats: true }),
     ...(flags.includes('n') && { lacksIpAddress: true }),
+    ...(flags.includes('w') && { wasJustWhole: true }),
     ...(flags.includes('r') && { follows: 'load' }),
     ...(flags.includes('j') && { follows: 'clock' }),
     ...(starts.length > 0 && { failedStarts: starts.map(failedStartOf) }),

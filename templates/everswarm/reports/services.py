@@ -19,6 +19,8 @@ BRIEF = 30
 FORGOTTEN = 1800
 # Seconds. Swarm gives a task its IP addresses at once, if there are any.
 ALLOCATED = 15
+# Seconds. The controller's checks are further apart.
+JUST_NOW = 25
 MOST_LINES = 4096
 
 
@@ -81,6 +83,18 @@ class Service:
             return False
         lost = [task for task in slot[:2] if task.get("NodeID") and state(task) not in ENDED]
         return state(slot[0]) not in ENDED and all(self.is_up(task) or self.is_drained(task) for task in lost)
+
+    def was_just_whole(self, slots: list[list[Json]]) -> bool:
+        """Whether all these slots ran together just now, until some lost their tasks with a machine."""
+        started, lost = [], []
+        for slot in slots:
+            if self.runs(slot):
+                started.append(seconds(slot[0]["UpdatedAt"]))
+            elif len(slot) > 1 and state(slot[1]) in ("running", "orphaned") and not self.is_up(slot[1]):
+                lost.append(seconds(slot[0]["CreatedAt"]))
+            else:
+                return False
+        return len(lost) > 0 and min(lost) >= max([self.now - JUST_NOW, *started])
 
     def is_wanted(self, slot: list[Json]) -> bool:
         """Whether a global service or a job still has this slot. Swarm may have given up on a failed task."""
@@ -155,6 +169,7 @@ class Service:
             "r": any(label in labels for label in SCALING),
             "a": any(map(self.repeats, slots)),
             "n": lacks_address,
+            "w": self.was_just_whole(slots),
         }
         mode = "replicated" if "Replicated" in spec["Mode"] else "global" if "Global" in spec["Mode"] else "job"
         ages = ",".join(str(max(0, self.now - seconds(task["UpdatedAt"]))) for task in failures)

@@ -101,6 +101,17 @@ const CASES: Readonly<Record<string, readonly [Given, Partial<ListedService>]>> 
     { tasks: [runs({ node: 'dead', desired: 'shutdown' }), waits(30)] },
     { running: 0, unplaced: 1, isStarting: false },
   ],
+  'has-just-lost-its-machine': [
+    { spec: replicas(2), tasks: [runs({ node: 'dead', desired: 'shutdown' }), waits(9), runs({ slot: 2 })] },
+    { running: 1, wasJustWhole: true },
+  ],
+  'lost-a-machine-before-it-was-whole': [
+    {
+      spec: replicas(2),
+      tasks: [runs({ node: 'dead', desired: 'shutdown' }), waits(9), runs({ slot: 2, ages: [90, 3] })],
+    },
+    { running: 1 },
+  ],
   'gets-no-ip-address': [{ tasks: [waits(30, { state: 'new' })] }, { lacksIpAddress: true, isStarting: false }],
   'has-a-task-that-was-just-created': [{ tasks: [waits(2, { state: 'new' })] }, { isStarting: true }],
   'was-moved-by-a-drain': [
@@ -182,6 +193,13 @@ describe("a manager's list of services", () => {
       'has-seeded-again',
       'works-in-rounds',
     ]);
+  });
+
+  it('says only of one that it was whole just now', () => {
+    assert.deepEqual(
+      services.flatMap(({ name, wasJustWhole }) => (wasJustWhole ? [name] : [])),
+      ['has-just-lost-its-machine'],
+    );
   });
 
   it('names the cause only for a task that has stayed new', () => {

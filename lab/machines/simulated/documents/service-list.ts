@@ -23,6 +23,7 @@ function lineOf(state: SwarmState, service: ServiceRecord, now: number): string 
   const flags = Object.entries({
     u: updater !== undefined,
     s: isStarting,
+    w: running < replicas && age(service.wholeUntil ?? -Infinity) <= 25,
     q: labels[NOTIFY_LABEL.key] === NOTIFY_LABEL.off || RUN_LABEL in labels,
     j: JOB_LABELS.schedule in labels || RUN_LABEL in labels,
     r: Object.values(REPLICA_LABELS).some((label) => label in labels),

@@ -44,7 +44,7 @@ export function avoids({ rejectedAt }: ServiceRecord, nodeId: string, now: numbe
 export function note(
   state: SwarmState,
   { serviceId }: TaskRecord,
-  facts: Pick<ServiceRecord, 'crashes' | 'failedAt' | 'lostAt' | 'rejectedAt'>,
+  facts: Pick<ServiceRecord, 'crashes' | 'failedAt' | 'lostAt' | 'wholeUntil' | 'rejectedAt'>,
 ): SwarmState {
   const changedAt = state.services.get(serviceId)?.changedAt;
   return changedAt === undefined ? state : changeService(state, serviceId, { ...facts, changedAt });

@@ -133,6 +133,8 @@ export interface ServiceRecord extends NamedRecord {
   readonly rejectedAt?: ReadonlyMap<string, readonly number[]> | undefined;
   /** When it lost a task with its machine, unless it has had all its tasks since. @default never */
   readonly lostAt?: number | undefined;
+  /** When it last lost a task with its machine while all its tasks ran. @default never */
+  readonly wholeUntil?: number | undefined;
   /** `none`: it has one replica, whose task isn't replaced when it ends. @default any */
   readonly restart?: 'none' | undefined;
   /** What the container of such a task does. @default it succeeds after some seconds */

@@ -46,7 +46,10 @@ function settleTask(world: World, leader: Participant, task: TaskRecord): void {
   // The node is down or removed. Its containers may still run, but the task no longer counts.
   if (node === undefined || node.state === 'down') {
     const isMoved = task.state === 'stopping';
-    change('lost', (before) => withoutTask(isMoved ? before : note(before, task, { lostAt: world.clock.now() }), task));
+    const lostAt = world.clock.now();
+    const running = service === undefined ? [] : tasksOf(state, service).filter((one) => one.state === 'running');
+    const loss = { lostAt, ...(running.length === service?.replicas && { wholeUntil: lostAt }) };
+    change('lost', (before) => withoutTask(isMoved ? before : note(before, task, loss), task));
     return;
   }
   // The engine restarted before the leader listed its node as down. Its containers are gone.

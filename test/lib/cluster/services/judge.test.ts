@@ -32,6 +32,11 @@ describe('the verdict on a service', () => {
     );
   });
 
+  it('is none if each check meets the loss of another machine, until a task stays away', () => {
+    const found = (minute: number): Found => ({ running: 1, ...(minute <= 5 && { wasJustWhole: true }) });
+    assert.deepEqual(when(9, found), ['7 down']);
+  });
+
   it('waits one check for a service that went down a minute later, but not for a third one', () => {
     let known: readonly WatchedService[] = [];
     const events = [0, 1, 2, 3, 4].map((minute) => {

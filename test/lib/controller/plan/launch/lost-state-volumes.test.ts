@@ -107,7 +107,7 @@ describe('a volume that EC2 does not list', () => {
       heldBy(cluster, 'volume-lost')?.reason ?? '',
       /the quorum is unknown until the other managers answer$/,
     );
-    terminate(cluster, M2);
+    for (const id of [M1, M2]) terminate(cluster, id);
     assert.match(heldBy(cluster, 'volume-lost')?.reason ?? '', /has no quorum.*everswarm recover/);
   });
 
