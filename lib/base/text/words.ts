@@ -24,3 +24,7 @@ export function age(milliseconds: number): string {
 export function unknownBut(lastKnown: string, milliseconds: number): string {
   return `unknown; ${lastKnown} ${age(milliseconds)} ago`;
 }
+
+/** The alarm, the events and the commands all give this advice. It names no outage (Safety 42). */
+export const SILENCE_ADVICE =
+  'A silent machine may only be slow, so replace none. Check its load, its SSM agent and AWS Health';

@@ -1,11 +1,8 @@
+import { SILENCE_ADVICE } from '../../base/text/words.ts';
 import type { Cluster } from '../cluster.ts';
 import { LIMITS } from '../limits.ts';
 import type { InstanceSeen, SwarmNode } from '../seen/observation.ts';
 import type { Health } from './health.ts';
-
-/** The alarm, the events and the commands all give this advice. It names no outage (Safety 42). */
-export const SILENCE_ADVICE =
-  'A silent machine may only be slow, so replace none. Check its load, its SSM agent and AWS Health';
 
 type UnknownHealth = Extract<Health, { readonly kind: 'unknown' }>;
 

@@ -1,6 +1,5 @@
 import type { EventRecord } from '../../aws/store/store.ts';
-import { age, unknownBut } from '../../base/text/words.ts';
-import { SILENCE_ADVICE } from '../../cluster/health/silence.ts';
+import { age, SILENCE_ADVICE, unknownBut } from '../../base/text/words.ts';
 import { answersInWords } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
 import { isReady, volumesInWords } from '../disks/in-words.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { SILENCE_ADVICE } from '../../../lib/base/text/words.ts';
 import { Cluster } from '../../../lib/cluster/cluster.ts';
 import { offerOf } from '../../../lib/cluster/disks/offer.ts';
-import { SILENCE_ADVICE } from '../../../lib/cluster/health/silence.ts';
 import { knownServices } from '../../../lib/cluster/services/known.ts';
 import { noteKnown } from '../../../lib/controller/loop/note-known.ts';
 import { parseServiceReport } from '../../../lib/controller/observe/services.ts';

@@ -1,8 +1,8 @@
+import { SILENCE_ADVICE } from '../../../base/text/words.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { diskById, linksOn, liveMachineAt } from '../../../cluster/disks/disks.ts';
 import { DISK_LIMITS } from '../../../cluster/disks/labels.ts';
 import { isLive } from '../../../cluster/groups/groups.ts';
-import { SILENCE_ADVICE } from '../../../cluster/health/silence.ts';
 import type { EbsVolumeSeen, InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { act, hold, type NextDiskStep, waitFor } from './steps.ts';
 

@@ -5,8 +5,8 @@ import * as iam from 'aws-cdk-lib/aws-iam';
 import * as sns from 'aws-cdk-lib/aws-sns';
 import { Construct } from 'constructs';
 import { type AlarmKey, alarmName } from '../../../base/names.ts';
+import { SILENCE_ADVICE } from '../../../base/text/words.ts';
 import { hasOnlyManager } from '../../../cluster/groups/only-manager.ts';
-import { SILENCE_ADVICE } from '../../../cluster/health/silence.ts';
 import { type AlarmConditionsProps, alarmConditions } from './alarm-conditions.ts';
 
 interface SwarmAlarmsProps extends AlarmConditionsProps {

@@ -1,7 +1,6 @@
 import { shortList } from '../../../base/text/few.ts';
-import { age, counted, inWords } from '../../../base/text/words.ts';
+import { age, counted, inWords, SILENCE_ADVICE } from '../../../base/text/words.ts';
 import { fullManagerDisks, fullWorkers, machineInodeShortageOf } from '../../../cluster/disks/fullness.ts';
-import { SILENCE_ADVICE } from '../../../cluster/health/silence.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { MachineProbe } from '../../../cluster/seen/observation.ts';
 import { isProven, startFaultsOf, TASKS_FAIL } from '../../../cluster/starts/faults.ts';

@@ -199,7 +199,7 @@ test('a restart repairs an engine that hangs or was killed', async () => {
   const bench = createBench();
   await bench.swarm(3);
   bench.fleet.faults.hangEngine('i-m2');
-  assert.equal((await bench.probe('i-m2')).facts.get('engine'), 'down');
+  assert.equal((await bench.probe('i-m2')).facts.get('engine'), 'late');
   assert.equal((await bench.probe('i-m1')).nodes.get('i-m2')?.manager?.reachability, 'reachable');
   await bench.ok('i-m2', 'engine-restart');
   assert.equal((await bench.probe('i-m2')).facts.get('nodes'), 'ok 3');
