@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../lib/base/package-root.ts';
 import { runCli } from '../lib/cli/run.ts';
+import { reportBug, reportStrayErrors } from '../lib/cli/system/report-bugs.ts';
 import { adoptDefaultRegion, systemWorld } from '../lib/cli/system/system-world.ts';
 
 function packageVersion(): string {
@@ -19,8 +20,9 @@ for (const stream of [process.stdout, process.stderr]) {
   });
 }
 
+reportStrayErrors();
 adoptDefaultRegion(process.env);
 // The bundle is no module, so it can't `await` here.
 export const ended = runCli(systemWorld(packageVersion()), process.argv.slice(2)).then((code) => {
   process.exitCode = code;
-});
+}, reportBug);

@@ -183,6 +183,15 @@ export function isUnauthorized(error: unknown): boolean {
 }
 
 /**
+ * The controller's observers keep a failed call as a reason, such as `AccessDeniedException: SendCommand: …` or
+ * `DescribeRules failed (AccessDenied): …`. @returns AWS's error again, if it has refused the caller
+ */
+export function denialIn(reason: string): Error | undefined {
+  const [, name = '', message] = /^(?:\w+ failed \()?(\w+)\)?: (.*)/.exec(reason) ?? [];
+  return UNAUTHORIZED.has(name) ? Object.assign(new Error(message), { name, $metadata: {} }) : undefined;
+}
+
+/**
  * The account's organisation forbids the call, so no IAM policy can allow it. Only the text says so. Source:
  * https://docs.aws.amazon.com/IAM/latest/UserGuide/troubleshoot_access-denied.html
  */

@@ -4,6 +4,7 @@ import type { ServiceLogReader } from '../aws/service-logs.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Mask } from '../base/text/mask.ts';
 import type { RestoredTable } from '../infra/custom-resources/cluster/update/restore-table.ts';
+import type { Patience } from '../operate/patience.ts';
 import type { LocalFiles } from '../services/compose/local-files.ts';
 import type { OriginMarks } from '../services/compose/read/origin.ts';
 import type { LocalDocker } from '../services/model/local-docker.ts';
@@ -74,7 +75,7 @@ export interface CliWorld {
   /** Reads a Region without looking for a cluster. @throws CliError */
   openRegion(place: Omit<ClusterLocation, 'cluster'>): Promise<RegionAccess>;
   /** @throws OperateError, AWS's errors */
-  connect(place: ClusterLocation): Promise<ClusterConnection>;
+  connect(place: ClusterLocation, patience?: Patience): Promise<ClusterConnection>;
 }
 
 /** What a running command works with. */

@@ -47,7 +47,6 @@ const EXITS: Readonly<Partial<Record<OperateErrorCode, ExitCode>>> = {
   StackUnfinished: EXIT.notWhole,
   NoTable: EXIT.aws,
   SecretsUnread: EXIT.aws,
-  MayNotOrder: EXIT.aws,
   MayNotDelete: EXIT.aws,
 };
 
@@ -57,6 +56,8 @@ const EXITS: Readonly<Partial<Record<OperateErrorCode, ExitCode>>> = {
  * @returns `undefined` for a bug of this program; the caller rethrows it
  */
 export function explain(error: unknown, color: boolean, endpoint: string | undefined): ErrorExplanation | undefined {
+  // A denied call reads the same, whichever step has made it.
+  if (error instanceof Error && isUnauthorized(error.cause)) return explainAws(error.cause, endpoint);
   if (error instanceof CliError) return { exit: error.exit, message: error.message, remedy: error.remedy };
   if (error instanceof OperateError) {
     return { exit: EXITS[error.code] ?? EXIT.failed, message: error.message, remedy: error.remedy };

@@ -19,7 +19,7 @@ export function withLiveLine(world: CliWorld, live: LiveLine): CliWorld {
       build: (call, ...rest) =>
         call.show === undefined ? live.aside(() => docker.build(call, ...rest)) : docker.build(call, ...rest),
     },
-    connect: (place) => live.connecting(() => world.connect(place)),
+    connect: (...given) => live.connecting(() => world.connect(...given)),
     openAccount: (place) => live.connecting(() => world.openAccount(place)),
     openRegion: (place) => live.connecting(() => world.openRegion(place)),
   };

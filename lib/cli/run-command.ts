@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { PolicyPlace } from '../base/team-policies.ts';
 import { Mask } from '../base/text/mask.ts';
+import { Patience } from '../operate/patience.ts';
 import { SpecError } from '../spec/error.ts';
 import { CliError } from './cli-error.ts';
 import { type CommandDefinition, type CommandTitle, optionsOf, type TypedArguments } from './command.ts';
@@ -12,8 +13,10 @@ import { rightsFor, withPolicyNames } from './needed-policy.ts';
 import { wrapAfterLead } from './terminal/layout.ts';
 import type { LiveProgress } from './terminal/live-line.ts';
 import { masked } from './terminal/masked.ts';
+import { note } from './terminal/output.ts';
 import { painter } from './terminal/style.ts';
 import { FORMATS } from './terminal/terminal.ts';
+import { durationOf } from './terminal/times.ts';
 
 const GLOBALS = z.object({
   cluster: z.string().optional(),
@@ -32,21 +35,29 @@ export async function runCommand(
   command: CommandDefinition & Pick<CommandTitle, 'name'>,
   typed: TypedArguments,
 ): Promise<number> {
+  const mask = new Mask();
+  const tell = (reason: string) => note(world, mask.hide(`Waiting for the Swarm: ${reason}`));
+  const patience = new Patience(world.clock, ownTimeout(command, typed), tell);
   let place: PolicyPlace = {};
   const connect = async (wanted: ClusterLocation): Promise<ClusterConnection> => {
     const { EVERSWARM_CLUSTER, AWS_REGION } = world.variables;
     place = { cluster: wanted.cluster ?? EVERSWARM_CLUSTER, region: wanted.region ?? AWS_REGION };
-    const connection = await world.connect(wanted);
+    const connection = await world.connect(wanted, patience);
     place = { cluster: connection.operator.cluster, region: connection.region };
-    return connection;
+    return { ...connection, operator: { ...connection.operator, patience } };
   };
-  const mask = new Mask();
   try {
     return await command.run(contextOf({ ...world, connect }, typed, mask), typed);
   } catch (error) {
     const code = printError(world, withHiddenValues(error, mask), { hide: mask.hide, command: command.name, ...place });
     return command.failure ?? code;
   }
+}
+
+/** The milliseconds of `--timeout`, or of the default that its help names. The command itself refuses a wrong value. */
+function ownTimeout({ options = [] }: CommandDefinition, typed: TypedArguments): number | undefined {
+  const option = options.find(({ flags }) => flags.startsWith('--timeout '));
+  return option && durationOf(String(typed.options['timeout'] ?? /\[(\w+)/.exec(option.what)?.[1]));
 }
 
 function contextOf({ live, ...world }: LiveWorld, given: TypedArguments, mask: Mask): CommandContext {

@@ -131,8 +131,6 @@ export type OperateErrorCode =
   | 'VolumeInUse'
   /** The disk can't be used or deleted in its present state. */
   | 'UnfitDisk'
-  /** The person's credentials allow no orders to the controller. */
-  | 'MayNotOrder'
   /** The person's credentials don't allow the deletion of a disk. */
   | 'MayNotDelete';
 
@@ -141,8 +139,8 @@ export class OperateError extends Error {
   readonly code: OperateErrorCode;
   /** What to do about it, as a complete sentence. */
   readonly remedy: string;
-  constructor(code: OperateErrorCode, found: string, remedy: string) {
-    super(found);
+  constructor(code: OperateErrorCode, found: string, remedy: string, cause?: unknown) {
+    super(found, { cause });
     this.name = 'OperateError';
     this.code = code;
     this.remedy = remedy;

@@ -24,6 +24,7 @@ import { type ReaderParts, readBalancer } from '../controller/observe/balancer/r
 import { observeInfrastructure } from '../controller/observe/ec2/infrastructure.ts';
 import { probeMachines } from '../controller/observe/probe.ts';
 import type { IngressDeployment } from '../spec/spec.ts';
+import type { Patience } from './patience.ts';
 
 /** Access to one cluster for an operator's commands. */
 export interface Operator {
@@ -32,6 +33,8 @@ export interface Operator {
   readonly by: string;
   /** What the event log must not get. @default the command knows no secrets */
   readonly mask?: Mask;
+  /** @default that of a command without `--timeout` */
+  readonly patience?: Patience | undefined;
   readonly store: Store;
   readonly clock: Clock;
   readonly aws: Pick<AwsClients, 'ec2' | 'ssm' | 'lambda'>;

@@ -1,8 +1,9 @@
+import { denialIn } from '../aws/errors.ts';
 import type { ClusterStatus, EventRecord } from '../aws/store/store.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { isNetworkRule } from '../cluster/held-rules.ts';
 import type { Records } from '../cluster/records.ts';
-import type { ProbeOutcome, Sighting } from '../cluster/seen/observation.ts';
+import type { Observation, ProbeOutcome, Sighting } from '../cluster/seen/observation.ts';
 import type { ServiceList } from '../cluster/seen/service-list.ts';
 import { readConfigurations } from '../controller/loop/configurations.ts';
 import { waitsOf } from '../controller/loop/status.ts';
@@ -75,8 +76,18 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
     cluster = new Cluster({ ...memory, observation, now: clock.now() });
     decided = plan(cluster);
   }
+  refuseDeniedCaller(cluster.observation);
   const held = [...decided.held, ...heldByController(cluster, decided, status)];
   return { cluster, plan: { ...decided, held }, asked: cluster.observation.probes !== undefined, status };
+}
+
+/** A denied call says nothing about a machine. If others answer, the cause is that machine's tag. @throws AWS's error */
+function refuseDeniedCaller({ probes }: Observation): void {
+  const outcomes = [...(probes?.values() ?? [])];
+  const silent = outcomes.filter((outcome) => outcome.kind === 'silent');
+  const failed = silent.length === outcomes.length ? silent.filter(({ why }) => why === 'failed') : [];
+  const [denial] = failed.flatMap(({ reason }) => denialIn(reason) ?? []);
+  if (denial !== undefined) throw denial;
 }
 
 /** Reads only what says which machines the cluster has. @throws OperateError */

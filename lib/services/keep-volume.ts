@@ -18,6 +18,7 @@ import { followStack } from './follow/follow-stack.ts';
 import { roomFinder } from './follow/room.ts';
 import { paragraph } from './model/dialogue.ts';
 import type { CommandTools } from './model/tools.ts';
+import { orUnfinished } from './swarm/connection.ts';
 import { looker, lookIntoTasks } from './swarm/look.ts';
 import { type ManagerSession, withSession } from './swarm/session.ts';
 import { readUsers } from './swarm/volume-users.ts';
@@ -82,7 +83,8 @@ async function askAndBegin(keeper: Keeper, session: ManagerSession, options: Kee
   if (copy !== undefined) await copyFirst(keeper, copy);
   // The orders come before the services change. A service that asked for a disk without one could get an empty disk.
   const orders = [...plan.open, ...(drafts.length === 0 ? [] : await giveDiskOrders(operator, drafts))];
-  await rewriteServices(session, plan, clock);
+  const stopped = 'The services may be stopped, and the order stays open. Run the command again to continue.';
+  await orUnfinished(rewriteServices(session, plan, clock), stopped);
   await wake(operator);
   const why = copy && (await awaitCopy(operator, copy, 'done'));
   if (why)
@@ -152,7 +154,9 @@ async function awaitServices(keeper: Keeper, services: readonly string[], deadli
     changed: true,
     findRoom: roomFinder(operator),
   };
-  const { kind, problems } = await withSession(operator, (session) => followStack(keeper, session, options));
+  const following = withSession(operator, (session) => followStack(keeper, session, options));
+  const state = 'The disk has the data, and Swarm starts the services by itself. See `everswarm services`.';
+  const { kind, problems } = await orUnfinished(following, state);
   if (kind === 'running') return;
   const found = `the disk has the data, but not all services run: ${problems.join('; ')}`;
   throw new OperateError(ERROR_CODES[kind], found, 'See `everswarm services` and `everswarm logs <service>`.');

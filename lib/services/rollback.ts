@@ -20,8 +20,8 @@ import { refuseDuringRestore, stopsOf } from './plan/stopped-for-restore.ts';
 import { holderInWords } from './release/await-turn.ts';
 import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { releaseFormer } from './release/release.ts';
-import { restoreData } from './release/restore/restore-data.ts';
 import { historyOf } from './swarm/history.ts';
+import { afterRestore, restoreData } from './release/restore/restore-data.ts';
 import { underLock } from './swarm/manager.ts';
 import { withAnyManager } from './swarm/session.ts';
 import { judge } from './verdict/judge-stack.ts';
@@ -60,6 +60,7 @@ export async function undo(
   const { person, session } = connected;
   const options = { stack: failed.stack, skip, timeout, isStrict, waits: true };
   person.tell(`Rolling ${failed.stack} back.`);
+  connected.operator.patience?.restart();
   // If another release has begun, this session refuses to plan.
   const own = { ...connected, session: underLock(session, failed), person: { ...person, confirm: async () => {} } };
   try {
@@ -189,17 +190,16 @@ async function carryOut(deployment: DeployContext, planned: Planned, times: Wait
   let plan: ReturnPlan = whole;
   const planRest = () =>
     planReturn(session, target, { ...given, spared, input: withIntent(given.input, { approved: plan }) });
-  if (shown.data !== undefined && isDue(shown.data)) {
-    await restoreData(deployment, { ...shown.data, ...stopsOf(plan, target, running) }, times.timeout);
-    plan = await withAnyManager(deployment, planRest);
-  }
-  const first = new Set(shown.data === undefined ? [] : servicesWithDisks(target, plan));
-  const released = await releaseFormer(
-    deployment,
-    { plan, planRest, first, order, ingress: given.input.cluster.ingress },
-    times,
-  );
-  const outcome = await judge(deployment, { ...released, except: [...plan.untouched, ...held] });
+  const data = shown.data && { ...shown.data, ...stopsOf(plan, target, running) };
+  if (data !== undefined && isDue(data)) await restoreData(deployment, data, times.timeout);
+  const returnCode = async (): Promise<DeployOutcome> => {
+    if (isDue(data)) plan = await withAnyManager(deployment, planRest);
+    const first = new Set(data === undefined ? [] : servicesWithDisks(target, plan));
+    const former = { plan, planRest, first, order, ingress: given.input.cluster.ingress };
+    const released = await releaseFormer(deployment, former, times);
+    return await judge(deployment, { ...released, except: [...plan.untouched, ...held] });
+  };
+  const outcome = await (data === undefined ? returnCode() : afterRestore(data, returnCode()));
   if (outcome.error !== undefined || held.length === 0) return outcome;
   // A service that only stays beside the target doesn't keep that from serving.
   if (!target.services.some(({ spec }) => held.some((name) => spec.Name === `${stack}_${name}`)))

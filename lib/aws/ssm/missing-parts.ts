@@ -19,13 +19,14 @@ export async function missingParts(
   const templates = Object.entries(deployment.launchTemplates).map(async ([group, { id }]) =>
     (await hasTemplate(id, ec2)) ? [] : [`the launch template ${id} of ${group}`],
   );
+  const [deployed, ...missingTemplates] = await Promise.all([deployedDocuments(ssm), ...templates]);
   // The controller may be older than this program, and then needs the documents of its own version.
-  const own = new Set([...(await deployedDocuments(ssm))].map(withoutHash));
+  const own = new Set([...deployed].map(withoutHash));
   const documents = CONTROLLER_DOCUMENTS.flatMap((key) => {
     const { name } = clusterDocument(cluster, key);
     return own.has(withoutHash(name)) ? [] : [`the SSM document ${name}`];
   });
-  return [...(await Promise.all(templates)).flat(), ...documents];
+  return [...missingTemplates.flat(), ...documents];
 }
 
 function withoutHash(name: string): string {

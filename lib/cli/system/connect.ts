@@ -10,6 +10,7 @@ import { systemClock } from '../../base/system-clock.ts';
 import { restoreTable } from '../../infra/custom-resources/cluster/update/restore-table.ts';
 import { locateCluster } from '../../operate/locate.ts';
 import { createOperator } from '../../operate/operator.ts';
+import type { Patience } from '../../operate/patience.ts';
 import { containersOf } from '../../services/swarm/terminal/in-container.ts';
 import { CliError } from '../cli-error.ts';
 import type { ClusterConnection, ClusterLocation } from '../command-context.ts';
@@ -20,17 +21,20 @@ import { OTHER_ENDPOINT } from '../explain.ts';
 const PATIENCE = 10_000;
 
 /** Finds the cluster in AWS. @throws CliError, OperateError, AWS's errors */
-export async function connect({ cluster, region, profile }: ClusterLocation): Promise<ClusterConnection> {
+export async function connect(
+  { cluster, region, profile }: ClusterLocation,
+  patience?: Patience,
+): Promise<ClusterConnection> {
   checkEndpoint();
-  const patience = { clock: systemClock, giveUpAt: () => systemClock.monotonic() + PATIENCE };
-  const aws = outwaitThrottling(createAwsClients({ region, profile }), patience);
+  const throttling = { clock: systemClock, giveUpAt: () => systemClock.monotonic() + PATIENCE };
+  const aws = outwaitThrottling(createAwsClients({ region, profile }), throttling);
   const named = cluster ?? process.env['EVERSWARM_CLUSTER'];
   const where = await regionOf(() => aws.ssm.config.region());
   const entry = await locateCluster(aws.ssm, named === '' ? undefined : named);
   const operator = createOperator({ entry, by: whoAmI(), aws, clock: systemClock });
   return {
     operator,
-    containers: containersOf(operator),
+    containers: containersOf({ ...operator, patience }),
     region: where,
     credentials: await aws.ssm.config.credentials(),
     alarms: createAlarmReader({ region, profile }, entry.cluster),

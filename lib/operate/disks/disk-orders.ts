@@ -1,5 +1,4 @@
-import { errorCode } from '../../aws/errors.ts';
-import { askForPolicy } from '../../base/team-policies.ts';
+import type { ClusterStatus } from '../../aws/store/store.ts';
 import { volumeSubject } from '../../cluster/disks/disks.ts';
 import type { DiskOrder, DiskRecord } from '../../cluster/disks/records.ts';
 import type { Records } from '../../cluster/records.ts';
@@ -61,19 +60,10 @@ export function refuseOpenOrders(records: Records, volumes: readonly string[]): 
 
 /**
  * Checks the right to give orders. DynamoDB has no dry run, so this withdraws the order of a name that no volume can have.
- * @throws OperateError `MayNotOrder`; AWS's errors
+ * @throws AWS's errors
  */
 export async function refuseWithoutOrders({ store }: Operator): Promise<void> {
-  try {
-    await store.setDiskOrder('-', undefined);
-  } catch (error) {
-    if (errorCode(error) !== 'AccessDeniedException') throw error;
-    throw new OperateError(
-      'MayNotOrder',
-      "your AWS credentials don't allow a restore of data. Nothing has changed",
-      askForPolicy('operate'),
-    );
-  }
+  await store.setDiskOrder('-', undefined);
 }
 
 /**
@@ -171,4 +161,10 @@ export function stageOf(order: DiskOrder, record: DiskRecord | undefined): strin
   if (change.isStopping === true)
     return record?.diskId === undefined ? undefined : `taking ${record.diskId} out of use`;
   return order.what === 'restore' ? `making a disk from ${order.snapshotId}` : undefined;
+}
+
+/** The controller reports each long wait as a hold, too. Only a disk that EC2 doesn't list won't come by itself. */
+export function isOnlySlow(hold: ClusterStatus['held'][number], waiting: ClusterStatus['waiting']): boolean {
+  const wait = waiting.find(({ subject, what }) => subject === hold.subject && hold.reason.includes(what));
+  return wait !== undefined && !wait.what.startsWith('EC2 ');
 }

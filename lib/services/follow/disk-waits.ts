@@ -1,6 +1,7 @@
 import type { ClusterStatus } from '../../aws/store/store.ts';
 import { volumeSubject } from '../../cluster/disks/disks.ts';
 import type { Records } from '../../cluster/records.ts';
+import { isOnlySlow } from '../../operate/disks/disk-orders.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { pauseWarning } from '../../operate/pause.ts';
 import { startPass } from '../../operate/reconcile-now.ts';
@@ -20,15 +21,23 @@ export type DiskWaitOf = (volumes: readonly string[]) => DiskWait | undefined;
 
 /** A hold from before the deployment counts only after so many milliseconds, because the deployment may end it. */
 const PASS_MS = 20_000;
+const PLACING_MS = 120_000;
 
 /** Finds out what disks wait for. The first call wakes the controller, because nothing else tells it about a wish. */
 export function diskFinder(operator: Operator): () => Promise<DiskWaitOf> {
   const { clock, store } = operator;
   let first: { readonly at: number; readonly held: ClusterStatus['held'] } | undefined;
+  const lastWaits = new Map<string, { readonly wait: DiskWait; readonly at: number }>();
+  /** Swarm places a task some time after the controller's wait has ended. */
+  const orRecent = (volume: string, wait: DiskWait | undefined): DiskWait | undefined => {
+    if (wait?.isFinal === false) lastWaits.set(volume, { wait, at: clock.monotonic() });
+    const last = lastWaits.get(volume);
+    return wait ?? (last && clock.monotonic() - last.at < PLACING_MS ? last.wait : undefined);
+  };
   return async () => {
     const [status, { records }] = await Promise.all([store.status(), loadMemory(operator)]);
     if (first === undefined) {
-      first = { at: clock.monotonic(), held: status?.held ?? [] };
+      first = { at: clock.monotonic(), held: status?.held.filter(({ rule }) => rule === 'disk') ?? [] };
       await startPass(operator);
     }
     const old = clock.monotonic() - first.at < PASS_MS ? first.held : [];
@@ -37,7 +46,7 @@ export function diskFinder(operator: Operator): () => Promise<DiskWaitOf> {
     );
     const said = { held, waiting: status?.waiting ?? [] };
     return (volumes) => {
-      const waits = volumes.flatMap((volume) => diskWaitOf(volume, said, records) ?? []);
+      const waits = volumes.flatMap((volume) => orRecent(volume, diskWaitOf(volume, said, records)) ?? []);
       return waits.find(({ isFinal }) => isFinal) ?? waits[0];
     };
   };
@@ -58,8 +67,11 @@ export function diskWaitOf(
   if (hold !== undefined) {
     // The controller repeats a step that failed, and most failures pass. A local volume doesn't go away.
     const mayPass = record?.obstacle?.reason === hold.reason && (record.obstacle.localOn ?? []).length === 0;
-    return { why: `${subject}: ${hold.reason}`, isFinal: !mayPass, lacksDisk };
+    return { why: `${subject}: ${hold.reason}`, isFinal: !mayPass && !isOnlySlow(hold, waiting), lacksDisk };
   }
   const wait = waiting.find((one) => one.subject === subject);
-  return wait && { why: `${volume} waits for ${wait.what}`, isFinal: false, lacksDisk };
+  if (wait !== undefined) return { why: `${volume} waits for ${wait.what}`, isFinal: false, lacksDisk };
+  // Without a record, the controller may not even know of the wish.
+  const silent = held.find((one) => one.rule === 'silent' && (record === undefined || one.subject === record.home));
+  return silent && { why: `${volume} waits for ${silent.subject} to answer the controller`, isFinal: false, lacksDisk };
 }

@@ -150,10 +150,10 @@ async function readFromAnyManager(session: ManagerSession, following: Following)
   for (;;) {
     const read = await readStack(session, following.stack);
     if (read !== undefined) return read;
+    await sleepUntilAborted(following.clock, POLL_MS, following.signal);
+    if (!following.signal.aborted) await session.reconnect();
     const givenUp = whyGiveUp(following);
     if (givenUp !== undefined) return givenUp;
-    await sleepUntilAborted(following.clock, POLL_MS, following.signal);
-    await session.reconnect();
   }
 }
 

@@ -62,7 +62,7 @@ export interface DeployContext extends DeployTools, ClusterAccess {
 export async function openDeployment(tools: DeployTools): Promise<DeployContext & AsyncDisposable> {
   const access = await tools.connect();
   const looks = new EngineInspector(access.operator);
-  const session = await openSession(access.operator, waitingFor(tools));
+  const session = await openSession(access.operator);
   const close = () => looks.close().finally(() => session[Symbol.asyncDispose]());
   const { mask } = tools;
   const operator = withOptionalLog(tools, access.operator);

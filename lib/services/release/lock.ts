@@ -13,6 +13,7 @@ import { ask } from '../plan/plan-deployment.ts';
 import { writeMarks } from '../plan/record/first-starts.ts';
 import { inEvent } from '../swarm/about.ts';
 import type { ReleaseRecord } from '../swarm/answers.ts';
+import { orUnfinished } from '../swarm/connection.ts';
 import { beginRelease, endRelease, removeUnused, underLock } from '../swarm/manager.ts';
 import type { ReleaseEnd } from '../swarm/release-end.ts';
 import { renewLock } from '../swarm/renew-lock.ts';
@@ -29,6 +30,10 @@ interface Lockable extends TurnRequest {
   /** Takes the lock from its holder. @default waits for the holder */
   readonly takesOver?: boolean;
 }
+
+const UNFINISHED =
+  'Swarm finishes by itself the updates that have begun. The other services stay as they were. ' +
+  'To finish, run the command again.';
 
 /**
  * Plans, asks, and takes the lock. If another release or a migration is in the way, it waits and begins again.
@@ -51,6 +56,8 @@ export async function planAskAndLock<Planned extends Lockable>(
     const { plan, release, takesOver = false } = planned;
     if (!takesOver && mayHaveToWait(planned) && (await wait(planned))) continue;
     await ask(deployment, question, planned.shown ?? { plan, release });
+    // Neither a build nor the person's answer counts.
+    deployment.operator.patience?.restart();
     await withAnyManager(deployment, () => writeMarks(deployment.session, planned.marks));
     if (release === undefined) return planned;
     if (await withAnyManager(deployment, () => beginRelease(deployment.session, release, takesOver))) return planned;
@@ -93,7 +100,7 @@ export async function unlockAfter(
   };
   let outcome: DeployOutcome;
   try {
-    outcome = await steps.running;
+    outcome = await orUnfinished(steps.running, UNFINISHED);
     const note = `info: the former secrets and configs of ${stack} stay until its next release`;
     if (outcome.kind === 'running') await orNote(own, note, () => removeUnused(own.session, stack));
   } catch (error) {

@@ -119,6 +119,7 @@ async function runStep(
         'StackFailed',
         `${service}: can't run ${line}: ${error.message}`,
         `${state} ${error.remedy}`,
+        error.cause,
       );
     });
   } finally {

@@ -6,7 +6,8 @@ import type { PlannedStack } from '../model/planned.ts';
 import { labelOf, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import { planStack } from '../plan/plan-stack.ts';
 import { applyWrites } from '../swarm/manager.ts';
-import { type ManagerSession, mayPass, withAnyManager } from '../swarm/session.ts';
+import { isNoManager, type ManagerSession, mayPass, withAnyManager } from '../swarm/session.ts';
+import { LateAnswerError } from '../swarm/session-steps.ts';
 import { takesDiskOf } from '../swarm/specs/mounts.ts';
 import { removeSurplus } from './remove-surplus.ts';
 
@@ -80,7 +81,7 @@ export async function applyPlan(
     if (result.reason === undefined) return { made, left: [] };
     if (signal.aborted) return { made, left };
     // A lost manager costs time, too. So the time counts from the first failure, and again after each success.
-    if (deadline === undefined || result.made.length > 0)
+    if (deadline === undefined || result.made.length > 0 || result.isLate)
       deadline = clock.monotonic() + patienceWith(result, planned.plan);
     if (isFinal(result, former) || clock.monotonic() > deadline) {
       const remedy = `${inForce({ made: [...earlier, ...made], left })} Run the command again to see what is left.`;
@@ -151,6 +152,8 @@ interface Result {
   readonly reason: string | undefined;
   /** The engine's HTTP status for it. */
   readonly status?: number;
+  /** No answer came. The session decides how long it waits for one. */
+  readonly isLate?: boolean;
   /** An old task is stopping on one of its disks (`busy_disks`). @default false */
   readonly isDiskBusy?: boolean;
 }
@@ -184,7 +187,7 @@ async function carryOut(session: ManagerSession, plan: StackPlan): Promise<Resul
     const reason = wasWritten ? 'a service was written to meanwhile' : message.replace(/^rpc error: .*? desc = /, '');
     return { made, reason, status, isDiskBusy: failed.id === '' };
   } catch (error) {
-    if (mayPass(error) && error instanceof Error) return { made: [], reason: error.message };
-    throw error;
+    if (!mayPass(error) || isNoManager(error) || !(error instanceof Error)) throw error;
+    return { made: [], reason: error.message, isLate: error instanceof LateAnswerError };
   }
 }

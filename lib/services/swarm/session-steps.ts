@@ -1,5 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import * as z from 'zod';
+import { denialIn } from '../../aws/errors.ts';
 import type { CommandOutcome } from '../../aws/ssm/run-command.ts';
 import { askForPolicy } from '../../base/team-policies.ts';
 import { OperateError } from '../../operate/errors.ts';
@@ -14,8 +15,13 @@ export class SessionError extends Error {
   }
 }
 
+/** No answer came in time. The manager may only be busy. */
+export class LateAnswerError extends SessionError {}
+
 /** Parts that are sent at the same time: an SSM agent runs five commands at once. */
 const AT_ONCE = 3;
+/** How `templates/everswarm/session/main.py` reports its own time-out, also in released documents. */
+const SILENT_ENGINE = 'the engine does not answer';
 const REFUSED = z.object({ refused: z.string() });
 
 /** Runs one step of the protocol and returns its output. @throws SessionError, OperateError */
@@ -59,16 +65,19 @@ export function askThrough(
     const value: unknown = JSON.parse(gunzipSync(decrypt(Buffer.from(received, 'base64'), secret)).toString('utf8'));
     const refused = REFUSED.safeParse(value);
     if (!refused.success) return answer.parse(value);
+    if (refused.data.refused.startsWith(SILENT_ENGINE)) throw new LateAnswerError(instanceId, refused.data.refused);
     throw new OperateError('EngineRefused', `the Swarm refused: ${refused.data.refused}`, 'See `everswarm status`.');
   };
 }
 
 /** Systems Manager refuses these commands for every manager, and would refuse them again. */
-const REFUSALS: ReadonlySet<string> = new Set(['AccessDeniedException', 'DocumentMissing', 'DocumentChanged']);
+const REFUSALS: ReadonlySet<string> = new Set(['DocumentMissing', 'DocumentChanged']);
 
 /** @throws SessionError, OperateError `CommandRefused` */
 export function outputOf(instanceId: string, outcome: CommandOutcome | undefined): string {
   if (outcome === undefined) throw new SessionError(instanceId, 'the command was not sent');
+  const denial = outcome.kind === 'failed' ? denialIn(`${outcome.code}: ${outcome.reason}`) : undefined;
+  if (denial !== undefined) throw new OperateError('CommandRefused', denial.message, askForPolicy('deploy'), denial);
   if (outcome.kind === 'failed' && REFUSALS.has(outcome.code)) {
     const remedy =
       outcome.code === 'DocumentMissing'
@@ -76,7 +85,7 @@ export function outputOf(instanceId: string, outcome: CommandOutcome | undefined
         : askForPolicy('deploy');
     throw new OperateError('CommandRefused', outcome.reason, remedy);
   }
-  if (outcome.kind !== 'finished') throw new SessionError(instanceId, outcome.reason);
+  if (outcome.kind !== 'finished') throw new LateAnswerError(instanceId, outcome.reason);
   if (outcome.exitCode === 0) return outcome.stdout;
   throw new SessionError(
     instanceId,

@@ -1,15 +1,17 @@
-import { randomBytes } from 'node:crypto';
 import type * as z from 'zod';
-import type { Cluster } from '../../cluster/cluster.ts';
 import { OperateError, refuseWithoutSwarm } from '../../operate/errors.ts';
 import type { Operator } from '../../operate/operator.ts';
-import { runningManagers, runningSwarmMachines } from '../../operate/running-managers.ts';
+import { Patience } from '../../operate/patience.ts';
+import { runningSwarmMachines } from '../../operate/running-managers.ts';
 import { readMachines } from '../../operate/situation.ts';
-import { agreeWith } from './encryption.ts';
+import { connect, ELECTION_MS, isNoManager, noManager, open, RETRY_MS, type SessionConnection } from './connection.ts';
 import type { SessionRequest } from './requests.ts';
-import { askThrough, outputOf, type RunStep, SessionError, type StepParameters } from './session-steps.ts';
+import { LateAnswerError, SessionError } from './session-steps.ts';
 
-export { SessionError };
+export { ELECTION_MS, isNoManager, type SessionConnection, SessionError };
+
+/** The requests that change nothing. */
+const READS: ReadonlySet<SessionRequest['action']> = new Set(['known', 'plan', 'previous', 'state']);
 
 /**
  * An encrypted connection to the Docker Engine of a manager. It needs only Systems Manager: no port, no SSH, no VPN.
@@ -17,11 +19,11 @@ export { SessionError };
  */
 export interface ManagerSession {
   /**
-   * Sends a request and returns the answer.
+   * Sends a request and returns the answer. If that is late, it repeats a request that changes nothing.
    * @param waitSeconds how long a working manager may need. For a dead one, Systems Manager reports the command as running
    * until the document's time limit. @default 30
    * @throws SessionError if the manager no longer answers. Then it is unknown whether it carried out the request.
-   * @throws OperateError `EngineRefused` if the engine refuses the request
+   * @throws OperateError `EngineRefused` if the engine refuses the request; `NoWorkingManager` after the time-out
    */
   ask<T extends z.ZodType>(request: SessionRequest, answer: T, waitSeconds?: number): Promise<z.output<T>>;
   /** Connects to the manager that answers first now. @throws as `withSession` */
@@ -36,7 +38,8 @@ export interface ManagerSession {
 
 /** Whether another manager may answer, or this one later, e.g. after an election. */
 export function mayPass(error: unknown): boolean {
-  return error instanceof SessionError || (error instanceof OperateError && error.code === 'EngineRefused');
+  if (error instanceof SessionError || isNoManager(error)) return true;
+  return error instanceof OperateError && error.code === 'EngineRefused';
 }
 
 /** Sends a request that can be repeated. If its manager or the leader is lost, it waits for the election. */
@@ -50,7 +53,9 @@ export async function withAnyManager<T>(
     try {
       return await request();
     } catch (error) {
-      if (!mayPass(error) || (deadline !== undefined && clock.monotonic() > deadline)) throw error;
+      // The session decides how long it waits for late answers.
+      const isOver = !(error instanceof LateAnswerError) && clock.monotonic() > (deadline ?? Infinity);
+      if (!mayPass(error) || isOver) throw error;
     }
     if (deadline !== undefined) await clock.sleep(RETRY_MS);
     await session.reconnect();
@@ -58,24 +63,13 @@ export async function withAnyManager<T>(
   }
 }
 
-/** An election takes up to 19 s, and the engines need some seconds more to notice it. */
-export const ELECTION_MS = 45_000;
-const RETRY_MS = 2_000;
-
-const STEP_SECONDS = 30;
-
 /**
  * Connects to the manager that answers first, while `use` runs. Waits for an election. Afterwards, the managers delete the
  * keys and files of the session. If this program is killed, they do it after an hour.
- * @param waiting called once if no manager can answer yet
  * @throws OperateError `NoSwarm`, `NoWorkingManager`; AWS's errors
  */
-export async function withSession<T>(
-  operator: Operator,
-  use: (session: ManagerSession) => Promise<T>,
-  waiting?: (reason: string) => void,
-): Promise<T> {
-  const session = await openSession(operator, waiting);
+export async function withSession<T>(operator: Operator, use: (session: ManagerSession) => Promise<T>): Promise<T> {
+  const session = await openSession(operator);
   try {
     await session.connected;
     return await use(session);
@@ -89,37 +83,81 @@ export async function withSession<T>(
  * answers. If none does, `connected` and each request fail as `withSession` does.
  */
 export async function openSession(
-  operator: Operator,
-  waiting?: (reason: string) => void,
+  given: Operator,
 ): Promise<ManagerSession & AsyncDisposable & { readonly connected: Promise<unknown> }> {
+  const { clock, patience = new Patience(clock) } = given;
+  const operator = { ...given, patience };
   const cluster = await readMachines(operator);
   refuseWithoutSwarm(cluster);
-  const connected = connect(operator, cluster, waiting);
+  const connected = connect(operator, cluster);
   // Until a request awaits it, an error must not count as unhandled.
   void Promise.allSettled([connected]);
+  /** If it fails, the command has given up. Then all further requests fail at once. */
   let connection = connected;
   let plannedOn: Promise<SessionConnection> | undefined;
-  let askedAt = operator.clock.monotonic();
-  const close = () =>
-    connection.then(
-      (open) => open.close(),
-      () => undefined,
-    );
+  let askedAt = clock.monotonic();
+  /** The actions that have had their last attempt after the time-out. */
+  const overdue = new Set<string>();
+
+  async function replaceConnection(next: () => Promise<SessionConnection>): Promise<void> {
+    const former = connection;
+    const replaced = former.then((one) => one.close()).then(next);
+    // After an error of AWS, the next request finds the closed session, and can connect again.
+    connection = replaced.catch((error: unknown) => (isNoManager(error) ? Promise.reject(error) : former));
+    await Promise.all([replaced, connection]);
+  }
+  const reconnect = (since?: number) =>
+    replaceConnection(async () => connect(operator, await readMachines(operator), since));
+
+  const askOnce: ManagerSession['ask'] = async (request, schema, waitSeconds) => {
+    const used = connection;
+    if (request.action === 'plan') plannedOn = used;
+    askedAt = clock.monotonic();
+    try {
+      const answer = await (await used).ask(request, schema, waitSeconds);
+      overdue.delete(request.action);
+      return answer;
+    } catch (error) {
+      if (error instanceof LateAnswerError && used === connection) await noteLate(request.action, error);
+      throw error;
+    }
+  };
+
+  const ask: ManagerSession['ask'] = async (request, schema, waitSeconds) => {
+    for (let attempt = 0; ; attempt++) {
+      const used = connection;
+      const began = clock.monotonic();
+      try {
+        return await askOnce(request, schema, waitSeconds);
+      } catch (error) {
+        if (!(error instanceof LateAnswerError && READS.has(request.action))) throw error;
+        patience.tell(error.message);
+      }
+      if (attempt > 0) await clock.sleep(RETRY_MS);
+      // Another request may have connected again already.
+      if (used === connection) await reconnect(began);
+    }
+  };
+
+  async function noteLate(action: string, { message }: LateAnswerError): Promise<void> {
+    patience.noteLate();
+    if (patience.left > 0) return;
+    if (overdue.has(action)) await replaceConnection(() => Promise.reject(noManager(message)));
+    overdue.add(action);
+  }
+
   return {
     connected,
-    async ask(request, answer, waitSeconds) {
-      if (request.action === 'plan') plannedOn = connection;
-      askedAt = operator.clock.monotonic();
-      return await (await connection).ask(request, answer, waitSeconds);
-    },
+    ask,
+    reconnect,
     machines: runningSwarmMachines(cluster),
     idleFor: () => operator.clock.monotonic() - askedAt,
     hasLostPlan: () => plannedOn !== undefined && plannedOn !== connection,
-    async reconnect() {
-      await close();
-      connection = Promise.resolve(await connect(operator, await readMachines(operator)));
-    },
-    [Symbol.asyncDispose]: close,
+    [Symbol.asyncDispose]: () =>
+      connection.then(
+        (last) => last.close(),
+        () => undefined,
+      ),
   };
 }
 
@@ -175,73 +213,5 @@ async function useOnce<T>(
     return undefined;
   } finally {
     await opened.close();
-  }
-}
-
-export interface SessionConnection extends Pick<ManagerSession, 'ask'> {
-  close(): Promise<void>;
-}
-
-async function connect(
-  operator: Operator,
-  known: Cluster,
-  waiting?: (reason: string) => void,
-): Promise<SessionConnection> {
-  const { clock } = operator;
-  const deadline = clock.monotonic() + ELECTION_MS;
-  for (let attempt = 0; ; attempt++) {
-    const cluster = attempt === 0 ? known : await readMachines(operator);
-    const opened = await open(operator, runningManagers(cluster));
-    if ('ask' in opened) return opened;
-    const reason = opened.reasons.join('; ') || 'no machine of a manager is running';
-    if (clock.monotonic() > deadline) {
-      throw new OperateError('NoWorkingManager', `no manager can answer: ${reason}`, 'See `everswarm status`.');
-    }
-    if (attempt === 0) waiting?.(reason);
-    await clock.sleep(RETRY_MS);
-  }
-}
-
-/**
- * Opens a session on all these managers, and uses the one that answers first.
- * @param options `signal` ends the wait for any answer
- */
-async function open(
-  { run }: Operator,
-  managers: readonly string[],
-  { first = 'open', signal }: { readonly first?: 'open' | 'open-any'; readonly signal?: AbortSignal } = {},
-): Promise<SessionConnection | { readonly reasons: readonly string[] }> {
-  const session = randomBytes(16).toString('hex');
-  const send = (instanceIds: readonly string[], step: StepParameters, waitSeconds: number, signal?: AbortSignal) => {
-    const isUrgent = step['step'] === 'run' || step['step'] === 'open';
-    return run({ document: 'session', instanceIds, parameters: { session, ...step }, waitSeconds, signal, isUrgent });
-  };
-  const slow = new AbortController();
-  const withKeys: string[] = [];
-  const opening = managers.map(async (id) => {
-    const outcomes = await send([id], { step: first }, STEP_SECONDS, signal ?? slow.signal);
-    const agreement = agreeWith(outputOf(id, outcomes.get(id)).trim());
-    withKeys.push(id);
-    if (agreement === undefined) throw new SessionError(id, 'its answer is not a public key');
-    return { id, agreement };
-  });
-  try {
-    const { id, agreement } = await Promise.any(opening);
-    const runStep: RunStep = async (step, waitSeconds = STEP_SECONDS) =>
-      outputOf(id, (await send([id], step, waitSeconds, signal)).get(id));
-    return {
-      ask: askThrough(runStep, { ...agreement, instanceId: id, mostPages: first === 'open' ? Infinity : 1 }),
-      async close() {
-        slow.abort();
-        await Promise.allSettled(opening);
-        // If this fails, the machines delete the session later.
-        await send(withKeys, { step: 'close' }, 0);
-      },
-    };
-  } catch (error) {
-    if (!(error instanceof AggregateError)) throw error;
-    const bug = error.errors.find((one) => !(one instanceof SessionError));
-    if (bug !== undefined) throw bug;
-    return { reasons: error.errors.map(({ message }) => String(message)) };
   }
 }

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { denialIn } from '../../aws/errors.ts';
 import { sleepUntilAborted } from '../../base/clock.ts';
 import { addressesOf } from '../../cluster/addresses/addresses.ts';
 import { routesByService } from '../../cluster/addresses/last-address.ts';
@@ -198,6 +199,8 @@ function looker(
   };
   return async () => {
     const balancer = await operator.observeBalancer(ingress, ids);
+    const denial = balancer.seen ? undefined : denialIn(balancer.reason);
+    if (denial !== undefined) throw denial;
     const { addresses } = addressesOf(services, balancer.seen ? balancer.value : undefined, ingress.secureHosts);
     const routes = balancer.seen ? routesByService(balancer.value) : undefined;
     return await Promise.all(

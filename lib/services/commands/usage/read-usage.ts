@@ -1,4 +1,4 @@
-import { askForPolicy } from '../../../base/team-policies.ts';
+import { denialIn } from '../../../aws/errors.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import type { Reservations, ServiceReservation } from '../../../controller/observe/reports/reservations-report.ts';
@@ -69,8 +69,6 @@ function refuseIfAllAreRefused(answers: readonly MachineAnswer<unknown>[]): void
     throw new OperateError('NeedsDeploy', found, DEPLOY);
   }
   // A role of `grantOperate` may send only the deployed documents.
-  if (first.code === 'AccessDeniedException') {
-    const remedy = askForPolicy('operate');
-    throw new OperateError('CommandRefused', 'you may not send the SSM documents for `top`', remedy);
-  }
+  const denial = denialIn(`${first.code}: ${first.reason}`);
+  if (denial !== undefined) throw denial;
 }

@@ -7,7 +7,8 @@ import { restartNotes, withDisks } from '../../rules/disks/with-disks.ts';
 import { withStartPeriod } from '../../rules/start/disk-defaults.ts';
 import { imageIn } from '../../swarm/look.ts';
 import { writeService } from '../../swarm/manager.ts';
-import { type ManagerSession, mayPass, SessionError } from '../../swarm/session.ts';
+import { isNoManager, type ManagerSession, mayPass, SessionError } from '../../swarm/session.ts';
+import { LateAnswerError } from '../../swarm/session-steps.ts';
 import { mountOf, outlineOf, wishOf } from '../../swarm/specs/mounts.ts';
 import { mayShare } from '../../swarm/specs/sharing.ts';
 import { readUsers, type VolumeUser } from '../../swarm/volume-users.ts';
@@ -52,7 +53,7 @@ const RETRY_MS = 1_000;
  * @throws OperateError `EngineRefused`
  */
 export async function rewriteServices(session: ManagerSession, target: Target, clock: Clock): Promise<void> {
-  const deadline = clock.monotonic() + PATIENCE_MS;
+  let deadline = clock.monotonic() + PATIENCE_MS;
   for (;;) {
     let reason = 'somebody else changes them';
     try {
@@ -61,10 +62,11 @@ export async function rewriteServices(session: ManagerSession, target: Target, c
       if (left.length === 0) return;
       for (const user of left) await writeService(session, user.service, keptSpec(user, target).spec);
     } catch (error) {
-      if (!mayPass(error) || !(error instanceof Error)) throw error;
+      if (!mayPass(error) || isNoManager(error) || !(error instanceof Error)) throw error;
       reason = error.message;
       await clock.sleep(RETRY_MS);
       if (error instanceof SessionError) await session.reconnect();
+      if (error instanceof LateAnswerError) deadline = clock.monotonic() + PATIENCE_MS;
     }
     if (clock.monotonic() <= deadline) continue;
     throw new OperateError('EngineRefused', `not all services have their disks: ${reason}`, 'Run the command again.');

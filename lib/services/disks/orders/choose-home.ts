@@ -105,5 +105,8 @@ function takenHomes({ records }: Cluster, { volumes }: ConnectedVolumes): readon
 export function absenceOf(cluster: Cluster, { logicalId }: Home): readonly string[] {
   const machine = liveMachineAt(cluster, logicalId);
   if (machine !== undefined && cluster.healthy.has(machine.id)) return [];
+  if (machine !== undefined && cluster.answerOf(machine.id)?.kind === 'silent') {
+    return [`${logicalId} has not answered in time. The services stay down until it does.`];
+  }
   return [`${logicalId} has no healthy machine now. The services stay down until it has one.`];
 }

@@ -44,7 +44,7 @@ export async function checkRights(
   if (denied.size === 0) return;
   throw new OperateError(
     'MayNotDelete',
-    `your AWS credentials don't allow ${[...denied].join(', ')}. Nothing changed`,
+    `permission denied: your AWS credentials don't allow ${[...denied].join(', ')}. Nothing changed`,
     "Only a person deletes a disk. Use an administrator's credentials, or those with `swarm.grantDeleteVolumes()`.",
   );
 }

@@ -3,7 +3,7 @@ import { age } from '../../../base/text/words.ts';
 import { volumeSubject } from '../../../cluster/disks/disks.ts';
 import type { DiskOrder } from '../../../cluster/disks/records.ts';
 import type { Records } from '../../../cluster/records.ts';
-import { COMMAND_OF, fateOf, stageOf } from '../../../operate/disks/disk-orders.ts';
+import { COMMAND_OF, fateOf, isOnlySlow, stageOf } from '../../../operate/disks/disk-orders.ts';
 import { newEventReader } from '../../../operate/new-events.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
@@ -94,11 +94,13 @@ function progressReporter({ person, clock }: CommandTools, { store }: Operator, 
     const isLong = (since = 0) => clock.now() - Math.max(since, orderedAt) >= LONG_WAIT;
     for (const { subject, what, since } of waits) if (isLong(since)) tell(subject, `waiting for ${what}`, 'working');
     for (const { subject, reason } of held) if (isLong()) tell(subject, `held: ${reason}`, 'held');
+    const homes = orders.flatMap((order) => (order.what === 'release' ? [] : [order.home]));
+    const isUnknown = status?.held.some(({ rule, subject }) => rule === 'silent' && homes.includes(subject)) === true;
     // A snapshot or a copy may take hours.
     const isPassing = (subject: string) => disks?.get(volumes.get(subject) ?? '')?.obstacle?.isPassing === true;
     return {
-      isHeld: held.some(({ subject }) => !isPassing(subject)),
-      isBusy: held.length + waits.length > 0,
+      isHeld: held.some((hold) => !isPassing(hold.subject) && !isOnlySlow(hold, waits)),
+      isBusy: held.length + waits.length > 0 || isUnknown,
       isWhole: status?.whole === true,
     };
   };

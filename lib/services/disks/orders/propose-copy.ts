@@ -68,6 +68,7 @@ export async function refuseOlderController(operator: Operator): Promise<void> {
       'CommandRefused',
       `--from needs a cluster that is as new as this program: ${error.message}`,
       `Nothing has changed. Run \`npx cdk deploy\`. If the cluster is up to date, you need the IAM policy ${policyName('operate')}.`,
+      error.cause,
     );
   }
 }

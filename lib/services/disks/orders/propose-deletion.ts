@@ -55,7 +55,7 @@ export async function planDeletion(
   tell: (progress: string) => void,
 ): Promise<{ readonly situation: DiskSituation; readonly deletion: VolumeDeletion | undefined }> {
   const { clock } = operator;
-  const giveUpAt = clock.monotonic() + ELECTION_MS;
+  const giveUpAt = clock.monotonic() + Math.max(ELECTION_MS, operator.patience?.left ?? 0);
   for (let isFirst = true; ; isFirst = false) {
     const situation = await readDiskSituation(operator);
     refuseUnknown(situation, request.volume);

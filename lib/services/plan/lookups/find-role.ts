@@ -1,6 +1,5 @@
-import { errorMessage, isNotFound, isUnauthorized } from '../../../aws/errors.ts';
+import { isNotFound } from '../../../aws/errors.ts';
 import { ROLE_LABEL, roleTokenName } from '../../../base/names.ts';
-import { askForPolicy } from '../../../base/team-policies.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { bucketVariable } from '../../../spec/settings/roles.ts';
 import type { CommittedSpec } from '../../../spec/spec.ts';
@@ -41,9 +40,7 @@ export async function rolesOf(
 async function readToken(role: string, read: () => Promise<string | undefined>): Promise<string> {
   const token = await read().catch((error: unknown) => {
     if (isNotFound(error)) return undefined;
-    if (!isUnauthorized(error)) throw error;
-    const remedy = askForPolicy('deploy');
-    throw new OperateError('NoToken', `you may not read the token of the role ${role}: ${errorMessage(error)}`, remedy);
+    throw error;
   });
   if (token !== undefined && /^[A-Za-z0-9]+$/.test(token)) return token;
   const remedy = 'Give the role another name in swarm.yaml and in the label, and run `npx cdk deploy`.';

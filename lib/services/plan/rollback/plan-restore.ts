@@ -22,7 +22,7 @@ export function replacedDisks(volumes: readonly VolumeReturn[]): Record<string, 
 
 /**
  * Plans the data's part of a rollback. It changes nothing.
- * @throws OperateError `MayNotOrder`, `NoBackup`, `NotRestorable`, `NoWayBack`, `OrderOpen`, `UnfitHome`; AWS's errors
+ * @throws OperateError `NoBackup`, `NotRestorable`, `NoWayBack`, `OrderOpen`, `UnfitHome`; AWS's errors
  */
 export async function planRestore(
   { operator, session, prices }: DeployContext,

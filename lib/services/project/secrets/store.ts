@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { errorCode, errorMessage, isAwsError, isUnauthorized } from '../../../aws/errors.ts';
 import type { SecretStore, SecretsRecord } from '../../../aws/stack-secrets.ts';
 import { stackSecretName } from '../../../base/names.ts';
-import { askForPolicy } from '../../../base/team-policies.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { fromTable } from '../../../operate/lost-table.ts';
 import { logDecision, type Operator } from '../../../operate/operator.ts';
@@ -48,11 +47,7 @@ export async function readVersion(store: StackStore, version?: number): Promise<
         `Bring it back: \`aws secretsmanager restore-secret --secret-id ${name}\`.`,
       );
     }
-    if (isUnauthorized(error)) {
-      const remedy = askForPolicy('deploy');
-      throw unread(store, errorMessage(error), remedy);
-    }
-    throw isAwsError(error)
+    throw isAwsError(error) && !isUnauthorized(error)
       ? unread(store, `${errorCode(error)}: ${errorMessage(error)}`, 'Try again in a minute.')
       : error;
   });

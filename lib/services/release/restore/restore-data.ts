@@ -3,6 +3,7 @@
  * first that code stops, then the controller switches the disks, and only then the rollback writes the older specs
  * (Safety 35).
  */
+
 import { sleepUntilAborted } from '../../../base/clock.ts';
 import { volumeSubject } from '../../../cluster/disks/disks.ts';
 import type { DiskOrder } from '../../../cluster/disks/records.ts';
@@ -11,8 +12,11 @@ import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
 import { awaitSnapshots, type SnapshotWatcher } from '../../disks/orders/take-snapshots.ts';
+import { shortName } from '../../docker/service-spec.ts';
 import type { DataReturn } from '../../model/data-return.ts';
+import type { DeployOutcome } from '../../model/outcome.ts';
 import type { DeployContext } from '../../model/tools.ts';
+import { orUnfinished } from '../../swarm/connection.ts';
 import { readPrevious } from '../../swarm/manager.ts';
 import { mayPass } from '../../swarm/session.ts';
 import { stopServices } from './stop-services.ts';
@@ -31,30 +35,49 @@ export async function restoreData(deployment: DeployContext, planned: DataReturn
   const { stack, volumes, command } = planned;
   const signal = person.interruption();
   const watcher = watcherOf(deployment, { stack, timeout, signal });
-  const unfinished = (state: string) =>
-    new OperateError(
-      signal.aborted ? 'Interrupted' : 'StackUnfinished',
-      `the rollback of ${stack} ${signal.aborted ? 'is interrupted' : 'has not ended within --timeout'}. ${state}`,
-      `To finish, run \`${command}\` again.`,
-    );
+  const again = `To finish, run \`${command}\` again.`;
+  const awaitStep = async (isDone: Promise<boolean>, state: string): Promise<void> => {
+    if (await orUnfinished(isDone, `${state}. ${again}`)) return;
+    const why = signal.aborted ? 'is interrupted' : 'has not ended within --timeout';
+    const code = signal.aborted ? 'Interrupted' : 'StackUnfinished';
+    throw new OperateError(code, `the rollback of ${stack} ${why}. ${state}`, again);
+  };
   // A snapshot can take hours, and can still fail. Meanwhile the services should run.
   for (const { volume, snapshot } of volumes.filter((one) => one.snapshot.state === 'pending')) {
     watcher.tell(`${volume}: waiting for AWS to complete ${snapshot.id}`);
     const awaited = { volume, ids: [snapshot.id], ifFailed: 'nothing has changed' };
-    if (!(await awaitSnapshots(operator, awaited, watcher))) throw unfinished('Nothing has changed');
+    await awaitStep(awaitSnapshots(operator, awaited, watcher), 'Nothing has changed');
   }
   const request = { ...planned, volumes: volumes.map(({ volume }) => volume) };
-  if (!(await stopServices(session, request, watcher)) || signal.aborted) {
-    throw unfinished('Services may be stopped, and the data has not returned');
-  }
+  const names = stoppedNames(planned);
+  // A denied call or a closed window ends the command without a word about them.
+  if (names !== '') person.tell(`Stopping ${names}. If this command ends early, run it again.`);
+  const stopping = stopServices(session, request, watcher).then((isDone) => isDone && !signal.aborted);
+  await awaitStep(stopping, `Services may be stopped${names && ` (${names})`}, and the data has not returned`);
   const drafts = volumes.flatMap((one) => (one.stage === 'new' ? [one.order] : []));
   const orders = [
     ...volumes.flatMap((one) => (one.stage === 'ordered' ? [one.order] : [])),
     ...(drafts.length === 0 ? [] : await giveDiskOrders(operator, drafts)),
   ];
-  if (!(await awaitOrders(operator, { stack, orders }, watcher))) {
-    throw unfinished('Its newer services stay stopped, and the controller continues to restore the data');
-  }
+  const stopped = names && `Its newer services stay stopped: ${names}. `;
+  const goesOn = `The controller continues to restore ${request.volumes.join(', ')}, whose services are stopped meanwhile`;
+  await awaitStep(awaitOrders(operator, { stack, orders }, watcher), stopped + goesOn);
+}
+
+function stoppedNames({ stack, stopped }: DataReturn): string {
+  return stopped.map((name) => shortName(name, stack)).join(', ');
+}
+
+/** Waits for the rest of a rollback whose data has returned. After a time-out, it says what is stopped. */
+export async function afterRestore(data: DataReturn, rest: Promise<DeployOutcome>): Promise<DeployOutcome> {
+  const names = stoppedNames(data);
+  const stopped = names && `These may stay stopped: ${names}. `;
+  const state =
+    `The data has returned. ${stopped}Swarm starts the other services by itself when their disks are ready. ` +
+    `To finish, run \`${data.command}\` again.`;
+  const outcome = await orUnfinished(rest, state);
+  if (outcome.error?.code !== 'StackUnfinished') return outcome;
+  return { ...outcome, error: new OperateError('StackUnfinished', outcome.error.message, state) };
 }
 
 /** Tells each line once, and keeps the lock while it pauses. */

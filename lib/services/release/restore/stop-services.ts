@@ -18,7 +18,7 @@ import {
 import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
 import type { StoppedServices } from '../../model/data-return.ts';
 import { readState, runDocker, type StoredService, writeService } from '../../swarm/manager.ts';
-import { type ManagerSession, mayPass, SessionError } from '../../swarm/session.ts';
+import { isNoManager, type ManagerSession, mayPass, SessionError } from '../../swarm/session.ts';
 import { STOPPED_AT_LABEL, STOPPED_LABEL } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { scalingOf } from '../../swarm/specs/scaling-of.ts';
@@ -65,7 +65,7 @@ export async function stopServices(
       if (left === undefined) return true;
       watcher.tell(left);
     } catch (error) {
-      if (!mayPass(error)) throw error;
+      if (!mayPass(error) || isNoManager(error)) throw error;
       // Swarm writes to a service, too.
       if (error instanceof SessionError) await session.reconnect();
       else if (error instanceof Error && !error.message.includes('out of sequence')) watcher.tell(error.message);

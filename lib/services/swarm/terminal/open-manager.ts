@@ -4,6 +4,7 @@ import { OperateError, refuseWithoutSwarm } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { runningManagers } from '../../../operate/running-managers.ts';
 import { loadMemory } from '../../../operate/situation.ts';
+import { noManager } from '../connection.ts';
 import { type MachineTerminal, openTerminal } from './open-terminal.ts';
 
 /** If a manager hasn't answered after this time, the next one is asked, too. */
@@ -33,7 +34,7 @@ export async function openManager(operator: Operator, except: ReadonlySet<string
   const results = await Promise.allSettled(opening);
   const reasons = results.flatMap((result) => (result.status === 'rejected' ? [errorMessage(result.reason)] : []));
   const reason = reasons.join('; ') || 'no machine of a manager is running';
-  throw new OperateError('NoWorkingManager', `no manager can answer: ${reason}`, 'See `everswarm status`.');
+  throw noManager(reason);
 }
 
 /** Those whose agent is online come first. Reads only what this needs, because a person waits. */
@@ -44,6 +45,7 @@ async function managersToAsk(operator: Operator): Promise<readonly string[]> {
   refuseWithoutSwarm(cluster);
   const { agentsOnline } = observation;
   const isOnline = (id: string) => agentsOnline.seen && agentsOnline.value.has(id);
+  operator.patience?.noteManagers(runningManagers(cluster));
   return runningManagers(cluster).toSorted((a, b) => Number(isOnline(b)) - Number(isOnline(a)));
 }
 

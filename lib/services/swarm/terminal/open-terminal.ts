@@ -27,7 +27,7 @@ const LAST: ReadonlySet<string> = new Set(['Z', 'F', 'P']);
 
 /** @throws AWS's errors, OperateError `CommandRefused`, or `SessionLost` if the machine can't answer */
 export async function openTerminal(
-  { aws, cluster }: Pick<Operator, 'aws' | 'cluster'>,
+  { aws, cluster, patience }: Pick<Operator, 'aws' | 'cluster' | 'patience'>,
   instanceId: string,
 ): Promise<MachineTerminal> {
   const session = await startTerminal(aws.ssm, cluster, instanceId).catch((error: unknown) => {
@@ -44,7 +44,8 @@ export async function openTerminal(
       if (!isAwsError(error)) throw error;
     });
   };
-  const tooLong = setTimeout(() => channel.destroy(new Error('it does not answer')), GREETING_MS);
+  const greetingMs = Math.max(GREETING_MS, (patience?.secondsFor(instanceId) ?? 0) * 1000);
+  const tooLong = setTimeout(() => channel.destroy(new Error('it does not answer')), greetingMs);
   try {
     const inside = await armoured(channel);
     // The key is new in each session, and Systems Manager has checked who the machine is.
@@ -105,7 +106,7 @@ function explained(instanceId: string, error: unknown): unknown {
   }
   if (errorCode(error) === 'AccessDeniedException') {
     const remedy = askForPolicy('deploy');
-    return new OperateError('CommandRefused', `permission denied: ${errorMessage(error)}`, remedy);
+    return new OperateError('CommandRefused', `permission denied: ${errorMessage(error)}`, remedy, error);
   }
   if (isAwsError(error) && errorCode(error) !== 'TargetNotConnected') return error;
   const found = `can't connect to ${instanceId}: ${errorMessage(error)}`;

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
+import { isNoManager, RETRY_MS } from '../connection.ts';
 import { openManager } from './open-manager.ts';
 import type { MachineTerminal } from './open-terminal.ts';
 import { refusal } from './streams.ts';
@@ -26,7 +27,9 @@ export async function askManager(
 ): Promise<{ readonly manager: MachineTerminal; readonly place: z.infer<typeof PLACE> }> {
   const refused = new Map<string, OperateError>();
   for (;;) {
-    const manager = await openManager(operator, new Set(refused.keys())).catch((error: unknown) => {
+    const opening =
+      refused.size === 0 ? awaitManager(operator, signal) : openManager(operator, new Set(refused.keys()));
+    const manager = await opening.catch((error: unknown) => {
       throw [...refused.values()][0] ?? error;
     });
     signal?.addEventListener('abort', manager.close, { once: true });
@@ -41,6 +44,21 @@ export async function askManager(
     } finally {
       signal?.removeEventListener('abort', manager.close);
     }
+  }
+}
+
+/** Tries the managers until the command's time-out. None of them has the request yet. */
+async function awaitManager(operator: Operator, signal?: AbortSignal): Promise<MachineTerminal> {
+  const { clock, patience } = operator;
+  for (;;) {
+    try {
+      return await openManager(operator, new Set());
+    } catch (error) {
+      if (!isNoManager(error) || !patience?.left) throw error;
+      patience.tell(error.message);
+      patience.noteLate();
+    }
+    await clock.sleep(RETRY_MS, signal);
   }
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { volumeSubject } from '../../../../lib/cluster/disks/disks.ts';
 import { diskWaitOf } from '../../../../lib/services/follow/disk-waits.ts';
 import { FIRST, recordsOf } from '../rules/disks/samples.ts';
 
@@ -29,4 +30,16 @@ describe('a deployment that waits for a disk', () => {
     const wait = diskWaitOf('shop_data', { held: [], waiting: [] }, { disks: new Map(), pause });
     assert.match(wait?.isFinal ? wait.why : '', /everswarm cluster resume/);
   });
+});
+
+it('keeps waiting for a slow machine, but not for a disk that EC2 lacks', () => {
+  const records = { disks: new Map(), pause: undefined };
+  const subject = volumeSubject('data');
+  const isFinal = (what: string) => {
+    const held = [{ rule: 'disk', subject, reason: `waiting for ${what}; see the status` }];
+    return diskWaitOf('data', { held, waiting: [{ what, subject, since: 0 }] }, records)?.isFinal;
+  };
+  assert.deepEqual([isFinal('i-1 to offer the disk to Docker'), isFinal('EC2 to list its disk vol-1')], [false, true]);
+  const held = [{ rule: 'silent', subject: '10.42.0.10', reason: 'no result after 16 s' }];
+  assert.equal(diskWaitOf('data', { held, waiting: [] }, records)?.isFinal, false);
 });

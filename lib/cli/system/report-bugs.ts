@@ -1,0 +1,26 @@
+import { debuglog } from 'node:util';
+import { printableLine } from '../../base/text/printable.ts';
+import { EXIT } from '../exit-codes.ts';
+
+const debug = debuglog('everswarm');
+
+/** Prints an error that no command has expected. Only its stack is free of secrets (`lib/cli/run-command.ts`). */
+export function reportBug(error: unknown): void {
+  const stack = (error instanceof Error && error.stack) || String(error);
+  const [what = ''] = stack.split(/\n\s+at /);
+  process.stderr.write(
+    `error: unexpected ${printableLine(what.replaceAll(/\s+/g, ' ')).slice(0, 500)}\n` +
+      '  A change may be unfinished: run the command again. For a bug report, set NODE_DEBUG=everswarm.\n',
+  );
+  debug('%s', stack);
+  process.exitCode = EXIT.failed;
+}
+
+/** Keeps Node.js from printing stack traces. A promise that nobody awaits must not end a change halfway. */
+export function reportStrayErrors(): void {
+  process.on('unhandledRejection', reportBug);
+  process.on('uncaughtException', (error) => {
+    reportBug(error);
+    process.exit();
+  });
+}

@@ -1,0 +1,125 @@
+import { randomBytes } from 'node:crypto';
+import { SESSION_FACTS } from '../../aws/ssm/documents/session-document.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { OperateError } from '../../operate/errors.ts';
+import type { Operator } from '../../operate/operator.ts';
+import type { Patience } from '../../operate/patience.ts';
+import { runningManagers } from '../../operate/running-managers.ts';
+import { readMachines } from '../../operate/situation.ts';
+import { agreeWith } from './encryption.ts';
+import { askThrough, outputOf, type RunStep, SessionError, type StepParameters } from './session-steps.ts';
+
+/** An election takes up to 19 s, and the engines need some seconds more to notice it. */
+export const ELECTION_MS = 45_000;
+export const RETRY_MS = 2_000;
+const STEP_SECONDS = 30;
+
+/** A session on one machine. */
+export interface SessionConnection {
+  readonly ask: ReturnType<typeof askThrough>;
+  close(): Promise<void>;
+}
+
+/** The command gives up. One that has begun a change replaces the remedy by what is in force. */
+export function noManager(reason: string): OperateError {
+  const remedy = 'Only this command has stopped: running services and the controller go on. See `everswarm status`.';
+  return new OperateError('NoWorkingManager', `no manager can answer: ${reason}`, remedy);
+}
+
+export function isNoManager(error: unknown): error is OperateError & { readonly code: 'NoWorkingManager' } {
+  return error instanceof OperateError && error.code === 'NoWorkingManager';
+}
+
+/** Waits for a part of a change. If the command gives up on the managers, its error says what is stopped and what goes on. */
+export async function orUnfinished<T>(work: Promise<T>, state: string): Promise<T> {
+  try {
+    return await work;
+  } catch (error) {
+    throw isNoManager(error) ? new OperateError('StackUnfinished', error.message, state) : error;
+  }
+}
+
+/**
+ * Tries the managers until the command's time-out, and at least for the time of an election.
+ * @param since when their silence began, in monotonic milliseconds
+ * @throws OperateError `NoWorkingManager`, `CommandRefused`; AWS's errors
+ */
+export async function connect(
+  operator: Operator & { readonly patience: Patience },
+  known: Cluster,
+  since = operator.clock.monotonic(),
+): Promise<SessionConnection> {
+  const { clock, patience } = operator;
+  for (let attempt = 0; ; attempt++) {
+    const managers = runningManagers(attempt === 0 ? known : await readMachines(operator));
+    patience.noteManagers(managers);
+    const began = clock.monotonic();
+    const opened = await open(operator, managers);
+    if ('ask' in opened) {
+      patience.noteOpening(clock.monotonic() - began);
+      return opened;
+    }
+    const reason = opened.reasons.join('; ') || 'no machine of a manager is running';
+    if (patience.left === 0 && clock.monotonic() > since + ELECTION_MS) throw noManager(reason);
+    patience.tell(reason);
+    patience.noteLate();
+    await clock.sleep(RETRY_MS);
+  }
+}
+
+/**
+ * Opens a session on all these managers, and uses the one that answers first.
+ * @param options `signal` ends the wait for any answer
+ */
+export async function open(
+  { run, patience }: Operator,
+  managers: readonly string[],
+  { first = 'open', signal }: { readonly first?: 'open' | 'open-any'; readonly signal?: AbortSignal } = {},
+): Promise<SessionConnection | { readonly reasons: readonly string[] }> {
+  const session = randomBytes(16).toString('hex');
+  const send = async (id: string, step: StepParameters, seconds: number, signal?: AbortSignal) => {
+    const least = patience?.secondsFor(id) ?? 0;
+    const outcomes = await run({
+      document: 'session',
+      instanceIds: [id],
+      parameters: { session, ...step },
+      deliverySeconds: Math.max(least, SESSION_FACTS.deliverySeconds),
+      waitSeconds: Math.max(least, seconds),
+      isUrgent: step['step'] === 'run' || step['step'] === 'open',
+      signal,
+    });
+    return outputOf(id, outcomes.get(id));
+  };
+  const slow = new AbortController();
+  const withKeys: string[] = [];
+  const opening = managers.map(async (id) => {
+    const output = await send(id, { step: first }, STEP_SECONDS, signal ?? slow.signal);
+    const agreement = agreeWith(output.trim());
+    withKeys.push(id);
+    if (agreement === undefined) throw new SessionError(id, 'its answer is not a public key');
+    return { id, agreement };
+  });
+  try {
+    const { id, agreement } = await Promise.any(opening);
+    const runStep: RunStep = (step, seconds = STEP_SECONDS) => send(id, step, seconds, signal);
+    return {
+      ask: askThrough(runStep, { ...agreement, instanceId: id, mostPages: first === 'open' ? Infinity : 1 }),
+      async close() {
+        slow.abort();
+        await Promise.allSettled(opening);
+        // If this fails, the machines delete the session later.
+        await run({
+          document: 'session',
+          instanceIds: withKeys,
+          parameters: { session, step: 'close' },
+          waitSeconds: 0,
+        });
+      },
+    };
+  } catch (error) {
+    if (!(error instanceof AggregateError)) throw error;
+    const bug = error.errors.find((one) => !(one instanceof SessionError));
+    if (bug !== undefined) throw bug;
+    return { reasons: error.errors.map(({ message }) => String(message)) };
+  }
+}

@@ -1,0 +1,172 @@
+import assert from 'node:assert/strict';
+import type { SendCommandCommandInput } from '@aws-sdk/client-ssm';
+import type { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
+import { regionAccess } from '../../../../lib/aws/leftovers/leftover.ts';
+import { clusterDocument } from '../../../../lib/aws/ssm/documents/documents.ts';
+import { secretStore } from '../../../../lib/aws/stack-secrets.ts';
+import { clusterParameterName, DOCUMENTS } from '../../../../lib/base/names.ts';
+import type { CliWorld } from '../../../../lib/cli/command-context.ts';
+import { restoreTable } from '../../../../lib/infra/custom-resources/cluster/update/restore-table.ts';
+import { locateCluster } from '../../../../lib/operate/locate.ts';
+import { createOperator, type Operator } from '../../../../lib/operate/operator.ts';
+import { containersOf } from '../../../../lib/services/swarm/terminal/in-container.ts';
+import { SPEC_FORMAT } from '../../../../lib/spec/stored/formats.ts';
+import { awsError, fakeBalancer } from '../../../support/fake-aws.ts';
+import type { TestCli } from '../world.ts';
+
+export interface Trouble {
+  /** A call, e.g. `SendCommand`. @default all are allowed */
+  readonly denied?: string;
+  /** The seconds until a machine takes a command that is sent now. @default 0 */
+  delay?(): number;
+}
+
+interface SdkCommand {
+  readonly input: Record<string, unknown>;
+}
+type Send = (command: SdkCommand, call: string) => unknown;
+
+const ENTRY = { table: 'memory', reconcileFunction: 'reconcile', specFormat: SPEC_FORMAT };
+const DOCUMENT_KEYS = new Map(DOCUMENTS.map((key) => [clusterDocument('demo', key).name, key]));
+/** Only their classes are used, which the paginators check. */
+const CLIENTS = regionAccess({ region: 'eu-west-1' }, { now: () => 0, monotonic: () => 0, sleep: async () => {} });
+const BALANCER = fakeBalancer(() => ({ $metadata: {} }));
+
+const passTo = (client: { send(command: never): unknown }, command: SdkCommand) => client.send(command as never);
+
+/**
+ * Puts AWS's API between a command and the simulated cluster, so that the real store, runner and observers make their
+ * calls. If those succeed, the lists of EC2 and the reports of machines come from the fixture.
+ */
+export class TroubledAccount {
+  trouble: Trouble = {};
+  readonly calls = new Set<string>();
+  readonly #fixture: TestCli;
+  readonly #secrets = new Map<unknown, unknown>();
+  readonly #invocations: object[] = [];
+
+  constructor(fixture: TestCli) {
+    this.#fixture = fixture;
+  }
+
+  around(world: CliWorld): CliWorld {
+    return {
+      ...world,
+      openRegion: async () => {
+        const { region, clock, ...clients } = CLIENTS;
+        const empty = Object.entries(clients).map(([name, client]) => [name, this.#client(client, nothingThere)]);
+        return { region, clock, ...Object.fromEntries(empty) };
+      },
+      connect: async (place, patience) => {
+        const given = await world.connect(place);
+        const dynamo = this.#dynamo();
+        const operator = await this.#operator(given.operator, dynamo);
+        const client = async () => this.#client(CLIENTS.secrets, this.#secretsManager);
+        const real = containersOf({ ...operator, patience });
+        return {
+          ...given,
+          operator,
+          containers: {
+            ...given.containers,
+            execute: real.execute,
+            runOnce: (command, ...rest) => {
+              const isModelled = 'spec' in command && this.trouble.denied !== 'StartSession';
+              this.calls.add('StartSession');
+              return (isModelled ? given.containers : real).runOnce(command, ...rest);
+            },
+          },
+          secrets: secretStore({ cluster: 'demo', ...ENTRY, dynamo, client }),
+          restoreTable: (began) => restoreTable({ cluster: 'demo', ...ENTRY, dynamo, clock: world.clock }, began),
+          alarms: () => this.#authorise('DescribeAlarms').then(given.alarms),
+        };
+      },
+    };
+  }
+
+  async #authorise(call: string): Promise<void> {
+    this.calls.add(call);
+    if (call !== this.trouble.denied) return;
+    throw Object.assign(awsError('AccessDeniedException'), { message: `bob may not call ${call}` });
+  }
+
+  #client<Client extends object>(sample: Client, answer: Send): Client {
+    const send = async (command: SdkCommand) => {
+      const call = command.constructor.name.replace(/Command$/, '');
+      await this.#authorise(call);
+      return answer(command, call);
+    };
+    return Object.assign(Object.create(sample), { send });
+  }
+
+  #dynamo(): DynamoDBDocumentClient {
+    const { client } = this.#fixture.items;
+    const isAboutTable = (call: string) => /Table|Backups|TimeToLive|Tag/.test(call);
+    return this.#client(client, (command, call) =>
+      isAboutTable(call) ? { Table: { TableStatus: 'ACTIVE' } } : passTo(client, command),
+    );
+  }
+
+  readonly #secretsManager: Send = ({ input }, call) => {
+    if (call !== 'GetSecretValue') {
+      this.#secrets.set(input['ClientRequestToken'], input['SecretString']).set(undefined, input['SecretString']);
+      return {};
+    }
+    if (!this.#secrets.has(input['VersionId'])) throw awsError('ResourceNotFoundException');
+    return { SecretString: this.#secrets.get(input['VersionId']) };
+  };
+
+  async #operator(model: Operator, dynamo: DynamoDBDocumentClient): Promise<Operator> {
+    const usual = this.#fixture.operator.aws;
+    const ssm = this.#client(usual.ssm, (command, call) => this.#systemsManager(model, command, call));
+    const ec2 = this.#client(usual.ec2, (command, call) => {
+      if (command.input['DryRun'] === true) throw awsError('DryRunOperation');
+      if (/Snapshot/.test(call)) return passTo(model.aws.ec2, command);
+      return /Images|Offerings|Templates/.test(call) ? passTo(usual.ec2, command) : {};
+    });
+    const lambda = this.#client(usual.lambda, () => ({ StatusCode: 202 }));
+    const aws = { ssm, ec2, lambda, dynamo, balancer: this.#client(BALANCER, () => ({})) };
+    const real = createOperator({ ...model, aws, entry: await locateCluster(ssm, 'demo') });
+    const setDiskOrder: Operator['store']['setDiskOrder'] = async (volume, order) => {
+      await real.store.setDiskOrder(volume, order);
+      if (order?.what === 'restore' || order?.what === 'copy') await model.store.setDiskOrder(volume, order);
+    };
+    return {
+      ...real,
+      store: { ...real.store, setDiskOrder },
+      observe: (options) => real.observe(options).then(() => model.observe()),
+      async probe(instanceIds) {
+        const failed = [...(await real.probe(instanceIds))].filter(([, one]) => 'why' in one && one.why !== 'garbled');
+        return new Map([...(await model.probe(instanceIds)), ...failed]);
+      },
+    };
+  }
+
+  #systemsManager(model: Operator, command: SdkCommand, call: string): unknown {
+    const { input } = command;
+    if (input['Name'] === clusterParameterName('demo')) return { Parameter: { Value: JSON.stringify(ENTRY) } };
+    if (call === 'StartSession') throw awsError('TargetNotConnected');
+    if (call === 'DescribeInstanceInformation') return {};
+    if (call === 'GetCommandInvocation') return this.#invocations[Number(input['CommandId'])];
+    if (call !== 'SendCommand') return passTo(this.#fixture.operator.aws.ssm, command);
+    const id = this.#invocations.push({ Status: 'Pending' }) - 1;
+    void this.#runOnMachine(model, input, id);
+    return { Command: { CommandId: `${id}` } };
+  }
+
+  async #runOnMachine(model: Operator, input: Partial<SendCommandCommandInput>, id: number): Promise<void> {
+    const { DocumentName = '', InstanceIds: instanceIds = [], Parameters = {} } = input;
+    const document = DOCUMENT_KEYS.get(DocumentName);
+    const delay = this.trouble.delay?.() ?? 0;
+    if (document === undefined || delay === Infinity) return;
+    await model.clock.sleep(delay * 1000);
+    const parameters = Object.fromEntries(Object.entries(Parameters).map(([name, value]) => [name, value.join()]));
+    const [outcome] = (await model.run({ document, instanceIds, parameters })).values();
+    assert.ok(outcome === undefined || outcome.kind === 'finished');
+    this.#invocations[id] = { Status: 'Success', ResponseCode: 0, StandardOutputContent: outcome?.stdout };
+  }
+}
+
+const nothingThere: Send = (_, call) => {
+  if (call === 'GetParameter') throw awsError('ParameterNotFound');
+  return {};
+};
