@@ -32,8 +32,7 @@ const OUTAGE = `    update: { outage: window } # a new machine may stop the serv
 /** A short `swarm.yaml`, with the network and the names of groups that a clone has. */
 export function specFile({ name, ingress, flavor, email, processor, machines }: SpecChoices): string {
   const instanceType = `    instanceType: ${PROCESSORS[processor]}`;
-  // With Caddy, more managers are not enough.
-  const advice = machines === 1 && flavor === undefined ? growth() : '';
+  const advice = machines === 1 ? growth(flavor !== undefined) : '';
   const workers = machines - MANAGERS.length;
   return [
     '# After a change, run `npx cdk deploy`. `everswarm docs swarm-yaml` explains all fields.',
@@ -55,8 +54,9 @@ export function specFile({ name, ingress, flavor, email, processor, machines }: 
   ].join('\n');
 }
 
-function growth(): string {
-  return ` # to survive a failure, add ${MANAGERS.slice(1).join(' and ')}`;
+/** With Caddy, more managers are not enough. */
+function growth(hasCaddy: boolean): string {
+  return ` # to survive a failure, add ${hasCaddy ? '`ingress`, ' : ''}${MANAGERS.slice(1).join(' and ')}`;
 }
 
 function ingressLines({ domain, proof, apex }: NonNullable<SpecChoices['ingress']>): readonly string[] {

@@ -1,7 +1,13 @@
 import { counted } from '../../base/text/words.ts';
 import { AWAITS_CONSENT } from '../../cluster/held-rules.ts';
 import { type ImageChange, imageInWords } from '../../operate/change/refresh.ts';
-import type { AwaitedOutage, ChangePreview, PreviewStep, StepKind } from '../../operate/preview/change-preview.ts';
+import type {
+  AwaitedOutage,
+  ChangePreview,
+  GroupLayout,
+  PreviewStep,
+  StepKind,
+} from '../../operate/preview/change-preview.ts';
 import { wrapAfterLead, wrapList } from '../terminal/layout.ts';
 import type { Paint, TextTone } from '../terminal/style.ts';
 import { dataLines } from './services/data-view.ts';
@@ -36,7 +42,9 @@ export function previewLines(
   const { changes, steps, next, waiting, outage } = preview;
   // The outage has a block of its own, which says all of this once.
   const held = preview.held.filter(({ rule }) => outage === undefined || !AWAITS_CONSENT.includes(rule));
-  const refused = preview.refused.filter(({ code }) => outage === undefined || code !== 'no-majority');
+  const refused = preview.refused
+    .filter(({ code }) => code !== 'needs-deploy')
+    .filter(({ code }) => outage === undefined || code !== 'no-majority');
   const pauses = preview.pauses?.filter(({ home }) => home !== outage?.logicalId);
   const block = (title: string, items: readonly Item[]): readonly string[] =>
     items.length === 0 ? [] : ['', paint('strong', title), ...wrapList(items, columns)];
@@ -49,6 +57,7 @@ export function previewLines(
       needsDeployment(preview) ? 'Steps after `npx cdk deploy`' : 'Steps',
       steps.map((step) => stepItem(step, paint)),
     ),
+    ...block('Zones and processors', changes.length === 0 ? [] : preview.layout.map(layoutItem)),
     ...block(
       'Next pass',
       next.map(({ does, subject, reason }) => ({ lead: subject, text: `${does}: ${reason}` })),
@@ -63,6 +72,7 @@ export function previewLines(
     ),
     ...dataLines({ ...preview, pauses: pauses?.length ? pauses : undefined }, look),
     ...(outage === undefined ? [] : outageLines(outage, look)),
+    ...preview.warnings.flatMap((warning) => warningLines(warning, look)),
     ...(refused.length === 0 ? [] : ['', paint('bad', 'Refused')]),
     ...refused.flatMap(({ what, why, remedy }) => [
       ...wrapAfterLead('  ', `${what}: ${why}.`, columns),
@@ -70,6 +80,19 @@ export function previewLines(
     ]),
   ];
   return blocks.length === 0 ? [] : [...blocks.slice(1), ''];
+}
+
+function layoutItem({ group, instanceType, processor, places }: GroupLayout): Item {
+  const zones = [...Map.groupBy(places, ({ zone }) => zone)].map(([zone, inZone]) => {
+    const logicalIds = inZone.flatMap(({ logicalId }) => logicalId ?? []);
+    return logicalIds.length === 0 ? zone : `${zone} (${logicalIds.join(', ')})`;
+  });
+  return { lead: group, text: `${instanceType}, ${processor}, in ${zones.join(', ')}` };
+}
+
+function warningLines(warning: string, { paint, columns }: PreviewLook): readonly string[] {
+  const [text = '', ...toCopy] = warning.split('\n');
+  return ['', ...wrapAfterLead(paint('busy', 'warning: '), text, columns), ...toCopy.map((line) => `  ${line}`)];
 }
 
 function outageLines(

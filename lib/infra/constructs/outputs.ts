@@ -60,6 +60,7 @@ export function addOutputs(scope: Construct, swarm: SelfHealingSwarm): void {
     } else {
       const description = 'A service gets such an address with the label "everswarm.host"';
       output('Address', description, `https://*.${domain.name}`);
+      output('LoadBalancerName', 'The target for your own DNS records', balancer.loadBalancerDnsName);
     }
     for (const [index, { name }] of ingress.domains.filter(({ hasRecords }) => !hasRecords).entries()) {
       const description = `Create this record where the DNS of ${name} is`;

@@ -1,6 +1,7 @@
 import { Annotations } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
-import { declaredLogicalIds, hasSwarm, managerGroup } from '../../spec/groups/groups.ts';
+import { declaredLogicalIds } from '../../spec/groups/groups.ts';
+import { zoneRisk } from '../../spec/groups/layout-risks.ts';
 import { zoneOf } from '../../spec/settings/network.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
 import type { SwarmNetwork } from './network/network.ts';
@@ -30,23 +31,4 @@ export function addWarnings(scope: Construct, spec: ClusterSpec, network: SwarmN
 function hasPublicAddress(spec: ClusterSpec, network: SwarmNetwork, logicalId: string): boolean {
   const subnet = network.subnets[zoneOf(spec.network, logicalId) ?? -1];
   return subnet !== undefined && network.isPublic(subnet);
-}
-
-/** Describes the zones whose failure would end the quorum; `undefined` if there are none, or if that is plain. */
-function zoneRisk(spec: ClusterSpec): string | undefined {
-  if (!hasSwarm(spec)) return undefined;
-  const { name, group } = managerGroup(spec);
-  const managers = group.allocation.kind === 'logicalIds' ? group.allocation.logicalIds : [];
-  // Who declares one manager has chosen the risk.
-  if (managers.length === 1) return undefined;
-  const majority = Math.floor(managers.length / 2) + 1;
-  const byZone = Map.groupBy(managers, (logicalId) => zoneOf(spec.network, logicalId));
-  const fatal = [...byZone.values()].filter((inZone) => managers.length - inZone.length < majority);
-  if (fatal.length === 0) return undefined;
-  const lists = fatal.map((inZone) => inZone.join(', ')).join(', or that of ');
-  return (
-    `Group "${name}" loses its quorum (${majority} of ${managers.length} managers) if one availability zone fails: ` +
-    `that of ${lists}. Spread at least three managers over three zones. ` +
-    'In a Region with two zones, every cluster has this risk.'
-  );
 }

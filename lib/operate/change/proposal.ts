@@ -126,11 +126,7 @@ export function assertCommittable({ preview }: Pick<ChangeProposal, 'preview'>):
   if (first !== undefined) {
     const found = `only \`cdk deploy\` can make this change: ${deploy.map(({ what }) => what).join('; ')}`;
     const why = `${first.why[0]?.toUpperCase()}${first.why.slice(1)}.`;
-    throw new OperateError(
-      'NeedsDeploy',
-      found,
-      `${why} Write the change into the spec file and run \`npx cdk deploy\`.`,
-    );
+    throw new OperateError('NeedsDeploy', found, `${why} ${first.remedy}`);
   }
   const removing = preview.refused.find(({ code }) => code === 'removing');
   if (removing !== undefined) throw new OperateError('Removing', removing.why, 'Deploy the stack again to keep it.');

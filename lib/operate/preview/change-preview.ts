@@ -1,6 +1,7 @@
 import type { RefreshHold } from '../../cluster/groups/refresh-delays.ts';
 import type { Wait } from '../../cluster/input.ts';
 import type { ActionKind, Held } from '../../controller/plan/action.ts';
+import type { Architecture } from '../../spec/groups/instance-type.ts';
 
 /** What a change of the spec would do to a cluster. Plain data, shown as text, JSON and YAML. */
 export interface ChangePreview {
@@ -22,6 +23,9 @@ export interface ChangePreview {
   readonly inPlace: number;
   /** Declared changes that the controller would not make. */
   readonly refused: readonly ChangeRefusal[];
+  readonly layout: readonly GroupLayout[];
+  /** The risks of the layout. A second line is there to be copied into the spec. */
+  readonly warnings: readonly string[];
   /** The replacement among `refused` that only waits for consent. Missing if there is none. */
   readonly outage?: AwaitedOutage | undefined;
   /** Missing if the steps cost no local data. */
@@ -30,6 +34,14 @@ export interface ChangePreview {
   readonly pauses?: readonly HomePause[] | undefined;
   /** Missing if no refresh concerns a volume. */
   readonly refreshes?: readonly NextRefresh[] | undefined;
+}
+
+export interface GroupLayout {
+  readonly group: string;
+  readonly instanceType: string;
+  readonly processor: Architecture;
+  /** Each logical ID with its zone. A group with a size has the zones over which it spreads. */
+  readonly places: readonly { readonly zone: string; readonly logicalId?: string }[];
 }
 
 /** The only manager needs a new machine. */

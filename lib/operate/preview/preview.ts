@@ -9,6 +9,7 @@ import { changesOf } from './changes.ts';
 import { dataAtRisk, homePauses, homeRefusals, machinesToDrain, nextRefreshes } from './data-warnings.ts';
 import { forecast } from './forecast/forecast.ts';
 import { modelOf } from './forecast/model-of.ts';
+import { layoutOf } from './layout.ts';
 import { nextActions } from './next-actions.ts';
 import { awaitedOutage, blockingRefusals, changeRefusals, finalRefusals } from './refusals.ts';
 import { stepsOf } from './steps.ts';
@@ -56,6 +57,7 @@ export function previewChange({
     ...countsOf(steps),
     refused: [...blocked, ...impossible, ...(future === undefined ? [] : finalRefusals(cluster, future))],
     ...(outage && { outage }),
+    ...layoutOf(before, after),
     ...aboutVolumes(cluster),
   };
 }

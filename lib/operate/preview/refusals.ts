@@ -21,7 +21,7 @@ export function changeRefusals(changes: readonly FieldChange[]): readonly Change
     }
     if (effect !== 'deploy') return [];
     const why = 'only the stack can create or delete the AWS resources for it';
-    const remedy = 'Write the change into the spec file and run `npx cdk deploy`.';
+    const remedy = 'Run `npx cdk deploy` with this change in the spec file.';
     return [{ code: 'needs-deploy', what, why, remedy }];
   });
 }

@@ -24,6 +24,9 @@ export type DialogueMessage =
   | { readonly kind: 'builds'; readonly builds: readonly { readonly services: string; readonly origin: string }[] }
   | { readonly kind: 'build'; readonly services: string; readonly text: string; readonly isDone?: true }
   | ProgressMessage
+  /** A line that a release step has written. A terminal keeps it only if the step fails. */
+  | { readonly kind: 'output'; readonly line: string }
+  | { readonly kind: 'outputEnd'; readonly hasSucceeded: boolean }
   | ShownPlan
   | { readonly kind: 'volumePlan'; readonly plan: VolumePlan }
   | VolumeNews

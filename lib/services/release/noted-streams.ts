@@ -13,8 +13,8 @@ const ENDING_MS = 10_000;
 export function notedStreams(
   { clock, person }: Pick<DeployTools, 'clock' | 'person'>,
   signal: AbortSignal,
-): OperatorStreams & Disposable {
-  const note = (line: string): void => person.tell(`  ${line}`);
+): OperatorStreams & Disposable & { hasSucceeded: boolean } {
+  const note = (line: string): void => person.tell({ kind: 'output', line });
   const parts = { output: linesTo(note), errors: linesTo(note) };
   const ended = new AbortController();
   const end = async (listener: (signal: EndingSignal) => void): Promise<void> => {
@@ -23,6 +23,7 @@ export function notedStreams(
     if (!ended.signal.aborted) listener('KILL');
   };
   return {
+    hasSucceeded: false,
     input: undefined,
     isTerminal: false,
     size: () => ({ rows: 24, columns: 80 }),
@@ -38,6 +39,7 @@ export function notedStreams(
       ended.abort();
       parts.output.end();
       parts.errors.end();
+      person.tell({ kind: 'outputEnd', hasSucceeded: this.hasSucceeded });
     },
   };
 }

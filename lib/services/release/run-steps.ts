@@ -122,6 +122,7 @@ async function runStep(
         error.cause,
       );
     });
+    streams.hasSucceeded = code === 0;
   } finally {
     ended.abort();
   }

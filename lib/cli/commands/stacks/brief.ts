@@ -11,6 +11,8 @@ export class BriefProgress {
   /** What has not ended, by its subject. The newest is last. */
   readonly #open = new Map<string | undefined, ProgressMessage>();
   #building = '';
+  /** What the running release step has written. */
+  #output: string[] = [];
 
   constructor(context: CommandContext) {
     this.#context = context;
@@ -18,8 +20,22 @@ export class BriefProgress {
 
   /** @returns whether the message needs no lines of its own */
   takes(message: string | DialogueMessage): boolean {
-    if (typeof message === 'string') return false;
     const { live } = this.#context;
+    if (typeof message === 'string') {
+      // During a step, such a line says that it takes long or must end. Its output tells why.
+      this.#printOutput();
+      return false;
+    }
+    if (message.kind === 'output') {
+      this.#output.push(message.line);
+      if (message.line.trim() !== '') live.step(message.line);
+      return true;
+    }
+    if (message.kind === 'outputEnd') {
+      if (message.hasSucceeded) this.#output = [];
+      else this.#printOutput();
+      live.step('checking the services');
+    }
     if (message.kind === 'progress') this.#follow(message);
     if (message.kind === 'plan') live.step('checking the services');
     if (message.kind === 'failures') live.step('checking what runs');
@@ -43,6 +59,11 @@ export class BriefProgress {
     const outcome = await run({ ...call, show, variables: { ...call.variables, BUILDKIT_PROGRESS: 'plain' } });
     if (outcome.kind === 'failed') terminal.together(() => lines.map((line) => terminal.note(line)));
     return outcome;
+  }
+
+  #printOutput(): void {
+    const { terminal } = this.#context;
+    terminal.together(() => this.#output.splice(0).map((line) => terminal.note(`  ${line}`)));
   }
 
   /** A service that works says more than one that waits for it. */

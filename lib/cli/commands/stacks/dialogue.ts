@@ -112,6 +112,10 @@ function linesOf(
       const line = `${paint('strong', message.services)}: ${message.text}`;
       return isBrief ? [`${paint('good', '✓')} ${line}`] : [line, ...(message.isDone ? [''] : [])];
     }
+    case 'output':
+      return [`  ${message.line}`];
+    case 'outputEnd':
+      return [];
     case 'progress':
       return [message.text];
     case 'volumeNews': {

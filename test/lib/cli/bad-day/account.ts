@@ -70,9 +70,9 @@ export class TroubledAccount {
             ...given.containers,
             execute: real.execute,
             runOnce: (command, ...rest) => {
-              const isModelled = 'spec' in command && this.trouble.denied !== 'StartSession';
+              const succeeds = 'spec' in command && this.trouble.denied !== 'StartSession';
               this.calls.add('StartSession');
-              return (isModelled ? given.containers : real).runOnce(command, ...rest);
+              return succeeds ? Promise.resolve(0) : real.runOnce(command, ...rest);
             },
           },
           secrets: secretStore({ cluster: 'demo', ...ENTRY, dynamo, client }),

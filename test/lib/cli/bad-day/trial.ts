@@ -21,7 +21,7 @@ volumes:
 `;
 
 /** The stack `shop` after its second release. Its files are those of a third one. */
-export async function createShop() {
+export async function createShop({ isDeployed = true } = {}) {
   const fixture = await createCliWorld();
   const world = new World(fixture, {});
   const account = new TroubledAccount(fixture);
@@ -49,11 +49,14 @@ export async function createShop() {
       return ending;
     };
     const began = fixture.clock.monotonic();
-    const { lines } = world.type({ words, stack: 'shop' }, { product });
+    const command = world.type({ words, stack: 'shop' }, { product });
+    const { lines } = command;
     await world.rest();
     assert.ok(world.isIdle(), `${line} hangs: ${lines.join('\n')}`);
     const seconds = (fixture.clock.monotonic() - began) / 1000;
-    return { exit: await ending, text: lines.join('\n'), calls: [...account.calls], seconds };
+    const isWrite = (call: string) => call !== trouble.denied && /^(Put|Update|Delete|Create|\w+Write)/.test(call);
+    const hasChanged = command.writes > 0 || [...account.calls].some(isWrite);
+    return { exit: await ending, text: lines.join('\n'), calls: [...account.calls], seconds, hasChanged };
   }
 
   async function prepare(line: string): Promise<void> {
@@ -63,7 +66,7 @@ export async function createShop() {
 
   for (const version of [1, 2, 3]) {
     files.set('compose.yaml', composeAt(version));
-    if (version < 3) await prepare('deploy shop');
+    if (isDeployed && version < 3) await prepare('deploy shop');
   }
   return { world, run, prepare };
 }
@@ -79,13 +82,14 @@ export function tryOnBadDays({ line, exit = 0, after = [], isProbing }: CommandC
   it(line, async () => {
     let shop: Awaited<ReturnType<typeof createShop>> | undefined;
     const run = async (trouble: Trouble) => {
-      if (shop === undefined || commandOf(line)?.changes) {
-        shop = await createShop();
+      if (shop === undefined) {
+        shop = await createShop({ isDeployed: !/^(cluster|machine|rescue|secrets) /.test(line) });
         for (const earlier of after) await shop.prepare(earlier);
       }
       const said = await shop.run(line, trouble);
       if (process.env['SHOW'])
         console.log(`$ ${line} [${trouble.denied ?? trouble.delay?.()}] ${said.exit}\n${said.text}`);
+      if (said.hasChanged) shop = undefined;
       return said;
     };
     const usual = await run({});

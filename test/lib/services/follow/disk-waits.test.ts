@@ -34,12 +34,11 @@ describe('a deployment that waits for a disk', () => {
 
 it('keeps waiting for a slow machine, but not for a disk that EC2 lacks', () => {
   const records = { disks: new Map(), pause: undefined };
-  const subject = volumeSubject('data');
   const isFinal = (what: string) => {
     const held = [{ rule: 'disk', subject, reason: `waiting for ${what}; see the status` }];
-    return diskWaitOf('data', { held, waiting: [{ what, subject, since: 0 }] }, records)?.isFinal;
+    return diskWaitOf('shop_data', { held, waiting: [{ what, subject, since: 0 }] }, records)?.isFinal;
   };
   assert.deepEqual([isFinal('i-1 to offer the disk to Docker'), isFinal('EC2 to list its disk vol-1')], [false, true]);
   const held = [{ rule: 'silent', subject: '10.42.0.10', reason: 'no result after 16 s' }];
-  assert.equal(diskWaitOf('data', { held, waiting: [] }, records)?.isFinal, false);
+  assert.equal(diskWaitOf('shop_data', { held, waiting: [] }, records)?.isFinal, false);
 });

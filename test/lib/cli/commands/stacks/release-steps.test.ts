@@ -17,7 +17,7 @@ const released = { ...web, Labels: { ...web.Labels, 'everswarm.release': './migr
  * `everswarm deploy shop` with a new version of `web`, which has a release step, and a new database.
  * @param runOnce the step @default succeeds
  */
-async function createWorld(runOnce: ContainerRunner['runOnce'] = async () => 0, answers: Answers = {}) {
+async function createWorld(runOnce: ContainerRunner['runOnce'] = async () => 0, answers: Answers = {}, terminal = {}) {
   const steps: { readonly command: readonly string[]; readonly after: readonly unknown[] }[] = [];
   const applied: unknown[] = [];
   const it = await createServicesWorld(
@@ -34,6 +34,7 @@ async function createWorld(runOnce: ContainerRunner['runOnce'] = async () => 0, 
       ...answers,
     },
     {
+      ...terminal,
       containers: {
         runOnce(command, streams, waiting) {
           steps.push({ command: command.command, after: [...applied] });
@@ -62,6 +63,24 @@ describe('a release step', () => {
       const { exit, notes } = await world.deploy('--yes', ...words);
       assert.deepEqual([exit, world.applied.includes('web')], [code, code === 0], notes.join('\n'));
       assert.equal(/has not ended after .* ignores its arguments/.test(notes.join()), code === 0);
+    }
+  });
+
+  it('leaves its output in a terminal only if it fails, or with --verbose', async () => {
+    for (const [code, ...words] of [[0], [1], [0, '--verbose']] as const) {
+      const step: ContainerRunner['runOnce'] = async (_, { write }) => {
+        await write('output', Buffer.from('first table\nlast table'));
+        await world.clock.sleep(2_000);
+        return code;
+      };
+      const world = await createWorld(step, {}, { isWatched: true, columns: 100 });
+      const { notes } = await world.deploy('--yes', ...words);
+      const kept = code === 0 && words.length === 0 ? [] : ['  first table', '  last table'];
+      assert.deepEqual(
+        notes.filter((line) => line.endsWith(' table')),
+        kept,
+      );
+      assert.match([...world.live.all, ...notes].join(), /first table/);
     }
   });
 

@@ -1,0 +1,23 @@
+import { architectureOf } from '../../spec/groups/instance-type.ts';
+import { processorRisk, zoneRisk } from '../../spec/groups/layout-risks.ts';
+import { zoneOf } from '../../spec/settings/network.ts';
+import type { CommittedSpec } from '../../spec/spec.ts';
+import type { ChangePreview, GroupLayout } from './change-preview.ts';
+
+/** The zones and the processors of the machines after a change, and their risks. */
+export function layoutOf(
+  before: CommittedSpec,
+  { spec, deployment }: CommittedSpec,
+): Pick<ChangePreview, 'layout' | 'warnings'> {
+  // Only the next deployment chooses a further zone.
+  const zoneName = (index = 0) => deployment.subnets[index]?.zone ?? `zone ${index + 1}`;
+  const layout = Object.entries(spec.groups).map(([group, { instanceType, allocation }]): GroupLayout => {
+    const places =
+      allocation.kind === 'logicalIds'
+        ? allocation.logicalIds.map((logicalId) => ({ logicalId, zone: zoneName(zoneOf(spec.network, logicalId)) }))
+        : Array.from({ length: spec.network.zones }, (_, index) => ({ zone: zoneName(index) }));
+    return { group, instanceType, processor: architectureOf(instanceType), places };
+  });
+  const risks = [zoneRisk(spec, before.spec), processorRisk(spec, before.spec)];
+  return { layout, warnings: risks.filter((risk) => risk !== undefined) };
+}

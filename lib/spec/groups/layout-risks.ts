@@ -1,0 +1,91 @@
+/** What a valid spec risks by the zones and the processors of its machines. */
+
+import { type Cidr, formatAddress } from '../settings/cidr.ts';
+import { subnetCidrs, usableAddresses, zoneOf } from '../settings/network.ts';
+import type { ClusterSpec } from '../spec.ts';
+import { declaredLogicalIds, hasSwarm, isFreeOfWorkloads, managerGroup, mostMachines } from './groups.ts';
+import { architectureOf } from './instance-type.ts';
+
+/** The manual's managers have this number in their subnets. */
+const USUAL_HOST = 10;
+
+/**
+ * Describes the zones whose failure would end the quorum; `undefined` if there are none, or if that is plain.
+ * @param before the spec in force, whose managers should stay
+ */
+export function zoneRisk(spec: ClusterSpec, before = spec): string | undefined {
+  const managers = managersOf(spec);
+  // Who declares one manager has chosen the risk.
+  if (managers.length <= 1) return undefined;
+  const majority = Math.floor(managers.length / 2) + 1;
+  const byZone = Map.groupBy(managers, (logicalId) => zoneOf(spec.network, logicalId));
+  const fatal = [...byZone.values()].filter((inZone) => managers.length - inZone.length < majority);
+  if (fatal.length === 0) return undefined;
+  const lists = fatal.map((inZone) => inZone.join(', ')).join(', or that of ');
+  const better = spreadManagers(spec, before);
+  const remedy =
+    better === undefined
+      ? 'Spread at least three managers over three zones. In a Region with two zones, every cluster has this risk.'
+      : `The subnet of an address is its zone. For three zones, write:\nlogicalIds: [${better.join(', ')}]`;
+  return (
+    `Group "${managerGroup(spec).name}" loses its quorum (${majority} of ${managers.length} managers) ` +
+    `if one availability zone fails: that of ${lists}. ${remedy}`
+  );
+}
+
+function managersOf(spec: ClusterSpec): readonly string[] {
+  const allocation = hasSwarm(spec) ? managerGroup(spec).group.allocation : undefined;
+  return allocation?.kind === 'logicalIds' ? allocation.logicalIds : [];
+}
+
+/** Changes as few addresses as possible. @returns `undefined` if the network lacks the zones or the addresses */
+function spreadManagers(spec: ClusterSpec, before: ClusterSpec): readonly string[] | undefined {
+  const managers = managersOf(spec);
+  const isNew = (logicalId: string) => Number(!managersOf(before).includes(logicalId));
+  const oldestFirst = managers.toSorted((a, b) => isNew(a) - isNew(b));
+  const taken = new Set([spec, before].flatMap(declaredLogicalIds).map(({ logicalId }) => logicalId));
+  const mostInZone = Math.floor(managers.length / 2);
+  const zones = subnetCidrs(spec.network).map((subnet, index) => {
+    const own = oldestFirst.filter((logicalId) => zoneOf(spec.network, logicalId) === index);
+    return [...own, ...freeAddresses(subnet, taken, mostInZone)].slice(0, mostInZone);
+  });
+  const candidates = zones.flatMap((inZone) =>
+    inZone.map((logicalId, place) => ({ logicalId, rank: managers.includes(logicalId) ? -1 : place })),
+  );
+  if (candidates.length < managers.length) return undefined;
+  const best = candidates.toSorted((a, b) => a.rank - b.rank).slice(0, managers.length);
+  return candidates.filter((one) => best.includes(one)).map(({ logicalId }) => logicalId);
+}
+
+function freeAddresses(subnet: Cidr, taken: ReadonlySet<string>, count: number): readonly string[] {
+  const { last } = usableAddresses(subnet);
+  const free: string[] = [];
+  for (let address = subnet.base + USUAL_HOST; address <= last && free.length < count; address++) {
+    if (!taken.has(formatAddress(address))) free.push(formatAddress(address));
+  }
+  return free;
+}
+
+/**
+ * Describes the groups that bring a new processor to the services; `undefined` if there are none.
+ * @param before the spec in force, for whose processors the images were built
+ */
+export function processorRisk(spec: ClusterSpec, before: ClusterSpec): string | undefined {
+  const former = groupsWithServices(before);
+  const [usual] = former;
+  const others = groupsWithServices(spec).filter((one) => !former.some(({ processor }) => processor === one.processor));
+  if (usual === undefined || others.length === 0) return undefined;
+  const names = others.map(({ name, instanceType }) => `"${name}" (${instanceType})`).join(' and ');
+  return (
+    `The processor of ${names} is ${others[0]?.processor}, but your services run on ${usual.processor}. ` +
+    "Their built images can't run there until `everswarm deploy` builds them for it. " +
+    `To keep the processor, write:\ninstanceType: ${usual.instanceType}`
+  );
+}
+
+function groupsWithServices(spec: ClusterSpec) {
+  return Object.entries(spec.groups)
+    .filter(([, { flavor }]) => flavor === 'swarm-manager' || flavor === 'swarm-worker')
+    .filter(([, group]) => mostMachines(group) > 0 && !isFreeOfWorkloads(spec, group))
+    .map(([name, { instanceType }]) => ({ name, instanceType, processor: architectureOf(instanceType) }));
+}
