@@ -82,7 +82,7 @@ function outageOf(cluster: Cluster, instanceId: string): ProposedOutage | undefi
 export async function proposeDrain(operator: Operator, name: string): Promise<OrderProposal> {
   const proposal = await propose(operator, name, 'drain');
   const { node } = proposal.machine;
-  const idle = node === undefined ? ['the machine is in no Swarm, so it runs no tasks'] : [];
+  const idle = node === undefined ? ['no manager lists its node. If it is in no Swarm, it runs no tasks'] : [];
   return { ...proposal, warnings: [...proposal.warnings, ...idle] };
 }
 

@@ -58,8 +58,9 @@ export class Patience {
 
   /** The seconds that this machine gets at least for one answer. A worker can't make a command wait longer. */
   secondsFor(instanceId: string): number {
-    if (!this.#managers.includes(instanceId)) return 0;
+    const measured = 2 * this.#openingSeconds;
+    if (!this.#managers.includes(instanceId)) return measured;
     const allowed = this.#timeout === undefined ? FIRST_EXTENSION_SECONDS : Math.ceil(this.left / 1000);
-    return Math.max(2 * this.#openingSeconds, Math.min(this.#extensionSeconds, allowed));
+    return Math.max(measured, Math.min(this.#extensionSeconds, allowed));
   }
 }

@@ -23,6 +23,8 @@ import type { RoleUser } from './services/check-credentials.ts';
 export interface DoctorFacts {
   readonly overview: ClusterOverview;
   readonly cluster: Cluster;
+  /** For the names of policies. @default a placeholder */
+  readonly region?: string;
   /** The answers of all running machines that answered, including workers. */
   readonly answers: readonly MachineProbe[];
   /** Why a machine did not answer, by instance id. */

@@ -1,6 +1,6 @@
 import { type SnapshotRelease, takeDiskSnapshot } from '../../aws/ec2/disk-snapshots.ts';
 import { errorMessage, isAwsError, isSnapshotTooSoon, isUnauthorized } from '../../aws/errors.ts';
-import { askForPolicy } from '../../base/team-policies.ts';
+import { askForPolicy, type PolicyPlace } from '../../base/team-policies.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { loadMemory } from '../../operate/situation.ts';
 import type { PlannedSnapshots } from '../model/stack-plan.ts';
@@ -13,7 +13,7 @@ import { usedDisk } from '../plan/plan-snapshots.ts';
  * @throws OperateError `StackRefused` without a required one
  */
 export async function takeSnapshots(
-  { operator, person }: Pick<DeployContext, 'operator' | 'person'>,
+  { operator, person, region }: Pick<DeployContext, 'operator' | 'person' | 'region'>,
   { volumes, required = [] }: PlannedSnapshots,
   release: SnapshotRelease,
 ): Promise<ReadonlyMap<string, string>> {
@@ -30,7 +30,7 @@ export async function takeSnapshots(
       else refused.set(volume, 'it has no disk now');
     } catch (error) {
       if (!isAwsError(error)) throw error;
-      refused.set(volume, whyRefused(error));
+      refused.set(volume, whyRefused(error, { cluster, region }));
     }
   };
   await Promise.all(volumes.map(take));
@@ -47,12 +47,12 @@ export async function takeSnapshots(
   return taken;
 }
 
-function whyRefused(error: Error): string {
+function whyRefused(error: Error, place: PolicyPlace): string {
   if (isSnapshotTooSoon(error))
     return `EC2 allows a disk one snapshot in 15 s, and five unfinished ones (${error.name})`;
   if (!isUnauthorized(error)) return `${errorMessage(error)} (${error.name})`;
   return (
-    `your role doesn't allow ec2:CreateSnapshot with tags. ${askForPolicy('deploy')} ` +
+    `your role doesn't allow ec2:CreateSnapshot with tags. ${askForPolicy('deploy', place)} ` +
     'To do without, write `volumes: { beforeRelease: none }` in swarm.yaml'
   );
 }

@@ -39,7 +39,7 @@ export const doctor: CommandDefinition = {
       context.world.requestPage(pageOf({ hosts: [], path: '' }, ingress));
     const findHost = (host: string) => context.world.findHost(host);
     const facts = await gatherFacts(operator, { alarms, declared, checkData, seeCertificate, findHost });
-    const checked = runChecks(facts);
+    const checked = runChecks({ ...facts, region });
     const alarm = alarmInWords(facts.overview.services);
     const trouble = alarm?.isBad === true ? `${context.paint('bad', alarm.text)}; ` : '';
     const findings = checked.flatMap((check) => check.findings);

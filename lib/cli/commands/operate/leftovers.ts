@@ -8,6 +8,7 @@ import { CliError } from '../../cli-error.ts';
 import { type CommandDefinition, optionsOf, type TypedArguments } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
+import { rightsFor } from '../../needed-policy.ts';
 import { ownPrices } from '../../system/own-prices.ts';
 import { NO_TERMINAL, NOT_CONFIRMED } from '../../terminal/confirm.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
@@ -56,7 +57,7 @@ async function listOrDelete(context: CommandContext, given: TypedArguments): Pro
   const warn = () =>
     printWarnings(
       context,
-      unread.map((one) => `the list lacks ${one}`),
+      unread.map((one) => `the list lacks ${one}\n${rightsFor('cluster leftovers')}`),
     );
   if (!deletes || deletable.length === 0) {
     const command = `everswarm cluster leftovers --cluster ${cluster} --region ${aws.region} --delete`;

@@ -1,3 +1,4 @@
+import { denialIn } from '../../../aws/errors.ts';
 import { askForPolicy } from '../../../base/team-policies.ts';
 import { age, counted } from '../../../base/text/words.ts';
 import { AWAITS_CONSENT, type HeldRule } from '../../../cluster/held-rules.ts';
@@ -13,14 +14,18 @@ const LONG = 15 * 60_000;
 
 const OWN_TROUBLE: readonly string[] = ['stuck', 'unreadable-record', 'side-work', 'action-fails'] satisfies HeldRule[];
 
-export function checkAccess({ overview, wake, silent }: DoctorFacts): CheckResult {
+export function checkAccess({ overview, wake, silent, alarms, images, missing, region }: DoctorFacts): CheckResult {
   const findings: Finding[] = [];
-  const remedy = askForPolicy('operate', { cluster: overview.cluster });
+  const remedy = askForPolicy('operate', { cluster: overview.cluster, region });
   if (!wake.seen) {
     const what = `can't invoke the controller, so your commands wait for its next pass: ${wake.reason}`;
     findings.push({ check: 'access', severity: 'warning', what, remedy });
   }
-  const denied = [...silent].filter(([, reason]) => /^(AccessDenied|UnauthorizedOperation)/.test(reason));
+  for (const read of [alarms, images, missing]) {
+    if (read.seen || denialIn(read.reason) === undefined) continue;
+    findings.push({ check: 'access', severity: 'warning', what: `a check is skipped: ${read.reason}`, remedy });
+  }
+  const denied = [...silent].filter(([, reason]) => denialIn(reason));
   const [first] = denied;
   if (first !== undefined) {
     findings.push({ check: 'access', severity: 'error', what: `can't ask the machines: ${first[1]}`, remedy });

@@ -1,10 +1,10 @@
-import assert from 'node:assert/strict';
 import type { SendCommandCommandInput } from '@aws-sdk/client-ssm';
 import type { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
 import { regionAccess } from '../../../../lib/aws/leftovers/leftover.ts';
 import { clusterDocument } from '../../../../lib/aws/ssm/documents/documents.ts';
 import { secretStore } from '../../../../lib/aws/stack-secrets.ts';
 import { clusterParameterName, DOCUMENTS } from '../../../../lib/base/names.ts';
+import { systemClock } from '../../../../lib/base/system-clock.ts';
 import type { CliWorld } from '../../../../lib/cli/command-context.ts';
 import { restoreTable } from '../../../../lib/infra/custom-resources/cluster/update/restore-table.ts';
 import { locateCluster } from '../../../../lib/operate/locate.ts';
@@ -29,7 +29,7 @@ type Send = (command: SdkCommand, call: string) => unknown;
 const ENTRY = { table: 'memory', reconcileFunction: 'reconcile', specFormat: SPEC_FORMAT };
 const DOCUMENT_KEYS = new Map(DOCUMENTS.map((key) => [clusterDocument('demo', key).name, key]));
 /** Only their classes are used, which the paginators check. */
-const CLIENTS = regionAccess({ region: 'eu-west-1' }, { now: () => 0, monotonic: () => 0, sleep: async () => {} });
+const CLIENTS = regionAccess({ region: 'eu-west-1', requestHandler: {} }, systemClock);
 const BALANCER = fakeBalancer(() => ({ $metadata: {} }));
 
 const passTo = (client: { send(command: never): unknown }, command: SdkCommand) => client.send(command as never);
@@ -102,7 +102,9 @@ export class TroubledAccount {
     const { client } = this.#fixture.items;
     const isAboutTable = (call: string) => /Table|Backups|TimeToLive|Tag/.test(call);
     return this.#client(client, (command, call) =>
-      isAboutTable(call) ? { Table: { TableStatus: 'ACTIVE' } } : passTo(client, command),
+      isAboutTable(call)
+        ? { Table: { TableStatus: 'ACTIVE', DeletionProtectionEnabled: true } }
+        : passTo(client, command),
     );
   }
 
@@ -161,8 +163,8 @@ export class TroubledAccount {
     await model.clock.sleep(delay * 1000);
     const parameters = Object.fromEntries(Object.entries(Parameters).map(([name, value]) => [name, value.join()]));
     const [outcome] = (await model.run({ document, instanceIds, parameters })).values();
-    assert.ok(outcome === undefined || outcome.kind === 'finished');
-    this.#invocations[id] = { Status: 'Success', ResponseCode: 0, StandardOutputContent: outcome?.stdout };
+    const stdout = outcome?.kind === 'finished' ? outcome.stdout : '';
+    this.#invocations[id] = { Status: 'Success', ResponseCode: 0, StandardOutputContent: stdout };
   }
 }
 

@@ -32,7 +32,7 @@ export const CASES: readonly CommandCase[] = [
   { line: 'doctor', exit: 1 },
   { line: 'volumes' },
   { line: 'volumes backup shop_data' },
-  { line: 'volumes restore shop_data' },
+  { line: 'volumes restore shop_data', after: ['volumes backup shop_data'] },
   { line: 'volumes move shop_data 10.42.1.10 --no-wait' },
   { line: 'volumes keep shop_data' },
   { line: 'volumes delete shop_data --timeout 1m', after: ['remove shop'], exit: 3, isProbing: true },

@@ -4,7 +4,6 @@ import { it } from 'node:test';
 import type { CliWorld } from '../../../../lib/cli/command-context.ts';
 import { allCommands } from '../../../../lib/cli/commands.ts';
 import { runCli } from '../../../../lib/cli/run.ts';
-import { serializeSpec } from '../../../../lib/spec/json.ts';
 import { World } from '../../../sim/deploys/world.ts';
 import { createCliWorld } from '../world.ts';
 import { type Trouble, TroubledAccount } from './account.ts';
@@ -12,6 +11,14 @@ import type { CommandCase } from './commands.ts';
 
 const DEFINITIONS = await allCommands();
 export const commandOf = (line: string) => DEFINITIONS.findLast(({ name }) => `${line} `.startsWith(`${name} `));
+
+const AMI = 'ami: { parameter: /images/base, docker: preinstalled }';
+const SPEC = `cluster: demo
+network: { cidr: 10.42.0.0/16 }
+groups:
+  managers: { flavor: swarm-manager, allocation: { logicalIds: [10.42.0.10, 10.42.1.10, 10.42.2.10] }, ${AMI} }
+  workers: { flavor: swarm-worker, allocation: { size: 3 }, ${AMI} }
+`;
 
 const composeAt = (version: number) => `services:
   db: { image: "store:1", restart: always, volumes: ["data:/data"] }
@@ -25,10 +32,9 @@ export async function createShop({ isDeployed = true } = {}) {
   const fixture = await createCliWorld();
   const world = new World(fixture, {});
   const account = new TroubledAccount(fixture);
-  const spec = serializeSpec(fixture.cluster.committed.spec).replace(/"size": ?2/, '"size":3');
   const files = new Map([
     ['.env', 'KEY=first-value\n'],
-    ['swarm.yaml', spec],
+    ['swarm.yaml', SPEC],
   ]);
   fixture.input.text = 'second-value';
   fixture.parameters.set('/images/base', 'ami-0123456789abcdef0');
@@ -51,6 +57,8 @@ export async function createShop({ isDeployed = true } = {}) {
     const began = fixture.clock.monotonic();
     const command = world.type({ words, stack: 'shop' }, { product });
     const { lines } = command;
+    // The editor's file is on the real disk, for which the virtual time doesn't wait.
+    if (line.startsWith('secrets edit')) await ending;
     await world.rest();
     assert.ok(world.isIdle(), `${line} hangs: ${lines.join('\n')}`);
     const seconds = (fixture.clock.monotonic() - began) / 1000;
@@ -72,7 +80,7 @@ export async function createShop({ isDeployed = true } = {}) {
 }
 
 const TWO_LINES =
-  /(^|\n)error: permission denied: .*\n {2}(You need the IAM policy everswarm-demo-eu-west-1-(deploy|operate) |.*Use an administrator's credentials).*$/;
+  /(^|\n)(error: permission denied:|warning: the list lacks) .*\n {2}(You need the IAM policy everswarm-demo-eu-west-1-(deploy|operate) |.*Use an administrator's credentials).*$/;
 const BLAME = /everswarm (machine )?replace|does not answer|no longer answers|no answer|SSM agent/;
 /** Longer than a command first waits for the delivery, and for the answer. */
 const SLOW_SECONDS = 40;
@@ -100,6 +108,7 @@ export function tryOnBadDays({ line, exit = 0, after = [], isProbing }: CommandC
       const about = `without ${denied}:\n${said.text}`;
       // Side work may fail alone. Then the command ends as usual.
       assert.equal(said.exit, TWO_LINES.test(said.text) ? (commandOf(line)?.failure ?? 4) : exit, about);
+      assert.doesNotMatch(said.text, /<cluster>|<region>/, about);
       if (!BLAME.test(usual.text)) assert.doesNotMatch(said.text, BLAME, about);
     }
 

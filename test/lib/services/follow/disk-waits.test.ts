@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { volumeSubject } from '../../../../lib/cluster/disks/disks.ts';
 import { diskWaitOf } from '../../../../lib/services/follow/disk-waits.ts';
 import { FIRST, recordsOf } from '../rules/disks/samples.ts';
 
