@@ -49,7 +49,9 @@ export async function runCommand(
   try {
     return await command.run(contextOf({ ...world, connect }, typed, mask), typed);
   } catch (error) {
-    const code = printError(world, withHiddenValues(error, mask), { hide: mask.hide, command: command.name, ...place });
+    // With this option, `rollback` needs another policy.
+    const name = typed.options['restore'] === undefined ? command.name : `${command.name} --restore`;
+    const code = printError(world, withHiddenValues(error, mask), { hide: mask.hide, command: name, ...place });
     return command.failure ?? code;
   }
 }

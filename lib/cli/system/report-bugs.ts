@@ -16,7 +16,7 @@ export function reportBug(error: unknown): void {
   process.exitCode = EXIT.failed;
 }
 
-/** Keeps Node.js from printing stack traces. A promise that nobody awaits must not end a change halfway. */
+/** Keeps Node.js from printing stack traces. An unhandled rejection must not end a change halfway. */
 export function reportStrayErrors(): void {
   process.on('unhandledRejection', reportBug);
   process.on('uncaughtException', (error) => {

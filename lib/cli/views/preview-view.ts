@@ -39,7 +39,7 @@ export function previewLines(
   look: PreviewLook & { readonly first?: string },
 ): readonly string[] {
   const { paint, columns } = look;
-  const { changes, steps, next, waiting, outage } = preview;
+  const { changes, steps, next, waiting, outage, layout = [], warnings = [] } = preview;
   // The outage has a block of its own, which says all of this once.
   const held = preview.held.filter(({ rule }) => outage === undefined || !AWAITS_CONSENT.includes(rule));
   const refused = preview.refused
@@ -57,7 +57,7 @@ export function previewLines(
       needsDeployment(preview) ? 'Steps after `npx cdk deploy`' : 'Steps',
       steps.map((step) => stepItem(step, paint)),
     ),
-    ...block('Zones and processors', changes.length === 0 ? [] : preview.layout.map(layoutItem)),
+    ...block('Zones and processors', layout.map(layoutItem)),
     ...block(
       'Next pass',
       next.map(({ does, subject, reason }) => ({ lead: subject, text: `${does}: ${reason}` })),
@@ -72,7 +72,7 @@ export function previewLines(
     ),
     ...dataLines({ ...preview, pauses: pauses?.length ? pauses : undefined }, look),
     ...(outage === undefined ? [] : outageLines(outage, look)),
-    ...preview.warnings.flatMap((warning) => warningLines(warning, look)),
+    ...warnings.flatMap((warning) => warningLines(warning, look)),
     ...(refused.length === 0 ? [] : ['', paint('bad', 'Refused')]),
     ...refused.flatMap(({ what, why, remedy }) => [
       ...wrapAfterLead('  ', `${what}: ${why}.`, columns),

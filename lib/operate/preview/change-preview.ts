@@ -23,9 +23,10 @@ export interface ChangePreview {
   readonly inPlace: number;
   /** Declared changes that the controller would not make. */
   readonly refused: readonly ChangeRefusal[];
-  readonly layout: readonly GroupLayout[];
+  /** Missing if the spec stays the same, like `warnings`. */
+  readonly layout?: readonly GroupLayout[];
   /** The risks of the layout. A second line is there to be copied into the spec. */
-  readonly warnings: readonly string[];
+  readonly warnings?: readonly string[];
   /** The replacement among `refused` that only waits for consent. Missing if there is none. */
   readonly outage?: AwaitedOutage | undefined;
   /** Missing if the steps cost no local data. */

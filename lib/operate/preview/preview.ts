@@ -57,7 +57,7 @@ export function previewChange({
     ...countsOf(steps),
     refused: [...blocked, ...impossible, ...(future === undefined ? [] : finalRefusals(cluster, future))],
     ...(outage && { outage }),
-    ...layoutOf(before, after),
+    ...(changes.length > 0 && layoutOf(before, after)),
     ...aboutVolumes(cluster),
   };
 }

@@ -22,7 +22,7 @@ export interface SessionConnection {
 
 /** The command gives up. One that has begun a change replaces the remedy by what is in force. */
 export function noManager(reason: string): OperateError {
-  const remedy = 'Only this command has stopped: running services and the controller go on. See `everswarm status`.';
+  const remedy = 'Only this command has stopped: running services and the controller continue. See `everswarm status`.';
   return new OperateError('NoWorkingManager', `no manager can answer: ${reason}`, remedy);
 }
 
@@ -30,7 +30,7 @@ export function isNoManager(error: unknown): error is OperateError & { readonly 
   return error instanceof OperateError && error.code === 'NoWorkingManager';
 }
 
-/** Waits for a part of a change. If the command gives up on the managers, its error says what is stopped and what goes on. */
+/** If a change gives up on the managers, its error says what is stopped and what continues. */
 export async function orUnfinished<T>(work: Promise<T>, state: string): Promise<T> {
   try {
     return await work;

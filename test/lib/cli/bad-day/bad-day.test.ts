@@ -44,7 +44,7 @@ describe('a rollback with data, whose managers fall silent after it has stopped 
   });
 });
 
-it('says what goes on, if a deployment gives up on its managers', async () => {
+it('says what continues, if a deployment gives up on its managers', async () => {
   const { world, run } = await createShop();
   let delay = 0;
   world.swarm.once('write', () => {

@@ -16,13 +16,22 @@ const AMI = 'ami: { parameter: /images/base, docker: preinstalled }';
 const SPEC = `cluster: demo
 network: { cidr: 10.42.0.0/16 }
 groups:
-  managers: { flavor: swarm-manager, allocation: { logicalIds: [10.42.0.10, 10.42.1.10, 10.42.2.10] }, ${AMI} }
+  managers:
+    flavor: swarm-manager
+    allocation: { logicalIds: [10.42.0.10, 10.42.1.10, 10.42.2.10] }
+    volume: { sizeGiB: 20 }
+    backup: none
+    ${AMI}
   workers: { flavor: swarm-worker, allocation: { size: 3 }, ${AMI} }
 `;
 
 const composeAt = (version: number) => `services:
   db: { image: "store:1", restart: always, volumes: ["data:/data"] }
-  web: { image: "nginx:${version}", restart: always, environment: { KEY: "\${KEY}" }, deploy: { labels: { everswarm.release: up } } }
+  web:
+    image: nginx:${version}
+    restart: always
+    environment: { KEY: "\${KEY}" }
+    deploy: { labels: { everswarm.release: up } }
 volumes:
   data:
 `;
@@ -50,7 +59,7 @@ export async function createShop({ isDeployed = true } = {}) {
     const words = [...line.split(' '), ...(commandOf(line)?.changes ? ['--yes'] : [])];
     let ending = Promise.resolve(0);
     const product = (given: CliWorld) => {
-      const variables = { EVERSWARM_CLUSTER: 'demo', AWS_REGION: 'eu-west-1' };
+      const variables = { EVERSWARM_CLUSTER: 'demo', AWS_REGION: 'eu-west-1', EDITOR: 'true' };
       ending = runCli({ ...account.around(given), readFile, variables, inspect: async () => undefined }, words);
       return ending;
     };
@@ -79,8 +88,9 @@ export async function createShop({ isDeployed = true } = {}) {
   return { world, run, prepare };
 }
 
-const TWO_LINES =
-  /(^|\n)(error: permission denied:|warning: the list lacks) .*\n {2}(You need the IAM policy everswarm-demo-eu-west-1-(deploy|operate) |.*Use an administrator's credentials).*$/;
+const DENIED = 'error: permission denied:|warning: the list lacks';
+const POLICY = "You need the IAM policy everswarm-demo-eu-west-1-|.*Use an administrator's credentials";
+const TWO_LINES = new RegExp(`(^|\n)(${DENIED}) .*\n  (${POLICY}).*$`);
 const BLAME = /everswarm (machine )?replace|does not answer|no longer answers|no answer|SSM agent/;
 /** Longer than a command first waits for the delivery, and for the answer. */
 const SLOW_SECONDS = 40;

@@ -214,7 +214,6 @@ it('guides a cluster that grows into one zone, and to another processor', async 
   const crowded = WITH_MORE.replace('10.42.2.10]', '10.42.2.10, 10.42.0.11, 10.42.0.12]');
   it.files.set('swarm.yaml', `${crowded}    instanceType: t3.small\n`);
   const text = (await it.run('cluster', 'plan', '-f', 'swarm.yaml')).out.join('\n');
-  console.log(text);
   assert.match(text, /managers +t4g.small, arm64, in \S+a \(10.42.0.10, 10.42.0.11, 10.42.0.12\)/);
   assert.match(text, /^ {2}logicalIds: \[10.42.0.10, 10.42.0.11, 10.42.1.10, 10.42.1.11, 10.42.2.10\]$/m);
   assert.match(text, /warning: The processor of "more" \(t3.small\) is x86_64.*instanceType: t4g.small/s);

@@ -120,7 +120,7 @@ describe('everswarm top', () => {
       for (const key of ['usage', 'reservations']) it.outcomes.set(key, { kind: 'failed', code, reason: 'no' });
       for (const words of [['top'], ['top', 'shop']]) {
         const { exit, out, notes } = await it.run(...words);
-        assert.deepEqual([exit, out], [1, []]);
+        assert.deepEqual([exit, out], [code === 'DocumentMissing' ? 1 : 4, []]);
         assert.match(notes.join('\n'), /`npx cdk deploy`/);
       }
     });

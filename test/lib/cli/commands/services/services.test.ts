@@ -85,7 +85,7 @@ describe('everswarm services', () => {
     });
     const { exit, notes } = await it.runFor(60_000, 'services');
     assert.equal(exit, 1);
-    assert.match(notes.join('\n'), /no longer answers.*\n.*run the command again/);
+    assert.match(notes.join('\n'), /no longer answers.*\n.*Only this command has stopped/);
   });
 });
 

@@ -126,7 +126,7 @@ describe('everswarm rollback and the data', () => {
     assert.match((await it.said(60_000, 'rollback', 'shop', '--restore', 'data')).text, /Did you mean shop_data\?/);
     it.store.setDiskOrder = () => Promise.reject(awsError('AccessDeniedException'));
     const { exit, text } = await it.said(60_000, ...RESTORE);
-    assert.match(text, /don't allow a restore of data\. Nothing has changed .*everswarm-demo-[\w-]+-operate/);
+    assert.match(text, /permission denied: .*You need the IAM policy everswarm-demo-[\w-]+-operate/);
     assert.deepEqual([exit, it.log, it.actions().includes('begin')], [4, [], false]);
   });
 });

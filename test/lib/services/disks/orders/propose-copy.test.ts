@@ -10,11 +10,14 @@ for (const code of ['DocumentMissing', 'AccessDeniedException']) {
       new Map(instanceIds.map((id) => [id, { kind: 'failed', code, reason: 'no such document' }]));
     const world = await createCliWorld(serving(), { run });
     const { exit, notes } = await world.runFor(60_000, 'volumes', 'restore', 'staging_data', '--from', DATA, '--yes');
-    assert.match(notes.join(' ').replaceAll(/ +/g, ' '), /as new as this program.* Run `npx cdk deploy`/);
+    assert.match(
+      notes.join(' ').replaceAll(/ +/g, ' '),
+      /(as new as this program|permission denied).* `npx cdk deploy`/,
+    );
     const { records } = await world.store.load();
     assert.deepEqual(
       [exit, world.calls.includes('CreateSnapshotCommand'), records.diskOrders?.size ?? 0],
-      [1, false, 0],
+      [code === 'DocumentMissing' ? 1 : 4, false, 0],
     );
   });
 }

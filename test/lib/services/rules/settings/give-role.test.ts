@@ -160,7 +160,7 @@ describe('deploy with the label everswarm.role', () => {
       { compose: compose('init: true', 'networks: { default: { internal: true } }') },
       /don't reach AWS/,
     ],
-    ['a missing right', { failure: 'AccessDeniedException' }, /may not read the token of the role shop.*-deploy/],
+    ['a missing right', { failure: 'AccessDeniedException' }, /permission denied.*-deploy/],
     ['a deleted token', { failure: 'ResourceNotFoundException' }, /token of the role shop was deleted or changed/],
   ];
   for (const [what, given, text] of refusals) {
