@@ -37,7 +37,7 @@ export async function runCommand(
 ): Promise<number> {
   const mask = new Mask();
   const tell = (reason: string) => note(world, mask.hide(`Waiting for the Swarm: ${reason}`));
-  const patience = new Patience(world.clock, ownTimeout(command, typed), tell);
+  using patience = new Patience(world.clock, ownTimeout(command, typed), tell);
   let place: PolicyPlace = {};
   const connect = async (wanted: ClusterLocation): Promise<ClusterConnection> => {
     const { EVERSWARM_CLUSTER, AWS_REGION } = world.variables;

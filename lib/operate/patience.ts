@@ -31,6 +31,12 @@ export class Patience {
     this.#tell(reason);
   }
 
+  /** A session in the background must not try until the time-out of a command that has ended. */
+  [Symbol.dispose](): void {
+    this.#began = -Infinity;
+    this.#toldAt = Infinity;
+  }
+
   restart(): void {
     this.#began = this.#clock.monotonic();
   }

@@ -151,7 +151,7 @@ export async function openSession(
     ask,
     reconnect,
     machines: runningSwarmMachines(cluster),
-    idleFor: () => operator.clock.monotonic() - askedAt,
+    idleFor: () => clock.monotonic() - askedAt,
     hasLostPlan: () => plannedOn !== undefined && plannedOn !== connection,
     [Symbol.asyncDispose]: () =>
       connection.then(
