@@ -30,6 +30,22 @@ describe("another stack's disk", () => {
     }
   });
 
+  it('gets no second writer by a mount that moves to its path', async () => {
+    const running = [OTHER, ...(await deployed([specOf('db', [external('/backup')])], { running: [OTHER] }))];
+    const move = (path: string) => plan([specOf('db', [external(path)])], { running, skip: ['pgdata'] });
+    assert.match((await move('/data')).problems, /has the data of live_db/);
+    assert.equal((await move('/saved')).problems, '');
+  });
+
+  it('gets a warning about a second writer while it is still a local volume', async () => {
+    const running = [specOf('live_db', [mount('pgdata')])];
+    const { problems, warnings } = await plan([OWN], { running });
+    assert.equal(problems, '');
+    assert.match(warnings, /db and live_db both write to pgdata whenever they run on one machine/);
+    const cache = specOf('db', [mount('pgdata', { 'everswarm.data': 'disposable' })]);
+    assert.equal((await plan([cache], { running })).warnings, '');
+  });
+
   it('keeps the second writer that it has, with a warning', async () => {
     const { changes, problems, warnings } = await plan([OWN], { running: [OTHER, first] });
     assert.deepEqual([changes, problems], [[], '']);
