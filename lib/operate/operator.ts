@@ -89,6 +89,8 @@ export async function logDecision(
     readonly notice?: EventNotice;
     readonly correlationId?: string | undefined;
     readonly release?: EventRecord['release'];
+    readonly mounts?: EventRecord['mounts'];
+    readonly setback?: EventRecord['setback'];
   },
 ): Promise<void> {
   const { kind = 'action', reason, ...rest } = decision;

@@ -4,6 +4,7 @@
  * lists the rules that every plan must pass.
  */
 
+import { endSetback } from './release/setback.ts';
 import { beginBuild } from './build/begin-build.ts';
 import { builderOf } from './build/build-images.ts';
 import type { DeployOptions } from './model/options.ts';
@@ -57,5 +58,7 @@ async function carryOut(
 ): Promise<DeployOutcome> {
   await recordSource(deployment, planned);
   const released = await release(deployment, planned, options);
-  return await judge(deployment, released);
+  const outcome = await judge(deployment, released);
+  if (outcome.kind !== 'stopped') await endSetback(deployment, planned);
+  return outcome;
 }

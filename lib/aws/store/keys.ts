@@ -18,6 +18,7 @@ import type { EventRecord } from './store.ts';
  * | `UNSENT#<hash>`                    | an event that EventBridge has not got yet; also with `expiresAt`  |
  * | `UNSENT-SERVICE#<hash>`            | the same about services; former controllers don't read it         |
  * | `STACK#<stack>`                    | the newest event about a stack's deployment or removal            |
+ * | `STACK#<stack>#<restore>`          | that a restore of the Swarm has set the stack back                |
  * | `EVENT#<time>#<fence>#<n>#<id>`    | the event log; `expiresAt` (seconds) is the table's TTL attribute |
  */
 export const SK = {
@@ -37,6 +38,15 @@ export const PREFIX = {
 
 /** The names of the events that say how a stack was left. */
 export const STACK_EVENTS: ReadonlySet<string> = new Set(['deploy', 'remove-stack']);
+
+/** The name of the events that begin and end the setback of a stack. */
+export const SETBACK_EVENT = 'restore-stack';
+
+/** @returns `undefined` if the event says nothing lasting about a stack */
+export function stackKey({ name, subject, correlationId }: EventRecord): string | undefined {
+  if (name === SETBACK_EVENT) return `${PREFIX.stack}${subject}#${correlationId}`;
+  return STACK_EVENTS.has(name) ? `${PREFIX.stack}${subject}` : undefined;
+}
 
 /** How the id of each notice about services begins. */
 export const SERVICE_NOTICE = 'service-';

@@ -105,6 +105,23 @@ const NOTICE: z.ZodType<EventNotice> = z.object({
   next: cleanText.optional(),
 });
 
+/** Where a stack has its disks: for each service, the volume at each path. */
+export type StackMounts = Stored<typeof STACK_MOUNTS>;
+const STACK_MOUNTS = z.record(z.string(), z.record(z.string(), z.string()));
+
+/** What a restore of the Swarm does to a stack that has changed since the backup (decision 50). */
+export type StackSetback = Stored<typeof STACK_SETBACK>;
+const STACK_SETBACK = z.object({
+  /** The release in the backup. @default there is none, or the event log doesn't know it */
+  returnsTo: z.object({ number: count, commit: cleanText.optional(), at: time.optional() }).optional(),
+  /** The disks of its last release. @default an earlier version of Everswarm made that release */
+  mounts: STACK_MOUNTS.optional(),
+  wasRemoved: z.boolean(),
+  /** The restore has happened once a manager has a volume from one of these, other than the `formerVolumes`. */
+  snapshots: z.array(z.string()),
+  formerVolumes: z.array(z.string()),
+});
+
 /** An event for people. Kept for 30 days. */
 export type EventRecord = Stored<typeof EVENT>;
 export const EVENT = z.object({
@@ -120,6 +137,10 @@ export const EVENT = z.object({
   correlationId: z.string().optional(),
   /** For a `deploy` that has not failed. `isByHand`: it is a `restart` or a `scale`. */
   release: z.object({ number: count, commit: cleanText.optional(), isByHand: z.boolean().optional() }).optional(),
+  /** For a `deploy` that has written its services. */
+  mounts: STACK_MOUNTS.optional(),
+  /** For a `restore-stack`. A later one with the same `correlationId`, and without this field, ends it. */
+  setback: STACK_SETBACK.optional(),
   /** Set if EventBridge gets the event, too. */
   notice: NOTICE.optional(),
 });
@@ -289,7 +310,10 @@ export interface Store {
   unsent(): Promise<readonly LoggedNotice[]>;
   /** @param ids of the notices */
   removeUnsent(ids: readonly string[]): Promise<void>;
-  /** For each stack, the last event about its deployment or removal. Without a `release`, it expires. */
+  /**
+   * For each stack, the last event about its deployment or removal, and about each restore of the Swarm. Without a
+   * `release` or a `setback`, it expires.
+   */
   stackEvents(): Promise<readonly EventRecord[]>;
   /** Newest first. */
   events(limit: number, since?: number): Promise<readonly EventRecord[]>;

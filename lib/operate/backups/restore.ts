@@ -1,3 +1,7 @@
+import type { Cluster } from '../../cluster/cluster.ts';
+import { type ChangedStack, readChangedStacks, setbackInWords } from './changed-stacks.ts';
+import { SETBACK_EVENT } from '../../aws/store/keys.ts';
+import { errorMessage, isAwsError } from '../../aws/errors.ts';
 import { readSnapshots, readUntaggedAfter, type SnapshotSeen } from '../../aws/ec2/state-volume-snapshots.ts';
 import { TAG } from '../../base/names.ts';
 import { age } from '../../base/text/words.ts';
@@ -29,6 +33,12 @@ export interface RestoreProposal {
   readonly works: boolean;
   /** The services' volumes that have disks. They keep their newest data. */
   readonly keptVolumes: readonly string[];
+  /** They need another deployment afterwards. */
+  readonly changedStacks: readonly ChangedStack[];
+  /** Why other stacks may have changed, too. @default the list is complete */
+  readonly whyUnknown?: string;
+  /** The ids of the state volumes before the restore. */
+  readonly formerVolumes: readonly string[];
   /** Reasons against it. */
   readonly warnings: readonly string[];
 }
@@ -84,8 +94,14 @@ export async function proposeRestore(operator: Operator, snapshotId?: string): P
       return [`${id} is a newer snapshot of ${one.logicalId}, but lacks its tags. To use it, first run: ${command}`];
     }),
   );
+  const takenAt = Math.min(...together.map((one) => one.takenAt));
+  const changed = await findChangedStacks(operator, cluster, takenAt);
+  const whyUnknown = takenAt < (first?.committedAt ?? 0) ? 'the backup is older than the table' : changed.failure;
   return {
     cluster: cluster.name,
+    changedStacks: changed.stacks,
+    ...(whyUnknown && { whyUnknown }),
+    formerVolumes: cluster.volumes.flatMap(({ id, mark }) => (mark === undefined ? id : [])),
     snapshots: together,
     joinAfresh: managers.filter((id) => together.every(({ logicalId }) => logicalId !== id)),
     works: cluster.swarm.kind === 'quorum',
@@ -97,6 +113,16 @@ export async function proposeRestore(operator: Operator, snapshotId?: string): P
       ...untagged.flat(),
     ],
   };
+}
+
+/** A restore is urgent, so it doesn't depend on the event log. */
+async function findChangedStacks(operator: Operator, cluster: Cluster, takenAt: number) {
+  try {
+    return { stacks: await readChangedStacks(operator, cluster, takenAt) };
+  } catch (error) {
+    if (!isAwsError(error)) throw error;
+    return { stacks: [], failure: `the event log can't be read (${errorMessage(error)})` };
+  }
 }
 
 function maybeEmpty({ id, takenAt }: SnapshotSeen, now: number): string {
@@ -171,7 +197,7 @@ function whyNotRestorable(
  */
 export async function requestRestore(
   operator: Operator,
-  { snapshots: chosen, cluster }: Pick<RestoreProposal, 'snapshots' | 'cluster'>,
+  { snapshots: chosen, cluster, changedStacks, formerVolumes }: RestoreProposal,
   confirmation: string,
 ): Promise<Recovery> {
   if (confirmation.trim() !== cluster) {
@@ -188,6 +214,16 @@ export async function requestRestore(
     subject: survivor,
     reason: `requested to restore the Swarm from ${Object.values(snapshots).join(' and ')}`,
   });
+  for (const changed of changedStacks) {
+    const { stack, returnsTo, mounts, wasRemoved } = changed;
+    await logDecision(operator, {
+      name: SETBACK_EVENT,
+      subject: stack,
+      reason: `with the restore, it ${setbackInWords(changed)}`,
+      correlationId: String(inForce.requestedAt),
+      setback: { returnsTo, mounts, wasRemoved, snapshots: Object.values(snapshots), formerVolumes },
+    });
+  }
   await wake(operator);
   return inForce;
 }

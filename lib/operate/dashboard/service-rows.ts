@@ -70,7 +70,7 @@ export function appRows({ apps, at }: ClusterOverview): readonly AppRow[] {
 
 /** @returns `undefined` if no service is known */
 export function serviceTable({ services, volumes, at }: ClusterOverview): ServiceTable | undefined {
-  const { list, total = list.length, failedDeployments = [], lastKnownAt = at } = services;
+  const { list, total = list.length, failedDeployments = [], restoredStacks = [], lastKnownAt = at } = services;
   const disks = new Map(volumes.map((volume) => [volume.name, volume]));
   const rows = list.slice(0, ROWS).map((service): ServiceRow => {
     const tone = isInTrouble(service) && !service.isWatched ? 'unsure' : TONES[service.condition];
@@ -88,12 +88,10 @@ export function serviceTable({ services, volumes, at }: ClusterOverview): Servic
       })),
     };
   });
-  const failed = failedDeployments.map(
-    (one): ServiceRow => ({
-      ...{ tone: 'bad', sign: SIGNS.bad, name: one.stack, tasks: 'deployment failed' },
-      ...{ news: deploymentInWords(one, at), next: one.next, addresses: [], volumes: [] },
-    }),
-  );
+  const failed = [
+    ...failedDeployments.map((one) => stackRow(one, 'deployment failed', deploymentInWords(one, at))),
+    ...restoredStacks.map((one) => stackRow(one, 'outdated', one.why)),
+  ];
   if (rows.length + failed.length === 0) return undefined;
   return {
     rows: [...failed, ...rows],
@@ -101,6 +99,10 @@ export function serviceTable({ services, volumes, at }: ClusterOverview): Servic
     hasAddresses: rows.some(({ addresses }) => addresses.length > 0),
     hasVolumes: rows.some((row) => row.volumes.length > 0),
   };
+}
+
+function stackRow({ stack, next }: { stack: string; next: string }, tasks: string, news: string): ServiceRow {
+  return { tone: 'bad', sign: SIGNS.bad, name: stack, tasks, news, next, addresses: [], volumes: [] };
 }
 
 function tasksInWords({ condition, tasks, isJob, lastKnown }: ServiceOverview, knownAge: number): string {

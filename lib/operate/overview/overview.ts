@@ -132,7 +132,7 @@ export function overviewOf(situation: ClusterSituation): ClusterOverview {
     recovery: records.recovery,
     quorum: quorumOf(situation),
     services,
-    apps: appOverviews(services.list, situation.stacks ?? [], volumes),
+    apps: appOverviews(services, situation.stacks ?? [], volumes),
     groups: [...groups.filter(isOfManagers), ...groups.filter((group) => !isOfManagers(group))],
     others,
     strangers: (strangersOf(cluster) ?? []).map(strangerSeen),

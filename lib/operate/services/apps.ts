@@ -1,7 +1,7 @@
 import type { EventRecord } from '../../aws/store/store.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import type { VolumeOverview } from '../disks/volume-overview.ts';
-import type { ServiceOverview } from './services-overview.ts';
+import type { ServicesOverview } from './services-overview.ts';
 
 /** A stack, as its team sees it. Times are milliseconds since the epoch. */
 export interface AppOverview {
@@ -9,7 +9,7 @@ export interface AppOverview {
   readonly stack: string | undefined;
   readonly urls: readonly string[];
   /** `undefined` if the last one has failed, or an earlier version of Everswarm made it. */
-  readonly release: (NonNullable<EventRecord['release']> & { readonly at: number }) | undefined;
+  readonly release: (NonNullable<EventRecord['release']> & { readonly at?: number | undefined }) | undefined;
   /** Of the disk whose last backup is the oldest. `undefined`: it has no disk. */
   readonly backup: { readonly at: number | undefined; readonly isOverdue: boolean } | undefined;
 }
@@ -19,7 +19,7 @@ export interface AppOverview {
  * @param events `Store.stackEvents`
  */
 export function appOverviews(
-  services: readonly ServiceOverview[],
+  { list: services, restoredStacks = [] }: ServicesOverview,
   events: readonly EventRecord[],
   volumes: readonly VolumeOverview[],
 ): readonly AppOverview[] {
@@ -31,10 +31,11 @@ export function appOverviews(
       const disks = volumes.filter(({ name }) => own.some((service) => service.volumes.includes(name)));
       const times = disks.flatMap(({ backedUpAt }) => backedUpAt ?? []);
       const at = times.length < disks.length ? undefined : Math.min(...times);
+      const restored = event && restoredStacks.find((one) => one.stack === event.subject && one.at >= event.at);
       return {
         stack: event?.subject,
         urls: [...new Set(own.flatMap(({ urls }) => urls))],
-        release: event?.release && { ...event.release, at: event.at },
+        release: restored ? restored.release : event?.release && { ...event.release, at: event.at },
         backup: disks.length === 0 ? undefined : { at, isOverdue: disks.some((disk) => disk.isBackupOverdue) },
       };
     })

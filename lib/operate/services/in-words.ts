@@ -10,12 +10,14 @@ export function isInTrouble({ condition }: ServiceOverview): boolean {
 export function alarmInWords({
   list,
   failedDeployments = [],
+  restoredStacks = [],
 }: ServicesOverview): { readonly text: string; readonly isBad: boolean } | undefined {
   const watched = list.filter(({ isWatched }) => isWatched);
   const [troubled, failed] = [watched.filter(isInTrouble).length, failedDeployments.length];
   const bad = [
     ...(troubled > 0 ? [`${counted(troubled, 'service')} in trouble`] : []),
     ...(failed > 0 ? [counted(failed, 'failed deployment')] : []),
+    ...(restoredStacks.length > 0 ? [counted(restoredStacks.length, 'outdated stack')] : []),
   ];
   if (bad.length > 0) return { text: bad.join(', '), isBad: true };
   const starting = watched.filter(({ condition }) => condition === 'starting').length;
@@ -74,7 +76,8 @@ export function nameOfApp({ stack }: AppOverview, all: readonly AppOverview[]): 
 
 /** E.g. `4 (7451f1e), 2 h ago`. */
 export function releaseInWords({ release }: AppOverview, now: number): string | undefined {
-  return release && `${release.number}${release.commit ? ` (${release.commit})` : ''}, ${age(now - release.at)} ago`;
+  const when = release?.at === undefined ? '' : `, ${age(now - release.at)} ago`;
+  return release && `${release.number}${release.commit ? ` (${release.commit})` : ''}${when}`;
 }
 
 /** E.g. `5 h ago`. */

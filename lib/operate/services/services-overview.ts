@@ -1,3 +1,4 @@
+import { type RestoredStack, restoredStacksOf } from './restored-stacks.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { volumesByService } from '../../cluster/disks/volume-use.ts';
@@ -21,6 +22,8 @@ export interface ServicesOverview {
   readonly list: readonly ServiceOverview[];
   /** The stacks whose last deployment has failed, the newest first. Left out if there are none. */
   readonly failedDeployments?: readonly FailedDeployment[];
+  /** Left out if there are none. */
+  readonly restoredStacks?: readonly RestoredStack[];
 }
 
 export interface FailedDeployment {
@@ -110,13 +113,12 @@ export function servicesOverview(
     const unlisted = { name: job.name, tasks: undefined, isWatched: true, isJob: true } as const;
     return failing === undefined ? [] : [{ ...unlisted, condition: 'failing', ...CALM, ...failing }];
   });
+  const isGone = (stack: string): boolean => isComplete && !all.some(({ name }) => name.startsWith(`${stack}_`));
+  const restoredStacks = restoredStacksOf({ cluster, stacks }, isGone);
   const failedDeployments = stacks
     .filter(({ kind }) => kind === 'action-failed')
     .map(({ subject: stack, at, reason }) => ({ stack, at, why: reason, next: `everswarm releases ${stack}` }))
-    .filter(({ stack, at }) => {
-      const isGone = isComplete && !all.some(({ name }) => name.startsWith(`${stack}_`));
-      return !isGone || cluster.now - at < WITHOUT_SERVICES;
-    })
+    .filter(({ stack, at }) => !isGone(stack) || cluster.now - at < WITHOUT_SERVICES)
     .sort((a, b) => b.at - a.at);
   const urls = new Map(ingress?.addresses?.map((one) => [one.service, one.urls]));
   const volumes = volumesByService(cluster);
@@ -136,6 +138,7 @@ export function servicesOverview(
       }))
       .sort((a, b) => rankOf(a) - rankOf(b) || compareText(a.name, b.name)),
     ...(failedDeployments.length > 0 && { failedDeployments }),
+    ...(restoredStacks.length > 0 && { restoredStacks }),
   };
 }
 

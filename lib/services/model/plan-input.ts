@@ -1,3 +1,4 @@
+import type { StackSetback } from '../../aws/store/store.ts';
 import type { DiskRecord } from '../../cluster/disks/records.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
@@ -41,6 +42,8 @@ export interface ClusterFacts {
   /** The rules of the load balancer; `undefined` without `ingress`. */
   readonly balancer: Sighting<BalancerSeen> | undefined;
   readonly diskRecords: DiskRecords;
+  /** Only for `deploy`: a restore of the Swarm has set the stack back. */
+  readonly setback: StackSetback | undefined;
   /** `undefined` until a volume needs them, because reading them takes more rights. */
   readonly volumes: VolumeFacts | undefined;
 }

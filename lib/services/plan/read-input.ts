@@ -1,3 +1,5 @@
+import { isAwsError } from '../../aws/errors.ts';
+import { readSetback } from '../../operate/backups/setbacks.ts';
 import { loadMemory } from '../../operate/situation.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 import type { Bundle } from '../compose/bundle.ts';
@@ -22,13 +24,18 @@ interface StackWants {
 }
 
 /** Reads the planner's input for a deployment of Compose files. */
-export function readDeployInput(
+export async function readDeployInput(
   deployment: DeployContext,
-  { tree }: Bundle,
+  { stack, tree }: Bundle,
   options: Pick<DeployOptions, 'prune' | 'skip'>,
 ): Promise<StackPlanInput> {
   const wants = { addresses: wantAddresses(tree), volumes: hasVolumes(tree) };
-  return readPlanInput(deployment, intentTo('deploy', options), wants);
+  const [input, setback] = await Promise.all([
+    readPlanInput(deployment, intentTo('deploy', options), wants),
+    // Without an answer, the rules only refuse more.
+    readSetback(deployment.operator, stack).catch((error) => (isAwsError(error) ? undefined : Promise.reject(error))),
+  ]);
+  return { ...input, cluster: { ...input.cluster, setback } };
 }
 
 /** Reads what the plan of a stack must know about the cluster. @throws OperateError, AWS's errors */
@@ -47,7 +54,7 @@ export async function readPlanInput(
   ]);
   const isPaused = records.pause !== undefined;
   const cluster = { spec: committed.spec, isPaused, ingress, balancer, diskRecords: records.disks, volumes };
-  return { intent, cluster, lookups };
+  return { intent, cluster: { ...cluster, setback: undefined }, lookups };
 }
 
 function ingressOf({ deployment, spec }: CommittedSpec): PlannedIngress | undefined {

@@ -1,3 +1,4 @@
+import { mountsAfter } from './setback.ts';
 import { DISK_LABEL_PREFIX, JOB_LABELS } from '../../base/names.ts';
 import { counted } from '../../base/text/words.ts';
 import { OperateError } from '../../operate/errors.ts';
@@ -221,7 +222,7 @@ async function awaitWrites(
 }
 
 async function record({ operator, about }: DeployContext, { plan, ingress }: Planned, reason: string): Promise<void> {
-  const release = about && { correlationId: about.id, release: inEvent(about) };
+  const release = about && { correlationId: about.id, release: inEvent(about), mounts: mountsAfter(plan) };
   await logDecision(operator, { name: 'deploy', subject: plan.stack, reason, ...release });
   await wakeFor(operator, plan, ingress);
 }

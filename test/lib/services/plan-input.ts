@@ -19,6 +19,7 @@ export function inputWith({
   ingress,
   balancer,
   diskRecords,
+  setback,
   volumes,
   look = async () => ({ images: new Map(), containers: new Map() }),
   lookAhead = () => {},
@@ -30,7 +31,7 @@ export function inputWith({
 }: InputChoices = {}): StackPlanInput {
   return {
     intent: { ...intentTo('deploy', { prune: false }), ...intent },
-    cluster: { spec, isPaused, ingress, balancer, diskRecords, volumes },
+    cluster: { spec, isPaused, ingress, balancer, diskRecords, setback, volumes },
     lookups: { look, lookAhead, findImage, findRole, readReleased, readVolumes },
   };
 }

@@ -9,7 +9,7 @@ import {
   eventKey,
   eventsFrom,
   PREFIX,
-  STACK_EVENTS,
+  stackKey,
   timeOfEventKey,
   UNSENT_LIFETIME,
   unsentKey,
@@ -64,13 +64,13 @@ export function dynamoEvents(
     const unsent = new Map(
       events.flatMap((event) => (event.notice === undefined ? [] : [[unsentKey(event.notice.id), event] as const])),
     );
-    const stacks = new Map(events.filter(({ name }) => STACK_EVENTS.has(name)).map((event) => [event.subject, event]));
+    const stacks = new Map(events.map((event) => [stackKey(event), event]));
     return [
       ...entries,
       ...[...unsent].map(([key, event]) => item(event, key, UNSENT_LIFETIME)),
       // A release may run for longer than its events are kept.
-      ...[...stacks].map(([stack, one]) =>
-        item(one, `${PREFIX.stack}${stack}`, one.release ? undefined : EVENT_LIFETIME),
+      ...[...stacks].flatMap(([key, one]) =>
+        key === undefined ? [] : item(one, key, one.release || one.setback ? undefined : EVENT_LIFETIME),
       ),
     ];
   }

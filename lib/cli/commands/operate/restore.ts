@@ -1,3 +1,4 @@
+import { setbackInWords } from '../../../operate/backups/changed-stacks.ts';
 import * as z from 'zod';
 import { age } from '../../../base/text/words.ts';
 import { proposeRestore, type RestoreProposal, requestRestore } from '../../../operate/backups/restore.ts';
@@ -84,6 +85,7 @@ function linesOf({ paint, terminal, world }: CommandContext, proposal: RestorePr
   const reasons = [
     ...(works ? ['The Swarm works now. Continue only if you want its old state back.'] : []),
     ...warnings,
+    ...stackWarnings(proposal),
   ];
   const list = (texts: readonly string[], mark: string) =>
     wrapList(
@@ -105,4 +107,13 @@ function linesOf({ paint, terminal, world }: CommandContext, proposal: RestorePr
     ...(reasons.length === 0 ? [] : ['', paint('bad', 'Consider first'), ...list(reasons, paint('bad', '!'))]),
     '',
   ];
+}
+
+function stackWarnings({ changedStacks, whyUnknown }: RestoreProposal): readonly string[] {
+  const found = changedStacks.map((one) => `${one.stack} has changed since the backup: it ${setbackInWords(one)}.`);
+  if (whyUnknown !== undefined) found.push(`Any stack may have been deployed since the backup: ${whyUnknown}.`);
+  const risk =
+    'The old code of such a stack starts on newer data, or on a former disk. ' +
+    'Deploy its current files again right after the restore.';
+  return found.length === 0 ? [] : [...found, risk];
 }

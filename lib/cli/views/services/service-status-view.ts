@@ -44,7 +44,16 @@ export function appLines(apps: readonly AppOverview[], { paint, columns, all, no
 
 /** One line about all services, then those with news, the worst first. Empty if there are no services. */
 export function serviceStatusLines(services: ServicesOverview, look: Look): readonly string[] {
-  return [...newsLines(services, look), ...deploymentLines(services, look)];
+  return [...newsLines(services, look), ...deploymentLines(services, look), ...restoredLines(services, look)];
+}
+
+function restoredLines({ restoredStacks = [] }: ServicesOverview, { paint, columns }: Look): readonly string[] {
+  if (restoredStacks.length === 0) return [];
+  const items = restoredStacks.map(({ stack, why, next }) => ({
+    lead: paint('bad', `✗ ${stack}`),
+    text: `${why}. Run \`${next}\` again.`,
+  }));
+  return [`${paint('strong', 'stacks')}    ${items.length} outdated`, ...wrapList(items, columns)];
 }
 
 function deploymentLines({ failedDeployments = [] }: ServicesOverview, look: Look): readonly string[] {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { hasCodeAt, type InspectedImage } from '../../compose/mounts/evidence/image.ts';
 import { deployedIn } from '../../compose/mounts/labels.ts';
 import { below, normal, volumeKeyOf } from '../../compose/mounts/paths.ts';
@@ -6,7 +7,7 @@ import { unnamedKey, unnamedLine } from '../../compose/mounts/unnamed/names.ts';
 import { fieldAt, fieldsOf, textOf } from '../../compose/values/tree.ts';
 import { imageOf, mountsOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { isNotBuilt } from '../../docker/stand-in.ts';
-import { knownOutline, mayLose, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
+import { disksByPath, knownOutline, mayLose, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { keptPaths } from '../unnamed/mounts.ts';
 import { getsImage } from '../updates/check-processor.ts';
@@ -20,7 +21,7 @@ export const keepDisks: ServiceRule = (service, context) => {
   );
   return together([
     ...held.map((mount) => judgeMount(mount, service, context)),
-    ...judgeInnerPaths(service, context),
+    ...(undoesRestore(service, context, false) ? [] : judgeInnerPaths(service, context)),
     ...keptPaths(context.stack, service).map((path) => judgeSources(path, service, context)),
   ]);
 };
@@ -45,6 +46,11 @@ function judgeMount(former: VolumeMount, service: PlannedService, context: RuleC
     ? `${name} finds the data of ${volume} at ${to} from now on, not at ${target}`
     : `${name} no longer sees its data at ${target}, which stays in ${volume}`;
   const left = { warnings: [warning] };
+  const isNewer = next !== undefined && hasNewerDisk(next.volume, volume, context);
+  if (undoesRestore(service, context, isNewer)) {
+    const since = `What it has written to ${target} since then stays in ${volume}`;
+    return { warnings: [`${name} gets the disks back that it had before the restore of the Swarm. ${since}`] };
+  }
   if (to && mayMove({ from: target, to }, service, context)) return left;
   const isOnlyReader = former.isReadOnly && next === undefined && isStillUsed(volume, context);
   if (isOnlyReader) return {};
@@ -52,12 +58,30 @@ function judgeMount(former: VolumeMount, service: PlannedService, context: RuleC
   const instead = next === undefined ? 'no volume' : next.volume === volume ? 'another `subpath`' : next.volume;
   return refusedUnlessSkipped(volume, context, left, {
     path: next === undefined ? ['volumes'] : ['volumes', next.index],
+    ...(isNewer && { consent: `If its data is on the newer disk of ${next.volume}` }),
     ...(to && { consent: `If its program looks at ${to}` }),
     found: to
       ? `would move ${volume} with its data from ${target} to ${to}, and ${name} must look for it there`
       : `would ${context.tree ? `give ${name}` : 'get'} ${instead} at ${target}, where it has its data in ${volume}`,
     remedy: lineThatKeeps({ former, next }, service, context),
   });
+}
+
+/**
+ * Whether a service gets the disks back that a restore of the Swarm has taken. A person has agreed to them before.
+ * @param isLikely decides if an earlier version of Everswarm has not recorded these disks
+ */
+function undoesRestore({ name, spec, current = {} }: PlannedService, context: RuleContext, isLikely: boolean): boolean {
+  const { setback, volumes } = context.cluster;
+  if (setback?.mounts === undefined) return setback !== undefined && isLikely;
+  const hasThem = (own: ServiceSpec): boolean => isDeepStrictEqual(disksByPath(own), setback.mounts?.[name]);
+  const exist = Object.values(disksByPath(spec)).every((volume) => volumes?.records.get(volume)?.state === 'used');
+  return exist && hasThem(spec) && !hasThem(current);
+}
+
+function hasNewerDisk(volume: string, former: string, { cluster: { volumes } }: RuleContext): boolean {
+  const [next, before] = [volumes?.records.get(volume), volumes?.records.get(former)];
+  return next?.state === 'used' && next.since > (before?.since ?? Infinity);
 }
 
 function subpathOf(spec: ServiceSpec, { index }: VolumeMount): string {

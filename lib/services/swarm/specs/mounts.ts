@@ -102,6 +102,12 @@ export function volumesOf(services: readonly ServiceOutline[]): readonly string[
   return [...new Set(services.flatMap(({ mounts }) => mounts.map(({ volume }) => volume)))];
 }
 
+/** The volume at each path where a service has a disk. */
+export function disksByPath(spec: ServiceSpec): Readonly<Record<string, string>> {
+  const disks = outlineOf(spec).mounts.filter(({ kind }) => kind === 'disk');
+  return Object.fromEntries(disks.map(({ target, volume }) => [target, volume]));
+}
+
 /** Why a service runs several tasks at once, e.g. `has 3 replicas`; `undefined` if it runs one at most. */
 export function whySeveral(spec: ServiceSpec): string | undefined {
   const { Global, GlobalJob, Replicated, ReplicatedJob } = spec.Mode ?? {};

@@ -1,0 +1,54 @@
+/**
+ * A restore of the Swarm sets back each stack that has changed since the backup, but not its disks. The restored Swarm
+ * can't know that. So the table remembers it, until the stack is deployed again (docs/decisions/0050).
+ */
+
+import { SETBACK_EVENT } from '../../aws/store/keys.ts';
+import type { EventRecord, StackSetback } from '../../aws/store/store.ts';
+import type { EbsVolumeSeen } from '../../cluster/seen/observation.ts';
+import { logDecision, type Operator } from '../operator.ts';
+import { readMachines } from '../situation.ts';
+
+export interface SetbackEvent extends EventRecord {
+  readonly setback: StackSetback;
+}
+
+/**
+ * The setbacks of the restore from which the Swarm runs, by stack.
+ * @param events `Store.stackEvents`
+ */
+export function setbacksInForce(
+  events: readonly EventRecord[],
+  stateVolumes: readonly EbsVolumeSeen[],
+): ReadonlyMap<string, SetbackEvent> {
+  const inUse = stateVolumes.filter(({ mark }) => mark === undefined);
+  const hasHappened = ({ setback: { snapshots, formerVolumes } }: SetbackEvent): boolean =>
+    inUse.some(({ id, snapshotId = '' }) => snapshots.includes(snapshotId) && !formerVolumes.includes(id));
+  const isRemovedSince = ({ subject, at }: SetbackEvent): boolean =>
+    events.some((one) => one.name === 'remove-stack' && one.subject === subject && one.at > at);
+  const inForce = events.filter(isSetback).filter((one) => hasHappened(one) && !isRemovedSince(one));
+  return new Map(inForce.sort((a, b) => a.at - b.at).map((one) => [one.subject, one]));
+}
+
+function isSetback(event: EventRecord): event is SetbackEvent {
+  return event.setback !== undefined;
+}
+
+/** @throws AWS's errors */
+export async function readStackEvents({ store }: Operator, stack: string): Promise<readonly EventRecord[]> {
+  return (await store.stackEvents()).filter(({ subject }) => subject === stack);
+}
+
+/** It asks EC2 only if a restore was requested. @throws OperateError, AWS's errors */
+export async function readSetback(operator: Operator, stack: string): Promise<StackSetback | undefined> {
+  const events = await readStackEvents(operator, stack);
+  if (!events.some(isSetback)) return undefined;
+  return setbacksInForce(events, (await readMachines(operator)).volumes).get(stack)?.setback;
+}
+
+/** Records that a stack is deployed again. @throws AWS's errors */
+export async function endSetbacks(operator: Operator, stack: string): Promise<void> {
+  for (const { correlationId } of (await readStackEvents(operator, stack)).filter(isSetback)) {
+    await logDecision(operator, { name: SETBACK_EVENT, subject: stack, correlationId, reason: 'it is deployed again' });
+  }
+}
