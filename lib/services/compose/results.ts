@@ -126,6 +126,8 @@ export interface LocalDataFile {
 /** A writable mount of sources that is left out. Compose would keep what the service writes below it. */
 export interface LeftOut {
   readonly service: string;
+  /** The name of its source, such as `./public`. */
+  readonly name?: string;
   readonly target: string;
   /** Its folder has no code, so a disk there hides none. @default false */
   readonly isPlain?: boolean;

@@ -73,3 +73,10 @@ export function recordedDisk(
   if (order === undefined || order.what === 'release') return record;
   return { home: order.home, sizeGiB: order.what === 'copy' ? order.sizeGiB : record?.sizeGiB };
 }
+
+/** The volumes that have a disk or a backup, or get one by an order. EC2 knows them also without the table. */
+export function volumesWithData({ records, orders, disks, snapshots }: VolumeFacts): ReadonlySet<string> {
+  const recorded = [...records.values()].filter(({ state, isLost }) => state !== 'wanted' || isLost);
+  const all = [...recorded, ...orders.values(), ...disks, ...snapshots].map(({ volume }) => volume);
+  return new Set(all.filter((volume) => orders.get(volume)?.what !== 'release'));
+}

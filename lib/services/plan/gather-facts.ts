@@ -1,7 +1,7 @@
 import { isUnauthorized } from '../../aws/errors.ts';
 import type { TranslationResults } from '../compose/results.ts';
 import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
-import type { ClusterFacts, PlanLookups, StackPlanInput } from '../model/plan-input.ts';
+import type { ClusterFacts, StackPlanInput } from '../model/plan-input.ts';
 import type { PlanSource } from '../model/stack-plan.ts';
 import type { VolumeFacts } from '../model/volume-facts.ts';
 import { risksOf } from '../rules/data/at-risk.ts';
@@ -43,7 +43,7 @@ export async function gatherPlanFacts(
   const planned = plannedServices(source, answer);
   const evidence = await evidenceFor(source, { planned, answer }, input);
   const results = withEvidence(source, planned, evidence);
-  const volumes = cluster.volumes ?? (await readVolumesIfNeeded({ source, answer, results, evidence }, lookups));
+  const volumes = cluster.volumes ?? (await readVolumesIfNeeded({ source, answer, evidence }, input));
   const roles = await rolesOf(planned, lookups.findRole);
   const unapproved = intent.approved === undefined ? planned : [];
   const missingImages = await findMissingImages(unapproved, answer.facts, lookups.findImage);
@@ -63,27 +63,30 @@ async function evidenceFor(
   return await gatherEvidence(lookups.look, source, noted);
 }
 
-/** Files that declare no volume still need the facts about disks if a service has data outside a named volume. */
+/** Files without a volume still need the facts about disks if a service is new, or has data that they don't name. */
 async function readVolumesIfNeeded(
-  { source: { stack }, answer, results, evidence }: Pick<GatheredFacts, 'source' | 'answer' | 'results' | 'evidence'>,
-  { readVolumes }: PlanLookups,
+  { source, answer, evidence }: Pick<GatheredFacts, 'source' | 'answer' | 'evidence'>,
+  { intent, cluster, lookups }: StackPlanInput,
 ): Promise<VolumeFacts | undefined> {
+  const { stack } = source;
   const running = answer.services.map((service) => ({
     name: shortName(nameOf(service), stack),
     current: service.Spec,
   }));
   const hasDisks = running.some((service) => keptPaths(stack, service).length > 0);
-  const addsData = [...(results.unnamed ?? [])]
-    .filter(([name]) => !running.some((one) => one.name === name))
-    .some(([, { paths }]) => paths.some(({ kind }) => kind !== 'cache'));
+  const isAdding = plannedServices(source, answer).some(({ current }) => current === undefined);
+  const isRecorded = [...(cluster.diskRecords?.values() ?? [])].some(
+    ({ volume, state }) => state !== 'ended' && volume.startsWith(`${stack}_unnamed.`),
+  );
+  // After `cdk destroy`, only EC2 knows the disks of a new service.
+  const mayFindDisks = intent.command === 'deploy' ? isAdding || isRecorded : isAdding && isRecorded;
   const isAtRisk = running.some(({ name, current }) => risksOf(current, evidence.tasks.get(name) ?? []).length > 0);
-  if (!hasDisks && !addsData && !isAtRisk) return undefined;
+  if (!hasDisks && !mayFindDisks && !isAtRisk) return undefined;
   try {
-    const volumes = await readVolumes();
-    return !hasDisks && isUnauthorized(volumes.snapshots) ? undefined : volumes;
+    return await lookups.readVolumes();
   } catch (error) {
     // Files without a volume need no such rights. The plan warns of the data.
-    if (!hasDisks && isUnauthorized(error)) return undefined;
+    if (!hasDisks && !(isAdding && isRecorded) && isUnauthorized(error)) return undefined;
     throw error;
   }
 }

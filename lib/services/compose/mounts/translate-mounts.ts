@@ -82,6 +82,7 @@ function resultsOf(
       const survey = surveys.get(source.path);
       return {
         service,
+        name: source.name,
         target,
         ...(survey && !holdsCode(survey) && { isPlain: true }),
         databases: own.map((path) => `${target}/${path}`),

@@ -1,8 +1,9 @@
+import { STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
 import { mayBeLost } from '../../compose/mounts/unnamed/unnamed-volumes.ts';
-import { containerOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { containerOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import type { VolumeFacts } from '../../model/volume-facts.ts';
 import { outlineOf, whySeveral } from '../../swarm/specs/mounts.ts';
@@ -101,6 +102,10 @@ export function wayToKeep(spec: ServiceSpec, risks: readonly DataRisk[], facts: 
 
 function whyNoDisk(spec: ServiceSpec, risks: readonly DataRisk[], facts: VolumeFacts | undefined): string | undefined {
   if (replicasOf(spec) === undefined && whySeveral(spec)) return `it ${whySeveral(spec)}`;
+  const stack = spec.Labels?.[STACK_LABEL] ?? '';
+  const volumes = risks.map(({ path }) => volumeFor(stack, shortName(spec.Name ?? '', stack), path));
+  const former = volumes.find((volume) => facts?.records.get(volume)?.state === 'used');
+  if (former !== undefined) return `${former} has other data of that folder`;
   if (facts === undefined || servesDisk(spec)) return undefined;
   const need = { constraints: outlineOf(spec).constraints, architectures: [], disks: risks.length };
   const taken = [...facts.records.values()].map(({ home }) => home);

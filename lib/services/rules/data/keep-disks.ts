@@ -19,10 +19,11 @@ export const keepDisks: ServiceRule = (service, context) => {
   const held = before.mounts.filter(
     (mount) => hasData(mount, context) && (mount.kind === 'disk' || !mayLose(before, mount)),
   );
+  const kept = keptPaths(context.stack, { ...service, current: service.current ?? service.spec });
   return together([
     ...held.map((mount) => judgeMount(mount, service, context)),
     ...(undoesRestore(service, context, false) ? [] : judgeInnerPaths(service, context)),
-    ...keptPaths(context.stack, service).map((path) => judgeSources(path, service, context)),
+    ...kept.map((path) => judgeSources(path, service, context)),
   ]);
 };
 
@@ -195,6 +196,9 @@ function judgeSources(path: string, service: PlannedService, context: RuleContex
   const remedy =
     `the mount \`${key}:/data\`, with \`${key}:\` below the top-level \`volumes\`, and let the program find its data ` +
     `in /data instead of ${path}`;
+  if (service.current === undefined) {
+    return { warnings: [`${name} runs the sources on its disk at ${path}, and not those of later builds. Use ${remedy}`] };
+  }
   return { problems: [{ path: ['build'], found, remedy }] };
 }
 

@@ -1,3 +1,4 @@
+import { volumesWithData } from '../../model/volume-facts.ts';
 import { posix } from 'node:path';
 import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
@@ -18,7 +19,10 @@ export const judgeNewDisks: ServiceRule = (service, context) => {
   const { mounts } = outlineOf(service.spec);
   const fresh = mounts.filter((mount) => isNewDisk(mount, context));
   const isNew = service.current === undefined;
-  const sources = (context.results.leftOut ?? []).filter((one) => isNew && one.service === service.name);
+  const isLost = (file: string): boolean => !mounts.some(({ kind, target }) => kind === 'disk' && below(target, file));
+  const sources = (context.results.leftOut ?? [])
+    .filter((one) => isNew && one.service === service.name)
+    .map((one) => ({ ...one, databases: one.databases.filter(isLost) }));
   const verdict = together([
     ...mounts.map((mount) => judgeLocalData(mount, fresh.includes(mount), localDataAt(mount, service, context))),
     ...fresh.map((mount) => judgeLeftOver(mount, service, context)),
@@ -77,9 +81,7 @@ function judgeLeftOver(
   const used = volumesOf([...written, ...running.filter((one) => !own.includes(one))]);
   const gone = own.filter((one) => !written.some((other) => other.name === one.name));
   const atPath = gone.flatMap(({ mounts }) => mounts.flatMap((one) => (one.target === target ? one.volume : [])));
-  const unused = [...(cluster.volumes?.records.values() ?? [])].flatMap((one) =>
-    one.state === 'used' && one.volume.startsWith(`${stack}_`) ? one.volume : [],
-  );
+  const unused = [...(cluster.volumes ? volumesWithData(cluster.volumes) : [])].filter((one) => one.startsWith(`${stack}_`));
   // `keepDisks` speaks about the disks that the other services have now.
   const told = [...used, ...volumesOf(own.filter((one) => !gone.includes(one)))];
   const idle = [...new Set([...atPath, ...unused])].filter((one) => !told.includes(one));

@@ -1,7 +1,8 @@
+import { isForgotten, leftDisks } from './left-disks.ts';
 import { unnamedLine } from '../../compose/mounts/unnamed/names.ts';
 import { addVolume, lossWarning, withoutDisk } from '../../compose/mounts/unnamed/words.ts';
 import { modeOf } from '../../docker/spec-parts.ts';
-import { newestBackup, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
+import { recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { outlineOf, volumesOf, whySeveral, wishOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeTrouble } from '../disks/kinds.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
@@ -47,8 +48,8 @@ function withFormerDisks(service: PlannedService, context: RuleContext): Choice 
   const { paths = [], skipped = [] } = results.unnamed?.get(name) ?? {};
   const volumeOf = (target: string): string => volumeFor(stack, name, target);
   // Only the number of tasks can be set aside.
-  const isPossible = current === undefined && (modeOf(service.spec) === 'replicated' || !whySeveral(service.spec));
-  const left = paths.map(({ target }) => target).filter((one) => isPossible && hasData(volumeOf(one), cluster.volumes));
+  const isPossible = isForgotten(service, context) && (modeOf(service.spec) === 'replicated' || !whySeveral(service.spec));
+  const left = isPossible ? leftDisks(service, context).flatMap(({ path }) => path ?? []) : [];
   const former = [...keptPaths(stack, service), ...left].filter((target) => !skipped.includes(target));
   const mounted = volumesOf([outlineOf(service.spec)]);
   const kept = former.filter((target) => !mountAt(service, target, context) && !mounted.includes(volumeOf(target)));
@@ -66,16 +67,6 @@ function withFormerDisks(service: PlannedService, context: RuleContext): Choice 
     );
   }
   return { service: { ...service, spec }, kept, open, warnings };
-}
-
-/** Whether an earlier deployment has left a disk or a backup. */
-function hasData(volume: string, facts: VolumeFacts | undefined): boolean {
-  if (facts === undefined) return false;
-  return (
-    recordedDisk(facts, volume) !== undefined ||
-    facts.disks.some((one) => one.volume === volume) ||
-    newestBackup(facts, volume) !== undefined
-  );
 }
 
 function homeOf(volume: string, { current }: PlannedService, facts: VolumeFacts | undefined) {

@@ -1,0 +1,94 @@
+/**
+ * No file names the disk of a kept path or of a mounted folder. But its volume's name says where it belongs, and the
+ * disk and its backups carry that name. So this outlives the service, the Swarm and the table (docs/decisions/0050).
+ */
+
+import { answerLine } from '../../compose/mounts/evidence/answers.ts';
+import { deployedIn } from '../../compose/mounts/labels.ts';
+import { volumeKeyOf } from '../../compose/mounts/paths.ts';
+import { isKeyOf, pathOfKey, unnamedLine } from '../../compose/mounts/unnamed/names.ts';
+import { mountsOf, shortName } from '../../docker/service-spec.ts';
+import { volumesWithData } from '../../model/volume-facts.ts';
+import { outlineOf, volumesOf, whySeveral } from '../../swarm/specs/mounts.ts';
+import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
+import { refusedUnlessSkipped, together } from '../verdicts.ts';
+import { mountAt } from './mounts.ts';
+
+export interface LeftDisk {
+  readonly volume: string;
+  /** `undefined` if neither the name nor the files tell it. */
+  readonly path: string | undefined;
+}
+
+function storedVolumes({ cluster: { volumes } }: RuleContext): ReadonlySet<string> {
+  return volumes === undefined ? new Set() : volumesWithData(volumes);
+}
+
+/** The disks of a service's paths that it doesn't mount, and that no line gives up. */
+export function leftDisks({ name, spec, current = {} }: PlannedService, context: RuleContext): readonly LeftDisk[] {
+  const { stack, results } = context;
+  const { paths = [], skipped = [] } = results.unnamed?.get(name) ?? {};
+  const known = [
+    ...[...paths, ...(results.leftOut ?? [])].map(({ target }) => target),
+    ...mountsOf(spec).flatMap(({ Target }) => Target ?? []),
+    ...skipped,
+  ];
+  const mounted = volumesOf([outlineOf(spec), outlineOf(current)]);
+  return [...storedVolumes(context)]
+    .filter((volume) => volume.startsWith(`${stack}_`) && isKeyOf(name, shortName(volume, stack)))
+    .filter((volume) => !mounted.includes(volume))
+    .map((volume) => ({ volume, path: pathOfKey(name, shortName(volume, stack), known) }))
+    .filter(({ path = '' }) => !skipped.includes(path));
+}
+
+/** Whether the Swarm can't know the service's disks: it is new, or a backup has brought back an older spec. */
+export function isForgotten({ current }: PlannedService, { cluster }: RuleContext): boolean {
+  return current === undefined || cluster.setback !== undefined;
+}
+
+/** Safety 21: a service doesn't start without the disk that it had. `keepUnnamed` has mounted all that it could. */
+export const judgeLeftDisks: ServiceRule = (service, context) => {
+  const used = volumesOf(context.planned.map(({ spec }) => outlineOf(spec)));
+  const unused = leftDisks(service, context).filter(({ volume }) => !used.includes(volume));
+  return together([...unused.map((disk) => judgePath(disk, service, context)), ...judgeFolders(service, context)]);
+};
+
+function judgePath({ volume, path }: LeftDisk, service: PlannedService, context: RuleContext): RuleResult {
+  const { name, spec } = service;
+  const other = path === undefined ? undefined : mountAt(service, path, context);
+  const isEmptyDisk = outlineOf(spec).mounts.some(
+    (one) => one.volume === other?.Source && one.kind === 'disk' && !storedVolumes(context).has(one.volume),
+  );
+  // The files have put something else in its place, which a running service allows only by consent.
+  if (other !== undefined && !isEmptyDisk) return {};
+  const line = `the line ${unnamedLine(name, path ?? '/PATH', 'volume')} at the top level`;
+  const lack = `without ${volume}, which has its data of ${path ?? 'a folder'}`;
+  if (!isForgotten(service, context)) {
+    const remedy = `To use that data, add ${line}. Or else run \`everswarm volumes delete ${volume}\``;
+    return { warnings: other === undefined ? [`${name} runs ${lack}. ${remedy}`] : [] };
+  }
+  const key = other?.Source && shortName(other.Source, context.stack);
+  const inPlace = key && `\`${key}: { name: ${volume} }\` below the top-level \`volumes\``;
+  const byLine = path === undefined ? `${line}, with the path of that folder` : `one replica: it ${whySeveral(spec)}`;
+  const problem = { path: ['volumes'], found: `would start ${name} ${lack}`, remedy: inPlace || byLine };
+  return refusedUnlessSkipped(volume, context, {}, problem);
+}
+
+/** A running service keeps the volume of a folder, even if the folder's files would now make it a copy. */
+function judgeFolders(service: PlannedService, context: RuleContext): readonly RuleResult[] {
+  const { name, spec } = service;
+  const { stack, results, planned } = context;
+  if (!isForgotten(service, context) || context.tree === undefined) return [];
+  const used = volumesOf(planned.map((one) => outlineOf(one.spec)));
+  const leftOut = (results.leftOut ?? []).filter((one) => one.service === name);
+  return [...deployedIn(spec.Labels), ...leftOut].flatMap(({ name: folder, target }) => {
+    if (folder === undefined || results.declined?.includes(folder)) return [];
+    const volume = `${stack}_${volumeKeyOf({ name: folder })}`;
+    const hasVolume = outlineOf(spec).mounts.some((one) => one.target === target);
+    if (hasVolume || used.includes(volume) || !storedVolumes(context).has(volume)) return [];
+    const found = `would start ${name} without ${volume}, which has its data of ${target}`;
+    const withFiles = `${answerLine(folder, 'writable')}, which also copies the files that Git tracks`;
+    const remedy = `the line ${answerLine(folder, 'volume')} at the top level, or ${withFiles}`;
+    return refusedUnlessSkipped(volume, context, {}, { path: ['volumes'], found, remedy });
+  });
+}
