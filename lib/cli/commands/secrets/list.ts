@@ -17,7 +17,7 @@ export const list: CommandDefinition = {
     const store = await storeOf(context, await withStack(context, given));
     const { stack, record, newest } = store;
     const { files, versions } = await listSecrets(store);
-    const isUsed = record?.isUsed ?? false;
+    const isUsed = record?.isUsed ?? (newest !== undefined && !newest.hasLeft);
     const width = Math.max(0, ...files.map(({ path }) => path.length));
     const now = context.world.clock.now();
     const rows = versions.map(({ version, at, by, changes }) => [
@@ -29,7 +29,7 @@ export const list: CommandDefinition = {
     const none = isUsed
       ? `Secrets Manager has lost the secrets of ${stack}, so \`deploy\` stops.`
       : `${stack} has no stored secrets.`;
-    const state = isUsed ? '' : newest?.hasLeft ? ': it has left the store' : ': the table has no record of them';
+    const state = record?.isUsed ? '' : newest?.hasLeft ? ': it has left the store' : ': the table has no record of them';
     const lines = () =>
       newest === undefined
         ? [`${none} Store them with \`everswarm secrets import ${stack}\`.`]

@@ -1,3 +1,4 @@
+import { isUnauthorized } from '../../../aws/errors.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { BuildRecipe } from '../../compose/build/recipe.ts';
 import type { Bundle } from '../../compose/bundle.ts';
@@ -32,11 +33,17 @@ export async function checkVersion({ secrets }: DeployContext, { results }: Bund
   throw new OperateError('SecretsChanged', found, 'No service has changed. Run the command again.');
 }
 
-/** Gives the Swarm its record if it lacks it, e.g. after a restore. @throws as `recordUse` */
-export async function recordSource({ session }: DeployContext, { bundle, known }: PlannedDeployment): Promise<void> {
+/** Writes the records again that a restore or a new cluster lacks. @throws as `recordUse` */
+export async function recordSource({ session, secrets }: DeployContext, { bundle, known }: PlannedDeployment): Promise<void> {
   const use = useOf(bundle);
   if (use === undefined || (known !== undefined && recordedUse(known, bundle.stack) === use)) return;
   await recordUse(session, bundle.stack, use);
+  const stored = bundle.results.secrets?.stored;
+  if (stored?.of !== bundle.stack || (await secrets?.record(stored.of)) !== undefined) return;
+  await secrets?.putRecord(stored.of, { isUsed: true, version: stored.version }).catch((error: unknown) => {
+    // The policy for deploying lacks this right. The Swarm's record is enough.
+    if (!isUnauthorized(error)) throw error;
+  });
 }
 
 /** Whether a build would get values of local files. It must then wait until the Swarm has confirmed that they count. */

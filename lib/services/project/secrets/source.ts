@@ -16,13 +16,13 @@ import { withSession } from '../../swarm/session.ts';
 import { type ReadFiles, read, STACK_NAME } from '../read-stack.ts';
 import { diskOf, folderOf, SecretFiles } from './local-secrets.ts';
 import { maskFiles } from './mask-files.ts';
-import { readRecord, readStored, type StackStore, type StoredSecrets, unread } from './store.ts';
+import { findRecord, readRecord, readStored, type StackStore, type StoredSecrets, unread } from './store.ts';
 import { RecordedUseError, recordedUse, type StoredSecretsUse } from './swarm-record.ts';
 import { withLocalSecrets, withStoredSecrets } from './with-source.ts';
 
 /**
- * Reads the Compose files with the secrets that count, and runs the steps. Without a record in the table or the Swarm, it
- * makes no call to Secrets Manager.
+ * Reads the Compose files with the secrets that count, and runs the steps. A stack without stored secrets costs a call to
+ * Secrets Manager only at its first deployment.
  * @param steps run again if their first plan finds a record that the table has lost
  * @throws OperateError `SecretsUnread`, `SecretsRefused`; as `read`
  */
@@ -74,16 +74,16 @@ export async function withSecrets<T>(
       if (use === 'borrowed') throw hasBorrowed(stack);
     }
     const lost = `the table has lost its record that ${stack} uses the store. The next change of a secret writes it`;
-    tools.person.tell({ kind: 'warnings', warnings: [lost] });
+    if (record === undefined) tools.person.tell({ kind: 'warnings', warnings: [lost] });
   }
   return await withStored({ ...store, ...(await readStored(store, record)) });
 }
 
-async function findStore({ connect }: DeployTools, stack: string) {
+async function findStore({ connect, person }: DeployTools, stack: string) {
   if (!STACK_NAME.test(stack)) return undefined;
   const { operator, secrets } = await connect();
   const store = secrets && { stack, operator, secrets };
-  return store && { store, record: await readRecord(store) };
+  return store && { store, record: await findRecord(store, person) };
 }
 
 /** Without an answer, the mistakes in the files stop the deployment anyway. */

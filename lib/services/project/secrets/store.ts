@@ -2,9 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { errorCode, errorMessage, isAwsError, isUnauthorized } from '../../../aws/errors.ts';
 import type { SecretStore, SecretsRecord } from '../../../aws/stack-secrets.ts';
 import { stackSecretName } from '../../../base/names.ts';
+import { readStackEvents } from '../../../operate/backups/setbacks.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { fromTable } from '../../../operate/lost-table.ts';
 import { logDecision, type Operator } from '../../../operate/operator.ts';
+import type { Dialogue } from '../../model/dialogue.ts';
 import { changesBetween, changesInWords, overlap, type SecretFileChange } from './differences.ts';
 import { pack, type SecretsVersion, type StoredFiles, unpack } from './stored-files.ts';
 
@@ -26,6 +28,35 @@ export function readRecord({ stack, operator, secrets }: StackStore): Promise<Se
   return fromTable(operator.cluster, () => secrets.record(stack));
 }
 
+/**
+ * Safety 36: the store outlives the table and the Swarm. So if the table knows no deployment of the stack, the store's
+ * newest version takes the place of the record.
+ * @throws OperateError `SecretsUnread`, `NoTable`; AWS's errors
+ */
+export async function findRecord(store: StackStore, person: Dialogue): Promise<SecretsRecord | undefined> {
+  const { stack, secrets } = store;
+  const record = await readRecord(store);
+  if (record !== undefined || (await isKnownToTable(store))) return record;
+  const text = await secrets.read(stack).catch((error: unknown) => {
+    if (isDeleted(error)) return undefined;
+    if (!isUnauthorized(error)) throw whyUnread(store, error);
+    // A role of the user's own needs no such right for a stack without stored secrets.
+    const found = `you may not check whether ${stack} has stored secrets, so it gets the files of this computer`;
+    person.tell({ kind: 'warnings', warnings: [`${found}. See \`everswarm docs team\``] });
+    return undefined;
+  });
+  const newest = versionIn(text, store);
+  return newest && { isUsed: !newest.hasLeft, version: newest.version };
+}
+
+async function isKnownToTable({ operator, stack }: StackStore): Promise<boolean> {
+  const events = await readStackEvents(operator, stack).catch((error) =>
+    isAwsError(error) ? [] : Promise.reject(error),
+  );
+  // A restore of the Swarm may have taken the only record.
+  return events.some(({ name }) => name === 'deploy') && !events.some(({ setback }) => setback);
+}
+
 /** @throws OperateError `SecretsUnread`; AWS's errors */
 export async function readStored(store: StackStore, record: SecretsRecord | undefined): Promise<StoredSecrets> {
   const current = await readVersion(store);
@@ -37,24 +68,29 @@ export async function readStored(store: StackStore, record: SecretsRecord | unde
 
 /** @param version @default the current one @throws OperateError `SecretsUnread`; AWS's errors */
 export async function readVersion(store: StackStore, version?: number): Promise<SecretsVersion | undefined> {
-  const { stack, operator, secrets } = store;
-  const name = stackSecretName(operator.cluster, stack);
-  const text = await secrets.read(stack, version).catch((error: unknown) => {
-    if (errorCode(error) === 'InvalidRequestException') {
-      throw unread(
-        store,
-        errorMessage(error),
-        `Bring it back: \`aws secretsmanager restore-secret --secret-id ${name}\`.`,
-      );
-    }
-    throw isAwsError(error) && !isUnauthorized(error)
-      ? unread(store, `${errorCode(error)}: ${errorMessage(error)}`, 'Try again in a minute.')
-      : error;
+  const text = await store.secrets.read(store.stack, version).catch((error: unknown) => {
+    throw whyUnread(store, error);
   });
+  return versionIn(text, store);
+}
+
+/** Secrets Manager keeps a deleted secret for some days. */
+const isDeleted = (error: unknown): boolean => errorCode(error) === 'InvalidRequestException';
+
+const secretOf = ({ operator, stack }: StackStore): string => stackSecretName(operator.cluster, stack);
+
+function whyUnread(store: StackStore, error: unknown): unknown {
+  const restore = `aws secretsmanager restore-secret --secret-id ${secretOf(store)}`;
+  if (isDeleted(error)) return unread(store, errorMessage(error), `Bring it back: \`${restore}\`.`);
+  if (!isAwsError(error) || isUnauthorized(error)) return error;
+  return unread(store, `${errorCode(error)}: ${errorMessage(error)}`, 'Try again in a minute.');
+}
+
+function versionIn(text: string | undefined, store: StackStore): SecretsVersion | undefined {
   const found = text === undefined ? undefined : unpack(text);
   if (text === undefined || found !== undefined) return found;
   const remedy = 'In the console of AWS, give the label AWSCURRENT to the version before.';
-  throw unread(store, `somebody has changed ${name} without Everswarm`, remedy);
+  throw unread(store, `somebody has changed ${secretOf(store)} without Everswarm`, remedy);
 }
 
 export function unread({ stack }: StackStore, reason: string, remedy: string): OperateError {

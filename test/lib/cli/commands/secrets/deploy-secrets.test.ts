@@ -14,8 +14,9 @@ const OLDER = { '.env': 'PASSWORD=marked-old\nDEBUG=1\n', 'keys/key.bin': 'marke
 const SecretId = 'everswarm/demo/stacks/shop/files';
 
 describe('deploy', () => {
-  it('makes no call to Secrets Manager without a record', async () => {
+  it('makes no call to Secrets Manager for a known stack without a record', async () => {
     const world = await createSecretsWorld();
+    await world.store.log([{ at: 1, kind: 'action', name: 'deploy', subject: 'shop', reason: '' }]);
     await world.deployed();
     assert.deepEqual([world.state.calls, world.actions().includes('known')], [0, false]);
   });
@@ -53,6 +54,7 @@ describe('deploy', () => {
     world.configs.clear();
     assert.equal(await world.deployed(), before);
     world.records.clear();
+    await world.store.log([{ at: 1, kind: 'action', name: 'deploy', subject: 'shop', reason: '' }]);
     for (const files of [OLDER, {}]) {
       world.use(files);
       assert.equal(await world.deployed(), before);
@@ -99,6 +101,41 @@ describe('deploy', () => {
     await world.says(0, 'secrets import shop');
     world.use({ '.env': 'COMPOSE_PROJECT_NAME=shop' });
     assert.match(await world.says(2, 'deploy --yes'), /its stored secrets call it other/);
+  });
+});
+
+describe('the first deployment to a new cluster with the same name', () => {
+  async function afterDestroy(...lines: readonly string[]) {
+    const world = await createSecretsWorld();
+    for (const line of ['secrets import shop', ...lines]) await world.says(0, line);
+    world.records.clear();
+    world.configs.clear();
+    world.use(OLDER);
+    return world;
+  }
+
+  it('uses the store, and writes both records again', async () => {
+    const world = await afterDestroy();
+    assert.match(await world.says(0, 'deploy shop --dry-run'), /secrets come from the store of shop/);
+    assert.equal(world.records.size, 0);
+    assert.doesNotMatch(await world.deployed(), /marked-old/);
+    assert.deepEqual([world.records.get('shop'), world.configs.size], [{ isUsed: true, version: 1 }, 1]);
+  });
+
+  it('uses no store that a person has left or deleted', async () => {
+    assert.match(await (await afterDestroy('secrets remove shop --all --yes')).deployed(), /marked-old/);
+    const world = await afterDestroy();
+    await world.client.send(new DeleteSecretCommand({ SecretId }));
+    assert.match(await world.deployed(), /marked-old/);
+  });
+
+  it('stops if Secrets Manager fails, and warns a role that may not ask', async (test) => {
+    const world = await afterDestroy();
+    const error = Object.assign(new Error('no'), { name: 'InternalServiceError', $metadata: { httpStatusCode: 500 } });
+    test.mock.method(world.client, 'send', () => Promise.reject(error));
+    assert.match(await world.says(4, 'deploy shop --yes'), /Nothing has changed/);
+    error.name = 'AccessDeniedException';
+    assert.match(await world.says(0, 'deploy shop --yes --no-wait'), /warning: you may not check whether shop has/);
   });
 });
 
