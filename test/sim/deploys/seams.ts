@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { MOUNT_LABEL_PREFIX } from '../../../lib/services/compose/mounts/labels.ts';
 import {
   CONTAINER,
   containerOf,
@@ -70,7 +69,7 @@ export const WITHOUT_RIVALS = changedPlans((plan, { stack }) => {
   return { ...plan, known: { ...plan.known, services } };
 });
 
-/** It writes the specs as Docker has made them, except for mounted folders and their labels. */
+/** It writes the specs as Docker has made them, except for the folders below mounted files. */
 function withoutDisks(): Seams {
   const made = new Map<unknown, ServiceSpec>();
   const noting = changedPlans((plan) => {
@@ -81,8 +80,7 @@ function withoutDisks(): Seams {
     const plain = made.get(spec.Name) ?? spec;
     const folders = mountsOf(spec).filter(({ Source }) => !Source);
     const mounts = mountsOf(plain).map((mount) => folders.find(({ Target }) => Target === mount.Target) ?? mount);
-    const labels = Object.entries(spec.Labels ?? {}).filter(([key]) => key.startsWith(MOUNT_LABEL_PREFIX));
-    return { ...withValue(plain, MOUNTS, mounts), Labels: { ...plain.Labels, ...Object.fromEntries(labels) } };
+    return withValue(plain, MOUNTS, mounts);
   });
   return olderRelease(noting, writing);
 }

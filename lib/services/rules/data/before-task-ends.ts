@@ -1,3 +1,4 @@
+import { withUnlabelledSources } from './unlabelled.ts';
 import { STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { printableLine } from '../../../base/text/printable.ts';
@@ -41,7 +42,7 @@ export function judgeEnd(service: ServiceBeforeEnd, change: TaskChange, context:
 /** The data of a running service that no line or label gives up. */
 function openRisks(
   { name, current }: ServiceBeforeEnd,
-  { tasks }: Pick<TaskChange, 'tasks'>,
+  { tasks, endsTasks }: TaskChange,
   context: RuleContext,
 ): DataRisk[] {
   const { tree, results, stack, intent } = context;
@@ -50,7 +51,8 @@ function openRisks(
     one.service === name && one.kind === 'mount' ? one.target : [],
   );
   const givesUp = tree && skipped ? (target: string) => mayBeLost(tree, { name, target, skipped }) : givenUpBy(current);
-  return risksOf(current, tasks, givesUp).filter(
+  const seen = endsTasks ? withUnlabelledSources({ name, current }, tasks, context) : tasks;
+  return risksOf(current, seen, givesUp).filter(
     ({ path }) => !inMemory.includes(path) && !intent.skip.includes(volumeFor(stack, name, path)),
   );
 }

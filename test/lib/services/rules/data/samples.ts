@@ -43,6 +43,8 @@ export interface Scene extends InputChoices {
   readonly container?: ContainerSeen | null;
   /** Each new image. `null`: no machine has it */
   readonly image?: InspectedImage | null;
+  /** The configs of the stack's releases. @default none */
+  readonly kept?: readonly object[];
   /** The version of the manager's Docker. @default unknown */
   readonly engine?: string;
 }
@@ -54,7 +56,7 @@ const NODE = {
 
 /** Plans the stack `shop`. @param specs what Docker makes of the file */
 export async function plan(specs: readonly ServiceSpec[], scene: Scene = {}) {
-  const { running = [], container = containerSeen(), image = imageSeen(), file, results, engine, ...options } = scene;
+  const { running = [], container = containerSeen(), image = imageSeen(), file, results, engine, kept, ...options } = scene;
   const short = (spec: ServiceSpec) => nameOf({ Spec: spec }).replace('shop_', '');
   const own = running.filter((spec) => nameOf({ Spec: spec }).startsWith('shop_'));
   const gone = options.prune ? own.filter((spec) => !specs.some((one) => short(one) === short(spec))) : [];
@@ -80,6 +82,7 @@ export async function plan(specs: readonly ServiceSpec[], scene: Scene = {}) {
       },
       facts: {
         nodes: [NODE],
+        kept,
         ...(engine && { engine: { version: engine, drivers: [], networks: [] } }),
         tasks: own.map((spec) => ({
           ...{ service: `id-${short(spec)}`, state: 'running', desired: 'running', isOutdated: false },

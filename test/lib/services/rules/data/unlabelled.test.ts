@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { specOf } from '../disks/samples.ts';
+import { CONTAINER, containerSeen, plan, written } from './samples.ts';
+
+const web = (digest: string) => specOf('web', [], { [`${CONTAINER}.Image`]: `registry/demo:shop_web@sha256:${digest}` });
+const scene = { running: [web('1')], container: containerSeen({ own: [written('/app/db/shop.db', '/app/db')] }) };
+
+function release(number: number, changes: readonly string[]) {
+  const rest = { id: 'a', by: 'ada', hasSpecs: false, isSame: false, migrations: [] };
+  const about = JSON.stringify({ number, changes, files: 'a', order: { needs: {}, unchecked: [] }, ...rest });
+  return { Name: 'kept', at: '2026-01-01', Labels: { 'everswarm.kept': 'good', 'everswarm.kept.about': about } };
+}
+
+describe('a built service with a database, whose sources no file or label mounts', () => {
+  it('keeps its task if an earlier version has started it, because it may have had the mount', async () => {
+    for (const kept of [[], [release(2, ['db: image'])]]) {
+      assert.match((await plan([web('2')], { ...scene, kept })).problems, /volumes keep shop_web:\/app\/db/);
+    }
+    const { changes, problems, warnings } = await plan([web('1')], scene);
+    assert.deepEqual([changes, problems + warnings], [[], '']);
+  });
+
+  it('gets only a warning if it would have a label', async () => {
+    for (const kept of [[release(1, [])], [release(2, ['web: image'])]]) {
+      const { problems, warnings } = await plan([web('2')], { ...scene, kept });
+      assert.equal(problems, '');
+      assert.match(warnings, /has a database in \/app\/db/);
+    }
+  });
+});
