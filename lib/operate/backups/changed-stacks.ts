@@ -34,7 +34,7 @@ export async function readChangedStacks(
     const since = own.filter(({ at }) => at > takenAt);
     const wasRemoved = own.at(-1)?.name === 'remove-stack';
     const open = earlier.get(stack);
-    const mounts = open ? open.setback.mounts : own.findLast((one) => one.mounts)?.mounts;
+    const mounts = open ? open.setback.mounts : since.findLast((one) => one.mounts)?.mounts;
     const mounted = Object.values(mounts ?? {}).flatMap((paths) => Object.values(paths));
     // `volumes keep` makes no release.
     const newDisks = disks.filter((volume) => mounted.includes(volume) || volume.startsWith(`${stack}_unnamed.`));
