@@ -4,7 +4,6 @@
  * lists the rules that every plan must pass.
  */
 
-import { endSetback } from './release/setback.ts';
 import { beginBuild } from './build/begin-build.ts';
 import { builderOf } from './build/build-images.ts';
 import type { DeployOptions } from './model/options.ts';
@@ -17,6 +16,7 @@ import { recordSource } from './project/secrets/check-source.ts';
 import { withProject } from './project/with-project.ts';
 import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { release } from './release/release.ts';
+import { endSetback } from './release/setback.ts';
 import { undo } from './rollback.ts';
 import { withAdvice } from './verdict/advice.ts';
 import { judge } from './verdict/judge-stack.ts';

@@ -20,7 +20,7 @@ const SPEC = `
 cluster: demo
 network: { cidr: 10.42.0.0/16 }
 groups:
-  managers: { flavor: swarm-manager, allocation: { logicalIds: [10.42.0.10] }, backup: { every: 24h, keep: 7 } }
+  managers: { flavor: swarm-manager, allocation: { logicalIds: [10.42.0.10] } }
 `;
 const IDLE = { init: true, command: 'sleep 9999', deploy: { update_config: { monitor: '1s' } } };
 const SMALL = { labels: { 'everswarm.size': '1G' } };

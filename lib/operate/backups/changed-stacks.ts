@@ -23,7 +23,9 @@ export async function readChangedStacks(
 ): Promise<readonly ChangedStack[]> {
   const [lasting, log] = await Promise.all([store.stackEvents(), store.events(MOST_EVENTS)]);
   const earlier = setbacksInForce(lasting, cluster.volumes);
-  const all = [...log.toReversed(), ...lasting].filter(({ name }) => STACK_EVENTS.has(name)).sort((a, b) => a.at - b.at);
+  const all = [...log.toReversed(), ...lasting]
+    .filter(({ name }) => STACK_EVENTS.has(name))
+    .sort((a, b) => a.at - b.at);
   const disks = [...(cluster.records.disks?.values() ?? [])]
     .filter(({ state, since }) => state === 'used' && since > takenAt)
     .map(({ volume }) => volume);

@@ -1,10 +1,9 @@
-import type { Cluster } from '../../cluster/cluster.ts';
-import { type ChangedStack, readChangedStacks, setbackInWords } from './changed-stacks.ts';
-import { SETBACK_EVENT } from '../../aws/store/keys.ts';
-import { errorMessage, isAwsError } from '../../aws/errors.ts';
 import { readSnapshots, readUntaggedAfter, type SnapshotSeen } from '../../aws/ec2/state-volume-snapshots.ts';
+import { errorMessage, isAwsError } from '../../aws/errors.ts';
+import { SETBACK_EVENT } from '../../aws/store/keys.ts';
 import { TAG } from '../../base/names.ts';
 import { age } from '../../base/text/words.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { logicalIdsOf } from '../../cluster/groups/groups.ts';
 import { ANY_SWARM, type Recovery } from '../../cluster/records.ts';
 import type { EbsVolumeSeen } from '../../cluster/seen/observation.ts';
@@ -18,6 +17,7 @@ import { fromTable } from '../lost-table.ts';
 import { logDecision, type Operator } from '../operator.ts';
 import { recoveryInForce } from '../recover.ts';
 import { readSituation } from '../situation.ts';
+import { type ChangedStack, readChangedStacks, setbackInWords } from './changed-stacks.ts';
 
 /** What a restore would do. It has not started yet. */
 export interface RestoreProposal {

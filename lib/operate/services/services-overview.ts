@@ -1,4 +1,3 @@
-import { type RestoredStack, restoredStacksOf } from './restored-stacks.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { volumesByService } from '../../cluster/disks/volume-use.ts';
@@ -10,6 +9,7 @@ import { urlsOf } from '../addresses/address-overview.ts';
 import { isAnswering } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
 import type { ClusterSituation } from '../situation.ts';
+import { type RestoredStack, restoredStacksOf } from './restored-stacks.ts';
 
 export interface ServicesOverview {
   /** How many the Swarm has; `undefined` if no manager has listed them. */

@@ -1,4 +1,3 @@
-import { mountsAfter } from './setback.ts';
 import { DISK_LABEL_PREFIX, JOB_LABELS } from '../../base/names.ts';
 import { counted } from '../../base/text/words.ts';
 import { OperateError } from '../../operate/errors.ts';
@@ -28,6 +27,7 @@ import { growDisks, growingDisks } from './grow-disks.ts';
 import { keptFileWarnings } from './kept-files.ts';
 import { watcherOf } from './restore/restore-data.ts';
 import { runReleaseSteps } from './run-steps.ts';
+import { mountsAfter } from './setback.ts';
 import { takeSnapshots } from './snapshots.ts';
 import { StackWriter } from './stack-writer.ts';
 import { startInOrder } from './start-in-order.ts';

@@ -19,7 +19,10 @@ export function mountsAfter({ stack, before, changes }: StackPlan): StackMounts 
 }
 
 /** Ends the setback of a stack that has its files again. A failure doesn't undo the deployment. */
-export async function endSetback({ operator, person }: DeployContext, { plan, input }: PlannedDeployment): Promise<void> {
+export async function endSetback(
+  { operator, person }: DeployContext,
+  { plan, input }: PlannedDeployment,
+): Promise<void> {
   if (input.cluster.setback === undefined) return;
   try {
     await endSetbacks(operator, plan.stack);

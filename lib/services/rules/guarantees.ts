@@ -11,7 +11,6 @@
  * - `withSecrets` reads the store of a stack that has a record, or stops (Safety 36).
  */
 
-import { judgeLeftDisks } from './unnamed/left-disks.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';
 import { judgeEnd } from './data/before-task-ends.ts';
 import { diskOwners, warnOfHiddenFiles } from './data/image-folders.ts';
@@ -44,6 +43,7 @@ import { earlyChecks } from './start/early-checks.ts';
 import { ownName } from './start/own-host-name.ts';
 import { taskChangeOf } from './task-change.ts';
 import { keepUnnamed } from './unnamed/keep-unnamed.ts';
+import { judgeLeftDisks } from './unnamed/left-disks.ts';
 import { checkVersions } from './updates/check-database-versions.ts';
 import { checkIdentity } from './updates/check-engine.ts';
 import { checkProcessor } from './updates/check-processor.ts';

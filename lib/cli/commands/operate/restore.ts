@@ -1,6 +1,6 @@
-import { setbackInWords } from '../../../operate/backups/changed-stacks.ts';
 import * as z from 'zod';
 import { age } from '../../../base/text/words.ts';
+import { setbackInWords } from '../../../operate/backups/changed-stacks.ts';
 import { proposeRestore, type RestoreProposal, requestRestore } from '../../../operate/backups/restore.ts';
 import { untouchedInWords } from '../../../operate/disks/in-words.ts';
 import { withdrawRecovery } from '../../../operate/recover.ts';

@@ -34,7 +34,12 @@ export function checkServices({ overview: { services, at } }: DoctorFacts): Chec
     findings.push({ check: 'services', severity: 'warning', what, remedy: `Run \`${failed.next}\`.` });
   }
   for (const { stack, why, next } of services.restoredStacks ?? []) {
-    findings.push({ check: 'services', severity: 'warning', what: `${stack}: ${why}`, remedy: `Run \`${next}\` again.` });
+    findings.push({
+      check: 'services',
+      severity: 'warning',
+      what: `${stack}: ${why}`,
+      remedy: `Run \`${next}\` again.`,
+    });
   }
   if ((services.total ?? 0) > MOST_SERVICES) {
     findings.push({

@@ -34,7 +34,10 @@ export async function checkVersion({ secrets }: DeployContext, { results }: Bund
 }
 
 /** Writes the records again that a restore or a new cluster lacks. @throws as `recordUse` */
-export async function recordSource({ session, secrets }: DeployContext, { bundle, known }: PlannedDeployment): Promise<void> {
+export async function recordSource(
+  { session, secrets }: DeployContext,
+  { bundle, known }: PlannedDeployment,
+): Promise<void> {
   const use = useOf(bundle);
   if (use === undefined || (known !== undefined && recordedUse(known, bundle.stack) === use)) return;
   await recordUse(session, bundle.stack, use);

@@ -1,4 +1,3 @@
-import { withUnlabelledSources } from './unlabelled.ts';
 import { STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { printableLine } from '../../../base/text/printable.ts';
@@ -15,6 +14,7 @@ import type { TaskChange } from '../task-change.ts';
 import { volumeFor } from '../unnamed/mounts.ts';
 import { type DataAdvice, refusedUnlessSkipped, together, warnOf } from '../verdicts.ts';
 import { type DataRisk, givenUpBy, hostNameInUse, rescueCommand, risksInWords, risksOf, skipLines } from './at-risk.ts';
+import { withUnlabelledSources } from './unlabelled.ts';
 
 /** A service that runs. `spec` is `undefined` if the deployment removes it. */
 export interface ServiceBeforeEnd {

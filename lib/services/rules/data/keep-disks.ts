@@ -7,7 +7,14 @@ import { unnamedKey, unnamedLine } from '../../compose/mounts/unnamed/names.ts';
 import { fieldAt, fieldsOf, textOf } from '../../compose/values/tree.ts';
 import { imageOf, mountsOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { isNotBuilt } from '../../docker/stand-in.ts';
-import { disksByPath, knownOutline, mayLose, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
+import {
+  disksByPath,
+  knownOutline,
+  mayLose,
+  outlineOf,
+  type VolumeMount,
+  volumesOf,
+} from '../../swarm/specs/mounts.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { keptPaths } from '../unnamed/mounts.ts';
 import { getsImage } from '../updates/check-processor.ts';
@@ -197,7 +204,9 @@ function judgeSources(path: string, service: PlannedService, context: RuleContex
     `the mount \`${key}:/data\`, with \`${key}:\` below the top-level \`volumes\`, and let the program find its data ` +
     `in /data instead of ${path}`;
   if (service.current === undefined) {
-    return { warnings: [`${name} runs the sources on its disk at ${path}, and not those of later builds. Use ${remedy}`] };
+    return {
+      warnings: [`${name} runs the sources on its disk at ${path}, and not those of later builds. Use ${remedy}`],
+    };
   }
   return { problems: [{ path: ['build'], found, remedy }] };
 }

@@ -1,4 +1,3 @@
-import { volumesWithData } from '../../model/volume-facts.ts';
 import { posix } from 'node:path';
 import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
@@ -8,6 +7,7 @@ import { compareMarks, readMarks } from '../../compose/read/origin.ts';
 import type { LocalDataFile } from '../../compose/results.ts';
 import { imageOf, shortName } from '../../docker/service-spec.ts';
 import { isBuiltFor } from '../../docker/stand-in.ts';
+import { volumesWithData } from '../../model/volume-facts.ts';
 import { knownOutline, mountOf, outlineOf, type VolumeMount, volumesOf } from '../../swarm/specs/mounts.ts';
 import { copiedBy } from '../disks/copy-steps.ts';
 import { isOfStack } from '../disks/services.ts';
@@ -81,7 +81,9 @@ function judgeLeftOver(
   const used = volumesOf([...written, ...running.filter((one) => !own.includes(one))]);
   const gone = own.filter((one) => !written.some((other) => other.name === one.name));
   const atPath = gone.flatMap(({ mounts }) => mounts.flatMap((one) => (one.target === target ? one.volume : [])));
-  const unused = [...(cluster.volumes ? volumesWithData(cluster.volumes) : [])].filter((one) => one.startsWith(`${stack}_`));
+  const unused = [...(cluster.volumes ? volumesWithData(cluster.volumes) : [])].filter((one) =>
+    one.startsWith(`${stack}_`),
+  );
   // `keepDisks` speaks about the disks that the other services have now.
   const told = [...used, ...volumesOf(own.filter((one) => !gone.includes(one)))];
   const idle = [...new Set([...atPath, ...unused])].filter((one) => !told.includes(one));

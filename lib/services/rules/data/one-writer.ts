@@ -1,6 +1,13 @@
 import { SHARED_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { normal } from '../../compose/mounts/paths.ts';
-import { isTemplate, knownOutline, mayLose, outlineOf, type ServiceOutline, type VolumeMount } from '../../swarm/specs/mounts.ts';
+import {
+  isTemplate,
+  knownOutline,
+  mayLose,
+  outlineOf,
+  type ServiceOutline,
+  type VolumeMount,
+} from '../../swarm/specs/mounts.ts';
 import type { ServiceRule } from '../rule.ts';
 import { type DataAdvice, together, warnOf } from '../verdicts.ts';
 

@@ -1,4 +1,3 @@
-import { isForgotten, leftDisks } from './left-disks.ts';
 import { unnamedLine } from '../../compose/mounts/unnamed/names.ts';
 import { addVolume, lossWarning, withoutDisk } from '../../compose/mounts/unnamed/words.ts';
 import { modeOf } from '../../docker/spec-parts.ts';
@@ -6,6 +5,7 @@ import { recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { outlineOf, volumesOf, whySeveral, wishOf } from '../../swarm/specs/mounts.ts';
 import type { VolumeTrouble } from '../disks/kinds.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
+import { isForgotten, leftDisks } from './left-disks.ts';
 import { inRunningOrder, keptPaths, mountAt, volumeFor, withVolumes } from './mounts.ts';
 import { conflictWithDisk, noPlace, tryOut } from './obstacles.ts';
 import { stayWithDisk } from './stay-with-disk.ts';
@@ -48,7 +48,8 @@ function withFormerDisks(service: PlannedService, context: RuleContext): Choice 
   const { paths = [], skipped = [] } = results.unnamed?.get(name) ?? {};
   const volumeOf = (target: string): string => volumeFor(stack, name, target);
   // Only the number of tasks can be set aside.
-  const isPossible = isForgotten(service, context) && (modeOf(service.spec) === 'replicated' || !whySeveral(service.spec));
+  const isPossible =
+    isForgotten(service, context) && (modeOf(service.spec) === 'replicated' || !whySeveral(service.spec));
   const left = isPossible ? leftDisks(service, context).flatMap(({ path }) => path ?? []) : [];
   const former = [...keptPaths(stack, service), ...left].filter((target) => !skipped.includes(target));
   const mounted = volumesOf([outlineOf(service.spec)]);

@@ -42,7 +42,10 @@ describe('the plan of a restore', () => {
   it('names the stacks that have changed since the backup, and no other', async () => {
     const others = [deployment('wiki', 9, 9), removal('old', 8), deployment('preview', 1, 7), removal('preview', 6)];
     const said = await (await worldWith(...others)).says('rescue restore');
-    assert.match(said, /old has changed .* comes back.* shop has .* release 1\. .*wiki has .* release 8\. .*former disk/);
+    assert.match(
+      said,
+      /old has changed .* comes back.* shop has .* release 1\. .*wiki has .* release 8\. .*former disk/,
+    );
     assert.doesNotMatch(said, /blog|preview/);
   });
 

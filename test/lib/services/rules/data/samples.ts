@@ -56,7 +56,16 @@ const NODE = {
 
 /** Plans the stack `shop`. @param specs what Docker makes of the file */
 export async function plan(specs: readonly ServiceSpec[], scene: Scene = {}) {
-  const { running = [], container = containerSeen(), image = imageSeen(), file, results, engine, kept, ...options } = scene;
+  const {
+    running = [],
+    container = containerSeen(),
+    image = imageSeen(),
+    file,
+    results,
+    engine,
+    kept,
+    ...options
+  } = scene;
   const short = (spec: ServiceSpec) => nameOf({ Spec: spec }).replace('shop_', '');
   const own = running.filter((spec) => nameOf({ Spec: spec }).startsWith('shop_'));
   const gone = options.prune ? own.filter((spec) => !specs.some((one) => short(one) === short(spec))) : [];

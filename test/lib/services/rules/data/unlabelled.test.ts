@@ -3,7 +3,8 @@ import { describe, it } from 'node:test';
 import { specOf } from '../disks/samples.ts';
 import { CONTAINER, containerSeen, plan, written } from './samples.ts';
 
-const web = (digest: string) => specOf('web', [], { [`${CONTAINER}.Image`]: `registry/demo:shop_web@sha256:${digest}` });
+const web = (digest: string) =>
+  specOf('web', [], { [`${CONTAINER}.Image`]: `registry/demo:shop_web@sha256:${digest}` });
 const scene = { running: [web('1')], container: containerSeen({ own: [written('/app/db/shop.db', '/app/db')] }) };
 
 function release(number: number, changes: readonly string[]) {

@@ -46,7 +46,9 @@ describe('a service that comes back', () => {
   });
 
   it("is refused if it can't get its disk, until the command names that", async () => {
-    const copy = specOf('web', [{ Type: 'volume', Target: '/site' }], { 'Labels.everswarm.mount./site': 'files ./www' });
+    const copy = specOf('web', [{ Type: 'volume', Target: '/site' }], {
+      'Labels.everswarm.mount./site': 'files ./www',
+    });
     const cases = [
       [WEB, volumeFor('shop', 'web', '/app/Verträge'), /`x-everswarm web:\/PATH: volume`/],
       [specOf('web', [], { Mode: { Global: {} } }), MEDIA, /one replica: it is global/],
