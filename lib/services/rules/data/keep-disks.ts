@@ -126,7 +126,8 @@ function isDeclined({ target }: VolumeMount, { name, current }: PlannedService, 
   return isSkipped || (folder !== undefined && results.declined?.includes(folder) === true);
 }
 
-function lineThatKeeps(
+/** What the files need, so that a service gets its former volume again. */
+export function lineThatKeeps(
   { former: { volume, target }, next }: { readonly former: VolumeMount; readonly next: VolumeMount | undefined },
   { spec, current }: PlannedService,
   { stack, tree, planned }: RuleContext,

@@ -3,6 +3,7 @@
  * disk and its backups carry that name. So this outlives the service, the Swarm and the table (docs/decisions/0050).
  */
 
+import { lineThatKeeps } from '../data/keep-disks.ts';
 import { answerLine } from '../../compose/mounts/evidence/answers.ts';
 import { deployedIn } from '../../compose/mounts/labels.ts';
 import { volumeKeyOf } from '../../compose/mounts/paths.ts';
@@ -56,21 +57,20 @@ export const judgeLeftDisks: ServiceRule = (service, context) => {
 function judgePath({ volume, path }: LeftDisk, service: PlannedService, context: RuleContext): RuleResult {
   const { name, spec } = service;
   const other = path === undefined ? undefined : mountAt(service, path, context);
-  const isEmptyDisk = outlineOf(spec).mounts.some(
-    (one) => one.volume === other?.Source && one.kind === 'disk' && !storedVolumes(context).has(one.volume),
+  const emptyDisk = outlineOf(spec).mounts.find(
+    (one) => one.target === other?.Target && one.kind === 'disk' && !storedVolumes(context).has(one.volume),
   );
   // The files have put something else in its place, which a running service allows only by consent.
-  if (other !== undefined && !isEmptyDisk) return {};
+  if (other !== undefined && emptyDisk === undefined) return {};
   const line = `the line ${unnamedLine(name, path ?? '/PATH', 'volume')} at the top level`;
   const lack = `without ${volume}, which has its data of ${path ?? 'a folder'}`;
   if (!isForgotten(service, context)) {
     const remedy = `To use that data, add ${line}. Or else run \`everswarm volumes delete ${volume}\``;
     return { warnings: other === undefined ? [`${name} runs ${lack}. ${remedy}`] : [] };
   }
-  const key = other?.Source && shortName(other.Source, context.stack);
-  const inPlace = key && `\`${key}: { name: ${volume} }\` below the top-level \`volumes\``;
+  const inPlace = emptyDisk && lineThatKeeps({ former: { ...emptyDisk, volume }, next: emptyDisk }, service, context);
   const byLine = path === undefined ? `${line}, with the path of that folder` : `one replica: it ${whySeveral(spec)}`;
-  const problem = { path: ['volumes'], found: `would start ${name} ${lack}`, remedy: inPlace || byLine };
+  const problem = { path: ['volumes'], found: `would start ${name} ${lack}`, remedy: inPlace ?? byLine };
   return refusedUnlessSkipped(volume, context, {}, problem);
 }
 

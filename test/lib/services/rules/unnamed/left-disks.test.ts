@@ -52,7 +52,7 @@ describe('a service that comes back', () => {
     const cases = [
       [WEB, volumeFor('shop', 'web', '/app/Verträge'), /`x-everswarm web:\/PATH: volume`/],
       [specOf('web', [], { Mode: { Global: {} } }), MEDIA, /one replica: it is global/],
-      [specOf('web', [{ ...mount('shop_new'), Target: '/app/media' }]), MEDIA, /`new: \{ name: shop_unnamed/],
+      [specOf('web', [{ ...mount('shop_new'), Target: '/app/media' }]), MEDIA, /the mount `unnamed.web.app.media:/],
       [copy, 'shop_folder.www', /`x-everswarm .\/www: volume`/],
     ] as const;
     for (const [spec, volume, remedy] of cases) {
