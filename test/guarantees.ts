@@ -28,7 +28,10 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   18: { rules: ['services-start-first'] },
   19: { rules: ['majority-is-kept'] },
   20: { rules: ['addresses-lead-to-services', 'requests-end-first', 'requests-keep-their-service'] },
-  21: { rules: ['no-empty-volume', 'no-write-is-lost'], tests: ['keep every commit of PostgreSQL', 'finds its disk or its backup without the table'] },
+  21: {
+    rules: ['no-empty-volume', 'no-write-is-lost'],
+    tests: ['keep every commit of PostgreSQL', 'finds its disk or its backup without the table'],
+  },
   22: { rules: ['one-disk-for-a-volume', 'no-disk-beside-local-data', 'one-task-on-a-disk'] },
   23: { rules: ['no-forced-detach'], tests: ['deletes the expired snapshots of releases, and no others'] },
   24: {
@@ -59,7 +62,13 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   },
   34: { tests: ['the host name of a service with a disk'] },
   35: { tests: ['leaves the newer code stopped after a timeout', 'leaves neither restart nor scale a way'] },
-  36: { tests: ['uses the store after the loss of either record', 'stops if it cannot read the store', 'uses the store, and writes both records again'] },
+  36: {
+    tests: [
+      'uses the store after the loss of either record',
+      'stops if it cannot read the store',
+      'uses the store, and writes both records again',
+    ],
+  },
   37: {
     rules: ['repairs-need-no-side-work', 'failures-have-a-cause'],
     tests: ['unless their repair needs what is broken'],

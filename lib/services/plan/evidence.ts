@@ -25,6 +25,7 @@ import {
 import { guardedIn } from '../swarm/specs/guarded.ts';
 import { isScheduled } from '../swarm/specs/job-template.ts';
 import { mountOf, outlineOf } from '../swarm/specs/mounts.ts';
+import { unlabelledSources } from './unlabelled.ts';
 
 export const NO_EVIDENCE: EngineEvidence = { images: new Map(), tasks: new Map() };
 
@@ -46,7 +47,10 @@ export async function gatherEvidence(look: AskEngines, source: PlanSource, noted
     const image = looked.images.get(imageOf(spec));
     if (image !== undefined) images.set(name, image);
   }
-  const tasks = await lookIntoTasks(look, wantedTasks(source, noted, images));
+  const wanted = wantedTasks(source, noted, images);
+  const seen = await lookIntoTasks(look, wanted);
+  const doubtful = unlabelledSources(source, noted.answer, { wanted, seen });
+  const tasks = doubtful.size === 0 ? seen : new Map([...seen, ...(await lookIntoTasks(look, doubtful))]);
   for (const { name } of planned.filter((service) => !getsImage(service) && !images.has(service.name))) {
     const image = imageIn(tasks.get(name) ?? []);
     if (image !== undefined) images.set(name, image);

@@ -14,7 +14,6 @@ import type { TaskChange } from '../task-change.ts';
 import { volumeFor } from '../unnamed/mounts.ts';
 import { type DataAdvice, refusedUnlessSkipped, together, warnOf } from '../verdicts.ts';
 import { type DataRisk, givenUpBy, hostNameInUse, rescueCommand, risksInWords, risksOf, skipLines } from './at-risk.ts';
-import { withUnlabelledSources } from './unlabelled.ts';
 
 /** A service that runs. `spec` is `undefined` if the deployment removes it. */
 export interface ServiceBeforeEnd {
@@ -42,7 +41,7 @@ export function judgeEnd(service: ServiceBeforeEnd, change: TaskChange, context:
 /** The data of a running service that no line or label gives up. */
 function openRisks(
   { name, current }: ServiceBeforeEnd,
-  { tasks, endsTasks }: TaskChange,
+  { tasks }: Pick<TaskChange, 'tasks'>,
   context: RuleContext,
 ): DataRisk[] {
   const { tree, results, stack, intent } = context;
@@ -51,8 +50,7 @@ function openRisks(
     one.service === name && one.kind === 'mount' ? one.target : [],
   );
   const givesUp = tree && skipped ? (target: string) => mayBeLost(tree, { name, target, skipped }) : givenUpBy(current);
-  const seen = endsTasks ? withUnlabelledSources({ name, current }, tasks, context) : tasks;
-  return risksOf(current, seen, givesUp).filter(
+  return risksOf(current, tasks, givesUp).filter(
     ({ path }) => !inMemory.includes(path) && !intent.skip.includes(volumeFor(stack, name, path)),
   );
 }

@@ -3,7 +3,6 @@
  * disk and its backups carry that name. So this outlives the service, the Swarm and the table (docs/decisions/0050).
  */
 
-import { lineThatKeeps } from '../data/keep-disks.ts';
 import { answerLine } from '../../compose/mounts/evidence/answers.ts';
 import { deployedIn } from '../../compose/mounts/labels.ts';
 import { volumeKeyOf } from '../../compose/mounts/paths.ts';
@@ -11,6 +10,7 @@ import { isKeyOf, pathOfKey, unnamedLine } from '../../compose/mounts/unnamed/na
 import { mountsOf, shortName } from '../../docker/service-spec.ts';
 import { volumesWithData } from '../../model/volume-facts.ts';
 import { outlineOf, volumesOf, whySeveral } from '../../swarm/specs/mounts.ts';
+import { lineThatKeeps } from '../data/keep-disks.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { refusedUnlessSkipped, together } from '../verdicts.ts';
 import { mountAt } from './mounts.ts';

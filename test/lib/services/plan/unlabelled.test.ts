@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { specOf } from '../disks/samples.ts';
-import { CONTAINER, containerSeen, plan, written } from './samples.ts';
+import { CONTAINER, containerSeen, plan, written } from '../rules/data/samples.ts';
+import { specOf } from '../rules/disks/samples.ts';
 
 const web = (digest: string) =>
   specOf('web', [], { [`${CONTAINER}.Image`]: `registry/demo:shop_web@sha256:${digest}` });
@@ -18,8 +18,9 @@ describe('a built service with a database, whose sources no file or label mounts
     for (const kept of [[], [release(2, ['db: image'])]]) {
       assert.match((await plan([web('2')], { ...scene, kept })).problems, /volumes keep shop_web:\/app\/db/);
     }
-    const { changes, problems, warnings } = await plan([web('1')], scene);
-    assert.deepEqual([changes, problems + warnings], [[], '']);
+    const { changes, problems, questions } = await plan([web('1')], scene);
+    assert.deepEqual([changes, problems], [[], '']);
+    assert.match(JSON.stringify(questions), /"roots":\["\/app"\]/);
   });
 
   it('gets only a warning if it would have a label', async () => {

@@ -1,0 +1,43 @@
+import { markedIn } from '../compose/mounts/labels.ts';
+import { imageOf, nameOf, shortName } from '../docker/service-spec.ts';
+import { isBuiltFor } from '../docker/stand-in.ts';
+import type { PlanSource } from '../model/stack-plan.ts';
+import type { PlanAnswer, ReleaseRecord } from '../swarm/answers.ts';
+import { MOST_RELEASES } from '../swarm/history.ts';
+import type { EngineEvidence, WantedTasks } from '../swarm/look.ts';
+import { guardedIn } from '../swarm/specs/guarded.ts';
+
+/**
+ * Safety 31: earlier versions of Everswarm left out `.:/app` without a label. So their built services may have had that
+ * mount, although neither a label nor the files tell of it.
+ * @returns the questions that take their working folders for mounted. Only a first look shows these folders
+ */
+export function unlabelledSources(
+  { stack, results }: PlanSource,
+  { services, facts }: PlanAnswer,
+  first: { readonly wanted: WantedTasks; readonly seen: EngineEvidence['tasks'] },
+): WantedTasks {
+  const questions = services.flatMap((service) => {
+    const { Spec } = service;
+    const name = shortName(nameOf(service), stack);
+    const isTold = markedIn(Spec.Labels, 'image').length > 0 || results?.leftOut?.some((one) => one.service === name);
+    if (isTold || !isBuiltFor(imageOf(Spec), nameOf(service)) || hasGotLabels(name, facts.kept)) return [];
+    const wanted = first.wanted.get(name);
+    const folder = first.seen.get(name)?.find(({ container }) => container)?.container?.folder ?? '/';
+    if (wanted?.guarded === undefined || folder === '/') return [];
+    const guarded = guardedIn(Spec, { ...wanted.guarded, roots: [...wanted.guarded.roots, folder] });
+    return [[name, { ...wanted, guarded }] as const];
+  });
+  return new Map(questions);
+}
+
+/** The versions that write these labels also record the `files` of a deployment. */
+function hasGotLabels(name: string, kept: readonly ReleaseRecord[]): boolean {
+  const isNewTask = (change: string): boolean => change.startsWith(`${name}: `) && /[:,] (added|image)/.test(change);
+  const hasStartedIt = ({ about, end }: ReleaseRecord): boolean =>
+    about?.number === 1 || (end === 'good' && about?.changes.some(isNewTask) === true);
+  const hasFiles = ({ about }: ReleaseRecord): boolean => about?.files !== undefined;
+  // Such a history no longer shows how the service began.
+  const isAllNewer = kept.length >= MOST_RELEASES && kept.every(({ about }) => about?.order || about?.isByHand);
+  return isAllNewer || kept.filter(hasFiles).some(hasStartedIt);
+}
