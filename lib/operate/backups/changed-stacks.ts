@@ -53,7 +53,7 @@ export async function readChangedStacks(
 
 const firstNumberIn = ([first]: readonly EventRecord[]): number | undefined => first?.release?.number;
 
-/** A release can be older than the log. Then only the number of the next one tells of it. */
+/** A release can be older than the log. Then only the number of the next one shows it. */
 function releaseBetween(before: EventRecord | undefined, since: readonly EventRecord[]): StackSetback['returnsTo'] {
   if (before !== undefined) return before.release && { ...before.release, at: before.at };
   const next = firstNumberIn(since) ?? 1;

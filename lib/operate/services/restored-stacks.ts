@@ -2,7 +2,7 @@ import type { StackSetback } from '../../aws/store/store.ts';
 import { setbacksInForce } from '../backups/setbacks.ts';
 import type { ClusterSituation } from '../situation.ts';
 
-/** A stack that a restore of the Swarm has set back, and that nobody has deployed since. */
+/** A stack that a restore of the Swarm has set back, and that has had no deployment since. */
 export interface RestoredStack {
   readonly stack: string;
   /** When the restore was requested, in milliseconds since the epoch. */
@@ -14,7 +14,7 @@ export interface RestoredStack {
   readonly next: string;
 }
 
-/** Nobody can remove a stack that the backup lacks. After these milliseconds, it counts as unwanted. */
+/** `remove` refuses a stack that the backup lacks. After these milliseconds, it counts as unwanted. */
 const WITHOUT_SERVICES = 3 * 24 * 3_600_000;
 
 /** @param isGone whether a stack certainly has no services */

@@ -9,7 +9,7 @@ import { guardedIn } from '../swarm/specs/guarded.ts';
 
 /**
  * Safety 31: earlier versions of Everswarm left out `.:/app` without a label. So their built services may have had that
- * mount, although neither a label nor the files tell of it.
+ * mount, although neither a label nor the files show it.
  * @returns the questions that take their working folders for mounted. Only a first look shows these folders
  */
 export function unlabelledSources(

@@ -81,7 +81,7 @@ const TASK_DEFAULTS: readonly ServiceDefault[] = [
 const DISKS: readonly ServiceRule[] = [
   keepDisks, // Safety 28: a running service keeps its disk
   takeOver, // Safety 28 for a service with a new name
-  judgeLeftDisks, // Safety 21: a service that comes back gets its disk
+  judgeLeftDisks, // A service that comes back gets its disk
   oneWriter, // Safety 29: two stacks don't write to one disk
   judgeNewDisks, // Safety 32: a new disk starts as the plan says
 ];

@@ -4,9 +4,9 @@
  */
 
 import { answerLine } from '../../compose/mounts/evidence/answers.ts';
-import { deployedIn } from '../../compose/mounts/labels.ts';
+import { deployedIn, isLasting } from '../../compose/mounts/labels.ts';
 import { volumeKeyOf } from '../../compose/mounts/paths.ts';
-import { isKeyOf, pathOfKey, unnamedLine } from '../../compose/mounts/unnamed/names.ts';
+import { isHashed, isKeyOf, pathOfKey, unnamedLine } from '../../compose/mounts/unnamed/names.ts';
 import { mountsOf, shortName } from '../../docker/service-spec.ts';
 import { volumesWithData } from '../../model/volume-facts.ts';
 import { outlineOf, volumesOf, whySeveral } from '../../swarm/specs/mounts.ts';
@@ -51,7 +51,10 @@ export function isForgotten({ current }: PlannedService, { cluster }: RuleContex
 export const judgeLeftDisks: ServiceRule = (service, context) => {
   const used = volumesOf(context.planned.map(({ spec }) => outlineOf(spec)));
   const unused = leftDisks(service, context).filter(({ volume }) => !used.includes(volume));
-  return together([...unused.map((disk) => judgePath(disk, service, context)), ...judgeFolders(service, context)]);
+  return together([
+    ...unused.map((disk) => judgePath(disk, service, context)),
+    ...judgeFolders(service, used, context),
+  ]);
 };
 
 function judgePath({ volume, path }: LeftDisk, service: PlannedService, context: RuleContext): RuleResult {
@@ -74,21 +77,47 @@ function judgePath({ volume, path }: LeftDisk, service: PlannedService, context:
   return refusedUnlessSkipped(volume, context, {}, problem);
 }
 
-/** A running service keeps the volume of a folder, even if the folder's files would now make it a copy. */
-function judgeFolders(service: PlannedService, context: RuleContext): readonly RuleResult[] {
-  const { name, spec } = service;
-  const { stack, results, planned } = context;
+/** A volume that a mounted folder may have had. */
+interface FolderVolume {
+  readonly volume: string;
+  readonly folder: string;
+  readonly target: string;
+  readonly remedy: string;
+}
+
+function judgeFolders(service: PlannedService, used: readonly string[], context: RuleContext): readonly RuleResult[] {
   if (!isForgotten(service, context) || context.tree === undefined) return [];
-  const used = volumesOf(planned.map((one) => outlineOf(one.spec)));
+  const targets = outlineOf(service.spec).mounts.map(({ target }) => target);
+  return [...ownFolders(service, context), ...innerFolders(service, context)]
+    .filter(({ volume }) => storedVolumes(context).has(volume) && !used.includes(volume))
+    .filter(({ folder, target }) => !targets.includes(target) && !context.results.declined?.includes(folder))
+    .map(({ volume, target, remedy }) => {
+      const found = `would start ${service.name} without ${volume}, which has its data of ${target}`;
+      return refusedUnlessSkipped(volume, context, {}, { path: ['volumes'], found, remedy });
+    });
+}
+
+/** A running service keeps the volume of a folder, even if the folder's files would now make it a copy. */
+function ownFolders({ name, spec }: PlannedService, { stack, results }: RuleContext): readonly FolderVolume[] {
   const leftOut = (results.leftOut ?? []).filter((one) => one.service === name);
   return [...deployedIn(spec.Labels), ...leftOut].flatMap(({ name: folder, target }) => {
-    if (folder === undefined || results.declined?.includes(folder)) return [];
-    const volume = `${stack}_${volumeKeyOf({ name: folder })}`;
-    const hasVolume = outlineOf(spec).mounts.some((one) => one.target === target);
-    if (hasVolume || used.includes(volume) || !storedVolumes(context).has(volume)) return [];
-    const found = `would start ${name} without ${volume}, which has its data of ${target}`;
+    if (folder === undefined) return [];
     const withFiles = `${answerLine(folder, 'writable')}, which also copies the files that Git tracks`;
     const remedy = `the line ${answerLine(folder, 'volume')} at the top level, or ${withFiles}`;
-    return refusedUnlessSkipped(volume, context, {}, { path: ['volumes'], found, remedy });
+    return [{ volume: `${stack}_${volumeKeyOf({ name: folder })}`, folder, target, remedy }];
+  });
+}
+
+/** A running service with `./data` keeps the volume of `./data/uploads`, also after the files have dropped that mount. */
+function innerFolders({ spec }: PlannedService, context: RuleContext): readonly FolderVolume[] {
+  const outers = deployedIn(spec.Labels).filter(({ kind }) => isLasting(kind));
+  return outers.flatMap((outer) => {
+    const start = `${context.stack}_${volumeKeyOf(outer)}.`;
+    const inner = [...storedVolumes(context)].filter((volume) => volume.startsWith(start));
+    return inner.flatMap((volume) => {
+      const rest = volume.slice(start.length).replaceAll('.', '/');
+      const [folder, target] = [`${outer.name}/${rest}`, `${outer.target}/${rest}`];
+      return isHashed(volume) ? [] : { volume, folder, target, remedy: `the mount \`${folder}:${target}\`` };
+    });
   });
 }

@@ -8,11 +8,12 @@ export function unnamedKey(service: string, target: string): string {
 
 /** How a key ends that doesn't spell its path. */
 const HASH = /-[0-9a-f]{8}$/;
+export const isHashed = (key: string): boolean => HASH.test(key);
 
 /** Whether `unnamedKey` can give this service that key. A long key is cut, also within the service's name. */
 export function isKeyOf(service: string, key: string): boolean {
   const stem = unnamedKey(service, '/.').replace(HASH, '');
-  return key.startsWith(`unnamed.${service}.`) || (HASH.test(key) && key.replace(HASH, '') === stem);
+  return key.startsWith(`unnamed.${service}.`) || (isHashed(key) && key.replace(HASH, '') === stem);
 }
 
 /** What usually stands between the words of a path. A key has a dot for each. */
@@ -27,7 +28,7 @@ const MOST_UNUSUAL = 2;
  */
 export function pathOfKey(service: string, key: string, known: readonly string[]): string | undefined {
   const words = key.replace(HASH, '').split('.').slice(2);
-  const spelled = spellings(words, HASH.test(key) ? MOST_UNUSUAL : 0);
+  const spelled = spellings(words, isHashed(key) ? MOST_UNUSUAL : 0);
   return [...known, ...spelled].find((path) => unnamedKey(service, path) === key);
 }
 

@@ -72,7 +72,7 @@ describe("this computer's data in a build", () => {
       {},
       { ...DATABASE, 'db.sqlite3': 'x', 'tmp/a.db': 'x' },
     );
-    assert.deepEqual(leftOut, [{ service: 'web', target: '/app', databases: ['/app/db.sqlite3'] }]);
+    assert.deepEqual(leftOut, [{ service: 'web', name: '.', target: '/app', databases: ['/app/db.sqlite3'] }]);
   });
 });
 

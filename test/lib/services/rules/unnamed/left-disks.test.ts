@@ -49,7 +49,9 @@ describe('a service that comes back', () => {
     const copy = specOf('web', [{ Type: 'volume', Target: '/site' }], {
       'Labels.everswarm.mount./site': 'files ./www',
     });
+    const outer = specOf('web', [mount('shop_folder.data')], { 'Labels.everswarm.mount./data': 'volume ./data' });
     const cases = [
+      [outer, 'shop_folder.data.uploads', /the mount `.\/data\/uploads:\/data\/uploads`/],
       [WEB, volumeFor('shop', 'web', '/app/Verträge'), /`x-everswarm web:\/PATH: volume`/],
       [specOf('web', [], { Mode: { Global: {} } }), MEDIA, /one replica: it is global/],
       [specOf('web', [{ ...mount('shop_new'), Target: '/app/media' }]), MEDIA, /the mount `unnamed.web.app.media:/],
