@@ -74,9 +74,10 @@ export function recordedDisk(
   return { home: order.home, sizeGiB: order.what === 'copy' ? order.sizeGiB : record?.sizeGiB };
 }
 
-/** The volumes that have a disk or a backup, or get one by an order. EC2 knows them also without the table. */
+/** The volumes that have a disk or a listed backup, or get a disk by an order. EC2 knows them without the table. */
 export function volumesWithData({ records, orders, disks, snapshots }: VolumeFacts): ReadonlySet<string> {
   const recorded = [...records.values()].filter(({ state, isLost }) => state !== 'wanted' || isLost);
-  const all = [...recorded, ...orders.values(), ...disks, ...snapshots].map(({ volume }) => volume);
+  const backups = snapshots instanceof Error ? [] : snapshots;
+  const all = [...recorded, ...orders.values(), ...disks, ...backups].map(({ volume }) => volume);
   return new Set(all.filter((volume) => orders.get(volume)?.what !== 'release'));
 }

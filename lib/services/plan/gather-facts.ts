@@ -75,18 +75,19 @@ async function readVolumesIfNeeded(
   }));
   const hasDisks = running.some((service) => keptPaths(stack, service).length > 0);
   const isAdding = plannedServices(source, answer).some(({ current }) => current === undefined);
-  const isRecorded = [...(cluster.diskRecords?.values() ?? [])].some(
-    ({ volume, state }) => state !== 'ended' && volume.startsWith(`${stack}_unnamed.`),
-  );
+  const isKept = ({ volume }: { readonly volume: string }): boolean => volume.startsWith(`${stack}_unnamed.`);
+  const isRecorded = [...(cluster.diskRecords?.values() ?? [])].some((one) => one.state !== 'ended' && isKept(one));
   // After `cdk destroy`, only EC2 knows the disks of a new service.
   const mayFindDisks = intent.command === 'deploy' ? isAdding || isRecorded : isAdding && isRecorded;
   const isAtRisk = running.some(({ name, current }) => risksOf(current, evidence.tasks.get(name) ?? []).length > 0);
   if (!hasDisks && !mayFindDisks && !isAtRisk) return undefined;
+  const isNeeded = hasDisks || (isAdding && isRecorded);
   try {
-    return await lookups.readVolumes();
+    const volumes = await lookups.readVolumes();
+    return isUnauthorized(volumes.snapshots) && !isNeeded && !volumes.disks.some(isKept) ? undefined : volumes;
   } catch (error) {
     // Files without a volume need no such rights. The plan warns of the data.
-    if (!hasDisks && !(isAdding && isRecorded) && isUnauthorized(error)) return undefined;
+    if (!isNeeded && isUnauthorized(error)) return undefined;
     throw error;
   }
 }

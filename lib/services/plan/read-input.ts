@@ -1,4 +1,3 @@
-import { isAwsError } from '../../aws/errors.ts';
 import { readSetback } from '../../operate/backups/setbacks.ts';
 import { loadMemory } from '../../operate/situation.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
@@ -8,7 +7,7 @@ import { readVolumeFacts } from '../disks/read-facts.ts';
 import type { DeployOptions } from '../model/options.ts';
 import type { PlanIntent, PlanLookups, PlannedIngress, StackPlanInput } from '../model/plan-input.ts';
 import { intentTo } from '../model/plan-input.ts';
-import { SIDE_WORK_MS } from '../model/side-work.ts';
+import { SIDE_WORK_MS, sideWork } from '../model/side-work.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { VolumeFacts } from '../model/volume-facts.ts';
 import { hasVolumes } from '../project/check-volume-labels.ts';
@@ -33,7 +32,9 @@ export async function readDeployInput(
   const [input, setback] = await Promise.all([
     readPlanInput(deployment, intentTo('deploy', options), wants),
     // Without an answer, the rules only refuse more.
-    readSetback(deployment.operator, stack).catch((error) => (isAwsError(error) ? undefined : Promise.reject(error))),
+    sideWork(deployment, "the plan can't tell whether the Swarm was restored", () =>
+      readSetback(deployment.operator, stack),
+    ),
   ]);
   return { ...input, cluster: { ...input.cluster, setback } };
 }

@@ -1,10 +1,10 @@
 /** What a release tells the table for a restore of the Swarm: `lib/operate/backups/setbacks.ts`. */
 
-import { errorMessage, isAwsError } from '../../aws/errors.ts';
 import type { StackMounts } from '../../aws/store/store.ts';
 import { endSetbacks } from '../../operate/backups/setbacks.ts';
 import { nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
+import { sideWork } from '../model/side-work.ts';
 import type { StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { disksByPath } from '../swarm/specs/mounts.ts';
@@ -19,15 +19,8 @@ export function mountsAfter({ stack, before, changes }: StackPlan): StackMounts 
 }
 
 /** Ends the setback of a stack that has its files again. A failure doesn't undo the deployment. */
-export async function endSetback(
-  { operator, person }: DeployContext,
-  { plan, input }: PlannedDeployment,
-): Promise<void> {
+export async function endSetback(deployment: DeployContext, { plan, input }: PlannedDeployment): Promise<void> {
   if (input.cluster.setback === undefined) return;
-  try {
-    await endSetbacks(operator, plan.stack);
-  } catch (error) {
-    if (!isAwsError(error)) throw error;
-    person.tell(`info: \`status\` calls ${plan.stack} outdated until its next deployment: ${errorMessage(error)}`);
-  }
+  const loss = `\`status\` calls ${plan.stack} outdated until its next deployment`;
+  await sideWork(deployment, loss, () => endSetbacks(deployment.operator, plan.stack));
 }

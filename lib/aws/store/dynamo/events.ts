@@ -70,7 +70,7 @@ export function dynamoEvents(
       ...[...unsent].map(([key, event]) => item(event, key, UNSENT_LIFETIME)),
       // A release may run for longer than its events are kept.
       ...[...stacks].flatMap(([key, one]) =>
-        key === undefined ? [] : item(one, key, one.release || one.setback ? undefined : EVENT_LIFETIME),
+        key === undefined ? [] : [item(one, key, one.release || one.setback ? undefined : EVENT_LIFETIME)],
       ),
     ];
   }

@@ -51,7 +51,10 @@ export function isForgotten({ current }: PlannedService, { cluster }: RuleContex
 export const judgeLeftDisks: ServiceRule = (service, context) => {
   const used = volumesOf(context.planned.map(({ spec }) => outlineOf(spec)));
   const unused = leftDisks(service, context).filter(({ volume }) => !used.includes(volume));
+  const isUnsure = service.current === undefined && context.cluster.volumes?.snapshots instanceof Error;
+  const unsure = 'EC2 has not listed the backups, so a new service misses a kept folder of which only a backup is left';
   return together([
+    { warnings: isUnsure ? [unsure] : [] },
     ...unused.map((disk) => judgePath(disk, service, context)),
     ...judgeFolders(service, used, context),
   ]);

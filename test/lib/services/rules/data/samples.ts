@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import type { Json } from '../../../../../lib/base/json-value.ts';
 import type { InspectedImage } from '../../../../../lib/services/compose/mounts/evidence/image.ts';
 import type { TranslationResults } from '../../../../../lib/services/compose/results.ts';
 import { CONSTRAINTS, MOUNTS, nameOf, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
@@ -44,7 +45,7 @@ export interface Scene extends InputChoices {
   /** Each new image. `null`: no machine has it */
   readonly image?: InspectedImage | null;
   /** The configs of the stack's releases. @default none */
-  readonly kept?: readonly object[];
+  readonly kept?: readonly Json[];
   /** The version of the manager's Docker. @default unknown */
   readonly engine?: string;
 }
@@ -63,7 +64,7 @@ export async function plan(specs: readonly ServiceSpec[], scene: Scene = {}) {
     file,
     results,
     engine,
-    kept,
+    kept = [],
     ...options
   } = scene;
   const short = (spec: ServiceSpec) => nameOf({ Spec: spec }).replace('shop_', '');
