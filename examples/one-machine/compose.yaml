@@ -1,4 +1,4 @@
-# Write your domain into caddy/Caddyfile. After `npx cdk deploy`, run `npx --no everswarm deploy`.
+# Write your domain into caddy/Caddyfile and the label of app. After `npx cdk deploy`, run `npx --no everswarm deploy`.
 name: shop
 
 services:
@@ -28,6 +28,7 @@ services:
       interval: 2s
       start_period: 1m
     deploy:
+      labels: { everswarm.host: shop.example.com } # `deploy` and the controller check that it answers
       update_config: { order: start-first } # the old version serves until the new one is healthy
 
 volumes:

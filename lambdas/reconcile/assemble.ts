@@ -85,7 +85,7 @@ export function assemble(surroundings: Surroundings, create = WORKERS): (wake: W
         store,
         clock,
         correlationId: wake.correlationId,
-        list: (via, signal) => listServices(runner, via, signal),
+        list: (via, signal, sites) => listServices(runner, via, signal, sites),
         tryStarts: (instanceIds, signal) => tryStarts(runner, instanceIds, signal),
         refreshTargets: (seen, signal) => access.refreshTargets(seen, signal),
         chores: [

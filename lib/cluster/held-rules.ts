@@ -76,6 +76,8 @@ export const HELD_RULES = [
   'remount',
   'disk-fails',
   'inodes',
+  // A proxy has not renewed the certificate of a site.
+  'certificate',
   // A change of the spec has to wait.
   'rollout',
   'rollout-paused',
@@ -105,6 +107,7 @@ export const HOLD_MESSAGES: ReadonlyMap<string, HoldMessage> = new Map<HeldRule,
   ['remount', { title: 'its disk has failed, and is being mounted again', after: 0 }],
   ['disk-fails', { title: 'a disk fails', after: 45_000 }],
   ['inodes', { title: 'a disk runs out of inodes', after: 45_000 }],
+  ['certificate', { title: 'its certificate is about to expire', after: 0 }],
 ]);
 
 /** The only manager waits for a person's order, or for the window. */

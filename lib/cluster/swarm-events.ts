@@ -23,7 +23,7 @@ export const SWARM_EVENT = {
 
 export type SwarmEventType = (typeof SWARM_EVENT)[keyof typeof SWARM_EVENT];
 
-/** `tasks`: too few of them run. `crashes`: they fail again and again. `address`: it has no healthy target. */
+/** `tasks`: too few of them run. `crashes`: they fail again and again. `address`: it doesn't answer there. */
 export const TROUBLE_KINDS = ['tasks', 'crashes', 'address'] as const;
 
 export type TroubleKind = (typeof TROUBLE_KINDS)[number];

@@ -10,6 +10,7 @@ import { waitsOf } from '../controller/loop/status.ts';
 import { askMachines } from '../controller/observe/addresses.ts';
 import type { Plan } from '../controller/plan/action.ts';
 import { isBookkeeping } from '../controller/plan/action-table.ts';
+import { certificateHolds } from '../controller/plan/addresses/certificates.ts';
 import { plan } from '../controller/plan/plan.ts';
 import type { CommittedSpec } from '../spec/spec.ts';
 import { OperateError } from './errors.ts';
@@ -77,7 +78,7 @@ export async function readSituation(operator: Operator, { ask }: { readonly ask:
     decided = plan(cluster);
   }
   refuseDeniedCaller(cluster.observation);
-  const held = [...decided.held, ...heldByController(cluster, decided, status)];
+  const held = [...decided.held, ...heldByController(cluster, decided, status), ...certificateHolds(cluster)];
   return { cluster, plan: { ...decided, held }, asked: cluster.observation.probes !== undefined, status };
 }
 
@@ -138,7 +139,7 @@ export async function loadMemory({
 export function isWhole({ cluster, plan: planned, asked, status }: ClusterSituation): boolean {
   const idle =
     planned.actions.every(isBookkeeping) &&
-    planned.held.every(({ rule }) => rule === 'side-work') &&
+    planned.held.every(({ rule }) => rule === 'side-work' || rule === 'certificate') &&
     planned.waiting.length === 0;
   // Until a recovery is over, the planner looks at nothing else.
   if (!idle || cluster.records.recovery !== undefined) return false;

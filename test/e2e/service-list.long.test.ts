@@ -39,7 +39,7 @@ describe('the document `services` on real engines', { skip: await unfitHost() },
         return `until echo $(${states}) | grep -q '${shown}'; do sleep 0.2; done`;
       }),
     );
-    const report = await swarm.succeed(MANAGER, documentScript('demo', 'services'));
+    const report = await swarm.succeed(MANAGER, documentScript('demo', 'services').replace('{{ sites }}', ''));
     const listed = new Map(parseServiceReport(report, 'i-0000000a')?.services.map((one) => [one.name, one]));
     for (const [name, [, , expected]] of all) {
       assert.deepEqual(listed.get(name), { ...listed.get(name), ...expected });

@@ -10,6 +10,7 @@ import { createCliWorld } from '../lib/cli/world.ts';
 import { planned, serviceSpec, write } from '../lib/services/samples.ts';
 import { type TestCluster, wholeCluster } from '../support/cluster.ts';
 import { withIngress } from '../support/ingress.ts';
+import { openTo } from '../support/sites.ts';
 import { synthesisedExample } from './synthesised.ts';
 
 const pathOf = (path: string) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
@@ -54,19 +55,6 @@ it('status shows the public address', async () => {
 
 describe('deploy with a Caddy that gets its own certificates', () => {
   const HOST_MODE = '{ target: 443, published: 443, mode: host }';
-
-  /** A cluster with the example's flavor, whose ports are open to `source`. */
-  function openTo(source: string) {
-    const cluster = wholeCluster();
-    const { committed } = cluster;
-    const flavors = (spec.groups['managers']?.flavors ?? []).map((flavor) => ({
-      ...flavor,
-      ports: flavor.ports.map((port) => ({ ...port, source })),
-    }));
-    const groups = Object.entries(committed.spec.groups).map(([name, group]) => [name, { ...group, flavors }]);
-    cluster.committed = { ...committed, spec: { ...committed.spec, groups: Object.fromEntries(groups) } };
-    return cluster;
-  }
 
   async function said(port: string, cluster: TestCluster): Promise<string> {
     const world = await createServicesWorld({ plan: () => planned([write('w', serviceSpec('web'))]) }, { cluster });

@@ -45,7 +45,7 @@ export class Contact {
   watch(real: ServiceWatchOptions): ServiceWatchOptions {
     return {
       ...real,
-      list: (via, signal) => this.#await(real.list(via, signal), ({ seen }) => seen),
+      list: (...words) => this.#await(real.list(...words), ({ seen }) => seen),
       store: { ...real.store, putWatch: (...verdict) => this.#await(real.store.putWatch(...verdict), () => true) },
     };
   }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { deployedStage } from '../../demo/deployed-stage.ts';
 import { Progress } from '../../demo/progress.ts';
@@ -19,9 +20,9 @@ const EXAMPLE = join(import.meta.dirname, '../../../examples/one-machine');
 const CADDYFILE = 'caddy/Caddyfile';
 /** The only change to the example. With it, Caddy knows no other authority. */
 const LAB_AUTHORITY = `{\n\tacme_ca ${ACME_URL}\n\tacme_ca_root /etc/caddy/acme.crt\n}\n`;
-const HELP = `Usage: npm run bench -- one-machine [--pace ec2|instant]
+const HELP = `Usage: npm run bench -- one-machine [--pace ec2|instant] [--releases 10]
 
-Deploys examples/one-machine into a lab, with Caddy and the ACME server Pebble. Updates the app and the Caddyfile, and
+Deploys examples/one-machine into a lab, with Caddy and the ACME server Pebble. Makes good and broken releases, and
 kills the machine. Needs root on Linux, and micromamba for Caddy.
 
 Exit codes: 0 the first certificate served all the time, 1 a check failed.`;
@@ -37,17 +38,24 @@ function answer(outside: Outside, greeting: string, seconds = 60) {
   return progress.until(`https://${DOMAIN}/ says ${greeting}`, seconds, visit);
 }
 
-/** Deploys a change while a visitor asks without a break. */
-async function update(project: Project, outside: Outside, path: string, [from, to]: readonly [string, string]) {
-  progress.heading(`Updating ${path}`);
+type Change = readonly [from: string | RegExp, to: string];
+
+async function edit(project: Project, path: string, [from, to]: Change): Promise<void> {
   await project.commit({ [path]: (await readFile(join(project.folder, path), 'utf8')).replace(from, to) });
+}
+
+/** Deploys a change while a visitor posts, which Caddy doesn't repeat. @returns how many requests failed */
+async function update(project: Project, outside: Outside, path: string, change: Change) {
+  progress.heading(`Updating ${path}`);
+  await edit(project, path, change);
   let [isDone, asked, failed, longest, answeredAt] = [false, 0, 0, 0, performance.now()];
   const deployed = deploy(project).finally(() => {
     isDone = true;
   });
   const visits = async () => {
     for (; !isDone; asked++) {
-      if (await outside.visit().catch(() => void failed++)) {
+      await sleep(50);
+      if (await outside.visit('--data', 'x').catch(() => void failed++)) {
         longest = Math.max(longest, performance.now() - answeredAt);
         answeredAt = performance.now();
       }
@@ -55,11 +63,37 @@ async function update(project: Project, outside: Outside, path: string, [from, t
   };
   await Promise.all([deployed, visits()]);
   progress.say(`${failed} of ${asked} requests failed; the longest pause was ${(longest / 1000).toFixed(1)} s`);
+  return failed;
 }
 
 async function deploy(project: Project): Promise<void> {
   const { code, hasWarning } = await project.deploy();
   assert.ok(code === 0 && !hasWarning, 'deploy must succeed without a warning');
+}
+
+/** Its health check still passes, because that names no host. */
+const BREAK: Change = ['  response.end', `  if (request.headers.host === '${DOMAIN}') response.statusCode = 503;\n$&`];
+
+async function breakSite(project: Project, outside: Outside): Promise<void> {
+  progress.heading('Deploying a release that answers with 503');
+  await edit(project, 'server.mjs', BREAK);
+  const failing = project.deploy();
+  await progress.until('the site fails', 300, () =>
+    outside.visit().then(
+      () => undefined,
+      (error) => /503/.test(String(error)) || undefined,
+    ),
+  );
+  const brokenAt = progress.seconds;
+  assert.equal((await failing).code, 1);
+  progress.say(`deploy ended ${Math.round(progress.seconds - brokenAt)} s after the first 503`);
+  assert.match((await project.everswarm('status')).text, /1 service in trouble.*status 503/);
+  assert.equal((await project.everswarm('rollback', '--yes')).code, 0);
+
+  progress.heading('Deploying it with --rollback');
+  assert.match((await project.deploy('--rollback')).text, /status 503.*previous deployment runs again/);
+  await outside.visit();
+  await project.git('revert', '--no-edit', 'HEAD');
 }
 
 async function play(stage: Stage, project: Project, outside: Outside): Promise<void> {
@@ -69,14 +103,30 @@ async function play(stage: Stage, project: Project, outside: Outside): Promise<v
     [CADDYFILE]: LAB_AUTHORITY + (await readFile(join(EXAMPLE, CADDYFILE), 'utf8')),
     'caddy/acme.crt': await outside.serverCertificate(),
   });
-  await deploy(project);
+  await edit(project, 'compose.yaml', [/ {4}deploy:\n.*everswarm\.host.*\n.*\n/, '    # no label\n']);
+  assert.match((await project.deploy()).text, /nothing checks shop\.example\.com.*add to app/);
   const { serial } = await answer(outside, 'Hello');
   assert.equal((await outside.visit('--header', 'X-Forwarded-For: 192.0.2.1')).page, `Hello, ${CLIENT}`);
   assert.equal(await outside.redirect('/cart?item=1'), `https://${DOMAIN}/cart?item=1`);
   progress.say(`the certificate has the serial ${serial}, and the app sees the client ${CLIENT}`);
+
+  progress.heading('Adding the label, also for a host without a certificate');
+  const tasks = await project.tasks();
+  await edit(project, 'compose.yaml', [
+    '# no label',
+    `deploy: { labels: { everswarm.host: "${DOMAIN},new.example.com" } }`,
+  ]);
+  assert.match((await project.deploy()).transcript, /exit code 0.*new\.example\.com has no certificate yet/s);
+  await edit(project, 'compose.yaml', [',new.example.com', '']);
+  await deploy(project);
+  assert.equal(await project.tasks(), tasks);
   await project.everswarm('status');
 
-  await update(project, outside, 'server.mjs', ['Hello', 'Welcome']);
+  await breakSite(project, outside);
+  let failed = await update(project, outside, 'server.mjs', ['Hello', 'Welcome']);
+  for (let count = 1; count < Number(values.releases); count++)
+    failed += await update(project, outside, 'server.mjs', [/$/, '\n']);
+  assert.equal(failed, 0, 'no request may fail during a good release');
   await answer(outside, 'Welcome');
   await update(project, outside, CADDYFILE, ['\treverse_proxy', '\trespond /news News\n\treverse_proxy']);
 
@@ -114,6 +164,12 @@ async function benchmark(directory: string): Promise<void> {
   }
 }
 
-const { values } = parseArgs({ options: { pace: { type: 'string', default: 'ec2' }, help: { type: 'boolean' } } });
+const { values } = parseArgs({
+  options: {
+    pace: { type: 'string', default: 'ec2' },
+    releases: { type: 'string', default: '10' },
+    help: { type: 'boolean' },
+  },
+});
 if (values.help) console.log(HELP);
 else await withLab({ name: NAME, docker: DEFAULT_DOCKER, pace: paceNamed(values.pace) }, progress, benchmark);

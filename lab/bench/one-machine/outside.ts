@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { machineNamespace } from '../../machines/real/names.ts';
@@ -24,7 +25,7 @@ const PEBBLE = {
   httpPort: 80,
   tlsPort: 443,
 };
-const CURL = ['curl', '--silent', '--show-error', '--fail', '--noproxy', '*', '--max-time', '2'];
+const CURL = ['curl', '--silent', '--show-error', '--fail', '--noproxy', '*', '--max-time', '10'];
 
 /** Stands for the internet: a host in the lab's network with a certificate authority, its DNS, and a visitor. */
 export class Outside {
@@ -62,7 +63,7 @@ export class Outside {
   async visit(...options: readonly string[]): Promise<{ readonly page: string; readonly serial: string }> {
     const root = join(this.#folder, 'root.crt');
     const own = ['--cacert', join(this.#folder, PEBBLE.certificate), '--output', root];
-    await this.#curl(...own, `https://${PEBBLE.managementListenAddress}/roots/0`);
+    if (!existsSync(root)) await this.#curl(...own, `https://${PEBBLE.managementListenAddress}/roots/0`);
     const site = ['--resolve', `${DOMAIN}:443:${MACHINE}`, `https://${DOMAIN}/`];
     const text = await this.#curl('--cacert', root, '--write-out', '%{certs}', ...options, ...site);
     const [page = ''] = text.split('\n');

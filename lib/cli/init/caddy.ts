@@ -26,6 +26,9 @@ export function caddyfile({ service, host, port }: NewAddress): string {
     `${host} {`,
     `\treverse_proxy ${service.name}:${port} {`,
     '\t\tlb_try_duration 10s # a request waits while the service changes its task',
+    '\t\ttransport http {',
+    '\t\t\tkeepalive off # an open connection would lead to a task that stops',
+    '\t\t}',
     '\t}',
     '}\n',
   ].join('\n');

@@ -15,6 +15,8 @@ export interface NewAddress {
   readonly host: string;
   /** In the container. */
   readonly port: number;
+  /** Caddy reaches the service by its name, so it needs no published port. @default false */
+  readonly hasCaddy?: boolean;
 }
 
 /** For a project without a Compose file: its Dockerfile, or else a web server to try things with. */
@@ -48,12 +50,27 @@ interface Edit {
 /** With the number alone, `docker compose` would open the port to the network of its computer. */
 const portEntry = (port: number | string): string => `127.0.0.1::${port}`;
 
-function editsFor({ service, host, port }: NewAddress): readonly Edit[] {
+const START_FIRST: Edit = {
+  path: ['deploy', 'update_config'],
+  addition: { field: 'order: start-first' },
+  add: (before) => ({ ...Object(before), order: 'start-first' }),
+};
+
+/** Whether nothing can be in the way of a second task. Otherwise `deploy` chooses the order: it knows disks and room. */
+function canStartFirst({ tree, ports, isBuilt }: ServiceFacts): boolean {
+  // The image of others often has a `VOLUME`.
+  if (!isBuilt) return false;
+  const obstacles = ['volumes', 'volumes_from', 'network_mode', 'mem_reservation', 'deploy'];
+  return !obstacles.some((field) => tree.fields.has(field)) && ports.every(({ reach }) => reach !== 'local');
+}
+
+function editsFor({ service, host, port, hasCaddy }: NewAddress): readonly Edit[] {
   const label = (name: string, value: string): Edit => ({
     path: ['deploy', 'labels'],
     addition: { field: `${name}: ${scalar(value)}`, item: JSON.stringify(`${name}=${value}`) },
     add: (before) => (Array.isArray(before) ? [...before, `${name}=${value}`] : { ...Object(before), [name]: value }),
   });
+  if (hasCaddy) return [label(ADDRESS_LABELS.host, host), ...(canStartFirst(service) ? [START_FIRST] : [])];
   const publish: Edit = {
     path: ['ports'],
     addition: { item: `"${portEntry(port)}"` },
@@ -83,8 +100,14 @@ export function withAddress(text: string, address: NewAddress): string | undefin
 }
 
 /** What a person must add to a Compose file. Without a service or a port, the lines have a gap for it. */
-export function linesToAdd({ service, host, port }: Pick<NewAddress, 'host'> & Partial<NewAddress>): readonly string[] {
-  const edits = service && port ? editsFor({ service, host, port }) : undefined;
+export function linesToAdd({
+  service,
+  host,
+  port,
+  hasCaddy = false,
+}: Pick<NewAddress, 'host'> & Partial<NewAddress>): readonly string[] {
+  const edits =
+    service && port ? editsFor({ service, host, port, hasCaddy }).filter((one) => one !== START_FIRST) : undefined;
   const labels = edits?.flatMap(({ addition }) => addition.field ?? []) ?? [
     `${ADDRESS_LABELS.host}: ${scalar(host)}`,
     `${ADDRESS_LABELS.port}: "<port>"`,

@@ -154,11 +154,11 @@ function publicLines({ publicAddresses }: ClusterOverview, { paint, columns }: S
 function ingressLines({ ingress, elsewhere }: ClusterOverview, { paint, columns }: StatusLook): readonly string[] {
   if (ingress === undefined) return [];
   const { balancer, addresses = [], problems } = ingress;
-  const isSeen = balancer !== undefined && balancer.unseen === undefined;
+  const isSeen = balancer === undefined ? addresses.length > 0 : balancer.unseen === undefined;
   const silent = isSeen ? addresses.filter((address) => !isAnswering(address)) : [];
   // For these, the last section says what the controller does next.
   const isPlanned = ({ service }: AddressOverview): boolean => elsewhere.some(({ subject }) => subject === service);
-  const place = isSeen ? ` at ${balancer.name}` : '';
+  const place = isSeen && balancer ? ` at ${balancer.name}` : '';
   const tone = isSeen && silent.length === 0 ? 'plain' : 'busy';
   return [
     ...wrapAfterLead(`${paint('strong', 'ingress')}  `, `${paint(tone, answersInWords(ingress))}${place}`, columns),

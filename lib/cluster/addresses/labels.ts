@@ -30,39 +30,75 @@ export function wishOf(service: AddressedService): {
   readonly problems: readonly AddressProblem[];
 } {
   const { id: serviceId, name, labels } = service;
-  const problems: AddressProblem[] = [];
-  const report: Report = (place, value, found, remedy) => {
-    problems.push({ serviceId, service: name, place, value: printableLine(value), found, remedy });
-  };
+  const { problems, report } = reporterFor(service);
   const path = pathOf(labels.path, report);
-  const hosts = hostsOf(labels.host, path ?? '', report);
+  const hosts = withinRule(hostsOf(labels.host, report), path ?? '', report);
   const port = portOf(service, report);
-  const healthPath = labels.health.trim() || '/';
-  const isChecked = HEALTH_PATH.test(healthPath) && healthPath.length <= 1024;
-  if (!isChecked) report(ADDRESS_LABELS.health, healthPath, 'is not a path', 'a path such as /health');
+  const healthPath = healthPathOf(labels.health, report);
   const protocol = protocolOf(labels.protocol, report);
-  if (path === undefined || port === undefined || !isChecked || protocol === undefined || hosts.length === 0)
+  if (
+    path === undefined ||
+    port === undefined ||
+    healthPath === undefined ||
+    protocol === undefined ||
+    hosts.length === 0
+  )
     return { wish: undefined, problems };
   return { wish: { serviceId, service: name, hosts, path, port, healthPath, protocol }, problems };
 }
 
-function hostsOf(label: string, path: string, report: Report): readonly string[] {
+/** What is wrong with the labels of a service behind the cluster's own proxy. That needs no published port. */
+export function siteProblemsOf(service: AddressedService): readonly AddressProblem[] {
+  const { problems, report } = reporterFor(service);
+  const { host, path, health } = service.labels;
+  if (hostsOf(host, report).includes(EVERY_HOST))
+    report(
+      ADDRESS_LABELS.host,
+      host,
+      'needs a load balancer',
+      'the name that your proxy serves, such as shop.example.com',
+    );
+  pathOf(path, report);
+  healthPathOf(health, report);
+  return problems;
+}
+
+function reporterFor({ id: serviceId, name }: AddressedService) {
+  const problems: AddressProblem[] = [];
+  const report: Report = (place, value, found, remedy) => {
+    problems.push({ serviceId, service: name, place, value: printableLine(value), found, remedy });
+  };
+  return { problems, report };
+}
+
+function healthPathOf(label: string, report: Report): string | undefined {
+  const path = label.trim() || '/';
+  if (HEALTH_PATH.test(path) && path.length <= 1024) return path;
+  report(ADDRESS_LABELS.health, path, 'is not a path', 'a path such as /health');
+  return undefined;
+}
+
+function hostsOf(label: string, report: Report): readonly string[] {
   const place = ADDRESS_LABELS.host;
   const names = [...new Set(label.split(',').map((name) => name.trim().toLowerCase()))].filter((name) => name !== '');
   if (names.length === 0)
     report(place, label, 'names no host', 'a name such as shop.example.com, or * for every other name');
   if (names.length === 1 && names[0] === EVERY_HOST) return names;
-  const hosts = names.filter((name) => {
+  return names.filter((name) => {
     if (name.length <= LONGEST && name.includes('.') && HOST.test(name)) return true;
     if (name === EVERY_HOST) report(place, name, 'is beside other names', '* alone, or only the other names');
     else report(place, name, 'is not a host name', 'a name such as shop.example.com');
     return false;
   });
+}
+
+/** None if one rule of the load balancer can't have them all. */
+function withinRule(hosts: readonly string[], path: string, report: Report): readonly string[] {
   const most = MOST_VALUES - conditionsOf({ hosts, path }).paths.length;
   if (hosts.length <= most) return hosts;
   const beside = path === '' ? '' : ' beside a path';
   const remedy = `at most ${most} names${beside}, or a wildcard such as *.example.com`;
-  report(place, shortList(hosts), 'are too many names for the load balancer', remedy);
+  report(ADDRESS_LABELS.host, shortList(hosts), 'are too many names for the load balancer', remedy);
   return [];
 }
 

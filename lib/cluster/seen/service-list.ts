@@ -4,7 +4,7 @@ export interface ServiceList {
   readonly services: readonly ListedService[];
   /** How many the Swarm has. More than are listed if the report had no space. */
   readonly total: number;
-  /** True if every service that is not listed has all its tasks, and no failed one. */
+  /** True if every service that is not listed has all its tasks, no failed one, and no visits. */
   readonly hasAllSuspects: boolean;
 }
 
@@ -44,6 +44,21 @@ export interface ListedService {
   readonly failedStarts?: readonly FailedStart[];
   /** The instance ids of the machines with `failedStarts`. `withMachineNames` adds them. */
   readonly failsOn?: readonly string[];
+  /** One for each host that it has without a load balancer. @default none, also in the report of an older cluster */
+  readonly visits?: readonly SiteVisit[];
+}
+
+/** A manager's request for a host, at the machine of the proxy. */
+export interface SiteVisit {
+  /** What a person opens. */
+  readonly url: string;
+  readonly host: string;
+  /** What the manager has requested. */
+  readonly path: string;
+  /** A status of HTTP, or why there is none. A certificate is missing at first (`uncertified`), or again (`lost`). */
+  readonly answer: number | 'refused' | 'silent' | 'uncertified' | 'lost' | 'expired' | 'unknown';
+  /** Milliseconds since the epoch. */
+  readonly certificate?: { readonly startsAt: number; readonly endsAt: number } | undefined;
 }
 
 /** A node on which a service's last task has failed or hangs before its program started. */

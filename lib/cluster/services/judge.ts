@@ -1,4 +1,5 @@
 import { compareText } from '../../base/text/text-order.ts';
+import { hasDeadSite } from '../addresses/sites.ts';
 import type { ListedService, ServiceList } from '../seen/service-list.ts';
 import type { WatchedService } from './records.ts';
 import { crashesOf, isResting, latestRun, loopOf, type ServiceSymptom, seemsFixed, symptomOf } from './symptoms.ts';
@@ -123,7 +124,7 @@ function judge(
     return isKnown ? recovering(before, 'it works again, or was removed', check.now) : unchanged;
   }
   if (!service.isWatched) return recovering(before, 'its label opts out of messages', check.now);
-  const address = check.hasDeadAddress(service.name);
+  const address = service.visits ? hasDeadSite(service.visits) : check.hasDeadAddress(service.name);
   // Otherwise a long gap between two troubles would count as the pace of a loop, and delay the message that it is back.
   const isOver = before?.toldAt !== undefined && isResting(service);
   const symptom = symptomOf(isOver ? { ...service, failures: [] } : service, address);

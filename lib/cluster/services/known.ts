@@ -18,7 +18,7 @@ export function knownServices(cluster: Cluster, list: ServiceList, now: number):
   const volumes = volumesByService(cluster);
   const all = list.services
     .filter(({ follows, wanted }) => follows !== 'clock' && wanted > 0)
-    .map(({ name, running, wanted }) => {
+    .map(({ name, running, wanted, visits }) => {
       const address = addresses ? addresses.find(({ service }) => service === name) : earlier.get(name)?.address;
       const own = volumes ? volumes.get(name) : earlier.get(name)?.volumes;
       return {
@@ -27,6 +27,7 @@ export function knownServices(cluster: Cluster, list: ServiceList, now: number):
         wanted,
         address: address && { hosts: address.hosts, path: address.path },
         volumes: own ?? [],
+        ...(visits && { sites: visits.map(({ url }) => url) }),
       };
     })
     .sort((a, b) => Number(!a.address) - Number(!b.address) || compareText(a.name, b.name));

@@ -36,9 +36,15 @@ const KNOWN_SERVICES = z.object({
       wanted: count,
       address: z.object({ hosts: z.array(z.string()), path: z.string() }).optional(),
       volumes: z.array(z.string()),
+      /** The URLs that it has without a load balancer. */
+      sites: z.array(z.string()).optional(),
     }),
   ),
 });
+
+/** The last certificate that a host without a load balancer has shown. */
+export type SiteCertificate = Stored<typeof SITE_CERTIFICATE>;
+export const SITE_CERTIFICATE = z.object({ host: z.string(), startsAt: time, endsAt: time });
 
 /** What the controller remembers of services that don't work. Times are milliseconds since the epoch. */
 export type WatchRecord = Stored<typeof WATCH>;
@@ -50,4 +56,6 @@ export const WATCH = z.object({
   known: KNOWN_SERVICES.optional(),
   /** @default none */
   machines: z.array(WATCHED_MACHINE).optional(),
+  /** @default none */
+  certificates: z.array(SITE_CERTIFICATE).optional(),
 });

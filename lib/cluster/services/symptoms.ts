@@ -1,4 +1,5 @@
 import { shortList } from '../../base/text/few.ts';
+import { hasFailed, visitInWords } from '../addresses/sites.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ListedService } from '../seen/service-list.ts';
 import type { TroubleKind } from '../swarm-events.ts';
@@ -62,6 +63,8 @@ export function symptomOf(service: ListedService, address: boolean | undefined):
     const cause = service.lacksIpAddress ? ` (${NO_IP_ADDRESS})` : other;
     return { kind: 'tasks', why: `${running} of ${wanted} ${wanted === 1 ? 'task runs' : 'tasks run'}${cause}` };
   }
+  const visit = service.visits?.find(hasFailed);
+  if (visit !== undefined) return { kind: 'address', why: visitInWords(visit) };
   return address === true ? { kind: 'address', why: 'its address has no healthy target' } : undefined;
 }
 

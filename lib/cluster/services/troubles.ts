@@ -40,6 +40,8 @@ export function troublesOf({ records }: Pick<PlanInput, 'records'>): readonly Se
 /** The command that says more about these services. */
 export function nextCommand([one, ...others]: readonly Pick<ServiceTrouble, 'name' | 'kind' | 'why'>[]): string {
   if (one === undefined || others.length > 0) return 'everswarm services';
+  // The service's own logs say nothing about the proxy in front of it.
+  if (one.kind === 'address' && / (proxy|certificate) /.test(one.why)) return 'everswarm doctor';
   const hasLogs = one.kind !== 'tasks' && ![NO_START, NO_MEMORY].some((words) => one.why.includes(words));
   return `everswarm ${hasLogs ? 'logs' : 'services'} ${one.name}`;
 }

@@ -2,6 +2,7 @@ import type { ClusterStatus, EventRecord } from '../../aws/store/store.ts';
 import { isNetworkKnown } from '../../cluster/health/tasks-network.ts';
 import { strangersOf } from '../../cluster/swarm/strangers.ts';
 import { rangeOf } from '../../spec/groups/groups.ts';
+import { certificateHolds } from '../plan/addresses/certificates.ts';
 import { inodeHolds } from '../plan/disks/failing-disks.ts';
 import { unplannedStartFaults } from '../plan/repair/starts.ts';
 import { changesOf, droppedEvent, eventsOf } from './events/event-log.ts';
@@ -56,7 +57,12 @@ function statusAfter(result: PassResult, { keeper, side, recorder }: Convergence
     quorum: cluster.quorum.kind,
     knowsNetwork: isNetworkKnown(cluster),
     choosesSizes: cluster.groups.some(({ spec }) => rangeOf(spec) !== undefined),
-    failing: [...side.held, ...unplannedStartFaults(cluster, plan.held), ...inodeHolds(cluster)],
+    failing: [
+      ...side.held,
+      ...unplannedStartFaults(cluster, plan.held),
+      ...inodeHolds(cluster),
+      ...certificateHolds(cluster),
+    ],
     slow: side.slow,
     failures: noteFailures(result, at),
   });

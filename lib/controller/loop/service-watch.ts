@@ -1,11 +1,13 @@
 import type { Store } from '../../aws/store/store.ts';
 import { awaitAtMost, type Clock } from '../../base/clock.ts';
+import { certificatesAfter, type SiteQuestion, siteQuestionOf } from '../../cluster/addresses/sites.ts';
 import { type Cluster, type ClusterWithQuorum, hasQuorum } from '../../cluster/cluster.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, StartTrial } from '../../cluster/seen/service-list.ts';
 import { judgeServices } from '../../cluster/services/judge.ts';
 import { knownServices } from '../../cluster/services/known.ts';
+import { SITE_CERTIFICATE } from '../../cluster/services/records.ts';
 import { deadAddressesOf, withMachineNames } from '../../cluster/services/symptoms.ts';
 import { judgeMachine, needsTrial, startSuspects } from '../../cluster/starts/judge.ts';
 import { WATCHED_MACHINE, type WatchedMachine } from '../../cluster/starts/records.ts';
@@ -17,7 +19,7 @@ export interface ServiceWatchOptions {
   readonly store: Pick<Store, 'putWatch'>;
   readonly clock: Clock;
   readonly correlationId?: string | undefined;
-  list(via: string, signal: AbortSignal): Promise<Sighting<ServiceList>>;
+  list(via: string, signal: AbortSignal, sites?: SiteQuestion): Promise<Sighting<ServiceList>>;
   /** Has machines start a container. Those without an answer are missing in the result. */
   tryStarts(instanceIds: readonly string[], signal: AbortSignal): Promise<ReadonlyMap<string, StartTrial>>;
   /** Reads the targets again whose state is too old for a verdict. */
@@ -125,10 +127,19 @@ export class ServiceWatch {
     const verdict = judgeServices(before, { list, hasDeadAddress, isRollingOut, now });
     const lastList = knownServices(cluster, list, now);
     const isListStored = lastList === cluster.records.watch?.known;
-    if (isListStored && fingerprint([verdict.services, machines]) === fingerprint([before, known])) return;
+    const certified = cluster.records.watch?.certificates ?? [];
+    const certificates = certificatesAfter(certified, list);
+    const isSame = fingerprint([verdict.services, machines, certificates]) === fingerprint([before, known, certified]);
+    if (isListStored && isSame) return;
     const events = serviceEventsOf(verdict, cluster.name, now).map((event) => ({ ...event, correlationId }));
-    const record = { revision: revision + 1, services: verdict.services, ...(machines.length > 0 && { machines }) };
-    const isStored = await store.putWatch({ ...record, ...(lastList && { known: lastList }) }, events);
+    const record = {
+      revision: revision + 1,
+      services: verdict.services,
+      ...(lastList && { known: lastList }),
+      ...(machines.length > 0 && { machines }),
+      ...(certificates.length > 0 && { certificates }),
+    };
+    const isStored = await store.putWatch(record, events);
     if (isStored && events.length > 0) onEvents();
   }
 
@@ -144,10 +155,11 @@ export class ServiceWatch {
   }
 
   /** Asks a follower first, because the commands of repairs go to the leader. */
-  async #list({ swarm }: ClusterWithQuorum): Promise<Pick<ChoreOccasion, 'list' | 'via'>> {
+  async #list(cluster: ClusterWithQuorum): Promise<Pick<ChoreOccasion, 'list' | 'via'>> {
+    const { swarm } = cluster;
     let reason = 'no manager answers';
     for (const via of new Set([swarm.agreeingManagers.at(-1)?.instanceId ?? swarm.via, swarm.via])) {
-      const list = await this.#options.list(via, this.#over.signal);
+      const list = await this.#options.list(via, this.#over.signal, siteQuestionOf(cluster));
       if (list.seen) return { list: list.value, via };
       reason = list.reason;
       if (this.#over.signal.aborted) break;
@@ -185,5 +197,9 @@ class ServicesUnknownError extends Error {
 /** The table returns the fields in another order. */
 function fingerprint(watched: readonly object[]): string {
   const fields = ['name', 'kind', 'why', 'since', 'checks', 'seenAt', 'isMoved', 'toldAt', 'worksSince'];
-  return JSON.stringify(watched, [...fields, ...Object.keys(WATCHED_MACHINE.shape)]);
+  return JSON.stringify(watched, [
+    ...fields,
+    ...Object.keys(WATCHED_MACHINE.shape),
+    ...Object.keys(SITE_CERTIFICATE.shape),
+  ]);
 }

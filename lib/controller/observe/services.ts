@@ -1,41 +1,52 @@
+import * as z from 'zod';
 import type { CommandRunner } from '../../aws/ssm/run-command.ts';
+import type { SiteQuestion } from '../../cluster/addresses/sites.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
-import type { FailedStart, ListedService, ServiceList } from '../../cluster/seen/service-list.ts';
+import type { FailedStart, ListedService, ServiceList, SiteVisit } from '../../cluster/seen/service-list.ts';
+import { SITE_CERTIFICATE } from '../../cluster/services/records.ts';
 import { askForList, parseListReport } from './reports/list-report.ts';
-import { choice, matched, ReportError, shown, wholeNumber } from './reports/report-fields.ts';
+import { choice, json, matched, ReportError, shown, wholeNumber } from './reports/report-fields.ts';
 
-/** Asks a manager for all services and the state of their tasks. */
+/** Asks a manager for all services and the state of their tasks. @param sites has it visit those, too */
 export async function listServices(
   runner: CommandRunner,
   via: string,
   signal?: AbortSignal,
+  sites?: SiteQuestion,
 ): Promise<Sighting<ServiceList>> {
-  return await askForList(runner, { document: 'services', via, signal }, parseServiceReport);
+  const parameters = sites && { sites: sites.ports.join() };
+  const parse = (text: string) => parseServiceReport(text, via, sites?.certified);
+  return await askForList(runner, { document: 'services', via, signal, parameters }, parse);
 }
 
 const FORMAT = { version: 'everswarm-services 1', name: 'services', most: 4_097 };
 
 /** Reads the report of the document `services`. @returns `undefined` for any other text */
-export function parseServiceReport(text: string, instanceId: string): ServiceList | undefined {
+export function parseServiceReport(
+  text: string,
+  instanceId: string,
+  certified: SiteQuestion['certified'] = [],
+): ServiceList | undefined {
   return parseListReport(text, instanceId, FORMAT, (lines, isCut, total) => {
-    const services = lines.map(serviceOf);
+    const services = lines.map((line) => serviceOf(line, certified));
     const last = services.at(-1);
     return { services, total, hasAllSuspects: !isCut || (last !== undefined && !isSuspect(last)) };
   });
 }
 
-function isSuspect({ isWatched, running, wanted, failures }: ListedService): boolean {
-  return isWatched && (running < wanted || failures.length > 0);
+function isSuspect({ isWatched, running, wanted, failures, visits }: ListedService): boolean {
+  return visits !== undefined || (isWatched && (running < wanted || failures.length > 0));
 }
 
 /** Swarm allows no other names, so a name is safe in a command. Source: moby/swarmkit, manager/controlapi/common.go */
 const NAME = /^[a-zA-Z0-9][\w-]{0,62}$/;
 
-function serviceOf(line: string): ListedService {
+function serviceOf(line: string, certified: SiteQuestion['certified']): ListedService {
   const words = line.split(' ');
   if (words.length < 10) throw new ReportError(`a service is ${shown(line)}`);
   const [name = '', mode = '', wanted = '', running = '', done = '', unplaced = '', changed = ''] = words;
-  const [flags = '', failures = '', end = '', ...starts] = words.slice(7);
+  const [flags = '', failures = '', end = '', ...rest] = words.slice(7);
+  const { visits = [], starts = [] } = Object.groupBy(rest, (word) => (word.startsWith('{') ? 'visits' : 'starts'));
   const ages = matched('failures', failures, /^(-|\d+(,\d+){0,2})$/) === '-' ? [] : failures.split(',');
   return {
     name: matched('name', name, NAME),
@@ -56,7 +67,23 @@ function serviceOf(line: string): ListedService {
     ...(flags.includes('r') && { follows: 'load' }),
     ...(flags.includes('j') && { follows: 'clock' }),
     ...(starts.length > 0 && { failedStarts: starts.map(failedStartOf) }),
+    ...(visits.length > 0 && { visits: visits.map((word) => visitOf(word, certified)) }),
   };
+}
+
+const PRINTABLE = z.string().regex(/^[!-~]+$/);
+const VISIT = z.object({
+  url: PRINTABLE,
+  host: PRINTABLE,
+  path: PRINTABLE,
+  answer: z.union([z.int(), z.enum(['refused', 'silent', 'uncertified', 'expired', 'unknown'])]),
+  // A container chooses these times, so they must not spoil the list.
+  certificate: SITE_CERTIFICATE.omit({ host: true }).optional().catch(undefined),
+});
+
+function visitOf(word: string, certified: SiteQuestion['certified']): SiteVisit {
+  const visit = json('visit', word, VISIT);
+  return visit.answer === 'uncertified' && certified.includes(visit.host) ? { ...visit, answer: 'lost' } : visit;
 }
 
 const FAILED_START = /^[0-9a-z]{1,64}:\d+:[e-](:\d+)*$/;

@@ -5,7 +5,7 @@ import type { BalancerSeen, RouteSeen, TargetSeen } from '../../cluster/seen/bal
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 
-/** The address of a service on the load balancer, and whether it answers there. */
+/** The address of a service, and whether it answers there. */
 export interface AddressOverview {
   readonly service: string;
   /**
@@ -13,7 +13,7 @@ export interface AddressOverview {
    * HTTP the balancer's own name.
    */
   readonly urls: readonly string[];
-  /** `open`: the balancer sends requests. `opening`: the controller has work to do. `unknown`: AWS didn't answer. */
+  /** `open`: it gets requests. `opening`: it lacks its rule, or its first certificate. `unknown`: nobody could tell. */
   readonly state: 'open' | 'opening' | 'unknown';
   /** Machines that get its requests, without those that are leaving; `undefined` until it is open. */
   readonly targets: { readonly healthy: number; readonly all: number } | undefined;

@@ -22,22 +22,26 @@ export interface DnsHost {
 export interface HostsSeen {
   /** Without a record. */
   readonly missing: readonly DnsHost[];
-  /** They lead to other addresses than those of the load balancer. */
+  /** They lead to other addresses than the cluster's. */
   readonly astray: readonly DnsHost[];
 }
 
-/** Asks DNS for the hosts of these pages. */
-export async function seeHosts(urls: readonly string[], dnsName: string, findHost: FindHost): Promise<HostsSeen> {
+/** Asks DNS for the hosts of these pages. @param target the load balancer's name, or the machines' addresses */
+export async function seeHosts(
+  urls: readonly string[],
+  target: string | readonly string[],
+  findHost: FindHost,
+): Promise<HostsSeen> {
   const pages = new Map(urls.map((url) => [nameIn(url), exampleOf(url)]));
-  pages.delete(dnsName);
+  if (typeof target === 'string') pages.delete(target);
   if (pages.size === 0) return { missing: [], astray: [] };
   const [own = [], ...hosts] = await Promise.all([
-    findHost(dnsName),
+    typeof target === 'string' ? findHost(target) : target,
     ...[...pages].map(async ([name, url]): Promise<DnsHost> => ({ name, url, leadsTo: await findHost(url.hostname) })),
   ]);
   return {
     missing: hosts.filter(({ leadsTo }) => leadsTo?.length === 0),
-    // Without the balancer's own addresses, nothing can be said.
+    // Without the cluster's own addresses, nothing can be said.
     astray: hosts.filter(
       ({ leadsTo = [] }) => leadsTo.length > 0 && own.length > 0 && !own.some((ip) => leadsTo.includes(ip)),
     ),

@@ -4,10 +4,11 @@ import type { IngressOverview } from './ingress-overview.ts';
 
 /** E.g. `2 of 3 addresses answer`. An address answers if the load balancer finds at least one machine healthy. */
 export function answersInWords({ balancer, addresses }: IngressOverview): string {
-  if (balancer === undefined) return 'no load balancer';
-  if (balancer.unseen !== undefined) return `unknown: ${balancer.unseen}`;
+  if (balancer === undefined && !addresses?.length) return 'no load balancer';
+  if (balancer?.unseen !== undefined) return `unknown: ${balancer.unseen}`;
   if (addresses === undefined) return 'unknown, because no manager has listed the services';
   if (addresses.length === 0) return 'no service has an address';
+  if (addresses.every(({ state }) => state === 'unknown')) return 'unknown';
   const what = addresses.length === 1 ? 'address answers' : 'addresses answer';
   return `${addresses.filter(isAnswering).length} of ${addresses.length} ${what}`;
 }

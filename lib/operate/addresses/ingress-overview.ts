@@ -27,12 +27,13 @@ export interface BalancerOverview {
   readonly unseen: string | undefined;
 }
 
-/** The label that no service can have in a cluster without a load balancer. */
+/** The label that no service can have in a cluster with neither a load balancer nor open web ports. */
 export const NO_BALANCER = {
   place: ADDRESS_LABELS.host,
   value: '',
   found: 'needs a load balancer, and the cluster has none',
-  remedy: '`ingress: {}` in swarm.yaml, then run `npx cdk deploy`',
+  remedy:
+    '`ingress: {}` in swarm.yaml, then run `npx cdk deploy`. For a proxy of your own, see `everswarm docs one-machine`',
 } as const;
 
 /**

@@ -1,16 +1,21 @@
 import { addressesOf } from '../../cluster/addresses/addresses.ts';
+import { sitePortsOf } from '../../cluster/addresses/sites.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import type { Operator } from '../operator.ts';
-import { loadMemory } from '../situation.ts';
+import { listWithSites } from '../services/list-with-sites.ts';
+import { loadMemory, readMachines } from '../situation.ts';
 import { type IngressOverview, ingressOverview } from './ingress-overview.ts';
+import { sitesOverview } from './site-overview.ts';
 
-/** Reads the load balancer for these services. It asks AWS only if one of them wants an address. */
+/** Reads the addresses of these services. It asks AWS only if one of them wants an address. */
 export async function readIngress(
   operator: Operator,
   services: readonly AddressedService[],
 ): Promise<IngressOverview | undefined> {
   if (services.length === 0) return undefined;
-  const { ingress } = (await loadMemory(operator)).committed.deployment;
+  const { spec, deployment } = (await loadMemory(operator)).committed;
+  if (sitePortsOf(spec).length > 0) return sitesOverview(await listWithSites(operator, await readMachines(operator)));
+  const { ingress } = deployment;
   const ids = services.map(({ id }) => id);
   const balancer = ingress && (await operator.observeBalancer(ingress, ids));
   return ingressOverview(

@@ -75,7 +75,11 @@ export function strangerLines({ strangers }: ClusterOverview): readonly Dashboar
 export function addressLines({ addresses = [], problems }: IngressOverview): readonly DashboardLine[] {
   const silent = addresses.filter((address) => !isAnswering(address));
   return [
-    ...silent.map(({ service, urls, reason = '' }) => line('bad', 'silent', urls[0] ?? '', service, reason)),
+    ...silent.map(({ service, urls, state, reason = '' }) =>
+      state === 'unknown'
+        ? line('unsure', state, urls[0] ?? '', service, reason)
+        : line('bad', 'silent', urls[0] ?? '', service, reason),
+    ),
     ...problems.map((problem) => line('unsure', 'refused', problem.service, '', problemInWords(problem))),
   ].slice(0, HELD);
 }

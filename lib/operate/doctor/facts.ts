@@ -99,12 +99,13 @@ export async function gatherFacts(
   const pinned = Object.values(cluster.committed.images).map(({ imageId }) => imageId);
   const images = await attempt(() => seeImages(pinned, aws.ec2));
   const missing = await attempt(() => missingParts(cluster.committed, aws));
-  const { ingress } = cluster.committed.deployment;
+  const { ingress, publicAddresses = [] } = cluster.committed.deployment;
   const certificate = ingress?.secureHosts && (await options.seeCertificate?.(ingress));
   const overview = overviewOf(situation);
   const domains = cluster.committed.spec.ingress ?? {};
-  const pages = pagesElsewhere(overview.ingress?.addresses ?? [], domains);
-  const hosts = ingress && options.findHost && (await seeHosts(pages, ingress.dnsName, options.findHost));
+  const addresses = overview.ingress?.addresses ?? [];
+  const pages = ingress ? pagesElsewhere(addresses, domains) : addresses.flatMap(({ urls }) => urls);
+  const hosts = options.findHost && (await seeHosts(pages, ingress?.dnsName ?? publicAddresses, options.findHost));
   const otherCertificates = new Map(
     await Promise.all(
       domainsOf(domains)

@@ -9,6 +9,7 @@ import { strangerInWords, strangersOf } from '../../cluster/swarm/strangers.ts';
 import type { Held } from '../../controller/plan/action.ts';
 import type { FlavorName } from '../../spec/spec.ts';
 import { type IngressOverview, ingressOverview } from '../addresses/ingress-overview.ts';
+import { sitesOverview } from '../addresses/site-overview.ts';
 import { type RolloutStatus, statusOf } from '../change/rollout.ts';
 import { type SpareDisk, spareDisks, type VolumeOverview, volumeOverviews } from '../disks/volume-overview.ts';
 import type { NextAction } from '../preview/change-preview.ts';
@@ -119,7 +120,9 @@ export function overviewOf(situation: ClusterSituation): ClusterOverview {
   const others = cluster.instances
     .filter(({ id, state }) => state !== 'terminated' && !shown.has(id))
     .map((instance) => read(undefined, instance.logicalId, instance));
-  const ingress = ingressOverview(committed.deployment.ingress, cluster.observation.balancer, cluster.serviceAddresses);
+  const ingress =
+    sitesOverview(situation.services) ??
+    ingressOverview(committed.deployment.ingress, cluster.observation.balancer, cluster.serviceAddresses);
   const [services, volumes] = [servicesOverview(situation, ingress), volumeOverviews(cluster, notes)];
   return {
     cluster: spec.cluster,

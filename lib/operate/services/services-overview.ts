@@ -1,4 +1,5 @@
 import { compareText } from '../../base/text/text-order.ts';
+import { hasDeadSite } from '../../cluster/addresses/sites.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { volumesByService } from '../../cluster/disks/volume-use.ts';
 import { failingJob } from '../../cluster/jobs/trouble.ts';
@@ -79,7 +80,7 @@ export interface ServiceOverview {
   readonly isJob?: true;
   /** False if its label opts out of messages. */
   readonly isWatched: boolean;
-  /** Its addresses on the load balancer. */
+  /** Its addresses. */
   readonly urls: readonly string[];
   /** Its volumes with disks, and those on the machines whose data matters. */
   readonly volumes: readonly string[];
@@ -143,9 +144,9 @@ export function servicesOverview(
 }
 
 function unknownService({ committed }: Cluster, known: KnownServices['services'][number]): ServiceOverview {
-  const { name, running, wanted, address, volumes } = known;
+  const { name, running, wanted, address, volumes, sites = [] } = known;
   const { ingress } = committed.deployment;
-  const urls = address && ingress ? urlsOf(address, ingress) : [];
+  const urls = address && ingress ? urlsOf(address, ingress) : sites;
   const lastKnown = { running, wanted };
   return { name, condition: 'unknown', ...CALM, tasks: undefined, lastKnown, isWatched: true, urls, volumes };
 }
@@ -177,9 +178,12 @@ function verdictReader(cluster: Cluster, ingress: IngressOverview | undefined): 
     const common = { name, tasks: { running, wanted, done }, isWatched };
     const job = state.follows === 'clock' && wanted === 0 ? jobs.get(name) : undefined;
     if (job !== undefined) return { ...common, isJob: true, condition: 'failing', ...CALM, ...job };
-    // Without an answer of the load balancer, nothing shows that an address works again.
-    const isUnproven = trouble?.kind === 'address' && !trouble.isRecovering && hasDeadAddress(name) === undefined;
-    const symptom = state.symptom ?? (isUnproven ? trouble : wanted > 0 && silent.has(name) ? SILENT : undefined);
+    const isDead = state.visits ? hasDeadSite(state.visits) : hasDeadAddress(name);
+    // A first certificate that is pending is no trouble of the service.
+    const isSilent = wanted > 0 && state.visits === undefined && silent.has(name);
+    // Without an answer, nothing shows that an address works again.
+    const isUnproven = trouble?.kind === 'address' && !trouble.isRecovering && isDead === undefined;
+    const symptom = state.symptom ?? (isUnproven ? trouble : isSilent ? SILENT : undefined);
     if (symptom === undefined) {
       if (state.repeats && trouble === undefined) return { ...common, condition: 'repeating', ...CALM, why: REPEATS };
       const idle = state.follows === 'clock' ? 'scheduled' : done > 0 ? 'done' : 'stopped';
@@ -195,7 +199,8 @@ function verdictReader(cluster: Cluster, ingress: IngressOverview | undefined): 
 /** For this many milliseconds after a deployment, a service may lack tasks, and its address healthy targets. */
 const [TASKS_START, ADDRESS_OPENS] = [10 * 60_000, 2 * 60_000];
 
-function isStarting({ isStarting, unplaced, changedFor }: ServiceHealth, { kind }: ServiceSymptom): boolean {
-  if (kind === 'address') return changedFor < ADDRESS_OPENS;
+function isStarting({ isStarting, unplaced, changedFor, visits }: ServiceHealth, { kind }: ServiceSymptom): boolean {
+  // The load balancer needs several checks, but a visit shows the present.
+  if (kind === 'address') return visits === undefined && changedFor < ADDRESS_OPENS;
   return kind === 'tasks' && isStarting && unplaced === 0 && changedFor < TASKS_START;
 }

@@ -1,11 +1,7 @@
-import type { CommandRunner } from '../../aws/ssm/run-command.ts';
-import { isNotDeployed } from '../../aws/ssm/run-either-version.ts';
-import { listServices } from '../../controller/observe/services.ts';
 import { hasSwarm } from '../../spec/groups/groups.ts';
 import type { Operator } from '../operator.ts';
 import type { ClusterSituation } from '../situation.ts';
-
-const OLDER = 'the cluster or your role lacks the SSM document for them. Run `npx cdk deploy`';
+import { listWithSites } from './list-with-sites.ts';
 
 /** Adds how each stack was left, and a manager's list of the services if the machines were asked. */
 export async function withServices(
@@ -27,12 +23,5 @@ export async function withList(
     const reason = quorum.kind === 'unknown' ? 'too few managers answer' : 'no leader can list them';
     return { ...situation, services: { seen: false, reason } };
   }
-  let isOlder = false;
-  const run: CommandRunner['run'] = async (request) => {
-    const outcomes = await operator.run(request);
-    isOlder = isNotDeployed(outcomes);
-    return outcomes;
-  };
-  const services = await listServices({ run }, swarm.via);
-  return { ...situation, services: isOlder ? { seen: false, reason: OLDER } : services };
+  return { ...situation, services: await listWithSites(operator, situation.cluster, [swarm.via]) };
 }

@@ -158,6 +158,8 @@ export interface CertificateIssuer {
   readonly warning: string;
   /** It listens on its machine's own port 443, as in examples/one-machine. Then only the plan can warn. */
   readonly isDirect: boolean;
+  /** For a cluster without a load balancer, if no service has an address. */
+  readonly note?: string | undefined;
 }
 
 /** A variable on its way into a service or its build. */

@@ -58,7 +58,7 @@ export interface TaskDiagnosis {
 }
 
 export interface FollowedAddress extends AddressOverview {
-  /** Whether the service answers through the load balancer, as far as this computer can see. */
+  /** Whether the service answers at its address, as far as this computer can see. */
   readonly answers: boolean;
   /** False if no request of this computer reached the balancer. Then only AWS's health checks speak for it. */
   readonly isChecked: boolean;
@@ -68,6 +68,10 @@ export interface FollowedAddress extends AddressOverview {
   readonly isDeaf?: true;
   /** `reason` is a mistake that only a person can correct, such as an expired certificate. */
   readonly isStuck?: true;
+  /** The cluster's own proxy gave no answer. */
+  readonly isDown?: true;
+  /** It can't be checked now, e.g. before its first certificate. That fails no release. */
+  readonly isExcused?: true;
 }
 
 export interface WhatRuns extends Pick<StackPlan, 'stack'> {

@@ -12,7 +12,7 @@ import { compareSpecs } from '../swarm/specs/compare-specs.ts';
 import { conditionsOf } from '../swarm/specs/condition.ts';
 import { outlineOf } from '../swarm/specs/mounts.ts';
 import { changedNetworks } from './checks/changed-networks.ts';
-import { withIssuers } from './checks/check-issuers.ts';
+import { siteNotes, withIssuers } from './checks/check-issuers.ts';
 import { overfullNetworks } from './checks/check-network-use.ts';
 import { refuseMissingImage, unresolvedNotes } from './checks/missing-images.ts';
 import { notesOf } from './docker-notes.ts';
@@ -164,9 +164,11 @@ function rolledBackTo(
   return new Set(rolledBack.map(({ ID }) => ID));
 }
 
-function collectNotes(services: readonly AdjustedService[], { source, answer }: GatheredFacts): readonly string[] {
+function collectNotes(services: readonly AdjustedService[], facts: GatheredFacts): readonly string[] {
+  const { source, answer, cluster, results } = facts;
   return [
     ...source.notes,
+    ...siteNotes(results.issuers ?? [], cluster.spec),
     ...notesOf(answer.stderr, (image) => Object.hasOwn(answer.facts.unresolved, image)),
     ...unresolvedNotes(services, answer.facts),
     ...new Set(services.flatMap(({ notes }) => notes)),

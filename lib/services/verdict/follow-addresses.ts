@@ -32,7 +32,8 @@ interface AddressTools extends Pick<DeployTools, 'clock' | 'requestPage'> {
 }
 
 interface AddressOptions extends FollowOptions {
-  readonly ingress: IngressDeployment;
+  /** `undefined`: the cluster's own proxy serves them. */
+  readonly ingress: IngressDeployment | undefined;
   readonly services: readonly AddressedService[];
   /** Whether the stack has several services, so that one may fail until another is ready. @default false */
   readonly hasCompany?: boolean;
@@ -40,6 +41,10 @@ interface AddressOptions extends FollowOptions {
   readonly since?: number;
   /** For how long a service may answer with a status of `NOT_YET`. @default until the time is over */
   patienceOf?(service: string): number;
+  /** So much of a start's time has passed before the first look. @default 0 */
+  readonly upFor?: number;
+  /** Without `ingress`: gives the addresses by the id of their service. */
+  askSites?(): Promise<ReadonlyMap<string, FollowedAddress>>;
   /** Gets each sight of an address. */
   onLook?(address: FollowedAddress): Promise<void>;
   /** Asks whether the tasks still run. @default they do */
@@ -49,6 +54,8 @@ interface AddressOptions extends FollowOptions {
 }
 
 const POLL_MS = 1_000;
+/** Each visit is a command on a manager. */
+const VISIT_MS = 2_000;
 /** What the controller leaves of the 10 calls a second that AWS allows for load balancers. */
 const CALLS_PER_POLL = 4;
 /** Each read lists the target groups, and the rules of up to two listeners. */
@@ -66,17 +73,17 @@ const NOT_YET: ReadonlySet<number> = new Set([502, 503, 504]);
 /** The time between two questions about the tasks. */
 const TASKS_MS = 5_000;
 
-/** Waits until these services answer through the load balancer, and tells what it still waits for. */
+/** Waits until these services answer at their addresses, and tells what it still waits for. */
 export async function followAddresses(
   world: AddressTools,
   operator: Pick<Operator, 'observeBalancer' | 'aws' | 'reconcileFunction'>,
   options: AddressOptions,
 ): Promise<AddressOutcome> {
-  const { began, services } = options;
+  const { began, services, ingress } = options;
   const { clock, person } = world;
   const signal = person.interruption();
   const interrupted = once(signal, 'abort').then(() => undefined);
-  const pause = POLL_MS * Math.ceil((LISTS + services.length) / CALLS_PER_POLL);
+  const pause = ingress === undefined ? VISIT_MS : POLL_MS * Math.ceil((LISTS + services.length) / CALLS_PER_POLL);
   const look = looker(world, operator, options);
   const lookUnlessInterrupted = () => (signal.aborted ? undefined : Promise.race([look(), interrupted]));
   const told = new Map<string, string>();
@@ -88,22 +95,27 @@ export async function followAddresses(
     if (looks === undefined) return { kind: 'interrupted', addresses: last ?? [] };
     const now = looks.map(({ address }) => address);
     // An earlier pass may have missed a service that was just being created.
-    if (last === undefined && now.some(({ state }) => state === 'opening')) await startPass(operator);
+    if (ingress && last === undefined && now.some(({ state }) => state === 'opening')) await startPass(operator);
     last = now;
     tellNewReasons(world, now, told);
     const elapsed = clock.monotonic() - began;
     if (!(await tasksRun(elapsed))) return { kind: 'disturbed', addresses: now };
-    if (now.every(({ answers }) => answers)) {
+    if (now.every(isSettled)) {
       tellAnswering(world, now, { ...options, elapsed });
       return { kind: 'answering', addresses: now };
     }
     if (looks.some(({ isBroken }) => isBroken)) return { kind: 'failed', addresses: now };
     for (const address of now) await options.onLook?.(address);
-    if (now.some(({ answers, isStuck }) => !answers && !isStuck)) hopedAt = elapsed;
+    if (now.some((one) => !isSettled(one) && !one.isStuck)) hopedAt = elapsed;
     if (elapsed - hopedAt >= STUCK_MS) return { kind: 'stuck', addresses: now };
     if (isOverdue(options, clock.monotonic())) return { kind: 'unfinished', addresses: now };
     await sleepUntilAborted(clock, pause, signal);
   }
+}
+
+/** Whether a release need not wait for this address. */
+export function isSettled({ answers, isExcused }: FollowedAddress): boolean {
+  return answers || isExcused === true;
 }
 
 /** @param told the last reason of each service */
@@ -112,8 +124,9 @@ function tellNewReasons(
   addresses: readonly FollowedAddress[],
   told: Map<string, string>,
 ): void {
-  for (const { service, reason = '', answers } of addresses) {
-    if (!answers && told.get(service) !== reason) person.tell({ kind: 'progress', text: `${service}: ${reason}` });
+  for (const { service, reason = '', answers, isExcused } of addresses) {
+    if (!answers && !isExcused && told.get(service) !== reason)
+      person.tell({ kind: 'progress', text: `${service}: ${reason}` });
     told.set(service, reason);
   }
 }
@@ -124,9 +137,9 @@ function tellAnswering(
   { stack, ingress, changed, elapsed }: AddressOptions & { readonly elapsed: number },
 ): void {
   const text = `${stack} answers after ${Math.round(elapsed / 1000)} s.`;
-  const unchecked = addresses.filter(({ isChecked }) => !isChecked).flatMap(({ urls }) => urls);
-  if (unchecked.length > 0) person.tell({ kind: 'text', lead: 'note: ', text: notChecked(unchecked, ingress) });
-  else if (changed) person.tell({ kind: 'progress', text, state: 'over' });
+  const unchecked = addresses.filter(({ isChecked }) => !isChecked);
+  for (const note of notChecked(unchecked, ingress)) person.tell({ kind: 'text', lead: 'note: ', text: note });
+  if (changed && unchecked.length === 0 && addresses.length > 0) person.tell({ kind: 'progress', text, state: 'over' });
 }
 
 /** Returns a function that says whether the tasks still run. It asks a manager at most once in `TASKS_MS`. */
@@ -139,9 +152,15 @@ function taskChecker({ runsStill = async () => true }: AddressOptions, start: nu
   };
 }
 
-function notChecked(urls: readonly string[], { dnsName }: IngressDeployment): string {
+function notChecked(addresses: readonly FollowedAddress[], ingress: IngressDeployment | undefined): readonly string[] {
+  if (ingress === undefined)
+    return addresses.map(
+      ({ service, urls, reason }) => `could not check ${urls.join(', ') || `the address of ${service}`}: ${reason}`,
+    );
+  const urls = addresses.flatMap((one) => one.urls);
+  if (urls.length === 0) return [];
   const what = `${urls.join(', ')} ${urls.length === 1 ? 'was' : 'were'} not checked`;
-  return `${what}, because this computer can't reach ${dnsName}. The load balancer's own health checks pass`;
+  return [`${what}, because this computer can't reach ${ingress.dnsName}. The load balancer's own health checks pass`];
 }
 
 interface AddressLook {
@@ -149,6 +168,9 @@ interface AddressLook {
   /** It has shown a mistake for so long that it will stay. */
   readonly isBroken: boolean;
 }
+
+/** Only the load balancer uses a published port. */
+type AddressKey = Pick<ServiceAddress, 'service' | 'serviceId'> & { readonly port?: number };
 
 /** What earlier looks at an address have found. Times are monotonic. */
 interface History {
@@ -162,12 +184,13 @@ interface History {
 function looker(
   world: AddressTools,
   operator: Pick<Operator, 'observeBalancer'>,
-  { ingress, services, hasCompany, since = Number.POSITIVE_INFINITY, whyDeaf, patienceOf }: AddressOptions,
+  options: AddressOptions,
 ): () => Promise<readonly AddressLook[]> {
+  const { ingress, services, hasCompany, since = Infinity, upFor = 0, whyDeaf, patienceOf, askSites } = options;
   const { clock } = world;
   const ids = services.map(({ id }) => id);
   const histories = new Map<string, History>();
-  const deafnessOf = async ({ service, serviceId, port }: ServiceAddress, history: History) => {
+  const deafnessOf = async ({ service, serviceId, port }: AddressKey, history: History) => {
     if (history.deafness !== undefined && clock.monotonic() - history.deafness.at < BROKEN_MS) return history.deafness;
     const target = services
       .find(({ id }) => id === serviceId)
@@ -175,14 +198,16 @@ function looker(
     const found = target === undefined ? undefined : await whyDeaf?.(service, target);
     return { at: clock.monotonic(), found };
   };
-  const patienceWithErrors = ({ serviceId }: ServiceAddress, { targets }: FollowedAddress): number => {
+  const patienceWithErrors = ({ serviceId }: AddressKey, { targets }: FollowedAddress): number => {
     const isNew = services.some(({ id, createdAt }) => id === serviceId && createdAt >= since);
     if (isNew && targets?.healthy === 0) return BROKEN_AT_FIRST_MS;
-    return hasCompany ? BROKEN_IN_COMPANY_MS : BROKEN_MS;
+    return hasCompany ? BROKEN_IN_COMPANY_MS - upFor : BROKEN_MS;
   };
-  const judge = async (address: ServiceAddress, asked: FollowedAddress, isIll: boolean): Promise<AddressLook> => {
+  const judge = async (address: AddressKey, asked: FollowedAddress, isIll: boolean): Promise<AddressLook> => {
     const history = histories.get(address.serviceId) ?? {};
     histories.set(address.serviceId, history);
+    // A silent manager neither confirms a failure nor ends it.
+    if (ingress === undefined && asked.state === 'unknown') return { address: asked, isBroken: false };
     // One lost request must not turn an error into "not checked".
     const now = asked.answers && !asked.isChecked && history.last?.errorStatus !== undefined ? history.last : asked;
     history.last = now;
@@ -192,11 +217,17 @@ function looker(
     const { found, at = clock.monotonic() } = history.deafness ?? {};
     const patience = {
       withErrors: patienceWithErrors(address, asked),
-      whileStarting: patienceOf?.(address.service) ?? Infinity,
+      whileStarting: (patienceOf?.(address.service) ?? Infinity) - upFor,
     };
     const isBroken = noteTrouble(history, at, patience);
     return { address: found === undefined ? now : { ...now, reason: found.reason }, isBroken };
   };
+  if (ingress === undefined) {
+    return async () => {
+      const sites = [...((await askSites?.()) ?? [])];
+      return await Promise.all(sites.map(([serviceId, one]) => judge({ serviceId, service: one.service }, one, false)));
+    };
+  }
   return async () => {
     const balancer = await operator.observeBalancer(ingress, ids);
     const denial = balancer.seen ? undefined : denialIn(balancer.reason);
@@ -223,7 +254,8 @@ function noteTrouble(
   const hasError = status !== undefined && !NOT_YET.has(status);
   const hasMistake = hasError || history.deafness?.found?.isMistake;
   history.brokenSince = hasMistake ? (history.brokenSince ?? at) : undefined;
-  history.downSince = status === undefined ? undefined : (history.downSince ?? at);
+  const isDown = status !== undefined || history.last?.isDown;
+  history.downSince = isDown ? (history.downSince ?? at) : undefined;
   const brokenFor = at - (history.brokenSince ?? at);
   const downFor = at - (history.downSince ?? at);
   if (hasError) return brokenFor >= patience.withErrors;
@@ -232,7 +264,7 @@ function noteTrouble(
 
 /** The error that ends a command if an address does not answer. */
 export function notAnswering(stack: string, { kind, addresses }: AddressOutcome): OperateError {
-  const silent = addresses.filter(({ answers }) => !answers).flatMap(({ urls }) => urls);
+  const silent = addresses.filter((one) => !isSettled(one)).flatMap(({ urls }) => urls);
   const what = `does not answer yet${silent.length === 0 ? '' : ` at ${silent.join(', ')}`}`;
   if (kind === 'interrupted') {
     const remedy = 'The controller continues. See `everswarm services`.';

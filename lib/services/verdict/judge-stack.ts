@@ -13,6 +13,7 @@ import type { DeployContext } from '../model/tools.ts';
 import type { ReleasedChange } from '../release/release.ts';
 import { checkOf, hasCheck, LONG_START, staysUp } from '../swarm/specs/check-settings.ts';
 import { runInWords, type ServiceState, type TaskState } from '../swarm/stack-state.ts';
+import { siteAsker } from './ask-sites.ts';
 import { type AddressOutcome, followAddresses, notAnswering } from './follow-addresses.ts';
 import { tellWhatRuns } from './what-runs.ts';
 
@@ -30,7 +31,8 @@ export async function judge(deployment: DeployContext, released: ReleasedChange)
     return { kind: 'stopped', ...seen, error: stillStopping(stack, outcome), held: stopped?.held, isStopping: true };
   }
   const error = opened === undefined ? notRunning(stack, outcome) : notAnswering(stack, opened);
-  const hasErrors = opened?.kind === 'unfinished' && opened.addresses.some((one) => one.errorStatus !== undefined);
+  const hasErrors =
+    opened?.kind === 'unfinished' && opened.addresses.some((one) => one.errorStatus !== undefined || one.isDown);
   const hasOutage = hasErrors || released.outages.size > 0;
   if (error.code === 'Interrupted') return { kind: 'stopped', ...seen, error, hasOutage };
   const troubled = opened === undefined ? outcome.troubled : silentServices(outcome, opened);
@@ -50,24 +52,31 @@ async function follow(deployment: DeployContext, options: ReleasedChange): Promi
   const { stack, ingress } = options;
   for (;;) {
     const outcome = await followStack(deployment, session, options);
-    if (ingress === undefined || outcome.kind !== 'running') return { outcome };
+    if (outcome.kind !== 'running') return { outcome };
     const { services, since } = outcome;
     const idle = new Set(
       services.flatMap(({ id, mode, desired }) => (mode === 'replicated' && desired === 0 ? [id] : [])),
     );
     const addressed = outcome.addressed.filter(({ id }) => !idle.has(id) && services.some((one) => one.id === id));
+    if (addressed.length === 0 && ingress === undefined) return { outcome };
     if (addressed.length === 0) return { outcome, opened: { kind: 'answering', addresses: [] } };
+    const now = since + deployment.clock.monotonic() - options.began;
     const opened = await followAddresses(deployment, operator, {
       ...options,
-      ingress: ingress.deployment,
+      ingress: ingress?.deployment,
+      ...(ingress === undefined && { askSites: siteAsker(operator, addressed, since), upFor: upFor(services, now) }),
       services: addressed,
       since,
       hasCompany: services.length > 1,
       patienceOf: (name) => (hasServed(options.plan.before, name) ? patienceWith(options.plan) : Infinity),
       async onLook({ service: name, answers, isStuck, state, reason = 'it does not answer' }) {
         const service = services.find((one) => one.name === name);
+        const isUnknown = ingress === undefined && state === 'unknown';
         if (service)
-          await options.watchOutage?.(service, answers || isStuck || state === 'opening' ? undefined : reason);
+          await options.watchOutage?.(
+            service,
+            answers || isStuck || isUnknown || state === 'opening' ? undefined : reason,
+          );
       },
       async runsStill() {
         const read = await readStack(session, stack);
@@ -82,6 +91,12 @@ async function follow(deployment: DeployContext, options: ReleasedChange): Promi
     });
     if (opened.kind !== 'disturbed') return { outcome, opened };
   }
+}
+
+/** For how long the newest task has run, e.g. while Swarm watched it. The limit keeps a short error from deciding. */
+function upFor(services: readonly ServiceState[], now: number): number {
+  const running = services.flatMap(({ tasks }) => tasks.filter(({ wanted, state }) => wanted && state === 'running'));
+  return Math.min(OUTAGE_MS / 2, ...running.map(({ changedAt }) => Math.max(0, now - changedAt)));
 }
 
 /** Only a health check that has passed, and the end of its start period, show that a service has started. */
@@ -105,11 +120,11 @@ function runningTask(service: ServiceState | undefined): TaskState | undefined {
 }
 
 function silentServices({ services }: StackOutcome, { addresses }: AddressOutcome): readonly TroubledService[] {
-  return addresses.flatMap(({ service: name, answers, isStuck, state, reason = 'it does not answer' }) => {
+  return addresses.flatMap(({ service: name, answers, isExcused, isStuck, state, reason = 'it does not answer' }) => {
     const service = services.find((one) => one.name === name);
     // The task has no part in a wrong certificate or a missing rule.
     const task = isStuck || state === 'opening' ? undefined : runningTask(service);
-    return answers || service === undefined ? [] : [{ service, reason, task }];
+    return answers || isExcused || service === undefined ? [] : [{ service, reason, task }];
   });
 }
 

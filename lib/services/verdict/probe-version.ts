@@ -14,6 +14,8 @@ import type { DeployContext } from '../model/tools.ts';
 import type { ProbeVersion } from '../plan/record/settle.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
 import { askAddress } from './ask-address.ts';
+import { siteAsker } from './ask-sites.ts';
+import { isSettled } from './follow-addresses.ts';
 
 /** A version serves if `deploy` would exit with 0 at this moment. This never waits: no answer means unknown. */
 export const probeVersion: ProbeVersion = async (deployment, { stack, specs, hasFailed }) => {
@@ -28,7 +30,7 @@ export const probeVersion: ProbeVersion = async (deployment, { stack, specs, has
   const addressed = read.addressed.filter(({ id }) => services.some((one) => one.id === id));
   const addresses = addressed.length === 0 ? [] : await askOnce(deployment, addressed);
   if (addresses === undefined) return 'unknown';
-  if (addresses.every(({ answers, isChecked }) => answers && (isChecked || !hasFailed))) return 'served';
+  if (addresses.every((one) => isSettled(one) && (one.isChecked || !hasFailed))) return 'served';
   const mayBeStarting = services.some(({ tasks }) => tasks.some(({ createdAt }) => now - createdAt < OUTAGE_MS));
   return !mayBeStarting && addresses.some(({ errorStatus }) => errorStatus !== undefined) ? 'failed' : 'unknown';
 };
@@ -55,7 +57,7 @@ async function askOnce(
   };
   try {
     const { ingress } = (await loadMemory(operator)).committed.deployment;
-    if (ingress === undefined) return [];
+    if (ingress === undefined) return [...(await siteAsker(operator, services, Infinity)()).values()];
     const ids = services.map(({ id }) => id);
     const balancer = await operator.observeBalancer(ingress, ids);
     const { addresses } = addressesOf(services, balancer.seen ? balancer.value : undefined, ingress.secureHosts);

@@ -1,6 +1,6 @@
 """Prints all services of the Swarm with the state of their tasks. templates/README.md describes the lines.
 
-Usage: services.py <socket of the engine> <label that opts out> <its value>
+Usage: services.py <socket of the engine> <label that opts out> <its value> <ports of sites, with commas>
 """
 
 import sys
@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from everswarm.engine import read_engine
-from everswarm.report import needs_engine, print_packed
+from everswarm.report import json_line, needs_engine, print_packed
 from everswarm.reports.failed_starts import failed_starts
-from everswarm.swarm import ADDRESS, ENDED, ONCE, RUN, SCALING, SCHEDULE, Json, seconds
+from everswarm.swarm import ADDRESS, ENDED, ONCE, RUN, SCALING, SCHEDULE, Json, labels_of, seconds
 
 # Seconds. A task that exits with 0 sooner, and is started again sooner, has not done any work.
 BRIEF = 30
@@ -22,6 +22,8 @@ ALLOCATED = 15
 # Seconds. The controller's checks are further apart.
 JUST_NOW = 25
 MOST_LINES = 4096
+# Seconds after the start. The document ends this program after 10, and a slow site must not cost the list.
+VISITS_UNTIL = 7
 
 
 def state(task: Json) -> str:
@@ -146,7 +148,7 @@ class Service:
         is_wanted = task["DesiredState"] in ("ready", "running", "complete")
         return is_wanted and state(task) == "new" and self.now - seconds(task["CreatedAt"]) > ALLOCATED
 
-    def line(self, tasks: list[Json], opt_out: list[str]) -> tuple[int, str]:
+    def line(self, tasks: list[Json], opt_out: list[str], visits: list[Json]) -> tuple[int, str]:
         """Returns how urgent the line is, 0 first, and the line. It has no text that a container or a worker wrote."""
         spec = self.listed["Spec"]
         slots = self.slots(tasks)
@@ -178,11 +180,11 @@ class Service:
         words = [
             spec["Name"], mode, wanted, running, done, unplaced, changed,
             "".join(flag for flag, is_set in flags.items() if is_set), ages, end_of(failures[0]) if failures else "",
-            *starts,
+            *starts, *map(json_line, visits),
         ]
         is_suspect = not flags["q"] and (running < wanted or len(failures) > 0)
         is_needed = ADDRESS in labels or flags["j"] or flags["r"] or flags["a"] or len(starts) > 0
-        urgency = 0 if is_suspect else 1 if is_needed else 2
+        urgency = 0 if is_suspect or visits else 1 if is_needed else 2
         return urgency, " ".join(str(word) or "-" for word in words)
 
 
@@ -194,15 +196,28 @@ def end_of(task: Json) -> str:
     return str(code) if 0 < code <= 255 or state(task) == "complete" else "rejected"
 
 
+def places_of(service: Service, tasks: list[Json]) -> list[Json]:
+    """The nodes on which it runs."""
+    return [service.nodes[task["NodeID"]] for task in tasks if service.runs([task])]
+
+
 @needs_engine()
 def main() -> None:
-    opt_out = sys.argv[2:]
+    deadline = time.monotonic() + VISITS_UNTIL
+    *opt_out, site_ports = sys.argv[2:]
     services = read_engine("/services", seconds=6)
     nodes = {node["ID"]: node for node in read_engine("/nodes", seconds=6)} if services else {}
     tasks: dict[str, list[Json]] = {}
     for task in read_engine("/tasks", seconds=6) if services else []:
         tasks.setdefault(task.get("ServiceID", ""), []).append(task)
     now = int(time.time())
-    ranked = [Service(one, nodes, now).line(tasks.get(one["ID"], []), opt_out) for one in services]
+    judged = {one["ID"]: Service(one, nodes, now) for one in services}
+    visits: Json = {}
+    if site_ports and any(ADDRESS in labels_of(one) for one in services):
+        # Only now, because TLS takes long to load.
+        from everswarm.reports.sites import visit_sites
+        places = {key: places_of(one, tasks.get(key, [])) for key, one in judged.items()}
+        visits = visit_sites(list(map(int, site_ports.split(","))), services, places, deadline)
+    ranked = [one.line(tasks.get(key, []), opt_out, visits.get(key, [])) for key, one in judged.items()]
     lines = [line for _, line in sorted(ranked)]
     print_packed("services", lines, MOST_LINES)

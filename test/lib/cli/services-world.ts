@@ -1,4 +1,5 @@
 import type { ServiceLogReader } from '../../../lib/aws/service-logs.ts';
+import type { Operator } from '../../../lib/operate/operator.ts';
 import type { ContainerRunner } from '../../../lib/services/swarm/terminal/in-container.ts';
 import type { TestCluster } from '../../support/cluster.ts';
 import { KeptReleases } from '../services/release/kept-releases.ts';
@@ -44,6 +45,8 @@ export async function createServicesWorld(
     readonly serviceLogs?: ServiceLogReader;
     readonly containers?: Partial<ContainerRunner>;
     readonly cluster?: TestCluster;
+    /** Answers the document `services`. */
+    readonly run?: Operator['run'];
   } = {},
 ) {
   const releases = new KeptReleases(() => it.clock.now());
@@ -93,6 +96,8 @@ export async function createServicesWorld(
         return { removed: [] };
     }
   });
-  const it = await createCliWorld(options.cluster, { ...options, run: managers.run });
+  const { run: listing = managers.run } = options;
+  const run: typeof listing = (request) => (request.document === 'services' ? listing : managers.run)(request);
+  const it = await createCliWorld(options.cluster, { ...options, run });
   return { ...it, managers, releases, actions: () => managers.requests.map(({ action }) => action) };
 }

@@ -75,7 +75,7 @@ async function listed(given: Readonly<Record<string, Given>>) {
   );
   const clock = `import time\ntime.time = lambda: ${NOW / 1000}\n`;
   const script = documentScript('demo', 'services', made.paths).replace(/^(?=PACKED =)/m, clock);
-  const { stdout, stderr } = await made.run(script);
+  const { stdout, stderr } = await made.run(script, { sites: '' });
   assert.ok(stdout.length < 24_000);
   return parseServiceReport(stdout, ME) ?? assert.fail(stdout + stderr);
 }

@@ -52,6 +52,13 @@ const FACTS: Readonly<Record<DocumentKey, DocumentFacts>> = {
   services: {
     description: 'Lists all services of the Swarm with the state of their tasks',
     ...REPORT,
+    parameters: {
+      sites: {
+        description: "Ports of the Swarm's machines at which to request the services' hosts, comma-separated",
+        allowedPattern: '^(443|80|443,80)?$',
+        default: '',
+      },
+    },
   },
   'start-trial': {
     description: 'Starts and removes an empty container, and reports whether this machine can start tasks',

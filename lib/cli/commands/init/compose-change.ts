@@ -17,8 +17,9 @@ export function fileOf({ tree }: ServiceFacts, folder: string): string {
 export async function composeChanges(
   project: ComposeProject,
   folder: ProjectFolder,
-  { address, stack, hasCaddy }: InitAnswers,
+  { address: chosen, stack, hasCaddy = false }: InitAnswers,
 ): Promise<{ readonly changes: readonly ProjectFileChange[]; readonly notes: readonly string[] }> {
+  const address = chosen && { ...chosen, hasCaddy };
   const { path, text } = project;
   const named = stack === undefined ? text : withName(text, stack);
   const notes = named === undefined && project.services.length > 0 ? [`Add \`name: ${stack}\` to ${path}.`] : [];
@@ -27,7 +28,8 @@ export async function composeChanges(
     const served = withCaddy(named ?? text, address?.service);
     if (served === undefined) throw new InitError(`can't add Caddy to ${path}`, 'See `everswarm docs one-machine`.');
     texts.set(path, served);
-  } else if (address !== undefined) {
+  }
+  if (address !== undefined) {
     const { name } = address.service;
     const file = fileOf(address.service, folder.path);
     // Other projects may include that file, too.
@@ -47,5 +49,6 @@ export async function composeChanges(
 async function works(project: ComposeProject, texts: Map<string, string>, address: NewAddress): Promise<boolean> {
   const before = new Map(project.services.map(({ name, host }) => [name, host]));
   const [only, ...others] = (await project.servicesWith(texts)).filter(({ name, host }) => host !== before.get(name));
-  return only?.name === address.service.name && isReachable(only, address.port) && others.length === 0;
+  if (only?.name !== address.service.name || others.length > 0) return false;
+  return address.hasCaddy || isReachable(only, address.port);
 }

@@ -43,12 +43,13 @@ function endLines({ kind, plan, release, until, addresses = [] }: DeployOutcome,
       : [`Release ${release} has begun after ${time}. See \`everswarm ps ${plan.stack}\`.`];
   }
   const present = plan.before.kept[0]?.about?.number;
+  const proven = addresses.some(({ answers, isChecked }) => answers && isChecked) ? 'is live' : 'runs';
   // `restart` and `scale` check only their own services.
-  const state = plan.isReturn && until === undefined ? 'done' : 'live';
+  const state = plan.isReturn && until === undefined ? 'is done' : proven;
   const result =
     release === undefined
       ? `${present === undefined ? plan.stack : `Release ${present}`} is unchanged, checked in ${time}`
-      : `Release ${release} is ${state} after ${time}`;
+      : `Release ${release} ${state} after ${time}`;
   const answering = addresses.filter(({ answers }) => answers);
   const [url, ...others] = answering.flatMap(({ urls }) => urls);
   const line = `${paint('good', '✓')} ${result}`;

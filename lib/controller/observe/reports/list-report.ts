@@ -7,15 +7,17 @@ interface ListQuestion {
   /** The instance id of a manager. */
   readonly via: string;
   readonly signal: AbortSignal | undefined;
+  /** @default none */
+  readonly parameters?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Asks one manager for a list. A report that `parse` doesn't accept counts as no answer. */
 export async function askForList<T>(
   runner: CommandRunner,
-  { document, via, signal }: ListQuestion,
+  { document, via, signal, parameters = {} }: ListQuestion,
   parse: (text: string, instanceId: string) => T | undefined,
 ): Promise<Sighting<T>> {
-  const outcome = (await runner.run({ document, instanceIds: [via], parameters: {}, signal })).get(via);
+  const outcome = (await runner.run({ document, instanceIds: [via], parameters, signal })).get(via);
   const value = outcome?.kind === 'finished' ? parse(outcome.stdout, via) : undefined;
   if (value !== undefined) return { seen: true, value };
   const why = outcome === undefined || outcome.kind === 'finished' ? '' : `: ${outcome.reason}`;

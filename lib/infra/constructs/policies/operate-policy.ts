@@ -101,7 +101,8 @@ export function deployStatements(
       conditions: { 'ForAllValues:StringEquals': { 'dynamodb:LeadingKeys': [eventsKey(cluster)] } },
     }),
     readLogsStatement(logGroup),
-    documentStatement(scope, cluster, ['session']),
+    // With `services`, a manager checks the hosts that have no load balancer.
+    documentStatement(scope, cluster, ['session', 'services']),
     probeStatement(scope, cluster),
     ...terminalStatements(scope, cluster),
     ...pushStatements(scope, cluster),

@@ -1,11 +1,13 @@
 import { shortList } from '../../../base/text/few.ts';
 import { age } from '../../../base/text/words.ts';
+import { endingCertificates } from '../../../cluster/addresses/sites.ts';
 import { recordOf, recordsFor } from '../../addresses/dns-records.ts';
 import { answersInWords, isAnswering, problemInWords } from '../../addresses/in-words.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
 
 const SEE = 'See `everswarm docs an-address-does-not-answer`.';
+const SEE_PROXY = 'Read the logs of the service and its proxy. See `everswarm docs one-machine`.';
 const SEE_CERTIFICATES = 'See `everswarm docs certificates`.';
 
 /**
@@ -33,14 +35,17 @@ export function checkIngress(facts: DoctorFacts): CheckResult {
       ...[...otherCertificates].flatMap(([domain, seen]) =>
         certificateFindings(seen, at).map((one) => ({ ...one, what: `${domain}: ${one.what}` })),
       ),
+      ...endingCertificates(facts.cluster).map(({ host, why }) =>
+        finding('warning', `${host}: ${why}`, 'See `everswarm docs held-certificate`.'),
+      ),
       ...recordFindings(facts),
       ...(unseen === undefined ? [] : [finding('warning', `AWS doesn't describe the load balancer: ${unseen}`, SEE)]),
       ...silent.map(({ urls, service, state, reason }) =>
         // A new service is no error. The controller starts within a minute.
         finding(
-          state === 'opening' ? 'warning' : 'error',
-          `${urls.join(', ')} (${service}) doesn't answer: ${reason}`,
-          SEE,
+          state === 'open' ? 'error' : 'warning',
+          `${urls.join(', ')} (${service}) ${state === 'unknown' ? 'was not checked' : "doesn't answer"}: ${reason}`,
+          balancer === undefined ? SEE_PROXY : SEE,
         ),
       ),
       ...problems.map((problem) =>
@@ -52,17 +57,23 @@ export function checkIngress(facts: DoctorFacts): CheckResult {
 
 function recordFindings({ hosts, cluster: { committed } }: DoctorFacts): readonly Finding[] {
   const [spec, deployment] = [committed.spec.ingress, committed.deployment.ingress];
-  if (hosts === undefined || spec === undefined || deployment === undefined) return [];
-  const ingress = { spec, deployment };
-  const lacking = Map.groupBy(hosts.missing, ({ name }) => recordsFor([name], ingress).join());
+  if (hosts === undefined) return [];
+  const ingress = spec && deployment && { spec, deployment };
+  const [only, ...others] = committed.deployment.publicAddresses ?? [];
+  const machine = only !== undefined && others.length === 0 ? only : "<the address of the proxy's machine>";
+  const direct = (name: string) => `${name} A ${machine}`;
+  const lacking = Map.groupBy(hosts.missing, ({ name }) =>
+    ingress ? recordsFor([name], ingress).join() : direct(name),
+  );
   return [
     ...[...lacking].map(([record, own]) => {
       const what = `there is no DNS record for ${shortList(own.map(({ name }) => name))}`;
       return finding('warning', what, `Create \`${record}\` at your DNS provider.`);
     }),
     ...hosts.astray.map(({ name, leadsTo = [] }) => {
-      const what = `${name} leads to ${shortList(leadsTo)}, not to the load balancer`;
-      const remedy = `Unless that is a proxy such as Cloudflare's, change the record to \`${recordOf(name, ingress)}\`.`;
+      const what = `${name} leads to ${shortList(leadsTo)}, not to the ${ingress ? 'load balancer' : 'cluster'}`;
+      const record = ingress ? recordOf(name, ingress) : direct(name);
+      const remedy = `Unless that is a proxy such as Cloudflare's, change the record to \`${record}\`.`;
       return finding('note', what, remedy);
     }),
   ];

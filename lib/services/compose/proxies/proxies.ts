@@ -9,6 +9,7 @@ import { addressLines, publishedTargets } from './address-lines.ts';
 import { isOnManager, type OwnProxy, recogniseProxy, socketOf } from './recognise.ts';
 import type { ProxyName, ProxyRoute } from './route.ts';
 import { labelsOfAll, routesOf } from './routes.ts';
+import { unlabelledSitesNote } from './unlabelled-sites.ts';
 
 interface Member {
   readonly name: string;
@@ -37,7 +38,12 @@ export const proxies: Translation = {
     );
     const issuers = members.flatMap((one) => {
       const isDirect = !one.hasAddress && publishedTargets(one.service, ['host']).includes(443);
-      return certificateWarning(one, members).map((warning) => ({ name: one.name, warning, isDirect }));
+      return certificateWarning(one, members).map((warning) => ({
+        name: one.name,
+        warning,
+        isDirect,
+        note: sitesNote(one, members, proxyFiles.get(one.name)),
+      }));
     });
     const warnings = [
       ...[...new Set(kinds)].flatMap((kind) => unfoundWarning(kind, members, tree)),
@@ -71,6 +77,15 @@ export function membersOf(tree: TreeFields, proxyFiles: ReadonlyMap<string, Prox
     proxy !== 'nginx-proxy' || owns.some(({ finds }) => finds?.proxy === proxy);
   const hasOthers = all.some(({ routes }) => routes.some(isMeant));
   return hasOthers ? all.map((one) => ({ ...one, routes: one.routes.filter(isMeant) })) : all;
+}
+
+function sitesNote({ name, own }: Member, members: readonly Member[], files: ProxyFiles | undefined) {
+  if (members.some(({ hasAddress }) => hasAddress)) return undefined;
+  const proxy = { name, hosts: own?.hosts ?? [], settings: [...(files?.texts.values() ?? [])] };
+  return unlabelledSitesNote(
+    proxy,
+    members.map((one) => one.name),
+  );
 }
 
 function isLocal({ own }: Member): boolean {

@@ -1,7 +1,9 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { addressesOf } from '../../../cluster/addresses/addresses.ts';
+import { siteProblemsOf } from '../../../cluster/addresses/labels.ts';
 import { lostToRedirects } from '../../../cluster/addresses/redirected.ts';
 import { howToCover, NOT_COVERED } from '../../../cluster/addresses/secure-hosts.ts';
+import { sitePortsOf } from '../../../cluster/addresses/sites.ts';
 import type { AddressedService } from '../../../cluster/seen/services-seen.ts';
 import { NO_BALANCER } from '../../../operate/addresses/ingress-overview.ts';
 import type { Bundle } from '../../compose/bundle.ts';
@@ -45,7 +47,10 @@ export function checkAddresses(
     };
   });
   const all = addressesOf([...own, ...others], balancer?.seen === true ? balancer.value : undefined, secureHosts);
-  const found = [...all.problems, ...lostToRedirects(all.addresses, redirects)];
+  const hasSites = sitePortsOf(cluster.spec).length > 0;
+  const found = hasSites
+    ? own.flatMap(siteProblemsOf)
+    : [...all.problems, ...lostToRedirects(all.addresses, redirects)];
   for (const { key, service, name, labels } of wanted) {
     const report = (at: string, value: string | undefined, what: string, remedy: string): void => {
       const label = labels.get(at);
@@ -54,7 +59,7 @@ export function checkAddresses(
     };
     const mistakes = found.filter((problem) => problem.service === name);
     for (const { place, value, found: what, remedy } of [
-      ...(balancer === undefined ? [NO_BALANCER] : []),
+      ...(balancer === undefined && !hasSites ? [NO_BALANCER] : []),
       ...mistakes,
     ]) {
       const lines = what === NOT_COVERED ? howToCover(value, secureHosts ?? []) : '';

@@ -1,3 +1,4 @@
+import { sitePortsOf } from '../../../cluster/addresses/sites.ts';
 import { outsidePorts } from '../../../spec/flavors/outside-ports.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import type { CertificateIssuer } from '../../compose/results.ts';
@@ -21,4 +22,9 @@ export function withIssuers(
     'Open them with a flavor (`everswarm docs one-machine`)';
   const direct = issuers.filter(({ isDirect }) => isDirect);
   return [...warnings, ...direct.map(({ name, warning }) => (cluster?.ingress === undefined ? closed(name) : warning))];
+}
+
+/** Says which label a project lacks whose proxy the visitors reach. */
+export function siteNotes(issuers: readonly CertificateIssuer[], cluster: ClusterSpec): readonly string[] {
+  return sitePortsOf(cluster).length === 0 ? [] : issuers.flatMap(({ note }) => note ?? []);
 }

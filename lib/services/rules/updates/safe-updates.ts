@@ -1,5 +1,6 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { ROUTINE } from '../../../base/text/remarks.ts';
+import { sitePortsOf } from '../../../cluster/addresses/sites.ts';
 import { endingServices } from '../../compose/order/start-order.ts';
 import { hostPortsOf, type Mount, mountsOf, portsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
@@ -99,8 +100,9 @@ function orderOf(
   const others = planned.flatMap((other) => (other.current === undefined && other.name !== name ? [other.spec] : []));
   const isNew = current === undefined;
   const hasRoom = hasRoomForAnother({ spec, isNew, others, nodes, cluster: cluster.spec });
-  // The label of a volume asks for this order, so a service that exists takes it, too.
-  if (isNew || (isSharing(spec) && !didStartFirst))
+  // The label of a volume or of a site asks for this order, so a service that exists takes it, too.
+  const isAskedFor = isSharing(spec) || sitePortsOf(cluster.spec).length > 0;
+  if (isNew || (isAskedFor && !didStartFirst))
     return hasRoom
       ? { startsFirst: true }
       : stopsFirst(`${isSharing(spec) ? 'its home has no' : 'no machine has'} room for another one`);

@@ -44,7 +44,7 @@ export async function awaitWhole(committed: CommittedSpec, tools: DeploymentTool
  * that, and its rollback would not fix it.
  */
 function waitsOnlyForVolumes({ held, waiting, machines }: ClusterStatus, { spec }: CommittedSpec): boolean {
-  const blocking = held.filter(({ rule }) => rule !== 'side-work' && rule !== 'inodes');
+  const blocking = held.filter(({ rule }) => !['side-work', 'inodes', 'certificate'].includes(rule));
   const subjects = [...blocking, ...waiting].map(({ subject }) => subject);
   // A pass that launches machines doesn't wait for them yet.
   const declared = Object.values(spec.groups).reduce((sum, group) => sum + machineCount(group), 0);

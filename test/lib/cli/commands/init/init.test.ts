@@ -222,7 +222,7 @@ describe('init', () => {
       readFileSync(join(import.meta.dirname, '../../../../../examples/one-machine', path), 'utf8');
     const [written, { services, volumes }] = [parse(read('compose.yaml')), parse(example('compose.yaml'))];
     assert.deepEqual(written.services, {
-      ...parse(own).services,
+      web: { ...parse(own).services.web, deploy: { labels: services.app.deploy.labels } },
       caddy: { ...services.caddy, profiles: ['everswarm'], networks: ['front'] },
     });
     assert.deepEqual(written.volumes, volumes);
@@ -234,6 +234,18 @@ describe('init', () => {
     const first = all();
     await init('--yes');
     assert.deepEqual(all(), first);
+  });
+
+  it('lets a built service behind Caddy start first, unless it has a volume', async () => {
+    for (const volumes of ['', ', volumes: [/data]']) {
+      const text = `services:\n  web: { build: ., ports: ["8080:8080"]${volumes} }\n`;
+      const { init, read } = await project({ 'compose.yaml': text, Dockerfile: 'FROM scratch\n' });
+      await init('--yes', '--domain=a.org', '--certificate=caddy');
+      assert.deepEqual(parse(read('compose.yaml')).services.web.deploy, {
+        labels: { 'everswarm.host': 'a.org' },
+        ...(volumes === '' && { update_config: { order: 'start-first' } }),
+      });
+    }
   });
 
   it('refuses Caddy where it does not fit, and writes nothing', async () => {

@@ -81,7 +81,7 @@ describe('`deploy` in a terminal', () => {
     const { out, notes, total } = await it.deploy();
     assert.deepEqual(notes, ['✓ web: built and pushed after N s']);
     const title = 'shop on demo in eu-west-1';
-    assert.deepEqual(out, ['', title, '  ~ web  new build', '', '✓ Release 2 is live after N s.']);
+    assert.deepEqual(out, ['', title, '  ~ web  new build', '', '✓ Release 2 runs after N s.']);
     assert.equal(total, Math.round((it.clock.monotonic() - began) / 1000));
     assert.ok(it.live.all.some((line) => line.startsWith('· building web: [2/3] RUN login')));
     assert.equal(it.live.shown, undefined);

@@ -1,0 +1,98 @@
+/**
+ * A site is a host that a proxy in the cluster serves, without a load balancer. A manager visits it.
+ * Why: docs/decisions/0052-a-manager-visits-the-sites.md
+ */
+
+import { compareText } from '../../base/text/text-order.ts';
+import { age } from '../../base/text/words.ts';
+import { outsidePorts } from '../../spec/flavors/outside-ports.ts';
+import type { ClusterSpec } from '../../spec/spec.ts';
+import type { PlanInput } from '../input.ts';
+import type { ServiceList, SiteVisit } from '../seen/service-list.ts';
+import type { SiteCertificate } from '../services/records.ts';
+
+/** HTTPS comes first. */
+const WEB_PORTS = [443, 80];
+
+/** The ports at which visitors reach the machines. None in a cluster with a load balancer. */
+export function sitePortsOf(spec: ClusterSpec): readonly number[] {
+  if (spec.ingress !== undefined) return [];
+  const open = outsidePorts(spec).filter(({ protocol }) => protocol === 'tcp');
+  return WEB_PORTS.filter((port) => open.some(({ from, to }) => from <= port && port <= to));
+}
+
+export interface SiteQuestion {
+  readonly ports: readonly number[];
+  /** The hosts that have had a certificate. */
+  readonly certified: readonly string[];
+}
+
+/** @returns `undefined` if the cluster can have no sites */
+export function siteQuestionOf({
+  committed,
+  records,
+}: Pick<PlanInput, 'committed' | 'records'>): SiteQuestion | undefined {
+  const ports = sitePortsOf(committed.spec);
+  if (ports.length === 0) return undefined;
+  return { ports, certified: (records.watch?.certificates ?? []).map(({ host }) => host) };
+}
+
+/** A first certificate that is pending is no failure: it needs a DNS record, which may not exist yet. */
+export function hasFailed({ answer }: SiteVisit): boolean {
+  return typeof answer === 'number' ? answer >= 500 : answer !== 'unknown' && answer !== 'uncertified';
+}
+
+/** Whether one of a service's sites fails. `undefined`: unknown. */
+export function hasDeadSite(visits: readonly SiteVisit[]): boolean | undefined {
+  if (visits.some(hasFailed)) return true;
+  return visits.some(({ answer }) => answer === 'unknown') ? undefined : false;
+}
+
+/** A clause without text from containers. */
+export function visitInWords({ host, path, answer }: SiteVisit): string {
+  // The query may have a token.
+  const request = `GET ${path.split('?')[0]}`;
+  switch (answer) {
+    case 'unknown':
+      return `no manager could ask ${host}`;
+    case 'refused':
+      return `no proxy takes the requests for ${host}`;
+    case 'silent':
+      return `${host} doesn't answer ${request} within 4 s`;
+    case 'uncertified':
+      return `${host} has no certificate yet`;
+    case 'lost':
+      return `the proxy no longer has a certificate for ${host}`;
+    case 'expired':
+      return `the certificate of ${host} has expired`;
+    default:
+      return `${host} answers ${request} with status ${answer}`;
+  }
+}
+
+/** More would crowd the services out of their item in the table. */
+const MOST_CERTIFICATES = 100;
+
+/** The last certificate of each host that a service still has. A missing answer changes nothing. */
+export function certificatesAfter(before: readonly SiteCertificate[], list: ServiceList): readonly SiteCertificate[] {
+  const visits = list.services.flatMap((service) => service.visits ?? []);
+  const kept = before.filter(({ host }) => !list.hasAllSuspects || visits.some((visit) => visit.host === host));
+  const seen = visits.flatMap(({ host, certificate }) => (certificate === undefined ? [] : [{ host, ...certificate }]));
+  const byHost = new Map([...kept, ...seen].map((one) => [one.host, one]));
+  return [...byHost.values()].sort((a, b) => compareText(a.host, b.host)).slice(0, MOST_CERTIFICATES);
+}
+
+/**
+ * Proxies renew a certificate when a third of its life is left, so at a fifth the renewal keeps failing.
+ * Source: https://caddyserver.com/docs/json/apps/tls/automation/policies/renewal_window_ratio/
+ */
+const OVERDUE = { share: 1 / 5, longest: 21 * 24 * 3_600_000 };
+
+/** A clause for each host whose certificate is about to end. One that has ended takes its service down. */
+export function endingCertificates({ records, now }: Pick<PlanInput, 'records' | 'now'>) {
+  return (records.watch?.certificates ?? []).flatMap(({ host, startsAt, endsAt }) => {
+    const left = endsAt - now;
+    const isEnding = left > 0 && left < Math.min(OVERDUE.longest, (endsAt - startsAt) * OVERDUE.share);
+    return isEnding ? [{ host, why: `its certificate expires in ${age(left)}, and the proxy has not renewed it` }] : [];
+  });
+}

@@ -1,0 +1,33 @@
+import type { CommandOutcome } from '../../aws/ssm/command-outcome.ts';
+import type { CommandRunner } from '../../aws/ssm/run-command.ts';
+import { isNotDeployed } from '../../aws/ssm/run-either-version.ts';
+import { siteQuestionOf } from '../../cluster/addresses/sites.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Sighting } from '../../cluster/seen/observation.ts';
+import type { ServiceList } from '../../cluster/seen/service-list.ts';
+import { listServices } from '../../controller/observe/services.ts';
+import { runningManagers } from '../running-managers.ts';
+
+export const LACKS_DOCUMENT = 'the cluster or your role lacks the SSM document for them. Run `npx cdk deploy`';
+
+/** Has the first of these managers that answers list the services, and visit their sites. */
+export async function listWithSites(
+  runner: CommandRunner,
+  cluster: Cluster,
+  managers = runningManagers(cluster),
+): Promise<Sighting<ServiceList>> {
+  let outcomes: ReadonlyMap<string, CommandOutcome> = new Map();
+  const run: CommandRunner['run'] = async (request) => {
+    outcomes = await runner.run(request);
+    // The document of an older cluster has no parameters, and visits nothing.
+    const isOlder = [...outcomes.values()].some((one) => one.kind === 'failed' && one.code === 'InvalidParameters');
+    return isOlder ? await runner.run({ ...request, parameters: {} }) : outcomes;
+  };
+  let list: Sighting<ServiceList> = { seen: false, reason: 'no manager is running' };
+  for (const via of managers) {
+    list = await listServices({ run }, via, undefined, siteQuestionOf(cluster));
+    if (isNotDeployed(outcomes)) return { seen: false, reason: LACKS_DOCUMENT };
+    if (list.seen) break;
+  }
+  return list;
+}

@@ -1,0 +1,27 @@
+import { ADDRESS_LABELS } from '../../../base/names.ts';
+import { isPublicHost } from './route.ts';
+
+interface ServingProxy {
+  readonly name: string;
+  /** As its settings name them. */
+  readonly hosts: readonly string[];
+  readonly settings: readonly string[];
+}
+
+/** The note for a project whose proxy serves hosts that no label names. @param services all names */
+export function unlabelledSitesNote(proxy: ServingProxy, services: readonly string[]): string | undefined {
+  const hosts = [...new Set(proxy.hosts.filter(isPublicHost))];
+  const [first] = hosts;
+  if (first === undefined) return undefined;
+  const text = proxy.settings.join('\n').replace(/#.*/g, '');
+  const named = [...text.matchAll(/(?:reverse_proxy[ \t]+|:\/\/)([\w.-]+)|[ \t]([\w.-]+):\d/g)].map(
+    ([, one, other]) => one ?? other,
+  );
+  const [only, ...others] = services.filter((name) => named.includes(name));
+  const isEvident = only !== undefined && others.length === 0;
+  return [
+    `nothing checks ${hosts.join(', ')}. For checks, messages and updates without a pause, ` +
+      `add to ${isEvident ? only : `each service behind ${proxy.name} its host`}:`,
+    `  deploy: { labels: { ${ADDRESS_LABELS.host}: "${isEvident ? hosts.join() : first}" } }`,
+  ].join('\n');
+}

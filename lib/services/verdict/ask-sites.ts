@@ -1,0 +1,75 @@
+import { hasFailed, sitePortsOf } from '../../cluster/addresses/sites.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Sighting } from '../../cluster/seen/observation.ts';
+import type { ServiceList, SiteVisit } from '../../cluster/seen/service-list.ts';
+import type { AddressedService } from '../../cluster/seen/services-seen.ts';
+import { siteOverview } from '../../operate/addresses/site-overview.ts';
+import type { Operator } from '../../operate/operator.ts';
+import { LACKS_DOCUMENT, listWithSites } from '../../operate/services/list-with-sites.ts';
+import { readMachines } from '../../operate/situation.ts';
+import type { FollowedAddress } from '../model/outcome.ts';
+
+/** Milliseconds for which a release waits for a verdict, before it ends without one. */
+const PATIENCE = { firstCertificate: 20_000, proxy: 20_000, manager: 120_000 };
+
+interface SiteSight {
+  readonly address: FollowedAddress;
+  /** `undefined` if the manager has an answer, good or bad. */
+  readonly patience?: number;
+}
+
+/**
+ * Returns a function that has a manager request the hosts of these services, in a cluster without a load balancer.
+ * It gives their addresses by the id of the service.
+ * @param since services that were created later are new
+ */
+export function siteAsker(operator: Operator, services: readonly AddressedService[], since: number) {
+  const { clock } = operator;
+  const began = clock.monotonic();
+  const failures = new Set<string>();
+  let known: Cluster | undefined;
+  const judge = (id: string, { address, patience }: SiteSight): FollowedAddress => {
+    // A missing answer must not turn a failure into a success.
+    if (address.state === 'unknown' && failures.has(id)) return address;
+    if (address.isChecked && !address.answers) failures.add(id);
+    else failures.delete(id);
+    return clock.monotonic() - began >= (patience ?? Infinity) ? { ...address, isExcused: true } : address;
+  };
+  return async (): Promise<ReadonlyMap<string, FollowedAddress>> => {
+    const cluster = known ?? (await readMachines(operator));
+    if (sitePortsOf(cluster.committed.spec).length === 0) return new Map();
+    const list = await listWithSites(operator, cluster);
+    // The manager may have been replaced.
+    known = list.seen ? cluster : undefined;
+    return new Map(services.map((one) => [one.id, judge(one.id, sightOf(one, list, { cluster, since }))]));
+  };
+}
+
+const UNCHECKED = { answers: false, isChecked: false };
+const OLDER = 'the cluster or your role is too old for that. Run `npx cdk deploy`';
+
+function sightOf(
+  { name, createdAt }: AddressedService,
+  list: Sighting<ServiceList>,
+  { cluster, since }: { readonly cluster: Cluster; readonly since: number },
+): SiteSight {
+  const unknown = { service: name, urls: [], state: 'unknown', targets: undefined, ...UNCHECKED } as const;
+  if (!list.seen && list.reason !== LACKS_DOCUMENT)
+    return { address: { ...unknown, reason: list.reason }, patience: PATIENCE.manager };
+  const visits = list.seen ? list.value.services.find((one) => one.name === name)?.visits : undefined;
+  if (visits === undefined) return { address: { ...unknown, reason: OLDER }, patience: 0 };
+  const seen = siteOverview(name, visits);
+  if (seen.state === 'open') return { address: { ...seen, isChecked: true, ...verdictOn(visits.find(hasFailed)) } };
+  if (seen.state === 'unknown') return { address: { ...seen, ...UNCHECKED }, patience: PATIENCE.proxy };
+  const target = cluster.committed.deployment.publicAddresses?.join(' or ') ?? 'its machine';
+  const reason = `${seen.reason}. The proxy can get one once DNS leads to ${target}`;
+  return { address: { ...seen, ...UNCHECKED, reason }, patience: createdAt >= since ? PATIENCE.firstCertificate : 0 };
+}
+
+function verdictOn(
+  failed: SiteVisit | undefined,
+): Pick<FollowedAddress, 'answers' | 'errorStatus' | 'isStuck' | 'isDown'> {
+  if (failed === undefined) return { answers: true };
+  if (typeof failed.answer === 'number') return { answers: false, errorStatus: failed.answer };
+  return failed.answer === 'expired' ? { answers: false, isStuck: true } : { answers: false, isDown: true };
+}

@@ -1,0 +1,107 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { CommandOutcome } from '../../../../../lib/aws/ssm/command-outcome.ts';
+import type { SiteVisit } from '../../../../../lib/cluster/seen/service-list.ts';
+import type { Operator } from '../../../../../lib/operate/operator.ts';
+import { HOST, openTo, visit } from '../../../../support/sites.ts';
+import { packedReport } from '../../../controller/observe/packed-report.ts';
+import { planned, serviceSpec, write } from '../../../services/samples.ts';
+import { addressedService } from '../../deploy-world.ts';
+import { createServicesWorld, task } from '../../services-world.ts';
+
+const LABELLED = `services:\n  web: { image: "nginx:1", deploy: { labels: { everswarm.host: "${HOST}" } } }\n`;
+
+/** `late`: no manager answers. `older`: the cluster's document takes no parameters. */
+type Answer = SiteVisit['answer'] | 'late' | 'older';
+
+async function createWorld(answerAt: (seconds: number) => Answer, text = LABELLED) {
+  const outcomeOf = (id: string, sites: string | undefined): CommandOutcome => {
+    const answer = answerAt(world.clock.monotonic() / 1000);
+    if (answer === 'late') return { kind: 'offline', reason: 'it is busy' };
+    if (answer === 'older' && sites) return { kind: 'failed', code: 'InvalidParameters', reason: '' };
+    const visits = answer !== 'older' && sites === '443,80' ? ` ${JSON.stringify(visit(answer))}` : '';
+    const stdout = packedReport('services', id, [`shop_web replicated 1 1 0 0 5 - - -${visits}`]);
+    return { kind: 'finished', exitCode: 0, stdout, stderr: '' };
+  };
+  const run: Operator['run'] = async ({ instanceIds, parameters }) =>
+    new Map(instanceIds.map((id) => [id, outcomeOf(id, parameters['sites'])]));
+  const web = addressedService('web', { 'everswarm.host': HOST });
+  const plan = () => planned([write('w', web.Spec, serviceSpec('web', { image: 'nginx:0' }))]);
+  const state = () => ({ services: [web], tasks: [task('web')] });
+  const world = await createServicesWorld({ plan, state }, { cluster: openTo(), run });
+  for (const path of ['compose.yaml', `${process.cwd()}/compose.yaml`]) world.files.set(path, text);
+  const say = async (...words: string[]) => {
+    const { exit, out, notes } = await world.runFor(3_600_000, ...words);
+    return [...notes, ...out, `exit ${exit}`].join('\n');
+  };
+  return { dns: world.web.dns, say };
+}
+
+async function deployed(...given: Parameters<typeof createWorld>) {
+  return await (await createWorld(...given)).say('deploy', 'shop', '--yes');
+}
+
+describe('deploy with a host and no load balancer', () => {
+  it('starts the new task first, waits for the site, and prints it', async () => {
+    const said = await deployed((seconds) => (seconds < 30 ? 502 : 200));
+    assert.match(
+      said,
+      /status 502\nshop answers.*starts the new task first.*https:\/\/shop\.example\.com\/ → shop_web\nexit 0/s,
+    );
+  });
+
+  it('fails if the site answers with an error', async () => {
+    assert.match(await deployed(() => 500), /status 500.*shop does not work at https:.*exit 1/s);
+  });
+
+  it('does not succeed when the manager falls silent after an error', async () => {
+    assert.match(await deployed((seconds) => (seconds < 40 ? 503 : 'late')), /exit 3$/);
+  });
+
+  for (const [answer, note] of [
+    ['uncertified', /could not check https:.*no certificate yet.*192\.0\.2\.7/],
+    ['older', /could not check the address of shop_web: .*npx cdk deploy/],
+    ['late', /could not check .*it is busy/],
+  ] as const) {
+    it(`succeeds with a note, and prints no address: ${answer}`, async () => {
+      const said = await deployed(() => answer);
+      assert.match(said, note);
+      assert.doesNotMatch(said, /→ shop_web|answers after|exit [^0]/);
+    });
+  }
+
+  it('refuses a label that names no host', async () => {
+    assert.match(await deployed(() => 200, LABELLED.replace(HOST, '*')), /the name that your proxy serves.*exit 2/s);
+  });
+
+  it('gives a project without the label its line', async () => {
+    const caddy = `  caddy: { image: "caddy:2", ports: ["443:443"], configs: [site] }\nconfigs:\n  site: { content: "${HOST} {\\n reverse_proxy web:80\\n}" }\n`;
+    const said = await deployed(() => 200, `services:\n  web: { image: "nginx:1" }\n${caddy}`);
+    assert.match(
+      said,
+      /note: nothing checks shop.* add to web:\n +deploy: \{ labels: \{ everswarm\.host: "shop\.example\.com"/,
+    );
+    assert.doesNotMatch(await deployed(() => 200, LABELLED + caddy), /nothing checks/);
+  });
+});
+
+describe('a host without a load balancer', () => {
+  it('shows in status and ps', async () => {
+    const { say } = await createWorld(() => 503);
+    assert.match(await say('status'), /1 service in trouble.*https:\/\/shop\.example\.com\/.*status 503/s);
+    assert.match(await say('ps', 'shop'), /https:\/\/shop\.example\.com\/ +shop_web +0 of 1/);
+  });
+
+  it('leaves an older cluster its list of services', async () => {
+    assert.match(await (await createWorld(() => 'older')).say('status'), /all services run/);
+  });
+
+  it('has its DNS record checked by doctor', async () => {
+    const { say, dns } = await createWorld(() => 200);
+    assert.match(await say('doctor'), /no DNS record for shop.*`shop\.example\.com A 192\.0\.2\.7`/s);
+    dns.set(HOST, ['192.0.2.99']);
+    assert.match(await say('doctor'), /leads to 192\.0\.2\.99, not to the cluster/);
+    dns.set(HOST, ['192.0.2.7']);
+    assert.doesNotMatch(await say('doctor'), /DNS|leads to/);
+  });
+});

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { certificatesAfter, endingCertificates } from '../../../../lib/cluster/addresses/sites.ts';
+import type { SiteVisit } from '../../../../lib/cluster/seen/service-list.ts';
+import { reconcile } from '../../../../lib/controller/loop/reconcile.ts';
+import { ServiceWatch } from '../../../../lib/controller/loop/service-watch.ts';
+import { wholeCluster } from '../../../support/cluster.ts';
+import { HOST, visit } from '../../../support/sites.ts';
+import { stage } from '../../controller/stage.ts';
+import { heard, WORKS, when } from './checks.ts';
+
+const DAY = 86_400_000;
+const listOf = (...visits: SiteVisit[]) => ({ services: [{ ...WORKS, visits }], total: 1, hasAllSuspects: true });
+
+describe('a site without a load balancer', () => {
+  it('is down once and back once, and a missing answer ends nothing', () => {
+    const answerAt = (minute: number) => (minute < 5 ? 503 : minute < 12 ? 'unknown' : 200);
+    const [down, ...rest] = heard(20, (minute) => ({ visits: [visit(answerAt(minute), { path: '/up?key=secret' })] }));
+    assert.match(down ?? '', /^2 down: shop\.example\.com answers GET \/up with status 503.*everswarm logs web/);
+    assert.match(rest.join('\n'), /^15 back[^\n]*$/);
+  });
+
+  it('is down for each kind of failure, and for nothing else', () => {
+    const answers = [404, 'uncertified', 'unknown', 'refused', 'silent', 'lost', 'expired'] as const;
+    const told = answers.filter((answer) => when(15, () => ({ visits: [visit(200), visit(answer)] })).length > 0);
+    assert.deepEqual(told, ['refused', 'silent', 'lost', 'expired']);
+  });
+});
+
+describe("a site's certificate", () => {
+  it('is remembered until its label is gone', () => {
+    const known = [{ host: HOST, startsAt: 0, endsAt: DAY }];
+    assert.deepEqual(certificatesAfter(known, listOf(visit('unknown'))), known);
+    assert.deepEqual(certificatesAfter(known, listOf()), []);
+  });
+
+  it('is about to end only after its renewal was due', () => {
+    const ends = (life: number, left: number) => {
+      const watch = { services: [], certificates: [{ host: HOST, startsAt: 0, endsAt: life * DAY }] };
+      return endingCertificates({ records: { ...wholeCluster().records, watch }, now: (life - left) * DAY }).length;
+    };
+    assert.deepEqual([ends(90, 29), ends(6, 2), ends(365, 22), ends(90, 17), ends(6, 1)], [0, 0, 0, 1, 1]);
+  });
+
+  it('gets one event before its end', async () => {
+    const { clock, store, deps, settle } = await stage();
+    const certificate = { startsAt: clock.now() - 80 * DAY, endsAt: clock.now() + 10.2 * DAY };
+    for (let minute = 0; minute < 4; minute++) {
+      const watch = new ServiceWatch({
+        store,
+        clock,
+        list: async () => ({ seen: true, value: listOf(visit(200, { certificate })) }),
+        tryStarts: async () => new Map(),
+        refreshTargets: async (seen) => seen,
+        onEvents() {},
+        onError: assert.ifError,
+      });
+      await settle(reconcile({ ...deps, watch }, () => 300_000));
+      await clock.advance(60_000);
+    }
+    const notices = (await store.unsent()).map(
+      ({ notice, subject, reason }) => `${notice?.rule} ${subject}: ${reason}`,
+    );
+    assert.match(notices.join('\n'), /^certificate shop\.example\.com: its certificate expires in 10 d[^\n]*$/);
+  });
+});

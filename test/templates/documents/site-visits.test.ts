@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { it } from 'node:test';
+import { createSecureContext } from 'node:tls';
+import { documentScript } from '../../../lib/aws/ssm/documents/documents.ts';
+import { parseServiceReport } from '../../../lib/controller/observe/services.ts';
+import { StubMachine } from '../../lib/aws/machine.ts';
+import { ME } from '../../lib/aws/ssm/documents/manager-machine.ts';
+
+const AT = '2026-01-05T12:00:00Z';
+
+/** Runs the document with a service for each set of labels. `port` takes the place of 443. */
+async function visited(port: number, labels: readonly Record<string, string>[], now = Date.now()) {
+  const services = labels.map((own, index) => {
+    const Labels = Object.fromEntries(Object.entries(own).map(([name, value]) => [`everswarm.${name}`, value]));
+    const Spec = { Name: `s${index}`, Labels, TaskTemplate: {}, Mode: { Replicated: { Replicas: 1 } } };
+    return { ID: Spec.Name, UpdatedAt: AT, Spec };
+  });
+  const tasks = services.map(({ ID }) => ({
+    ...{ ServiceID: ID, Version: { Index: 1 }, Spec: {}, CreatedAt: AT, UpdatedAt: AT, Slot: 1, NodeID: 'n' },
+    ...{ DesiredState: 'running', Status: { State: 'running' } },
+  }));
+  const nodes = [{ ID: 'n', Spec: {}, Status: { State: 'ready' }, ManagerStatus: { Addr: '127.0.0.1:2377' } }];
+  const made = await StubMachine.create();
+  await made.serveEngine();
+  for (const [name, list] of Object.entries({ services, tasks, nodes })) await made.put(name, JSON.stringify(list));
+  await made.stub('systemctl', 'echo active');
+  await made.stub(
+    'curl',
+    `case "$*" in */api/token*) echo token ;; */instance-id*) echo ${ME} ;; */_ping*) echo -n OK ;;
+      */tasks) cat tasks ;; */nodes) cat nodes ;; */services) cat services ;; esac`,
+  );
+  const outside = [
+    'import socket, time',
+    `time.time = lambda: ${now / 1000}`,
+    'connect = socket.create_connection',
+    `socket.create_connection = lambda to, seconds: connect((to[0], {443: ${port}}[to[1]]), seconds)\n`,
+  ];
+  const script = documentScript('demo', 'services', made.paths).replace(/^(?=PACKED =)/m, outside.join('\n'));
+  const { stdout, stderr } = await made.run(script, { sites: '443,80' });
+  const list = parseServiceReport(stdout, ME, ['former.test']) ?? assert.fail(stdout + stderr);
+  return list.services.flatMap(({ visits = [] }) => visits);
+}
+
+it("a manager requests each host at its machine's address", async (test) => {
+  const request = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout - -subj /CN=x -days 20000';
+  const pem = execFileSync('openssl', [...request.split(' '), '-addext', 'subjectAltName=DNS:*.shop.test'], {
+    stdio: 'pipe',
+  });
+  const context = createSecureContext({ key: pem, cert: pem });
+  const server = createServer(
+    { SNICallback: (name, done) => done(null, name.includes('shop') ? context : undefined) },
+    ({ headers, url }, response) => {
+      if (url !== '/hangs') response.writeHead(headers.host === 'down.shop.test' ? 503 : 200).end();
+    },
+  ).listen(0, '127.0.0.1');
+  test.after(() => server.close());
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+
+  const visits = await visited(port, [
+    { host: 'WWW.shop.test, down.shop.test,*.shop.test', health: '/up' },
+    { host: 'www.shop.test', path: '/api/', health: '/up' },
+    { host: 'new.test,former.test,othershop.test' },
+    { host: 'a b\r\n,*' },
+    { host: 'www.shop.test', health: '/a b' },
+    { host: 'slow.shop.test', health: '/hangs' },
+  ]);
+  const lines = visits.map(({ url, path, answer }) => `${url} ${path} ${answer}`);
+  // On a busy computer, the report's deadline comes first.
+  assert.match(lines.pop() ?? '', /hangs (silent|unknown)$/);
+  assert.deepEqual(lines, [
+    'https://www.shop.test/ /up 200',
+    'https://down.shop.test/ /up 503',
+    'https://*.shop.test/ /up 200',
+    'https://www.shop.test/api /api 200',
+    'https://new.test/ / uncertified',
+    'https://former.test/ / lost',
+    'https://othershop.test/ / uncertified',
+  ]);
+  const { validFrom, validTo } = new X509Certificate(pem);
+  assert.deepEqual(visits[0]?.certificate, { startsAt: Date.parse(validFrom), endsAt: Date.parse(validTo) });
+
+  const one = [{ host: 'www.shop.test' }];
+  assert.equal((await visited(port, one, Date.parse(validTo) + 1000))[0]?.answer, 'expired');
+  server.close();
+  assert.equal((await visited(port, one))[0]?.answer, 'refused');
+});
