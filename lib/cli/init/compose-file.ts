@@ -1,3 +1,4 @@
+import { STACK_SETTING, stackLine } from '../../services/compose/read/stack-name.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { isMap, isScalar, parseDocument } from 'yaml';
 import { ADDRESS_LABELS } from '../../base/names.ts';
@@ -26,17 +27,24 @@ export function firstComposeFile(dockerfile: string | undefined): string {
   return `services:\n  web:\n    ${source}\n    ports: ["${port ?? 8080}"] # the port in the container\n`;
 }
 
-/** Adds `name` above the first field. @returns `undefined` if that would change anything else */
+/** Names the stack where Compose ignores it. @returns `undefined` if that would change anything else */
 export function withName(text: string, name: string): string | undefined {
   const data = composeData(text);
   if (!isObject(data)) return undefined;
+  const [settings, field] = STACK_SETTING;
+  const changed = Object.hasOwn(data, settings)
+    ? insertYaml(text, [settings], { field: `${field}: ${scalar(name)}` })
+    : withFirstField(text, stackLine(scalar(name)));
+  const expected = changeAt(data, STACK_SETTING, () => name);
+  return changed !== undefined && isDeepStrictEqual(composeData(changed), expected) ? changed : undefined;
+}
+
+function withFirstField(text: string, field: string): string | undefined {
   const { contents } = parseDocument(text, { logLevel: 'silent', uniqueKeys: false });
   const first = isMap(contents) ? contents.items[0]?.key : undefined;
   if (!isMap(contents) || !isScalar(first)) return undefined;
   const at = first.range[0];
-  const line = `${contents.flow ? '"name"' : 'name'}: ${scalar(name)}${contents.flow ? ', ' : lineEndOf(text)}`;
-  const changed = text.slice(0, at) + line + text.slice(at);
-  return isDeepStrictEqual(composeData(changed), { ...data, name }) ? changed : undefined;
+  return text.slice(0, at) + field + (contents.flow ? ', ' : lineEndOf(text)) + text.slice(at);
 }
 
 interface Edit {
@@ -46,9 +54,6 @@ interface Edit {
   /** The same change of the data. */
   add(before: unknown): unknown;
 }
-
-/** With the number alone, `docker compose` would open the port to the network of its computer. */
-const portEntry = (port: number | string): string => `127.0.0.1::${port}`;
 
 const START_FIRST: Edit = {
   path: ['deploy', 'update_config'],
@@ -71,16 +76,18 @@ function editsFor({ service, host, port, hasCaddy }: NewAddress): readonly Edit[
     add: (before) => (Array.isArray(before) ? [...before, `${name}=${value}`] : { ...Object(before), [name]: value }),
   });
   if (hasCaddy) return [label(ADDRESS_LABELS.host, host), ...(canStartFirst(service) ? [START_FIRST] : [])];
-  const publish: Edit = {
-    path: ['ports'],
-    addition: { item: `"${portEntry(port)}"` },
-    add: (before) => [...(Array.isArray(before) ? before : []), portEntry(port)],
+  // With an entry in `ports`, Compose would open the port on its computer.
+  const expose: Edit = {
+    path: ['expose'],
+    addition: { item: `"${port}"` },
+    add: (before) => [...(Array.isArray(before) ? before : []), `${port}`],
   };
-  const isOnlyPort = !service.hasOtherPorts && [...service.published, ...service.inner].every((one) => one === port);
+  const isPublished = [...service.published, ...service.loopback].includes(port);
+  const hasOthers = service.hasOtherPorts || [...service.published, ...service.inner].some((one) => one !== port);
   return [
-    ...(isReachable(service, port) ? [] : [publish]),
+    ...(isReachable(service, port) ? [] : [expose]),
     label(ADDRESS_LABELS.host, host),
-    ...(isOnlyPort ? [] : [label(ADDRESS_LABELS.port, `${port}`)]),
+    ...(isPublished && !hasOthers ? [] : [label(ADDRESS_LABELS.port, `${port}`)]),
   ];
 }
 
@@ -112,10 +119,10 @@ export function linesToAdd({
     `${ADDRESS_LABELS.host}: ${scalar(host)}`,
     `${ADDRESS_LABELS.port}: "<port>"`,
   ];
-  const isPublished = edits?.every(({ addition }) => addition.field !== undefined);
+  const hasPort = edits?.every(({ addition }) => addition.field !== undefined);
   return [
     `  ${service?.name ?? '<service>'}:`,
-    ...(isPublished ? [] : [`    ports: ["${portEntry(port ?? '<port>')}"] # in the container`]),
+    ...(hasPort ? [] : [`    expose: ["${port ?? '<port>'}"] # in the container`]),
     '    deploy:',
     '      labels:',
     ...labels.map((label) => `        ${label}`),

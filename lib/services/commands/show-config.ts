@@ -1,3 +1,4 @@
+import { externalNetworkNotes } from '../project/externals.ts';
 import { leakWarnings } from '../compose/leaks/leak.ts';
 import { databaseWarnings, forecast } from '../compose/mounts/unnamed/words.ts';
 import { movingImage, movingNote } from '../compose/moving-tags.ts';
@@ -30,7 +31,7 @@ export async function showConfig(person: Dialogue, files: ComposeFiles): Promise
     const image = movingImage(name, service, bundle);
     return image === undefined ? [] : [movingNote(name, image, bundle.results)];
   });
-  const notes = [...bundle.notes, ...unnamed.notes, ...moving, ...repeatNotes(bundle.results.order)];
+  const notes = [...bundle.notes, ...unnamed.notes, ...moving, ...externalNetworkNotes(bundle.tree), ...repeatNotes(bundle.results.order)];
   person.tell({ kind: 'notes', notes });
   const databases = (bundle.results.leftOut ?? []).flatMap(databaseWarnings);
   const warnings = [...bundle.warnings, ...unnamed.warnings, ...databases, ...leakWarnings(bundle.results.leaks)];

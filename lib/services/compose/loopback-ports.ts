@@ -12,6 +12,7 @@ import {
   type Tree,
   type TreeFields,
   textOf,
+  textTree,
   withFields,
 } from './values/tree.ts';
 
@@ -37,7 +38,8 @@ export const loopbackPorts: Translation = {
     const notes: string[] = [];
     const loopback = new Map<string, readonly PublishedPort[]>();
     let wasRefused = false;
-    const translated = mapServices(tree, (service, name) => {
+    const translated = mapServices(tree, (given, name) => {
+      const service = withLabelledPort(given);
       const list = service.fields.get('ports');
       if (list?.kind !== 'list' || list.items.length === 0) return service;
       wasRefused ||= itemsOf(list).some((entry) => fieldsOf(entry).has('host_ip'));
@@ -53,6 +55,29 @@ export const loopbackPorts: Translation = {
     return { tree: translated, notes: [...closedNote(stack, loopback), ...notes], wasRefused, results: { loopback } };
   },
 };
+
+/** Whether `everswarm.port` alone publishes this port. Beside other ports, an unknown number is rather a mistake. */
+export function labelPublishes(service: TreeFields, port: number): boolean {
+  const exposed = portsIn(service, 'expose').some(({ target }) => target === port);
+  return exposed || itemsOf(service.fields.get('ports')).length === 0;
+}
+
+function portsIn({ fields }: TreeFields, field: 'ports' | 'expose'): readonly PublishedPort[] {
+  const all = itemsOf(fields.get(field)).flatMap((entry) => portsOf(entry) ?? []);
+  return all.filter(({ protocol }) => protocol === 'tcp');
+}
+
+/** So an address needs nothing that `docker compose` would follow, too. */
+function withLabelledPort(service: TreeFields): TreeFields {
+  const labels = addressLabelsOf(service);
+  const label = labels.get(ADDRESS_LABELS.port);
+  const port = textOf(label)?.trim() ?? '';
+  if (label === undefined || !labels.has(ADDRESS_LABELS.host) || !/^[1-9]\d*$/.test(port)) return service;
+  const isPublished = portsIn(service, 'ports').some(({ target, mode }) => `${target}` === port && mode !== 'host');
+  if (isPublished || !labelPublishes(service, Number(port))) return service;
+  const ports = [...itemsOf(service.fields.get('ports')), textTree(port, label.place)];
+  return withFields(service, { ports: listTree(ports, label.place) });
+}
 
 function isLoopback({ address, ports }: Entry): boolean {
   return LOOPBACK.test(address) && ports.length > 0;

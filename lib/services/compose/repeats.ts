@@ -34,15 +34,16 @@ export const repeats: Translation<ReadonlyMap<string, BuildEvidence>> = {
         );
       const hasLoopback = (loopback?.get(name) ?? []).length > 0;
       const isDatabase = knownDatabase(service, builds?.has(name) === true) !== undefined;
-      if (isDecided || whyServer(service, awaited, { hasLoopback, isDatabase })) continue;
+      const tool = bareTool(service);
+      if (isDecided || (tool === undefined && whyServer(service, awaited, { hasLoopback, isDatabase }))) continue;
       // A migration often shares the check of its application.
       const hasOwnCheck = hasHealthcheck(service) && checks.get(checkOf(service))?.length === 1;
       if (textOf(service.fields.get('restart'))?.startsWith('on-failure')) {
         const remedy = 'if it should end, add to deploy: restart_policy: { condition: on-failure }';
         notes.push(`Swarm starts ${name} again also after exit code 0, in spite of restart: on-failure; ${remedy}`);
-      } else if (isBareShell(service, built.get(name))) {
+      } else if (tool !== undefined || isBareShell(service, built.get(name))) {
         const remedy = 'to leave it out, give it `profiles`';
-        notes.push(`${name} only starts a shell, which ends at once, and Swarm repeats that; ${remedy}`);
+        notes.push(`${name} only starts ${tool ?? 'a shell'}, which ends at once, and Swarm repeats that; ${remedy}`);
       } else if (!(hasOwnCheck || hosts.has(name) || runsServer(service, built.get(name)))) {
         repeated.push(name);
       }
@@ -73,6 +74,13 @@ function runsServer({ fields }: TreeFields, built: BuildEvidence | undefined): b
   const known = knownImage(built?.image?.base ?? textOf(fields.get('image')) ?? '');
   if (command === '' && built?.image?.hasPort) return true;
   return built?.image?.hasEntrypoint !== true && known?.server.test(command || built?.image?.command || '-') === true;
+}
+
+/** Without arguments, these only print their help. A port is then for `docker compose run`. */
+function bareTool({ fields }: TreeFields): string | undefined {
+  if (fields.has('command')) return undefined;
+  const entrypoint = textsOf(fields.get('entrypoint')).join(' ');
+  return /^(?:php )?(?:\S*\/)?(npm|npx|yarn|pnpm|composer|artisan)(?: --\S+)*$/.exec(entrypoint)?.[1];
 }
 
 /** Such a service is a toolbox for `docker compose run`. */

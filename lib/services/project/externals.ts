@@ -1,5 +1,5 @@
 import type { Bundle } from '../compose/bundle.ts';
-import { fieldsOf, type Tree, textOf } from '../compose/values/tree.ts';
+import { fieldsOf, type Tree, type TreeFields, textOf } from '../compose/values/tree.ts';
 
 /** Networks of each engine. They need no declaration in the Swarm. */
 const BUILT_IN: ReadonlySet<string> = new Set(['bridge', 'host', 'none', 'default']);
@@ -21,4 +21,19 @@ export function externalsOf({ tree }: Pick<Bundle, 'tree'>): readonly External[]
       return section === 'networks' && BUILT_IN.has(name) ? [] : [{ section, key, name, entry }];
     }),
   );
+}
+
+/** The command that gives the Swarm a network. It says what people who move from a server would expect of it. */
+export function createNetwork(name: string): string {
+  return (
+    `\`everswarm docker -- network create --driver overlay ${name}\`. It starts empty: a proxy or a database that is ` +
+    'in it on another server stays behind (`everswarm docs proxies`)'
+  );
+}
+
+/** For the commands that don't ask the Swarm. */
+export function externalNetworkNotes(tree: TreeFields): readonly string[] {
+  return externalsOf({ tree })
+    .filter(({ section }) => section === 'networks')
+    .map(({ name }) => `${name} is an external network, so it must exist before \`deploy\`: ${createNetwork(name)}`);
 }

@@ -54,7 +54,7 @@ export const INIT_OPTIONS: readonly OptionDefinition[] = [
     what: `${Object.keys(PROCESSORS).join(' or ')} [that of this computer if it builds images, or arm64]`,
   },
   { flags: '--machines <number>', what: 'one machine, or three or more [3]' },
-  { flags: '--stack <name>', what: '`name` for a Compose file that has none [as in `docker compose`]' },
+  { flags: '--stack <name>', what: "the stack's name, if the Compose file has none [as in `docker compose`]" },
   ...COMPOSE_OPTIONS,
   { flags: '--package <source>', what: 'install Everswarm from this packed file or Git address [a copy of this one]' },
   { flags: '--update', what: "replace the project's Everswarm with a copy of this one" },

@@ -42,7 +42,7 @@ export interface InitAnswers {
   readonly address: NewAddress | undefined;
   /** Caddy serves the address, and there is no load balancer. @default false */
   readonly hasCaddy?: boolean;
-  /** For a Compose file without `name`. */
+  /** For a Compose file that names no stack. */
   readonly stack: string | undefined;
   /** A domain that has neither a zone nor a certificate yet. */
   readonly openDomain?: string;
@@ -129,7 +129,7 @@ function clusterName(text: string): string {
   return words.slice(0, 30).replace(/-$/, '') || 'swarm';
 }
 
-/** With another name, `docker compose` and `deploy` would no longer find their containers and volumes. */
+/** With another name, `deploy` would no longer find a stack that runs already. */
 function stackName({ compose: { usualName } }: InterviewContext, cluster: string): string {
   return STACK.test(usualName) ? usualName : cluster;
 }

@@ -25,7 +25,7 @@ export const COMPOSE_OPTIONS = [
 
 export const STACK_OPERAND = {
   syntax: '[stack]',
-  what: "the stack's name [`name` in the Compose file, or the name of its folder]",
+  what: "the stack's name [as in the Compose file, or the name of its folder]",
 } as const;
 
 export const VERBOSE_OPTION = {

@@ -1,7 +1,7 @@
 import { shortList } from '../../../base/text/few.ts';
 import { socketOf } from '../../compose/proxies/recognise.ts';
 import { fieldAt, itemsOf, textsOf, unsetIn } from '../../compose/values/tree.ts';
-import { APPLICATION, FRONT, isProxy, isSide, isTool, privateKind } from './kinds.ts';
+import { APPLICATION, FRONT, isProxy, isSide, isTool, mayRunTool, privateKind } from './kinds.ts';
 import type { ServiceFacts } from './service-facts.ts';
 import { isRoot, isUsualPort, speaksTls, webPorts } from './web-port.ts';
 
@@ -137,6 +137,7 @@ function doubtAbout(service: ServiceFacts, all: readonly ServiceFacts[]): string
   const others = all.filter((one) => one !== service);
   const main = others.find((one) => one.published.length > 0 && !isSide(one) && privateKind(one) === undefined);
   if (isSide(service) && main !== undefined) return `${name} may be for those who operate ${main.name}`;
+  if (mayRunTool(service)) return `the command of ${name} may start a tool without a login`;
   // The author lets visitors in elsewhere.
   const entry = others.find((one) => one.routes.length > 0 || (isProxy(one) && one.published.length > 0));
   const reach = ports.filter(({ target }) => web.includes(target)).map((port) => port.reach);

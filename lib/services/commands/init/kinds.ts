@@ -13,6 +13,9 @@ const ADMINISTRATION = 'a tool for administrators';
 const DATABASE = 'a database, a queue or the like';
 const DNS = 'a DNS server';
 
+/** Tools that people start in the image of their own program. */
+const COMMANDS = 'flower mlflow tensorboard jupyter-(lab)?';
+
 /** Programs that are not for visitors. Many of them ask for no password. */
 const PRIVATE: Readonly<Record<string, RegExp>> = {
   [METRICS]: oneOf(`
@@ -22,9 +25,10 @@ const PRIVATE: Readonly<Record<string, RegExp>> = {
     metrics monitoring tracing`),
   [ADMINISTRATION]: oneOf(`
     adminer (php)?(my|pg|ldap|redis|memcached?|mo)admin postfix-admin spring-boot-admin pgweb pghero dbgate cloudbeaver
-    mongo-express redis-commander redis-insight kafdrop akhq cerebro portainer dockge watchtower visualizer flower
+    mongo-express redis-commander redis-insight kafdrop akhq cerebro portainer dockge watchtower visualizer
     bull-board asynqmon rq-dashboard crowdsec socket-proxy wg-easy
-    komodo rclone code-server gluetun selenium browserless localstack azurite`),
+    komodo rclone code-server gluetun selenium browserless localstack azurite
+    ${COMMANDS}`),
   [DATABASE]: oneOf(`${anyDatabase('names', 'words')} db database`),
   [DNS]: oneOf('dns pi-hole adguard-(home)? unbound coredns dnsmasq bind9 powerdns cloudflared'),
   'a configuration server': oneOf('config-(server|service)? consul etcd vault eureka nacos discovery registry'),
@@ -34,6 +38,10 @@ const PRIVATE: Readonly<Record<string, RegExp>> = {
 /** The last part of its image's name. The image of a build has the project's name, which says nothing. */
 function programOf({ image, isBuilt }: ServiceFacts): string {
   return isBuilt ? '' : (image.replace(/@.*/, '').split('/').at(-1)?.replace(/:.*/, '') ?? '');
+}
+
+function commandOf({ tree }: ServiceFacts): string {
+  return ['entrypoint', 'command'].flatMap((field) => textsOf(fieldAt(tree, field))).join(' ');
 }
 
 /** @returns e.g. `a mail catcher`; `undefined` if nothing speaks against visitors */
@@ -48,7 +56,7 @@ export function privateKind(service: ServiceFacts): string | undefined {
   };
   const [kind] = Object.entries(PRIVATE).find(isKind) ?? [];
   if (kind !== undefined) return kind;
-  if (/\bflower\b/.test(textsOf(fieldAt(tree, 'command')).join(' '))) return ADMINISTRATION;
+  if (oneOf(COMMANDS).test(commandOf(service))) return ADMINISTRATION;
   if (ports.some(({ target }) => target === 53)) return DNS;
   return socketOf(tree) !== undefined ? "in control of its machine's Docker" : undefined;
 }
@@ -73,4 +81,14 @@ const PROXY = oneOf('nginx openresty caddy traefik haproxy envoy varnish kong sw
 
 export function isProxy(service: ServiceFacts): boolean {
   return PROXY.test(service.name) || PROXY.test(programOf(service));
+}
+
+const SERVES = oneOf('(guni|uvi|hyper)corn daphne uwsgi puma rails runserver serve start main index prod(uction)?');
+
+/** A command can make any tool of an image. So it or the service's name must suggest a site. */
+export function mayRunTool(service: ServiceFacts): boolean {
+  const command = commandOf(service);
+  if (command === '' || command.startsWith('-') || isProxy(service)) return false;
+  const isNamedAsSite = FRONT.test(service.name) || APPLICATION.test(service.name);
+  return !isNamedAsSite && !SERVES.test(command) && !APPLICATION.test(command);
 }

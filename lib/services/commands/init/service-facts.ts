@@ -1,3 +1,4 @@
+import { labelPublishes } from '../../compose/loopback-ports.ts';
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { addressLabelsOf } from '../../compose/checks/address-labels.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
@@ -54,8 +55,8 @@ export async function readServiceFacts(project: TreeFields, files: LocalFiles): 
 }
 
 /** Whether the load balancer reaches this port once the service has an address. */
-export function isReachable({ published, loopback }: ServiceFacts, port: number): boolean {
-  return published.includes(port) || loopback.includes(port);
+export function isReachable({ published, loopback, tree }: ServiceFacts, port: number): boolean {
+  return published.includes(port) || loopback.includes(port) || labelPublishes(tree, port);
 }
 
 /** @param found the settings of the proxies. @default none is recognised */

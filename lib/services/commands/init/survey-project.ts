@@ -1,3 +1,4 @@
+import { externalNetworkNotes } from '../../project/externals.ts';
 import { dirname, relative } from 'node:path';
 import { SpecError } from '../../../spec/error.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
@@ -5,8 +6,8 @@ import { createComposeProblems } from '../../compose/problems.ts';
 import { mergeFiles } from '../../compose/read/merge.ts';
 import { parseFiles } from '../../compose/read/parse-files.ts';
 import { type ProjectOptions, readProject, readVariables } from '../../compose/read/project.ts';
-import { nameOfStack } from '../../compose/read/stack-name.ts';
-import { fieldAt, fieldsTree, servicesOf, type TreeFields, textOf } from '../../compose/values/tree.ts';
+import { nameOfStack, writtenName } from '../../compose/read/stack-name.ts';
+import { fieldsTree, servicesOf, type TreeFields } from '../../compose/values/tree.ts';
 import { chooseService, type EntryServiceChoice } from './choose-service.ts';
 import { type IgnoreLines, secretLines } from './secret-lines.ts';
 import { readServiceFacts, type ServiceFacts } from './service-facts.ts';
@@ -83,10 +84,10 @@ export async function surveyProject({
     services,
     deployed,
     secretLines: await secretLines(whole ?? written ?? NO_TREE, { ...files, variables }, root),
-    name: textOf(fieldAt(written, 'name')),
+    name: writtenName(written),
     usualName: nameOfStack([], { ...files, variables }),
     choice: active === undefined ? { service: undefined, doubt: unread } : chooseService(deployed),
-    notes: whole === undefined ? [unread] : [],
+    notes: whole === undefined ? [unread] : externalNetworkNotes(active ?? whole).map((note) => `${note}.`),
     servicesWith: async (texts) => factsOf(whole === undefined ? await namedOnly(texts) : await treeOf(texts, ['*'])),
   };
 }

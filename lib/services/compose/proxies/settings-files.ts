@@ -30,8 +30,11 @@ export const proxyFiles: Translation<ReadonlyMap<string, ProxyFiles>> = {
         ...typed('file').map((path) => locate(path, origin).path),
         ...(own?.copies ?? []).map(({ from }) => posix.join(context ?? '', from)),
       ];
+      const targets = [...mounted.map(({ target }) => target), ...(own?.moves ?? []).flatMap(({ to }) => to ?? [])];
       const isProxy =
-        MAY_BE_PROXY.test(image) || mounted.some(({ target }) => /^\/etc\/(traefik|caddy)\b/.test(target));
+        MAY_BE_PROXY.test(image) ||
+        /^(\S*\/)?(traefik|caddy)( |$)/.test(own?.command ?? '') ||
+        targets.some((target) => /^\/etc\/(traefik|caddy)\b/.test(target));
       const inline = typed('content').map((text, index) => [`config ${index}`, text] as const);
       found.set(name, { image, texts: new Map(isProxy ? [...inline, ...(await textsBelow(paths, files))] : []) });
     }

@@ -1,10 +1,24 @@
 import { basename } from 'node:path';
-import { type TreeFields, textOf } from '../values/tree.ts';
+import { fieldAt, type TreeFields, textOf } from '../values/tree.ts';
 import type { Variables } from '../variables/use.ts';
 import { substitute } from '../variables/variables.ts';
 
+/** `init` names the stack here. With `name`, Compose would give a folder of another name new, empty volumes. */
+export const STACK_SETTING = ['x-everswarm', 'stack'] as const;
+
+/** The name in one file, with its variables as they are. */
+export function writtenName(file: TreeFields | undefined): string | undefined {
+  return textOf(fieldAt(file, 'name')) ?? textOf(fieldAt(file, ...STACK_SETTING));
+}
+
+/** The line that names a stack only for Everswarm. */
+export function stackLine(name: string): string {
+  return `${STACK_SETTING[0]}: { ${STACK_SETTING[1]}: ${name} }`;
+}
+
 /**
- * The name as `docker compose` finds it. But `name` counts more than COMPOSE_PROJECT_NAME, because stacks run under it.
+ * The name as `docker compose` finds it. But a written one counts more than COMPOSE_PROJECT_NAME, because stacks run
+ * under it.
  * @returns an empty text if the folder's name has no usable character
  */
 export function nameOfStack(
@@ -12,12 +26,17 @@ export function nameOfStack(
   { folder, variables, notes }: { readonly folder: string; readonly variables: Variables; readonly notes: string[] },
 ): string {
   const { COMPOSE_PROJECT_NAME: variable = '' } = variables;
-  const written = files.map(({ fields }) => textOf(fields.get('name'))).findLast((name) => name !== undefined);
+  const file = files.findLast((one) => writtenName(one) !== undefined);
+  const written = writtenName(file);
   if (written !== undefined) {
     const { text, missing } = substitute(written, variables);
+    const setting = textOf(fieldAt(file, ...STACK_SETTING));
+    const field = setting === written ? STACK_SETTING.join('.') : 'name';
+    const called = `the stack is called ${text}, as \`${field}\` says`;
     if (variable !== '' && variable !== text) {
-      notes.push(`the stack is called ${text}, as \`name\` says; COMPOSE_PROJECT_NAME counts only without a \`name\``);
+      notes.push(`${called}; COMPOSE_PROJECT_NAME counts only without a \`${field}\``);
     }
+    if (setting !== undefined && setting !== written) notes.push(`${called}; \`${stackLine(setting)}\` has no effect`);
     // Half a name could be that of another stack.
     return missing.length === 0 ? text : written;
   }
@@ -30,5 +49,5 @@ export function nameOfStack(
 
 /** Whether nothing but its folder names the stack. */
 export function isNamedByFolder(files: readonly TreeFields[], { COMPOSE_PROJECT_NAME }: Variables): boolean {
-  return !COMPOSE_PROJECT_NAME && files.every(({ fields }) => textOf(fields.get('name')) === undefined);
+  return !COMPOSE_PROJECT_NAME && files.every((file) => writtenName(file) === undefined);
 }

@@ -1,3 +1,5 @@
+import { hasSecretName } from '../leaks/secret-values.ts';
+import { STACK_SETTING } from '../read/stack-name.ts';
 import { resolve } from 'node:path';
 import { READING_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
@@ -67,7 +69,7 @@ export const environments: Translation<Facts> = {
     const { chosen, problems } = settingOf(tree);
     const wish: ReadingWish = {
       chosen,
-      atFirst: wasRefused || failsLiterally || hasBraces || isTooLong ? 'compose' : 'literal',
+      atFirst: wasRefused || failsLiterally || hasBraces || isTooLong || needsReferences(both) ? 'compose' : 'literal',
     };
     const reading = readingOf(wish, running);
     const differences = differencesOf(both, texts);
@@ -82,7 +84,7 @@ export const environments: Translation<Facts> = {
       ),
       problems: [...problems, ...read.flatMap((one) => one.problems)],
       notes: read.flatMap((one) => one.notes),
-      warnings: reading === 'literal' && chosen === undefined ? warningsOf(differences) : [],
+      warnings: reading === 'literal' && chosen === undefined ? warningsOf(differences, tree) : [],
       results: {
         reading: wish,
         uses: [...(results.uses ?? []), ...[...all].flatMap(([name, one]) => usesOf(name, one.service, one[reading]))],
@@ -139,10 +141,15 @@ function settingOf(tree: TreeFields): {
     };
     return { chosen: undefined, problems: [{ ...problem, place: all.place }] };
   }
-  const [other] = [...fieldsOf(tree.fields.get(SETTING[0]))].filter(([name]) => name !== SETTING[1]);
+  const stack = fieldAt(tree, ...STACK_SETTING);
+  if (stack !== undefined && textOf(stack) === undefined) {
+    const problem = { place: stack.place, path: STACK_SETTING, found: 'is not a name', remedy: 'a name such as shop' };
+    return { chosen: undefined, problems: [problem] };
+  }
+  const [other] = [...fieldsOf(all)].filter(([name]) => name !== SETTING[1] && name !== STACK_SETTING[1]);
   if (other !== undefined) {
     const [name, { place }] = other;
-    const problem = { place, path: [SETTING[0], name], found: 'is not a setting', remedy: `\`${SETTING[1]}\`` };
+    const problem = { place, path: [SETTING[0], name], found: 'is not a setting', remedy: `\`${SETTING[1]}\` or \`${STACK_SETTING[1]}\`` };
     return { chosen: undefined, problems: [problem] };
   }
   const value = textOf(given);
@@ -155,6 +162,22 @@ interface Readings {
   readonly service: TreeFields;
   readonly literal: ServiceEnvironment;
   readonly compose: ServiceEnvironment;
+}
+
+/**
+ * Whether the files evidently count on Compose to replace a `${NAME}`. No password may change with that, because the
+ * database of a removed stack still knows the literal one.
+ */
+function needsReferences(all: readonly Readings[]): boolean {
+  if (all.some(({ compose }) => compose.problems.length + compose.notes.length > 0)) return false;
+  const differing = all.flatMap(({ literal, compose }) => {
+    const replaced = textsByName(fieldsOf(compose.values));
+    return Object.entries(textsByName(fieldsOf(literal.values)))
+      .filter(([name, typed]) => typed !== replaced[name])
+      .map(([name, typed = '']) => ({ name, hasReference: /^(?!').*\$\{\w/.test(typed) }));
+  });
+  const changesPassword = differing.some(({ name, hasReference }) => hasSecretName(name) && !hasReference);
+  return !changesPassword && differing.some(({ hasReference }) => hasReference);
 }
 
 /** The names of the variables that the readings disagree about, by their file. None: Compose can't read the file. */
@@ -185,12 +208,16 @@ function differencesOf(
   return byFile;
 }
 
-function warningsOf(differences: ReadonlyMap<string, ReadonlySet<string>>): readonly string[] {
+function warningsOf(differences: ReadonlyMap<string, ReadonlySet<string>>, tree: TreeFields): readonly string[] {
+  // A file can have the key only once.
+  const hasSettings = tree.fields.has(SETTING[0]);
+  const line = (reading: EnvFileReading) => (hasSettings ? `\`${SETTING[1]}: ${reading}\`` : settingFor(reading));
+  const place = hasSettings ? `\`${SETTING[0]}\` in the Compose file` : 'the Compose file';
   return [...differences].map(([file, names]) => {
     const what = names.size === 0 ? 'this file' : shortList([...names]);
     return (
       `${file}: \`docker compose\` reads ${what} differently, because quotes, $ and comments stay in the values here. ` +
-      `For Compose's reading, add ${settingFor('compose')} to the Compose file; to keep this one, ${settingFor('literal')}`
+      `For Compose's reading, add ${line('compose')} to ${place}; to keep this one, ${line('literal')}`
     );
   });
 }

@@ -3,7 +3,7 @@ import { clash, type DeclaredPort } from '../../compose/checks/check-ports.ts';
 import { portKey } from '../../compose/ports.ts';
 import { fieldsOf } from '../../compose/values/tree.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
-import { externalsOf } from '../../project/externals.ts';
+import { createNetwork, externalsOf } from '../../project/externals.ts';
 import { checkSource } from '../../project/secrets/check-source.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
 import { checkAddresses } from './check-addresses.ts';
@@ -11,7 +11,7 @@ import { checkAddresses } from './check-addresses.ts';
 const CREATE = {
   secrets: (name: string) => `\`everswarm docker -- secret create ${name} -\` with the content as its input`,
   configs: (name: string) => `\`everswarm docker -- config create ${name} -\` with the content as its input`,
-  networks: (name: string) => `\`everswarm docker -- network create --driver overlay ${name}\``,
+  networks: createNetwork,
 } as const;
 
 /** Reports what the files need and the Swarm lacks, and ports that other services have. */

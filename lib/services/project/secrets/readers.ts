@@ -1,10 +1,11 @@
 /** Finds the variables of a file that reach no service and no build. */
 
+import { shortList } from '../../../base/text/few.ts';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Bundle } from '../../compose/bundle.ts';
 import type { LocalSecrets } from '../../compose/secret-source.ts';
-import { fieldAt, fieldsOf, textsIn } from '../../compose/values/tree.ts';
+import { fieldAt, fieldsOf, servicesOf, textOf, textsIn } from '../../compose/values/tree.ts';
 import { variablesOf } from './differences.ts';
 
 export interface ReadSecrets {
@@ -45,15 +46,18 @@ export function unreadVariables({ path, uses: ways, file }: LocalSecrets, read: 
 
 export function unreadInWords({ key, uses }: Pick<LocalSecrets, 'key' | 'uses'>, names: readonly string[]): string {
   const [these, it] = names.length === 1 ? ['this variable', 'it'] : ['these variables', 'them'];
-  const found = `no service gets ${these} of ${key}: ${names.join(', ')}`;
+  const found = `no service gets ${these} of ${key}: ${shortList(names)}`;
   return uses.has('env_file')
     ? `${found}. \`environment\` or another env_file sets ${it}, and counts more`
     : `${found}. If your app needs ${it}, or reads ${key} itself, add \`env_file: ${key}\` to its service`;
 }
 
 export function unreadNotes(files: readonly LocalSecrets[], read: ReadSecrets): readonly string[] {
+  const environments = servicesOf(read.bundle.tree).map(([, service]) => fieldAt(service, 'environment'));
+  const isSet = (name: string): boolean => environments.some((all) => textOf(fieldAt(all, name)) !== undefined);
   return files.flatMap((one) => {
-    const names = unreadVariables(one, read);
+    // An app that reads its `.env` itself prefers its environment, under Compose too.
+    const names = unreadVariables(one, read).filter((name) => one.uses.has('env_file') || !isSet(name));
     return names.length === 0 ? [] : [unreadInWords(one, names)];
   });
 }

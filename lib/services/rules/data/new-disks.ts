@@ -1,3 +1,4 @@
+import { stackLine } from '../../compose/read/stack-name.ts';
 import { posix } from 'node:path';
 import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
@@ -110,7 +111,7 @@ function judgeFormerFolder({ volume }: VolumeMount, { name }: PlannedService, co
   const warnings = stacks.map(
     (other) =>
       `${stack} starts with empty disks, but this project seems to run as ${other} already, from another folder. ` +
-      `To keep using its data, run \`everswarm deploy ${other}\`, or write \`name: ${other}\` in the file`,
+      `To keep using its data, run \`everswarm deploy ${other}\`, or write \`${stackLine(other)}\` in the file`,
   );
   return { warnings };
 }

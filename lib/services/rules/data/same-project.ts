@@ -1,3 +1,4 @@
+import { stackLine } from '../../compose/read/stack-name.ts';
 import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { compareMarks, marksInWords, mergeMarks, readMarks } from '../../compose/read/origin.ts';
 import { withValue } from '../../docker/service-spec.ts';
@@ -17,7 +18,7 @@ export const sameProject: ServiceRule = ({ name, spec }, { stack, results, known
   const labelled = { spec: withValue(spec, ['Labels', PROJECT_LABEL], JSON.stringify({ ...merged, isNamed })) };
   const [former] = noted;
   if (former === undefined || same.length > 0 || !isNamedByFolder || name !== planned[0]?.name) return labelled;
-  const another = 'a name of its own: `everswarm deploy NAME`, or `name: NAME` in the file';
+  const another = `a name of its own: \`everswarm deploy NAME\`, or \`${stackLine('NAME')}\` in the file`;
   if (compareMarks(former, marks) === 'moved') {
     return { ...labelled, warnings: [`${stack} came from another folder. If this is another project, use ${another}`] };
   }
