@@ -238,6 +238,7 @@ const INNER_FILES_OF_CLI = {
     'compose/mounts/evidence/ignore-file',
     'compose/read/merge',
     'compose/read/read-compose',
+    'compose/read/stack-name',
     'compose/values/tree',
   ],
   'to read what runs, and its logs': [

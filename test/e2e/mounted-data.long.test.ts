@@ -8,6 +8,7 @@ import { Score } from '../../lab/bench/data/score.ts';
 import { DEFAULT_DOCKER } from '../../lab/machines/image/recipe.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { deployedCluster } from './deployed-cluster.ts';
+import { compose, expect, keep } from './sleeping-project.ts';
 
 const SPEC = `
 cluster: demo
@@ -17,33 +18,6 @@ groups:
   workers: { flavor: swarm-worker, allocation: { logicalIds: [10.42.0.20] } }
 `;
 const SOURCES = { Dockerfile: 'FROM busybox\nWORKDIR /app\nCOPY . .\n', '.dockerignore': '.git\ncompose.yaml\n' };
-
-/** Each service sleeps, unless its fields say otherwise. */
-function compose(services: Readonly<Record<string, object>>, more: object = {}, release = 1) {
-  const usual = {
-    init: true,
-    command: 'sleep 9999',
-    environment: { RELEASE: `${release}` },
-    deploy: { update_config: { monitor: '1s' } },
-  };
-  const all = Object.entries(services).map(([name, own]) => [
-    name,
-    { ...(!('build' in own) && { image: 'busybox' }), ...usual, ...own },
-  ]);
-  return { 'compose.yaml': JSON.stringify({ services: Object.fromEntries(all), ...more }) };
-}
-
-async function expect(code: number, project: Project, line: string): Promise<string> {
-  const ended = await project.everswarm(...line.split(' '), '--yes');
-  assert.equal(ended.code, code, ended.transcript);
-  return ended.text;
-}
-
-/** Runs the commands that a refusal names to keep the data. */
-async function keep(project: Project, refusal: string): Promise<void> {
-  const commands = refusal.match(/(?<=`everswarm )volumes keep [^`]+/g) ?? assert.fail(refusal);
-  await Promise.all(commands.map((command) => expect(0, project, command)));
-}
 
 describe('what Compose would keep, on real engines', { skip: await unfitHost(), concurrency: 3 }, () => {
   const { get } = deployedCluster('mounted', DEFAULT_DOCKER, SPEC);

@@ -10,6 +10,8 @@ export interface App {
   readonly web?: string;
   /** That service can't work in a cluster, so the lines of a warning must give the address. @default false */
   readonly isWarned?: true;
+  /** How many disks its data needs. @default 1 */
+  readonly disks?: number;
   /** Stores a word, as a user would. */
   write(visitor: Visitor, word: string): Promise<unknown>;
   /** @returns a text with the release, and with the word if the project has it */
@@ -54,6 +56,7 @@ export const APPS: readonly App[] = [
     name: 'django',
     what: 'Django from a Dockerfile, with nginx, a Celery worker, PostgreSQL and Redis',
     port: 8103,
+    disks: 2,
     web: 'nginx',
     write: (visitor, word) => visitor.curl('/', '--data', `item=${word}`),
     read: async (visitor, word) => `${await visitor.curl(`/media/${word}`, '--head')}${await visitor.curl('/')}`,
@@ -90,8 +93,15 @@ export const APPS: readonly App[] = [
       return `${messages}${await visitor.curl('/api/overview', ...RABBIT)}`;
     },
   },
-  { name: 'wordpress', what: 'WordPress and MariaDB', port: 8101, web: 'wordpress', ...UPLOADS },
-  { name: 'wordpress-git', what: 'the same with ./wp-content in Git', port: 8102, web: 'wordpress', ...UPLOADS },
+  { name: 'wordpress', what: 'WordPress and MariaDB', port: 8101, disks: 2, web: 'wordpress', ...UPLOADS },
+  {
+    name: 'wordpress-git',
+    what: 'the same with ./wp-content in Git',
+    port: 8102,
+    disks: 2,
+    web: 'wordpress',
+    ...UPLOADS,
+  },
   {
     name: 'node-red',
     what: 'Node-RED with flows.json in Git',

@@ -65,9 +65,20 @@ async function judgeApps(
     progress.say(faults.join('\n\n'));
     process.exitCode = 1;
   }
+  for (const { app, alarms } of judge.trials.filter(({ alarms }) => alarms.length > 0)) {
+    progress.heading(`Alarms in ${app.name}`);
+    progress.say(alarms.join('\n'));
+  }
   progress.heading(`Results after ${Math.round(progress.seconds)} s`);
-  const cells = judge.trials.map(({ app, cells }) => [app.name, ...COLUMNS.map((column) => cells.get(column) ?? '-')]);
-  progress.say(table(['ROW', ...COLUMNS.map((column) => column.toUpperCase())], cells).join('\n'));
+  const cells = judge.trials.map(({ app, cells, disks, alarms }) => [
+    app.name,
+    ...COLUMNS.map((column) => cells.get(column) ?? '-'),
+    `${disks}`,
+    `${alarms.length}`,
+  ]);
+  progress.say(table(['ROW', ...COLUMNS.map((column) => column.toUpperCase()), 'DISKS', 'ALARMS'], cells).join('\n'));
+  progress.say(`Disks: ${judge.trials.reduce((sum, { disks }) => sum + disks, 0)}`);
+  progress.say(`False alarms: ${judge.trials.flatMap(({ alarms }) => alarms).length}`);
   progress.say(`False repairs: ${falseRepairs}`);
 }
 

@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClaimError } from '../../demo/progress.ts';
 import type { Bench } from '../data/play.ts';
-import { type Ended, Project } from '../data/project.ts';
+import { type Ended, outcomeOf, Project } from '../data/project.ts';
 import { Score } from '../data/score.ts';
 import type { App } from './apps.ts';
 import { onManager, Visitor } from './visitor.ts';
@@ -42,14 +42,17 @@ export class Trial {
   readonly #balancer: string | undefined;
   readonly #files = ['compose.yaml'];
   #hasStored = false;
+  #disks = 0;
 
   /** @param balancer the name of the cluster's load balancer, if it has one */
   constructor(app: App, bench: Bench, balancer: string | undefined) {
     const { stage, progress, directory, verbose } = bench;
-    const onEnded = ({ transcript }: Ended): void =>
+    const onEnded = ({ transcript }: Ended): void => {
+      this.#disks += transcript.match(/new disk for /g)?.length ?? 0;
       progress.say(
         `${app.name}: ${verbose ? transcript.replaceAll('\n', '\n    ') : transcript.split('\n', 1).join()}`,
       );
+    };
     this.app = app;
     this.#bench = bench;
     this.#score = new Score(app.name, app.what);
@@ -61,6 +64,16 @@ export class Trial {
   /** What went wrong, with the output that shows it. */
   get faults(): readonly string[] {
     return this.#score.faults;
+  }
+
+  /** How many disks the deployments have made. */
+  get disks(): number {
+    return this.#disks;
+  }
+
+  /** The different refusals and warnings of its deployments. The project is correct, so a person must explain each. */
+  get alarms(): readonly string[] {
+    return [...new Set(this.#score.falseAlarms)];
   }
 
   /** @param folder has `docker-compose` and the projects, on the first manager */
@@ -91,6 +104,8 @@ export class Trial {
         this.#hasStored = true;
       });
       await stored.finally(() => succeeded(ended));
+      const { disks = 1 } = this.app;
+      if (this.#disks !== disks) throw new ClaimError(`the project gets ${disks} disks`, ended.transcript);
     });
   }
 
@@ -133,8 +148,11 @@ export class Trial {
     return new Visitor(this.#bench.stage, { host: this.#host, port: this.app.port, balancer: this.#balancer });
   }
 
-  #deploy(): Promise<Ended> {
-    return this.project.deploy(...this.#files.flatMap((file) => ['-f', file]));
+  async #deploy(): Promise<Ended> {
+    const ended = await this.project.deploy(...this.#files.flatMap((file) => ['-f', file]));
+    const warnings = ended.transcript.match(/^warning: .*/gm) ?? [];
+    this.#score.falseAlarms.push(...(outcomeOf(ended) === 'refused' ? [ended.transcript] : warnings));
+    return ended;
   }
 
   /** A second file with the address is all that a user adds for Everswarm. */
@@ -142,7 +160,7 @@ export class Trial {
     const { web, isWarned } = this.app;
     if (web === undefined || this.#balancer === undefined) return;
     const lines = isWarned
-      ? linesOfWarning(await this.#deploy())
+      ? linesOfWarning(await this.project.deploy())
       : `services: { ${web}: { deploy: { labels: { everswarm.host: ${this.#host} } } } }\n`;
     await this.project.commit({ 'address.yaml': lines });
     this.#files.push('address.yaml');

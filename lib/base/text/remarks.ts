@@ -29,6 +29,7 @@ export const REMARKS = {
   onlyAdds: 'but not change those from Git',
   getsDisk: 'if the service is new and can have a disk, it gets one',
   cache: 'which suits a cache',
+  scratch: 'logs and caches get no disk',
   loopback: 'Other services still reach it by name',
   stored: 'secrets come from',
   notBuilt: 'a dry run builds nothing',

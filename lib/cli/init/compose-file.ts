@@ -1,9 +1,9 @@
-import { STACK_SETTING, stackLine } from '../../services/compose/read/stack-name.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { isMap, isScalar, parseDocument } from 'yaml';
 import { ADDRESS_LABELS } from '../../base/names.ts';
 import { isReachable, type ServiceFacts } from '../../services/commands/init/service-facts.ts';
 import { readCompose } from '../../services/compose/read/read-compose.ts';
+import { STACK_SETTING, stackLine } from '../../services/compose/read/stack-name.ts';
 import { isNothing, type Tree } from '../../services/compose/values/tree.ts';
 import { SpecError } from '../../spec/error.ts';
 import { isObject } from '../../spec/read/is-object.ts';

@@ -145,7 +145,9 @@ export function droppedNotes(
       ? `An app that reads ${file} itself loses these settings, unless its service has \`env_file: ${file}\`. ` +
         'A build needs `build.args`.'
       : 'If your app or its build reads secrets from there, see `everswarm docs secrets`.';
-    return [`${path} now keeps ${dropped.join(', ')} out of your images. That holds for \`docker compose\`, too. ${remedy}`];
+    return [
+      `${path} now keeps ${dropped.join(', ')} out of your images. That holds for \`docker compose\`, too. ${remedy}`,
+    ];
   });
 }
 

@@ -3,6 +3,7 @@ import type { ServiceBuild } from '../compose/build/recipe.ts';
 import type { Bundle } from '../compose/bundle.ts';
 import { assertNoProblems, type ComposeProblem } from '../compose/problems.ts';
 import type { ServiceBuilds } from '../compose/results.ts';
+import { readVolumeFacts } from '../disks/read-facts.ts';
 import { NOT_BUILT } from '../docker/stand-in.ts';
 import type { DeployContext, DeployTools } from '../model/tools.ts';
 import { plannedServices } from '../plan/plan-answer.ts';
@@ -26,11 +27,15 @@ export function builderOf(
 ): () => Promise<Bundle> {
   let built: Bundle | undefined;
   return async () => {
-    if (begun === undefined) return await files.inSwarm(deployment.session);
+    if (begun === undefined) return await readInSwarm(deployment, files);
     // Without a build, a service keeps the image that it has now. Another release may have changed that.
     if (built === undefined || begun.mode === 'none') built = await build(deployment, begun);
     return built;
   };
+}
+
+function readInSwarm({ session, operator, prices }: DeployContext, files: ReadFiles): Promise<Bundle> {
+  return files.inSwarm(session, () => readVolumeFacts(operator, prices()));
 }
 
 /**
@@ -41,7 +46,7 @@ export function builderOf(
 async function build(deployment: DeployContext, begun: BegunBuild): Promise<Bundle> {
   const { session, looks } = deployment;
   const { files, mode, options } = begun;
-  const [bundle, repository] = await Promise.all([files.inSwarm(session), begun.repository]);
+  const [bundle, repository] = await Promise.all([readInSwarm(deployment, files), begun.repository]);
   const builds: ServiceBuilds = bundle.results.builds ?? new Map();
   const check = buildChecker(bundle, deployment);
   if (mode !== 'none') await check([...builds.values()].filter((one) => isCertain(one, mode)));

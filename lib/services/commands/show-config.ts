@@ -1,4 +1,3 @@
-import { externalNetworkNotes } from '../project/externals.ts';
 import { leakWarnings } from '../compose/leaks/leak.ts';
 import { databaseWarnings, forecast } from '../compose/mounts/unnamed/words.ts';
 import { movingImage, movingNote } from '../compose/moving-tags.ts';
@@ -8,6 +7,7 @@ import { repeatNotes } from '../compose/repeats.ts';
 import { servicesOf } from '../compose/values/tree.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { ComposeFiles } from '../model/options.ts';
+import { externalNetworkNotes } from '../project/externals.ts';
 import { bundleStack } from '../project/read-stack.ts';
 import { SecretFiles } from '../project/secrets/local-secrets.ts';
 import { withLocalSecrets } from '../project/secrets/with-source.ts';
@@ -31,7 +31,13 @@ export async function showConfig(person: Dialogue, files: ComposeFiles): Promise
     const image = movingImage(name, service, bundle);
     return image === undefined ? [] : [movingNote(name, image, bundle.results)];
   });
-  const notes = [...bundle.notes, ...unnamed.notes, ...moving, ...externalNetworkNotes(bundle.tree), ...repeatNotes(bundle.results.order)];
+  const notes = [
+    ...bundle.notes,
+    ...unnamed.notes,
+    ...moving,
+    ...externalNetworkNotes(bundle.tree),
+    ...repeatNotes(bundle.results.order),
+  ];
   person.tell({ kind: 'notes', notes });
   const databases = (bundle.results.leftOut ?? []).flatMap(databaseWarnings);
   const warnings = [...bundle.warnings, ...unnamed.warnings, ...databases, ...leakWarnings(bundle.results.leaks)];

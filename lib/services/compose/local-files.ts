@@ -27,6 +27,10 @@ export interface LocalFiles {
   readonly running?: readonly RunningService[];
   /** The names of the Swarm's configs. They come with `running`. */
   readonly configs?: readonly string[];
+  /** The same for its secrets. */
+  readonly secrets?: readonly string[];
+  /** Those of `TranslationResults.forgoneVolumes` that have a disk or a backup. */
+  readonly keptVolumes?: readonly string[];
   /** @returns `undefined` if there is no such file @throws Error with a `code` of Node.js */
   read(path: string): Promise<Uint8Array | undefined>;
   /** Follows symbolic links. @returns `undefined` if nothing is there */

@@ -24,6 +24,7 @@ export const VERSION_LABEL = 'everswarm.versioned';
 const TOO_MANY_BYTES = { secrets: 500 * 1024, configs: 1000 * 1024 } as const;
 /** SwarmKit refuses longer names. */
 const MOST_CHARACTERS = 64;
+const VERSION_CHARACTERS = 8;
 /** What `echo "$MISSING" > file` writes. It is no mistake in itself, because Swarm refuses an empty secret. */
 const LINE_ENDS: ReadonlySet<number> = new Set([0x0a, 0x0d]);
 /** Where the content comes from, as Compose files say it. */
@@ -155,8 +156,13 @@ export function versionedName(stack: string, key: string, section: 'secrets' | '
   const quick = createHash('sha256').update(name).update(content).digest('hex');
   const id = `${section} ${name} ${quick}`;
   if (section === 'secrets' && !SLOW_HASHES.has(id)) SLOW_HASHES.set(id, scryptSync(content, name, 8).toString('hex'));
-  const version = (SLOW_HASHES.get(id) ?? quick).slice(0, 8);
-  return `${name.slice(0, MOST_CHARACTERS - version.length - 1)}_${version}`;
+  const version = (SLOW_HASHES.get(id) ?? quick).slice(0, VERSION_CHARACTERS);
+  return namePrefix(stack, key) + version;
+}
+
+/** What the names of all versions begin with. */
+export function namePrefix(stack: string, key: string): string {
+  return `${`${stack}_${key}`.slice(0, MOST_CHARACTERS - VERSION_CHARACTERS - 1)}_`;
 }
 
 function versioned(entry: TreeFields, key: string, name: string): TreeFields {

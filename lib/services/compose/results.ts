@@ -36,6 +36,8 @@ export interface TranslationResults {
   /** What else decides about the data of each service, by its name. */
   readonly storage?: ReadonlyMap<string, StorageEvidence>;
   readonly leftOut?: readonly LeftOut[];
+  /** The volumes that new folders for logs and caches don't become, unless they exist already. */
+  readonly forgoneVolumes?: readonly string[];
   readonly project?: ProjectFiles;
   /** The services that no chosen profile has. */
   readonly inactive?: readonly string[];

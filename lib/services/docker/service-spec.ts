@@ -33,7 +33,7 @@ export const MOUNT = fields({
   Target: TEXT,
   ReadOnly: FLAG,
   VolumeOptions: fields({ NoCopy: FLAG, Labels: LABELS, Subpath: TEXT, DriverConfig: DRIVER }),
-  TmpfsOptions: fields({ Mode: NUMBER }),
+  TmpfsOptions: fields({ Mode: NUMBER, SizeBytes: NUMBER }),
 });
 export type Mount = z.output<typeof MOUNT>;
 

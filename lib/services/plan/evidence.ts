@@ -1,4 +1,5 @@
 import type { InspectedImage } from '../compose/mounts/evidence/image.ts';
+import { scratchPaths } from '../compose/mounts/labels.ts';
 import { normal } from '../compose/mounts/paths.ts';
 import { containerOf, imageOf, nameOf, shortName } from '../docker/service-spec.ts';
 import { withoutDigest } from '../docker/spec-parts.ts';
@@ -6,6 +7,7 @@ import { isBuiltFor } from '../docker/stand-in.ts';
 import type { PlanSource } from '../model/stack-plan.ts';
 import { newInnerPaths } from '../rules/data/keep-disks.ts';
 import { copiedBy, droppedFiles } from '../rules/disks/copy-steps.ts';
+import { settledScratch } from '../rules/disks/mounted-folders.ts';
 import { eligibleNodes } from '../rules/places.ts';
 import type { PlannedService } from '../rules/rule.ts';
 import { doubtfulVolumes } from '../rules/shared/judge-sharing.ts';
@@ -81,11 +83,14 @@ function isChanging(service: PlannedService): boolean {
   const before = outlineOf(service.current ?? {});
   const after = outlineOf(service.spec);
   const getsVolume = after.mounts.some(({ volume }) => mountOf(before, volume) === undefined);
-  return (getsImage(service) || getsVolume) && !isScheduled(service.spec);
+  const getsScratch = scratchPaths(service.spec.Labels).some((path) => settledScratch(service, path) === undefined);
+  return (getsImage(service) || getsVolume || getsScratch) && !isScheduled(service.spec);
 }
 
-const diskPaths = ({ spec }: PlannedService): readonly string[] =>
-  outlineOf(spec).mounts.map(({ target }) => normal(target));
+const diskPaths = ({ spec }: PlannedService): readonly string[] => [
+  ...outlineOf(spec).mounts.map(({ target }) => normal(target)),
+  ...scratchPaths(spec.Labels),
+];
 
 function wantedTasks(
   source: PlanSource,

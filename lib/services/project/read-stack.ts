@@ -4,6 +4,7 @@ import { type Bundle, bundleProject } from '../compose/bundle.ts';
 import { assertNoProblems } from '../compose/problems.ts';
 import { readProject } from '../compose/read/project.ts';
 import type { ComposeFiles } from '../model/options.ts';
+import { newestBackup, type VolumeFacts, volumesWithData } from '../model/volume-facts.ts';
 import { readKnown, readPrevious, readState } from '../swarm/manager.ts';
 import type { ManagerSession } from '../swarm/session.ts';
 import { credentialLeaks, credentialsInUse } from './check-credentials.ts';
@@ -20,7 +21,7 @@ export interface ReadFiles {
   /** What a new stack would get. */
   readonly bundle: Bundle;
   /** Reads the files again if the result depends on what runs. @throws as `bundleStack`, and SessionError */
-  inSwarm(session: ManagerSession): Promise<Bundle>;
+  inSwarm(session: ManagerSession, readVolumes: () => Promise<VolumeFacts>): Promise<Bundle>;
   /** Runs steps that need the cluster. The mistakes in the files take the place of any error of theirs. */
   withMistakesFirst<T>(steps: () => Promise<T>): Promise<T>;
 }
@@ -32,11 +33,16 @@ export async function read(files: ComposeFiles): Promise<ReadFiles> {
   let latest = bundle;
   return {
     bundle,
-    async inSwarm(session) {
+    async inSwarm(session, readVolumes) {
       if (!needsSwarm) return bundle;
-      const { services, configs } = await readKnown(session);
+      const { services, configs, secrets } = await readKnown(session);
       const running = services.filter(({ labels }) => labels[STACK_LABEL] === bundle.stack);
-      latest = await bundleStack({ ...files, running, configs });
+      const known = { ...files, running, configs, secrets };
+      latest = await bundleStack(known);
+      // Safety 21: a folder for logs keeps the disk that it had before its service was removed.
+      const { forgoneVolumes = [] } = latest.results;
+      const keptVolumes = forgoneVolumes.length === 0 ? [] : withData(forgoneVolumes, await readVolumes());
+      if (keptVolumes.length > 0) latest = await bundleStack({ ...known, keptVolumes });
       if (!hasNewLeaks(latest)) return latest;
       const { kept } = await readPrevious(session, bundle.stack);
       return judgeLeaks(latest, { ...(await readState(session, bundle.stack)), kept });
@@ -53,6 +59,12 @@ export async function read(files: ComposeFiles): Promise<ReadFiles> {
       }
     },
   };
+}
+
+/** @throws AWS's error if the backups are unknown */
+function withData(volumes: readonly string[], facts: VolumeFacts): readonly string[] {
+  const known = volumesWithData(facts);
+  return volumes.filter((volume) => known.has(volume) || newestBackup(facts, volume) !== undefined);
 }
 
 /**

@@ -24,7 +24,7 @@ import { needsSecondLook } from './data/where-data-is.ts';
 import { addWhenDue, keepDefault, type ServiceDefault } from './defaults.ts';
 import { adjustVolumes } from './disks/adjust-disks.ts';
 import { copyCommand } from './disks/copy-steps.ts';
-import { adjustFolders } from './disks/mounted-folders.ts';
+import { adjustFolders, openScratch } from './disks/mounted-folders.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from './rule.ts';
 import { checkFirstStart } from './settings/changed-database-variables.ts';
 import { checkJobs } from './settings/check-jobs.ts';
@@ -57,6 +57,7 @@ const MEANING: readonly ServiceRule[] = [
   keepNumber,
   keepPublishedPorts,
   adjustFolders,
+  openScratch,
   adjustVolumes, // A service with a disk has one task, unless its volumes are shared
   boundLastTask,
   runOnce,

@@ -1,6 +1,6 @@
-import { stackLine } from '../../../services/compose/read/stack-name.ts';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { isReachable, type ServiceFacts } from '../../../services/commands/init/service-facts.ts';
+import { stackLine } from '../../../services/compose/read/stack-name.ts';
 import { withCaddy } from '../../init/caddy.ts';
 import { linesToAdd, type NewAddress, withAddress, withName } from '../../init/compose-file.ts';
 import type { ProjectFolder } from '../../init/folder.ts';
@@ -23,7 +23,8 @@ export async function composeChanges(
   const address = chosen && { ...chosen, hasCaddy };
   const { path, text } = project;
   const named = stack === undefined ? text : withName(text, stack);
-  const notes = named === undefined && project.services.length > 0 ? [`Add \`${stackLine(stack ?? '')}\` to ${path}.`] : [];
+  const notes =
+    named === undefined && project.services.length > 0 ? [`Add \`${stackLine(stack ?? '')}\` to ${path}.`] : [];
   const texts = new Map([[path, named ?? text]]);
   if (hasCaddy) {
     const served = withCaddy(named ?? text, address?.service);

@@ -1,7 +1,7 @@
-import { labelPublishes } from '../../compose/loopback-ports.ts';
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { addressLabelsOf } from '../../compose/checks/address-labels.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
+import { labelPublishes } from '../../compose/loopback-ports.ts';
 import { readNeeds } from '../../compose/order/needs.ts';
 import { LOOPBACK, portsOf, splitAddress } from '../../compose/ports.ts';
 import { membersOf } from '../../compose/proxies/proxies.ts';

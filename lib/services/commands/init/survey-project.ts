@@ -1,4 +1,3 @@
-import { externalNetworkNotes } from '../../project/externals.ts';
 import { dirname, relative } from 'node:path';
 import { SpecError } from '../../../spec/error.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
@@ -8,6 +7,7 @@ import { parseFiles } from '../../compose/read/parse-files.ts';
 import { type ProjectOptions, readProject, readVariables } from '../../compose/read/project.ts';
 import { nameOfStack, writtenName } from '../../compose/read/stack-name.ts';
 import { fieldsTree, servicesOf, type TreeFields } from '../../compose/values/tree.ts';
+import { externalNetworkNotes } from '../../project/externals.ts';
 import { chooseService, type EntryServiceChoice } from './choose-service.ts';
 import { type IgnoreLines, secretLines } from './secret-lines.ts';
 import { readServiceFacts, type ServiceFacts } from './service-facts.ts';

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { namePrefix } from '../objects.ts';
 import { type FilePlace, fieldsTree, type Tree, type TreeFields, textTree } from '../values/tree.ts';
 import type { SurveyedFile } from './evidence/survey.ts';
 import { hasBarePassword, looksSecret } from './hints.ts';
@@ -62,7 +63,7 @@ export function carriersOf(file: MountedLocalFile, user: string | undefined): re
   const { path, name, target, mode, content, place } = file;
   // The template of a large file names the target, so each target needs its own.
   const identity = content.length > PART_BYTES ? `${name} ${target}` : name;
-  const key = `file-${posix.basename(name).replace(/\W+/g, '-').slice(0, 24)}-${shortHash(identity)}`;
+  const key = carrierKey(name, identity);
   // A config that runs becomes a secret only with its next change, so that an unchanged file restarts nothing.
   const hasPassword = content.length <= PART_BYTES && hasBarePassword(content) && !file.isConfig(key);
   const kind = isPrivate(file) || looksSecret(name, content) || hasPassword ? 'secret' : 'config';
@@ -83,6 +84,16 @@ export function carriersOf(file: MountedLocalFile, user: string | undefined): re
   const template = parts.map((part) => `{{${kind} ${JSON.stringify(partPath(target, part))}}}`).join('') || '{{""}}';
   const whole = carrier({ content: template, template_driver: 'golang' });
   return [whole, ...parts.map((part) => carrier({ file: path }, part))];
+}
+
+function carrierKey(name: string, identity = name): string {
+  return `file-${posix.basename(name).replace(/\W+/g, '-').slice(0, 24)}-${shortHash(identity)}`;
+}
+
+/** Whether one of these configs and secrets has a version of a small file. */
+export function hasCarrier(objects: readonly string[], stack: string, name: string): boolean {
+  const prefix = namePrefix(stack, carrierKey(name));
+  return objects.some((one) => one.startsWith(prefix));
 }
 
 function partPath(target: string, part: number): string {

@@ -17,8 +17,10 @@ export interface MountFacts {
   readonly surveys: ReadonlyMap<string, SourceSurvey>;
   /** By service. */
   readonly built: ReadonlyMap<string, BuildEvidence>;
-  /** Whether a line says what happens to a service's data at a path. */
-  hasLine(service: string, target: string): boolean;
+  /** Whether a line says what happens to a service's data at a path. @param answer @default any */
+  hasLine(service: string, target: string, answer?: 'volume'): boolean;
+  /** As in `LocalFiles`. */
+  readonly keptVolumes: readonly string[];
   /** The Compose files. */
   readonly tree: TreeFields;
   /**

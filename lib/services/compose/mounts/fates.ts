@@ -9,6 +9,7 @@ import { hintFor, judge, type SourceRefusal, type SourceVerdict } from './judge.
 import { type DeployedMount, deployedIn, isLasting } from './labels.ts';
 import { TIME_ZONE_FILE } from './machine-paths.ts';
 import { below, isHiddenInHome, locate, type MountSource } from './paths.ts';
+import { hasKnownData, isNamedAsScratch, isOnlyScratch } from './scratch-folders.ts';
 import { sharedFolders } from './shared-folders.ts';
 
 /** What a mount becomes. */
@@ -28,6 +29,8 @@ export interface BindWithFate extends BindMount {
   readonly apart?: readonly BindMount[];
   /** Why a folder that may get data has no disk. */
   readonly obstacle?: string;
+  /** It gets its first disk only because a service may write to it. */
+  readonly isPrecaution?: true;
 }
 
 /** The fate of a bind that means the machine's own path, as it does in a stack that runs with it. */
@@ -51,7 +54,7 @@ function boundPath(mount: Json): string | undefined {
   return text('Type') === 'bind' ? text('Source') : text('VolumeOptions', 'DriverConfig', 'Options', 'device');
 }
 
-function formerOf({ running }: MountFacts, { name }: MountSource): DeployedMount['kind'] | undefined {
+export function formerOf({ running }: MountFacts, { name }: MountSource): DeployedMount['kind'] | undefined {
   const kinds = running.flatMap(({ labels }) => deployedIn(labels)).filter((one) => one.name === name);
   const lasting = (['both', 'writable', 'volume'] as const).find((one) => kinds.some(({ kind }) => kind === one));
   return lasting ?? kinds[0]?.kind;
@@ -64,7 +67,7 @@ export function fatesOf(facts: MountFacts): readonly BindWithFate[] {
   const leftOut = facts.binds.filter((bind) => isInImage(early.get(bind)));
   const shared = sharedFolders(leftOut, facts);
   const joining = shared.filter(({ isApart }) => !isApart);
-  const fates = judgeSources([...open, ...joining], facts);
+  const fates = withScratch(judgeSources([...open, ...joining], facts), [...open, ...joining], facts);
   const judged = facts.binds.flatMap((bind) => {
     const fate = early.get(bind) ?? fates.get(bind.source.path);
     const apart = shared.filter(({ isApart, entry }) => isApart && entry === bind.entry);
@@ -93,7 +96,10 @@ function withFirstDisks(given: readonly BindWithFate[], facts: MountFacts): read
       facts,
     );
     const survey = facts.surveys.get(path) ?? NOTHING;
-    const change = disk && 'sent' in disk ? { fate: { kind: 'writable' as const, ...disk, survey } } : disk;
+    const change =
+      disk && 'sent' in disk
+        ? { fate: { kind: 'writable' as const, ...disk, survey }, isPrecaution: true as const }
+        : disk;
     all = all.map((one) => (own.includes(one) ? { ...one, ...change } : one));
   }
   return all;
@@ -119,11 +125,28 @@ function withoutVerdict(bind: BindMount, facts: MountFacts): MountFate | undefin
   return isBuiltIn ? { kind: 'skipped', why: 'in image' } : undefined;
 }
 
-/** @returns by `MountSource.path` */
-function judgeSources(
-  binds: readonly BindMount[],
-  facts: MountFacts,
-): ReadonlyMap<string, SourceRefusal | AcceptedSource> {
+/** By `MountSource.path`. */
+type SourceFates = ReadonlyMap<string, SourceRefusal | AcceptedSource>;
+
+/** Takes their volumes from the folders for logs and caches, unless the stack runs with them. */
+function withScratch(fates: SourceFates, binds: readonly BindMount[], facts: MountFacts): SourceFates {
+  const candidates = binds.filter(({ source }) => {
+    const former = formerOf(facts, source);
+    const isFree = former === undefined ? !hasKnownData(source, facts) : former === 'scratch';
+    const own = binds.filter((one) => one.source.path === source.path);
+    return fates.get(source.path)?.kind === 'volume' && isFree && isOnlyScratch(source, own, facts);
+  });
+  // Who mounts such a folder around it, e.g. for a backup, must see its files.
+  const viewers = binds
+    .filter((bind) => !candidates.includes(bind))
+    .filter(({ source }) => isLasting(fates.get(source.path)?.kind) || isNamedAsScratch(source.name));
+  const changed = candidates
+    .filter(({ source }) => !viewers.some((outer) => below(outer.source.path, source.path)))
+    .map(({ source }): [string, AcceptedSource] => [source.path, { kind: 'scratch', sent: [], survey: NOTHING }]);
+  return new Map([...fates, ...changed]);
+}
+
+function judgeSources(binds: readonly BindMount[], facts: MountFacts): SourceFates {
   const sources = [...new Map(binds.map(({ source }) => [source.path, source])).values()];
   const evidenceOf = (source: MountSource) => ({
     source,

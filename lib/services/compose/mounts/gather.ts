@@ -2,17 +2,25 @@ import { posix } from 'node:path';
 import { findTree, type ProjectTree } from '../leaks/project-tree.ts';
 import type { LocalFiles } from '../local-files.ts';
 import type { ProjectFiles, TranslationResults } from '../results.ts';
-import type { TreeFields } from '../values/tree.ts';
+import { type TreeFields, textOf } from '../values/tree.ts';
+import { hasCarrier } from './as-objects.ts';
 import { bindsOf } from './binds.ts';
 import { answersOf, pathInService } from './evidence/answers.ts';
 import { mountsContext, readBuilt } from './evidence/built.ts';
 import { databasesIn, localDataOf } from './evidence/local-data.ts';
 import { projectFiles } from './evidence/project-files.ts';
-import { holdsCode, NOTHING, type SourceSurvey, type SurveyedFile, survey } from './evidence/survey.ts';
+import {
+  holdsCode,
+  NOTHING,
+  type SourceSurvey,
+  type SurveyedFile,
+  survey,
+  withoutLeftovers,
+} from './evidence/survey.ts';
 import type { MountFacts } from './facts.ts';
 import { type BindWithFate, fateOnMachine, fatesOf, isInImage } from './fates.ts';
 import { beyondLimits } from './limits.ts';
-import { below, normal, originOf, type PathOrigin } from './paths.ts';
+import { below, type MountSource, normal, originOf, type PathOrigin } from './paths.ts';
 
 export interface GatheredMounts extends MountFacts {
   /** Of the files that travel, by their absolute path. None if they exceed the limits. */
@@ -23,6 +31,8 @@ export interface GatheredMounts extends MountFacts {
   readonly projectFiles: ProjectFiles;
   /** The names of the Swarm's configs. */
   readonly configs: readonly string[];
+  /** The absolute paths of the files that come from the stack's store. */
+  readonly stored: readonly string[];
 }
 
 /** Looks at the sources of all mounts. It reads only the files that will travel. */
@@ -33,16 +43,16 @@ export async function gatherMounts(
   stack: string,
 ): Promise<GatheredMounts> {
   const origin = await findOrigin(files);
-  const lines = [...tree.fields.keys()].flatMap((key) => pathInService(key, tree) ?? []);
+  const { running = [], keptVolumes = [] } = files;
   const known = {
     stack,
     origin,
-    hasLine: (service: string, path: string) =>
-      lines.some((line) => line.service === service && below(line.target, path) !== undefined),
+    hasLine: lineFinder(tree),
     tree,
     binds: bindsOf(tree, origin),
     answers: answersOf(tree, origin),
-    running: files.running ?? [],
+    running,
+    keptVolumes,
   };
   const surveys = new Map<string, SourceSurvey>();
   const local = known.binds.filter((one) => fateOnMachine(one, known) === undefined);
@@ -56,7 +66,8 @@ export async function gatherMounts(
     const own = built.get(service);
     const answer = known.answers.given.get(source.name)?.answer;
     const isLeftOut = answer === undefined ? own !== undefined && mountsContext(bind, own) : answer === 'skip';
-    if (!isLeftOut && !surveys.has(source.path)) surveys.set(source.path, await survey(source.path, files));
+    if (isLeftOut || surveys.has(source.path)) continue;
+    surveys.set(source.path, await surveySource(source, known, files));
   }
   const baked = new Set<string>();
   for (const { service, source, target } of local) {
@@ -85,7 +96,28 @@ export async function gatherMounts(
     project,
     projectFiles: projectFiles(local, files),
     configs: files.configs ?? [],
+    stored: (files.stored?.paths ?? []).map(normal),
   };
+}
+
+function lineFinder(tree: TreeFields): MountFacts['hasLine'] {
+  return (service, path, answer) =>
+    [...tree.fields]
+      .filter(([, value]) => answer === undefined || textOf(value) === answer)
+      .flatMap(([key]) => pathInService(key, tree) ?? [])
+      .some((line) => line.service === service && below(line.target, path) !== undefined);
+}
+
+async function surveySource(
+  { path, name }: MountSource,
+  { answers, stack }: Pick<MountFacts, 'answers' | 'stack'>,
+  files: LocalFiles,
+): Promise<SourceSurvey> {
+  const all = await survey(path, files);
+  if (answers.given.get(name)?.answer === 'files') return all;
+  // A leftover that an earlier version has sent stays, so that an unchanged project restarts nothing.
+  const objects = [...(files.configs ?? []), ...(files.secrets ?? [])];
+  return withoutLeftovers(all, (file) => hasCarrier(objects, stack, `${name}/${file}`));
 }
 
 export async function findOrigin({ folder, variables, isPiped = false, inspect }: LocalFiles): Promise<PathOrigin> {

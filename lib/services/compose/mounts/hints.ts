@@ -91,6 +91,11 @@ export function isPlaceholder(path: string): boolean {
   return /^(\.(git)?keep(me)?|\.gitignore|\.empty|\.?placeholder|readme(\.\w+)?)$/i.test(posix.basename(path));
 }
 
+/** Whether an editor or a merge has left this file beside another one. */
+export function isLeftover(path: string): boolean {
+  return /(\.(orig|rej|sw[nop])|\.\w+\.bak|[~#])$/.test(path);
+}
+
 /** For a path that doesn't exist. */
 export function isNamedLikeFile(path: string, former?: MountKind): boolean {
   const isHidden = /^\.(?!env$)[^.]*$/.test(posix.basename(path));

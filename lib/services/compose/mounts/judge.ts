@@ -53,7 +53,7 @@ export function judge(evidence: SourceEvidence): SourceVerdict {
   if (isLasting(chosen) && survey.kind === 'file') {
     return refuse('is a file, and only a folder can be a volume', 'a mount of the folder that has the file');
   }
-  if (chosen === 'volume') return VOLUME;
+  if (chosen === 'volume' || (answer ?? former) === 'scratch') return VOLUME;
   if (chosen === 'both' || chosen === 'writable') return withTracked(evidence, chosen);
   const verdict = answer === 'files' ? allFiles(evidence) : byEvidence(evidence);
   if (verdict.kind === 'refused' || answer !== undefined) return verdict;
@@ -105,9 +105,24 @@ function allFiles(evidence: SourceEvidence): SourceVerdict {
   }
   const isFile = binds.some(({ target }) => isNamedLikeFile(target, evidence.former));
   if (survey.kind !== 'missing' || !(isFile || evidence.answer === 'files')) return files(survey.files);
+  const database = binds.find(writesDatabase);
+  if (database !== undefined && (evidence.answer ?? evidence.former) === undefined) {
+    return refuse("looks like a database, and a single file can't keep changes", folderFor(database));
+  }
   // The machines may have a user with the same home.
   const answers: readonly MountAnswer[] = source.where === 'personal' ? ['skip', 'machine'] : ['skip'];
   return refuse(`does not exist (${source.path})`, `that file, ${IMPORT}, or ${askFor(source.name, answers)}`);
+}
+
+/** Whether a mount is the single file of a database that its service may change. */
+export function writesDatabase({ target, isReadOnly }: BindMount): boolean {
+  return !isReadOnly && isDatabase(target, undefined);
+}
+
+/** The remedy for such a mount. */
+export function folderFor({ service, target }: BindMount): string {
+  const example = `write \`./${service}-data:/data\`, and let ${service} open /data/${posix.basename(target)}`;
+  return `a mount of a folder, which becomes a lasting volume: ${example}`;
 }
 
 /** The path in the container says more than the name on this computer. */
@@ -150,7 +165,10 @@ function judgeFile(evidence: SourceEvidence, isWritten: boolean): SourceVerdict 
   const isFilled = !isHandWritten(source.name) && (bytes === 0 || (git !== 'tracked' && isInData(evidence)));
   const mayChange = isWritten && !binds.every(({ target }) => isOnlyRead(posix.dirname(target)));
   if (mayChange && (isOutput || isFilled || isDatabase(source.name, evidence.former))) {
-    const remedy = `a mount of a folder, which becomes a lasting volume. Or add ${askFor(source.name, ['files', 'skip'])}`;
+    const database = binds.find(writesDatabase);
+    const remedy = database
+      ? `${folderFor(database)}. If it only reads the file, add ${askFor(source.name, ['files'])}`
+      : `a mount of a folder, which becomes a lasting volume. Or add ${askFor(source.name, ['files', 'skip'])}`;
     return refuse("looks like a file that the container writes, and a single file can't keep changes", remedy);
   }
   return isOutput ? ask(evidence, 'looks like data, so it is not sent unasked', ['files', 'skip']) : allFiles(evidence);

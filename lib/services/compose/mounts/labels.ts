@@ -17,9 +17,9 @@ export const COPIED_LABEL_PREFIX = 'everswarm.copied.';
 
 /**
  * `writable`: a volume, into which a step copies the files that Git tracks. `both`: a volume, with these files mounted
- * over it. `empty`: a folder without files.
+ * over it. `empty`: a folder without files. `scratch`: a folder for logs or caches, which ends with its task.
  */
-const KINDS = ['volume', 'writable', 'both', 'files', 'empty'] as const;
+const KINDS = ['volume', 'writable', 'both', 'files', 'empty', 'scratch'] as const;
 export type MountKind = (typeof KINDS)[number];
 
 /** What a mount of a running service became. */
@@ -47,9 +47,14 @@ export function isLasting(kind: string | undefined): kind is 'volume' | 'writabl
   return kind === 'volume' || kind === 'writable' || kind === 'both';
 }
 
-/** Whether a service has copies of the project's files at a path, and no volume for that folder. */
+/** Whether a service has a folder of the project at a path, and no named volume for it. */
 export function isCopyAt(labels: Labels | null | undefined, path: string): boolean {
   return deployedIn(labels).some(({ target, kind }) => target === path && !isLasting(kind));
+}
+
+/** The paths of a service's folders for logs and caches. */
+export function scratchPaths(labels: Labels | null | undefined): readonly string[] {
+  return deployedIn(labels).flatMap(({ target, kind }) => (kind === 'scratch' ? [target] : []));
 }
 
 /**

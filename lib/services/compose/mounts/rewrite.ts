@@ -95,6 +95,7 @@ function entriesOf({ entry, source, target, isReadOnly, fate }: BindWithFate, se
   }
   if (!('sent' in fate) || fate.survey.kind === 'file') return [];
   if (isLasting(fate.kind)) return mount('volume', volumeKeyOf(source));
+  if (fate.kind === 'scratch') return mount('volume');
   // An empty folder below the files hides what the image has there. Only a read-only tmpfs takes further mounts.
   // A volume would belong to root.
   return mount(isReadOnly || !runsAsRoot(service) ? 'tmpfs' : 'volume');

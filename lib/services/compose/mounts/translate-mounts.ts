@@ -2,19 +2,27 @@ import { mountLeaks } from '../leaks/mount-leaks.ts';
 import type { ComposeProblem } from '../problems.ts';
 import type { LeftOut } from '../results.ts';
 import type { Translation } from '../translation.ts';
-import { mapServices, servicesOf, withFields } from '../values/tree.ts';
+import { fieldAt, itemsOf, mapServices, servicesOf, withFields } from '../values/tree.ts';
 import { mountOf } from './binds.ts';
 import { askFor, isAboutSource } from './evidence/answers.ts';
 import { holdsCode } from './evidence/survey.ts';
-import { type BindWithFate, fatesOf, isInImage } from './fates.ts';
+import { type BindWithFate, fatesOf, formerOf, isInImage } from './fates.ts';
 import { type GatheredMounts, gatherMounts, sentOf } from './gather.ts';
-import type { SourceRefusal } from './judge.ts';
+import { type SourceRefusal, writesDatabase } from './judge.ts';
 import { isLasting } from './labels.ts';
 import { beyondLimits, beyondPacked, FILE_LIMITS } from './limits.ts';
 import { machineWords } from './machine-paths.ts';
-import { below } from './paths.ts';
+import { below, volumeKeyOf } from './paths.ts';
 import { rewrite, withDeclarations } from './rewrite.ts';
-import { apartWarnings, lineOf, noDiskWarnings, notesOf } from './words.ts';
+import {
+  apartWarnings,
+  ignoredNotes,
+  lineOf,
+  noDiskWarnings,
+  notesOf,
+  scratchNotes,
+  skippedDatabaseWarning,
+} from './words.ts';
 import { withCopySteps } from './writable/steps.ts';
 
 /** Turns mounts of this computer's files and folders into configs, secrets and volumes (docs/apps/mounts.md). */
@@ -47,12 +55,16 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
       ],
       notes: [
         ...notesOf(rewritten),
+        ...scratchNotes(newScratch(fated, facts)),
+        ...ignoredNotes(fated, facts),
         ...unused.map(([name, { key }]) => `the line \`${key}\` has no effect, because no service mounts ${name}`),
       ],
       problems: [...facts.answers.problems, ...refusalsOf(fated, facts)],
       warnings: [
         ...machineWords(fated).warnings,
-        ...fated.flatMap((one) => [...apartWarnings(one, project.stack), ...noDiskWarnings(one)]),
+        ...fated.flatMap((one) => apartWarnings(one, project.stack)),
+        ...noDiskWarnings(fated),
+        ...skippedDatabases(fated, facts).map(skippedDatabaseWarning),
       ],
       wasRefused: fated.some(({ entry }) => mountOf(entry).type === 'bind' && !mountOf(entry).source.startsWith('/')),
       leaks: mountLeaks(fated, facts.project),
@@ -64,10 +76,24 @@ export const translateMounts: Required<Translation<GatheredMounts>> = {
   },
 };
 
-function resultsOf(
-  fated: readonly BindWithFate[],
-  { answers, databases, hasLine, surveys, projectFiles }: GatheredMounts,
-) {
+function newScratch(fated: readonly BindWithFate[], facts: GatheredMounts): readonly BindWithFate[] {
+  return fated.filter(({ fate, source }) => fate.kind === 'scratch' && formerOf(facts, source) === undefined);
+}
+
+/** A `skip` for the file of a database only leaves its mount out. It doesn't give up what the service writes there. */
+function skippedDatabases(fated: readonly BindWithFate[], { tree, hasLine }: GatheredMounts): readonly BindWithFate[] {
+  const isInVolume = ({ service, target }: BindWithFate): boolean => {
+    const mounts = itemsOf(fieldAt(tree, 'services', service, 'volumes')).map(mountOf);
+    const folders = fated.filter((one) => one.service === service && isLasting(one.fate.kind));
+    return [...mounts.filter(({ type }) => type === 'volume'), ...folders].some((one) => below(one.target, target));
+  };
+  return fated
+    .filter((one) => one.fate.kind === 'skipped' && writesDatabase(one))
+    .filter((one) => !hasLine(one.service, one.target) && !isInVolume(one));
+}
+
+function resultsOf(fated: readonly BindWithFate[], facts: GatheredMounts) {
+  const { stack, answers, databases, hasLine, surveys, projectFiles } = facts;
   const mounted = fated.filter(({ fate }) => !isInImage(fate));
   const leftOut = fated
     .filter(({ fate, isReadOnly }) => isInImage(fate) && !isReadOnly)
@@ -89,7 +115,9 @@ function resultsOf(
       };
     });
   const declined = [...answers.given].flatMap(([name, { answer }]) => (isLasting(answer) ? [] : [name]));
-  return { leftOut, declined, project: projectFiles };
+  const files = skippedDatabases(fated, facts).map(({ service, target }) => ({ service, target, databases: [] }));
+  const forgoneVolumes = newScratch(fated, facts).map(({ source }) => `${stack}_${volumeKeyOf(source)}`);
+  return { leftOut: [...leftOut, ...files], forgoneVolumes, declined, project: projectFiles };
 }
 
 function refusalsOf(all: readonly BindWithFate[], facts: GatheredMounts): readonly ComposeProblem[] {

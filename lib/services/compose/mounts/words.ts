@@ -5,12 +5,15 @@ import { fieldAt, type TreeFields, textOf } from '../values/tree.ts';
 import { isPrivate } from './as-objects.ts';
 import { answerLine } from './evidence/answers.ts';
 import { type AcceptedSource, type BindWithFate, isInImage } from './fates.ts';
-import { hintOf, isPlaceholder, mayBeHandWritten } from './hints.ts';
+import type { GatheredMounts } from './gather.ts';
+import { hintOf, isLeftover, isPlaceholder, mayBeHandWritten } from './hints.ts';
+import { folderFor } from './judge.ts';
 import { isLasting } from './labels.ts';
 import { sizeInWords } from './limits.ts';
 import { machineWords, timeZoneNote } from './machine-paths.ts';
 import { volumeKeyOf } from './paths.ts';
 import type { RewrittenService } from './rewrite.ts';
+import { unnamedLine } from './unnamed/names.ts';
 
 /** What a mount became, for the plan. */
 export function lineOf({ source, target, fate }: BindWithFate, tree: TreeFields, stack: string): string | undefined {
@@ -18,6 +21,8 @@ export function lineOf({ source, target, fate }: BindWithFate, tree: TreeFields,
   if (fate.kind === 'machine') return `${target} is the machine's own ${source.path}`;
   if (fate.kind === 'skipped')
     return `${target} is the image's own${source.name === target ? '' : `, without ${source.name}`}`;
+  // Only the plan knows whether `volumes keep` has given it a disk.
+  if (fate.kind === 'scratch') return undefined;
   const key = volumeKeyOf(source);
   const volume = `the volume ${textOf(fieldAt(tree, 'volumes', key, 'name')) ?? `${stack}_${key}`}`;
   const size = sizeInWords(fate.sent.reduce((sum, { bytes }) => sum + bytes, 0));
@@ -32,13 +37,14 @@ export function lineOf({ source, target, fate }: BindWithFate, tree: TreeFields,
 /** Where the containers will see something else than on this computer. */
 export function notesOf(all: ReadonlyMap<string, RewrittenService>): readonly string[] {
   const fated = [...all.values()].flatMap((one) => one.fated);
-  const writable = fated.filter(({ fate, isReadOnly }) => fate.kind === 'files' && !isReadOnly);
-  const names = [...new Set(writable.map(({ source }) => source.name))];
+  const writable = fated.filter(({ fate, isReadOnly, obstacle }) => fate.kind === 'files' && !isReadOnly && !obstacle);
+  const names = namesOf(writable);
   const zoned = fated.filter(({ fate }) => fate.kind === 'skipped' && fate.why === 'not on machines');
   return [
     ...machineWords(fated).notes,
     ...(zoned.length === 0 ? [] : [timeZoneNote(zoned.map(({ service }) => service))]),
     ...leftOutNotes(all),
+    ...precautionNotes(fated),
     ...fated.flatMap((one) => ('sent' in one.fate ? arrivalNotes(one, one.fate) : [])),
     ...(names.length === 0 ? [] : [`${REMARKS.readOnly} ${shortList(names)}`]),
     ...[...all].flatMap(([name, one]) => ownerNotes(name, one)),
@@ -56,14 +62,61 @@ export function apartWarnings({ service, apart = [] }: BindWithFate, stack: stri
   );
 }
 
-/** For the folder of a new service that would get a disk, but for an obstacle. */
-export function noDiskWarnings({ service, source, target, isReadOnly, obstacle }: BindWithFate): readonly string[] {
-  if (obstacle === undefined || isReadOnly) return [];
+function namesOf(mounts: readonly BindWithFate[]): readonly string[] {
+  return [...new Set(mounts.map(({ source }) => source.name))];
+}
+
+/** One warning for all folders of new services that would get disks, but for an obstacle. */
+export function noDiskWarnings(fated: readonly BindWithFate[]): readonly string[] {
+  const mounts = fated.filter(({ obstacle, isReadOnly }) => obstacle !== undefined && !isReadOnly);
+  const [first] = mounts;
+  if (first === undefined) return [];
+  const reasons = [...Map.groupBy(mounts, ({ obstacle }) => obstacle)].map(([obstacle, same]) => {
+    const names = namesOf(same);
+    return `${names.join(', ')} ${names.length === 1 ? 'gets' : 'get'} no disk, because ${obstacle}`;
+  });
   return [
-    `${source.name} gets no disk, because ${obstacle}. So a crash loses what ${service} writes to ${target}. ` +
-      `To keep it, add the line ${answerLine(source.name, 'writable')}, ` +
-      `and see \`everswarm docs uploads\` for updates ` +
-      'and replicas. If it writes nothing there, mount it with `:ro`',
+    `${reasons.join('; ')}. So a crash loses what is written there. If nothing is, mount with \`:ro\`. ` +
+      `Otherwise add a line such as ${answerLine(first.source.name, 'writable')} (\`everswarm docs uploads\`)`,
+  ];
+}
+
+function precautionNotes(fated: readonly BindWithFate[]): readonly string[] {
+  const names = namesOf(fated.filter(({ isPrecaution }) => isPrecaution));
+  if (names.length === 0) return [];
+  const found = `${names.join(', ')} ${names.length === 1 ? 'gets a disk' : 'get a disk each'}`;
+  return [`${found}, in case a service writes there. If none does, mount with \`:ro\` before you deploy`];
+}
+
+export function scratchNotes(mounts: readonly BindWithFate[]): readonly string[] {
+  const names = namesOf(mounts);
+  const [first] = names;
+  if (first === undefined) return [];
+  const apart = mounts.length > names.length ? ", and services don't see each other's files" : '';
+  const remedy = `For a disk, add a line such as ${answerLine(first, 'volume')}`;
+  return [`${shortList(names)}: ${REMARKS.scratch}, so such a folder ends with the task${apart}. ${remedy}`];
+}
+
+export function skippedDatabaseWarning(mount: BindWithFate): string {
+  const { service, target } = mount;
+  return (
+    `the database ${target} of ${service} has no disk, and ends with the task, because its mount is skipped. ` +
+    `Use ${folderFor(mount)}. If it may be lost, add the line ${unnamedLine(service, target, 'skip')}`
+  );
+}
+
+/** Once a service has such a file, a fresh clone can't deploy without it. */
+export function ignoredNotes(fated: readonly BindWithFate[], { answers, stored }: GatheredMounts): readonly string[] {
+  const files = fated.flatMap(({ source, fate }) => {
+    if (fate.kind !== 'files' || fate.survey.kind !== 'folder' || answers.given.has(source.name)) return [];
+    return fate.sent
+      .filter(({ path, git }) => git === 'ignored' && !isLeftover(path) && !stored.includes(`${source.path}/${path}`))
+      .map(({ path }) => `${source.name}/${path}`);
+  });
+  if (files.length === 0) return [];
+  return [
+    `this sends ${shortList([...new Set(files)])}, which Git ignores. A fresh clone then can't deploy, ` +
+      'until you run `everswarm secrets import`. Delete what no service needs',
   ];
 }
 
@@ -100,7 +153,8 @@ function arrivalNotes(
     );
   }
   if (kind === 'both' && !isReadOnly) notes.push(`containers can add files to ${name}, ${REMARKS.onlyAdds}`);
-  if (survey.kind === 'missing') notes.push(`${name} does not exist, so containers see an empty folder there`);
+  if (survey.kind === 'missing' && kind !== 'scratch')
+    notes.push(`${name} does not exist, so containers see an empty folder there`);
   return notes;
 }
 

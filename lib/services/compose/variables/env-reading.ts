@@ -1,12 +1,12 @@
-import { hasSecretName } from '../leaks/secret-values.ts';
-import { STACK_SETTING } from '../read/stack-name.ts';
 import { resolve } from 'node:path';
 import { READING_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
+import { hasSecretName } from '../leaks/secret-values.ts';
 import { createScale } from '../limits.ts';
 import { type LocalFiles, readNamedText } from '../local-files.ts';
 import type { ComposeProblem } from '../problems.ts';
 import { LAYERS } from '../read/merge.ts';
+import { STACK_SETTING } from '../read/stack-name.ts';
 import type { EnvFileReading, ReadingWish, ServiceUse } from '../results.ts';
 import { hasForeignBraces, withBracesKept } from '../swarm/templates.ts';
 import type { Translation } from '../translation.ts';
@@ -149,7 +149,12 @@ function settingOf(tree: TreeFields): {
   const [other] = [...fieldsOf(all)].filter(([name]) => name !== SETTING[1] && name !== STACK_SETTING[1]);
   if (other !== undefined) {
     const [name, { place }] = other;
-    const problem = { place, path: [SETTING[0], name], found: 'is not a setting', remedy: `\`${SETTING[1]}\` or \`${STACK_SETTING[1]}\`` };
+    const problem = {
+      place,
+      path: [SETTING[0], name],
+      found: 'is not a setting',
+      remedy: `\`${SETTING[1]}\` or \`${STACK_SETTING[1]}\``,
+    };
     return { chosen: undefined, problems: [problem] };
   }
   const value = textOf(given);

@@ -5,7 +5,7 @@ import { shortList } from '../../../base/text/few.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Bundle } from '../../compose/bundle.ts';
-import { looksSecret } from '../../compose/mounts/hints.ts';
+import { isLeftover, looksSecret } from '../../compose/mounts/hints.ts';
 import { deployedIn } from '../../compose/mounts/labels.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { fieldAt, fieldsOf, textOf } from '../../compose/values/tree.ts';
@@ -51,7 +51,7 @@ export async function keepIgnoredFiles(
     .flatMap(({ spec = {} }) =>
       removedFiles(plan.before.services.find((one) => nameOf(one) === spec.Name)?.Spec ?? {}, spec),
     )
-    .filter(({ key }) => skipped.every((one) => below(one, key) === undefined));
+    .filter(({ key }) => !isLeftover(key) && skipped.every((one) => below(one, key) === undefined));
   const lost = new Set<string>();
   const doubtful = new Set<string>();
   for (const [source, files] of Map.groupBy(removed, (one) => resolve(folder, one.source))) {

@@ -1,8 +1,8 @@
 /** Finds the variables of a file that reach no service and no build. */
 
-import { shortList } from '../../../base/text/few.ts';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { shortList } from '../../../base/text/few.ts';
 import type { Bundle } from '../../compose/bundle.ts';
 import type { LocalSecrets } from '../../compose/secret-source.ts';
 import { fieldAt, fieldsOf, servicesOf, textOf, textsIn } from '../../compose/values/tree.ts';

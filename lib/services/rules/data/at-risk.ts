@@ -4,7 +4,7 @@ import { compareText } from '../../../base/text/text-order.ts';
 import { hasCodeAt } from '../../compose/mounts/evidence/image.ts';
 import { isForUploads, isScratch } from '../../compose/mounts/evidence/signs.ts';
 import { hintOf } from '../../compose/mounts/hints.ts';
-import { isCopyAt, markedIn } from '../../compose/mounts/labels.ts';
+import { isCopyAt, markedIn, scratchPaths } from '../../compose/mounts/labels.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { recognise } from '../../compose/mounts/unnamed/known-images.ts';
 import { unnamedLine } from '../../compose/mounts/unnamed/names.ts';
@@ -68,9 +68,11 @@ function risksIn(spec: ServiceSpec, container: ContainerSeen, roots: readonly st
   });
   const inOwnFiles = (one: Written): DataRisk => ({
     ...riskOf('/', one.folder ?? '/', one),
-    isGuarded: isBelow(roots, one.file),
+    isGuarded: roots.includes(one.file) || isBelow(roots, one.file),
   });
   const inMounts = Object.entries<readonly Written[]>({ ...unnamed, ...mounted }).flatMap(([path, files]) => {
+    // A cache has other names tomorrow, so only a line for all of it ends the question.
+    if (scratchPaths(spec.Labels).includes(path)) return files.map((one) => riskOf(path, path, { ...one, part: path }));
     // The project's files lie over a disk, so it hides nothing.
     if (isCopyAt(spec.Labels, path)) return files.map((one) => riskOf(path, path, one));
     return Object.hasOwn(unnamed, path) ? inUnnamed({ path, files }, spec, container) : files.map(inOwnFiles);

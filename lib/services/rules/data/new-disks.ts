@@ -1,10 +1,10 @@
-import { stackLine } from '../../compose/read/stack-name.ts';
 import { posix } from 'node:path';
 import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { databaseWarnings } from '../../compose/mounts/unnamed/words.ts';
 import { compareMarks, readMarks } from '../../compose/read/origin.ts';
+import { stackLine } from '../../compose/read/stack-name.ts';
 import type { LocalDataFile } from '../../compose/results.ts';
 import { imageOf, shortName } from '../../docker/service-spec.ts';
 import { isBuiltFor } from '../../docker/stand-in.ts';

@@ -1,6 +1,6 @@
-import { stackLine } from '../../compose/read/stack-name.ts';
 import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { compareMarks, marksInWords, mergeMarks, readMarks } from '../../compose/read/origin.ts';
+import { stackLine } from '../../compose/read/stack-name.ts';
 import { withValue } from '../../docker/service-spec.ts';
 import type { ServiceRule } from '../rule.ts';
 

@@ -140,6 +140,12 @@ function warningOf(volume: string, { placed, services }: VolumeDecisions): strin
   if (local?.kind !== 'local') return undefined;
   const users = usersOf(services.written, volume);
   const { key, value } = VOLUME_LABELS.disposable;
+  if (local.surplus !== undefined) {
+    return (
+      `no disk is left for ${local.surplus.join(', ')}, because ${local.found}. That data has no backup, and can be ` +
+      `lost. Before you deploy, ${local.remedy}. Or label volumes that may be lost \`${key}: ${value}\`.`
+    );
+  }
   const where = users.some((user) => mountOf(user, volume)?.isExternal) ? 'service' : 'volume';
   const [hint = ''] = users.flatMap((user) =>
     user.multiTaskConflict === undefined

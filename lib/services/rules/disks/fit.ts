@@ -64,16 +64,23 @@ export function fittingHomes(
     );
 }
 
+/** Further homes don't help. */
+export const TOO_MANY_TOGETHER = {
+  found: `services that share volumes have one home, and a home takes ${DISK_LIMITS.atOneHome} disks at most`,
+  remedy: 'put several folders into one volume, or let fewer services share one',
+} as const;
+
 /** Why `fittingHomes` found none, and what would help. */
 export function whyNoHome(
   homes: readonly Home[],
-  { constraints }: HomeRequirements,
+  { constraints, disks }: HomeRequirements,
 ): { found: string; remedy: string } {
   const group = 'a group of workers with `logicalIds`';
   if (homes.length === 0)
     return { found: 'no logical ID runs services on a Nitro instance type', remedy: `add ${group} to the spec` };
   const unmet = homes.map((home) => unmetConstraint(constraints, home));
   if (unmet.includes(undefined)) {
+    if (disks > DISK_LIMITS.atOneHome) return TOO_MANY_TOGETHER;
     return { found: `a home takes ${DISK_LIMITS.atOneHome} disks at most`, remedy: `add ${group} to the spec` };
   }
   const found = `no home for its disk meets ${[...new Set(unmet)].join(' and ')}`;

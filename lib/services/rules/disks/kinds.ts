@@ -18,8 +18,8 @@ export type VolumeKind =
   | { readonly kind: 'found'; readonly disk: DiskFound }
   /** It gets a disk if a home fits. */
   | { readonly kind: 'new' }
-  /** Its data can be lost. */
-  | ({ readonly kind: 'local' } & VolumeTrouble)
+  /** Its data can be lost. `surplus`: all volumes for which its home has no room. */
+  | ({ readonly kind: 'local'; readonly surplus?: readonly string[] } & VolumeTrouble)
   /** Its data may be lost, or the user's own driver keeps it. */
   | { readonly kind: 'untouched' }
   | ({ readonly kind: 'refused' } & VolumeTrouble);

@@ -1,10 +1,12 @@
-import { deployedIn } from '../../compose/mounts/labels.ts';
-import { MOUNTS, type Mount, mountsOf, withValue } from '../../docker/service-spec.ts';
-import type { PlannedService, RuleResult } from '../rule.ts';
+import { answerLine } from '../../compose/mounts/evidence/answers.ts';
+import { deployedIn, scratchPaths } from '../../compose/mounts/labels.ts';
+import { containerOf, imageOf, MOUNTS, type Mount, mountsOf, withValue } from '../../docker/service-spec.ts';
+import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
+import { getsImage } from '../updates/check-processor.ts';
 
 /** Sets what `docker stack deploy` can't say about the folder below mounted files: it starts empty, with a usual mode. */
 export function adjustFolders({ spec }: PlannedService): RuleResult {
-  const targets = deployedIn(spec.Labels).map(({ target }) => target);
+  const targets = deployedIn(spec.Labels).flatMap(({ target, kind }) => (kind === 'scratch' ? [] : [target]));
   const adjust = (mount: Mount): Mount => {
     if (!targets.includes(mount.Target ?? '') || mount.Source) return mount;
     if (mount.Type === 'volume') return withValue(mount, ['VolumeOptions', 'NoCopy'], true);
@@ -12,4 +14,59 @@ export function adjustFolders({ spec }: PlannedService): RuleResult {
   };
   const mounts = mountsOf(spec);
   return mounts.length === 0 ? {} : { spec: withValue(spec, MOUNTS, mounts.map(adjust)) };
+}
+
+/** Logs grow without end, and must not take a machine's memory. */
+const SCRATCH_MIB = 256;
+
+/**
+ * A volume without a name belongs to the image's owner of its folder, or to root. If the service couldn't write its logs
+ * or its cache there, they go into memory. runc before 1.1.8 ignores the mode if the image has that folder:
+ * github.com/opencontainers/runc/issues/3911
+ */
+export function openScratch(service: PlannedService, context: RuleContext): RuleResult {
+  const { name, spec } = service;
+  const paths = scratchPaths(spec.Labels);
+  if (context.tree === undefined || paths.length === 0) return {};
+  const notes: string[] = [];
+  const mounts = mountsOf(spec).map((mount): Mount => {
+    const { Target, Source } = mount;
+    if (Source || !Target || !paths.includes(Target)) return mount;
+    const settled = settledScratch(service, Target);
+    const isInMemory = settled === undefined ? isClosed(service, Target, context) : settled.Type === 'tmpfs';
+    if (!isInMemory) return mount;
+    if (settled === undefined) {
+      const remedy = "If that fails, let the image have that folder, with the service's user as its owner";
+      notes.push(`${name} doesn't run as root, so ${Target} is in memory, and holds ${SCRATCH_MIB} MiB. ${remedy}`);
+    }
+    return { Type: 'tmpfs', Target, TmpfsOptions: { SizeBytes: SCRATCH_MIB * 1024 * 1024, Mode: 0o777 } };
+  });
+  return { spec: withValue(spec, MOUNTS, mounts), notes, lines: scratchLines(service) };
+}
+
+function scratchLines({ spec, current }: PlannedService): readonly string[] {
+  return deployedIn(spec.Labels)
+    .filter(({ kind, target }) => kind === 'scratch' && !scratchPaths(current?.Labels).includes(target))
+    .filter(({ target }) => mountsOf(spec).some(({ Target, Source }) => Target === target && !Source))
+    .map(({ target, name }) => {
+      const line = answerLine(name, 'volume');
+      return `${target} has no disk, and ends with the task; to keep it, add the line ${line}`;
+    });
+}
+
+/** The running mount of such a folder. It stays while the image and the user do. */
+export function settledScratch(service: PlannedService, path: string): Mount | undefined {
+  const { spec, current = {} } = service;
+  if (getsImage(service) || containerOf(spec).User !== containerOf(current).User) return undefined;
+  return mountsOf(current).find(({ Target }) => Target === path);
+}
+
+function isClosed({ spec, current }: PlannedService, path: string, { planned, evidence }: RuleContext): boolean {
+  const user = containerOf(spec).User ?? '';
+  // No engine is asked about a job, but it mostly has the image of another service.
+  const alike = planned.filter((one) => imageOf(one.spec) === imageOf(spec));
+  const image = alike.map(({ name }) => evidence.images.get(name)).find((one) => one?.owners?.[user] !== undefined);
+  if (image === undefined && mountsOf(current).some((one) => one.Target === path && one.Type === 'tmpfs')) return true;
+  const isRoot = /^(0|root|)(:|$)/.test(image?.owners?.[user] ?? user);
+  return !isRoot && (image?.folders?.[path]?.isClosed ?? true);
 }

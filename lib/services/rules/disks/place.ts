@@ -1,5 +1,7 @@
 import { DRAINED_LABEL } from '../../../base/names.ts';
 import { DISK_LIMITS } from '../../../cluster/disks/labels.ts';
+import { isNamedAsScratch } from '../../compose/mounts/scratch-folders.ts';
+import { anyDatabase } from '../../docker/programs.ts';
 import { type DiskFound, type HomeNow, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import {
   followedVolume,
@@ -9,7 +11,7 @@ import {
   tiedVolumes,
   volumesOf,
 } from '../../swarm/specs/mounts.ts';
-import { fittingHomes, type HomeRequirements, runsImages, whyNoHome } from './fit.ts';
+import { fittingHomes, type HomeRequirements, runsImages, TOO_MANY_TOGETHER, whyNoHome } from './fit.ts';
 import { diskInWords, keepCommand, kindOf, type VolumeKind, type VolumeTrouble } from './kinds.ts';
 import { type SwarmServices, usersOf, type WrittenService } from './services.ts';
 
@@ -77,13 +79,13 @@ function placeGroup(
   soFar: VolumeDecisions,
 ): readonly (readonly [string, VolumePlacement])[] {
   const open = [...group].filter(([, { kind }]) => kind === 'new' || kind === 'found');
-  const home = homeFor(group, open.length, soFar);
+  const surplus = surplusOf(group, open.length, soFar);
+  const home = homeFor(group, open.length - surplus.length, soFar);
   return open.map(([volume, one]): [string, VolumePlacement] => {
+    if (surplus.includes(volume)) return [volume, { kind: 'local', ...TOO_MANY_TOGETHER, surplus }];
     if (one.kind !== 'found') {
       if (typeof home === 'string') return [volume, { kind: 'new', home }];
-      // An earlier deployment gave it a disk, and this one returns to it.
-      const hadDisk = soFar.services.written.some((user) => mountOf(user, volume)?.kind === 'disk');
-      if (hadDisk)
+      if (hadDisk(volume, soFar.services))
         return [volume, { kind: 'refused', found: `gets no disk: ${home.found}`, remedy: `a home: ${home.remedy}` }];
       return [volume, { kind: 'local', found: home.found, remedy: `${home.remedy}, then run ${keepCommand(volume)}` }];
     }
@@ -95,6 +97,32 @@ function placeGroup(
       { kind: 'refused', found, remedy: `\`everswarm volumes restore ${volume} --to HOME\`, or ${at.remedy}` },
     ];
   });
+}
+
+/** Whether an earlier deployment gave it a disk, and this one returns to it. */
+function hadDisk(volume: string, { written }: SwarmServices): boolean {
+  return written.some((user) => mountOf(user, volume)?.kind === 'disk');
+}
+
+/** If no home could ever take a group, the fewest new volumes that must do without a disk. */
+function surplusOf(group: ReadonlyMap<string, VolumeKind>, disks: number, soFar: VolumeDecisions): readonly string[] {
+  if (group.size <= DISK_LIMITS.atOneHome) return [];
+  const { services } = soFar;
+  const leastFirst = [...group.keys()]
+    .filter((volume) => group.get(volume)?.kind === 'new' && !hadDisk(volume, services))
+    .toSorted((a, b) => worthOf(b, services) - worthOf(a, services))
+    .toReversed();
+  const last = leastFirst.findIndex((_, index) => typeof homeFor(group, disks - index - 1, soFar) === 'string');
+  return leastFirst.slice(0, last + 1);
+}
+
+const DATABASE_FOLDER = new RegExp(`^${anyDatabase('folders')}(/|$)`);
+
+/** Databases come first, then what most services share. Logs and caches come last. */
+function worthOf(volume: string, { written }: SwarmServices): number {
+  const targets = written.flatMap((user) => mountOf(user, volume)?.target ?? []);
+  if (targets.some((target) => DATABASE_FOLDER.test(target))) return written.length + 1;
+  return targets.every(isNamedAsScratch) ? 0 : targets.length;
 }
 
 function homeFor(

@@ -25,7 +25,7 @@ export function splitFiles(spec: ServiceSpec): {
   const folder = spec.Labels?.[STEP_LABEL];
   const mounts =
     folder === undefined
-      ? deployedIn(spec.Labels).filter(({ kind }) => kind !== 'volume' && kind !== 'empty')
+      ? deployedIn(spec.Labels).filter(({ kind }) => !['volume', 'empty', 'scratch'].includes(kind))
       : [{ target: STEP_FOLDERS.project }];
   const files = new Map<string, readonly ObjectReference[]>();
   let rest = spec;

@@ -16,6 +16,7 @@ function labelled(text: string, host = 'a.org'): string | undefined {
 }
 
 const DEPLOY = '\n    deploy:\n      labels:\n        everswarm.host: a.org';
+const WITH_PORT = `${DEPLOY}\n        everswarm.port: "80"`;
 const WIDER = DEPLOY.replace(/(?<=\n) +/g, '$&$&');
 
 describe('the address in a Compose file', () => {
@@ -31,7 +32,8 @@ describe('the address in a Compose file', () => {
     'a last value of several lines': `services:\n  web:\n    ports: [80]\n    command: |\n      a\n      b«${DEPLOY}»\n`,
     'several ports':
       'services:\n  web:\n    ports: [80, 443]\n    deploy: { labels: {«everswarm.host: a.org, everswarm.port: "80"»} }\n',
-    'a port that is not published': `services:\n  web:\n    expose: [80]«\n    ports:\n      - "127.0.0.1::80"${DEPLOY}»\n`,
+    'a port that is not published': `services:\n  web:\n    expose: [80]«${WITH_PORT}»\n`,
+    'another port': `services:\n  web:\n    ports: [22]«\n    expose:\n      - "80"${WITH_PORT}»\n`,
     'a port for the loopback': `services:\n  web:\n    ports: ["127.0.0.1:80:80"]«${DEPLOY}»\n`,
     'merged fields': `x-a: &a { ports: [80] }\nservices:\n  web:\n    <<: *a«${DEPLOY}»\n  b: *a\n`,
   })) {

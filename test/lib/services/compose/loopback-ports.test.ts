@@ -103,3 +103,15 @@ describe('the address of another port', () => {
     );
   });
 });
+
+describe('the port in the label of an address', () => {
+  const label = 'deploy: { labels: { everswarm.host: a.org, everswarm.port: "80" } }';
+
+  it('is published if the service exposes it, or has no other', async () => {
+    const portsWith = async (fields: string) => (await webOf(`${label}, ${fields}`)).ports;
+    assert.deepEqual(await portsWith(''), ['80']);
+    assert.deepEqual(await portsWith('expose: [80], ports: ["22"]'), ['22', '80']);
+    assert.deepEqual(await portsWith('expose: [80], ports: ["8080:80"]'), ['8080:80']);
+    assert.deepEqual(await portsWith('ports: ["80:3000"]'), ['80:3000']);
+  });
+});

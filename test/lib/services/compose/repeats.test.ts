@@ -14,6 +14,7 @@ describe('a service that may end on a laptop, and that Swarm repeats', () => {
   it('gets a note with the remedy', async () => {
     assert.match(await notesOf('image: a, restart: on-failure'), /again also after exit code 0.*condition: on-failure/);
     assert.match(await notesOf('build: .'), /^a only starts a shell.*`profiles`/);
+    assert.match(await notesOf('image: node, entrypoint: [npm], ports: [5173]'), /^a only starts npm.*`profiles`/);
   });
 
   it('is named with the line if it has no `restart`, and nothing shows a server', async () => {
@@ -38,6 +39,7 @@ describe('a service that may end on a laptop, and that Swarm repeats', () => {
       'image: a, restart: on-failure, deploy: { restart_policy: { condition: on-failure } }',
       'build: ., restart: "no"',
       'build: ., command: serve, restart: always',
+      'image: node, entrypoint: [npm], command: start, ports: [80]',
       'image: a, expose: [80]',
       'image: a, deploy: { replicas: 2 }',
       'image: a, scale: 2',

@@ -3,7 +3,7 @@ x-app: &app
   build: ./app
   restart: unless-stopped
   env_file: app.env
-  volumes: [media:/srv/media]
+  volumes: [media:/srv/media, ./logs:/srv/logs]
   depends_on:
     db: { condition: service_healthy }
     redis: { condition: service_started }
@@ -23,6 +23,7 @@ services:
     volumes:
       - ./nginx.conf:/etc/nginx/conf.d/default.conf:ro
       - media:/srv/media:ro
+      - ./cache:/var/cache/nginx
     depends_on: [web]
   db:
     image: postgres:15

@@ -1,5 +1,5 @@
 import type { GitFacts, LocalEntry, LocalFiles } from '../../local-files.ts';
-import { isOfProgram } from '../hints.ts';
+import { isLeftover, isOfProgram } from '../hints.ts';
 import { below, normal } from '../paths.ts';
 
 /** A file that a mount would show. */
@@ -94,6 +94,16 @@ export function without(all: SourceSurvey, folders: readonly string[]): SourceSu
     files: all.files.filter(({ path }) => isOutside(path)),
     leftOut: all.leftOut.filter(({ path }) => isOutside(path)),
     closed: all.closed.filter(isOutside),
+  };
+}
+
+/** The same without the leftovers that Git ignores, so that this computer sends what a fresh clone does. */
+export function withoutLeftovers(all: SourceSurvey, stays: (path: string) => boolean): SourceSurvey {
+  const leftovers = all.files.filter(({ path, git }) => git === 'ignored' && isLeftover(path) && !stays(path));
+  return {
+    ...all,
+    files: all.files.filter((one) => !leftovers.includes(one)),
+    leftOut: [...all.leftOut, ...leftovers.map(({ path }) => ({ path, why: 'a leftover that Git ignores' }))],
   };
 }
 

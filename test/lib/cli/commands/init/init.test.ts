@@ -59,11 +59,18 @@ describe('init reads the project as deploy does', () => {
   const LABEL = '    deploy:\n      labels:\n        everswarm.host: "*"\n';
   const processor = ({ groups }: ClusterSpec) => groups['managers']?.instanceType;
 
+  it('names the stack beside another setting, and says that an external network must exist', async () => {
+    const rest = `networks: { edge: { external: true } }\n${WEB}`;
+    const { init, read } = await project({ 'compose.yaml': `x-everswarm: { env_file: compose }\n${rest}` });
+    assert.match((await init('--yes')).said, /edge is an external network/);
+    assert.equal(read('compose.yaml'), `x-everswarm: { env_file: compose, stack: myshop }\n${rest}${LABEL}`);
+  });
+
   it('labels a service in the file that is included, and takes its processor', async () => {
     const { init, read, spec } = await project({ 'compose.yaml': 'include: [web/a.yaml]\n', 'web/a.yaml': WEB });
     const { said } = await init('--yes');
     assert.deepEqual([read('web/a.yaml'), processor(spec()), spec().ingress], [WEB + LABEL, 't3.small', {}]);
-    assert.equal(read('compose.yaml'), 'name: myshop\ninclude: [web/a.yaml]\n');
+    assert.equal(read('compose.yaml'), 'x-everswarm: { stack: myshop }\ninclude: [web/a.yaml]\n');
     assert.match(said, /\nPublic +the service web with its port 80, at the load balancer's address\n/);
   });
 
@@ -104,7 +111,10 @@ describe('init reads the project as deploy does', () => {
   it('writes no compose.yaml that would hide the files of COMPOSE_FILE', async () => {
     const { init, all } = await project({ '.env': 'COMPOSE_FILE=a.yaml', 'a.yaml': WEB });
     await init('--yes');
-    assert.deepEqual([all()['compose.yaml'], all()['a.yaml']], [undefined, `name: myshop\n${WEB}${LABEL}`]);
+    assert.deepEqual(
+      [all()['compose.yaml'], all()['a.yaml']],
+      [undefined, `x-everswarm: { stack: myshop }\n${WEB}${LABEL}`],
+    );
   });
 
   it('names the password that the proxy asks for before all routes', async () => {
@@ -137,7 +147,10 @@ describe('init reads the project as deploy does', () => {
     const text = `services:\n${routed('api', 'PathPrefix(`/api`)')}${routed('shop', 'Host(`a.org`)')}`;
     const { init, read } = await project({ 'compose.yaml': text });
     assert.match((await init('--yes')).said, /shop with its port 3000.*routes to api get no address/s);
-    assert.equal(read('compose.yaml'), `name: myshop\n${text}    ports:\n      - "127.0.0.1::3000"\n${LABEL}`);
+    assert.equal(
+      read('compose.yaml'),
+      `x-everswarm: { stack: myshop }\n${text}${LABEL}        everswarm.port: "3000"\n`,
+    );
   });
 
   it('makes nothing public in doubt, but prints the lines, or asks', async () => {
@@ -158,7 +171,7 @@ describe('init', () => {
   it('keeps the name that .env gives the project, so that deploy finds the stack that runs', async () => {
     const { init, read } = await project({ 'compose.yaml': COMPOSE, '.env': 'export COMPOSE_PROJECT_NAME=store\n' });
     await init('--yes', '--no-check');
-    assert.match(read('compose.yaml'), /^name: store\n/);
+    assert.match(read('compose.yaml'), /^x-everswarm: \{ stack: store \}\n/);
   });
 
   it('names the port of the address if the file has one that it cannot read', async () => {
@@ -196,7 +209,7 @@ describe('init', () => {
     );
     const labels = '    deploy:\n      labels:\n        everswarm.host: shop.example.com\n';
     // `docker compose` gives the project this name, too.
-    assert.equal(read('compose.yaml'), `name: myshop\n${COMPOSE}${labels}`);
+    assert.equal(read('compose.yaml'), `x-everswarm: { stack: myshop }\n${COMPOSE}${labels}`);
     assert.match(said, /\n {2}1 +\$\d+ a month.*\n {2}3 +\$\d+ a month/);
     assert.match(
       said,
@@ -415,7 +428,7 @@ secrets: { db: { file: ./secrets/db.txt } }`,
     cli.answers.push('shop', 'y', 'y');
     assert.equal((await init()).exit, 0);
     assert.equal(read('swarm.yaml'), cloned.replace('./swarm.schema', './node_modules/everswarm/swarm.schema'));
-    assert.equal(read('compose.yaml'), `name: shop\n${COMPOSE}`);
+    assert.equal(read('compose.yaml'), `x-everswarm: { stack: shop }\n${COMPOSE}`);
   });
 
   it("makes the spec's cluster the default of other commands", async () => {

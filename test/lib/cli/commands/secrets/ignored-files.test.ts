@@ -8,7 +8,7 @@ import { createSecretsWorld } from './secrets-world.ts';
 
 const CLONE = {
   'compose.yaml': 'services: { web: { image: a, volumes: ["./keys:/app/keys:ro"] } }',
-  '.gitignore': '*.pem\n*.js\n.env\n',
+  '.gitignore': '*.pem\n*.js\n*.orig\n.env\n',
   'keys/jwt.pub': 'public',
 };
 
@@ -57,7 +57,10 @@ describe('a mounted file that Git ignores', () => {
     assert.match(await world.says(1, line), /secrets import shop keys\/jwt.pem.*`--skip keys\/jwt.pem`/);
     assert.ok(!world.actions().includes('apply'));
     assert.match(await world.says(0, `${line} --skip ./keys/jwt.pem`), /jwt.pem removed/);
-    // One file has left Git, and a build has renamed the other one.
-    assert.doesNotMatch(await (await worldWith(['old.pub', 'a1.js'], ['b2.js'])).says(0, line), /warning/);
+    // One file has left Git, a build has renamed another, and a merge has left the third.
+    assert.doesNotMatch(
+      await (await worldWith(['old.pub', 'a1.js', 'jwt.pub.orig'], ['b2.js'])).says(0, line),
+      /warning/,
+    );
   });
 });

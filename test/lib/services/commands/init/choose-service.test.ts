@@ -65,6 +65,7 @@ describe('the service that gets the address', () => {
       'config-server: { build: a, ports: [8888] }',
       'shop: { image: a, ports: [8080] }',
     ],
+    ['may have a command', 'shop:8000', 'shop: { build: ., command: gunicorn shop.wsgi, ports: [8000] }'],
     ['may have an unusual port', 'blog:2368', 'blog: { image: ghost, ports: ["127.0.0.1:2368:2368"] }'],
     [
       'has the port of its health check',
@@ -93,6 +94,8 @@ describe('the service that gets the address', () => {
 describe('nothing is public', () => {
   for (const [what, expected, ...services] of [
     ['with only tools', /ui is a tool for admin/, 'db: { ports: [5432] }', 'ui: { image: adminer, ports: [8080] }'],
+    ['with a known tool as the command', /tool for admin/, 'web: { image: a, command: mlflow server, ports: [5000] }'],
+    ['with an unknown command', /may start a tool/, 'runs: { image: a, command: aim up, ports: [5000] }'],
     ['with a mail catcher', /mail catcher/, 'web: { image: axllent/mailpit, ports: [8025] }'],
     ['with a resolver', /DNS server/, 'server: { image: a, ports: ["53:53/udp", 8080] }'],
     ["with Docker's socket", /Docker/, 'a: { ports: [80], volumes: ["/var/run/docker.sock:/var/run/docker.sock"] }'],

@@ -48,6 +48,15 @@ describe('the writable folder of a new service', () => {
     });
   }
 
+  it('shares one message with the others, which has the remedy :ro', async () => {
+    const both = { files: { ...files, 'fonts/a.woff2': TRACKED } };
+    for (const field of ['', ADDRESS]) {
+      const compose = `${web(`${FACES}, ./fonts:/app/fonts`, field)}  worker: { image: a, volumes: [${FACES}] }`;
+      const { notes, warnings } = await onLaptop(compose, both);
+      assert.match(notes.join('\n') + warnings, /^\.\/faces, \.\/fonts get .*`:ro`.*$/);
+    }
+  });
+
   it('gets one in spite of an address if its volume is shared', async () => {
     const shared = 'volumes: { folder.faces: { labels: { everswarm.data: shared } } }';
     assert.equal((await onLaptop(web(FACES, ADDRESS) + shared, { files })).kind, 'writable');

@@ -153,3 +153,49 @@ describe('a mount over a built image', () => {
     assert.equal((await built(stages, '.:/app')).kind, 'none');
   });
 });
+
+describe('the single file of a database', () => {
+  const compose = web('./orders.db:/app/orders.db');
+
+  it('needs a folder, whether this computer has the file or not', async () => {
+    for (const name of ['other.db', 'orders.db']) {
+      const files = { [name]: IGNORED };
+      const [{ remedy = '' } = {}] = (await onLaptop(compose, { files })).problems;
+      assert.match(remedy, /^a mount of a folder.*\/data\/orders\.db/);
+      assert.doesNotMatch(remedy, /skip|secrets/);
+    }
+  });
+
+  it('is guarded after `skip`, until a volume has it or a line gives it up', async () => {
+    const skipped = `${compose}x-everswarm ./orders.db: skip\n`;
+    const { warnings, results } = await onLaptop(skipped);
+    assert.match(warnings, /orders\.db of web has no disk/);
+    assert.equal(results.leftOut?.[0]?.target, '/app/orders.db');
+    for (const text of [`${skipped}x-everswarm web:/app/orders.db: skip`, skipped.replace('[', '[app:/app, ')]) {
+      assert.equal((await onLaptop(text)).warnings, '');
+    }
+  });
+});
+
+describe('a file that Git ignores, in a folder that is copied', () => {
+  const compose = web('./nginx:/etc/nginx:ro');
+  const clone = { 'nginx/site.conf': TRACKED };
+
+  it('is not sent if it is a leftover', async () => {
+    const { text } = await onLaptop(compose, { files: clone });
+    for (const name of ['site.conf.orig', 'site.conf~', '.site.conf.swp', 'site.conf.bak']) {
+      assert.equal((await onLaptop(compose, { files: { ...clone, [`nginx/${name}`]: IGNORED } })).text, text);
+    }
+  });
+
+  it('stays if the Swarm has that leftover already', async () => {
+    const { text, file } = await onLaptop(compose, { files: { ...clone, 'nginx/a.orig': TRACKED } });
+    const configs = Object.keys(file.configs).map((key) => `shop_${key}_0123abcd`);
+    assert.equal((await onLaptop(compose, { files: { ...clone, 'nginx/a.orig': IGNORED }, configs })).text, text);
+  });
+
+  it('is named if it is sent', async () => {
+    const { notes } = await onLaptop(compose, { files: { ...clone, 'nginx/local.conf': IGNORED } });
+    assert.match(notes.join(), /sends \.\/nginx\/local\.conf, which Git ignores/);
+  });
+});

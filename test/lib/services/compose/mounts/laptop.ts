@@ -19,7 +19,7 @@ export interface LaptopFile {
 export const TRACKED: LaptopFile = { git: 'tracked' };
 export const IGNORED: LaptopFile = { git: 'ignored' };
 
-export interface Laptop extends Pick<LocalFiles, 'running' | 'isPiped' | 'configs'> {
+export interface Laptop extends Pick<LocalFiles, 'running' | 'isPiped' | 'configs' | 'keptVolumes'> {
   /** By their path in the project, or by an absolute one. */
   readonly files?: Readonly<Record<string, LaptopFile>>;
   /** Names that Git ignores, and that no file has. */

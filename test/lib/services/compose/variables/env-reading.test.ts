@@ -28,6 +28,15 @@ describe('an env_file', () => {
     assert.deepEqual([warnings, results.needsSwarm], [[], undefined]);
   });
 
+  it('gets its references replaced in a new stack, unless a password would change', async () => {
+    const urlWith = async (line: string) => {
+      const own = { 'a.env': `DB_USER=shop\nURL=db/\${DB_USER}\n${line}` };
+      return (await configOf(fileWith(), { files: own })).services.web.environment.URL;
+    };
+    assert.equal(await urlWith('TITLE="My shop"\nPASSWORD=plain'), 'db/shop');
+    for (const line of ['PASSWORD="quoted"', 'PATTERN=${UNKNOWN}']) assert.equal(await urlWith(line), 'db/$${DB_USER}');
+  });
+
   it('is read as the setting says', async () => {
     assert.deepEqual(await valuesOf(fileWith('', 'x-everswarm: { env_file: compose }')), COMPOSE);
     const literal = fileWith('scale: 1', 'x-everswarm: { env_file: literal }');

@@ -229,3 +229,23 @@ describe('a volume without a disk', () => {
     assert.deepEqual(deploy([DB], { running: WITH_DISK.running, facts }).specs, WITH_DISK.running);
   });
 });
+
+describe('more volumes that belong together than a home takes', () => {
+  const at = (name: string, Target: string, labels = {}) => ({ ...mount(`shop_${name}`, labels), Target });
+  const specsWith = (labels: Record<string, string>) => {
+    const many = Array.from({ length: 18 }, (_, index) => at(`v${index}`, `/v${index}`));
+    return [
+      specOf('web', [at('logs', '/app/logs', labels), ...many, at('last', '/last', labels), at('shared', '/shared')]),
+      specOf('db', [at('shared', '/shared'), at('data', '/var/lib/postgresql/data')]),
+    ];
+  };
+
+  it('get all its disks, the data first, and one warning whose remedy works', () => {
+    const { specs, lines, warnings, problems } = deploy(specsWith({}));
+    assert.deepEqual([lines.match(/new disk/g)?.length, problems], [20, '']);
+    assert.match(warnings, /^no disk is left for shop_logs, shop_last, because .*disposable`\.$/);
+    assert.equal(deploy(specsWith({ 'everswarm.data': 'disposable' })).warnings, '');
+    const again = deploy(specsWith({}), { running: specs });
+    assert.deepEqual([again.specs, again.problems], [specs, '']);
+  });
+});

@@ -1,0 +1,64 @@
+/** Folders for logs and caches. A disk would tie their services to one machine, and pause them in each update. */
+
+import { posix } from 'node:path';
+import { anyDatabase } from '../../docker/programs.ts';
+import { labelsIn } from '../labels.ts';
+import { fieldAt, itemsOf, textOf, textsOf } from '../values/tree.ts';
+import { type BindMount, mountOf } from './binds.ts';
+import type { MountFacts } from './facts.ts';
+import { hintOf, isDatabase } from './hints.ts';
+import { below, type MountSource, volumeKeyOf } from './paths.ts';
+import { knownImage } from './unnamed/known-images.ts';
+
+const SCRATCH_NAME = /^(logs?|te?mp|(\.|\w+[-_])?caches?)$/i;
+const STORE = new RegExp(`(?<![a-z])(${anyDatabase('names', 'words')}|db|database|broker)(?![a-z])`, 'i');
+const STORE_FOLDER = new RegExp(`^${anyDatabase('folders')}(/|$)`);
+/** A setting that says where data is. Kafka's is `log.dirs`. */
+const DATA_SETTING = /log[._]dirs|data|stor(e|age)|sqlite|(?<![a-z])(db|wal)(?![a-z])/i;
+
+/** `/var/log/nginx` is, and `/tmp/uploads` isn't. */
+export function isNamedAsScratch(path: string): boolean {
+  const parts = path.split('/');
+  const last = parts.findLastIndex((part) => SCRATCH_NAME.test(part));
+  return last !== -1 && hintOf(parts.slice(last + 1).join('/')) === undefined;
+}
+
+/** Whether the Compose files show a folder only as one for logs or caches. @param binds all its mounts */
+export function isOnlyScratch(source: MountSource, binds: readonly BindMount[], facts: MountFacts): boolean {
+  const isDeclared = fieldAt(facts.tree, 'volumes', volumeKeyOf(source)) !== undefined;
+  if (isDeclared || facts.answers.given.has(source.name)) return false;
+  // A reader, such as a log shipper, needs the files of the others.
+  if (binds.some(({ service, target, isReadOnly }) => isReadOnly || facts.hasLine(service, target, 'volume'))) {
+    return false;
+  }
+  return binds.every((bind) => hasScratchNames(bind) && !mayHoldStore(bind, facts));
+}
+
+/** Whether the cluster or this computer has data of a folder that no service has mounted. */
+export function hasKnownData(source: MountSource, { stack, surveys, keptVolumes }: MountFacts): boolean {
+  const hasDatabase = surveys.get(source.path)?.files.some(({ path }) => isDatabase(path, undefined));
+  return hasDatabase === true || keptVolumes.includes(`${stack}_${volumeKeyOf(source)}`);
+}
+
+/** People mount their data below `/tmp`, too. So the name on this computer must agree. */
+function hasScratchNames({ source, target }: BindMount): boolean {
+  if (!isNamedAsScratch(target)) return false;
+  if (isNamedAsScratch(source.name.replaceAll(/[-_]/g, '/'))) return true;
+  return below('/var/log', target) !== undefined && hintOf(posix.basename(source.name)) === undefined;
+}
+
+/** The logs of a database or a broker can be its data. They aren't only if it evidently keeps that elsewhere. */
+function mayHoldStore({ service, target }: BindMount, { tree, built }: MountFacts): boolean {
+  const field = (name: string) => fieldAt(tree, 'services', service, name);
+  const variables = [...labelsIn(field('environment'))].map(([name, value]) => `${name}=${textOf(value)}`);
+  const command = [...textsOf(field('entrypoint')), ...textsOf(field('command'))].join(' ');
+  const settings = [...variables, ...command.split(/\s(?=-)/)].filter((one) => one.includes(target));
+  if (STORE_FOLDER.test(target) || settings.some((one) => DATA_SETTING.test(one))) return true;
+  const image = built.get(service)?.image?.base ?? textOf(field('image')) ?? '';
+  if (!STORE.test(`${service} ${image}`)) return false;
+  const mounts = itemsOf(field('volumes')).map(mountOf);
+  const others = mounts.filter((one) => !one.isReadOnly && !isNamedAsScratch(one.target)).map((one) => one.target);
+  const folders = [...others.filter((one) => hintOf(one) === 'data'), knownImage(image)?.folder ?? []].flat();
+  const isElsewhere = folders.length > 0 && folders.every((folder) => below(folder, target) === undefined);
+  return settings.length > 0 || !isElsewhere || !/\/logs?(\/|$)/.test(target);
+}
