@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { runSeeds } from './campaign.ts';
+import { finds, SCRIPTED_BUGS } from './scripts/planted.ts';
 import { scriptedStory } from './scripts/play.ts';
 import { COPY, FROM_BACKUP, RESTORE } from './scripts/script.ts';
 import { deploy, story } from './scripts/stories.ts';
@@ -17,6 +18,10 @@ describe('the simulation of releases', () => {
       assert.deepEqual(findings.violations(), [], `${harm}\n${findings.timeline()}`);
     }
   });
+
+  for (const bug of SCRIPTED_BUGS) {
+    it(`finds the planted bug: ${bug.name}`, async () => assert.ok(await finds(bug)));
+  }
 
   it('gives the same timeline for the same seed', async () => {
     const timeline = async () => (await runSeeds({ stories: 'releases', from: 3, seeds: 1 })).timeline;

@@ -1,6 +1,8 @@
 import { runSeeds, type SeedRange } from './campaign.ts';
+import type { Product } from './command.ts';
 import { earlierProduct } from './earlier-product.ts';
 import { hunt, PLANTED_BUGS } from './planted.ts';
+import { finds, SCRIPTED_BUGS } from './scripts/planted.ts';
 
 interface Choice extends SeedRange {
   /** Runs only this one, and prints its timeline. */
@@ -21,11 +23,23 @@ export async function attackDeploys(choice: Choice): Promise<Report> {
   if (planted && stories === 'deploys') return await huntAll(choice);
   const range = seed === undefined ? choice : { ...choice, from: seed, seeds: 1 };
   const product = earlier === undefined ? undefined : await earlierProduct(earlier);
+  if (planted) return await findAll(product);
   const { failures, counts, timeline } = await runSeeds(range, { product });
   const table = [...counts.keys()].sort().map((what) => `${`${counts.get(what)}`.padStart(7)}  ${what}`);
   const end = `${range.seeds} seeds from ${range.from}: ${failures.length} violations`;
   const lines = [...(seed === undefined ? [] : [timeline]), ...table, ...failures, end];
   return { report: lines.join('\n'), isGood: failures.length === 0 };
+}
+
+async function findAll(product: Product | undefined): Promise<Report> {
+  const lines: string[] = [];
+  let isGood = true;
+  for (const bug of SCRIPTED_BUGS) {
+    const isFound = await finds(bug, product);
+    lines.push(`${isFound ? 'found ' : 'MISSED'}  ${bug.name} (${bug.caughtBy})`);
+    isGood &&= isFound;
+  }
+  return { report: lines.join('\n'), isGood };
 }
 
 async function huntAll(choice: Choice): Promise<Report> {

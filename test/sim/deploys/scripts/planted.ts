@@ -1,0 +1,125 @@
+/** The faults that 900b0529 had in its releases, each with the shortest story that shows it. */
+import { awsError } from '../../aws-error.ts';
+import type { Product } from '../command.ts';
+import type { Manager } from '../model/manager.ts';
+import type { PlantedBug } from '../planted.ts';
+import { changedAnswers, changedPlans, type Seams } from '../seams.ts';
+import { simulate } from '../simulate.ts';
+import { scriptedStory } from './play.ts';
+import { RESTORE, type Script } from './script.ts';
+import { deploy } from './stories.ts';
+
+/** Its steps follow a good deployment of version 1. */
+interface ScriptedBug extends PlantedBug, Partial<Omit<Script, 'steps'>>, Pick<Script, 'steps'> {}
+
+/** Changes a field of the requests that write a release's record. */
+function changedRecord(field: 'end' | 'about', from: RegExp, to: string): Seams {
+  return {
+    answer: (real) => (request) =>
+      real(field in request ? { ...request, [field]: String(request[field]).replace(from, to) } : request),
+  };
+}
+
+const SIDE_WORK_COUNTS = changedAnswers('apply', (real, { awsFault }) => {
+  if (awsFault !== undefined) throw awsError('RequestLimitExceeded', 503);
+  return real;
+});
+
+const PLANS_MISS_RUNS: Seams = changedRecord('about', /"migrations":\[.*?\]/, '"migrations":[]');
+
+/** No command sees a lock or a release step. */
+const LOCK_ENDS: Seams = {
+  answer: (real) => (request) => {
+    if (request.action === 'state' && request['stack'] === null) return real({ ...request, stack: 'shop' });
+    return { ...real({ ...request, force: true }), isBusy: false };
+  },
+};
+
+const FORGETS_REPLICAS = changedPlans(({ services, facts, ...plan }) => ({
+  ...plan,
+  services: services.map((one) => ({ ...one, PreviousSpec: undefined })),
+  facts: { ...facts, kept: [] },
+}));
+
+const MISSES_OLD_TASKS = changedAnswers<ReturnType<Manager['state']>>('state', (real) => ({
+  ...real,
+  tasks: real.tasks.filter(({ desired, state }) => desired !== 'shutdown' || state !== 'running'),
+}));
+
+const ROLLBACK = { line: 'rollback shop' };
+const EARLIER = { line: `${RESTORE} --earlier` };
+const LONG = { number: 2, flaw: 'migration-is-long' } as const;
+
+export const SCRIPTED_BUGS: readonly ScriptedBug[] = [
+  {
+    name: 'an outage becomes a good release',
+    caughtBy: 'right-target',
+    seams: changedRecord('end', /^timeout.*/, 'good'),
+    steps: [
+      deploy({ number: 2, flaw: 'answers-503' }, '--timeout 90s'),
+      deploy({ number: 3, flaw: 'crashes' }),
+      ROLLBACK,
+    ],
+  },
+  {
+    name: 'a lost event fails a release',
+    caughtBy: 'side-work',
+    seams: SIDE_WORK_COUNTS,
+    steps: [deploy(2, '--rollback', { awsFault: 'event log' })],
+  },
+  {
+    name: 'a rollback needs the list of snapshots',
+    caughtBy: 'side-work',
+    seams: SIDE_WORK_COUNTS,
+    steps: [deploy(2), { ...ROLLBACK, awsFault: 'list of snapshots' }],
+  },
+  {
+    name: 'a repeated --earlier goes further back',
+    caughtBy: 'repeated',
+    seams: changedRecord('about', / --earlier/, ''),
+    steps: [deploy(2), deploy(3), deploy(4), { ...EARLIER, fault: { kind: 'killed', after: 6 }, pause: 60 }, EARLIER],
+  },
+  {
+    name: 'a deployment cuts a migration',
+    caughtBy: 'running-migration',
+    seams: PLANS_MISS_RUNS,
+    steps: [deploy(LONG, '--timeout 30s'), deploy(3)],
+  },
+  {
+    name: 'the lock ends while a release step waits',
+    caughtBy: 'one-migration',
+    seams: LOCK_ENDS,
+    hasStep: true,
+    steps: [deploy(LONG, '', { fault: { kind: 'delayed', after: 3 }, overlap: 30 }), deploy(3)],
+  },
+  {
+    name: 'a service that was off gets no IP address',
+    caughtBy: 'way-back',
+    seams: FORGETS_REPLICAS,
+    isCrowded: true,
+    steps: [{ line: 'scale shop_web=0' }, { line: 'scale shop_web=1' }],
+  },
+  {
+    name: 'a slow stop fails a release',
+    caughtBy: 'good-version',
+    seams: MISSES_OLD_TASKS,
+    steps: [deploy({ number: 2, flaw: 'stops-slowly' }), deploy(3, '--rollback --timeout 90s')],
+  },
+  {
+    name: '--no-wait makes a good release',
+    caughtBy: 'right-target',
+    seams: changedRecord('end', /^unjudged/, 'good'),
+    hasStep: true,
+    steps: [deploy({ number: 2, flaw: 'crashes' }, '--no-wait'), deploy(3), ROLLBACK],
+  },
+];
+
+/**
+ * Whether the story breaks the bug's rule, and none without the bug.
+ * @param product a version that has the bug @default it is planted
+ */
+export async function finds(bug: ScriptedBug, product?: Product): Promise<boolean> {
+  const story = scriptedStory({ hasStep: false, ...bug, steps: [deploy(1), ...bug.steps] });
+  const { findings } = await simulate(story, product === undefined ? { seams: bug.seams } : { product });
+  return findings.broken.has(bug.caughtBy) && (await simulate(story)).findings.broken.size === 0;
+}
