@@ -1,4 +1,3 @@
-import { isAwsError } from '../../aws/errors.ts';
 import { addressesOf } from '../../cluster/addresses/addresses.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { addressOverview } from '../../operate/addresses/address-overview.ts';
@@ -10,6 +9,7 @@ import { failuresOf, progressOf } from '../follow/progress.ts';
 import { RECENT_MS, Uptimes } from '../follow/uptime.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
 import type { RequestPage } from '../model/page.ts';
+import { attempt } from '../model/side-work.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ProbeVersion } from '../plan/record/settle.ts';
 import type { ServiceState } from '../swarm/stack-state.ts';
@@ -17,8 +17,8 @@ import { askAddress } from './ask-address.ts';
 import { siteAsker } from './ask-sites.ts';
 import { isSettled } from './follow-addresses.ts';
 
-/** A version serves if `deploy` would exit with 0 at this moment. This never waits: no answer means unknown. */
-export const probeVersion: ProbeVersion = async (deployment, { stack, specs, hasFailed }) => {
+/** A version serves if `deploy` would exit with 0 at this moment. This looks only once, and no answer means unknown. */
+export const probeVersion: ProbeVersion = async (deployment, { stack, specs, hasFailed, patience }) => {
   const read = await readStack(deployment.session, stack);
   if (read === undefined) return 'unknown';
   const now = read.at;
@@ -28,8 +28,9 @@ export const probeVersion: ProbeVersion = async (deployment, { stack, specs, has
   if (hasFailed && services.some((one) => hasCrashedLately(one, now))) return 'unknown';
 
   const addressed = read.addressed.filter(({ id }) => services.some((one) => one.id === id));
-  const addresses = addressed.length === 0 ? [] : await askOnce(deployment, addressed);
-  if (addresses === undefined) return 'unknown';
+  if (addressed.length === 0) return 'served';
+  const addresses = await attempt(deployment.clock, () => askOnce(deployment, addressed), patience);
+  if (addresses instanceof Error) return 'unknown';
   if (addresses.every((one) => isSettled(one) && (one.isChecked || !hasFailed))) return 'served';
   const mayBeStarting = services.some(({ tasks }) => tasks.some(({ createdAt }) => now - createdAt < OUTAGE_MS));
   return !mayBeStarting && addresses.some(({ errorStatus }) => errorStatus !== undefined) ? 'failed' : 'unknown';
@@ -44,27 +45,21 @@ function hasCrashedLately(service: ServiceState, now: number): boolean {
   return failuresOf(service, 0).some(({ isOutdated, changedAt }) => !isOutdated && now - changedAt < RECENT_MS);
 }
 
-/** @returns `undefined` if AWS doesn't answer */
 async function askOnce(
   deployment: DeployContext,
   services: readonly AddressedService[],
-): Promise<readonly FollowedAddress[] | undefined> {
+): Promise<readonly FollowedAddress[]> {
   const { operator } = deployment;
   // A wrong certificate says nothing about the version, so AWS's health checks decide.
   const requestPage: RequestPage = async (page) => {
     const answer = await deployment.requestPage(page);
     return answer !== undefined && 'refused' in answer ? undefined : answer;
   };
-  try {
-    const { ingress } = (await loadMemory(operator)).committed.deployment;
-    if (ingress === undefined) return [...(await siteAsker(operator, services, Infinity)()).values()];
-    const ids = services.map(({ id }) => id);
-    const balancer = await operator.observeBalancer(ingress, ids);
-    const { addresses } = addressesOf(services, balancer.seen ? balancer.value : undefined, ingress.secureHosts);
-    const seen = addresses.map((address) => ({ address, seen: addressOverview(address, ingress, balancer) }));
-    return await Promise.all(seen.map((one) => askAddress({ requestPage }, one, ingress)));
-  } catch (error) {
-    if (isAwsError(error)) return undefined;
-    throw error;
-  }
+  const { ingress } = (await loadMemory(operator)).committed.deployment;
+  if (ingress === undefined) return [...(await siteAsker(operator, services, Infinity)()).values()];
+  const ids = services.map(({ id }) => id);
+  const balancer = await operator.observeBalancer(ingress, ids);
+  const { addresses } = addressesOf(services, balancer.seen ? balancer.value : undefined, ingress.secureHosts);
+  const seen = addresses.map((address) => ({ address, seen: addressOverview(address, ingress, balancer) }));
+  return await Promise.all(seen.map((one) => askAddress({ requestPage }, one, ingress)));
 }

@@ -1,5 +1,6 @@
 /** Judges a version that its own command has not seen serving. */
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
+import { SIDE_WORK_MS } from '../../model/side-work.ts';
 import type { StackNow } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { historyOf, isBlindReturn, type LateVerdicts, type NumberedRelease, standingIn } from '../../swarm/history.ts';
@@ -15,6 +16,8 @@ export interface RunningVersion {
   readonly specs: readonly ServiceSpec[];
   /** A command has seen it fail, so it needs stronger evidence. */
   readonly hasFailed: boolean;
+  /** With its addresses, in milliseconds. `undefined`: as long as they take. */
+  readonly patience: number | undefined;
 }
 
 /** Looks once at the tasks and addresses of a version: `verdict/probe-version.ts`. */
@@ -49,7 +52,8 @@ export async function settle(
     if (specs.some((spec) => fails(spec, release, now))) return 'failed';
     const isUnderWay = isBusy && release.isOpen && release === history[0];
     if (release !== running || isUnderWay) return 'unknown';
-    return await probe(deployment, { stack: now.stack, specs, hasFailed: release.verdict === 'failed' });
+    const patience = isRollback ? SIDE_WORK_MS : undefined;
+    return await probe(deployment, { stack: now.stack, specs, patience, hasFailed: release.verdict === 'failed' });
   };
   const found: { settles?: number; blames?: number } = {};
   for (const release of doubted.filter((one) => one === standing || one === running)) {
