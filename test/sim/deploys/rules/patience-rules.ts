@@ -33,7 +33,7 @@ export class PatienceRules {
     const { words, stack, lines, awsFault, checkout, releases, typedAt } = command;
     const line = words.join(' ');
     const text = outputOf(command);
-    const error = /^error: [\s\S]*/m.exec(lines.join('\n'))?.[0] ?? '';
+    const error = /^error: [\s\S]*/m.exec(lines.filter((one) => !/^(note|warning):/.test(one)).join('\n'))?.[0] ?? '';
     // The guards of data need that list.
     const isNeeded = awsFault === 'list of snapshots' && (words[0] === 'deploy' || words.includes('--restore'));
     const hasMetFault = /simulated fault|RequestLimitExceeded/.test(error);

@@ -81,7 +81,7 @@ export class ReleaseRules {
     const mayCut = !isRollingBack(writer) || writer.words.includes('--restore');
     if (program.unfinished === 'import')
       this.#check('first-start', mayCut && text.includes('this ends the first start'), what);
-    else this.#check('running-migration', mayCut && text.includes('this ends it'), what);
+    else this.#check('running-migration', writer.words.includes('--restore') && text.includes('this ends it'), what);
   }
 
   #ended(command: Command): void {

@@ -3,7 +3,7 @@ import { awsError } from '../../aws-error.ts';
 import type { Product } from '../command.ts';
 import type { Manager } from '../model/manager.ts';
 import type { PlantedBug } from '../planted.ts';
-import { changedAnswers, changedPlans, type Seams } from '../seams.ts';
+import { changedAnswers, type Seams } from '../seams.ts';
 import { simulate } from '../simulate.ts';
 import { scriptedStory } from './play.ts';
 import { RESTORE, type Script } from './script.ts';
@@ -35,11 +35,13 @@ const LOCK_ENDS: Seams = {
   },
 };
 
-const FORGETS_REPLICAS = changedPlans(({ services, facts, ...plan }) => ({
-  ...plan,
-  services: services.map((one) => ({ ...one, PreviousSpec: undefined })),
-  facts: { ...facts, kept: [] },
-}));
+/** Neither the Swarm nor the history tells what a service had before. */
+const FORGETS_REPLICAS: Seams = {
+  answer: (real) => (request) => {
+    const text = JSON.stringify(real(request)).replaceAll(/PreviousSpec|formerReplicas/g, 'forgotten');
+    return request['withSpecs'] ? { kept: [] } : JSON.parse(text);
+  },
+};
 
 const MISSES_OLD_TASKS = changedAnswers<ReturnType<Manager['state']>>('state', (real) => ({
   ...real,
