@@ -112,7 +112,6 @@ describe('an only manager that is slow', { skip: await unfitHost() }, () => {
     page.setDefaultTimeout(120_000);
     await page.goto(`${lab.endpoint}/_lab/console/${lab.services.cloudwatch.dashboards.list()[0]?.name}`);
     const text = (await page.locator('.es').textContent()) ?? '';
-    await page.screenshot({ path: '/tmp/unk/real.png' });
     assert.match(text, /No answer.*shop_web\s+unknown; 1 of 1 ran .* ago/s);
     assert.equal(await page.locator('.es-replace').count(), 0);
   });

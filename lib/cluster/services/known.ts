@@ -30,7 +30,7 @@ export function knownServices(cluster: Cluster, list: ServiceList, now: number):
         ...(visits && { sites: visits.map(({ url }) => url) }),
       };
     })
-    .sort((a, b) => Number(!a.address) - Number(!b.address) || compareText(a.name, b.name));
+    .sort((a, b) => Number(!(a.address ?? a.sites)) - Number(!(b.address ?? b.sites)) || compareText(a.name, b.name));
   const services = fitting(all, MOST_BYTES);
   if (services.length === 0) return undefined;
   const isSame = JSON.stringify(services) === JSON.stringify(before?.services);

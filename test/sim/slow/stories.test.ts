@@ -31,6 +31,16 @@ describe('silence alone raises no other alarm (Safety 42)', () => {
       assert.equal((await world.store.status())?.whole, true);
     }));
 
+  it('an unchanged list of the services is stored only every five minutes', () =>
+    play(NEW_DISK.spec, async (world) => {
+      const revision = async () => (await world.store.load()).records.watch?.revision ?? 0;
+      await deployDb(world, 'on a disk');
+      await run(world, 2 * MINUTE);
+      const before = await revision();
+      await run(world, 6 * MINUTE);
+      assert.equal(await revision(), before + 1);
+    }));
+
   it('three managers are slow', () => play(specOf(3, 1), slowManagersAtRest));
 
   it('people hear of managers whose agents are all offline', () =>

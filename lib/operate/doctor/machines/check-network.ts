@@ -21,10 +21,11 @@ export function checkNetwork({ overview, networks = [] }: DoctorFacts): CheckRes
       remedy: `See \`everswarm docs held-${rule}\`.`,
     }),
   );
+  const isUnknown = overview.quorum.state === 'unknown';
   return {
     check: 'network',
-    said: 'tasks reach those on other machines, and find services by name',
-    looked: overview.lastPass !== undefined,
+    said: isUnknown ? 'too few managers answer' : 'tasks reach those on other machines, and find services by name',
+    looked: overview.lastPass !== undefined && !isUnknown,
     findings: [...unreached, ...networks.flatMap(judgeUse)],
   };
 }
