@@ -73,6 +73,12 @@ export class SwarmNotify extends Construct {
     this.listen(spec);
   }
 
+  /** For a role of your own. Allows `everswarm cluster notify test`, and the check of `everswarm doctor`. */
+  askStatement(): iam.PolicyStatement {
+    const resources = [this.handler.function.functionArn];
+    return new iam.PolicyStatement({ sid: 'AskNotify', actions: ['lambda:InvokeFunction'], resources });
+  }
+
   private mailTopic(cluster: string, address: string): sns.Topic {
     const topicName = mailTopicName(cluster, address);
     const topic = new sns.Topic(this, `Mail${topicName.split('-').at(-1)}`, {
