@@ -16,6 +16,7 @@ import type { PlannedStack } from '../model/planned.ts';
 import { hasServed, type StackChange, writtenServices } from '../model/stack-plan.ts';
 import type { DeployTools } from '../model/tools.ts';
 import { runsOnce } from '../swarm/specs/condition.ts';
+import type { TaskState } from '../swarm/stack-state.ts';
 import { type GateVerdict, verdictOf } from './depends-on-conditions.ts';
 import { isInTheWay, nextWave, type ReleaseWave, withHandovers } from './next-services.ts';
 import type { StackWriter } from './stack-writer.ts';
@@ -53,6 +54,14 @@ export async function startInOrder(
   const troubled = [...start.failures.values()];
   const problems = troubled.map(({ service, reason }) => `${service.name}: ${reason}`);
   return { ...outcome, kind: 'failed', troubled, problems, isStopping: false };
+}
+
+const RUNS: ReadonlySet<string> = new Set(['starting', 'running']);
+const COMES: ReadonlySet<string> = new Set(['new', 'pending', 'assigned', 'accepted', 'preparing', 'ready']);
+
+/** A task can begin between a look and a write, unless Swarm names an obstacle. */
+function mayRunSoon({ state, error }: TaskState): boolean {
+  return RUNS.has(state) || (COMES.has(state) && error === undefined);
 }
 
 class OrderedStart {
@@ -126,9 +135,7 @@ class OrderedStart {
     const { tasks = [] } = look.stack.find((service) => shortName(service.name, plan.stack) === name) ?? {};
     // A migration that had no machine at the time of the plan may have begun since.
     const isSpared = this.#options.ending?.has(name) === true && !hasServed(plan.before, spec.Name ?? '');
-    const isRunning = tasks
-      .filter(({ wanted }) => !wanted || isSpared)
-      .some(({ state }) => state === 'running' || state === 'starting');
+    const isRunning = tasks.some((task) => (task.wanted ? isSpared && mayRunSoon(task) : RUNS.has(task.state)));
     if (isRunning) this.#tell(name, `waiting until its former run has ended, or its machine is gone`);
     return isRunning;
   }

@@ -151,6 +151,14 @@ describe('story: a release', () => {
     assert.deepEqual(exits, [0]);
   });
 
+  it('cuts no migration that gets its machine during the next deployment', async () => {
+    for (let pause = 0; pause < 5; pause++) {
+      const stalled = deploy(2, '', { fault: { kind: 'stalled', after: 1 }, pause });
+      const { dataOf } = await story([stalled, deploy(3)]);
+      assert.deepEqual(dataOf().work, ['seed', 'app:1', 'app:2', 'app:3']);
+    }
+  });
+
   it('refuses to run again what is no migration', async () => {
     const { said } = await story(['deploy shop --rerun db']);
     assert.match(said(0), /--rerun names "db".* Use one of: seed, migrate\./);
