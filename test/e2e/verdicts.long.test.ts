@@ -26,7 +26,7 @@ const FILES = {
     ports: ['80'],
     deploy: { labels: { 'everswarm.host': 'shop.example.com' } },
   }),
-  hasty: composeOf('test $RELEASE = bad && sleep 200 && exit 1; exec sleep 9999', {
+  hasty: composeOf('test $RELEASE = bad && sleep 500 && exit 1; exec sleep 9999', {
     healthcheck: { test: 'test $RELEASE != bad', interval: '3s', start_period: '10m' },
   }),
   book: composeOf(

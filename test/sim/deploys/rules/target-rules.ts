@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { EXIT } from '../../../../lib/cli/exit-codes.ts';
 import { type Command, isRollingBack, outputOf } from '../command.ts';
 import type { Project } from '../people/project.ts';
@@ -102,7 +103,9 @@ export class TargetRules {
     const { rule, right } = this.#rightTargets(command, all);
     const numbers = right.map((one) => one?.number ?? 'none').join(' or ');
     const what = `\`${command.words.join(' ')}\` leads to release ${number} (${appOf(named?.project)})`;
-    findings.check(rule, right.includes(named), `${what}, and not to ${numbers}`);
+    // Two releases of the same files differ only in their data.
+    const isTwin = rule !== 'repeated' && !has(command, '--restore') && right.some((one) => haveSameFiles(one, named));
+    findings.check(rule, isTwin || right.includes(named), `${what}, and not to ${numbers}`);
     const isHonest = !named || this.#served.has(named.project) || outputOf(command).includes('has ever served');
     findings.check('right-target', isHonest, `${what}, which has never served`);
     findings.count(`rollbacks with ${right.length === 1 ? 'one right target' : 'several right targets'}`);
@@ -158,6 +161,10 @@ export class TargetRules {
       this.#world.findings.check('skipped-data', !isLost, `the writes of release ${one.number} are lost`);
     }
   }
+}
+
+function haveSameFiles(a: ToldRelease | undefined, b: ToldRelease | undefined): boolean {
+  return a?.project !== undefined && isDeepStrictEqual(a.project, b?.project);
 }
 
 /** `deploy-serves` and `rollback-serves` check the exit code 0. */
