@@ -60,7 +60,8 @@ describe('a role with grantDeploy', () => {
     assert.deepEqual(await locateCluster(clients.ssm, undefined), entry);
     const { cluster } = await readSituation(operator, { ask: false });
     assert.ok(cluster.observation.agentsOnline.seen && cluster.observation.statusChecks !== undefined);
-    await readVolumeFacts(operator, new Map());
+    const { snapshots } = await readVolumeFacts(operator, new Map());
+    if (snapshots instanceof Error) throw snapshots;
     await snapshotNewDisk(world, clients.ec2, BEFORE_RELEASE);
     assert.ok(await startPass(operator));
     const [manager = ''] = cluster.trustedManagers;
