@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 
 const server = createServer((request, response) => {
   response.setHeader('Content-Type', 'text/plain');
-  response.end(`Hello, ${request.headers['x-forwarded-for']}\n`);
+  request.resume().on('end', () => response.end(`Hello, ${request.headers['x-forwarded-for']}\n`));
 });
 server.listen(8080);
 process.on('SIGTERM', () => server.close());

@@ -52,10 +52,14 @@ async function update(project: Project, outside: Outside, path: string, change: 
   const deployed = deploy(project).finally(() => {
     isDone = true;
   });
+  const count = (error: unknown): void => {
+    failed++;
+    progress.say(String(error));
+  };
   const visits = async () => {
     for (; !isDone; asked++) {
       await sleep(50);
-      if (await outside.visit('--data', 'x').catch(() => void failed++)) {
+      if (await outside.visit('--data', 'x').catch(count)) {
         longest = Math.max(longest, performance.now() - answeredAt);
         answeredAt = performance.now();
       }
@@ -72,7 +76,10 @@ async function deploy(project: Project): Promise<void> {
 }
 
 /** Its health check still passes, because that names no host. */
-const BREAK: Change = ['  response.end', `  if (request.headers.host === '${DOMAIN}') response.statusCode = 503;\n$&`];
+const BREAK: Change = [
+  '  response.setHeader',
+  `  if (request.headers.host === '${DOMAIN}') response.statusCode = 503;\n$&`,
+];
 
 async function breakSite(project: Project, outside: Outside): Promise<void> {
   progress.heading('Deploying a release that answers with 503');
