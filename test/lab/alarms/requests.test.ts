@@ -13,7 +13,7 @@ groups:
   managers: { flavor: swarm-manager, allocation: { logicalIds: [10.42.0.10] } }
 `);
 
-/** Each has the counts of one minute, as AWS reports them: a metric without a count is missing. */
+/** The lab's load balancer sends no metrics. These are the counts of a minute; AWS leaves out those that are 0. */
 const TRAFFIC = [
   ['a broken page', 5, { RequestCount: 100, HTTPCode_Target_5XX_Count: 20 }, 'ALARM'],
   ['no target', 5, { HTTPCode_ELB_5XX_Count: 5 }, 'ALARM'],

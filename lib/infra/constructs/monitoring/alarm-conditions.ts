@@ -208,7 +208,7 @@ function requestsFailing({ metrics }: IApplicationLoadBalancer): AlarmCondition 
       },
       period: PERIOD,
     }),
-    // A few errors on a quiet site wake nobody.
+    // A few errors on a quiet site send no message.
     threshold: 5,
     comparisonOperator: GREATER_THAN_OR_EQUAL_TO_THRESHOLD,
     evaluationPeriods: 5,
