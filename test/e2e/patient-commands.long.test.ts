@@ -97,7 +97,7 @@ describe('commands on a bad day', { skip: await unfitHost() }, () => {
   });
 
   it('finish a restore, although the manager needs 40 s for each answer for a while', async (test) => {
-    const { code } = await slowFrom(test, RESTORE, /^shop_data: /m, async () => {
+    const { code } = await slowFrom(test, RESTORE, /^(shop_data|db|web): /m, async () => {
       await delayBy(40);
       await sleep(200_000);
       await delayBy(0);
