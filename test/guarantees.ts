@@ -81,4 +81,5 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   40: { rules: ['bad-ami-is-taken-back'], tests: ['that breaks the overlay networks gets one machine'] },
   41: { tests: ['people hear of a failing disk within five minutes'] },
   42: { rules: ['silence-is-no-alarm', 'silence-is-told'], tests: ['silence alone raises no other alarm'] },
+  43: { tests: ['a migration that outlasts its release', 'a release step that waits for room'] },
 };

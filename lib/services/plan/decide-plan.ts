@@ -145,7 +145,9 @@ function judgeNetworkUse(
   const overfull = intent.approved === undefined ? overfullNetworks(changes, answer, released) : [];
   const allowed = overfull.filter(({ isReturn }) => isReturn || intent.command === 'rollback');
   return {
-    warnings: allowed.map(({ path: [, name], found }) => `${name} ${found}`),
+    warnings: allowed.map(
+      ({ path: [, name], found }) => `${name} ${found}. This only returns to what ran before, so it continues`,
+    ),
     problems: overfull.filter((one) => !allowed.includes(one)),
   };
 }

@@ -80,7 +80,8 @@ async function runStep(
   let waitedAt = began;
   // Only a task that exists asks the controller for its disks.
   const waits = (reason: string): void => {
-    waitedAt = clock.monotonic();
+    // The hint is about a step that runs.
+    waitedAt = reason.includes('no suitable node') ? Infinity : clock.monotonic();
     if (disks.length === 0 || !reason.includes('no suitable node')) tellWait(reason);
     else if (watching === undefined) {
       tellWait(`waiting for the disk of ${disks.join(' and ')}`);

@@ -1,4 +1,4 @@
-/** The Swarm's tasks say whether a migration runs, however its release has ended. */
+/** Safety 43: the Swarm's tasks say whether a migration runs, however its release has ended. */
 import { reachedFrom } from '../../compose/order/needs.ts';
 import {
   nameOf,
@@ -55,8 +55,9 @@ export function runningMigrations(now: StackWithTasks): readonly RunningMigratio
     // An update replaces a service's task that has no machine yet. A step would start beside the next one.
     if (isStep ? open.length === 0 : !hasBegun) return [];
     const owner = shortName(isStep ? name.replace(/-once-\w+$/, '') : name, stack);
-    // The command of a step that has not begun would wait for another task.
-    const ending = hasBegun && !Spec.Mode?.Global ? `scale ${name}=0` : `rm ${name}`;
+    // Without --detach, Docker watches the service for its `monitor` of an hour.
+    // The command of a step that has not begun would wait for another task, so its service must go.
+    const ending = hasBegun && !Spec.Mode?.Global ? `scale ${name}=0 --detach` : `rm ${name}`;
     return {
       name,
       what: isStep ? `the release step of ${owner}` : `the migration ${owner}`,

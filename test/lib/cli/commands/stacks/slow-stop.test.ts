@@ -6,7 +6,7 @@ import { createServicesWorld, task } from '../../services-world.ts';
 
 const at = (seconds: number): string => new Date(Date.parse(CREATED_AT) + seconds * 1000).toISOString();
 /** The old version's grace period counts, and the new one has none. */
-const OLD = withValue(serviceSpec('web'), [...CONTAINER, 'StopGracePeriod'], 900e9);
+const OLD = withValue(service('web').Spec, [...CONTAINER, 'StopGracePeriod'], 900e9);
 const NEW = serviceSpec('web', { image: 'nginx:2' });
 const PORT_IN_USE = 'no suitable node (host-mode port already in use on 1 node)';
 
