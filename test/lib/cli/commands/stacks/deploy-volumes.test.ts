@@ -63,6 +63,17 @@ describe('a deployment with a volume', () => {
     assert.equal(exit, 1);
   });
 
+  it('gives a folder for logs a volume only if an earlier deployment has left its disk', async () => {
+    const it = await createWorld(() => ({}));
+    const text = 'services: { db: { image: postgres, volumes: ["./logs:/var/log/postgresql"] } }';
+    it.files.set('compose.yaml', text).set(`${process.cwd()}/compose.yaml`, text);
+    assert.match((await it.deploy('--dry-run')).text, /logs and caches get no disk/);
+    for (const record of recordsOf({ 'shop_folder.logs': FIRST }).values()) {
+      await it.write((lease) => it.store.put(lease, 'disks', record));
+    }
+    assert.match((await it.deploy('--dry-run')).text, /is the volume shop_folder\.logs/);
+  });
+
   it('warns of a local volume, with the exit code 0', async () => {
     const it = await createWorld(() => ({}), specOf('db', [mount('shop_data')], { [REPLICAS]: 2 }));
     const { exit, text } = await it.deploy('--no-wait');
