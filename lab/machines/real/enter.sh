@@ -3,7 +3,7 @@
 # All mounts are in the machine's mount namespace only, so they disappear with its last process.
 #
 # Environment:
-#   MACHINE   the machine's directory on the host: upper, work and root of its overlay
+#   MACHINE   the machine's directory on the host: upper, work and root of its overlay, and layers
 #   LOWER     lowerdir of the overlay
 #   HOST_NAME the host name, until user data sets another one
 #   CGROUPS   cgroup directories of this machine on the host, space-separated
@@ -88,6 +88,19 @@ done
 
 mount -t tmpfs -o mode=755,nosuid,nodev run "$root/run"
 mount -t tmpfs -o mode=1777,nosuid,nodev tmp "$root/tmp"
+
+# No overlay can write to another one, so Docker would fall back to its driver vfs. Its layers lie beside the root disk
+# instead, unless it has a volume. Docker unmounts their folder when it stops, so each start mounts it.
+for folder in lab-overlay2 containerd/io.containerd.snapshotter.v1.overlayfs; do
+  mkdir -p "$MACHINE/layers/$folder" "$root/var/lib/$folder"
+  mount --bind "$MACHINE/layers/$folder" "$root/var/lib/$folder"
+done
+mkdir -p "$root/usr/local/lib/systemd/system/docker.service.d"
+cat >"$root/usr/local/lib/systemd/system/docker.service.d/lab-layers.conf" <<'UNIT'
+[Service]
+ExecStartPre=/bin/sh -c 'mountpoint -q /var/lib/docker || mountpoint -q /var/lib/docker/overlay2 || \
+  mount --mkdir --bind --make-private /var/lib/lab-overlay2 /var/lib/docker/overlay2'
+UNIT
 
 cd "$root"
 # Mounts the new root over the old one, which is then unmounted (pivot_root(2), "pivot_root(".", ".")").

@@ -7,6 +7,7 @@ import { DEFAULT_DOCKER, type DockerRelease } from '../image/recipe.ts';
 import { readLayout } from './cgroups.ts';
 import { Gateway } from './gateway.ts';
 import { destroyLeftovers } from './leftovers.ts';
+import { isQuietDuring } from './loops.ts';
 import { type LabContext, Machine, MachineStateError } from './machine.ts';
 import { checkLabName } from './names.ts';
 import { createVpc, namespacesOf } from './network.ts';
@@ -19,6 +20,8 @@ export { HOST_PACKAGES } from './requirements.ts';
 
 /** Where labs keep the machine image. */
 export const DEFAULT_CACHE_DIRECTORY = '/var/cache/everswarm-lab';
+
+const UNFROZEN_COPIES = 3;
 
 export interface RealFleetOptions {
   /** The lab's name. All names on the host contain it. */
@@ -79,6 +82,22 @@ export function createRealFleet(options: RealFleetOptions): Fleet {
     return true;
   }
 
+  /**
+   * As on EBS, the copy has one moment of the device, and lacks what the machine has not flushed. Only a disk that is
+   * written to all the time must be frozen for that, which flushes it.
+   */
+  async function copyAtOneMoment(volumeId: string, command: readonly string[]): Promise<void> {
+    const copy = () => run('cp', command.slice(1));
+    const { instanceId = '', device } = volumes.attachmentOf(volumeId) ?? {};
+    for (let count = 0; device && count < UNFROZEN_COPIES; count++) {
+      if (await isQuietDuring(device.loop, copy)) return;
+    }
+    const holder = machines.get(instanceId);
+    const mountPoint = device && holder?.isRunning ? await holder.mountPointOf(device) : undefined;
+    if (holder === undefined || mountPoint === undefined) await copy();
+    else await holder.whileFrozen(mountPoint, command);
+  }
+
   return {
     kind: 'real',
     plug() {},
@@ -136,13 +155,7 @@ export function createRealFleet(options: RealFleetOptions): Fleet {
     deleteVolume: (volumeId) => volumes.delete(volumeId),
 
     createSnapshot: (snapshotId, volumeId) =>
-      volumes.createSnapshot(snapshotId, volumeId, async (command) => {
-        const { instanceId = '', device } = volumes.attachmentOf(volumeId) ?? {};
-        const holder = machines.get(instanceId);
-        const mountPoint = device && holder?.isRunning ? await holder.mountPointOf(device) : undefined;
-        if (holder === undefined || mountPoint === undefined) await run('cp', command.slice(1));
-        else await holder.whileFrozen(mountPoint, command);
-      }),
+      volumes.createSnapshot(snapshotId, volumeId, (command) => copyAtOneMoment(volumeId, command)),
     deleteSnapshot: (snapshotId) => volumes.deleteSnapshot(snapshotId),
 
     async attach(instanceId, volumeId) {

@@ -35,6 +35,21 @@ export async function detachLoops(file: string): Promise<void> {
   for (const path of await loopsOf((backing) => backing === file)) await run('losetup', ['--detach', path]);
 }
 
+/** Does the work, and tells whether the device's content has stayed the same meanwhile. */
+export async function isQuietDuring(loop: LoopDevice, work: () => Promise<unknown>): Promise<boolean> {
+  const before = await requestsOf(loop);
+  await work();
+  const after = await requestsOf(loop);
+  return after.open === 0 && after.changes === before.changes;
+}
+
+/** Source: Documentation/block/stat.rst in the Linux kernel. */
+async function requestsOf({ path }: LoopDevice): Promise<{ changes: number; open: number }> {
+  const line = await readFile(`/sys/block/${basename(path)}/stat`, 'utf8');
+  const { 4: writes, 8: open, 11: discards } = line.trim().split(/ +/);
+  return { changes: Number(writes) + Number(discards), open: Number(open) };
+}
+
 /** The backing files of loop devices below a directory, including deleted files. */
 export async function backingFilesBelow(directory: string): Promise<string[]> {
   const found: string[] = [];

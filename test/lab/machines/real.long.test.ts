@@ -109,6 +109,7 @@ describe('real machines', { skip: await unfitHost() }, () => {
     assert.equal(await succeed(WORKER, 'hostname'), 'i-0b');
     assert.equal(await succeed(MANAGER, `findmnt -n -o FSTYPE /var/lib/docker`), 'ext4');
     assert.equal(await succeed(MANAGER, "docker info --format '{{.Driver}}'"), 'overlay2');
+    assert.equal(await succeed(WORKER, "docker info --format '{{.Driver}}'"), 'overlay2');
     assert.equal(await succeed(WORKER, 'findmnt -n /var/lib/docker || echo none'), 'none');
   });
 
@@ -173,6 +174,21 @@ describe('real machines', { skip: await unfitHost() }, () => {
     );
     const { code, stdout } = await fleet.exec('i-0b', ['docker', 'info', '--format', '{{.Swarm.LocalNodeState}}']);
     assert.deepEqual([code, stdout.trim()], [0, 'active']);
+    const restart = 'systemctl restart docker && docker run --rm --network host busybox:latest head -1 /proc/mounts';
+    assert.match(await succeed(WORKER, restart), /upperdir=\/var\/lib\/docker\/overlay2/);
+  });
+
+  it('have in a snapshot only what they have flushed', async () => {
+    const [volume, snapshot] = ['vol-0f', 'snap-0f'];
+    await fleet.createVolume(volume, 1);
+    await fleet.attach('i-0b', volume);
+    await succeed(WORKER, 'mkfs.ext4 -q /dev/nvme1n1 && mount -o noinit_itable /dev/nvme1n1 /mnt');
+    await succeed(WORKER, 'echo flushed > /mnt/a.txt && sync -f /mnt && echo cached > /mnt/b.txt');
+    await fleet.createSnapshot(snapshot, volume);
+    await fleet.createVolume('vol-1f', 1, { snapshotId: snapshot });
+    await fleet.deleteSnapshot(snapshot);
+    await fleet.attach('i-0b', 'vol-1f');
+    assert.equal(await succeed(WORKER, 'umount /mnt && mount /dev/nvme2n1 /mnt && cat /mnt/*.txt'), 'flushed');
   });
 
   it('lose their network, and get it back', async () => {
