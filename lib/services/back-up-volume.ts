@@ -20,7 +20,7 @@ export async function backUpVolume(tools: CommandTools, volume: string, { waits,
     throw new OperateError('UnfitDisk', `${volume} has no disk with data`, `See \`everswarm volumes ${volume}\`.`);
   }
   const watcher = watcherOf(tools, timeout);
-  const backup = await takeBackup(operator, { volume, id: record.diskId }, watcher);
+  const backup = await takeBackup({ operator, person: tools.person }, { volume, id: record.diskId }, watcher);
   if (waits) tools.person.tell(paragraph("Waiting for AWS to complete it. Ctrl-C doesn't stop the backup."));
   const awaited = { volume, ids: [backup], ifFailed: `${volume} has no new backup` };
   const isComplete = waits && (await awaitSnapshots(operator, awaited, watcher));

@@ -36,7 +36,7 @@ export async function restoreVolume(tools: CommandTools, options: VolumeRestoreO
     const prepare = async () => {
       if ('snapshotId' in source) return [{ ...order, ...source }];
       const watcher = watcherOf(tools, options.timeout);
-      return [{ ...order, snapshotId: await takeBackup(operator, source, watcher) }];
+      return [{ ...order, snapshotId: await takeBackup({ operator, person: tools.person }, source, watcher) }];
     };
     return carryOutOrders(tools, { ...words, prepare }, options);
   }

@@ -3,6 +3,7 @@ import { errorMessage, isAwsError, isSnapshotTooSoon, isUnauthorized } from '../
 import { askForPolicy, type PolicyPlace } from '../../base/team-policies.ts';
 import { OperateError } from '../../operate/errors.ts';
 import { loadMemory } from '../../operate/situation.ts';
+import { flushDisks } from '../disks/flush.ts';
 import type { PlannedSnapshots } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import { usedDisk } from '../plan/plan-snapshots.ts';
@@ -18,6 +19,7 @@ export async function takeSnapshots(
   release: SnapshotRelease,
 ): Promise<ReadonlyMap<string, string>> {
   const { aws, cluster } = operator;
+  const unflushed = await flushDisks(operator, volumes);
   // A restore may have given a volume another disk since the plan.
   const memory = loadMemory(operator);
   const taken = new Map<string, string>();
@@ -43,7 +45,8 @@ export async function takeSnapshots(
   const warnings = [...Map.groupBy(volumes, (volume) => refused.get(volume))].flatMap(([why, some]) =>
     why === undefined ? [] : `the deployment continues without a snapshot of ${some.join(', ')}: ${why}`,
   );
-  person.tell({ kind: 'warnings', warnings });
+  const gaps = new Set([...taken.keys()].flatMap((volume) => unflushed.get(volume) ?? []));
+  person.tell({ kind: 'warnings', warnings: [...warnings, ...gaps] });
   return taken;
 }
 

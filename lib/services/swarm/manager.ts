@@ -246,6 +246,11 @@ export async function noteOwners(session: ManagerSession, owners: Readonly<Recor
   await session.ask({ action: 'owners', owners }, z.object({}));
 }
 
+/** Lets a home write its caches to these disks. @returns the volumes for which that has failed */
+export async function flushVolumes(session: ManagerSession, volumes: readonly string[]): Promise<readonly string[]> {
+  return (await session.ask({ action: 'flush', volumes }, z.object({ failed: z.array(z.string()) }))).failed;
+}
+
 const COPY = z.object({ state: z.enum(['copying', 'copied', 'done', 'failed']), why: z.string() });
 
 /**

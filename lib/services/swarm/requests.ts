@@ -43,6 +43,7 @@ interface FieldsByAction {
     readonly signs: typeof SIGNS;
   };
   readonly owners: { readonly owners: Readonly<Record<string, string>> };
+  readonly flush: { readonly volumes: readonly string[] };
   readonly copy: FolderCopyRequest & { readonly start: boolean };
 }
 

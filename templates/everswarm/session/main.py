@@ -33,6 +33,9 @@ def action_named(name: str) -> Callable[[Json], Any]:
     if name in ("look", "owners"):
         from everswarm.session.data import look_closely, note_owners
         return look_closely if name == "look" else note_owners
+    if name == "flush":
+        from everswarm.session.flush import flush
+        return flush
     if name == "copy":
         from everswarm.session.copy_out import copy_out
         return lambda request: copy_out(request, DOCKER)

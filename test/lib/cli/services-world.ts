@@ -25,6 +25,7 @@ export interface Answers {
     seconds: number,
     request: Request,
   ): { readonly services: readonly object[]; readonly tasks?: readonly object[] };
+  flush?(request: Request): object;
   docker?(words: readonly string[], input: string): { exitCode: number | null; stdout?: string; stderr?: string };
 }
 
@@ -55,6 +56,7 @@ export async function createServicesWorld(
     known: () => NOTHING_KNOWN,
     previous: (request) => releases.answer(request),
     look: () => ({}),
+    flush: () => ({ failed: [] }),
     apply: ({ ids }) => ({ done: ids }),
     write: () => {},
     state: () => ({ services: [service('web')], tasks: [task('web')] }),
@@ -79,6 +81,8 @@ export async function createServicesWorld(
         return given.previous(request);
       case 'look':
         return given.look();
+      case 'flush':
+        return given.flush(request);
       case 'apply':
         return given.apply(request);
       case 'write':

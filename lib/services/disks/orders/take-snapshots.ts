@@ -3,6 +3,8 @@ import { isSnapshotTooSoon } from '../../../aws/errors.ts';
 import { volumeSubject } from '../../../cluster/disks/disks.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { logDecision, type Operator } from '../../../operate/operator.ts';
+import type { DeployContext } from '../../model/tools.ts';
+import { flushDisks } from '../flush.ts';
 
 const POLL_INTERVAL_MS = 5_000;
 
@@ -45,13 +47,19 @@ export async function takeSnapshot(
  * @returns its id. It may still be pending.
  * @throws OperateError `NoBackup` if the watcher gave up; AWS's errors
  */
-export async function takeBackup(operator: Operator, disk: NamedDisk, watcher: SnapshotWatcher): Promise<string> {
+export async function takeBackup(
+  { operator, person }: Pick<DeployContext, 'operator' | 'person'>,
+  disk: NamedDisk,
+  watcher: SnapshotWatcher,
+): Promise<string> {
   const { volume } = disk;
+  const warnings = [...(await flushDisks(operator, [volume])).values()];
   const id = await takeSnapshot(operator, { ...disk, kind: 'backup' }, watcher);
   if (id === undefined) {
     throw new OperateError('NoBackup', `EC2 has not allowed another snapshot of ${volume} yet`, 'Repeat the command.');
   }
-  watcher.tell(`${id} has the data of ${volume} as of now.`);
+  watcher.tell(`${id} has the data of ${volume}${warnings.length === 0 ? ' as of now' : ''}.`);
+  person.tell({ kind: 'warnings', warnings });
   await logDecision(operator, { name: 'backup', subject: volumeSubject(volume), reason: `took ${id} of ${disk.id}` });
   return id;
 }

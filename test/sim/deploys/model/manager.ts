@@ -103,6 +103,8 @@ export class Manager {
         return look(this.#swarm, machine, request);
       case 'copy':
         return copyOut(this.#swarm, machine, request);
+      case 'flush':
+        return { failed: [] };
       case 'owners':
         return {};
       case 'unused':

@@ -23,7 +23,10 @@ const withImage = (spec: ServiceSpec, Image: string): ServiceSpec => ({
 const NEW_DB = write('db', withImage(DB, 'postgres:99'), RUNNING);
 
 /** Deploys one change to a stack whose `db` has a disk. */
-async function deployed(change: ReturnType<typeof write>, options: { volumes?: DiskSettings; refusal?: string } = {}) {
+async function deployed(
+  change: ReturnType<typeof write>,
+  options: { volumes?: DiskSettings; refusal?: string; flush?: object } = {},
+) {
   const cluster = wholeCluster();
   cluster.committed = { ...cluster.committed, spec: { ...cluster.committed.spec, volumes: options.volumes } };
   const services = [service('db', { more: { Spec: RUNNING } })];
@@ -32,8 +35,13 @@ async function deployed(change: ReturnType<typeof write>, options: { volumes?: D
   const begin = () => {
     asked ??= world.calls.filter((call) => call === 'CreateSnapshotCommand').length;
   };
+  const flushes: unknown[] = [];
+  const flush = (request: Record<string, unknown>) => {
+    flushes.push({ volumes: request['volumes'], isLate: world.calls.includes('CreateSnapshotCommand') });
+    return options.flush ?? { failed: [] };
+  };
   const world = await createServicesWorld(
-    { plan: () => planned([change], { services }), apply: ({ ids }) => begin() ?? { done: ids } },
+    { flush, plan: () => planned([change], { services }), apply: ({ ids }) => begin() ?? { done: ids } },
     { cluster, containers: { runOnce: async () => begin() ?? 0 } },
   );
   for (const record of recordsOf({ shop_data: FIRST, blog_data: FIRST }).values()) {
@@ -43,7 +51,7 @@ async function deployed(change: ReturnType<typeof write>, options: { volumes?: D
   for (const name of ['compose.yaml', `${process.cwd()}/compose.yaml`]) world.files.set(name, COMPOSE);
   const run = async (...words: string[]) => {
     const { exit, out, notes } = await world.runFor(3_600_000, 'deploy', 'shop', '--yes', '--no-wait', ...words);
-    return { exit, asked, out: out.join('\n'), notes: notes.join('\n') };
+    return { exit, asked, flushes, out: out.join('\n'), notes: notes.join('\n') };
   };
   return run;
 }
@@ -61,6 +69,20 @@ describe('the snapshots before a release', () => {
       assert.equal(asked, 1);
     });
   }
+
+  it('follow a flush', async () => {
+    const { flushes, notes } = await (await deployed(NEW_DB))();
+    assert.deepEqual(flushes, [{ volumes: ['shop_data'], isLate: false }]);
+    assert.doesNotMatch(notes, /flushed/);
+  });
+
+  it('are taken with a warning if the flush fails, or gets no answer', async () => {
+    for (const flush of [{ failed: ['shop_data'] }, { refused: 'the engine does not answer' }]) {
+      const { exit, asked, notes } = await (await deployed(NEW_DB, { flush }))();
+      assert.deepEqual([exit, asked], [0, 1]);
+      assert.match(notes, /warning: shop_data could not be flushed/);
+    }
+  });
 
   it('are in the JSON', async () => {
     const { out } = await (await deployed(NEW_DB))('-o', 'json');

@@ -1,0 +1,38 @@
+import { isAwsError } from '../../aws/errors.ts';
+import { liveMachineAt } from '../../cluster/disks/disks.ts';
+import { OperateError } from '../../operate/errors.ts';
+import type { Operator } from '../../operate/operator.ts';
+import { readMachines } from '../../operate/situation.ts';
+import { flushVolumes } from '../swarm/manager.ts';
+import { onMachine } from '../swarm/session.ts';
+
+/**
+ * Lets the homes write their caches to these disks, because a snapshot has only what has reached EBS. No failure of
+ * this may prevent the snapshot.
+ * @returns a warning for each volume that was not flushed
+ */
+export async function flushDisks(operator: Operator, volumes: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const warnings = new Map<string, string>();
+  const warn = (some: readonly string[], why: string): void => {
+    const warning = `${some.join(', ')} could not be flushed, so the snapshot may lack the last 30 s of writes: ${why}`;
+    for (const volume of some) warnings.set(volume, warning);
+  };
+  const warnOfError = (some: readonly string[], error: unknown): undefined => {
+    if (!(error instanceof OperateError) && !isAwsError(error)) throw error;
+    warn(some, error.message);
+  };
+  const cluster = await readMachines(operator).catch((error) => warnOfError(volumes, error));
+  if (cluster === undefined) return warnings;
+
+  const flushAt = async (home: string, own: readonly string[]): Promise<void> => {
+    const machine = liveMachineAt(cluster, home);
+    if (machine === undefined) return warn(own, `${home} has no running machine`);
+    const failed = await onMachine(operator, machine.id, (session) => flushVolumes(session, own));
+    if (failed === undefined) return warn(own, `${home} did not answer, or the cluster needs \`npx cdk deploy\``);
+    const broken = own.filter((volume) => failed.includes(volume));
+    warn(broken, `${home} reports an error. See \`everswarm status\``);
+  };
+  const homes = Map.groupBy(volumes, (volume) => cluster.records.disks?.get(volume)?.home ?? 'its home');
+  await Promise.all([...homes].map(([home, own]) => flushAt(home, own).catch((error) => warnOfError(own, error))));
+  return warnings;
+}
