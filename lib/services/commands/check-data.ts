@@ -6,7 +6,7 @@ import type { CheckResult, Finding } from '../../operate/doctor/finding.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { runningManagers } from '../../operate/running-managers.ts';
 import { containerOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
-import { givenUpBy, hostNameInUse, risksInWords, risksOf, skipLines } from '../rules/data/at-risk.ts';
+import { blindSpotOf, givenUpBy, hostNameInUse, risksInWords, risksOf, skipLines } from '../rules/data/at-risk.ts';
 import { hostNameInWords, wayToKeep } from '../rules/data/before-task-ends.ts';
 import { rivalInWords, rivalsOf } from '../rules/data/one-writer.ts';
 import { databaseIn, databaseInWords } from '../rules/shared/databases.ts';
@@ -73,8 +73,10 @@ function adviceFor({ spec, tasks }: ServiceSeen): readonly DataAdvice[] {
   const disks = mounts.flatMap(({ kind, isReadOnly, target }) => (kind === 'disk' && !isReadOnly ? [target] : []));
   const host = servesDisk(spec) && !containerOf(spec).Hostname ? hostNameInUse(tasks, disks) : undefined;
   const limit = lacksStartPeriod(spec, image) ? startLimitOf(spec, image) : undefined;
+  const blindSpot = blindSpotOf(name, tasks);
   return [
     ...riskAdvice({ spec, tasks }),
+    ...(blindSpot === undefined ? [] : [blindSpot]),
     ...(host === undefined ? [] : [hostNameInWords(name, host)]),
     ...(limit === undefined ? [] : [shortStartInWords(name, limit)]),
   ];
@@ -97,7 +99,8 @@ export async function endingData(operator: Operator, users: readonly VolumeUser[
   const seen = await lookIntoTasks(looker(operator), new Map(users.map((user) => [user.name, user])));
   return users.flatMap(({ name, service: { Spec } }) => {
     const risks = risksOf(Spec, seen.get(name) ?? [], givenUpBy(Spec)).filter(({ file }) => file);
-    if (risks.length === 0) return [];
+    const blindSpot = blindSpotOf(name, seen.get(name) ?? []);
+    if (risks.length === 0) return blindSpot ? { warning: `${blindSpot.what}. ${blindSpot.remedy}`, places: [] } : [];
     const warning = `${name} has ${risksInWords(risks)}. To keep it, run ${wayToKeep(Spec, risks, undefined).command} first`;
     return { warning, places: risks.map(({ path }) => `${name}:${path}`) };
   });

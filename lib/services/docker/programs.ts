@@ -182,7 +182,12 @@ export function databaseServer({ server }: KnownImage): string | undefined {
 /** Whether an image is named as a database, and the command starts its server and not a client. */
 export function startsDatabase(image: string, command = '-'): boolean {
   const name = image.split('/').at(-1) ?? '';
-  return new RegExp(`^${anyDatabase('names')}([:@]|$)`).test(name) && serving(anyDatabase('servers')).test(command);
+  return new RegExp(`^${anyDatabase('names')}([:@]|$)`).test(name) && startsServer(command);
+}
+
+/** Whether a command starts the server of a database, or has only options for it. */
+export function startsServer(command: string): boolean {
+  return serving(anyDatabase('servers')).test(command);
 }
 
 /** Whether a mounted folder has the data of this server: by its path, or because the service starts the server. */

@@ -87,8 +87,8 @@ function isChanging(service: PlannedService): boolean {
   return (getsImage(service) || getsVolume || getsScratch) && !isScheduled(service.spec);
 }
 
-const diskPaths = ({ spec }: PlannedService): readonly string[] => [
-  ...outlineOf(spec).mounts.map(({ target }) => normal(target)),
+const diskPaths = ({ spec, current = {} }: PlannedService): readonly string[] => [
+  ...new Set([spec, current].flatMap((one) => outlineOf(one).mounts.map(({ target }) => normal(target)))),
   ...scratchPaths(spec.Labels),
 ];
 

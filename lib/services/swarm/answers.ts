@@ -213,8 +213,15 @@ const CONTAINER_SEEN = z.object({
   unnamed: z.record(SEEN_PATH, WRITTEN),
   /** Samples of what it has written outside its volumes. */
   own: WRITTEN,
-  /** All that it has written below each of `GuardedPaths.roots`. A cluster of an earlier version doesn't tell. */
+  /**
+   * All that it has written below each of `GuardedPaths.roots`, and in its volumes without a name. A cluster of an
+   * earlier version tells only the first, or nothing.
+   */
   mounted: z.record(SEEN_PATH, z.array(MOUNTED)).optional(),
+  /** The storage driver, if it keeps the machine from telling `mounted`. */
+  opaqueDriver: SEEN_PATH.optional(),
+  /** The versions in files such as `PG_VERSION`, by their paths in `ContainerQuestion.disks`, the uppermost first. */
+  dataVersions: z.record(SEEN_PATH, z.string()).optional(),
   /** The paths of the volumes that have a folder with its host name. */
   byHostName: z.array(SEEN_PATH),
   /** Those of the paths that were asked for at which a volume has files. */

@@ -13,6 +13,7 @@ import stat
 import time
 from typing import Any, Callable, Iterator, Optional
 
+from everswarm.session.look import MOST_HASHED, bytes_at, is_database, is_written, unnamed_volumes
 from everswarm.swarm import seconds
 
 Seen = dict[str, Any]
@@ -24,9 +25,11 @@ MOST_WALKED = 50_000
 MOST_FOLDERS = 30
 # A folder with more files has no digest. One with few has an entry for each.
 MANY, FEW = 500, 3
-MOST_HASHED = 32 << 20
 EARLY_SECONDS = 30
 INDEX_SECONDS = 3
+# elf(5)
+ELF, CORE_TYPE = b"\x7fELF", b"\4\0"
+NEVER = "$^"
 
 
 def walk(top: Optional[str], wants: Callable[[str], bool] = bool) -> Iterator[File]:
@@ -55,12 +58,6 @@ def places(layers: list[str], path: str) -> list[str]:
     ]
 
 
-def bytes_at(place: str, most: int = MOST_HASHED) -> bytes:
-    with contextlib.suppress(OSError), open(os.open(place, os.O_NOFOLLOW | os.O_NONBLOCK), "rb") as file:
-        return file.read(most) if stat.S_ISREG(os.fstat(file.fileno()).st_mode) else b""
-    return b""
-
-
 def digest_of(files: list[File], most: int = MOST_HASHED) -> str:
     whole = hashlib.sha256()
     for path, place, status in sorted(files):
@@ -68,16 +65,25 @@ def digest_of(files: list[File], most: int = MOST_HASHED) -> str:
     return whole.hexdigest()[:16]
 
 
+def driver_of(thing: Seen) -> str:
+    return thing.get("Driver") or (thing.get("GraphDriver") or {}).get("Name") or "unknown"
+
+
 def layers_of(thing: Seen) -> list[str]:
     """The uppermost first. With the image store of containerd, only the mounts of a running container tell."""
     data = (thing.get("GraphDriver") or {}).get("Data") or {}
     found = [data.get("UpperDir"), data.get("LowerDir")]
-    if not found[0]:
+    # With another driver, an overlay at `/` is the machine's own.
+    if not found[0] and driver_of(thing) == "overlayfs":
         pid = thing.get("State", {}).get("Pid")
         mounts = os.fsdecode(bytes_at(f"/proc/{pid}/mounts"))
         match = re.search(r" / overlay \S*lowerdir=([^,]+),upperdir=([^,]+)", mounts)
         found = [match[2], match[1]] if match else []
-    return [layer for one in found if one for layer in one.split(":")]
+    layers = [layer for one in found if one for layer in one.split(":")]
+    if not any(map(os.path.isdir, layers)):
+        return []
+    # containerd shortens a long list to paths such as `7/fs`.
+    return [os.path.join(layers[0], "../..", layer) for layer in layers]
 
 
 @functools.lru_cache(1)
@@ -111,8 +117,18 @@ def is_in_image(file: File, image: list[str]) -> bool:
     return any(map(is_same, places(image, path)[:1] or elsewhere))
 
 
-def written_below(root: str, container: Seen, skipped: list[str], signs: Seen) -> list[Seen]:
-    """What a task has written below a path, by the folders that could get a disk."""
+def is_crash_dump(path: str, head: bytes, signs: Seen) -> bool:
+    is_core = head.startswith(ELF) and head[16:18] == CORE_TYPE
+    return bool(is_core or re.search(signs["dump"], path)) and not re.search(signs["uploads"], path)
+
+
+def written_below(root: str, container: Seen, wish: Seen, signs: Seen) -> list[Seen]:
+    """What a task has written below a mount or a `VOLUME`, by the folders that could get a disk."""
+    skipped = wish.get("skipped", [])
+    is_asked = root in wish.get("roots", [])
+    # Programs unpack themselves into a `VOLUME`, with the times of their archive.
+    is_new = (lambda _: True) if is_asked else is_written(container)
+    excused = signs["litter" if re.search(signs["folder"], root + "/") else "excused"]
     upper, *image = layers_of(container)
     mount: Seen = next((one for one in container["Mounts"] if one["Destination"] == root), {})
     base = f"/proc/{container['State'].get('Pid')}/root" if mount else upper
@@ -134,19 +150,22 @@ def written_below(root: str, container: Seen, skipped: list[str], signs: Seen) -
         return group if group in groups or len(groups) < MOST_FOLDERS else (given_up or root, root)
 
     def wants(rest: str) -> bool:
-        return not re.search(signs["excused"], rest) and len(groups.get(group_of(rest), [])) <= MANY
+        return not re.search(excused, rest) and len(groups.get(group_of(rest), [])) <= MANY
+
+    def is_program_or_dump(path: str, place: str) -> bool:
+        head = bytes_at(place, 18)
+        is_for_data = re.search(signs["folder"], path) or not is_asked and is_fresh("")
+        return is_crash_dump(path, head, signs) or head.startswith(ELF) and not is_for_data
 
     for rest, place, status in walk(top, wants):
         file = (root + rest, place, status)
-        if wants(rest) and bytes_at(place, 4) != b"\x7fELF":
+        if is_new(status) and wants(rest) and not is_program_or_dump(root + rest, place):
             group = group_of(rest)
             if group[0] in skipped or not is_in_image(file, image):
                 groups.setdefault(group, []).append(file)
 
     def entry(part: str, folder: str, files: list[File]) -> Seen:
-        databases = [
-            one for one in files if re.search(signs["database"], one[0]) or bytes_at(one[1], 15) == b"SQLite format 3"
-        ]
+        databases = [one for one in files if is_database(one[0], one[1], signs)]
         # An import with `tar` sets an old mtime.
         is_early = all(max(one[2].st_mtime, one[2].st_ctime) < started + EARLY_SECONDS for one in files)
         is_small = len(files) <= (MANY if is_early else 1) and sum(one[2].st_size for one in files) <= MOST_HASHED
@@ -196,13 +215,17 @@ def with_layers(request: Seen, answer: Seen, inspect: Callable[[str], Any]) -> S
             layers, usual = layers_of(image), (image.get("Config") or {}).get("User") or ""
             seen["folders"] = image_folders(layers, wish["disks"])
             seen["owners"] = {user: owner_of(user or usual, layers) for user in wish["users"]}
+    given = request["signs"]
+    # An earlier command line lacks these signs, and expects only its roots.
+    signs = {"litter": given.get("excused"), "dump": NEVER, "uploads": NEVER, "packages": "", **given}
     for wish in request["containers"]:
         seen = answer["containers"].get(wish["id"])
         container = seen and inspect(f"/containers/{wish['id']}/json")
         if container and layers_of(container):
             seen["image"]["folders"] = image_folders(layers_of(container)[1:], wish.get("disks", []))
-            seen["mounted"] = {
-                root: written_below(root, container, wish["skipped"], request["signs"])
-                for root in wish.get("roots", [])
-            }
+            volumes = [one["Destination"] for one in unnamed_volumes(container, [])]
+            roots = {*wish.get("roots", []), *(one for one in volumes if not re.search(signs["packages"], one))}
+            seen["mounted"] = {root: written_below(root, container, wish, signs) for root in sorted(roots)}
+        elif container:
+            seen["opaqueDriver"] = driver_of(container)
     return answer

@@ -27,9 +27,11 @@ MOST_ENTRIES = 50_000
 MOST_FOUND = 20
 # For one folder with data. A database shows among them.
 ENOUGH_FILES = 500
+MOST_HASHED = 32 << 20
 PULL_SECONDS = 90
 # So long after its start, a program may still unpack or `chown` its own files.
 START_SECONDS = 20
+VERSION_VARIABLE = r"[A-Z]+_(MAJOR|VERSION)=\d"
 
 
 def folder_at(root: str, rest: str) -> Optional[str]:
@@ -64,12 +66,14 @@ def has_content(status: os.stat_result) -> bool:
     return stat.S_ISREG(status.st_mode) and status.st_size > 0
 
 
-def is_sqlite(place: str) -> bool:
-    try:
-        with open(os.open(place, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), "rb") as file:
-            return file.read(16) == b"SQLite format 3\0"
-    except OSError:
-        return False
+def bytes_at(place: str, most: int = MOST_HASHED) -> bytes:
+    with contextlib.suppress(OSError), open(os.open(place, os.O_NOFOLLOW | os.O_NONBLOCK), "rb") as file:
+        return file.read(most) if stat.S_ISREG(os.fstat(file.fileno()).st_mode) else b""
+    return b""
+
+
+def is_database(path: str, place: str, signs: dict[str, str]) -> bool:
+    return bool(re.search(signs["database"], path)) or bytes_at(place, 15) == b"SQLite format 3"
 
 
 def is_written(container: Found) -> Callable[[os.stat_result], bool]:
@@ -100,7 +104,7 @@ def written_in(listing: Listing, container: Found, signs: dict[str, str]) -> lis
             continue
         folder = folder_of(os.path.dirname(path))
         passed[folder] += 1
-        if re.search(signs["database"], path) or is_sqlite(place):
+        if is_database(path, place, signs):
             folder = folder or os.path.dirname(path)
             if not found.get(folder, {}).get("isDatabase"):
                 found[folder] = {"file": path, "folder": folder, "isDatabase": True}
@@ -163,11 +167,25 @@ def has_files_at(mounts: list[Found], path: str) -> bool:
     return any(has_content(status) for _, _, status in entries(place, path, lambda _: True))
 
 
+def unnamed_volumes(container: Found, also: list[str]) -> list[Found]:
+    """The writable volumes without a name, and those with these names."""
+    named = {one.get("Source") for one in container.get("HostConfig", {}).get("Mounts") or []} - {*also}
+    return [one for one in container["Mounts"] if one["Type"] == "volume" and one["Name"] not in named and one["RW"]]
+
+
+def data_versions(mount: Found, sign: str) -> Iterator[tuple[str, str]]:
+    """Yields the files in which databases note the version of their data, each with its last version."""
+    # PostgreSQL 18 has `18/docker/PG_VERSION`. Each folder in `base` repeats that file.
+    for rest, place, _ in entries(mount["Source"], "", lambda path: path.count("/") < 3 and not path.endswith("/base")):
+        if re.search(sign, rest):
+            for version in re.findall(rb"^\d+$|\d+\.\d+", bytes_at(place, 1 << 16))[-1:]:
+                yield mount["Destination"] + rest, version.decode()
+
+
 def describe_container(container: Found, paths: list[str], signs: dict[str, str], inspect: Inspect) -> Found:
     config = container["Config"]
     volumes = [one for one in container["Mounts"] if one["Type"] == "volume"]
-    named = {one.get("Source") for one in container["HostConfig"].get("Mounts") or []} - {*paths}
-    unnamed = [one for one in volumes if one["Name"] not in named and one["RW"]]
+    unnamed = unnamed_volumes(container, paths)
     is_new = is_written(container)
 
     def first_copy(mount: Found) -> list[str]:
@@ -194,6 +212,7 @@ def describe_image(image: Found) -> Found:
         "entrypoint": config.get("Entrypoint") or [],
         # Other variables may be secrets.
         "paths": dict(one.split("=", 1) for one in config.get("Env") or [] if re.match(r"\w*DATA\w*=/", one)),
+        "versions": dict(one.split("=", 1) for one in config.get("Env") or [] if re.match(VERSION_VARIABLE, one)),
         "check": config.get("Healthcheck"),
     }
 
@@ -260,5 +279,9 @@ def look(request: Found, inspect: Inspect, docker: list[str]) -> Found:
     for wish in request["containers"]:
         container = inspect(f"/containers/{wish['id']}/json")
         if container:
-            answer["containers"][wish["id"]] = describe_container(container, wish["paths"], request["signs"], inspect)
+            seen = describe_container(container, wish["paths"], request["signs"], inspect)
+            sign = request["signs"].get("version")
+            disks = [one for one in container["Mounts"] if sign and one["Destination"] in wish.get("disks", [])]
+            versions = (found for one in disks for found in itertools.islice(data_versions(one, sign), MOST_FOUND))
+            answer["containers"][wish["id"]] = {**seen, "dataVersions": dict(versions)}
     return answer

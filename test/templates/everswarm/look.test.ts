@@ -44,7 +44,7 @@ async function lookAt(files: Record<string, string>, { old = [] as string[], pat
   const request = {
     images: [],
     containers: [
-      { id: 'c', paths },
+      { id: 'c', paths, disks: ['/disk'] },
       { id: 'gone', paths },
     ],
     signs: SIGNS,
@@ -105,6 +105,21 @@ describe('the look into a container', () => {
   it('finds SQLite on a disk whose volume is asked for', async () => {
     const { unnamed } = await lookAt({ 'disk/store': 'SQLite format 3\0' }, { paths: ['disk'] });
     assert.deepEqual(unnamed['/disk'], [{ file: '/disk/store', folder: '/disk', isDatabase: true }]);
+  });
+
+  it("reads the versions of a disk's databases", async () => {
+    const { dataVersions } = await lookAt({
+      'disk/18/docker/PG_VERSION': '18\n',
+      'disk/base/1/PG_VERSION': '15\n',
+      'disk/mariadb_upgrade_info': '11.8.6-MariaDB\0',
+      'disk/mysql_upgrade_history': '{"file_format":"1","upgrade_history":[{"version":"8.4.7"},{"version":"9.1.0"}]}',
+      'disk/PG_VERSION': '->disk/base/1/PG_VERSION',
+    });
+    assert.deepEqual(dataVersions, {
+      '/disk/18/docker/PG_VERSION': '18',
+      '/disk/mariadb_upgrade_info': '11.8',
+      '/disk/mysql_upgrade_history': '9.1',
+    });
   });
 
   it("finds a folder with the host's name, but no file", async () => {

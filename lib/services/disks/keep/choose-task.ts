@@ -2,7 +2,7 @@ import { shellWord } from '../../../base/text/shell-words.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { below } from '../../compose/mounts/paths.ts';
 import { mountsOf } from '../../docker/service-spec.ts';
-import { givenUpBy, risksOf } from '../../rules/data/at-risk.ts';
+import { blindSpotOf, givenUpBy, risksOf } from '../../rules/data/at-risk.ts';
 import { type AskEngines, containersOf, lookIntoTasks } from '../../swarm/look.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
 
@@ -36,6 +36,8 @@ export async function taskWithData(
   if (seen.some(({ container }) => container === undefined)) {
     throw new OperateError('UnfitDisk', `a machine of ${name} does not answer`, 'Run the command again.');
   }
+  const blindSpot = blindSpotOf(name, seen);
+  if (blindSpot !== undefined) throw new OperateError('UnfitDisk', blindSpot.what, `${blindSpot.remedy}.`);
   if (seen.some(({ container }) => container?.mounted === undefined)) {
     const found = `this cluster can't keep the folder of ${inMemory ? 'a service with a `user`' : 'several replicas'} yet`;
     throw new OperateError('NeedsDeploy', found, 'Update it with `npx cdk deploy`.');

@@ -1,8 +1,10 @@
 import { VOLUME_LABELS } from '../../../base/names.ts';
+import { shortList } from '../../../base/text/few.ts';
+import { printableLine } from '../../../base/text/printable.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
 import { compareText } from '../../../base/text/text-order.ts';
 import { hasCodeAt } from '../../compose/mounts/evidence/image.ts';
-import { isForUploads, isScratch } from '../../compose/mounts/evidence/signs.ts';
+import { isForUploads, isScratch, remadeWhen } from '../../compose/mounts/evidence/signs.ts';
 import { hintOf } from '../../compose/mounts/hints.ts';
 import { isCopyAt, markedIn, scratchPaths } from '../../compose/mounts/labels.ts';
 import { below } from '../../compose/mounts/paths.ts';
@@ -12,6 +14,7 @@ import { containerOf, imageOf, nameOf, type ServiceSpec } from '../../docker/ser
 import type { ContainerSeen, MountedFile, WrittenFile } from '../../swarm/answers.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
 import { outlineOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
+import type { DataAdvice } from '../verdicts.ts';
 
 /** Data that ends with a task. */
 export interface DataRisk {
@@ -26,6 +29,8 @@ export interface DataRisk {
   /** Compose would hand it to the next container. */
   readonly isGuarded: boolean;
   readonly isDatabase: boolean;
+  /** The folder has code of the image, which a disk would hide. @default false */
+  readonly hasCode?: boolean;
   /** The named volume above the folder. */
   readonly hides?: string | undefined;
 }
@@ -69,13 +74,16 @@ function risksIn(spec: ServiceSpec, container: ContainerSeen, roots: readonly st
   const inOwnFiles = (one: Written): DataRisk => ({
     ...riskOf('/', one.folder ?? '/', one),
     isGuarded: roots.includes(one.file) || isBelow(roots, one.file),
+    // A file is a part of its own only beside the image's files.
+    hasCode: !isScratch(one.folder ?? '/') && (one.part === one.file || roots.includes(one.folder ?? '/')),
   });
   const inMounts = Object.entries<readonly Written[]>({ ...unnamed, ...mounted }).flatMap(([path, files]) => {
     // A cache has other names tomorrow, so only a line for all of it ends the question.
     if (scratchPaths(spec.Labels).includes(path)) return files.map((one) => riskOf(path, path, { ...one, part: path }));
     // The project's files lie over a disk, so it hides nothing.
     if (isCopyAt(spec.Labels, path)) return files.map((one) => riskOf(path, path, one));
-    return Object.hasOwn(unnamed, path) ? inUnnamed({ path, files }, spec, container) : files.map(inOwnFiles);
+    if (!Object.hasOwn(unnamed, path)) return files.map(inOwnFiles);
+    return inUnnamed({ path, files: roots.includes(path) ? files : keptIn(path, spec, container) }, spec, container);
   });
   return [...inMounts, ...evident.map(inOwnFiles)];
 }
@@ -87,10 +95,22 @@ function riskOf(place: string, path: string, { file, part = path, isDatabase = f
   return { path, file, parts: [part], place, isGuarded: true, isDatabase };
 }
 
+/** What counts in a volume that the Compose file doesn't mount for data, such as an image's `VOLUME`. */
+function keptIn(path: string, spec: ServiceSpec, { mounted, unnamed, image }: ContainerSeen): readonly Written[] {
+  const files = mounted?.[path];
+  const known = recognise(imageOf(spec), image);
+  // WordPress and the like install and update themselves there.
+  if (files === undefined || (known?.hasCode && known.folder === path)) return unnamed[path] ?? [];
+  const when = remadeWhen(path);
+  const isRemade = ({ isEarly }: MountedFile): boolean => when === 'always' || (when === 'start' && isEarly);
+  const kept = files.filter((one) => one.isDatabase || isForUploads(one.folder) || !isRemade(one));
+  return when === 'start' ? [...kept, ...(unnamed[path] ?? [])] : kept;
+}
+
 function inUnnamed(
   { path, files }: { readonly path: string; readonly files: readonly Written[] },
   spec: ServiceSpec,
-  { image, byHostName }: ContainerSeen,
+  { image, byHostName, unnamed }: ContainerSeen,
 ): readonly DataRisk[] {
   const { mounts } = outlineOf(spec);
   const hides = volumeAbove(mounts, path)?.volume;
@@ -98,14 +118,16 @@ function inUnnamed(
   const hidesDisk = hides !== undefined && image.volumes.includes(path);
   // With a fixed host name, RabbitMQ finds its queues again under Compose.
   const isFoundAgain = byHostName.includes(path) && containerOf(spec).Hostname !== undefined;
-  const isLasting = hidesDisk || isFoundAgain || files.some(({ file }) => file.endsWith('.aof'));
+  const isAppending = [...files, ...(unnamed[path] ?? [])].some(({ file }) => file.endsWith('.aof'));
+  const isLasting = hidesDisk || isFoundAgain || isAppending;
   if (known?.isCache && known.folder === path && !isLasting) return [];
   const isForData = !isScratch(path) && hintOf(path) !== 'settings';
   // Such a volume has other things, too. So only the data's folder gets a disk.
   if (hasCodeAt(image, path) || !isForData || mounts.some(({ target }) => below(path, target))) {
     return files.flatMap((one) => {
       const inner = one.folder !== null && below(path, one.folder) ? one.folder : undefined;
-      return inner || one.part || one.isDatabase ? [{ ...riskOf(path, inner ?? path, one), hides }] : [];
+      const hasCode = hasCodeAt(image, inner ?? path);
+      return inner || one.part || one.isDatabase ? [{ ...riskOf(path, inner ?? path, one), hides, hasCode }] : [];
     });
   }
   const shown = files.length === 0 && hidesDisk && known === undefined ? [{}] : files;
@@ -126,6 +148,21 @@ export function riskInWords({ path, file, isDatabase, hides }: DataRisk): string
 
 export function risksInWords(risks: readonly DataRisk[]): string {
   return risks.map(riskInWords).join(', and ');
+}
+
+/** Says so if a machine can't see all data of these tasks. */
+export function blindSpotOf(name: string, tasks: readonly TaskSeen[]): DataAdvice | undefined {
+  const machines = tasks.flatMap(({ machine, container, roots = [] }) => {
+    const { opaqueDriver, unnamed = {} } = container ?? {};
+    const mayHaveData = roots.length > 0 || Object.keys(unnamed).length > 0;
+    return opaqueDriver && mayHaveData ? [`${printableLine(machine)} (${opaqueDriver})`] : [];
+  });
+  if (machines.length === 0) return undefined;
+  const where = shortList([...new Set(machines)]);
+  return {
+    what: `${name} may lose data with its task, because Docker's storage driver on ${where} hides what it has written`,
+    remedy: 'Look with `everswarm exec`, and give its data a named volume',
+  };
 }
 
 /** The lines that give up this data, and no other. @param name without the stack's */

@@ -13,7 +13,16 @@ import { servesDisk } from '../start/disk-defaults.ts';
 import type { TaskChange } from '../task-change.ts';
 import { volumeFor } from '../unnamed/mounts.ts';
 import { type DataAdvice, refusedUnlessSkipped, together, warnOf } from '../verdicts.ts';
-import { type DataRisk, givenUpBy, hostNameInUse, rescueCommand, risksInWords, risksOf, skipLines } from './at-risk.ts';
+import {
+  blindSpotOf,
+  type DataRisk,
+  givenUpBy,
+  hostNameInUse,
+  rescueCommand,
+  risksInWords,
+  risksOf,
+  skipLines,
+} from './at-risk.ts';
 
 /** A service that runs. `spec` is `undefined` if the deployment removes it. */
 export interface ServiceBeforeEnd {
@@ -27,10 +36,12 @@ export function judgeEnd(service: ServiceBeforeEnd, change: TaskChange, context:
   const silent = change.tasks.flatMap(({ machine, container }) => (container ? [] : [printableLine(machine)]));
   const unseen = `${shortList([...new Set(silent)])} did not answer, so ${service.name} may lose data there`;
   const isHalfSeen = change.tasks.some(
-    ({ container, roots = [] }) => roots.length > 0 && container && !container.mounted,
+    ({ container, roots = [] }) => roots.length > 0 && container && !container.mounted && !container.opaqueDriver,
   );
   const halfSeen = `this cluster finds only some of the data of ${service.name}; \`npx cdk deploy\` updates it`;
+  const blindSpot = blindSpotOf(service.name, change.tasks);
   return together([
+    change.endsTasks && blindSpot ? warnOf(blindSpot) : {},
     { warnings: change.endsTasks && isHalfSeen ? [halfSeen] : [] },
     judgeRisks(service, change, context),
     judgeHostName(service, change, context),
@@ -69,17 +80,23 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
     risks.some(({ parts }) => parts.includes(target)),
   );
   const takesLines = !change.endsTasks || (spec !== undefined && tree !== undefined && !isNamed);
+  // A disk over the code is the last resort.
+  const skipsFirst = risks.every(({ hasCode, isDatabase }) => hasCode && !isDatabase);
   const ways = [
     ...(takesLines ? [`${skipLines(name, risks)} at the top level of the file`] : []),
-    ...(change.endsTasks ? [`\`${flags}\` to the command`] : []),
+    ...(change.endsTasks ? [`\`${flags}\` ${skipsFirst ? 'in' : 'to'} the command`] : []),
   ];
   const consent = `If it may be lost, add ${ways.join(', or ')}`;
   const found = `has ${risksInWords(risks)}`;
   const { command, effect } = wayToKeep(current, risks, cluster.volumes);
+  const otherwise = `Otherwise run ${command} first, which ${effect}`;
   if (!change.endsTasks || isRollback || !risks.some(({ isGuarded }) => isGuarded)) {
-    return { warnings: [`${name} ${found}. Run ${command}, which ${effect}. ${consent}`] };
+    const advice = skipsFirst ? `${consent}. ${otherwise}` : `Run ${command}, which ${effect}. ${consent}`;
+    return { warnings: [`${name} ${found}. ${advice}`] };
   }
-  const remedy = `${command} first, which ${effect}. ${consent}`;
+  const remedy = skipsFirst
+    ? `${ways.join(', or ')}, if that data may be lost. ${otherwise}`
+    : `${command} first, which ${effect}. ${consent}`;
   return {
     problems: [{ path: [], found: `${found}. This ${tree ? 'deployment' : 'command'} would end that task`, remedy }],
   };
@@ -90,7 +107,9 @@ export function wayToKeep(spec: ServiceSpec, risks: readonly DataRisk[], facts: 
   const obstacle = whyNoDisk(spec, risks, facts);
   if (obstacle === undefined) {
     const effect = `moves the data to a disk${whySeveral(spec) ? ', and leaves one replica' : ''}`;
-    return { command: rescueCommand(spec, risks), effect };
+    const withCode = risks.flatMap(({ hasCode, path }) => (hasCode ? [path] : []));
+    const price = withCode.length === 0 ? '' : `. A disk at ${shortList(withCode)} hides the code of later images`;
+    return { command: rescueCommand(spec, risks), effect: `${effect}${price}` };
   }
   const paths = risks.map(({ path }) => shellWord(path)).join(' ');
   const each = whySeveral(spec) ? ' (`--task` chooses each task)' : '';

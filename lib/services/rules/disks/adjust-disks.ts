@@ -106,7 +106,10 @@ function linesOf(service: WrittenService, disk: DiskMount, { services, facts }: 
     return [`new disk for ${volume}: ${sizeGiB} GiB at ${placed.home}, ${price}`, backupWords(sizeGiB, facts)];
   }
   const present = presentSize(placed) ?? sizeGiB;
-  const grows = sizeGiB > present ? [`the disk of ${volume} grows: ${present} → ${sizeGiB} GiB, ${price}`] : [];
+  const grows =
+    sizeGiB > present
+      ? [`the disk of ${volume} grows: ${present} → ${sizeGiB} GiB, ${price}`, "a disk can't shrink again"]
+      : [];
   if (placed.kind === 'found') {
     return [`takes over the data of ${volume} on ${diskInWords(placed.disk, facts)}, at ${placed.home}`, ...grows];
   }

@@ -1,10 +1,66 @@
 import { movingImage, movingNote } from '../../compose/moving-tags.ts';
+import type { DataFormat } from '../../docker/data-formats.ts';
 import { imageOf } from '../../docker/service-spec.ts';
-import type { ServiceRule } from '../rule.ts';
+import type { RuleContext, RuleResult, ServiceRule } from '../rule.ts';
+import { refusedUnlessSkipped } from '../verdicts.ts';
 import { getsImage } from './check-processor.ts';
+import { type DatabaseChange, databaseChangeOf } from './database-change.ts';
+
+const MANUAL = '"Upgrade a database" in `everswarm docs volumes`';
+const WAY_BACK = '`everswarm rollback --restore`';
+
+/** A database must not stop for an image that can't open its data. */
+export const checkVersions: ServiceRule = (service, context) => {
+  const moving = checkMovingTag(service, context);
+  const change = getsImage(service) ? databaseChangeOf(service, context.evidence) : undefined;
+  if (change === undefined) return moving;
+  const { format, data, to } = change;
+  if (format && data && to) {
+    return { notes: moving.notes ?? [], ...judgeKnown(service.name, { ...change, format, data, to }, context) };
+  }
+  const staysAlike = to !== undefined && to === change.from;
+  return staysAlike || moving.warnings ? moving : { ...moving, warnings: [unknownInWords(service.name, change)] };
+};
+
+type KnownChange = DatabaseChange & { readonly format: DataFormat; readonly data: string; readonly to: string };
+
+function judgeKnown(name: string, change: KnownChange, context: RuleContext): RuleResult {
+  const { format, volume, data, from, to, isServer } = change;
+  if (to === data) return {};
+  const server = `${format.program} ${to}`;
+  const files = `the data of version ${data} in ${volume}`;
+  const isNewer = to.localeCompare(data, 'en', { numeric: true }) > 0;
+  if (format.converts && to === from) return {};
+  if (format.converts && isNewer) {
+    return { warnings: [`${name} gets ${server}, which converts or refuses ${files}. The way back is ${WAY_BACK}`] };
+  }
+  const found = `${server}, which can't open ${files}`;
+  if (context.intent.command === 'rollback') {
+    return { warnings: [`${name} returns to ${found}. It starts only if \`--restore\` returns the data, too`] };
+  }
+  if (!isServer) return { warnings: [`${name} gets ${found}. If it runs the server, see ${MANUAL}`] };
+  const warning = `${name} gets ${server}, so its image must convert ${files}. The way back is ${WAY_BACK}`;
+  return refusedUnlessSkipped(
+    volume,
+    context,
+    { warnings: [warning] },
+    {
+      path: [context.results.builds?.has(name) ? 'build' : 'image'],
+      found: `has ${found}`,
+      remedy: `an image of version ${data}, or load a dump into a new volume: see ${MANUAL}`,
+      consent: 'If the image upgrades the data by itself',
+    },
+  );
+}
+
+function unknownInWords(name: string, { volume, data, to }: DatabaseChange): string {
+  const image = to === undefined ? 'an unknown version' : `version ${to}`;
+  const found = `the database ${name} gets an image of ${image}, and the version of its data in ${volume} is ${data ?? 'unknown'}`;
+  return `${found}. Another major version can refuse the data, or convert it for good. See ${MANUAL}`;
+}
 
 /** `docker compose up` keeps the image that it has. A deployment takes the one that the tag stands for today. */
-export const checkVersions: ServiceRule = (service, { results, evidence }) => {
+const checkMovingTag: ServiceRule = (service, { results, evidence }) => {
   const { name, entry, current } = service;
   const image = movingImage(name, entry, { results, volumes: evidence.images.get(name)?.volumes });
   if (image === undefined || !getsImage(service)) return {};

@@ -29,7 +29,10 @@ export function look(swarm: Swarm, machine: string, request: unknown) {
   for (const { id, paths, roots, skipped } of asked.containers) {
     const found = swarm.containerOn(machine, id);
     if (found === undefined) continue;
-    const mounted = Object.fromEntries(roots.map((root) => [root, writtenBelow(root, found, skipped)]));
+    const volumes = Object.keys(containerSeen(found, []).unnamed).filter((path) => !path.match(SIGNS.packages));
+    const mounted = Object.fromEntries(
+      [...roots, ...volumes].map((root) => [root, writtenBelow(root, found, skipped)]),
+    );
     containers[id] = { ...containerSeen(found, paths), mounted };
   }
   return { images, containers };
@@ -99,8 +102,9 @@ function writtenIn(mount: Mounted): WrittenFile[] {
 /** The images of the model have no files in the folders below a mount. */
 function writtenBelow(root: string, container: Container, skipped: readonly string[]): MountedFile[] {
   const mount = container.mounts.find(({ target }) => target === root || target === '');
+  const excused = `${root}/`.match(SIGNS.folder) ? SIGNS.litter : SIGNS.excused;
   return (mount === undefined ? [] : pathsIn(mount))
-    .filter((file) => isInside(root, file) && !file.slice(root.length).match(SIGNS.excused))
+    .filter((file) => isInside(root, file) && !file.slice(root.length).match(excused))
     .map((file) => {
       const fresh = foldersOf(file).find((one) => one.length > root.length);
       const part = skipped.find((one) => isInside(one, file)) ?? fresh ?? file;

@@ -19,6 +19,8 @@ export const IMAGE_SEEN = z.object({
   entrypoint: z.array(z.string().transform(printableLine)).optional(),
   /** Its variables that name a path for data. */
   paths: z.record(z.string(), SEEN_PATH),
+  /** Its variables such as `PG_MAJOR`. `undefined` on a cluster of an earlier version. */
+  versions: z.record(z.string(), z.string()).optional(),
   check: z
     .object({
       Test: z.array(z.string()).nullish(),

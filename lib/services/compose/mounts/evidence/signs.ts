@@ -1,14 +1,16 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import { DATA_FORMATS } from '../../../docker/data-formats.ts';
 import { anyDatabase } from '../../../docker/programs.ts';
 import { isHandWritten, isPlaceholder } from '../hints.ts';
 
 /** What programs can make again. */
 const CACHES = 'te?mp|\\w*[-_]?caches?|logs?|sessions';
-const BUILT = [
+const PACKAGES = [
   'node_modules|bower_components|vendor|venv|site-packages|bundle|deps|npm|yarn|pnpm-store|m2|gradle|cargo',
-  'dist|build|target|obj|next|nuxt|svelte-kit|angular',
+  'next|nuxt|svelte-kit|angular',
 ].join('|');
+const BUILT = `${PACKAGES}|dist|build|target|obj`;
 const REMADE = `${CACHES}|${BUILT}|run|git|out|bin`;
 const OF_THE_SYSTEM = '^/var/lib/(apt|dpkg|rpm|nginx|php|varnish|docker)(/|$)';
 const ASSETS = 'static|staticfiles|assets';
@@ -32,20 +34,34 @@ const COMPILED = [
   `/(${ASSETS}|packs)/.*(\\.[0-9a-f]{12}\\.|-([0-9a-f]{8}|[0-9a-f]{64})\\.|\\.(gz|br)$|(manifest.*|staticfiles)\\.json$)`,
 ].join('|');
 
+/** Caches, logs and locks. */
+const LITTER = [
+  // Strapi keeps its database in `.tmp`, and AdonisJS in `tmp`.
+  `/(?!\\.tmp/|tmp/([^/]*\\.sqlite3?)?$)[._]*(${CACHES})_*/|/framework/views/`,
+  '[._]log([._-][\\d.-]+)?(\\.gz)?$|\\.(pid|lock|te?mp|swp|cache)$',
+  '/(celerybeat-schedule[^/]*|nohup\\.out|cache\\.[\\w-]+|\\.\\w*cache|\\.\\w+_history|\\.coverage)$',
+].join('|');
+
+/** Those of Erlang, Linux, Node.js and Java. A machine knows a plain `core` by its first bytes. */
+const CRASH_DUMP = '/(erl_crash\\.dump|core\\.\\d+|report\\.\\d{8}\\.\\d{6}\\.[\\d.]+json)$|\\.(heapsnapshot|hprof)$';
+
 /**
  * What the path of a written file says. `templates/everswarm/session/look.py` uses these patterns too, so Python must
- * read them alike. Below a mounted path, all is data that `excused` doesn't match. Elsewhere, the first of the others
- * decides.
+ * read them alike. Below a mount or a `VOLUME`, all is data that `excused` doesn't match. Elsewhere, the first of
+ * `scratch`, `database`, `noise` and `folder` decides.
  */
 export const SIGNS = {
   /** It sees only the part below the mounted path. A folder ends with a slash. */
-  excused: [
-    // Strapi keeps its database in `.tmp`, and AdonisJS in `tmp`.
-    `/(?!\\.tmp/|tmp/([^/]*\\.sqlite3?)?$)[._]*(${CACHES})_*/|/framework/views/`,
-    '[._]log([._-][\\d.-]+)?(\\.gz)?$|\\.(pid|lock|te?mp|swp|cache)$',
-    '/(celerybeat-schedule[^/]*|nohup\\.out|cache\\.[\\w-]+|\\.\\w*cache|\\.\\w+_history|\\.coverage)$',
-    `^(?:(?!${FOR_DATA}).)*?(${COMPILED})`,
-  ].join('|'),
+  excused: `${LITTER}|^(?:(?!${FOR_DATA}).)*?(${COMPILED}|${CRASH_DUMP})`,
+  /** It takes the place of `excused` if the mounted path itself is in a folder for data. */
+  litter: LITTER,
+  /** A crash dump is no data, unless it is among `uploads`. */
+  dump: CRASH_DUMP,
+  uploads: `/(${UPLOADS})/`,
+  /** The volumes without a name that are not searched. Packages bring databases and `media` of their own. */
+  packages: `^(?!.*${FOR_DATA}).*/[._]*(${PACKAGES})$|${OF_THE_SYSTEM}`,
+  /** It has the version of a database's data. */
+  version: `/(${DATA_FORMATS.map(({ file }) => file).join('|')})$`,
   /** Folders and files that never count. Strapi keeps its database in `.tmp`, and Redis its cache in `dump.rdb`. */
   scratch: [
     `/(?!\\.tmp(/|$))[._]*(${REMADE})_*(/|$)`,
@@ -60,6 +76,7 @@ export const SIGNS = {
     '[._]log([._-][\\w.-]+)?$|\\.(pid|lock|sock|te?mp|swp|out|err|tsbuildinfo|map)$|/\\.[^/]*$|/\\.tmp/',
     '\\.(pyc|pyo|class|jar|o|so|beam|mo|php|py|rb|sh|[cm]?js|s?css|conf|ini)$',
     `/(${ASSETS})/(?!(.*/)?uploads?/)`,
+    `^(?!.*/(${UPLOADS})/).*(${CRASH_DUMP})`,
   ].join('|'),
   /** The match ends with the name of a folder for data. */
   folder: FOR_DATA,
@@ -72,6 +89,12 @@ export function evidentData(path: string): 'database' | 'file' | undefined {
   if (has('scratch', path) || isPlaceholder(path)) return undefined;
   if (has('database', path)) return 'database';
   return !has('noise', path) && has('folder', path) ? 'file' : undefined;
+}
+
+/** Whether a volume is there for what its program makes again: at any time, or at each start. */
+export function remadeWhen(path: string): 'always' | 'start' | undefined {
+  if (new RegExp(`^/var/(cache|log|run)/|^/run/|/[._]*(${CACHES}|run)_*$`).test(path)) return 'always';
+  return new RegExp(`/(${ASSETS})$`).test(path) ? 'start' : undefined;
 }
 
 /** Whether a folder is named for what an application's users send to it. */

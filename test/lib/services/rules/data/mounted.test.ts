@@ -88,6 +88,19 @@ describe('what a task has written below a mounted path', async () => {
     assert.match((await plan([web(NEXT)], { running, results })).warnings, /npx cdk deploy/);
   });
 
+  it('gets a warning on a machine whose storage driver hides it', async () => {
+    const blind = { running, results, container: containerSeen({ opaqueDriver: 'vfs' }) };
+    assert.match((await plan([web(NEXT)], blind)).warnings, /^web may lose data .*\(vfs\).*named volume$/);
+    assert.equal((await plan([web()], blind)).warnings, '');
+  });
+
+  it('gets a disk over its code only as the last remedy, unless it is a database', async () => {
+    const refusal = async (file: string) =>
+      (await plan([web(NEXT)], { running, results, container: inApp(mounted(file)) })).problems;
+    assert.match(await refusal('/app/heartbeat'), /Use `x-everswarm .*--skip .*volumes keep .*hides the code/);
+    assert.match(await refusal('/app/shop.db'), /Use `everswarm volumes keep .*hides the code/);
+  });
+
   it('is found in the last of 500 replicas, among files that each start writes', async () => {
     const tasks = Array.from({ length: 500 }, (_, at) => ({
       state: 'running',

@@ -41,7 +41,10 @@ describe('a volume with a disk', () => {
     assert.deepEqual(at(grown.specs[0], 'TaskTemplate'), at(running[0], 'TaskTemplate'));
     assert.deepEqual(
       [grown.wishes(), grown.lines],
-      [[`size=1024,home=${FIRST}`], 'the disk of shop_data grows: 10 → 1024 GiB, $81.92 a month'],
+      [
+        [`size=1024,home=${FIRST}`],
+        "the disk of shop_data grows: 10 → 1024 GiB, $81.92 a month\na disk can't shrink again",
+      ],
     );
     const small = deploy([sized('5')], WITH_DISK);
     assert.deepEqual(

@@ -4,6 +4,8 @@ import { fieldAt } from '../../../../../lib/services/compose/values/tree.ts';
 import { checkVersions } from '../../../../../lib/services/rules/updates/check-database-versions.ts';
 import { contextWith } from '../../plan-input.ts';
 import { bundleOf, serviceSpec } from '../../samples.ts';
+import { CONTAINER, containerSeen, deployed, imageSeen, plan, type Scene } from '../data/samples.ts';
+import { mount, specOf } from '../disks/samples.ts';
 
 /** @param images the one that it gets, and the one that it has */
 async function judged(fields: string, [image = 'a', present]: readonly string[] = []) {
@@ -50,4 +52,74 @@ describe('a database without a major version in its tag', () => {
     assert.deepEqual(await judged(POSTGRES, [old, old]), {});
     assert.deepEqual(await judged(POSTGRES, ['postgres:latest', old]), {});
   });
+});
+
+describe('another image for a database', () => {
+  const db = (image: string, more = {}) =>
+    specOf('db', [mount('shop_data')], { [`${CONTAINER}.Image`]: image, ...more });
+  const having = (dataVersions: Record<string, string>) => ({ container: containerSeen({ dataVersions }) });
+  const major = (PG_MAJOR: string, PGDATA = '/data') => ({
+    image: imageSeen({ versions: { PG_MAJOR }, paths: { PGDATA } }),
+  });
+  const OF_15 = having({ '/data/PG_VERSION': '15' });
+  const MARIA = having({ '/data/mysql_upgrade_info': '10.11' });
+  const BOTH = having({ '/data/old/PG_VERSION': '15', '/data/new/PG_VERSION': '16' });
+  const REFUSED =
+    /^has PostgreSQL 1\d, which can't open the data of version 15 .*by itself, add `--skip shop_data`.*\|$/;
+  const SILENT = /^\|$/;
+
+  /** Each pattern matches the problems, a bar, and the warnings. */
+  const cases: readonly (readonly [string, string, string, Scene, RegExp, object?])[] = [
+    ['is refused by its variables, under any name', 'acme/db:1', 'acme/db:2', { ...OF_15, ...major('16') }, REFUSED],
+    ['is refused by its tag if no machine has it', 'postgres', 'postgres:16', { ...OF_15, image: null }, REFUSED],
+    ['is refused with the tag of an extension', 'a/timescaledb:2.1-pg15', 'a/timescaledb:2.1-pg16', OF_15, REFUSED],
+    [
+      'is refused if it would start empty',
+      'postgres:15',
+      'postgres:18',
+      { ...OF_15, ...major('18', '/data/18') },
+      REFUSED,
+    ],
+    ['passes with a minor version', 'postgres:15.3', 'postgres:15.4', OF_15, SILENT],
+    ['passes if it fits the data', 'postgres:16', 'postgres:15', OF_15, SILENT],
+    ['passes if its own folder fits', 'postgres:15', 'postgres:16', { ...BOTH, ...major('16', '/data/new') }, SILENT],
+    [
+      'may upgrade by itself',
+      'postgres:15',
+      'postgres:16',
+      { ...OF_15, skip: ['shop_data'] },
+      /^\|.*rollback --restore/,
+    ],
+    [
+      'never stops a rollback',
+      'postgres:15',
+      'postgres:14',
+      { ...OF_15, file: null },
+      /^\|db returns to PostgreSQL 14/,
+    ],
+    ['warns if the data is unknown', 'postgres:15', 'postgres:16', {}, /^\|.*shop_data is unknown/],
+    ['warns if the tag counts something else', 'a/postgres:41', 'a/postgres:42', OF_15, /^\|.*an unknown version/],
+    ['warns of other databases', 'mongo:6', 'mongo:8', {}, /^\|.*version 8.*unknown/],
+    ['passes their minor versions', 'mongo:8.0.1', 'mongo:8.0.2', {}, SILENT],
+    ['warns of a conversion', 'mariadb:10.11', 'mariadb:11.4', MARIA, /^\|.*converts/],
+    ['is refused for an older series', 'mariadb:10.11', 'mariadb:10.6', MARIA, /^has MariaDB 10\.6/],
+    [
+      'only warns of another command',
+      'postgres:15',
+      'postgres:16',
+      OF_15,
+      /^\|.*If it runs/,
+      { [`${CONTAINER}.Args`]: ['tar'] },
+    ],
+    ['is nothing for an application', 'shop:15', 'shop:16', OF_15, SILENT],
+  ];
+  for (const [what, from, to, scene, expected, more] of cases) {
+    it(what, async () => {
+      const { problems, warnings } = await plan([db(to, more)], {
+        running: await deployed([db(from, more)]),
+        ...scene,
+      });
+      assert.match(`${problems}|${warnings}`, expected);
+    });
+  }
 });

@@ -1,0 +1,47 @@
+/** The databases that note the version of their data in a file. Why: docs/decisions/0049-the-data-names-its-version.md */
+
+export interface DataFormat {
+  readonly program: string;
+  /** Matches the last part of an image's name. */
+  readonly names: RegExp;
+  /** A regular expression for the name of that file. */
+  readonly file: string;
+  /** The variables of an image that have its version. */
+  readonly variables: readonly string[];
+  /** The variable that has the folder of the data. */
+  readonly folderVariable?: string;
+  /** Matches the part of a version that names a format. */
+  readonly major: RegExp;
+  /** The server opens older data, and converts it for good. */
+  readonly converts: boolean;
+}
+
+const SERIES = /\d+\.\d+/;
+
+export const DATA_FORMATS: readonly DataFormat[] = [
+  {
+    program: 'PostgreSQL',
+    names: /postg|^pg|timescale/,
+    file: 'PG_VERSION',
+    variables: ['PG_MAJOR', 'PG_VERSION'],
+    folderVariable: 'PGDATA',
+    major: /^(9\.\d|\d\d)(?!\d)/,
+    converts: false,
+  },
+  {
+    program: 'MariaDB',
+    names: /mariadb/,
+    file: '(mariadb|mysql)_upgrade_info',
+    variables: ['MARIADB_VERSION', 'MARIADB_MAJOR'],
+    major: SERIES,
+    converts: true,
+  },
+  {
+    program: 'MySQL',
+    names: /mysql/,
+    file: 'mysql_upgrade_history',
+    variables: ['MYSQL_VERSION', 'MYSQL_MAJOR'],
+    major: SERIES,
+    converts: true,
+  },
+];
