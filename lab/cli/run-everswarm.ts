@@ -19,6 +19,8 @@ interface Surroundings extends LabAccess {
   readonly main?: string;
   /** Standard input. It stays open until this ends. By default, it is /dev/null. */
   readonly input?: Readable;
+  /** For a shell, such as `> shop.dump`. @default none */
+  readonly redirection?: string | undefined;
   /** Called with all of standard output so far. */
   onOutput?(text: string): void;
   /** The same for standard error. */
@@ -29,8 +31,9 @@ interface Surroundings extends LabAccess {
 
 /** Runs `everswarm` against a lab as a person does. */
 export function runEverswarm(words: readonly string[], around: Surroundings): Promise<Ended> {
-  const { cwd, env = {}, input, onOutput, onNotes, signal, main = PROGRAM } = around;
-  const [program, ...args] = programIn(around, [process.execPath, main, ...words]);
+  const { cwd, env = {}, input, onOutput, onNotes, signal, redirection, main = PROGRAM } = around;
+  const shell = redirection === undefined ? [] : ['sh', '-c', `exec "$@" ${redirection}`, 'sh'];
+  const [program, ...args] = programIn(around, [...shell, process.execPath, main, ...words]);
   const variables = { ...process.env, ...labVariables(around), ...env };
   const options = { cwd, signal, killSignal: 'SIGKILL', env: variables } as const;
   const child =

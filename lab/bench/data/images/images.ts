@@ -37,6 +37,14 @@ export const POSTGRES: Image = {
   settings: [...server('postgres', PGDATA), `ENV PGDATA=${PGDATA}`, 'STOPSIGNAL SIGINT'],
 };
 
+/** With `PATH=/conda/bin:/bin`, it is PostgreSQL 17. It needs `micromamba`. */
+export const POSTGRES_15_AND_17: Image = {
+  ...POSTGRES,
+  name: 'postgres:15',
+  recipe: recipe('upgrade', ['postgresql-15'], ['postgres-entrypoint.sh']),
+  settings: [...POSTGRES.settings, 'ENV PG_MAJOR=15'],
+};
+
 export const MARIADB: Image = {
   name: 'acme/shop-sql:10',
   program: 'MariaDB',
