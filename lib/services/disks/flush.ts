@@ -1,8 +1,8 @@
-import { isAwsError } from '../../aws/errors.ts';
+import { errorMessage } from '../../aws/errors.ts';
 import { liveMachineAt } from '../../cluster/disks/disks.ts';
-import { OperateError } from '../../operate/errors.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { readMachines } from '../../operate/situation.ts';
+import { attempt } from '../model/side-work.ts';
 import { flushVolumes } from '../swarm/manager.ts';
 import { onMachine } from '../swarm/session.ts';
 
@@ -17,22 +17,23 @@ export async function flushDisks(operator: Operator, volumes: readonly string[])
     const warning = `${some.join(', ')} could not be flushed, so the snapshot may lack the last 30 s of writes: ${why}`;
     for (const volume of some) warnings.set(volume, warning);
   };
-  const warnOfError = (some: readonly string[], error: unknown): undefined => {
-    if (!(error instanceof OperateError) && !isAwsError(error)) throw error;
-    warn(some, error.message);
-  };
-  const cluster = await readMachines(operator).catch((error) => warnOfError(volumes, error));
-  if (cluster === undefined) return warnings;
+  const cluster = await attempt(operator.clock, () => readMachines(operator));
+  if (cluster instanceof Error) {
+    warn(volumes, errorMessage(cluster));
+    return warnings;
+  }
 
   const flushAt = async (home: string, own: readonly string[]): Promise<void> => {
     const machine = liveMachineAt(cluster, home);
     if (machine === undefined) return warn(own, `${home} has no running machine`);
-    const failed = await onMachine(operator, machine.id, (session) => flushVolumes(session, own));
+    const flush = () => onMachine(operator, machine.id, (session) => flushVolumes(session, own));
+    const failed = await attempt(operator.clock, flush);
+    if (failed instanceof Error) return warn(own, errorMessage(failed));
     if (failed === undefined) return warn(own, `${home} did not answer, or the cluster needs \`npx cdk deploy\``);
     const broken = own.filter((volume) => failed.includes(volume));
     warn(broken, `${home} reports an error. See \`everswarm status\``);
   };
   const homes = Map.groupBy(volumes, (volume) => cluster.records.disks?.get(volume)?.home ?? 'its home');
-  await Promise.all([...homes].map(([home, own]) => flushAt(home, own).catch((error) => warnOfError(own, error))));
+  await Promise.all([...homes].map(([home, own]) => flushAt(home, own)));
   return warnings;
 }
