@@ -13,7 +13,7 @@ export interface AddressOverview {
    * HTTP the balancer's own name.
    */
   readonly urls: readonly string[];
-  /** `open`: it gets requests. `opening`: it lacks its rule, or its first certificate. `unknown`: nobody could tell. */
+  /** `open`: it gets requests. `opening`: it lacks its rule, or its first certificate. `unknown`: no answer came. */
   readonly state: 'open' | 'opening' | 'unknown';
   /** Machines that get its requests, without those that are leaving; `undefined` until it is open. */
   readonly targets: { readonly healthy: number; readonly all: number } | undefined;
