@@ -47,7 +47,8 @@ export function costDocument(): string {
       '`everswarm cost --disk 50G` counts one. A disk costs the same without a service, also after `cdk destroy`.',
     'Each AWS account has free allowances for metrics, alarms, dashboards, logs and functions. The first cluster ' +
       'exceeds them only by six alarms. After they are used up, another cluster pays up to ' +
-      `${dollars(controller.monthWithoutAllowances - controller.month)} more.`,
+      `${dollars(controller.monthWithoutAllowances - controller.month)} more. ` +
+      `A load balancer adds ${dollars(3 * CONTROLLER_PRICES.alarm)} for [its alarm](../runbook.md#requests-failing).`,
     '## How to spend less',
     listOf(savings()),
     '## What is not included',
