@@ -75,9 +75,10 @@ describe('deploy with a host and no load balancer', () => {
   });
 
   it('gives a project without the label its line', async () => {
-    const caddy =
-      '  caddy: { image: "caddy:2", ports: ["443:443"], configs: [site] }\n' +
-      `configs:\n  site: { content: "${HOST} {\\n reverse_proxy web:80\\n}" }\n`;
+    const caddy = [
+      '  caddy: { image: "caddy:2", ports: ["443:443"], configs: [site] }\n',
+      `configs:\n  site: { content: "${HOST} {\\n reverse_proxy web:80\\n}" }\n`,
+    ].join('');
     const said = await deployed(() => 200, `services:\n  web: { image: "nginx:1" }\n${caddy}`);
     assert.match(
       said,
