@@ -134,7 +134,8 @@ networks:
       '8 secrets.token is external, but the Swarm has no secret token. ' +
         'Use `everswarm docker -- secret create token -` with the content as its input',
       '11 networks.back is external, but the Swarm has no network back. ' +
-        'Use `everswarm docker -- network create --driver overlay back`',
+        'Use `everswarm docker -- network create --driver overlay back`. It starts empty: ' +
+        'a proxy or a database that is in it on another server stays behind (`everswarm docs proxies`)',
     ]);
   });
 
