@@ -62,9 +62,9 @@ const START_FIRST: Edit = {
 };
 
 /** Whether nothing can be in the way of a second task. Otherwise `deploy` chooses the order: it knows disks and room. */
-function canStartFirst({ tree, ports, isBuilt }: ServiceFacts): boolean {
-  // The image of others often has a `VOLUME`.
-  if (!isBuilt) return false;
+function canStartFirst({ tree, ports, isBuiltWithoutVolume }: ServiceFacts): boolean {
+  // With this order, a `VOLUME` would get no disk.
+  if (!isBuiltWithoutVolume) return false;
   const obstacles = ['volumes', 'volumes_from', 'network_mode', 'mem_reservation', 'deploy'];
   return !obstacles.some((field) => tree.fields.has(field)) && ports.every(({ reach }) => reach !== 'local');
 }

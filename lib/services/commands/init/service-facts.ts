@@ -1,7 +1,10 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
+import { readBuilds } from '../../compose/build/read-builds.ts';
 import { addressLabelsOf } from '../../compose/checks/address-labels.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
 import { labelPublishes } from '../../compose/loopback-ports.ts';
+import { readBuilt } from '../../compose/mounts/evidence/built.ts';
+import { knownImage } from '../../compose/mounts/unnamed/known-images.ts';
 import { readNeeds } from '../../compose/order/needs.ts';
 import { LOOPBACK, portsOf, splitAddress } from '../../compose/ports.ts';
 import { membersOf } from '../../compose/proxies/proxies.ts';
@@ -18,6 +21,8 @@ export interface ServiceFacts {
   readonly tree: TreeFields;
   readonly image: string;
   readonly isBuilt: boolean;
+  /** It has a Dockerfile, and neither that nor a well-known base image has a `VOLUME`. @default false */
+  readonly isBuiltWithoutVolume?: boolean;
   readonly needsAmd64: boolean;
   /** Its label `everswarm.host`. */
   readonly host: string | undefined;
@@ -51,7 +56,13 @@ export interface ComposePort {
 
 /** The services as `deploy` sees them beside the project's proxies. */
 export async function readServiceFacts(project: TreeFields, files: LocalFiles): Promise<readonly ServiceFacts[]> {
-  return serviceFacts(project, await proxyFiles.gather?.(project, files, {}, ''));
+  const services = serviceFacts(project, await proxyFiles.gather?.(project, files, {}, ''));
+  const { builds } = readBuilds.translate(project, { ...files, stack: '', results: {} }, undefined).results ?? {};
+  const built = await readBuilt(builds, [...(builds?.keys() ?? [])], files);
+  return services.map((service) => {
+    const image = built.get(service.name)?.image;
+    return { ...service, isBuiltWithoutVolume: image?.volumes.length === 0 && knownImage(image.base) === undefined };
+  });
 }
 
 /** Whether the load balancer reaches this port once the service has an address. */

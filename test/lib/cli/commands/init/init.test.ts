@@ -250,13 +250,17 @@ describe('init', () => {
   });
 
   it('lets a built service behind Caddy start first, unless it has a volume', async () => {
-    for (const volumes of ['', ', volumes: [/data]']) {
+    for (const [volumes, Dockerfile, startsFirst] of [
+      ['', 'FROM scratch\n', true],
+      [', volumes: [/data]', 'FROM scratch\n', false],
+      ['', 'FROM scratch\nVOLUME /data\n', false],
+    ] as const) {
       const text = `services:\n  web: { build: ., ports: ["8080:8080"]${volumes} }\n`;
-      const { init, read } = await project({ 'compose.yaml': text, Dockerfile: 'FROM scratch\n' });
+      const { init, read } = await project({ 'compose.yaml': text, Dockerfile });
       await init('--yes', '--domain=a.org', '--certificate=caddy');
       assert.deepEqual(parse(read('compose.yaml')).services.web.deploy, {
         labels: { 'everswarm.host': 'a.org' },
-        ...(volumes === '' && { update_config: { order: 'start-first' } }),
+        ...(startsFirst && { update_config: { order: 'start-first' } }),
       });
     }
   });
