@@ -5,6 +5,7 @@ import type { Plan } from './action.ts';
 import { planAddresses } from './addresses/addresses.ts';
 import { requestsFirst } from './addresses/leaving-managers.ts';
 import { successorsServeFirst } from './addresses/new-managers.ts';
+import { servingManagers } from './addresses/targets.ts';
 import { planBackups, planExpiry } from './backups.ts';
 import { planDisks } from './disks/disks.ts';
 import { Draft, SideStepError } from './draft.ts';
@@ -98,7 +99,7 @@ export function plan(input: PlanInput): Plan {
 function planWithin(seen: Cluster, scope: PlanScope): Plan {
   const cluster = scope.skipped.has('rollouts') ? withoutOperations(seen) : seen;
   try {
-    return planAll(cluster, new Draft(cluster, scope));
+    return planAll(cluster, new Draft(cluster, scope), seen);
   } catch (error) {
     if (!(error instanceof SideStepError)) throw error;
     // A fresh draft, because half of a step's actions may be unsafe.
@@ -112,13 +113,15 @@ function withoutOperations({ input }: Cluster): Cluster {
   return new Cluster({ ...input, records: { ...input.records, operations: new Map() } });
 }
 
-function planAll(cluster: Cluster, draft: Draft): Plan {
+/** @param seen the cluster with all its operations */
+function planAll(cluster: Cluster, draft: Draft, seen: Cluster): Plan {
   const isRecovering = cluster.records.recovery !== undefined;
   if (cluster.observation.isPartial) draft.wait(HOLDINGS_LISTED, cluster.name);
   planCluster(cluster, draft);
   // Last, in any order. Otherwise a disk or an address that waits would block the steps that need an idle draft.
   if (!isRecovering) draft.side('disks', () => planDisks(cluster, draft));
-  draft.side('addresses', () => planAddresses(cluster, draft));
+  // Safety 20: a held rollout may continue at once. So its manager gets requests again only if no other serves.
+  draft.side('addresses', () => planAddresses(servingManagers(seen).length > 0 ? seen : cluster, draft));
   // After all others, so that no repair waits for it.
   if (!isRecovering) draft.side('backups', () => planExpiry(cluster, draft));
   const drafted = draft.side('new AMIs', () => oneMachineOnTrial(cluster, draft.plan())) ?? draft.plan();

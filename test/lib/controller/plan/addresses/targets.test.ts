@@ -49,6 +49,16 @@ describe('a manager leaves the load balancer', () => {
     assert.deepEqual(removed(cluster), [SECOND]);
   });
 
+  it('and stays away while its rollout is held, unless no other manager serves', () => {
+    const cluster = serving({}, { state: 'draining' });
+    inOperation(cluster, M2, 'leaving');
+    const unreadable = [{ kind: 'rollouts', id: 'workers', key: 'SPEC#000000001', found: 'ECONNRESET' }];
+    Object.assign(cluster.records, { unreadable });
+    assert.deepEqual(added(cluster), []);
+    for (const id of [M1, M3]) inOperation(cluster, id, 'leaving');
+    assert.deepEqual(added(cluster), [SECOND]);
+  });
+
   it('once: a target that AWS drains needs nothing more', () => {
     const cluster = serving({}, { state: 'draining' });
     inOperation(cluster, M2, 'leaving');
