@@ -1,7 +1,7 @@
 import type { Store } from '../../aws/store/store.ts';
 import { awaitAtMost, type Clock } from '../../base/clock.ts';
 import { certificatesAfter, type SiteQuestion, siteQuestionOf } from '../../cluster/addresses/sites.ts';
-import { type Cluster, type ClusterWithQuorum, hasQuorum } from '../../cluster/cluster.ts';
+import { type Cluster, hasQuorum } from '../../cluster/cluster.ts';
 import type { BalancerSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { ServiceList, StartTrial } from '../../cluster/seen/service-list.ts';
@@ -11,6 +11,7 @@ import { SITE_CERTIFICATE } from '../../cluster/services/records.ts';
 import { deadAddressesOf, withMachineNames } from '../../cluster/services/symptoms.ts';
 import { judgeMachine, needsTrial, startSuspects } from '../../cluster/starts/judge.ts';
 import { WATCHED_MACHINE, type WatchedMachine } from '../../cluster/starts/records.ts';
+import { leaderOf, witnessOf } from '../../cluster/swarm/quorum.ts';
 import { CHORE_LASTS, type Chore, type ChoreOccasion, Chores } from './chores.ts';
 import { serviceEventsOf } from './events/service-events.ts';
 import type { OnFailure } from './side-work.ts';
@@ -73,7 +74,7 @@ export class ServiceWatch {
     this.#chores.see(cluster);
     const now = this.#options.clock.monotonic();
     if (this.#running !== undefined || now - this.#startedAt < EVERY) return;
-    if (!hasQuorum(cluster) || cluster.swarm.leader === undefined || cluster.records.mode === 'removing') return;
+    if (managersToAsk(cluster).length === 0 || cluster.records.mode === 'removing') return;
     this.#startedAt = now;
     this.#running = this.#check(cluster, holdsLease)
       .catch((error: unknown) => this.#fail('checking the services', error))
@@ -111,10 +112,12 @@ export class ServiceWatch {
     return this.#over.signal.aborted || this.#options.clock.monotonic() - this.#startedAt > LONGEST;
   }
 
-  async #check(cluster: ClusterWithQuorum, holdsLease: ChoreOccasion['holdsLease']): Promise<void> {
+  async #check(cluster: Cluster, holdsLease: ChoreOccasion['holdsLease']): Promise<void> {
     const { store, clock, correlationId, onEvents } = this.#options;
     const listed = this.#list(cluster).then((found) => {
-      if (!this.#isLate()) this.#chores.start({ ...found, cluster, signal: this.#over.signal, holdsLease });
+      if (!this.#isLate() && hasQuorum(cluster)) {
+        this.#chores.start({ ...found, cluster, signal: this.#over.signal, holdsLease });
+      }
       const services = found.list.services.map((one) => withMachineNames(cluster, one));
       return { list: { ...found.list, services }, now: clock.now() };
     });
@@ -143,7 +146,8 @@ export class ServiceWatch {
     if (isStored && events.length > 0) onEvents();
   }
 
-  async #machines(cluster: ClusterWithQuorum, list: ServiceList): Promise<readonly WatchedMachine[]> {
+  async #machines(cluster: Cluster, list: ServiceList): Promise<readonly WatchedMachine[]> {
+    if (!hasQuorum(cluster)) return cluster.records.watch?.machines ?? [];
     const { clock, tryStarts } = this.#options;
     const now = clock.now();
     const suspects = startSuspects(cluster, list, now);
@@ -154,11 +158,9 @@ export class ServiceWatch {
     return suspects.map((suspect) => judgeMachine(suspect, trials?.get(suspect.instanceId), now));
   }
 
-  /** Asks a follower first, because the commands of repairs go to the leader. */
-  async #list(cluster: ClusterWithQuorum): Promise<Pick<ChoreOccasion, 'list' | 'via'>> {
-    const { swarm } = cluster;
+  async #list(cluster: Cluster): Promise<Pick<ChoreOccasion, 'list' | 'via'>> {
     let reason = 'no manager answers';
-    for (const via of new Set([swarm.agreeingManagers.at(-1)?.instanceId ?? swarm.via, swarm.via])) {
+    for (const via of managersToAsk(cluster)) {
       const list = await this.#options.list(via, this.#over.signal, siteQuestionOf(cluster));
       if (list.seen) return { list: list.value, via };
       reason = list.reason;
@@ -187,6 +189,17 @@ export class ServiceWatch {
       end();
     }
   }
+}
+
+/** A list needs a manager that has a leader, but no proof of the quorum: the others may only be silent (Safety 25). */
+function managersToAsk({ swarm, quorum, trustedAnswers }: Cluster): readonly string[] {
+  if (quorum.kind === 'unknown') {
+    const led = trustedAnswers.flatMap(witnessOf).find((witness) => leaderOf(witness) !== undefined);
+    return led === undefined ? [] : [led.instanceId];
+  }
+  if (swarm.kind !== 'quorum' || swarm.leader === undefined) return [];
+  // A follower comes first, because the commands of repairs go to the leader.
+  return [...new Set([swarm.agreeingManagers.at(-1)?.instanceId ?? swarm.via, swarm.via])];
 }
 
 class ServicesUnknownError extends Error {

@@ -5,6 +5,7 @@ import { CHORE_LASTS, type ChoreContext } from '../../../../lib/controller/loop/
 import { reconcile } from '../../../../lib/controller/loop/reconcile.ts';
 import { ServiceWatch } from '../../../../lib/controller/loop/service-watch.ts';
 import { instanceId, NOW, terminate } from '../../../support/cluster.ts';
+import { silence } from '../plan/worlds.ts';
 import { type Stage, stage } from '../stage.ts';
 
 const PLAIN: ListedService = {
@@ -25,14 +26,16 @@ const PLAIN: ListedService = {
 interface Story {
   readonly service?: ListedService;
   readonly hasRecord?: boolean;
+  readonly silent?: readonly string[];
   /** What the chore does before it asks whether it may act. */
   work?(stage: Stage, context: ChoreContext): Promise<unknown>;
 }
 
 /** One convergence of a whole cluster, whose list of services takes two seconds. */
-async function play({ service = { ...PLAIN, follows: 'clock' }, hasRecord = true, work }: Story) {
+async function play({ service = { ...PLAIN, follows: 'clock' }, hasRecord = true, silent = [], work }: Story) {
   const staged = await stage();
   const { clock, store, deps, settle } = staged;
+  for (const id of silent) silence(staged.cluster, id);
   const mayAct: boolean[] = [];
   const errors: unknown[] = [];
   const run = async (context: ChoreContext) => {
@@ -61,6 +64,12 @@ describe('a chore', () => {
     for (const service of [PLAIN, { ...PLAIN, follows: 'load' as const }]) {
       assert.deepEqual((await play({ service, hasRecord: false })).mayAct, []);
     }
+  });
+
+  it('needs a proven quorum, although one manager is enough to check the services', async () => {
+    const { mayAct, store } = await play({ service: { ...PLAIN, wanted: 1 }, silent: [instanceId(2), instanceId(3)] });
+    assert.deepEqual(mayAct, []);
+    assert.equal((await store.load()).records.watch?.services[0]?.name, 'report');
   });
 
   it('runs for its record alone', async () => {
