@@ -40,7 +40,10 @@ describe('the command line of a clone', () => {
     const { code, stderr } = await everswarm('status', '--help');
     assert.equal(code, 1);
     assert.ok(stderr.includes(`template missing.sh.hbs: not found in ${join(clone, 'templates')}\n`), stderr);
-    assert.match(stderr, /at faulty \(.*\.js:/);
-    assert.ok(stderr.length < 3000, stderr);
+    assert.doesNotMatch(stderr, /at faulty/);
+    const env = { NODE_DEBUG: 'everswarm' };
+    const debugged = await run(process.execPath, [program, 'status', '--help'], { cwd: tmpdir(), env });
+    assert.match(debugged.stderr, /at faulty \(.*\.js:/);
+    assert.ok(debugged.stderr.length < 3000, debugged.stderr);
   });
 });
