@@ -42,7 +42,7 @@ export const docs: CommandDefinition = {
     { line: 'docs rollback', what: 'how to roll back' },
     { line: 'docs quorum-lost', what: 'what to do about the alarm quorum-lost' },
     { line: 'docs backups restore-a-database', what: 'one section of a page' },
-    { line: 'docs cloudflare', what: 'list the sections with this word' },
+    { line: 'docs rotate password', what: 'list the sections with both words' },
   ],
   async run(context, { operands: [page, ...rest] }) {
     if (page === undefined) listPages(context);
@@ -56,21 +56,28 @@ async function showOrSearch(context: CommandContext, first: string, rest: readon
   try {
     topic = findTopic(first, rest.length === 0 ? undefined : rest.join('-'));
   } catch (error) {
-    const matches = error instanceof CliError ? searchManual([first, ...rest]) : [];
-    if (matches.length === 0) throw error;
-    return listMatches(context, matches);
+    if (!(error instanceof CliError)) throw error;
+    const matches = searchManual([first, ...rest]);
+    if (matches.length > 0) return listMatches(context, matches);
+    // After a page's name, the error proposes a section of that page.
+    const nearest = readPage(first) === undefined ? searchManual([first, ...rest], 'some') : [];
+    if (nearest.length === 0) throw error;
+    return listMatches(context, nearest, ['No section has all of these words. These have some:', '']);
   }
   await show(context, topic);
 }
 
-function listMatches(context: CommandContext, matches: readonly SearchMatch[]): void {
+function listMatches(context: CommandContext, matches: readonly SearchMatch[], lead: readonly string[] = []): void {
   const linesOf = ({ command, excerpt }: SearchMatch): readonly string[] => [
     context.paint('strong', command),
     ...wrapAfterLead('  ', excerpt, columnsOf(context)),
   ];
   const more = matches.length - MOST_MATCHES;
   const hint = more > 0 ? ['', `… and ${more} more. Add a word, or list all with \`-o yaml\`.`] : [];
-  print(context, { data: { matches }, lines: () => [...matches.slice(0, MOST_MATCHES).flatMap(linesOf), ...hint] });
+  print(context, {
+    data: { matches },
+    lines: () => [...lead, ...matches.slice(0, MOST_MATCHES).flatMap(linesOf), ...hint],
+  });
 }
 
 function columnsOf({ terminal: { columns } }: CommandContext): number | undefined {

@@ -2,7 +2,7 @@ import { topicWords } from './find-topic.ts';
 import { type ManualPage, type ManualSection, pageFiles, readPage } from './manual.ts';
 import { plainText } from './render.ts';
 
-/** A section that has all the words. */
+/** A section that has the words. */
 export interface SearchMatch {
   readonly page: string;
   readonly section: string;
@@ -17,13 +17,18 @@ export interface SearchMatch {
 const FEW_PARTS = 10;
 /** The end of a sentence, or the beginning of a paragraph, an item or a row. */
 const BREAK = /(?<=\D[.?](?:\*\*)?)\s+|\n\s*(?:\n|- |\d+\. |(?=\|))/;
+/** The words of a question that say nothing about its topic. */
+const FILLER = /^(an?|can|do|does|how|i|is|my|our|the|to|we)$/i;
+/** Without its ending, `rotating` also finds "rotate", and `passwords` finds "password". */
+const ENDING = /(?<=[a-z]{4})(ing|ed|es|e|s)$/i;
 
 /**
- * Finds the sections in which each of the words begins a word, so `stop` also finds "stopped". The pages for users come
- * first, and among them the sections with the words in their heading, or most often for their length.
+ * Finds the sections in which the words begin a word, so `stop` also finds "stopped". The pages for users come first, and
+ * among them the sections with most of the words, with the words in their heading, or most often for their length.
+ * @param needs whether a section needs each word, or only some
  */
-export function searchManual(typed: readonly string[]): readonly SearchMatch[] {
-  const words = typed.flatMap((one) => one.split(/\s+/)).filter((word) => word !== '');
+export function searchManual(typed: readonly string[], needs: 'each' | 'some' = 'each'): readonly SearchMatch[] {
+  const words = stemsOf(typed);
   if (words.length === 0) return [];
   const patterns = words.map((word) => new RegExp(`(?<![a-z\\d])${word.replaceAll(/\W/g, '\\$&')}`, 'gi'));
   const countsIn = (text: string) => patterns.map((pattern) => text.match(pattern)?.length ?? 0);
@@ -33,15 +38,23 @@ export function searchManual(typed: readonly string[]): readonly SearchMatch[] {
   const found = pageFiles()
     .flatMap(({ name }) => readPage(name) ?? [])
     .flatMap((page) => page.sections.map((section) => ({ page, section, parts: partsOf(section) })))
-    .filter(({ section, parts }) => kindsIn([section.title, ...parts].join(' ')) === words.length)
-    .map(({ page, section, parts }) => ({
+    .map((one) => ({ ...one, kinds: kindsIn([one.section.title, ...one.parts].join(' ')) }))
+    .filter(({ kinds }) => kinds >= (needs === 'each' ? words.length : 1))
+    .map(({ page, section, parts, kinds }) => ({
+      kinds,
       isForDevelopers: page.folder === 'dev',
       score: sum(countsIn(section.title)) + sum(countsIn(parts.join(' '))) / Math.max(parts.length, FEW_PARTS),
       match: matchOf(page, section, parts.toSorted((a, b) => kindsIn(b) - kindsIn(a))[0] ?? ''),
     }));
   return found
-    .toSorted((a, b) => Number(a.isForDevelopers) - Number(b.isForDevelopers) || b.score - a.score)
+    .toSorted((a, b) => Number(a.isForDevelopers) - Number(b.isForDevelopers) || b.kinds - a.kinds || b.score - a.score)
     .map(({ match }) => match);
+}
+
+function stemsOf(typed: readonly string[]): readonly string[] {
+  const words = typed.flatMap((one) => one.split(/[\s?]+/)).filter((word) => word !== '');
+  const topics = words.filter((word) => !FILLER.test(word));
+  return (topics.length > 0 ? topics : words).map((word) => word.replace(ENDING, ''));
 }
 
 function matchOf(page: ManualPage, section: ManualSection, excerpt: string): SearchMatch {

@@ -55,6 +55,18 @@ describe('everswarm docs', () => {
     assert.equal((await cli.run('docs', 'restore', 'a', 'database')).out[0], 'Restore a database');
   });
 
+  it('searches for all words of a question, in any form', async () => {
+    const cli = await createCliWorld();
+    for (const words of [['rotate', 'password'], ['rotating', 'passwords'], ['How do I rotate my password?']]) {
+      assert.equal((await cli.run('docs', ...words)).out[0], 'everswarm docs secrets change-a-secret', `${words}`);
+    }
+  });
+
+  it('says so if a section has only some of the words', async () => {
+    const { out } = await (await createCliWorld()).run('docs', 'rotate', 'password', 'fortnightly');
+    assert.match(out.join('\n'), /^No section has all of these words.*\n\neverswarm docs secrets change-a-secret\n/);
+  });
+
   it('turns links into commands, and keeps a narrow terminal narrow', async () => {
     const { out } = await (await createCliWorld(undefined, { columns: 60 })).run('docs', 'quorum-lost');
     assert.match(out.join('\n'), /^ {2}everswarm docs held-autolock +unlock key$/m);
