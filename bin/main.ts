@@ -1,16 +1,8 @@
 import './older-node.ts';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { packageRoot } from '../lib/base/package-root.ts';
+import { packageVersion } from '../lib/base/package-version.ts';
 import { runCli } from '../lib/cli/run.ts';
 import { reportBug, reportStrayErrors } from '../lib/cli/system/report-bugs.ts';
 import { adoptDefaultRegion, systemWorld } from '../lib/cli/system/system-world.ts';
-
-function packageVersion(): string {
-  const root = packageRoot();
-  if (root === undefined) return 'unknown';
-  return String(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version);
-}
 
 // `everswarm apply | head -1` closes the pipe early, and a closed window its terminal (EIO). Neither is an error, and neither
 // may stop a change halfway.

@@ -18,6 +18,7 @@ import { checkDeclaration } from './stack/check-declaration.ts';
 import { checkListeners } from './stack/check-notify.ts';
 import { checkParts } from './stack/check-parts.ts';
 import { checkRoles } from './stack/check-roles.ts';
+import { checkVersions } from './stack/check-versions.ts';
 
 /** Runs all checks, in the order in which `doctor` prints them. */
 export function runChecks(facts: DoctorFacts): readonly CheckResult[] {
@@ -46,5 +47,6 @@ export function runChecks(facts: DoctorFacts): readonly CheckResult[] {
     checkAlarms,
     checkListeners,
     checkDeclaration,
+    checkVersions,
   ].flatMap((check) => check(facts));
 }

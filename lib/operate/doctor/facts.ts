@@ -4,6 +4,7 @@ import { errorCode, errorMessage, isAwsError, isNotFound } from '../../aws/error
 import { missingParts } from '../../aws/ssm/missing-parts.ts';
 import type { EventRecord } from '../../aws/store/store.ts';
 import { checkInvokePermission } from '../../aws/wake.ts';
+import { packageVersion } from '../../base/package-version.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { MachineProbe, Sighting } from '../../cluster/seen/observation.ts';
 import type { NetworkUse } from '../../cluster/services/network-use.ts';
@@ -23,6 +24,8 @@ import type { RoleUser } from './services/check-credentials.ts';
 export interface DoctorFacts {
   readonly overview: ClusterOverview;
   readonly cluster: Cluster;
+  /** Of Everswarm. */
+  readonly versions: { readonly cluster: string | undefined; readonly command: string };
   /** For the names of policies. @default a placeholder */
   readonly region?: string;
   /** The answers of all running machines that answered, including workers. */
@@ -127,6 +130,7 @@ export async function gatherFacts(
   return {
     overview,
     cluster,
+    versions: { cluster: operator.clusterVersion, command: packageVersion() },
     answers: outcomes.flatMap(([, outcome]) => (outcome.kind === 'answered' ? [outcome.probe] : [])),
     silent: new Map(outcomes.flatMap(([id, outcome]) => (outcome.kind === 'silent' ? [[id, outcome.reason]] : []))),
     log,

@@ -28,6 +28,7 @@ export const CHECKS = [
   'alarms',
   'listeners',
   'declaration',
+  'versions',
 ] as const;
 /** `credentials` is checked only where a role is in use. */
 export type CheckName = (typeof CHECKS)[number] | 'credentials';

@@ -1,0 +1,35 @@
+import type { DoctorFacts } from '../facts.ts';
+import type { CheckResult, Finding } from '../finding.ts';
+
+/** Only stacks of this version don't publish theirs. */
+const FIRST_VERSION = '0.1.0';
+
+/** Compares the version that has deployed the cluster with that of this command. */
+export function checkVersions({ versions }: Pick<DoctorFacts, 'versions'>): CheckResult {
+  const { cluster = FIRST_VERSION, command } = versions;
+  const said = `the cluster has Everswarm ${cluster}, and this command is ${command}`;
+  if (cluster === command) return { check: 'versions', said, looked: true, findings: [] };
+  const { risk, step } = isBefore(cluster, command)
+    ? {
+        risk: 'the cluster lacks the newer repairs and features',
+        step: 'Update the project with `everswarm init --update`, and run `npx cdk deploy`',
+      }
+    : {
+        risk: '`deploy` and other commands may fail',
+        step: `Install ${cluster}, or use the project's copy: \`node .everswarm/run.mjs\``,
+      };
+  const finding: Finding = {
+    check: 'versions',
+    severity: 'warning',
+    what: `${said}. They don't fit, so ${risk}`,
+    remedy: `${step}. See \`everswarm docs updates\`.`,
+  };
+  return { check: 'versions', said, looked: true, findings: [finding] };
+}
+
+function isBefore(one: string, other: string): boolean {
+  // 1.0.0-rc.1 comes before 1.0.0.
+  if (one.startsWith(`${other}-`)) return true;
+  if (other.startsWith(`${one}-`)) return false;
+  return one.localeCompare(other, 'en', { numeric: true }) < 0;
+}
