@@ -60,7 +60,8 @@ const FORMER_NAMES: Names = {
   'release-rules#what-exit-code-0-means': 'releases#the-check-of-an-address releases#other-exit-codes',
   'release-rules#one-release-at-a-time': 'services#two-people-at-once-and-failures-in-between',
   'release-rules': 'release-checks',
-  'release-rules#what-it-refuses': 'releases#what-deploy-refuses',
+  'release-rules#what-deploy-refuses': 'what-it-refuses',
+  'updates#from-an-early-010': 'from-an-earlier-version',
   'measurements#bad-versions': 'releases#what-a-bad-version-costs',
   'images#private-images': 'images#declare-your-registries images#deploy-a-private-image',
   'images#arm-or-x86': 'images#processors',
@@ -82,7 +83,7 @@ const FORMER_NAMES: Names = {
   'measurements#rollouts':
     'rollout-steps#measurements on-real-docker-engines compared-with-infrakit-in-the-simulation ' +
     'from-zero-to-a-thousand-workers-in-the-simulation workers-that-follow-the-load-in-the-simulation',
-  'measurements#other-times': 'sizes-of-the-policies',
+  'benchmarks#apps-and-policies': 'sizes-of-the-policies',
   'cost#item-by-item': 'what-the-alarms-cost',
   limits: 'known-limits',
   'limits#jobs': 'reliability#jobs',
