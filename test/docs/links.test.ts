@@ -31,11 +31,14 @@ it('every link between the pages leads to a file, and to a section that exists',
   );
 });
 
-it('the table of the README has every page for users', () => {
-  const rows = readFileSync(join(ROOT, 'README.md'), 'utf8').match(/^\|.*/gm)?.join() ?? '';
-  const missing = globSync('docs/{,start/,apps/,cluster/,reference/}*.md', { cwd: ROOT }).filter(
-    (page) => !rows.includes(`](${page})`),
-  );
+it('two clicks lead from the README to every page for users', () => {
+  const linkedBy = (page: string) => {
+    const links = readFileSync(join(ROOT, page), 'utf8').matchAll(/\]\(([\w./-]+\.md)/g);
+    return [...links].map(([, link = '']) => join(dirname(page), link));
+  };
+  const near = linkedBy('README.md').flatMap((page) => [page, ...linkedBy(page)]);
+  const pages = globSync('docs/{,start/,apps/,cluster/,reference/}*.md', { cwd: ROOT });
+  const missing = pages.filter((page) => !near.includes(page));
   assert.deepEqual(missing, []);
 });
 

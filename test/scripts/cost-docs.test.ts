@@ -14,9 +14,17 @@ test('docs/cluster/cost.md is up to date; if not, run `node scripts/cost-docs.ts
 
 test('README.md names the prices of the clusters that init writes', () => {
   const ingress = { domain: 'shop.example.com', proof: { zone: 'Z0123456789ABC' }, apex: true };
-  const [one, three, five] = [1, 3, 5].map((machines) =>
-    Math.round(estimateCost(parseSpec(specFile({ name: 'shop', ingress, processor: 'amd64', machines }))).month),
-  );
-  const words = `one machine costs $${one} a month, three $${three} and five $${five}.`;
-  assert.ok(read('README.md').replaceAll('\n', ' ').includes(words), words);
+  const rows = {
+    '[one machine with Caddy](docs/apps/one-machine.md)': { machines: 1 },
+    'one machine behind a load balancer': { machines: 1, ingress },
+    'three machines, of which one may fail': { machines: 3, ingress },
+    'five machines': { machines: 5, ingress },
+  };
+  const lines = Object.entries(rows).map(([what, choices]) => {
+    const [arm, x86] = (['arm64', 'amd64'] as const).map((processor) =>
+      Math.round(estimateCost(parseSpec(specFile({ name: 'shop', processor, ...choices }))).month),
+    );
+    return `| ${what} | $${arm} | $${x86} |`;
+  });
+  assert.ok(read('README.md').includes(lines.join('\n')), `\n${lines.join('\n')}`);
 });
