@@ -35,7 +35,7 @@ export const VERBOSE_OPTION = {
 
 export const SKIP_OPTION = {
   flags: '--skip <volume>',
-  what: 'let a service continue without the data of this volume; a disk stays',
+  what: "give up a mounted key, or a volume's data, first import or missed migrations, and end that warning; a disk stays",
   repeatable: true,
 } as const;
 
