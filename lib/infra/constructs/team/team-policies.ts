@@ -7,6 +7,7 @@ import { ownImageParameterArns } from '../machines/image-parameters.ts';
 import { allow } from '../machines/secret-access.ts';
 import { deleteDisksStatements } from '../policies/delete-disks-policy.ts';
 import { deployStatements, type OperatePolicyProps, operateStatements } from '../policies/operate-policy.ts';
+import { packStatements } from './pack-statements.ts';
 
 type Rights = 'Deploy' | 'Operate' | 'Amis' | 'DeleteVolumes';
 
@@ -67,7 +68,7 @@ export class TeamPolicies extends Construct {
     const document = new iam.PolicyDocument({ minimize: true });
     // It has no description, because CloudFormation would replace the policy to change that.
     const policy = new iam.ManagedPolicy(scope, id, { document, ...(name && { managedPolicyName: name }) });
-    const statements = this.statements[rights];
+    const statements = rights === 'Operate' ? packStatements(this.statements.Operate) : this.statements[rights];
     const wild = new Set(statements.flatMap(({ resources }) => resources).filter((one) => one.includes('*')));
     const reason = 'The calls only read, or a name or a condition limits them to this cluster.';
     acknowledgeWildcards(

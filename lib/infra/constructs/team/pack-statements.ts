@@ -1,0 +1,37 @@
+import * as iam from 'aws-cdk-lib/aws-iam';
+
+/**
+ * The same rights in fewer statements, for a policy near IAM's size limit. Statements about different types of resources
+ * are joined: `dynamodb:Query` on a function allows nothing. Those with a condition or the resource `*` stay apart.
+ */
+export function packStatements(statements: readonly iam.PolicyStatement[]): iam.PolicyStatement[] {
+  const packs: iam.PolicyStatement[][] = [];
+  for (const statement of statements.filter(canJoin)) {
+    const pack = packs.find((members) => members.every((member) => addsNoRight(member, statement)));
+    if (pack === undefined) packs.push([statement]);
+    else pack.push(statement);
+  }
+  return [...packs.map(join), ...statements.filter((statement) => !canJoin(statement))];
+}
+
+function canJoin({ conditions, resources }: iam.PolicyStatement): boolean {
+  return Object.keys(conditions).length === 0 && !resources.includes('*');
+}
+
+function addsNoRight(one: iam.PolicyStatement, other: iam.PolicyStatement): boolean {
+  if (one.actions.join() === other.actions.join()) return true;
+  return !resourceTypes(one).some((type) => resourceTypes(other).includes(type));
+}
+
+/** An ARN can be a token, so the service stands for all its types. Only those of Systems Manager are told apart. */
+function resourceTypes({ actions, resources }: iam.PolicyStatement): readonly string[] {
+  const services = actions.map((action) => action.slice(0, action.indexOf(':')));
+  return resources.flatMap((arn) => /:ssm:.*?:(document|parameter|session)\//.exec(arn)?.[1] ?? services);
+}
+
+function join(statements: readonly iam.PolicyStatement[]): iam.PolicyStatement {
+  return new iam.PolicyStatement({
+    actions: statements.flatMap(({ actions }) => actions),
+    resources: statements.flatMap(({ resources }) => resources),
+  });
+}
