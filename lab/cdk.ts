@@ -3,7 +3,7 @@ import { delimiter, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
-import { exportedVariables } from './cli/environment.ts';
+import { labVariables } from './cli/environment.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -19,6 +19,8 @@ export class CdkError extends Error {
 export interface CdkOptions {
   /** The lab's address. `undefined` when the command needs no AWS. */
   readonly endpoint: string | undefined;
+  /** @default the lab's first Region */
+  readonly region?: string | undefined;
   /** If it has a cdk.json, the CDK synthesises that app first. @default the project's root */
   readonly directory?: string;
   /** Receives each output line, without colours. @default the output is dropped */
@@ -30,9 +32,9 @@ export interface CdkOptions {
  *
  * @throws CdkError when the command fails
  */
-export async function runCdk(args: readonly string[], { endpoint, ...options }: CdkOptions): Promise<void> {
+export async function runCdk(args: readonly string[], { endpoint, region, ...options }: CdkOptions): Promise<void> {
   const { AWS_PROFILE: _profile, AWS_SESSION_TOKEN: _token, ...inherited } = process.env;
-  const environment = { ...inherited, ...(endpoint === undefined ? {} : exportedVariables(endpoint)) };
+  const environment = { ...inherited, ...(endpoint === undefined ? {} : labVariables({ endpoint, region })) };
   await runCdkIn(environment, args, options);
 }
 
@@ -48,7 +50,7 @@ export async function runCdkIn(
     directory = ROOT,
     onLine = () => {},
     signal,
-  }: Omit<CdkOptions, 'endpoint'> & { readonly signal?: AbortSignal | undefined },
+  }: Omit<CdkOptions, 'endpoint' | 'region'> & { readonly signal?: AbortSignal | undefined },
 ): Promise<void> {
   signal?.throwIfAborted();
   const child = spawn(`${ROOT}node_modules/.bin/cdk`, args, {

@@ -11,6 +11,8 @@ import { LAB_REGION } from './lab.ts';
 export interface Deployment {
   /** The running lab's address. */
   readonly endpoint: string;
+  /** @default the lab's first Region */
+  readonly region?: string;
   /** The directory that `cdk synth` wrote. */
   readonly assembly: string;
   /** @default the only stack in the assembly */
@@ -25,18 +27,18 @@ export const BOOTSTRAP_VERSION = '/cdk-bootstrap/hnb659fds/version';
 const Outputs = z.record(z.string(), z.record(z.string(), z.string()));
 
 /** Runs `cdk bootstrap`, unless this lab is bootstrapped already. @throws CdkError */
-export async function bootstrap(endpoint: string, onLine: (line: string) => void): Promise<void> {
-  const clients = createClients({ region: LAB_REGION.region, endpoint, credentials: LAB_CREDENTIALS });
+export async function bootstrap(endpoint: string, onLine: (line: string) => void, region: string = LAB_REGION.region): Promise<void> {
+  const clients = createClients({ region, endpoint, credentials: LAB_CREDENTIALS });
   try {
     if ((await readStoredParameter(clients, BOOTSTRAP_VERSION)) !== undefined) return;
   } finally {
     destroyClients(clients);
   }
-  const args = ['bootstrap', `aws://${LAB_REGION.account}/${LAB_REGION.region}`];
+  const args = ['bootstrap', `aws://${LAB_REGION.account}/${region}`];
   // In an empty directory the CDK finds no app, so it doesn't synthesise ours.
   const directory = await mkdtemp(join(tmpdir(), 'everswarm-bootstrap-'));
   try {
-    await runCdk(args, { endpoint, directory, onLine });
+    await runCdk(args, { endpoint, region, directory, onLine });
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
@@ -48,6 +50,7 @@ export async function bootstrap(endpoint: string, onLine: (line: string) => void
  */
 export async function deployStack({
   endpoint,
+  region,
   assembly,
   stackName,
   onLine,
@@ -57,7 +60,7 @@ export async function deployStack({
     const file = join(directory, 'outputs.json');
     const which = stackName === undefined ? [] : [stackName];
     const options = ['--app', assembly, '--require-approval', 'never', '--progress', 'events', '--outputs-file', file];
-    await runCdk(['deploy', ...which, ...options], { endpoint, onLine });
+    await runCdk(['deploy', ...which, ...options], { endpoint, region, onLine });
     const source: unknown = JSON.parse(await readFile(file, 'utf8'));
     return Object.assign({}, ...Object.values(Outputs.parse(source)));
   } finally {

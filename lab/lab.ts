@@ -32,6 +32,8 @@ export interface LabOptions {
   /** Matches `^[a-z][a-z0-9-]{0,29}$`. Every name that the lab uses on this computer starts with it. */
   readonly name: string;
   readonly fleet: 'real' | 'simulated';
+  /** Makes this lab the second Region of that lab's account. Both need the same kind of fleet. @default the first */
+  readonly beside?: Lab;
   /** Which Docker real machines run. @default 'recent' */
   readonly docker?: DockerRelease;
   /** The port on 127.0.0.1. 0 picks a free one. @default 0 */
@@ -83,6 +85,12 @@ export const LAB_REGION = {
   zones: ['us-east-1a', 'us-east-1b', 'us-east-1c'],
 } as const;
 
+export const SECOND_REGION = {
+  account: LAB_REGION.account,
+  region: 'us-west-2',
+  zones: ['us-west-2a', 'us-west-2b', 'us-west-2c'],
+} as const;
+
 /**
  * Starts a lab in this process. Resolves when it can launch machines. If a later part fails, it removes what it
  * started.
@@ -101,8 +109,15 @@ export async function startLab(options: LabOptions): Promise<Lab> {
   const { authority, ...machines } = createMachines(options, clock, random, socket);
   await authority?.prepare();
   const { fleet } = machines;
-  const context = { clock, random, ...LAB_REGION };
-  const region = createRegion({ context, settings: { throttle: 'balancer', ...options.settings }, ...machines });
+  const beside = options.beside?.region;
+  const context = { clock, random, ...(beside ? SECOND_REGION : LAB_REGION) };
+  const region = createRegion({
+    context,
+    settings: { throttle: 'balancer', ...options.settings },
+    ...machines,
+    beside,
+  });
+  undo.defer(() => region.setOutage(true));
   const events = new EventHistory(() => clock.now());
   undo.defer(region.onEvent((event) => events.add(event)));
 
@@ -141,7 +156,7 @@ export async function startLab(options: LabOptions): Promise<Lab> {
     down: options.onDown ?? (() => region.context.clock.sleep(0).then(stop)),
   });
   const viewer = new LambdaClient({
-    region: LAB_REGION.region,
+    region: context.region,
     credentials: LAB_CREDENTIALS,
     requestHandler: region.requestHandler(),
   });
@@ -151,7 +166,7 @@ export async function startLab(options: LabOptions): Promise<Lab> {
   undo.defer(() => door.close());
   endpoint = door.url;
   const docker = fleet.kind === 'real' ? await writeDockerProgram(name, stateDirectory, cacheDirectory) : undefined;
-  const access = { endpoint, authorities: authority?.bundle, resolver: names.resolver, docker };
+  const access = { endpoint, region: context.region, authorities: authority?.bundle, resolver: names.resolver, docker };
   await writeState(stateDirectory, { name, fleet: fleet.kind, pid: process.pid, ...access, startedAt });
 
   const kept = undo.move();

@@ -64,6 +64,8 @@ export function registerServices(
     readonly functionConcurrency?: number | undefined;
     /** Whether IAM policies limit what functions and machines may do. @default true */
     readonly enforcePermissions?: boolean | undefined;
+    /** The lab whose IAM and Route 53 this Region shares. @default it has its own */
+    readonly beside?: { readonly services: Services };
   } = {},
 ): Services {
   const { context } = region;
@@ -71,7 +73,7 @@ export function registerServices(
   const follow = (what: string, work: Promise<void>): void => background.run(what, work);
   const logs = createLogsService(context);
   const sqs = createSqsService(context, () => endpoint() ?? `https://sqs.${context.region}.amazonaws.com`);
-  const iam = createIamService(context);
+  const iam = options.beside?.services.iam ?? createIamService(context);
   const permissions = options.enforcePermissions === false ? undefined : enforcePermissions(region, iam.directory);
   const s3 = createS3Service(context);
   const lambda = createLambdaService({
@@ -119,7 +121,7 @@ export function registerServices(
     roles: iam.directory,
     longestMilliseconds: region.settings.longestSessionMilliseconds,
   });
-  const names = createDomainServices(region);
+  const names = createDomainServices(region, options.beside?.services.route53);
   const own = {
     cloudformation,
     cloudwatch,

@@ -10,6 +10,8 @@ const LabState = z.object({
   fleet: z.enum(['real', 'simulated']),
   pid: z.number().int(),
   endpoint: z.string(),
+  /** @default the first Region */
+  region: z.string().optional(),
   /** A file with the authorities that programs must trust to reach services over HTTPS. */
   authorities: z.string().optional(),
   /** A file that lets programs find the lab's domains, when it is their `/etc/resolv.conf`. */

@@ -21,9 +21,13 @@ export function exportedVariables(endpoint: string, authorities?: string): Reado
   };
 }
 
-/** The same, and the Docker with which `everswarm deploy` builds. */
-export function labVariables({ endpoint, authorities, docker }: LabAccess): Readonly<Record<string, string>> {
-  return { ...exportedVariables(endpoint, authorities), ...(docker !== undefined && { EVERSWARM_DOCKER: docker }) };
+/** The same, with this lab's Region and the Docker with which `everswarm deploy` builds. */
+export function labVariables({ endpoint, authorities, docker, region }: LabAccess): Readonly<Record<string, string>> {
+  return {
+    ...exportedVariables(endpoint, authorities),
+    ...(region !== undefined && { AWS_REGION: region, AWS_DEFAULT_REGION: region }),
+    ...(docker !== undefined && { EVERSWARM_DOCKER: docker }),
+  };
 }
 
 /** The variables as shell commands. */

@@ -39,7 +39,7 @@ export async function deployedStage(name: string, progress: Progress, synthesis:
 export async function stageOf(name: string, file: string, outputs: Readonly<Record<string, string>>): Promise<Stage> {
   const [lab, spec] = await Promise.all([connect(name), readSpec(file)]);
   const clients = createClients({
-    region: LAB_REGION.region,
+    region: lab.state.region ?? LAB_REGION.region,
     endpoint: lab.state.endpoint,
     credentials: LAB_CREDENTIALS,
   });

@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { Host } from './host.ts';
+import type { Disk } from './simulated/disk.ts';
 
 /**
  * The machines behind the lab's EC2, either real (namespaces, systemd, Docker Engine) or simulated. The lab's region
@@ -41,6 +42,9 @@ export interface Fleet {
    * @returns the bytes that were ever written to the volume
    */
   createSnapshot(snapshotId: string, volumeId: string): Promise<number>;
+  exportSnapshot(snapshotId: string): SnapshotData;
+  /** Makes a snapshot from the data of a fleet of the same kind. */
+  importSnapshot(snapshotId: string, data: SnapshotData): Promise<void>;
   deleteSnapshot(snapshotId: string): Promise<void>;
   /** Makes the volume visible in a running machine. */
   attach(instanceId: string, volumeId: string): Promise<void>;
@@ -57,6 +61,9 @@ export interface Fleet {
   /** Removes all machines, volumes and networks. */
   destroy(): Promise<void>;
 }
+
+/** The file of a real snapshot, or the disk of a simulated one. */
+export type SnapshotData = string | Disk;
 
 /** A running command with its terminal. Ends with the command. Destroying it kills the command. */
 export interface Terminal extends Duplex {

@@ -8,9 +8,13 @@ export interface DomainServices {
   readonly acm: AcmService;
 }
 
-/** Creates both services, and lets the load balancers use the certificates. */
-export function createDomainServices({ context, settings, internals, linkCertificates }: Region): DomainServices {
-  const route53 = createRoute53Service(context, settings.recordMilliseconds, settings.throttle === 'published');
+/** Creates both services, and lets the load balancers use the certificates. @param shared another Region's Route 53 */
+export function createDomainServices(
+  { context, settings, internals, linkCertificates }: Region,
+  shared?: Route53Service,
+): DomainServices {
+  const route53 =
+    shared ?? createRoute53Service(context, settings.recordMilliseconds, settings.throttle === 'published');
   const { listeners } = internals.balancer;
   const acm = createAcmService({
     dns: route53.world,

@@ -14,8 +14,9 @@ import { createWorld, type Ec2World, type InstanceProfiles } from './ec2/world.t
 import { EventBus, type EventListener } from './event-bus.ts';
 import { createImds } from './metadata/imds.ts';
 import type { JsonOperation } from './protocol/json-service.ts';
+import { ServiceError } from './protocol/service-error.ts';
 import { requestHandler, type SdkRequestHandler } from './request-handler.ts';
-import { type AnsweredCall, type Interceptor, Router } from './router.ts';
+import { type AnsweredCall, credentialScope, type Interceptor, Router } from './router.ts';
 import type { RegionContext, Service, ServiceRequest, ServiceResponse } from './service.ts';
 import { DEFAULT_SETTINGS, type RegionSettings } from './settings.ts';
 import { createSsmHost } from './ssm/host.ts';
@@ -33,7 +34,12 @@ export interface RegionOptions {
    * @default a target is healthy if its machine is reachable
    */
   readonly startTraffic?: () => Promise<BalancerTraffic>;
+  /** Another Region of the same account. @default this is the only one, and answers the calls for all Regions */
+  readonly beside?: Region | undefined;
 }
+
+/** Clients sign the calls of these services for us-east-1, wherever they are. */
+const GLOBAL_SERVICES = ['iam', 'route53'];
 
 /**
  * An AWS region on one computer. It provides EC2, Systems Manager, load balancers and instance metadata for the machines
@@ -46,6 +52,10 @@ export interface Region {
   readonly settings: RegionSettings;
   readonly ec2: Ec2Controls;
   readonly credentials: CredentialBook;
+  /** The account's Regions by name. Each passes on the calls that are signed for another one. */
+  readonly regions: Map<string, Region>;
+  /** During an outage, each call gets status 503. Machines keep running. */
+  setOutage(isDown: boolean): void;
   /** What the region provides to the fleet's machines. */
   readonly host: Host;
   readonly calls: {
@@ -106,10 +116,13 @@ export function createRegion(options: RegionOptions): Region {
     emit: (event) => bus.emit(event),
     called: (call) => log.add(call),
   };
-  const credentials = new CredentialBook(clock, random);
+  const credentials = options.beside?.credentials ?? new CredentialBook(clock, random);
   const router = new Router({ context, log, credentials, background, callMilliseconds: settings.callMilliseconds });
+  const regions = options.beside?.regions ?? new Map<string, Region>();
+  let endOutage: (() => void) | undefined;
 
-  const ec2 = createWorld({ context, settings, fleet: options.fleet, background });
+  const worldIn = (name: string) => regions.get(name)?.internals.ec2;
+  const ec2 = createWorld({ context, settings, fleet: options.fleet, background, worldIn });
   const directory = { find: (instanceId: string) => managedInstance(ec2, instanceId) };
   const { publicParameters } = ec2;
   const isReachable = (instanceId: string) =>
@@ -141,13 +154,23 @@ export function createRegion(options: RegionOptions): Region {
     metadata: (instanceId) => metadataOf(ec2, instanceId),
     poweredOff: (instanceId) => background.run(`power off ${instanceId}`, controls.powerCut(instanceId)),
   };
-  const handle = (request: ServiceRequest) => router.handle(request);
+  const handle = (request: ServiceRequest) => {
+    const scope = credentialScope(request);
+    const meant = scope && !GLOBAL_SERVICES.includes(scope.service) ? regions.get(scope.region) : undefined;
+    return meant === undefined || meant === region ? router.handle(request) : meant.handle(request);
+  };
   options.fleet.plug(host);
-  return {
+  const region: Region = {
     context,
     settings,
     ec2: controls,
     credentials,
+    regions,
+    setOutage(isDown) {
+      endOutage?.();
+      const error = new ServiceError('ServiceUnavailable', `${context.region} is unavailable.`, 503);
+      if (isDown) endOutage = router.intercept(() => error);
+    },
     host,
     calls: log,
     faults: background.faults,
@@ -170,4 +193,6 @@ export function createRegion(options: RegionOptions): Region {
     idle: () => background.idle(),
     internals: inside,
   };
+  regions.set(context.region, region);
+  return region;
 }

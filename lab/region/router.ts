@@ -124,11 +124,11 @@ function expiredError(service: string): ServiceError {
  * Reads `AWS4-HMAC-SHA256 Credential=<key>/<date>/<region>/<service>/aws4_request, …` from the header or a presigned
  * query.
  */
-function credentialScope(
+export function credentialScope(
   request: ServiceRequest,
-): { readonly accessKeyId: string; readonly service: string } | undefined {
+): { readonly accessKeyId: string; readonly region: string; readonly service: string } | undefined {
   const text = request.headers['authorization'] ?? `Credential=${request.query['X-Amz-Credential'] ?? ''}`;
-  const found = /Credential=([^/,\s]+)\/\d{8}\/[^/,\s]+\/([^/,\s]+)\/aws4_request/.exec(text);
-  const [accessKeyId, service] = [found?.[1], found?.[2]];
-  return accessKeyId === undefined || service === undefined ? undefined : { accessKeyId, service };
+  const found = /Credential=([^/,\s]+)\/\d{8}\/([^/,\s]+)\/([^/,\s]+)\/aws4_request/.exec(text);
+  const [, accessKeyId, region, service] = found ?? [];
+  return accessKeyId && region && service ? { accessKeyId, region, service } : undefined;
 }

@@ -45,10 +45,11 @@ export function dockerPackages(docker: DockerRelease): readonly string[] {
  * The hosts of AWS that machines call themselves: the account's registry, the APIs that they need to sign in, STS, and
  * the bucket with the SSM agent.
  */
-export const AWS_HOSTS: readonly string[] = [
-  '123456789012.dkr.ecr.us-east-1.amazonaws.com',
-  ...['api.ecr', 's3', 'secretsmanager', 'ssm', 'sts'].map((api) => `${api}.us-east-1.amazonaws.com`),
-];
+export const AWS_HOSTS: readonly string[] = ['us-east-1', 'us-west-2'].flatMap((region) =>
+  ['123456789012.dkr.ecr', 'api.ecr', 's3', 'secretsmanager', 'ssm', 'sts'].map(
+    (api) => `${api}.${region}.amazonaws.com`,
+  ),
+);
 
 /**
  * Debian packages on top of the minimal base system. Besides busybox, which the lab needs, Debian's image for EC2 has all

@@ -9,7 +9,7 @@ import { Gateway } from './gateway.ts';
 import { destroyLeftovers } from './leftovers.ts';
 import { isQuietDuring } from './loops.ts';
 import { type LabContext, Machine, MachineStateError } from './machine.ts';
-import { checkLabName } from './names.ts';
+import { checkLabName, snapshotFile } from './names.ts';
 import { createVpc, namespacesOf } from './network.ts';
 import { checkHost } from './requirements.ts';
 import { run } from './run.ts';
@@ -156,6 +156,11 @@ export function createRealFleet(options: RealFleetOptions): Fleet {
 
     createSnapshot: (snapshotId, volumeId) =>
       volumes.createSnapshot(snapshotId, volumeId, (command) => copyAtOneMoment(volumeId, command)),
+    exportSnapshot: (snapshotId) => snapshotFile(stateDirectory, snapshotId),
+    async importSnapshot(snapshotId, data) {
+      if (typeof data !== 'string') throw new Error("real machines can't read a simulated snapshot");
+      await volumes.importSnapshot(snapshotId, data);
+    },
     deleteSnapshot: (snapshotId) => volumes.deleteSnapshot(snapshotId),
 
     async attach(instanceId, volumeId) {

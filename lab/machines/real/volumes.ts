@@ -86,6 +86,12 @@ export class Volumes {
     return (await stat(file)).blocks * 512;
   }
 
+  async importSnapshot(snapshotId: string, source: string): Promise<void> {
+    const file = this.#snapshotFile(snapshotId);
+    await mkdir(dirname(file), { recursive: true });
+    await run('cp', [...SPARSE, source, file]);
+  }
+
   async deleteSnapshot(snapshotId: string): Promise<void> {
     await rm(this.#snapshotFile(snapshotId), { force: true });
   }

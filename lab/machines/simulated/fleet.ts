@@ -130,6 +130,11 @@ export function createSimulatedFleet(options: SimulatedFleetOptions): SimulatedF
       snapshots.set(snapshotId, copy);
       return copy.format === 'blank' ? 0 : FORMATTED_BYTES;
     },
+    exportSnapshot: (snapshotId) => found(snapshots, snapshotId, 'snapshot'),
+    async importSnapshot(snapshotId, data) {
+      if (typeof data === 'string') throw new Error("simulated machines can't read a real snapshot");
+      snapshots.set(snapshotId, copyDisk(data));
+    },
     async deleteSnapshot(snapshotId) {
       snapshots.delete(snapshotId);
     },

@@ -18,6 +18,7 @@ import { routeTableActions } from './route-tables.ts';
 import { runInstancesActions } from './run-instances.ts';
 import { securityGroupRuleActions } from './security-group-rules.ts';
 import { securityGroupActions } from './security-groups.ts';
+import { snapshotCopyActions } from './snapshot-copies.ts';
 import { snapshotActions } from './snapshots.ts';
 import { statusCheckActions } from './status-checks.ts';
 import { subnetReservationActions } from './subnet-reservations.ts';
@@ -46,6 +47,7 @@ const ACTIONS: ReadonlyMap<string, Ec2Action> = new Map(
     ...securityGroupActions,
     ...securityGroupRuleActions,
     ...snapshotActions,
+    ...snapshotCopyActions,
     ...statusCheckActions,
     ...subnetActions,
     ...subnetReservationActions,

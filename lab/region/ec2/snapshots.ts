@@ -42,9 +42,10 @@ function create(params: Params, world: Ec2World): XmlElement {
     bytes: undefined,
     state: 'pending',
   });
-  const copying = copyData(world, volume, snapshot).finally(() => world.snapshotsBeingMade.delete(snapshot.id));
-  world.snapshotsBeingMade.set(snapshot.id, copying);
-  world.background.run(`copy ${volume.id} to ${snapshot.id}`, copying);
+  // Root disks are a part of their machine, so their snapshots stay empty.
+  fill(world, snapshot, async () =>
+    volume.backing === 'fleet' ? await world.fleet.createSnapshot(snapshot.id, volume.id) : 0,
+  );
   return renderSnapshot(world, snapshot);
 }
 
@@ -65,10 +66,16 @@ function checkRate(world: Ec2World, volume: Volume): void {
   }
 }
 
-/** Copies the data that the volume has now. Root disks are a part of their machine, so their snapshots stay empty. */
-async function copyData(world: Ec2World, volume: Volume, snapshot: Snapshot): Promise<void> {
+/** Gives a snapshot its data in the background. @param write returns the bytes of a full copy */
+export function fill(world: Ec2World, snapshot: Snapshot, write: () => Promise<number>): void {
+  const copying = complete(world, snapshot, write()).finally(() => world.snapshotsBeingMade.delete(snapshot.id));
+  world.snapshotsBeingMade.set(snapshot.id, copying);
+  world.background.run(`copy ${snapshot.volumeId} to ${snapshot.id}`, copying);
+}
+
+async function complete(world: Ec2World, snapshot: Snapshot, writing: Promise<number>): Promise<void> {
   try {
-    const bytes = volume.backing === 'fleet' ? await world.fleet.createSnapshot(snapshot.id, volume.id) : 0;
+    const bytes = await writing;
     await pause(world, world.settings.snapshotMilliseconds);
     snapshot.bytes = bytes;
     snapshot.state = 'completed';

@@ -38,6 +38,8 @@ export interface Ec2World {
   readonly settings: RegionSettings;
   readonly fleet: Fleet;
   readonly background: Background;
+  /** EC2 in a Region of the account. */
+  readonly worldIn: (region: string) => Ec2World | undefined;
   readonly vpcs: Collection<Vpc>;
   readonly subnets: Collection<Subnet>;
   readonly reservations: Collection<SubnetReservation>;
@@ -74,7 +76,9 @@ export interface Ec2World {
   onMachineDown: (instanceId: string) => void;
 }
 
-export function createWorld(parts: Pick<Ec2World, 'context' | 'settings' | 'fleet' | 'background'>): Ec2World {
+export function createWorld(
+  parts: Pick<Ec2World, 'context' | 'settings' | 'fleet' | 'background' | 'worldIn'>,
+): Ec2World {
   const published = images();
   return {
     ...parts,

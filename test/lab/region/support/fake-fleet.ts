@@ -96,6 +96,14 @@ export class FakeFleet implements Fleet {
     return 0;
   }
 
+  exportSnapshot(snapshotId: string): string {
+    return snapshotId;
+  }
+
+  async importSnapshot(snapshotId: string): Promise<void> {
+    this.snapshots.add(snapshotId);
+  }
+
   async deleteSnapshot(snapshotId: string): Promise<void> {
     if (!this.snapshots.delete(snapshotId)) throw new Error(`there is no ${snapshotId}`);
   }

@@ -1,25 +1,26 @@
 import assert from 'node:assert/strict';
 import { EC2 } from '@aws-sdk/client-ec2';
 import { SSM } from '@aws-sdk/client-ssm';
-import { createRegion } from '../../../../lab/region/region.ts';
+import { createRegion, type Region } from '../../../../lab/region/region.ts';
 import type { BusEvent } from '../../../../lab/region/service.ts';
 import type { RegionSettings } from '../../../../lab/region/settings.ts';
-import { createVirtualClock } from '../../../../lab/sim/clock.ts';
+import { createVirtualClock, type VirtualClock } from '../../../../lab/sim/clock.ts';
 import { seededRandom } from '../../../../lab/sim/random.ts';
 import { FakeFleet } from './fake-fleet.ts';
 
 export const START = Date.UTC(2026, 0, 1);
 export const AMI = 'ami-0a120230000000641';
 
-/** Creates a region in virtual time, with real SDK clients. */
-export function labRegion(settings: Partial<RegionSettings> = {}) {
-  const clock = createVirtualClock(START);
+/** Creates a region in virtual time, with real SDK clients. Beside another one, it is us-west-2. */
+export function labRegion(settings: Partial<RegionSettings> = {}, beside?: { region: Region; clock: VirtualClock }) {
+  const clock = beside?.clock ?? createVirtualClock(START);
   const fleet = new FakeFleet();
-  const zones = ['us-east-1a', 'us-east-1b', 'us-east-1c'];
-  const context = { clock, random: seededRandom(1), account: '123456789012', region: 'us-east-1', zones };
-  const region = createRegion({ context, settings, fleet });
+  const name = beside ? 'us-west-2' : 'us-east-1';
+  const zones = ['a', 'b', 'c'].map((letter) => name + letter);
+  const context = { clock, random: seededRandom(beside ? 2 : 1), account: '123456789012', region: name, zones };
+  const region = createRegion({ context, settings, fleet, beside: beside?.region });
   const client = {
-    region: 'us-east-1',
+    region: name,
     credentials: { accessKeyId: 'TEST', secretAccessKey: 'TEST' },
     requestHandler: region.requestHandler(),
     maxAttempts: 1,
