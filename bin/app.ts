@@ -4,6 +4,7 @@ import { Validations } from 'aws-cdk-lib';
 import { AwsSolutionsChecks } from 'cdk-nag';
 import { synthesiseProject } from '../lib/infra/constructs/spec-app.ts';
 
-process.exitCode = await synthesiseProject(({ node }) =>
-  Validations.of(node.root).addPlugins(new AwsSolutionsChecks()),
+process.exitCode = await synthesiseProject(
+  ({ node }) => Validations.of(node.root).addPlugins(new AwsSolutionsChecks()),
+  process.env['CDK_DEFAULT_REGION'],
 );

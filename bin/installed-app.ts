@@ -2,4 +2,4 @@
 import './older-node.ts';
 import { synthesiseProject } from '../lib/infra/constructs/spec-app.ts';
 
-process.exitCode = await synthesiseProject();
+process.exitCode = await synthesiseProject(undefined, process.env['CDK_DEFAULT_REGION']);

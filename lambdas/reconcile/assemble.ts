@@ -29,7 +29,7 @@ import { passLine } from '../../lib/controller/telemetry/pass-line.ts';
 import { ProblemLog } from '../../lib/controller/telemetry/problem-log.ts';
 
 /** What a process of the function gets from outside. */
-export interface Surroundings extends Pick<AwsClients, 'ec2' | 'ssm' | 'balancer'> {
+export interface Surroundings extends Pick<AwsClients, 'ec2' | 'ec2In' | 'ssm' | 'balancer'> {
   readonly cluster: string;
   readonly clock: Clock;
   readonly store: Store;
@@ -59,7 +59,7 @@ const WORKERS = {
  * @param create lets the simulation watch the workers, and plant bugs in them
  */
 export function assemble(surroundings: Surroundings, create = WORKERS): (wake: Wake) => ReconcileDependencies {
-  const { cluster, clock, store, ec2, ssm, balancer, eventBridge, throttles, logger, measure } = surroundings;
+  const { cluster, clock, store, ec2, ec2In, ssm, balancer, eventBridge, throttles, logger, measure } = surroundings;
   const runner = createCommandRunner({ ssm, clock, cluster });
   const loads = new LoadsReader({ runner, ec2 });
   const memory = new BalancerMemory();
@@ -105,7 +105,7 @@ export function assemble(surroundings: Surroundings, create = WORKERS): (wake: W
       observeBalancer: (ingress, look) => access.observe(ingress, look),
       perform: (action, context) =>
         access.around(action, () =>
-          perform(action, { ...context, store, ec2, ssm, balancer, runner, clock, pace, slots }),
+          perform(action, { ...context, store, ec2, ec2In, ssm, balancer, runner, clock, pace, slots }),
         ),
       onPass(report) {
         logger.info('pass', { ...passLine(report) });

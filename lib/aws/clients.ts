@@ -15,6 +15,8 @@ import { CALL_LIMITS } from './calls/call-limits.ts';
 
 export interface AwsClients {
   readonly ec2: EC2Client;
+  /** EC2 in another Region. It gives up sooner, because only side work needs it. */
+  readonly ec2In: (region: string) => EC2Client;
   readonly ssm: SSMClient;
   readonly balancer: ElasticLoadBalancingV2Client;
   readonly lambda: LambdaClient;
@@ -38,8 +40,12 @@ export function clientOptions({ region, profile }: AwsOptions): { region?: strin
 /** Creates the SDK clients. Region, credentials and endpoint come from the environment. */
 export function createAwsClients(given: AwsOptions = {}): AwsClients {
   const options = { ...CALL_LIMITS, ...clientOptions(given) };
+  const ec2 = new EC2Client(options);
+  // The same credentials, so that nobody is asked for a second code.
+  const { credentials } = ec2.config;
   return {
-    ec2: new EC2Client(options),
+    ec2,
+    ec2In: (region) => new EC2Client({ ...options, credentials, region, maxAttempts: 2 }),
     ssm: new SSMClient(options),
     balancer: new ElasticLoadBalancingV2Client(options),
     lambda: new LambdaClient(options),

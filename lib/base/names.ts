@@ -38,6 +38,8 @@ export const TAG = {
   mark: 'everswarm:mark',
   /** On a volume with backups: `<cluster>/<group>`. Data Lifecycle Manager finds the volume by it. */
   backup: 'everswarm:backup',
+  /** On what is copied to another Region, and on the copy: the Region that it comes from. */
+  region: 'everswarm:region',
 } as const;
 
 /**
@@ -307,6 +309,12 @@ export type AlarmKey = (typeof ALARMS)[number];
 
 /** Stands for the services' disks in `backupTarget`. No group can have this name. */
 export const DISK_BACKUPS = '_volumes';
+
+/**
+ * Never change these names, not even with the interval: AWS no longer deletes the snapshots of a renamed schedule.
+ * `daily` is the schedule of `every`.
+ */
+export const BACKUP_SCHEDULES = { daily: 'every 24h', hourly: 'hourly' } as const;
 
 /** The value of `TAG.backup`. */
 export function backupTarget(cluster: string, group: string): string {

@@ -1,7 +1,10 @@
+import { age } from '../base/text/words.ts';
 import { backupOf, hoursOf } from '../spec/settings/backup.ts';
 import { DEFAULT_RELEASE_DAYS, diskBackupOf, releaseSnapshotDays } from '../spec/settings/disks.ts';
-import type { BackupSpec, ClusterSpec } from '../spec/spec.ts';
+import type { BackupSpec, ClusterSpec, DiskBackupSpec } from '../spec/spec.ts';
 import type { Cluster } from './cluster.ts';
+import type { CheckedBackups } from './disks/backup-records.ts';
+import { runAfter } from './disks/backups.ts';
 import { logicalIdsOf } from './groups/groups.ts';
 import { LIMITS } from './limits.ts';
 import type { Records } from './records.ts';
@@ -70,4 +73,58 @@ function lateness(
   if (backup === undefined || seen === undefined) return undefined;
   const isLate = now - (seen.newest ?? seen.since) > hoursOf(backup) * HOUR + LIMITS.backupLate;
   return isLate ? { every: backup.every, newest: seen.newest } : undefined;
+}
+
+/** A promise of `hourly`, `lock` or `copyTo` that doesn't hold. It raises the same alarm as an overdue backup. */
+export interface BackupTrouble {
+  readonly volume: string;
+  readonly kind: 'hourly' | 'daily' | 'lock' | 'copy';
+  /** A sentence without a full stop. */
+  readonly what: string;
+}
+
+/** A text that changes with the settings that say what is due when. */
+export function schedulesOf({ every, hourly, copyTo }: DiskBackupSpec): string {
+  return [every, hourly && 'hourly', copyTo].filter(Boolean).join(' ');
+}
+
+/** Leaves out the volumes of `overdueDiskBackups`: without backups, all else is late, too. */
+export function backupTroubles(cluster: Cluster): readonly BackupTrouble[] {
+  const { committed, records, now } = cluster;
+  const declared = diskBackupOf(committed.spec);
+  const check = records.backupCheck;
+  if (declared === undefined || check === undefined) return [];
+  return [...(records.disks?.values() ?? [])].flatMap(({ volume, diskId }) => {
+    const key = diskBackupKey(volume);
+    const seen = check.volumes[key];
+    if (diskId === undefined || seen === undefined || lateness(cluster, key, declared) !== undefined) return [];
+    const troubles = [...lateSchedules(seen, declared, now)];
+    const { unlocked } = seen;
+    if (declared.lock !== undefined && unlocked !== undefined && check.at - unlocked.since >= LIMITS.lockLate) {
+      troubles.push(['lock', `has a backup in ${unlocked.region} that the controller fails to lock (${unlocked.why})`]);
+    }
+    return troubles.map(([kind, predicate]) => ({ volume, kind, what: `${volume} ${predicate}` }));
+  });
+}
+
+function* lateSchedules(
+  { watched, newest, daily, copy }: CheckedBackups,
+  declared: DiskBackupSpec,
+  now: number,
+): Iterable<[kind: BackupTrouble['kind'], predicate: string]> {
+  if (watched?.schedules !== schedulesOf(declared)) return;
+  const { every } = declared;
+  const delayOf = (last: number | undefined, interval: BackupSpec['every']) =>
+    now - runAfter(Math.max(last ?? 0, watched.since), { every: interval });
+  const found = (last: number | undefined) =>
+    last === undefined ? 'there is none' : `the newest is ${age(now - last)} old`;
+  if (declared.hourly !== undefined && delayOf(newest, '1h') > LIMITS.backupLate) {
+    yield ['hourly', `should get a backup every hour, but ${found(newest)}`];
+  } else if (delayOf(daily, every) > LIMITS.backupLate) {
+    yield ['daily', `should get a backup from the schedule \`every: ${every}\`, but ${found(daily)}`];
+  }
+  if (copy !== undefined && delayOf(copy.takenAt, every) > LIMITS.copyLate) {
+    const why = copy.unknown === undefined ? found(copy.takenAt) : `the controller can't check that (${copy.unknown})`;
+    yield ['copy', `should get a copy in ${copy.region} every ${every}, but ${why}`];
+  }
 }

@@ -145,6 +145,14 @@ export const LIMITS = {
   deletedSnapshots: 10,
   /** Backups that are late by more than this are reported. They begin up to an hour after their time. */
   backupLate: 3 * HOUR,
+  /** The same for copies in another Region. A copy begins when its backup is complete, and AWS promises no speed. */
+  copyLate: 6 * HOUR,
+  /** A missing lock is reported when checks have failed to set it for this long, which is the second failure. */
+  lockLate: 30 * MINUTE,
+  /** One check locks at most this many backups in each Region. EC2 throttles more. */
+  lockedBackups: 50,
+  /** A check that locks, or calls another Region, waits this long for the end of a repair. */
+  backupCheckYields: 20 * MINUTE,
   /** Maximum age of the join tokens, unless the deployment sets another. */
   tokenRotationHours: 24,
   /**

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { LaunchRetry, MachineOrder, Pause, Recovery } from './decisions.ts';
+import { CHECKED_BACKUPS } from './disks/backup-records.ts';
 import type { DiskOrder, DiskRecord } from './disks/records.ts';
 import type { Outage } from './groups/only-manager.ts';
 import type { JobsRecord } from './jobs/records.ts';
@@ -179,15 +180,7 @@ export const BACKUP_CHECK = z.object({
   /** Milliseconds since the epoch. */
   at: time,
   /** By logical ID, and for disks by the name of their volume after `volume:`. */
-  volumes: z.record(
-    z.string(),
-    z.object({
-      /** When the controller first looked. */
-      since: time,
-      /** When the newest backup began; `undefined`: there is none. */
-      newest: time.optional(),
-    }),
-  ),
+  volumes: z.record(z.string(), CHECKED_BACKUPS),
   /**
    * The snapshots of releases whose time is over. The controller deletes no others. `undefined`: the cluster has no
    * snapshot of a release, not even a young one.

@@ -37,7 +37,7 @@ export interface Operator {
   readonly patience?: Patience | undefined;
   readonly store: Store;
   readonly clock: Clock;
-  readonly aws: Pick<AwsClients, 'ec2' | 'ssm' | 'lambda'>;
+  readonly aws: Pick<AwsClients, 'ec2' | 'ec2In' | 'ssm' | 'lambda'>;
   readonly reconcileFunction: string;
   readonly specFormat?: ClusterEntry['specFormat'];
   readonly clusterVersion?: ClusterEntry['version'];

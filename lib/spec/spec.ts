@@ -35,7 +35,7 @@ export interface NotifySpec {
 
 /** Settings for the disks of the services' volumes. `settings/disks.ts` has the defaults. */
 export interface DiskSettings {
-  readonly backup?: BackupSpec | 'none' | undefined;
+  readonly backup?: DiskBackupSpec | 'none' | undefined;
   /** How long the snapshots stay that `deploy` takes before a release, e.g. `7d`; or `none`. */
   readonly beforeRelease?: string | undefined;
   /** When the controller may refresh homes or begin an outage, e.g. `Sun 03:00-06:00 Europe/Berlin`, or `any`. */
@@ -136,6 +136,16 @@ export interface BackupSpec {
   readonly every: (typeof BACKUP_TIMES)[number];
   /** How many snapshots of each volume are kept. */
   readonly keep: number;
+}
+
+/** Snapshots of the services' disks. Only those of `every` are locked and copied. */
+export interface DiskBackupSpec extends BackupSpec {
+  /** How many hourly snapshots of each disk are kept beside the others. @default none are taken */
+  readonly hourly?: number | undefined;
+  /** For how long nobody can delete a snapshot or its copy, e.g. `5d`. @default no lock */
+  readonly lock?: string | undefined;
+  /** The Region that gets copies of the snapshots and of the stored secrets. @default none */
+  readonly copyTo?: string | undefined;
 }
 
 /** How a rollout replaces the machines of a group. */

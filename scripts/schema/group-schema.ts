@@ -22,14 +22,8 @@ import { FLAVORS } from '../../lib/spec/spec.ts';
 import { ENGINE_SCHEMA } from './engine-schema.ts';
 import { either, exactlyOne, listOf, mapping, schemaOf, section } from './json-schema.ts';
 
-export const BACKUP_SCHEMA = either(
-  { enum: ['none'] },
-  section(
-    BACKUP_FIELDS,
-    { every: 'The time between two backups.', keep: 'How many backups of each volume stay.' },
-    { defaults: DEFAULT_BACKUP },
-  ),
-);
+export const BACKUP_WORDS = { every: 'The time between two backups.', keep: 'How many backups of each volume stay.' };
+const BACKUP_SCHEMA = either({ enum: ['none'] }, section(BACKUP_FIELDS, BACKUP_WORDS, { defaults: DEFAULT_BACKUP }));
 
 const RANGE = section(
   RANGE_FIELDS,

@@ -1,6 +1,8 @@
 import { PARAMETER_NAME } from '../../lib/spec/flavors/custom-flavor.ts';
 import { CLUSTER_SHAPE, DEFAULT_LOGS, DEFAULT_NETWORK, REQUIRED } from '../../lib/spec/read/draft.ts';
 import { MOST_GROUPS, NETWORK_FIELDS, OVERLAY_FIELDS } from '../../lib/spec/read/fields.ts';
+import { DEFAULT_BACKUP } from '../../lib/spec/settings/backup.ts';
+import { DISK_BACKUP_FIELDS } from '../../lib/spec/settings/disk-backup.ts';
 import { DEFAULT_WINDOW, VOLUMES_FIELDS } from '../../lib/spec/settings/disks.ts';
 import { GITHUB_FIELDS, GITHUB_REQUIRED } from '../../lib/spec/settings/github.ts';
 import { DOMAIN_FIELDS, INGRESS_FIELDS, MOST_OTHERS } from '../../lib/spec/settings/ingress.ts';
@@ -13,7 +15,7 @@ import {
   ROLE_FIELDS,
   STATEMENT_FIELDS,
 } from '../../lib/spec/settings/roles.ts';
-import { BACKUP_SCHEMA, GROUP_SCHEMA } from './group-schema.ts';
+import { BACKUP_WORDS, GROUP_SCHEMA } from './group-schema.ts';
 import { either, exactlyOne, listOf, mapping, type Schema, schemaOf, section } from './json-schema.ts';
 
 const OVERLAY = section(OVERLAY_FIELDS, {
@@ -80,10 +82,21 @@ const REGISTRY = either(
   ),
 );
 
+const DISK_BACKUP = section(
+  DISK_BACKUP_FIELDS,
+  {
+    ...BACKUP_WORDS,
+    hourly: 'How many hourly backups stay beside the others, such as 24. They are neither locked nor copied.',
+    lock: 'For how long nobody can delete a backup, such as 5d. You pay for it until then.',
+    copyTo: 'The Region that gets copies of the backups and of the stored secrets, such as eu-west-1.',
+  },
+  { defaults: DEFAULT_BACKUP },
+);
+
 const VOLUMES = section(
   VOLUMES_FIELDS,
   {
-    backup: ['The backups of each disk.', BACKUP_SCHEMA],
+    backup: ['The backups of each disk.', either({ enum: ['none'] }, DISK_BACKUP)],
     beforeRelease:
       'How long the snapshots stay that deploy takes before a release, such as 14d, or none. 7d, unless backup is none.',
     window: 'When the controller may refresh machines with disks, such as Sat 23:00-02:00 Europe/Berlin, or any.',

@@ -10,7 +10,7 @@ import { rolesOf } from '../lab/permissions/roles.ts';
 import { startTestCluster } from '../lab/permissions/test-cluster.ts';
 import { createCliWorld } from '../lib/cli/world.ts';
 import { declared, templateOf } from '../lib/infra/constructs/synth.ts';
-import { fakeDynamo } from '../support/fake-aws.ts';
+import { emptyEc2In, fakeDynamo } from '../support/fake-aws.ts';
 
 const CLUSTER = 'demo';
 

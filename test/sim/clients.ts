@@ -28,11 +28,13 @@ let shared: Clients | undefined;
 /**
  * Real SDK clients, because the paginators check them with `instanceof`. Their `send` goes through `carry`. Each
  * invocation has its own pair.
+ * @param carryAbroad to any other Region. Default: the account has nothing there
  */
-export function clientsOver(carry: Carry): Clients {
+export function clientsOver(carry: Carry, carryAbroad: Carry = async () => ({})) {
   shared ??= clientsWith(OPTIONS);
   return {
     ec2: over(shared.ec2, 'ec2', carry),
+    ec2In: (region: string) => over(new EC2Client({ ...OPTIONS, region }), 'ec2', carryAbroad),
     ssm: over(shared.ssm, 'ssm', carry),
     balancer: over(shared.balancer, 'balancer', carry),
   };

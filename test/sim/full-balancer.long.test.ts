@@ -60,7 +60,7 @@ describe("a load balancer with 99 services, under AWS's rate limits", () => {
   async function deploy(signal: AbortSignal): Promise<void> {
     const { clock, region, store, truth, fleet } = world;
     const ingress = (await store.load()).committed?.deployment.ingress ?? assert.fail();
-    const { balancer: client, ec2, ssm } = clientsOver(counted(throttles(directCarrier(region))));
+    const { balancer: client, ec2, ec2In, ssm } = clientsOver(counted(throttles(directCarrier(region))));
     const observeBalancer = balancerObserver({ client, clock, cluster: truth.spec.cluster });
     const [first] = fleet.swarm.services();
     const ports = [{ target: 80, published: first?.ports[0]?.published ?? 0, mode: 'ingress' }] as const;
@@ -70,7 +70,7 @@ describe("a load balancer with 99 services, under AWS's rate limits", () => {
       { clock, requestPage, person: { tell: () => {}, interruption: () => signal } },
       {
         observeBalancer,
-        aws: { ec2, ssm, lambda: fakeLambda(() => ({ $metadata: {} })) },
+        aws: { ec2, ec2In, ssm, lambda: fakeLambda(() => ({ $metadata: {} })) },
         reconcileFunction: 'reconcile',
       },
       { stack: 'shop', limit: 60 * MINUTE, began: clock.monotonic(), changed: true, ingress, services },

@@ -37,13 +37,18 @@ const OPTIONS = { region: 'us-east-1', credentials: { accessKeyId: 'test', secre
 const AT_ONCE = { step: 'initialize', name: 'fake', priority: 'high' } as const;
 
 /** Real SDK clients whose calls end before serialisation: no network, no retries. */
-export function fakeEc2(respond: Respond<Ec2Input, Ec2Output>): EC2Client {
-  const client = new EC2Client(OPTIONS);
+export function fakeEc2(respond: Respond<Ec2Input, Ec2Output>, region = OPTIONS.region): EC2Client {
+  const client = new EC2Client({ ...OPTIONS, region });
   client.middlewareStack.add(
     (_, context) => async (args) => ({ output: respond(String(context['commandName']), args.input), response: {} }),
     AT_ONCE,
   );
   return client;
+}
+
+/** EC2 in a Region in which the account has nothing. */
+export function emptyEc2In(region: string): EC2Client {
+  return fakeEc2(() => ({ $metadata: {} }), region);
 }
 
 export function fakeCloudFormation(respond: Respond<CloudFormationInput, CloudFormationOutput>): CloudFormationClient {

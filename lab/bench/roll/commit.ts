@@ -1,3 +1,4 @@
+import { EC2Client } from '@aws-sdk/client-ec2';
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
 import { systemClock } from '../../../lib/base/system-clock.ts';
 import { commitProposal, proposeSpec } from '../../../lib/operate/change/proposal.ts';
@@ -14,10 +15,12 @@ export async function commit(stage: Stage, spec: ClusterSpec): Promise<void> {
 /** An operator of the deployed cluster. */
 export function operatorOf({ clients, deployed }: Stage): Operator {
   const { dynamodb, ...aws } = clients;
+  const { credentials, endpoint, requestHandler } = aws.ec2.config;
+  const ec2In = (region: string) => new EC2Client({ region, credentials, endpoint, requestHandler });
   return createOperator({
     entry: deployed,
     by: 'the bench',
-    aws: { ...aws, dynamo: DynamoDBDocumentClient.from(dynamodb) },
+    aws: { ...aws, ec2In, dynamo: DynamoDBDocumentClient.from(dynamodb) },
     clock: systemClock,
   });
 }

@@ -1,5 +1,6 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
 import type { Region } from '../region.ts';
+import type { PolicyRegion } from './run-schedule.ts';
 import { createLifecycleManager, type LifecycleManager } from './service.ts';
 
 /** Credentials of a run are valid for an hour. */
@@ -10,15 +11,27 @@ export function connectLifecycleManager(
   region: Region,
   background: (what: string, work: Promise<void>) => void,
 ): LifecycleManager {
-  const { context, credentials: book, internals } = region;
-  const requestHandler = region.requestHandler();
-  return createLifecycleManager(context, {
-    clientFor(roleArn) {
-      const role = roleArn.slice(roleArn.lastIndexOf('/') + 1);
-      const credentials = book.issue({ kind: 'function', name: 'dlm', role }, CREDENTIALS_MS);
-      return new EC2Client({ region: context.region, credentials, requestHandler });
-    },
-    mark: (id, key, value) => internals.ec2.snapshots.get(id)?.tags.set(key, value),
+  return createLifecycleManager(region.context, {
+    regionsFor: (roleArn) => ({
+      home: withRole(region, roleArn),
+      regionNamed(name) {
+        const other = region.regions.get(name);
+        return other && withRole(other, roleArn);
+      },
+    }),
     background,
   });
+}
+
+function withRole(region: Region, roleArn: string): PolicyRegion {
+  const { snapshots, snapshotsBeingMade } = region.internals.ec2;
+  const role = roleArn.slice(roleArn.lastIndexOf('/') + 1);
+  return {
+    client() {
+      const credentials = region.credentials.issue({ kind: 'function', name: 'dlm', role }, CREDENTIALS_MS);
+      return new EC2Client({ region: region.context.region, credentials, requestHandler: region.requestHandler() });
+    },
+    mark: (id, key, value) => snapshots.get(id)?.tags.set(key, value),
+    completion: async (id) => await snapshotsBeingMade.get(id),
+  };
 }

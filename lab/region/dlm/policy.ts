@@ -3,6 +3,15 @@ import { ServiceError } from '../protocol/service-error.ts';
 
 const Tag = z.strictObject({ Key: z.string().min(1), Value: z.string() });
 
+/** Source: Data Lifecycle Manager API Reference, `CrossRegionCopyRule`. A copy expires only by age. */
+const CopyRule = z.strictObject({
+  Target: z.string().min(1),
+  Encrypted: z.boolean(),
+  CmkArn: z.string().optional(),
+  CopyTags: z.boolean().default(false),
+  RetainRule: z.strictObject({ Interval: z.int().min(1).max(36_500), IntervalUnit: z.literal('DAYS') }),
+});
+
 /**
  * What the lab supports: snapshots of volumes with certain tags, on a schedule, of which a number is kept.
  * Source of the limits: Data Lifecycle Manager API Reference, `CreateRule` and `RetainRule`.
@@ -26,6 +35,7 @@ const Schedule = z.strictObject({
     }),
   ]),
   RetainRule: z.strictObject({ Count: z.int().min(1).max(1000) }),
+  CrossRegionCopyRules: z.array(CopyRule).max(3).optional(),
 });
 
 const Details = z.strictObject({
@@ -45,6 +55,7 @@ const Tags = z.record(z.string(), z.string());
 const NewPolicy = z.strictObject({ ...SETTINGS, Tags: Tags.default({}) });
 const Change = z.strictObject(SETTINGS).partial();
 
+export type SnapshotCopyRule = z.output<typeof CopyRule>;
 export type PolicySchedule = z.output<typeof Schedule>;
 export type PolicySettings = z.output<typeof NewPolicy>;
 

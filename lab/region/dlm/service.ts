@@ -1,22 +1,32 @@
-import type { EC2Client } from '@aws-sdk/client-ec2';
+import { sleepUntilAborted } from '../../../lib/base/clock.ts';
 import { hex } from '../ids.ts';
 import { restService } from '../protocol/rest-service.ts';
 import { ServiceError } from '../protocol/service-error.ts';
 import type { RegionContext, Service } from '../service.ts';
-import { untilNextRun } from './next-run.ts';
+import { copySnapshots } from './copies.ts';
+import { nextRun } from './next-run.ts';
 import { type PolicySchedule, type PolicySettings, readChange, readPolicy, readTags } from './policy.ts';
 import { runSchedule, type ScheduleRun } from './run-schedule.ts';
 
+const DAY = 86_400_000;
+
 export interface LifecycleManager extends Service {
-  /** Runs all enabled policies now. Resolves when their snapshots exist. @returns the number of policies */
-  runNow(): Promise<number>;
+  /**
+   * Runs one schedule of all enabled policies now. Resolves when the snapshots exist, and their copies are complete.
+   * @param name default: the first schedule
+   * @returns the number of schedules that ran
+   */
+  runNow(name?: string): Promise<number>;
+  /** Draws by how many milliseconds each further run is late. On AWS, that is up to an hour. @default on time */
+  setLateness(draw: () => number): void;
+  /** The ids of the snapshots that were locked when they expired. */
+  readonly abandoned: ReadonlySet<string>;
   /** Stops the schedules. */
   stop(): void;
 }
 
-export interface LifecycleTools extends Pick<ScheduleRun, 'mark'> {
-  /** A client with the permissions of a role. */
-  readonly clientFor: (roleArn: string) => EC2Client;
+export interface LifecycleTools {
+  readonly regionsFor: (roleArn: string) => Pick<ScheduleRun, 'home' | 'regionNamed'>;
   readonly background: (what: string, work: Promise<void>) => void;
 }
 
@@ -30,6 +40,10 @@ interface Policy {
 /** Data Lifecycle Manager. */
 export function createLifecycleManager(context: RegionContext, tools: LifecycleTools): LifecycleManager {
   const policies = new Map<string, Policy>();
+  const abandoned = new Set<string>();
+  const stopped = new AbortController();
+  const { clock } = context;
+  let lateness = () => 0;
 
   const find = (id: string): Policy => {
     const policy = policies.get(id);
@@ -37,18 +51,32 @@ export function createLifecycleManager(context: RegionContext, tools: LifecycleT
     return policy;
   };
 
-  async function run({ id: policyId, settings }: Policy, schedules: readonly PolicySchedule[]): Promise<void> {
-    const ec2 = tools.clientFor(settings.ExecutionRoleArn);
-    for (const schedule of schedules) await runSchedule({ policyId, settings, schedule, ec2, mark: tools.mark });
+  /** @returns false if the signal has ended the wait */
+  async function sleepUntil(time: number, signal: AbortSignal): Promise<boolean> {
+    // Node's timers last at most 24 days.
+    do await sleepUntilAborted(clock, Math.max(0, Math.min(DAY, time - clock.now())), signal);
+    while (clock.now() < time && !signal.aborted);
+    return !signal.aborted;
   }
 
-  async function repeat(policy: Policy, index: number, { signal }: AbortController): Promise<void> {
+  function runOf({ id: policyId, settings }: Policy, schedule: PolicySchedule): ScheduleRun {
+    const ifEnabledAt = async (at: number, work: () => Promise<void>) => {
+      const isDue = await sleepUntil(at, stopped.signal);
+      if (isDue && policies.get(policyId)?.settings.State === 'ENABLED') await work();
+    };
+    const later: ScheduleRun['later'] = (at, work) => tools.background(policyId, ifEnabledAt(at, work));
+    return { context, policyId, settings, schedule, abandoned, later, ...tools.regionsFor(settings.ExecutionRoleArn) };
+  }
+
+  async function repeat(policy: Policy, { signal }: AbortController): Promise<void> {
+    const enabledAt = clock.now();
     try {
-      for (let isFirst = true; ; isFirst = false) {
-        const schedule = policy.settings.PolicyDetails.Schedules[index];
-        if (schedule === undefined) return;
-        await context.clock.sleep(untilNextRun(schedule, context.clock.now(), isFirst), signal);
-        await run(policy, [schedule]);
+      for (let from = enabledAt; ; ) {
+        const { at, schedule } = nextRun(policy.settings.PolicyDetails.Schedules, from, enabledAt);
+        if (!(await sleepUntil(at + lateness(), signal))) return;
+        const run = runOf(policy, schedule);
+        tools.background(`${policy.id}, copies`, copySnapshots(run, await runSchedule(run)));
+        from = at + 1;
       }
     } catch (error) {
       if (!signal.aborted) throw error;
@@ -58,10 +86,7 @@ export function createLifecycleManager(context: RegionContext, tools: LifecycleT
   function restart(policy: Policy): void {
     policy.timers.abort();
     policy.timers = new AbortController();
-    if (policy.settings.State === 'DISABLED') return;
-    for (const [index, { Name }] of policy.settings.PolicyDetails.Schedules.entries()) {
-      tools.background(`${policy.id}, ${Name}`, repeat(policy, index, policy.timers));
-    }
+    if (policy.settings.State === 'ENABLED') tools.background(policy.id, repeat(policy, policy.timers));
   }
 
   const arnOf = ({ id }: Policy) => `arn:aws:dlm:${context.region}:${context.account}:policy/${id}`;
@@ -130,12 +155,21 @@ export function createLifecycleManager(context: RegionContext, tools: LifecycleT
   ]);
   return {
     ...service,
-    async runNow() {
+    async runNow(name) {
       const enabled = [...policies.values()].filter(({ settings }) => settings.State === 'ENABLED');
-      for (const policy of enabled) await run(policy, policy.settings.PolicyDetails.Schedules);
-      return enabled.length;
+      const runs = enabled.flatMap((policy) => {
+        const schedule = policy.settings.PolicyDetails.Schedules.find(({ Name }) => Name === (name ?? Name));
+        return schedule === undefined ? [] : runOf(policy, schedule);
+      });
+      for (const run of runs) await copySnapshots(run, await runSchedule(run));
+      return runs.length;
     },
+    setLateness(draw) {
+      lateness = draw;
+    },
+    abandoned,
     stop() {
+      stopped.abort();
       for (const { timers } of policies.values()) timers.abort();
     },
   };

@@ -144,6 +144,8 @@ export interface Snapshot extends Resource {
   bytes: number | undefined;
   /** `error`: its data couldn't be copied. */
   state: 'pending' | 'completed' | 'error';
+  /** It stays after its end. */
+  lock?: { readonly mode: 'compliance' | 'governance'; readonly since: number; readonly until: number } | undefined;
 }
 
 export type InstanceState = 'pending' | 'running' | 'shutting-down' | 'terminated' | 'stopping' | 'stopped';

@@ -19,6 +19,7 @@ import { runInstancesActions } from './run-instances.ts';
 import { securityGroupRuleActions } from './security-group-rules.ts';
 import { securityGroupActions } from './security-groups.ts';
 import { snapshotCopyActions } from './snapshot-copies.ts';
+import { snapshotLockActions } from './snapshot-locks.ts';
 import { snapshotActions } from './snapshots.ts';
 import { statusCheckActions } from './status-checks.ts';
 import { subnetReservationActions } from './subnet-reservations.ts';
@@ -48,6 +49,7 @@ const ACTIONS: ReadonlyMap<string, Ec2Action> = new Map(
     ...securityGroupRuleActions,
     ...snapshotActions,
     ...snapshotCopyActions,
+    ...snapshotLockActions,
     ...statusCheckActions,
     ...subnetActions,
     ...subnetReservationActions,

@@ -87,10 +87,17 @@ async function complete(world: Ec2World, snapshot: Snapshot, writing: Promise<nu
 
 function remove(params: Params, world: Ec2World): XmlElement {
   const id = params.required('SnapshotId');
-  findSnapshot(world, id);
+  const state = lockStateOf(world, findSnapshot(world, id));
+  if (state === 'compliance' || state === 'governance') {
+    throw new ServiceError('SnapshotLocked', `${id} is locked in ${state} mode, and can't be deleted.`);
+  }
   world.snapshots.delete(id);
   world.background.run(`delete ${id}`, world.fleet.deleteSnapshot(id));
   return DONE;
+}
+
+export function lockStateOf({ context }: Ec2World, { lock }: Snapshot) {
+  return lock !== undefined && lock.until <= context.clock.now() ? 'expired' : lock?.mode;
 }
 
 export function findSnapshot(world: Ec2World, id: string): Snapshot {

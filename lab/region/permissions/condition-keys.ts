@@ -30,6 +30,7 @@ const KEYS: ReadonlySet<string> = new Set(
     'ec2:ResourceTag',
     'ec2:RootDeviceType',
     'ec2:SecurityGroupID',
+    'ec2:SnapshotLockDuration',
     'ec2:SourceInstanceARN',
     'ec2:Subnet',
     'ec2:SubnetID',

@@ -46,6 +46,7 @@ const ACTIONS: Readonly<Record<string, readonly (Named | Made)[]>> = {
   StartInstances: INSTANCES,
   StopInstances: INSTANCES,
   TerminateInstances: INSTANCES,
+  UnlockSnapshot: [on('SnapshotId', 'snapshot')],
 };
 
 export function ec2Checks(world: Ec2World, profiles: Profiles, action: string, body: string): readonly Check[] {
@@ -53,6 +54,8 @@ export function ec2Checks(world: Ec2World, profiles: Profiles, action: string, b
   if (action === 'RunInstances') return launchChecks(world, profiles, params);
   if (action === 'ReplaceIamInstanceProfileAssociation') return replacementChecks(world, profiles, params);
   if (action === 'CreateTags' || action === 'DeleteTags') return taggingChecks(world, action, params);
+  if (action === 'LockSnapshot') return lockChecks(world, params);
+  if (action === 'CopySnapshot') return copyChecks(world, params);
   const parts = ACTIONS[action];
   if (parts === undefined) return [checkWithoutResource(`ec2:${action}`)];
   return parts.flatMap((part) =>
@@ -77,6 +80,24 @@ function madeChecks(world: Ec2World, action: string, { makes, facts }: Made, par
   const context = { ...facts(params, world), ...requestTags(tags) };
   const made = { action: `ec2:${action}`, resource, context };
   return tags.size === 0 ? [made] : [made, tagAtCreation(resource, action, context)];
+}
+
+function lockChecks(world: Ec2World, params: Params): Check[] {
+  const days = params.text('LockDuration');
+  return namedChecks(world, 'LockSnapshot', on('SnapshotId', 'snapshot'), params).map((check) => ({
+    ...check,
+    context: { ...check.context, ...(days !== undefined && { 'ec2:SnapshotLockDuration': days }) },
+  }));
+}
+
+/** IAM checks the source and the copy. Source: https://docs.aws.amazon.com/ebs/latest/userguide/ebs-copy-snapshot.html */
+function copyChecks(world: Ec2World, params: Params): Check[] {
+  const from = world.worldIn(params.text('SourceRegion') ?? '') ?? world;
+  const copy = making('snapshot', () => ({}));
+  return [
+    ...namedChecks(from, 'CopySnapshot', on('SourceSnapshotId', 'snapshot'), params),
+    ...madeChecks(world, 'CopySnapshot', copy, params),
+  ];
 }
 
 function snapshotWish(params: Params, world: Ec2World): Context {

@@ -20,7 +20,10 @@ const ALL_TRIES = { step: 'build', priority: 'low', name: 'everswarmPatience' } 
  * a second or two. It can't be told to be more patient only with throttling: other errors, such as those in the outage of
  * a zone, have to be noticed at once.
  */
-export function outwaitThrottling<T extends AwsClients>(clients: T, { clock, giveUpAt }: ThrottlingDeadline): T {
+export function outwaitThrottling<T extends Omit<AwsClients, 'ec2In'>>(
+  clients: T,
+  { clock, giveUpAt }: ThrottlingDeadline,
+): T {
   const outwait = async <R>(call: () => Promise<R>): Promise<R> => {
     const end = giveUpAt();
     for (let pause = FIRST_PAUSE; ; pause = Math.min(LONGEST_PAUSE, pause * 2)) {

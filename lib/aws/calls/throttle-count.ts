@@ -10,7 +10,7 @@ export interface ThrottleCount {
 /** This step sees every attempt, because the SDK retries above it. */
 const EVERY_TRY = { step: 'deserialize', priority: 'high', name: 'everswarmThrottleCount' } as const;
 
-export function countThrottles({ ec2, ssm, balancer, dynamo }: Omit<AwsClients, 'lambda'>): ThrottleCount {
+export function countThrottles({ ec2, ssm, balancer, dynamo }: Omit<AwsClients, 'lambda' | 'ec2In'>): ThrottleCount {
   let count = 0;
   const look = (error: unknown): never => {
     if (isThrottle(error)) count += 1;

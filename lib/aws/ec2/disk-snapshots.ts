@@ -17,6 +17,12 @@ export interface DiskSnapshot extends Omit<SnapshotSeen, 'logicalId' | 'group'> 
   readonly isOfFailedDisk?: true;
   /** The release before which `deploy` took it. Such a snapshot expires. @default it is a backup */
   readonly release?: SnapshotRelease;
+  /** The Region that took it. In any other Region, it is a copy. @default its cluster had no `copyTo` */
+  readonly takenIn?: string;
+  /** When Data Lifecycle Manager deletes it, in milliseconds since the epoch. @default it doesn't expire by age */
+  readonly expiresAt?: number;
+  /** @default it is not encrypted */
+  readonly kmsKeyId?: string;
 }
 
 export interface SnapshotRelease {
@@ -128,6 +134,8 @@ function diskSnapshotsAmong(found: readonly Snapshot[], cluster: string): DiskSn
       const isRetired = tagOf(snapshot.Tags, TAG.mark) === 'retired';
       const isOfFailedDisk = tagOf(snapshot.Tags, TAG.mark) === FAILED;
       const release = releaseOf(snapshot, cluster);
+      const takenIn = tagOf(snapshot.Tags, TAG.region);
+      const expiresAt = Date.parse(tagOf(snapshot.Tags, 'aws:dlm:expirationTime') ?? '');
       if (facts === undefined || name === undefined) return [];
       return [
         {
@@ -136,6 +144,9 @@ function diskSnapshotsAmong(found: readonly Snapshot[], cluster: string): DiskSn
           isRetired,
           ...(isOfFailedDisk && { isOfFailedDisk }),
           ...(release !== undefined && { release }),
+          ...(takenIn !== undefined && { takenIn }),
+          ...(!Number.isNaN(expiresAt) && { expiresAt }),
+          ...(snapshot.KmsKeyId !== undefined && { kmsKeyId: snapshot.KmsKeyId }),
         },
       ];
     })

@@ -20,6 +20,7 @@ export interface ActContext {
   readonly lease: Lease;
   readonly store: Store;
   readonly ec2: EC2Client;
+  readonly ec2In: (region: string) => EC2Client;
   readonly ssm: SSMClient;
   readonly balancer: ElasticLoadBalancingV2Client;
   readonly runner: CommandRunner;

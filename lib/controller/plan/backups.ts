@@ -11,6 +11,8 @@ import { backupOf } from '../../spec/settings/backup.ts';
 import { diskBackupOf, releaseSnapshotDays } from '../../spec/settings/disks.ts';
 import type { Draft } from './draft.ts';
 
+const CHECK = { kind: 'checkBackups', reason: 'the age of the backups was last checked an hour ago' } as const;
+
 /**
  * Tags the volumes that have backups, because Data Lifecycle Manager finds them by a tag. So a volume that took the place
  * of another has backups too, and one that is no longer used has none. Once an hour, looks how old the backups are.
@@ -45,9 +47,22 @@ export function planBackups(cluster: Cluster, draft: Draft): void {
   const mayExpire =
     cluster.records.backupCheck?.expired !== undefined ||
     (disks.length > 0 && releaseSnapshotDays(cluster.committed.spec) !== undefined);
-  if ((wanted.size > 0 || mayExpire) && isCheckDue(cluster)) {
-    draft.act({ kind: 'checkBackups', reason: 'the age of the backups was last checked an hour ago' });
-  }
+  if ((wanted.size > 0 || mayExpire) && isCheckDue(cluster) && !mayYield(cluster)) draft.act(CHECK);
+}
+
+/**
+ * A pass waits for the check, and another Region may hang for days. So such a check prefers a pass with nothing else to
+ * do. It can't insist, or one machine that stays broken would end all locks.
+ */
+function mayYield({ committed, records, now }: Cluster): boolean {
+  const { lock, copyTo } = diskBackupOf(committed.spec) ?? {};
+  if ((lock ?? copyTo) === undefined || records.backupCheck === undefined) return false;
+  return now - records.backupCheck.at < LIMITS.backupCheck + LIMITS.backupCheckYields;
+}
+
+/** Plans the check that `planBackups` has left for an idle pass. */
+export function planYieldingCheck(cluster: Cluster, draft: Draft): void {
+  if (draft.isIdle && isCheckDue(cluster) && mayYield(cluster)) draft.act(CHECK);
 }
 
 /**

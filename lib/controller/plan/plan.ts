@@ -6,7 +6,7 @@ import { planAddresses } from './addresses/addresses.ts';
 import { requestsFirst } from './addresses/leaving-managers.ts';
 import { successorsServeFirst } from './addresses/new-managers.ts';
 import { servingManagers } from './addresses/targets.ts';
-import { planBackups, planExpiry } from './backups.ts';
+import { planBackups, planExpiry, planYieldingCheck } from './backups.ts';
 import { planDisks } from './disks/disks.ts';
 import { Draft, SideStepError } from './draft.ts';
 import { withFailuresHeld } from './failing-actions.ts';
@@ -122,7 +122,8 @@ function planAll(cluster: Cluster, draft: Draft, seen: Cluster): Plan {
   if (!isRecovering) draft.side('disks', () => planDisks(cluster, draft));
   // Safety 20: a held rollout may continue at once. So its manager gets requests again only if no other serves.
   draft.side('addresses', () => planAddresses(servingManagers(seen).length > 0 ? seen : cluster, draft));
-  // After all others, so that no repair waits for it.
+  // After all others, so that no repair waits for them.
+  if (!isRecovering) draft.side('backups', () => planYieldingCheck(cluster, draft));
   if (!isRecovering) draft.side('backups', () => planExpiry(cluster, draft));
   const drafted = draft.side('new AMIs', () => oneMachineOnTrial(cluster, draft.plan())) ?? draft.plan();
   const gated = draft.side('rollouts', () => ROLLOUT_GATES.reduce((decided, gate) => gate(cluster, decided), drafted));

@@ -1,6 +1,6 @@
 import type { ClusterStatus } from '../../aws/store/store.ts';
 import { METRIC, type Measurement, type MetricName } from '../../base/metrics.ts';
-import { overdueBackups, overdueDiskBackups } from '../../cluster/backups.ts';
+import { backupTroubles, overdueBackups, overdueDiskBackups } from '../../cluster/backups.ts';
 import { type Cluster, hasQuorum } from '../../cluster/cluster.ts';
 import { type Disk, volumeSubject } from '../../cluster/disks/disks.ts';
 import { ALMOST_FULL_PERCENT, fullManagerDisks, fullWorkers, isAlmostFull } from '../../cluster/disks/fullness.ts';
@@ -53,7 +53,10 @@ function measureExceptions(report: PassReport, throttles: number): readonly Meas
     [METRIC.throttles, throttles],
     [METRIC.oldCredentials, countOldCredentials(cluster)],
     [METRIC.strangers, confirmedStrangers(status).size],
-    [METRIC.overdueBackups, overdueBackups(cluster).length + overdueDiskBackups(cluster).length],
+    [
+      METRIC.overdueBackups,
+      overdueBackups(cluster).length + overdueDiskBackups(cluster).length + backupTroubles(cluster).length,
+    ],
     [METRIC.fullDisks, countFullDisks(cluster)],
     [METRIC.fullWorkers, fullWorkers(cluster, (id) => cluster.observation.network?.get(id)?.space).length],
     [METRIC.waitingVolumes, countWaitingVolumes(cluster, status)],

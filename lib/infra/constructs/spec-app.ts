@@ -9,6 +9,7 @@ import { formatSpecError, SpecError } from '../../spec/error.ts';
 import { readSpec } from '../../spec/flavors/read-spec.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
 import { SwarmStack } from './swarm-stack.ts';
+import { warnOfOwnRegion } from './warnings.ts';
 
 const context = z.object({
   spec: z.string().min(1).default('swarm.yaml'),
@@ -33,9 +34,10 @@ const context = z.object({
  * - `reserveAddresses`: `true` keeps the addresses next to the logical IDs free for further ones.
  *
  * @param extend adds your own resources to the stack
+ * @param region where the CDK will deploy. It only adds warnings, and changes no template
  * @returns the exit code. If it is not 0, standard error says why
  */
-export async function synthesiseProject(extend?: (stack: SwarmStack) => unknown): Promise<number> {
+export async function synthesiseProject(extend?: (stack: SwarmStack) => unknown, region?: string): Promise<number> {
   // No automatic synthesis at exit, because an invalid spec must not leave an assembly behind, not even an empty one.
   const app = new App({ autoSynth: false, context: featureFlags() });
   const names = Object.keys(context.shape);
@@ -54,6 +56,7 @@ export async function synthesiseProject(extend?: (stack: SwarmStack) => unknown)
     ...(volumeKey === undefined ? {} : { volumeKeyArn: volumeKey }),
     ...(reserveAddresses === undefined ? {} : { reserveAddresses }),
   });
+  warnOfOwnRegion(stack.swarm, spec, region);
   await extend?.(stack);
   app.synth();
   return 0;

@@ -1,7 +1,9 @@
-import { Annotations } from 'aws-cdk-lib';
+import { Annotations, Stack } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 import { declaredLogicalIds } from '../../spec/groups/groups.ts';
 import { zoneRisk } from '../../spec/groups/layout-risks.ts';
+import { ownRegionRisk } from '../../spec/settings/disk-backup.ts';
+import { diskBackupOf } from '../../spec/settings/disks.ts';
 import { zoneOf } from '../../spec/settings/network.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
 import type { SwarmNetwork } from './network/network.ts';
@@ -11,6 +13,7 @@ const DEFAULT_ELASTIC_IPS = 5;
 
 /** Warns at synthesis about specs that are valid but risky. Users can acknowledge each warning by its id. */
 export function addWarnings(scope: Construct, spec: ClusterSpec, network: SwarmNetwork): void {
+  warnOfOwnRegion(scope, spec, Stack.of(scope).region);
   const annotations = Annotations.of(scope);
   const risk = zoneRisk(spec);
   if (risk !== undefined) annotations.addWarningV2('everswarm:quorumInOneZone', risk);
@@ -26,6 +29,12 @@ export function addWarnings(scope: Construct, spec: ClusterSpec, network: SwarmN
         'with AddressLimitExceeded.',
     );
   }
+}
+
+/** A stack without `env` doesn't know its Region, so its app must name it. */
+export function warnOfOwnRegion(scope: Construct, spec: ClusterSpec, region: string | undefined): void {
+  const risk = ownRegionRisk(diskBackupOf(spec), region);
+  if (risk !== undefined) Annotations.of(scope).addWarningV2('everswarm:copyToOwnRegion', risk);
 }
 
 function hasPublicAddress(spec: ClusterSpec, network: SwarmNetwork, logicalId: string): boolean {

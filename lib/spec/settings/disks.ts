@@ -4,8 +4,9 @@ import type { DraftSpec } from '../read/draft.ts';
 import { allowed } from '../read/fields.ts';
 import type { SpecPath, SpecProblems } from '../read/problems.ts';
 import { readFields } from '../read/read-fields.ts';
-import type { BackupSpec, ClusterSpec, DiskSettings } from '../spec.ts';
-import { BACKUP, DEFAULT_BACKUP, readBackup } from './backup.ts';
+import type { ClusterSpec, DiskBackupSpec, DiskSettings } from '../spec.ts';
+import { BACKUP, DEFAULT_BACKUP } from './backup.ts';
+import { readDiskBackup } from './disk-backup.ts';
 import { readWindow, SHORTEST_WINDOW_MINUTES, type WeeklyWindow } from './weekly-window.ts';
 
 export const VOLUMES = z.record(
@@ -40,7 +41,7 @@ export function readDiskSettings(
   problems: SpecProblems,
 ): DiskSettings | undefined {
   const { window, beforeRelease, ...fields } = readFields(VOLUMES_FIELDS, [], value, PATH, problems);
-  const backup = fields.backup && readBackup(fields.backup, undefined, [...PATH, 'backup'], problems);
+  const backup = fields.backup && readDiskBackup(fields.backup, problems);
   const read = window === undefined || window === ANY_TIME ? undefined : readWindow(window);
   if (typeof read === 'string') problems.add([...PATH, 'window'], window, FAULTS[read][0], FAULTS[read][1]);
   if (backup === undefined && window === undefined && beforeRelease === undefined) return undefined;
@@ -63,7 +64,7 @@ export function checkDiskSettings({ volumes, groups }: DraftSpec, problems: Spec
 }
 
 /** The backups of the services' disks. A cluster with a Swarm has them unless the spec declares `backup: none`. */
-export function diskBackupOf({ groups, volumes }: Pick<ClusterSpec, 'groups' | 'volumes'>): BackupSpec | undefined {
+export function diskBackupOf({ groups, volumes }: Pick<ClusterSpec, 'groups' | 'volumes'>): DiskBackupSpec | undefined {
   if (!hasSwarm({ groups }) || volumes?.backup === 'none') return undefined;
   return volumes?.backup ?? DEFAULT_BACKUP;
 }

@@ -12,7 +12,7 @@ import type * as Spec from '../spec.ts';
  */
 
 /** The newest format, which this version's controller reads. */
-export const SPEC_FORMAT = 4;
+export const SPEC_FORMAT = 5;
 
 /** The compiler asks for each field of the type. */
 const fields = <T>(shape: Record<keyof T, z.ZodType>) => z.strictObject<z.ZodRawShape>(shape);
@@ -94,7 +94,7 @@ function cluster(since: Since): z.ZodType {
   };
   const block = { cidr: z.cidrv4(), subnetMask: count };
   const volumes = fields<Spec.DiskSettings>({
-    backup: backup().optional(),
+    backup: diskBackup(since).optional(),
     beforeRelease: since(4, text.regex(/^(none|[1-9]\d*d)$/)),
     window: text.optional(),
   });
@@ -155,10 +155,21 @@ function group(since: Since): z.ZodType {
   });
 }
 
+const SCHEDULE = { every: text.regex(/^[1-9]\d*h$/), keep: count.min(1) };
+
 function backup(): z.ZodType {
+  return z.union([z.literal('none'), fields<Spec.BackupSpec>(SCHEDULE)]);
+}
+
+function diskBackup(since: Since): z.ZodType {
   return z.union([
     z.literal('none'),
-    fields<Spec.BackupSpec>({ every: text.regex(/^[1-9]\d*h$/), keep: count.min(1) }),
+    fields<Spec.DiskBackupSpec>({
+      ...SCHEDULE,
+      hourly: since(5, count.min(1)),
+      lock: since(5, text.regex(/^[1-9]\d*d$/)),
+      copyTo: since(5, name),
+    }),
   ]);
 }
 

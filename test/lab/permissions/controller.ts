@@ -29,6 +29,7 @@ interface ControllerParts {
   readonly cluster: string;
   readonly store: Store;
   readonly ec2: EC2Client;
+  readonly ec2In: (region: string) => EC2Client;
   readonly ssm: SSMClient;
   readonly balancer: ElasticLoadBalancingV2Client;
   readonly events: EventBridgeClient;
@@ -43,7 +44,7 @@ const WAKE_INTERVAL = 15_000;
 
 /** Assembles the reconciler as `lambdas/reconcile` does, with a role's clients. */
 export function assembleReconciler(parts: ControllerParts, owner: string) {
-  const { clock, cluster, store, ec2, ssm, balancer, events, onObservation, onUnsent = () => {} } = parts;
+  const { clock, cluster, store, ec2, ec2In, ssm, balancer, events, onObservation, onUnsent = () => {} } = parts;
   const runner = createCommandRunner({ ssm, clock, cluster });
   const pace = createLaunchRateLimiter(clock);
   const slots = new CommandSlots();
@@ -78,7 +79,7 @@ export function assembleReconciler(parts: ControllerParts, owner: string) {
     observeBalancer: (ingress, look) => access.observe(ingress, look),
     perform: (action, context) =>
       access.around(action, () =>
-        perform(action, { ...context, store, ec2, ssm, balancer, runner, clock, pace, slots }),
+        perform(action, { ...context, store, ec2, ec2In, ssm, balancer, runner, clock, pace, slots }),
       ),
   } satisfies ReconcileDependencies;
 }

@@ -206,6 +206,7 @@ export async function createDeployedWorld(
 function clientsWith(options: ClientOptions) {
   return {
     ec2: new EC2Client(options),
+    ec2In: (region: string) => new EC2Client({ ...options, region }),
     ecr: new ECRClient(options),
     balancer: new ElasticLoadBalancingV2Client(options),
     events: new EventBridgeClient(options),

@@ -10,7 +10,7 @@ import type { Operator } from '../../../lib/operate/operator.ts';
 import type { CommittedSpec, GroupSpec } from '../../../lib/spec/spec.ts';
 import { SPEC_FORMAT } from '../../../lib/spec/stored/formats.ts';
 import { planInput, type TestCluster, wholeCluster } from '../../support/cluster.ts';
-import { awsError, fakeEc2, fakeLambda, fakeSsm } from '../../support/fake-aws.ts';
+import { awsError, emptyEc2In, fakeEc2, fakeLambda, fakeSsm } from '../../support/fake-aws.ts';
 import { createMemoryStore } from '../../support/memory-store.ts';
 import { MemoryTable } from '../../support/memory-table/table.ts';
 import { packedReport } from '../controller/observe/packed-report.ts';
@@ -82,6 +82,7 @@ export async function createOperateWorld(cluster: TestCluster = wholeCluster()) 
         if (known === undefined) throw awsError('InvalidAMIID.NotFound');
         return { $metadata: {}, Images: [{ Architecture: 'arm64', RootDeviceName: '/dev/xvda', ...known }] };
       }),
+      ec2In: emptyEc2In,
       ssm: fakeSsm((command, input) => {
         recordCall(command);
         if (command === 'ListDocumentsCommand') {

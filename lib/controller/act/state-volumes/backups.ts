@@ -14,6 +14,7 @@ import { declaredLogicalIds } from '../../../spec/groups/groups.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, done, failed, outdated } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
+import { protectBackups } from '../disks/protect-backups.ts';
 
 /** Has Data Lifecycle Manager take snapshots of a volume, or no longer. */
 export async function tagBackup(
@@ -29,7 +30,10 @@ export async function tagBackup(
   return done(`${volumeId} gets backups`);
 }
 
-/** Records when the newest backup of each logical ID and of each disk began, and which snapshots have expired. */
+/**
+ * Locks new backups. Records when the newest backup of each logical ID and of each disk began, what protects it, and
+ * which snapshots have expired.
+ */
 export async function checkBackups(_: ActionOf<'checkBackups'>, context: ActContext): Promise<ActionOutcome> {
   const { committed, records, store, lease, clock, ec2 } = context;
   const { spec } = committed;
@@ -43,9 +47,11 @@ export async function checkBackups(_: ActionOf<'checkBackups'>, context: ActCont
       ...ofDisks.filter(isCurrentBackup).map((one) => ({ ...one, key: diskBackupKey(one.volume) })),
     ].filter(({ state }) => state !== 'error');
     const keys = [...declaredLogicalIds(spec).map(({ logicalId }) => logicalId), ...disks.map(diskBackupKey)];
+    const protection = await protectBackups(ofDisks, disks, context);
     const volumes = keys.map((key): [string, BackupCheck['volumes'][string]] => {
       const newest = snapshots.find((one) => one.key === key)?.takenAt;
-      return [key, { since: before?.volumes[key]?.since ?? at, ...(newest !== undefined && { newest }) }];
+      const since = before?.volumes[key]?.since ?? at;
+      return [key, { since, ...(newest !== undefined && { newest }), ...protection.get(key) }];
     });
     const expiring = ofDisks.some(({ release }) => release !== undefined);
     const expired = expiredAmong(ofDisks, context).slice(-LIMITS.expiredSnapshots);

@@ -4,6 +4,7 @@ import { METRIC, type MetricName } from '../../../base/metrics.ts';
 import type { AlarmKey } from '../../../base/names.ts';
 import { hasOnlyManager } from '../../../cluster/groups/only-manager.ts';
 import { alarmsOf } from '../../../spec/settings/alarms.ts';
+import { diskBackupOf } from '../../../spec/settings/disks.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import type { Controller } from '../controller/controller.ts';
 import { PERIOD, swarmMetric } from './swarm-metrics.ts';
@@ -144,7 +145,7 @@ export function alarmConditions({ spec, controller, balancer }: AlarmConditionsP
     },
     {
       key: 'backups-old',
-      what: 'the newest backup of a volume is too old',
+      what: backupsInTrouble(spec),
       metric: metric(METRIC.overdueBackups, MAXIMUM),
       ...SENT_WITHIN_5_MINUTES,
     },
@@ -214,4 +215,14 @@ function requestsFailing({ metrics }: IApplicationLoadBalancer): AlarmCondition 
     evaluationPeriods: 5,
     treatMissingData: NOT_BREACHING,
   };
+}
+
+function backupsInTrouble(spec: ClusterSpec): string {
+  const { hourly, lock, copyTo } = diskBackupOf(spec) ?? {};
+  const troubles = [
+    `the newest ${hourly === undefined ? '' : 'hourly or daily '}backup of a volume is too old`,
+    ...(lock === undefined ? [] : ['a backup lacks its lock']),
+    ...(copyTo === undefined ? [] : [`a copy in ${copyTo} is late or can't be checked`]),
+  ];
+  return troubles.join(', or ');
 }

@@ -141,7 +141,7 @@ export function onlyTag(key: string) {
   };
 }
 
-/** ARNs of snapshots name no account. */
-export function snapshotsArn(scope: Construct): string {
-  return Stack.of(scope).formatArn({ service: 'ec2', account: '', resource: 'snapshot', resourceName: '*' });
+/** ARNs of snapshots name no account. @param region default: the stack's */
+export function snapshotsArn(scope: Construct, region?: string): string {
+  return Stack.of(scope).formatArn({ service: 'ec2', region, account: '', resource: 'snapshot', resourceName: '*' });
 }

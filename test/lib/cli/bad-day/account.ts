@@ -127,7 +127,7 @@ export class TroubledAccount {
       return /Images|Offerings|Templates/.test(call) ? passTo(usual.ec2, command) : {};
     });
     const lambda = this.#client(usual.lambda, () => ({ StatusCode: 202 }));
-    const aws = { ssm, ec2, lambda, dynamo, balancer: this.#client(BALANCER, () => ({})) };
+    const aws = { ssm, ec2, ec2In: usual.ec2In, lambda, dynamo, balancer: this.#client(BALANCER, () => ({})) };
     const real = createOperator({ ...model, aws, entry: await locateCluster(ssm, 'demo') });
     const setDiskOrder: Operator['store']['setDiskOrder'] = async (volume, order) => {
       await real.store.setDiskOrder(volume, order);

@@ -10,7 +10,7 @@ import type { LastGoodGroup } from '../../../../lib/cluster/input.ts';
 import { CommandSlots } from '../../../../lib/controller/act/command-slots.ts';
 import type { ActContext } from '../../../../lib/controller/act/context.ts';
 import { committed, NOW } from '../../../support/cluster.ts';
-import { awsError, fakeBalancer, fakeEc2, fakeSsm } from '../../../support/fake-aws.ts';
+import { awsError, emptyEc2In, fakeBalancer, fakeEc2, fakeSsm } from '../../../support/fake-aws.ts';
 import { createMemoryStore } from '../../../support/memory-store.ts';
 
 /** A machine's answer to `make-key`. */
@@ -74,6 +74,7 @@ export async function actor(
           calls.push({ command, input });
           return { ...options.ec2?.(command, input), $metadata: {} };
         }),
+        ec2In: emptyEc2In,
         balancer: fakeBalancer((command, input) => {
           calls.push({ command, input });
           return { ...options.balancer?.(command, input), $metadata: {} };

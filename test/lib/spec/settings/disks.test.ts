@@ -41,12 +41,34 @@ describe('the section `volumes`', () => {
     ['window: "Sun 03:00-03:30"', /is too short.*at least 60 minutes/s],
     ['window: "Sun 03:00-06:00 Mars/Olympus"', /unknown time zone.*Europe\/Berlin/s],
     ['backup: { every: 5h }', /volumes\.backup\.every/],
+    ['backup: { hourly: true }', /backup\.hourly.*how many hourly backups stay, such as 24/s],
+    ['backup: { hourly: 24, every: 1h }', /backup\.hourly.*adds nothing/s],
+    ['backup: { lock: true }', /backup\.lock.*from 2d to 99d/s],
+    ['backup: { lock: 1d }', /backup\.lock.*from 2d to 99d/s],
+    ['backup: { lock: 7d }', /backup\.lock.*a day before its backup expires.*`lock: 6d`, or `keep: 8`/s],
+    ['backup: { lock: 2d, every: 6h, keep: 11 }', /Use `keep: 12`/],
+    ['backup: { lock: 60d, every: 1h }', /Use a longer `every`/],
+    ['backup: { lock: 20d, keep: many }', /has 1 problem/],
+    ['backup: { copyTo: eu-west-1a }', /backup\.copyTo.*one AWS Region/s],
+    ['backup: { copyTo: eu-wets-1 }', /backup\.copyTo.*one AWS Region/s],
+    ['backup: { copyTo: [eu-west-1] }', /backup\.copyTo.*one AWS Region/s],
     ['beforeRelease: 0d', /volumes\.beforeRelease.*from 1d to 99d, or none/s],
     ['beforeRelease: false', /volumes\.beforeRelease.*from 1d to 99d, or none/s],
     ['data: {}', /volumes\.data/],
   ] as const) {
     it(`refuses ${given}`, () => assert.throws(() => specWith(`volumes: { ${given} }`), error));
   }
+
+  it('accepts a lock exactly if it ends a day before its backup expires', () => {
+    const given = [fc.constantFrom(1, 6, 8, 24), fc.integer({ min: 2, max: 40 }), fc.constantFrom(-1, 0, 1)] as const;
+    const property = fc.property(...given, (hours, days, more) => {
+      const backup = { every: `${hours}h`, keep: ((days + 1) * 24) / hours + more, lock: `${days}d` };
+      const read = () => diskBackupOf(specWith(`volumes: ${JSON.stringify({ backup })}`));
+      if (more < 0) assert.throws(read, /a day before/);
+      else assert.deepEqual(read(), backup);
+    });
+    fc.assert(property, { seed: 1, numRuns: 30 });
+  });
 
   it('needs a Swarm', () => {
     assert.throws(() => specWith('volumes: { window: any }', 'vanilla'), /volumes.*is for the services of a Swarm/s);

@@ -37,6 +37,7 @@ export const SPECS: readonly ClusterSpec[] = [
     { ingress: { others: [DOMAIN] } },
     { volumes: { window: 'any', backup: 'none' } },
     { volumes: { window: 'Sat 23:00-02:00 Europe/Berlin', backup: { keep: 3 } } },
+    ...[{ hourly: 24 }, { lock: '5d' }, { copyTo: 'eu-west-1' }].map((backup) => ({ volumes: { backup } })),
     { volumes: { beforeRelease: '3d' } },
     { notify: { email: ['ops@example.com'], chat: 'webhook' } },
     {

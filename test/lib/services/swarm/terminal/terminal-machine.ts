@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import type { ServiceInputTypes } from '@aws-sdk/client-ssm';
 import { encodeFrame, type Frame, framesOf } from '../../../../../lib/services/swarm/terminal/frames.ts';
 import { type MachineTerminal, openTerminal } from '../../../../../lib/services/swarm/terminal/open-terminal.ts';
-import { fakeEc2, fakeLambda, fakeSsm } from '../../../../support/fake-aws.ts';
+import { emptyEc2In, fakeEc2, fakeLambda, fakeSsm } from '../../../../support/fake-aws.ts';
 import { SessionHost } from '../../../aws/ssm/session-manager/session-host.ts';
 
 const ARGUMENTS = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=test';
@@ -36,7 +36,8 @@ export class TerminalMachine implements AsyncDisposable {
     const unused = () => {
       throw new Error('unexpected call');
     };
-    return openTerminal({ cluster: 'demo', aws: { ssm, ec2: fakeEc2(unused), lambda: fakeLambda(unused) } }, 'i-1');
+    const aws = { ssm, ec2: fakeEc2(unused), ec2In: emptyEc2In, lambda: fakeLambda(unused) };
+    return openTerminal({ cluster: 'demo', aws }, 'i-1');
   }
 
   /** Greets as `templates/everswarm/terminal` does, and returns the machine's end of the encrypted connection. */

@@ -1,0 +1,79 @@
+/** Reads the backups of disks with their locks and copies. `cluster/disks/backups.ts` judges them. */
+
+import type { EC2Client } from '@aws-sdk/client-ec2';
+import { BACKUP_SCHEDULES } from '../../base/names.ts';
+import type { DiskBackup, DiskBackups, RegionBackups } from '../../cluster/disks/backups.ts';
+import { copyRegionOf } from '../../spec/settings/disk-backup.ts';
+import { diskBackupOf } from '../../spec/settings/disks.ts';
+import type { ClusterSpec } from '../../spec/spec.ts';
+import type { AwsClients } from '../clients.ts';
+import { errorCode, errorMessage, isAwsError } from '../errors.ts';
+import { type DiskSnapshot, isCurrentBackup, readDiskSnapshots } from './disk-snapshots.ts';
+import { readLocks } from './snapshot-locks.ts';
+
+/**
+ * What AWS refuses or doesn't answer is unknown, and no error.
+ * @param snapshots those in the cluster's own Region, from `readDiskSnapshots`
+ */
+export async function readDiskBackups(
+  aws: Pick<AwsClients, 'ec2' | 'ec2In'>,
+  spec: ClusterSpec,
+  snapshots: readonly DiskSnapshot[],
+): Promise<DiskBackups> {
+  const region = await aws.ec2.config.region();
+  const copyRegion = copyRegionOf(diskBackupOf(spec), region);
+  const readCopiesIn = async (other: string) => {
+    const ec2 = aws.ec2In(other);
+    return await withLocks(ec2, await readCopies(ec2, spec.cluster, region), spec);
+  };
+  const [here, copies] = await Promise.all([
+    withLocks(aws.ec2, backupsIn(region, snapshots), spec),
+    copyRegion === undefined ? undefined : readCopiesIn(copyRegion),
+  ]);
+  return { here, copies };
+}
+
+/** The backups among the snapshots of a Region, without their locks. */
+export function backupsIn(region: string, snapshots: readonly DiskSnapshot[]): RegionBackups {
+  return { region, backups: snapshots.filter(isCurrentBackup).map((one) => ({ ...one, kind: kindOf(one, region) })) };
+}
+
+function kindOf({ takenIn, schedule }: DiskSnapshot, region: string): DiskBackup['kind'] {
+  if (takenIn !== undefined && takenIn !== region) return 'copy';
+  if (schedule?.endsWith(`/${BACKUP_SCHEDULES.daily}`)) return 'daily';
+  return schedule?.endsWith(`/${BACKUP_SCHEDULES.hourly}`) ? 'hourly' : 'other';
+}
+
+/** The copies in the client's Region, without their locks. A cluster with the same name there has its own backups. */
+export async function readCopies(ec2: EC2Client, cluster: string, sourceRegion: string): Promise<RegionBackups> {
+  const region = await ec2.config.region();
+  try {
+    const copies = (await readDiskSnapshots(ec2, cluster)).filter(({ takenIn }) => takenIn === sourceRegion);
+    return backupsIn(region, copies);
+  } catch (error) {
+    return { region, backups: undefined, unknown: reasonOf(error) };
+  }
+}
+
+/** Adds the locks. They outlast the setting, but without it, the caller may lack the right to read them. */
+export async function withLocks(ec2: EC2Client, found: RegionBackups, spec: ClusterSpec): Promise<RegionBackups> {
+  if (found.backups === undefined || found.backups.length === 0) return found;
+  try {
+    const locks = await readLocks(ec2);
+    const backups = found.backups.map((backup): DiskBackup => {
+      const lock = locks.get(backup.id);
+      if (lock === undefined) return backup;
+      return { ...backup, lockedUntil: lock.until, ...(!lock.isCompliance && { canBeUnlocked: true }) };
+    });
+    return { ...found, backups };
+  } catch (error) {
+    const unknown = reasonOf(error);
+    return diskBackupOf(spec)?.lock === undefined ? found : { ...found, unknown };
+  }
+}
+
+/** @throws an error that is not AWS's */
+export function reasonOf(error: unknown): string {
+  if (!isAwsError(error)) throw error;
+  return `${errorCode(error)}: ${errorMessage(error)}`;
+}

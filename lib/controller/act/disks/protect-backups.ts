@@ -1,0 +1,145 @@
+import type { EC2Client } from '@aws-sdk/client-ec2';
+import { mapInBatches } from '../../../aws/calls/in-batches.ts';
+import { backupsIn, readCopies, reasonOf, withLocks } from '../../../aws/ec2/disk-backups.ts';
+import type { DiskSnapshot } from '../../../aws/ec2/disk-snapshots.ts';
+import { lockSnapshot } from '../../../aws/ec2/snapshot-locks.ts';
+import { awaitAtMost } from '../../../base/clock.ts';
+import { diskBackupKey, schedulesOf } from '../../../cluster/backups.ts';
+import type { CheckedBackups } from '../../../cluster/disks/backup-records.ts';
+import { type MissingLock, missingLocks, type RegionBackups, summarize } from '../../../cluster/disks/backups.ts';
+import { LIMITS } from '../../../cluster/limits.ts';
+import { copyRegionOf } from '../../../spec/settings/disk-backup.ts';
+import { diskBackupOf } from '../../../spec/settings/disks.ts';
+import type { DiskBackupSpec } from '../../../spec/spec.ts';
+import type { ActContext } from '../context.ts';
+
+const DAY = 86_400_000;
+/** Milliseconds for all calls to one Region. It is below the time that a pass waits for the check. */
+const PATIENCE = 12_000;
+const NO_ANSWER = 'AWS did not answer in time';
+const LOCKS_AT_ONCE = 10;
+/** The record has a reason for each volume, and must fit into one item. */
+const LONGEST_REASON = 200;
+
+type BackupProtection = Omit<CheckedBackups, 'since' | 'newest'>;
+
+interface Protecting extends ActContext {
+  readonly declared: DiskBackupSpec;
+  /** Those with a disk on record. Everybody with `ec2:CreateTags` can give a snapshot our tags. */
+  readonly volumes: readonly string[];
+}
+
+interface LockedRegion extends RegionBackups {
+  /** By volume: why one of its backups lacks its lock. */
+  readonly unlocked: ReadonlyMap<string, string>;
+}
+
+/**
+ * Locks the daily backups and their copies, as the spec declares. A Region that fails or hangs costs the other nothing.
+ * @returns what to record, by `diskBackupKey`
+ */
+export async function protectBackups(
+  snapshots: readonly DiskSnapshot[],
+  volumes: readonly string[],
+  context: ActContext,
+): Promise<ReadonlyMap<string, BackupProtection>> {
+  const declared = diskBackupOf(context.committed.spec);
+  if (declared === undefined || volumes.length === 0) return new Map();
+  if ((declared.hourly ?? declared.lock ?? declared.copyTo) === undefined) return new Map();
+  const protecting = { ...context, declared, volumes };
+  const region = await context.ec2.config.region();
+  const [here, copies] = await Promise.all([
+    protectDailies(backupsIn(region, snapshots), protecting),
+    protectCopies(region, protecting),
+  ]);
+  return new Map(volumes.map((volume) => [diskBackupKey(volume), protectionOf(volume, { here, copies }, protecting)]));
+}
+
+async function protectDailies({ region, backups }: RegionBackups, context: Protecting): Promise<LockedRegion> {
+  const dailies = { region, backups: backups?.filter(({ kind }) => kind === 'daily') };
+  const locked = await awaitAtMost(lockAll(context.ec2, dailies, context), {
+    clock: context.clock,
+    patience: PATIENCE,
+  });
+  return locked ?? withUnknownLocks(dailies, NO_ANSWER, context);
+}
+
+async function protectCopies(ownRegion: string, context: Protecting): Promise<LockedRegion | undefined> {
+  const { declared, committed, clock } = context;
+  const region = copyRegionOf(declared, ownRegion);
+  if (region === undefined) return undefined;
+  const ec2 = context.ec2In(region);
+  let found: RegionBackups = { region, backups: undefined };
+  const readAndLock = async () => {
+    found = await readCopies(ec2, committed.spec.cluster, ownRegion);
+    return await lockAll(ec2, found, context);
+  };
+  const locked = await awaitAtMost(readAndLock(), { clock, patience: PATIENCE });
+  return locked ?? withUnknownLocks(found, NO_ANSWER, context);
+}
+
+function wantedLocks({ backups = [] }: RegionBackups, { declared, volumes, clock }: Protecting): MissingLock[] {
+  return missingLocks(backups, declared, clock.now()).filter(({ backup }) => volumes.includes(backup.volume));
+}
+
+function withUnknownLocks(found: RegionBackups, unknown: string, context: Protecting): LockedRegion {
+  const unlocked = new Map(wantedLocks(found, context).map(({ backup }) => [backup.volume, unknown]));
+  return { ...found, unknown, unlocked };
+}
+
+async function lockAll(ec2: EC2Client, listed: RegionBackups, context: Protecting): Promise<LockedRegion> {
+  const found = context.declared.lock === undefined ? listed : await withLocks(ec2, listed, context.committed.spec);
+  if (found.unknown !== undefined) return withUnknownLocks(found, found.unknown, context);
+  const ends = new Map<string, number>();
+  const unlocked = new Map<string, string>();
+  await mapInBatches([...wantedLocks(found, context).entries()], LOCKS_AT_ONCE, async ([index, lock]) => {
+    const isInTime = index < LIMITS.lockedBackups && context.isCurrent();
+    const failure = isInTime ? await tryLock(ec2, lock) : 'the check had no time left';
+    if (failure === undefined) ends.set(lock.backup.id, context.clock.now() + lock.days * DAY);
+    else unlocked.set(lock.backup.volume, failure);
+  });
+  const backups = found.backups?.map((backup) => {
+    const lockedUntil = ends.get(backup.id);
+    return lockedUntil === undefined ? backup : { ...backup, lockedUntil };
+  });
+  return { ...found, backups, unlocked };
+}
+
+/** @returns why it failed */
+async function tryLock(ec2: EC2Client, { backup, days }: MissingLock): Promise<string | undefined> {
+  // Ours could shorten a person's lock.
+  if (backup.canBeUnlocked) return `${backup.id} has a person's lock, which an administrator can remove`;
+  return await lockSnapshot(ec2, backup.id, days).then(() => undefined, reasonOf);
+}
+
+function protectionOf(
+  volume: string,
+  { here, copies }: { readonly here: LockedRegion; readonly copies: LockedRegion | undefined },
+  { declared, records, clock }: Protecting,
+): BackupProtection {
+  const now = clock.now();
+  const before = records.backupCheck?.volumes[diskBackupKey(volume)];
+  const { daily, lockedUntil, copy } = summarize({ here, copies }, volume);
+  const schedules = schedulesOf(declared);
+  const [unlocked] = [here, copies].flatMap((one) => {
+    const why = one?.unlocked.get(volume);
+    return one && why ? { since: before?.unlocked?.since ?? now, region: one.region, why: shortened(why) } : [];
+  });
+  return {
+    daily,
+    lockedUntil: here.unknown === undefined ? lockedUntil : before?.lockedUntil,
+    copy: withLastKnown(copy, before?.copy),
+    watched: before?.watched?.schedules === schedules ? before.watched : { schedules, since: now },
+    unlocked,
+  };
+}
+
+function withLastKnown(copy: CheckedBackups['copy'], before: CheckedBackups['copy']): CheckedBackups['copy'] {
+  if (copy?.unknown === undefined) return copy;
+  const { takenAt, lockedUntil } = before?.region === copy.region ? before : copy;
+  return { region: copy.region, takenAt: copy.takenAt ?? takenAt, lockedUntil, unknown: shortened(copy.unknown) };
+}
+
+function shortened(reason: string): string {
+  return reason.length <= LONGEST_REASON ? reason : `${reason.slice(0, LONGEST_REASON).toWellFormed()}…`;
+}

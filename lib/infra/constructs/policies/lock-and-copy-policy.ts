@@ -1,0 +1,89 @@
+import { Stack } from 'aws-cdk-lib';
+import * as iam from 'aws-cdk-lib/aws-iam';
+import type { Construct } from 'constructs';
+import { TAG } from '../../../base/names.ts';
+import { lockDaysOf } from '../../../spec/settings/disk-backup.ts';
+import { diskBackupOf } from '../../../spec/settings/disks.ts';
+import type { ClusterSpec } from '../../../spec/spec.ts';
+import type { Wildcard } from '../acknowledge.ts';
+import { ownedBy } from './arns.ts';
+import { snapshotsArn } from './backup-policy.ts';
+
+/**
+ * Lets the controller lock the snapshots of disks, if the spec declares a lock. Without the cap, a stolen role could lock
+ * them for 100 years. Source: https://docs.aws.amazon.com/ebs/latest/userguide/snapshot-lock-iam.html
+ */
+export function lockStatements(scope: Construct, spec: ClusterSpec): iam.PolicyStatement[] {
+  const backup = diskBackupOf(spec);
+  const days = lockDaysOf(backup);
+  if (days === undefined) return [];
+  const copies = backup?.copyTo === undefined ? [] : [snapshotsArn(scope, backup.copyTo)];
+  return [
+    new iam.PolicyStatement({ sid: 'FindLocks', actions: ['ec2:DescribeLockedSnapshots'], resources: ['*'] }),
+    new iam.PolicyStatement({
+      sid: 'LockBackups',
+      actions: ['ec2:LockSnapshot'],
+      resources: [snapshotsArn(scope), ...copies],
+      conditions: {
+        ...ownedBy(spec.cluster),
+        Null: { [`aws:ResourceTag/${TAG.volume}`]: 'false' },
+        NumericLessThanEquals: { 'ec2:SnapshotLockDuration': String(days) },
+      },
+    }),
+  ];
+}
+
+/**
+ * What Data Lifecycle Manager needs for `copyTo`. AWS doesn't say which rights of its own policy a copy needs, so the rules
+ * in EventBridge are among them. Source:
+ * https://docs.aws.amazon.com/aws-managed-policy/latest/reference/AWSDataLifecycleManagerServiceRole.html
+ */
+export function copyStatements(scope: Construct, spec: ClusterSpec): iam.PolicyStatement[] {
+  const region = diskBackupOf(spec)?.copyTo;
+  if (region === undefined) return [];
+  const copies = [snapshotsArn(scope, region)];
+  return [
+    new iam.PolicyStatement({ sid: 'FindZones', actions: ['ec2:DescribeAvailabilityZones'], resources: ['*'] }),
+    // IAM checks the source, too, but offers no condition for its tags.
+    new iam.PolicyStatement({
+      sid: 'CopyToRegion',
+      actions: ['ec2:CopySnapshot', 'ec2:CreateTags'],
+      resources: [snapshotsArn(scope), ...copies],
+    }),
+    new iam.PolicyStatement({
+      sid: 'ExpireCopies',
+      actions: ['ec2:DeleteSnapshot'],
+      resources: copies,
+      conditions: ownedBy(spec.cluster),
+    }),
+    new iam.PolicyStatement({
+      sid: 'FollowSnapshots',
+      actions: [
+        'events:DeleteRule',
+        'events:DescribeRule',
+        'events:DisableRule',
+        'events:EnableRule',
+        'events:ListTargetsByRule',
+        'events:PutRule',
+        'events:PutTargets',
+        'events:RemoveTargets',
+      ],
+      resources: [lifecycleRulesArn(scope)],
+    }),
+  ];
+}
+
+/** Tells cdk-nag why `copyTo` needs further wildcards. */
+export function copyWildcards(scope: Construct, spec: ClusterSpec): readonly Wildcard[] {
+  const region = diskBackupOf(spec)?.copyTo;
+  if (region === undefined) return [];
+  return [
+    { resource: snapshotsArn(scope, region), reason: "The ids of copies aren't known in advance." },
+    { resource: lifecycleRulesArn(scope), reason: 'Data Lifecycle Manager names its own rules.' },
+  ];
+}
+
+function lifecycleRulesArn(scope: Construct): string {
+  const resourceName = 'AwsDataLifecycleRule.managed-cwe.*';
+  return Stack.of(scope).formatArn({ service: 'events', region: '*', resource: 'rule', resourceName });
+}

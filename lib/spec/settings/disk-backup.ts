@@ -1,0 +1,78 @@
+import type * as z from 'zod';
+import { text, whole } from '../read/fields.ts';
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
+import { readFields } from '../read/read-fields.ts';
+import type { BackupSpec, DiskBackupSpec } from '../spec.ts';
+import { type BACKUP, BACKUP_FIELDS, DEFAULT_BACKUP, hoursOf } from './backup.ts';
+
+/** A lock or a copy of one day can end before the next one exists. */
+const FEWEST_DAYS = 2;
+
+export const DISK_BACKUP_FIELDS = {
+  ...BACKUP_FIELDS,
+  hourly: whole(1, 1000, ' (how many hourly backups stay, such as 24), or no `hourly`'),
+  lock: text(/^([2-9]|[1-9]\d)d$/, 'the days for which nobody can delete a backup, from 2d to 99d, or no `lock`'),
+  copyTo: text(
+    /^[a-z]{2,4}(-[a-z]+)?-(central|east|west|(north|south)(east|west)?)-[1-9]\d?$/,
+    'the name of one AWS Region, such as eu-west-1, or no `copyTo`',
+  ),
+};
+const PATH: SpecPath = ['volumes', 'backup'];
+
+export function readDiskBackup(value: z.output<typeof BACKUP>, problems: SpecProblems): DiskBackupSpec | 'none' {
+  if (value === 'none') return value;
+  const earlier = problems.all.length;
+  const backup = { ...DEFAULT_BACKUP, ...readFields(DISK_BACKUP_FIELDS, [], value, PATH, problems) };
+  // A refused field has its default now, so the advice below would be wrong.
+  if (problems.all.length > earlier) return backup;
+  if (backup.hourly !== undefined && hoursOf(backup) === 1) {
+    problems.add([...PATH, 'hourly'], backup.hourly, 'adds nothing to `every: 1h`', '`every: 24h`, or no `hourly`');
+  }
+  checkLock(backup, problems);
+  return backup;
+}
+
+/** Data Lifecycle Manager abandons a snapshot that is still locked when it expires. */
+function checkLock(backup: DiskBackupSpec, problems: SpecProblems): void {
+  const days = lockDaysOf(backup);
+  const longest = Math.floor(keptDaysOf(backup)) - 1;
+  if (days === undefined || days <= longest) return;
+  const { every, keep, lock } = backup;
+  const enough = ((days + 1) * 24) / hoursOf(backup);
+  const keepLonger = BACKUP_FIELDS.keep.safeParse(enough).success ? `\`keep: ${enough}\`` : 'a longer `every`';
+  problems.add(
+    [...PATH, 'lock'],
+    lock,
+    `must end a day before its backup expires (every: ${every}, keep: ${keep}), or AWS never deletes that backup`,
+    longest < FEWEST_DAYS ? keepLonger : `\`lock: ${longest}d\`, or ${keepLonger}`,
+  );
+}
+
+/** For how long a backup stays while its disk gets new ones. It may be a fraction. */
+export function keptDaysOf(backup: BackupSpec): number {
+  return (backup.keep * hoursOf(backup)) / 24;
+}
+
+/** `undefined`: backups are not locked. */
+export function lockDaysOf(backup: DiskBackupSpec | undefined): number | undefined {
+  return backup?.lock === undefined ? undefined : Number.parseInt(backup.lock, 10);
+}
+
+/** Copies stay as long as their backups. AWS expires them only by age. */
+export function copyDaysOf(backup: BackupSpec): number {
+  return Math.max(FEWEST_DAYS, Math.ceil(keptDaysOf(backup)));
+}
+
+/** The Region that gets copies. After a rescue, `copyTo` names the cluster's own Region, and none does. */
+export function copyRegionOf(backup: DiskBackupSpec | undefined, ownRegion: string): string | undefined {
+  return backup?.copyTo === ownRegion ? undefined : backup?.copyTo;
+}
+
+/** The warning for a cluster in the Region of its copies. A refusal would stop a rescue. */
+export function ownRegionRisk(backup: DiskBackupSpec | undefined, ownRegion: string | undefined): string | undefined {
+  if (ownRegion === undefined || backup?.copyTo !== ownRegion) return undefined;
+  return (
+    `volumes.backup.copyTo is ${ownRegion}, the cluster's own Region, so nothing is copied. ` +
+    'During a rescue, continue. Afterwards, name another Region.'
+  );
+}
