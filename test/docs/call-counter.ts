@@ -42,7 +42,7 @@ groups:
   });
 
   const connect = async (): Promise<ClusterConnection> => {
-    const aws = { ...administrator, dynamo };
+    const aws = { ...administrator, ec2In: emptyEc2In, dynamo };
     const entry = await locateCluster(aws.ssm, undefined);
     const operator = createOperator({ entry, by: 'ada', aws, clock });
     const unused = () => Promise.reject(new Error('no counted command needs this'));
