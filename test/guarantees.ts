@@ -16,7 +16,10 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   6: { rules: ['strangers-are-untouched', 'only-its-own-calls'] },
   7: { rules: ['no-working-machine-is-ended'], tests: ['never terminates a machine because it did not answer'] },
   8: { rules: ['looked-at-twice'] },
-  9: { tests: ['waits longer after each failed launch', 'are limited to eight a slot in six hours'] },
+  9: {
+    rules: ['returns-with-another-type'],
+    tests: ['waits longer after each failed launch', 'are limited to eight a slot in six hours'],
+  },
   10: { tests: ['one error reports all problems with their positions'] },
   11: { rules: ['drained-before-removed'] },
   12: { tests: ['replaces a lost worker and removes its node'] },

@@ -1,14 +1,8 @@
 import { ACMClient } from '@aws-sdk/client-acm';
-import {
-  DescribeAddressesCommand,
-  type _InstanceType as InstanceType,
-  paginateDescribeInstances,
-  paginateDescribeInstanceTypes,
-} from '@aws-sdk/client-ec2';
+import { DescribeAddressesCommand, paginateDescribeInstances } from '@aws-sdk/client-ec2';
 import { paginateListHostedZones, Route53Client } from '@aws-sdk/client-route-53';
 import { GetServiceQuotaCommand, ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
 import { CALL_LIMITS } from './calls/call-limits.ts';
-import { batchesOf } from './calls/in-batches.ts';
 import { type AwsClients, type AwsOptions, clientOptions, createAwsClients } from './clients.ts';
 import type { DomainClients } from './domain-clients.ts';
 
@@ -46,24 +40,6 @@ export async function readRunningTypes({ ec2: client }: AccountClients): Promise
     types.push(...onDemand.flatMap(({ InstanceType }) => InstanceType ?? []));
   }
   return types;
-}
-
-/** One request names at most so many types. */
-const MOST_TYPES = 100;
-
-export async function readVcpus(
-  { ec2: client }: AccountClients,
-  types: readonly string[],
-): Promise<ReadonlyMap<string, number>> {
-  const all = [...new Set(types)] as InstanceType[];
-  const vcpus = new Map<string, number>();
-  for (const batch of batchesOf(all, MOST_TYPES)) {
-    const pages = paginateDescribeInstanceTypes({ client }, { InstanceTypes: batch });
-    for await (const { InstanceTypes = [] } of pages) {
-      for (const { InstanceType = '', VCpuInfo } of InstanceTypes) vcpus.set(InstanceType, VCpuInfo?.DefaultVCpus ?? 0);
-    }
-  }
-  return vcpus;
 }
 
 export interface PublicZone {

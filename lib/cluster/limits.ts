@@ -59,6 +59,8 @@ export const LIMITS = {
    * the pause grows to 160 s and no further.
    */
   passingFailures: 6,
+  /** An older refusal says nothing about EC2's capacity, so the next launch has the group's first type again. */
+  typeSearch: 10 * MINUTE,
   /** After this many failed launches in a row, a slot is parked to save money … */
   failuresToPark: 8,
   /** … and launches again only after this long. */

@@ -108,6 +108,8 @@ export interface GroupSpec {
   readonly allocation: Allocation;
   /** EC2 instance type, e.g. `t4g.small`. */
   readonly instanceType: string;
+  /** Types to launch, in this order, while EC2 lacks `instanceType`. A change replaces no machine. @default none */
+  readonly fallbackTypes?: readonly string[] | undefined;
   readonly ami: AmiChoice;
   /** With logical IDs the state volume at `/var/lib/docker`, otherwise the root volume. */
   readonly volume: VolumeSpec;

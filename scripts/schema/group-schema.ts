@@ -90,6 +90,8 @@ export const GROUP_SCHEMA = section(
       { ...ALLOCATION, ...exactlyOne('logicalIds', 'size') },
     ],
     instanceType: `The EC2 instance type. ${REPLACES}`,
+    fallbackTypes:
+      'Types to launch, in this order, while EC2 lacks `instanceType`. They need its processor and at least its memory.',
     ami: [
       `The image of the machines: one of these names, or your own with \`id\` or \`parameter\`. ${REPLACES}`,
       either(

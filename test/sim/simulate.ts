@@ -1,4 +1,5 @@
 import { checkAmis, hasNewAmis, refreshSometime } from './amis/new-amis.ts';
+import { expectAnotherType, lacksCapacity, takeCapacityAmidFaults, withFallbackTypes } from './capacity/ordeal.ts';
 import { live } from './course.ts';
 import { crashServices, expectMessages, hasCrashes, hearOfCrashes } from './crashes.ts';
 import { createDice, type Dice } from './dice.ts';
@@ -66,7 +67,9 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   const crashes = options.overrides?.checksServices ?? (options.faults === undefined && hasCrashes(seed));
   const { isPlain = false, side = !isPlain && hasSideFaults(seed) } = options;
   const overrides = { ...options.overrides, checksServices: !isPlain || crashes || jobs || replicas };
-  const world = await createWorld({ ...options, overrides, spec: volumes ? drawHomes(spec, seed) : spec });
+  const soldOut = !isPlain && options.faults === undefined && lacksCapacity(seed) && !without.includes('sold-out');
+  const declared = volumes ? drawHomes(spec, seed) : spec;
+  const world = await createWorld({ ...options, overrides, spec: soldOut ? withFallbackTypes(declared) : declared });
   const faults = withoutKinds(options.faults ?? drawFaultPlan(dice), without);
   const plan = replicas ? { ...faults, duration: faults.duration + LONGER_FAULTS } : faults;
   const owner = jobs ? new JobOwner(world) : undefined;
@@ -82,6 +85,7 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   if (amis) deeds.push('new-amis');
   const slow = !isPlain && !side && options.faults === undefined && hasSlowManagers(seed) && !without.includes('slow');
   if (slow) deeds.push('slow');
+  if (soldOut) deeds.push('sold-out');
   const atRest = new AbortController();
   const wholeAfter = await live(world, plan, {
     // A task that reserves nothing keeps its machine, so the machines could not follow the replicas.
@@ -100,6 +104,7 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
         if (options.faults === undefined && !without.includes('outages')) void changeOnlyManager(world);
       }
       if (starts) void breakStartsAmidFaults(world, plan.duration);
+      if (soldOut) void takeCapacityAmidFaults(world, plan.duration);
       if (amis) void refreshSometime(world, plan);
       if (crashes) void crashServices(world, atRest.signal);
       if (overrides.checksServices) void expectMessages(world, atRest.signal);
@@ -119,6 +124,8 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
     beginSideFaults(world, lasting.kinds);
     await expectRepairs(world);
   }
+  if (soldOut && !side && !starts && world.violations.length === 0 && !world.removal.begun)
+    await expectAnotherType(world);
   return {
     seed: options.seed,
     violations: world.violations,

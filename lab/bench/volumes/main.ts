@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util';
 import { deployedStage } from '../../demo/deployed-stage.ts';
 import { ClaimError, Progress } from '../../demo/progress.ts';
 import { waitUntilControllerReportsWhole } from '../../demo/run-demo.ts';
+import type { Lab } from '../../lab.ts';
 import { DEFAULT_DOCKER, dockerRelease } from '../../machines/image/recipe.ts';
 import { paceNamed } from '../../region/paces.ts';
 import { withLab } from '../with-lab.ts';
@@ -18,7 +19,7 @@ import { backUp, move, SCENARIOS, type Scenario, SPEC } from './scenarios.ts';
  */
 const NAME = `bench-volumes-${process.pid}`;
 
-async function runBenchmark(scenarios: readonly Scenario[], directory: string, progress: Progress): Promise<void> {
+async function runBenchmark(scenarios: readonly Scenario[], directory: string, lab: Lab): Promise<void> {
   progress.heading('Deploying');
   const spec = join(directory, 'swarm.yaml');
   await writeFile(spec, SPEC);
@@ -29,7 +30,7 @@ async function runBenchmark(scenarios: readonly Scenario[], directory: string, p
     progress.say(await database.deploy());
     for (const scenario of scenarios) {
       progress.heading(`${scenario.name}: ${scenario.what}`);
-      const row = await measure(scenario, database);
+      const row = await measure(scenario, database, lab);
       rows.push(row);
       progress.table(reportText([row]));
     }
@@ -47,12 +48,12 @@ async function runBenchmark(scenarios: readonly Scenario[], directory: string, p
   if (lost > 0) throw new ClaimError('every commit survives', `${lost} are lost`);
 }
 
-async function measure({ what, home, backup, run }: Scenario, database: Database): Promise<Row> {
+async function measure({ what, home, backup, run }: Scenario, database: Database, lab: Lab): Promise<Row> {
   if (home !== undefined && (await database.home()) !== home) await move(database, home);
   await waitUntilControllerReportsWhole(database.stage, database.progress);
   await database.untilItWrites();
   const backupAt = backup === undefined ? undefined : await backUp(database);
-  const outcome = await database.during(() => run(database));
+  const outcome = await database.during(() => run(database, lab));
   return { what, ...outcome, returnedTo: backup === 'volume' ? backupAt : undefined };
 }
 
@@ -71,5 +72,5 @@ const progress = new Progress(process.stdout, { coloured: false });
 await withLab(
   { name: NAME, docker: dockerRelease(values.docker), pace: paceNamed(values.pace) },
   progress,
-  (directory) => runBenchmark(chosen, directory, progress),
+  (directory, lab) => runBenchmark(chosen, directory, lab),
 );

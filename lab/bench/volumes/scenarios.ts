@@ -1,7 +1,9 @@
 import { DescribeSnapshotsCommand } from '@aws-sdk/client-ec2';
 import { z } from 'zod';
 import { waitUntilWhole } from '../../demo/heal.ts';
+import type { Lab } from '../../lab.ts';
 import { commit } from '../roll/commit.ts';
+import { FALLBACK_TYPES, withoutCapacity } from './capacity.ts';
 import { type Database, VOLUME, WAIT_SECONDS } from './database.ts';
 
 const WORKER = '10.42.0.20';
@@ -14,8 +16,11 @@ export const SPEC = `
 cluster: volumes
 network: { cidr: 10.42.0.0/16 }
 groups:
-  managers: { flavor: swarm-manager, allocation: { logicalIds: [${MANAGER}, ${SECOND_MANAGER}, ${THIRD_MANAGER}] } }
-  workers: { flavor: swarm-worker, allocation: { logicalIds: [${WORKER}] } }
+  managers:
+    flavor: swarm-manager
+    allocation: { logicalIds: [${MANAGER}, ${SECOND_MANAGER}, ${THIRD_MANAGER}] }
+    ${FALLBACK_TYPES}
+  workers: { flavor: swarm-worker, allocation: { logicalIds: [${WORKER}] }, ${FALLBACK_TYPES} }
 `;
 
 export interface Scenario {
@@ -25,17 +30,19 @@ export interface Scenario {
   readonly home?: string;
   /** A backup is taken first. `volume`: the volume returns to it, and loses newer commits. */
   readonly backup?: 'swarm' | 'volume';
-  run(database: Database): Promise<unknown>;
+  run(database: Database, lab: Lab): Promise<unknown>;
 }
 
 /** In an order that needs no further moves. */
 export const SCENARIOS: readonly Scenario[] = [
   { name: 'redeploy', what: 'a redeploy', run: (database) => database.deploy(2) },
   { name: 'kill-worker', what: 'a killed home (worker)', home: WORKER, run: killHome },
+  { name: 'sold-out-worker', what: 'a sold-out type (worker)', home: WORKER, run: withoutCapacity(killHome) },
   { name: 'dead-host', what: 'a dead host (worker)', home: WORKER, run: failHost },
   { name: 'roll-worker', what: 'a rollout (worker)', home: WORKER, run: (database) => roll(database, 'workers') },
   { name: 'move', what: 'a move in the zone', home: WORKER, run: (database) => move(database, MANAGER) },
   { name: 'kill-manager', what: 'a killed home (manager)', home: MANAGER, run: killHome },
+  { name: 'sold-out-manager', what: 'a sold-out type (manager)', home: MANAGER, run: withoutCapacity(killHome) },
   { name: 'kill-managers', what: 'all managers killed', home: MANAGER, run: killManagers },
   { name: 'roll-managers', what: 'a rollout (managers)', home: MANAGER, run: (database) => roll(database, 'managers') },
   { name: 'restore', what: 'everswarm restore', home: MANAGER, backup: 'swarm', run: restoreSwarm },

@@ -9,16 +9,16 @@ import type { Ec2World } from './world.ts';
  */
 export function roomFor(
   world: Ec2World,
-  zone: string,
+  { zone, type }: { readonly zone: string; readonly type: string },
   { least, most }: { readonly least: number; readonly most: number },
 ): number {
   checkZoneIsUp(world, zone);
-  const room = world.room.get(zone);
+  const room = world.soldOut.has(type) ? 0 : world.room.get(zone);
   if (room === undefined || room >= most) return most;
   if (room >= least) return room;
   throw new ServiceError(
     'InsufficientInstanceCapacity',
-    `We currently do not have sufficient capacity in the Availability Zone you requested (${zone}): at ` +
+    `We currently do not have sufficient ${type} capacity in the Availability Zone you requested (${zone}): at ` +
       `least ${least} instances were requested, ${room} can be launched.`,
     500,
   );

@@ -29,6 +29,8 @@ export interface Ec2Controls {
    * room for another.
    */
   setRoom(zone: string, instances: number | undefined): void;
+  /** Takes away all capacity for an instance type, or gives it back. Its machines continue to run. */
+  setSoldOut(type: string, isSoldOut: boolean): void;
   /** Begins or ends an outage of the zone. Its machines continue to run. */
   setOutage(zone: string, isOut: boolean): void;
   /** Gives the VPC to another account, which shares its subnets with this one. */
@@ -73,6 +75,10 @@ export function ec2Controls(world: Ec2World): Ec2Controls {
     setRoom(zone, instances) {
       if (instances === undefined) world.room.delete(zone);
       else world.room.set(zone, instances);
+    },
+    setSoldOut(type, isSoldOut) {
+      if (isSoldOut) world.soldOut.add(type);
+      else world.soldOut.delete(type);
     },
     setOutage(zone, isOut) {
       if (isOut) world.outages.add(zone);

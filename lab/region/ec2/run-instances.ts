@@ -81,7 +81,7 @@ function launch(params: Params, world: Ec2World, token: string | undefined) {
   const profile = checkProfile(world, spec);
   const place = planInterface(world, spec, asked.most);
   checkAvailable(world, type, place.zone, asked.most);
-  const count = roomFor(world, place.zone, asked);
+  const count = roomFor(world, { zone: place.zone, type }, asked);
   if (place.kind === 'new') checkFree(world, place.subnet, count);
   const devices = planDevices(world, spec, image, place.zone);
   const { random, clock } = world.context;

@@ -57,6 +57,8 @@ export interface Ec2World {
   readonly publicParameters: Map<string, string>;
   /** How many more instances each zone has room for. A missing zone has no limit. */
   readonly room: Map<string, number>;
+  /** Instance types that are offered, but for which no zone has capacity. */
+  readonly soldOut: Set<string>;
   /** Zones with an outage, in which EC2 neither describes nor launches instances, and changes no volume. */
   readonly outages: Set<string>;
   /** The owners of VPCs whose subnets another account shares with this one, by VPC ID. */
@@ -97,6 +99,7 @@ export function createWorld(
     images: published,
     publicParameters: new Map([...published].map(({ parameter, id }) => [parameter, id])),
     room: new Map(),
+    soldOut: new Set(),
     outages: new Set(),
     sharedVpcs: new Map(),
     held: new Map(),

@@ -1,16 +1,29 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { EC2Client } from '@aws-sdk/client-ec2';
+import { fallbackTypesOf } from '../../spec/groups/fallback-types.ts';
+import { memoryByName } from '../../spec/groups/instance-type.ts';
 import { zoneOf } from '../../spec/settings/network.ts';
 import type { CommittedSpec, GroupSpec } from '../../spec/spec.ts';
 import { DeploymentError } from '../deployment-error.ts';
 import { errorCode, errorMessage, isAwsError, isThrottle, isTransient } from '../errors.ts';
-import { readOfferings } from './offerings.ts';
+import { readOfferings, readTypeSizes } from './offerings.ts';
 
 type Placed = Pick<CommittedSpec, 'spec' | 'deployment'>;
+
+/** A type that the group `name` needs, in all of these zones or in one. */
+interface TypeNeed {
+  readonly name: string;
+  readonly type: string;
+  /** The group's `instanceType`. */
+  readonly first: string;
+  readonly zones: readonly string[];
+  readonly all: boolean;
+}
 
 /**
  * Refuses groups whose instance type is missing where they need it: a logical ID needs it in its own zone, a sized group
  * in one of the zones. Leaves out groups that have not changed, because their machines run already.
+ * A fallback type needs one of the group's zones, and the memory of the first type.
  *
  * If EC2 can't say for now, a first deployment continues, because a launch then shows it. A later one ends, because the
  * controller could terminate a machine and then be unable to launch another.
@@ -21,49 +34,63 @@ export async function refuseMissingTypes(
   after: Placed,
   { ec2 }: { readonly ec2: EC2Client },
 ): Promise<void> {
-  const needs = Object.entries(after.spec.groups).flatMap(([name, group]) => {
-    const need = {
-      name,
-      type: group.instanceType,
-      zones: zonesOf(group, after),
-      all: group.allocation.kind !== 'size',
-    };
-    const former = before?.spec.groups[name];
-    const runs = before !== undefined && former?.instanceType === need.type;
-    return runs && isDeepStrictEqual(zonesOf(former, before), need.zones) ? [] : [need];
-  });
+  const present = before === undefined ? [] : needsOf(before);
+  const needs = needsOf(after).filter((need) => !present.some((one) => isDeepStrictEqual(one, need)));
   if (needs.length === 0) return;
-  const offered = await offeringsIfKnown(new Set(needs.map(({ type }) => type)), before === undefined, ec2);
+  const types = [...new Set(needs.map(({ type }) => type))];
+  const optional = before === undefined;
+  const offered = await ifKnown(`which zones have ${types.join(', ')}`, optional, readOfferings(ec2, types));
   if (offered === undefined) return;
-  const problems = needs.flatMap(({ name, type, zones, all }) => {
+  const problems = needs.flatMap(({ name, type, first, zones, all }) => {
     const missing = zones.filter((zone) => !offered.has(`${type} ${zone}`));
     const enough = missing.length === 0 || (!all && missing.length < zones.length);
-    return enough ? [] : [`group "${name}": ${type} is not available in ${missing.join(', ')}`];
+    const field = type === first ? 'instanceType' : 'type in fallbackTypes';
+    return enough ? [] : [{ field, text: `group "${name}": ${type} is not available in ${missing.join(', ')}` }];
   });
-  if (problems.length === 0) return;
-  const remedy = 'Declare another instanceType, or choose other zones before the first deployment (-c zones=…)';
-  throw new DeploymentError('UnusableInstanceType', `${problems.join('; ')}. ${remedy}.`);
+  const [{ field } = {}] = problems;
+  if (field !== undefined) {
+    const remedy = `Declare another ${field}, or choose other zones before the first deployment (-c zones=…)`;
+    throw new DeploymentError('UnusableInstanceType', `${problems.map(({ text }) => text).join('; ')}. ${remedy}.`);
+  }
+  for (const need of needs) await refuseLessMemory(need, optional, ec2);
 }
 
-function zonesOf({ allocation }: GroupSpec, { spec, deployment: { subnets } }: Placed): readonly string[] {
+function needsOf(placed: Placed): readonly TypeNeed[] {
+  return Object.entries(placed.spec.groups).flatMap(([name, group]) => {
+    const shared = { name, first: group.instanceType, zones: zonesOf(group, placed) };
+    return [
+      { ...shared, type: group.instanceType, all: group.allocation.kind !== 'size' },
+      ...fallbackTypesOf(group).map((type) => ({ ...shared, type, all: false })),
+    ];
+  });
+}
+
+/** The reader of the spec has compared the types whose names show their memory. @throws DeploymentError */
+async function refuseLessMemory({ name, type, first }: TypeNeed, optional: boolean, ec2: EC2Client): Promise<void> {
+  const types = [type, first];
+  if (type === first || types.every((one) => memoryByName(one) !== undefined)) return;
+  const sizes = await ifKnown(`how much memory ${type} has`, optional, readTypeSizes(ec2, types));
+  const [memory, least] = types.map((one) => sizes?.get(one)?.memoryGiB);
+  if (memory === undefined || least === undefined || memory >= least) return;
+  const found = `group "${name}": ${type} in fallbackTypes has only ${memory} GiB of memory`;
+  throw new DeploymentError('UnusableInstanceType', `${found}. Use a type with at least the ${least} GiB of ${first}.`);
+}
+
+export function zonesOf({ allocation }: GroupSpec, { spec, deployment: { subnets } }: Placed): readonly string[] {
   const zones = subnets.map(({ zone }) => zone);
   if (allocation.kind === 'size') return zones;
   const used = new Set(allocation.logicalIds.map((logicalId) => zoneOf(spec.network, logicalId)));
   return zones.filter((_, index) => used.has(index));
 }
 
-/** `<type> <zone>` for each; `undefined` if EC2 can't say for now, and that is `optional`. @throws DeploymentError */
-async function offeringsIfKnown(
-  types: ReadonlySet<string>,
-  optional: boolean,
-  client: EC2Client,
-): Promise<ReadonlySet<string> | undefined> {
+/** `undefined` if EC2 can't say for now, and that is `optional`. @throws DeploymentError */
+async function ifKnown<T>(question: string, optional: boolean, answer: Promise<T>): Promise<T | undefined> {
   try {
-    return await readOfferings(client, types);
+    return await answer;
   } catch (error) {
     if (optional && (isThrottle(error) || isTransient(error))) return undefined;
     if (!isAwsError(error)) throw error;
-    const found = `could not find out which zones have ${[...types].join(', ')}`;
+    const found = `could not find out ${question}`;
     const why = `${errorCode(error)}: ${errorMessage(error)}`;
     const message = `${found}: ${why}. Nothing was changed. Try again in a minute.`;
     throw new DeploymentError('UnknownInstanceType', message, { cause: error });

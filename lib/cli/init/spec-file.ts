@@ -1,4 +1,5 @@
 import { stringify } from 'yaml';
+import { monthlyPrice, type OwnPrices } from '../../spec/cost/prices.ts';
 import { DEFAULT_WINDOW } from '../../spec/settings/disks.ts';
 import { GITHUB_FORM } from '../../spec/settings/github.ts';
 import { lineEndOf } from './lines.ts';
@@ -21,6 +22,8 @@ export interface SpecChoices {
   readonly flavor?: string;
   readonly email?: string | undefined;
   readonly processor: Processor;
+  /** @default none */
+  readonly fallbackTypes?: readonly string[];
   /** 1, or 3 and more. The first three are managers. */
   readonly machines: number;
 }
@@ -30,8 +33,9 @@ const MANAGERS = ['10.42.0.10', '10.42.1.10', '10.42.2.10'];
 const OUTAGE = `    update: { outage: window } # a new machine may stop the services for some minutes, ${DEFAULT_WINDOW}`;
 
 /** A short `swarm.yaml`, with the network and the names of groups that a clone has. */
-export function specFile({ name, ingress, flavor, email, processor, machines }: SpecChoices): string {
-  const instanceType = `    instanceType: ${PROCESSORS[processor]}`;
+export function specFile(choices: SpecChoices, prices?: OwnPrices): string {
+  const { name, ingress, flavor, email, machines } = choices;
+  const types = typeLines(choices, prices);
   const advice = machines === 1 ? growth(flavor !== undefined) : '';
   const workers = machines - MANAGERS.length;
   return [
@@ -45,13 +49,22 @@ export function specFile({ name, ingress, flavor, email, processor, machines }: 
     '  managers: # they run services, too',
     `    flavor: ${flavor === undefined ? 'swarm-manager' : `[swarm-manager, ${flavor}]`}`,
     `    allocation: { logicalIds: [${MANAGERS.slice(0, machines).join(', ')}] }${advice}`,
-    instanceType,
+    ...types,
     ...(machines === 1 ? [OUTAGE] : []),
     ...(workers > 0
-      ? ['  workers:', '    flavor: swarm-worker', `    allocation: { size: ${workers} }`, instanceType]
+      ? ['  workers:', '    flavor: swarm-worker', `    allocation: { size: ${workers} }`, ...types]
       : []),
     '',
   ].join('\n');
+}
+
+function typeLines({ processor, fallbackTypes = [] }: SpecChoices, prices?: OwnPrices): readonly string[] {
+  const first = PROCESSORS[processor];
+  const line = `    instanceType: ${first}`;
+  if (fallbackTypes.length === 0) return [line];
+  const price = (type: string) => `$${monthlyPrice(type, prices)?.toFixed(0)}`;
+  const cost = `${fallbackTypes.map(price).join(' or ')} a month instead of ${price(first)}`;
+  return [line, `    fallbackTypes: [${fallbackTypes.join(', ')}] # only if EC2 has no ${first}: ${cost}`];
 }
 
 /** With Caddy, more managers are not enough. */

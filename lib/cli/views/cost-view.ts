@@ -38,6 +38,10 @@ export function costRows(estimate: CostEstimate): readonly CostRow[] {
     ...groups.flatMap((group) => [
       sum(group.name, group.month),
       ...group.items.map((item) => row(item)),
+      ...(group.fallbackTypes ?? []).map(({ instanceType, each }) => ({
+        isSum: false,
+        cells: [`fallback type ${instanceType}`, '', each === undefined ? 'unknown' : dollars(each), 'if used'],
+      })),
       ...(group.atMost === undefined
         ? []
         : [

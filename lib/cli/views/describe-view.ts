@@ -76,6 +76,7 @@ export function groupLines({ seen, spec, image, events }: GroupDescription, look
     fact('flavor', spec.flavor),
     fact('machines', `${seen.healthy} of ${seen.declared} ready`),
     fact('type', spec.instanceType),
+    fact('fallback', spec.fallbackTypes?.join(', ')),
     fact('image', image.imageId),
     fact('volume', `${volume.sizeGiB} GiB, ${volume.type}`),
     fact('labels', labelled.length === 0 ? undefined : labelled.join(', ')),

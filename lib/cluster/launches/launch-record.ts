@@ -53,6 +53,14 @@ const EARLIER_LAUNCH = z.object({
   launchedAt: time,
 });
 
+/** The instance types that EC2 has refused since a slot last asked for its group's first type. */
+export type TypeSearch = Stored<typeof TYPE_SEARCH>;
+const TYPE_SEARCH = z.object({
+  /** The slot's failed launches before the search. */
+  failures: count,
+  refusals: z.array(z.object({ instanceType: z.string(), cause: z.string() })),
+});
+
 /** Written before a launch and completed after it, so that a crash between the two loses nothing. */
 export type LaunchRecord = Stored<typeof LAUNCH>;
 export const LAUNCH = z.object({
@@ -78,6 +86,7 @@ export const LAUNCH = z.object({
   lastError: z.string().optional(),
   /** True if EC2 refused the last launch because of its image, which may be gone. */
   refusedImage: z.boolean().optional(),
+  search: TYPE_SEARCH.optional(),
   /** The state volume that replaced the one in the launch request. */
   madeVolumeId: z.string().optional(),
   /** Earlier launches of the slot that are so recent that EC2 may omit their machines from an answer. */

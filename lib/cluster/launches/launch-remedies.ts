@@ -1,4 +1,4 @@
-import { isCapacityCode } from '../../base/capacity-codes.ts';
+import { isCapacityCode, isTypeCapacityCode } from '../../base/capacity-codes.ts';
 import { LIMITS } from '../limits.ts';
 
 /**
@@ -26,6 +26,8 @@ const EXPLANATIONS: Readonly<Record<string, string>> = {
   PendingVerification: 'AWS checks new accounts and Regions, mostly for some minutes, and for four hours at most',
 };
 
+const MORE_TYPES = `add other types to the group's fallbackTypes in swarm.yaml, and run "everswarm cluster apply"`;
+
 /** Whether only a person can change the cause of a failed launch. @param cause begins with EC2's code and a colon */
 export function needsPerson(cause: string | undefined): cause is string {
   return cause !== undefined && remedyOf(codeOf(cause)) !== undefined;
@@ -47,11 +49,11 @@ export function withFailure(failures: number, isPassing: boolean): number {
 
 /** The cause of a failed launch, and what to do about it. */
 export function withRemedy(cause: string, code = codeOf(cause)): string {
-  const remedy = remedyOf(code) ?? EXPLANATIONS[code];
+  const remedy = isTypeCapacityCode(code) ? MORE_TYPES : (remedyOf(code) ?? EXPLANATIONS[code]);
   return remedy === undefined ? cause : `${cause.replace(/\.$/, '')}; ${remedy}`;
 }
 
-function codeOf(cause: string): string {
+export function codeOf(cause: string): string {
   return cause.split(':')[0] ?? '';
 }
 

@@ -2,6 +2,7 @@ import { isLive } from '../groups/groups.ts';
 import { LIMITS } from '../limits.ts';
 import type { LaunchRecord, Records } from '../records.ts';
 import type { InstanceSeen } from '../seen/observation.ts';
+import { lacksType, withRefusal } from './fallback.ts';
 import { passesByItself, withFailure } from './launch-remedies.ts';
 
 interface Facts {
@@ -42,11 +43,17 @@ export function launchOutcome({ records, instancesById: listed, now }: Facts, sl
     const instance = listed.get(id);
     return instance !== undefined && isLive(instance);
   }).length;
+  const lastError = whyFailed(record, listed);
+  // EC2 may accept a launch, and only then find that it has no capacity.
+  if (alive === 0 && record.confirmedAt === undefined && lastError !== undefined && lacksType(lastError)) {
+    const refused = withRefusal(record, lastError);
+    return { kind: 'settled', record: refused, alive, failures: refused.failures };
+  }
   const lost = alive < record.instanceIds.length;
   const isPassing = record.instanceIds.every((id) => passesByItself(listed.get(id)?.ended));
   const counted = lost ? withFailure(record.failures, isPassing) : record.failures;
   const failures = record.confirmedAt === undefined ? counted : 0;
-  return { kind: 'settled', record: { ...record, lastError: whyFailed(record, listed) }, alive, failures };
+  return { kind: 'settled', record: { ...record, lastError, search: undefined }, alive, failures };
 }
 
 /** Why EC2 refused a launch or ended its machine, e.g. `Client.InternalError: Client error on launch`. */

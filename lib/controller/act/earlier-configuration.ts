@@ -1,5 +1,6 @@
 import { ownEntry } from '../../cluster/groups/groups.ts';
 import type { LastGoodGroup } from '../../cluster/input.ts';
+import { fallbackTypesFor } from '../../spec/groups/fallback-types.ts';
 import type { CommittedSpec, GroupSpec, PinnedImage } from '../../spec/spec.ts';
 import { type ActionOutcome, failed } from '../plan/action-outcome.ts';
 import type { ActContext } from './context.ts';
@@ -44,7 +45,14 @@ export function withConfiguration(
   const { allocation, update, ami } = newest;
   // Whether an image can be refreshed depends on where it comes from.
   const { refresh } = former.spec.ami.source.kind === ami.source.kind ? update : former.spec.update;
-  const group = { ...former.spec, allocation, update: { ...update, refresh } };
+  const { fallbackTypes: _, ...machine } = former.spec;
+  const fallbackTypes = fallbackTypesFor(former.spec, newest);
+  const group = {
+    ...machine,
+    allocation,
+    update: { ...update, refresh },
+    ...(fallbackTypes.length > 0 && { fallbackTypes }),
+  };
   return {
     ...committed,
     spec: { ...committed.spec, groups: { ...committed.spec.groups, [name]: group } },

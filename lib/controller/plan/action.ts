@@ -4,6 +4,7 @@ import type { Outage } from '../../cluster/groups/only-manager.ts';
 import type { RefreshHold } from '../../cluster/groups/refresh-delays.ts';
 import type { HeldRule } from '../../cluster/held-rules.ts';
 import type { LoadsNoted, Wait } from '../../cluster/input.ts';
+import type { FallbackLaunch } from '../../cluster/launches/fallback.ts';
 import type { StateVolumeHistory } from '../../cluster/launches/launch-record.ts';
 import type {
   GroupSize,
@@ -263,6 +264,8 @@ export interface LaunchAction {
   /** How many launches in a row before this one never became healthy. */
   readonly failures: number;
   readonly order: LaunchOrder;
+  /** @default the group's first instance type */
+  readonly fallback?: FallbackLaunch | undefined;
 }
 
 /** Nodes that get the same labels, those of their group and zone. */

@@ -13,7 +13,7 @@ import type { DiskAttempt } from './disks/actions.ts';
 
 /** True if a record or the side work already paces and reports the failures of this action. */
 export function hasOwnBackoff(action: Action): boolean {
-  if (action.kind === 'launch') return !action.replay && action.failures > 0;
+  if (action.kind === 'launch') return !action.replay && (action.failures > 0 || action.fallback !== undefined);
   return attemptsOf(action).some(({ record }) => record.obstacle !== undefined) || sideWorkOf(action) !== undefined;
 }
 

@@ -1,5 +1,6 @@
 import type { FiringAlarm } from '../../aws/alarms.ts';
 import { type AmiSeen, seeImages } from '../../aws/ec2/images.ts';
+import { readOfferings } from '../../aws/ec2/offerings.ts';
 import { errorCode, errorMessage, isAwsError, isNotFound } from '../../aws/errors.ts';
 import { missingParts } from '../../aws/ssm/missing-parts.ts';
 import type { EventRecord } from '../../aws/store/store.ts';
@@ -8,6 +9,7 @@ import { packageVersion } from '../../base/package-version.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { MachineProbe, Sighting } from '../../cluster/seen/observation.ts';
 import type { NetworkUse } from '../../cluster/services/network-use.ts';
+import { fallbackTypesOf } from '../../spec/groups/fallback-types.ts';
 import { domainFor, domainsOf } from '../../spec/settings/ingress.ts';
 import type { ClusterSpec, IngressDeployment } from '../../spec/spec.ts';
 import type { CertificateSeen } from '../addresses/certificate.ts';
@@ -47,6 +49,8 @@ export interface DoctorFacts {
   readonly roleUsers?: readonly RoleUser[] | undefined;
   /** `undefined` if no manager has counted their IP addresses. */
   readonly networks?: readonly NetworkUse[] | undefined;
+  /** `<type> <zone>` for the fallback types. `undefined`: the spec has none. */
+  readonly offerings?: Sighting<ReadonlySet<string>> | undefined;
   /** The pinned images. */
   readonly images: Sighting<readonly AmiSeen[]>;
   /** `undefined`: the load balancer has none, or this computer can't reach it. */
@@ -101,6 +105,8 @@ export async function gatherFacts(
   const { cluster } = situation;
   const pinned = Object.values(cluster.committed.images).map(({ imageId }) => imageId);
   const images = await attempt(() => seeImages(pinned, aws.ec2));
+  const types = new Set(cluster.groups.flatMap(({ spec }) => fallbackTypesOf(spec)));
+  const offerings = types.size === 0 ? undefined : await attempt(() => readOfferings(aws.ec2, types));
   const missing = await attempt(() => missingParts(cluster.committed, aws));
   const { ingress, publicAddresses = [] } = cluster.committed.deployment;
   const certificate = ingress?.secureHosts && (await options.seeCertificate?.(ingress));
@@ -143,6 +149,7 @@ export async function gatherFacts(
     roleUsers,
     networks,
     images,
+    offerings,
     certificate,
     otherCertificates,
     hosts,

@@ -2,11 +2,14 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { type Group, isOutdated } from '../../cluster/groups/groups.ts';
 import { isBeingRemoved, isInService } from '../../cluster/groups/in-service.ts';
 import { answerOf } from '../../cluster/health/health.ts';
+import { fallbackTypeOf } from '../../cluster/launches/fallback.ts';
 import { LIMITS } from '../../cluster/limits.ts';
 import type { MachineOrder } from '../../cluster/records.ts';
 import type { InstanceSeen, InstanceState, SwarmNode } from '../../cluster/seen/observation.ts';
 import { isProven, startFaultsOf } from '../../cluster/starts/faults.ts';
 import { isUnknownToLeader } from '../../cluster/swarm/swarm-view.ts';
+import { dollars } from '../../spec/cost/dollars.ts';
+import { monthlyPrice } from '../../spec/cost/prices.ts';
 import { isFreeOfWorkloads } from '../../spec/groups/groups.ts';
 import type { ClusterSituation } from '../situation.ts';
 import type { PlanNote, PlanNotes } from './notes.ts';
@@ -16,6 +19,7 @@ export interface MachineOverview {
   readonly group: string | undefined;
   readonly logicalId: string | undefined;
   readonly instanceId: string | undefined;
+  readonly instanceType?: string | undefined;
   readonly zone: string | undefined;
   readonly address: string | undefined;
   /** The state that EC2 reports. */
@@ -74,6 +78,7 @@ export function machineReader(situation: ClusterSituation, notes: PlanNotes): Ma
       group: group?.name ?? instance?.group,
       logicalId,
       instanceId: instance?.id,
+      instanceType: instance?.instanceType,
       zone: instance?.zone ?? zoneOf(situation, logicalId),
       address: instance?.privateIp ?? logicalId,
       state: instance?.state,
@@ -84,9 +89,23 @@ export function machineReader(situation: ClusterSituation, notes: PlanNotes): Ma
       volumeId: logicalId === undefined ? undefined : volumes.get(logicalId),
       condition: health.condition,
       order: instance === undefined ? undefined : cluster.records.orders?.get(instance.id),
-      notes: [...said, ...why, ...orderNotes(cluster.records.orders?.get(instance?.id ?? ''))],
+      notes: [
+        ...said,
+        ...why,
+        ...orderNotes(cluster.records.orders?.get(instance?.id ?? '')),
+        ...typeNotes(group, instance),
+      ],
     };
   };
+}
+
+function typeNotes(group: Group | undefined, instance: InstanceSeen | undefined): readonly PlanNote[] {
+  const type = group && instance && fallbackTypeOf({ group, instance });
+  if (group === undefined || type === undefined) return [];
+  const first = group.spec.instanceType;
+  const price = monthlyPrice(type);
+  const cost = price === undefined ? '' : ` (about ${dollars(price)} a month)`;
+  return [{ kind: 'waiting', text: `fallback type ${type}${cost}; the next refresh tries ${first} again` }];
 }
 
 function orderNotes(order: MachineOrder | undefined): readonly PlanNote[] {

@@ -78,6 +78,7 @@ function compareGroup(path: string, old: GroupSpec, wanted: GroupSpec, compare: 
   compare(`${path}.flavor`, old.flavor, wanted.flavor, 'deploy');
   compareAllocation(path, old, wanted, compare);
   compare(`${path}.instanceType`, old.instanceType, wanted.instanceType, 'replace');
+  compare(`${path}.fallbackTypes`, listText(old.fallbackTypes ?? []), listText(wanted.fallbackTypes ?? []), 'none');
   // A group with a size gets new root volumes with new machines. The volumes of logical IDs are resources of the stack.
   const volumeEffect = wanted.allocation.kind === 'size' ? 'replace' : 'deploy';
   compare(`${path}.volume`, volumeText(old), volumeText(wanted), volumeEffect);

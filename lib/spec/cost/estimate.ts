@@ -1,3 +1,4 @@
+import { fallbackTypesOf } from '../groups/fallback-types.ts';
 import { rangeOf } from '../groups/groups.ts';
 import { diskBackupOf, releaseSnapshotDays } from '../settings/disks.ts';
 import type { ClusterSpec } from '../spec.ts';
@@ -7,7 +8,7 @@ import { type CpuCredits, cpuCredits } from './cpu-credits.ts';
 import { diskItems, releaseItems } from './disk-items.ts';
 import { type CostItem, costItem, sumOf } from './item.ts';
 import { machineItems, rootVolumeOfImage } from './machine-items.ts';
-import { HOURS_A_MONTH, type OwnPrices, unitPrice } from './prices.ts';
+import { HOURS_A_MONTH, monthlyPrice, type OwnPrices, unitPrice } from './prices.ts';
 import { STORAGE_PRICES } from './stored-items.ts';
 
 /** What a cluster costs while all of its machines run. All amounts are US dollars a month. */
@@ -44,6 +45,8 @@ interface GroupCost {
   readonly month: number;
   /** With as many machines as `max` allows. `undefined` if the spec declares the number. */
   readonly atMost?: { readonly machines: number; readonly month: number };
+  /** What one instance of each fallback type costs instead, if that is known. The sums leave them out. */
+  readonly fallbackTypes?: readonly { readonly instanceType: string; readonly each: number | undefined }[];
 }
 
 /** @param diskSizes in GiB. The spec doesn't have them. @throws UnknownPriceError */
@@ -54,7 +57,8 @@ export function estimateCost(
 ): CostEstimate {
   const groups = Object.entries(spec.groups).map(([name, group]): GroupCost => {
     const items = [...machineItems(group, own), ...backupItems(group, own)];
-    const cost = { name, items, month: sumOf(items) };
+    const fallbackTypes = fallbackTypesOf(group).map((type) => ({ instanceType: type, each: monthlyPrice(type, own) }));
+    const cost = { name, items, month: sumOf(items), ...(fallbackTypes.length > 0 && { fallbackTypes }) };
     const range = rangeOf(group);
     if (range === undefined) return cost;
     const largest = { ...group, allocation: { kind: 'size', size: range.max } } as const;

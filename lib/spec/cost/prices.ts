@@ -79,3 +79,9 @@ export function instancePrice(instanceType: string, own: OwnPrices): number {
 export function unitPrice(name: UnitName, own: OwnPrices): number {
   return own.get(name) ?? UNIT_PRICES[name];
 }
+
+/** The price of an instance for a month, in dollars; `undefined` if it is unknown. */
+export function monthlyPrice(instanceType: string, own?: OwnPrices): number | undefined {
+  const price = own?.get(instanceType) ?? listedInstancePrice(instanceType);
+  return price === undefined ? undefined : Math.round(100 * HOURS_A_MONTH * price) / 100;
+}

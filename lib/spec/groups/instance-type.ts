@@ -25,3 +25,20 @@ const ON_XEN = /^(t[12]|m[1-4]|c[134]|r[34]|x1e?|d2|h1|i[23]|f1|g3s?|p[23])\.(?!
 export function isNitro(instanceType: string): boolean {
   return !ON_XEN.test(instanceType);
 }
+
+/** GiB of the size `large`, by the first letter of the family. */
+const LARGE_MEMORY: Readonly<Record<string, number>> = { c: 4, m: 8, r: 16, t: 8 };
+const PARTS_OF_LARGE: Readonly<Record<string, number>> = { nano: 16, micro: 8, small: 4, medium: 2, large: 1 };
+const PROPORTIONAL = /^(?!c5n)(?:t[2-4]|[cmr][5-9])[a-z-]*\.(?:(\d*)xlarge|(nano|micro|small|medium|large))$/;
+
+/**
+ * GiB of memory in the common families, where it is proportional to the size; `undefined`: only EC2 knows it.
+ * Source: EC2 User Guide, the tables of general purpose, compute optimized and memory optimized instances
+ */
+export function memoryByName(instanceType: string): number | undefined {
+  const [name, xlarges, size = ''] = PROPORTIONAL.exec(instanceType) ?? [];
+  const large = LARGE_MEMORY[instanceType.charAt(0)];
+  if (name === undefined || large === undefined) return undefined;
+  const parts = PARTS_OF_LARGE[size];
+  return parts === undefined ? 2 * large * Number(xlarges || 1) : large / parts;
+}

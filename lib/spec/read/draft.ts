@@ -3,6 +3,7 @@ import { type EngineSettings, readEngine } from '../engine/engine-fields.ts';
 import { CUSTOM_FLAVOR, PARAMETER_NAME } from '../flavors/custom-flavor.ts';
 import { readAllocation } from '../groups/allocation.ts';
 import { namedAmi } from '../groups/ami.ts';
+import { checkFallbackTypes } from '../groups/fallback-types.ts';
 import { architectureOf } from '../groups/instance-type.ts';
 import { BACKUP, readBackup } from '../settings/backup.ts';
 import { readDiskSettings, VOLUMES } from '../settings/disks.ts';
@@ -185,7 +186,8 @@ function readGroup(name: string, value: unknown, logs: LogsName, problems: SpecP
   const before = problems.all.length;
   const given = { ...DEFAULT_GROUP, logs, ...value };
   const fields = readFields(GROUP_SHAPE, REQUIRED.group, given, path, problems);
-  const { flavor, instanceType, workloads } = fields;
+  const { flavor, instanceType, fallbackTypes = [], workloads } = fields;
+  if (instanceType) checkFallbackTypes({ instanceType, fallbackTypes }, [...path, 'fallbackTypes'], problems);
   const allocation = fields.allocation && readAllocation(fields.allocation, [...path, 'allocation'], problems);
   const volume = fields.volume && readVolume(fields.volume, [...path, 'volume'], problems);
   const labels = fields.labels && readTexts(fields.labels, LABEL, [...path, 'labels'], problems);
@@ -220,6 +222,7 @@ function readGroup(name: string, value: unknown, logs: LogsName, problems: SpecP
           update,
           // Only if declared, so that the text of other specs stays the same.
           ...(backup !== undefined && { backup }),
+          ...(fallbackTypes.length > 0 && { fallbackTypes }),
         }
       : undefined;
   return { name, path, flavor, allocation, workloads, volume, engine, ami, whole };

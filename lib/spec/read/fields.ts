@@ -57,6 +57,12 @@ export const GROUP_FIELDS = {
   parameters: record('a mapping with parameters of the flavor'),
   allocation: record('`{ logicalIds: [addresses] }` or `{ size: number }`'),
   instanceType: text(INSTANCE_TYPE, 'an EC2 instance type, e.g. t4g.small'),
+  fallbackTypes: z
+    .array(
+      text(INSTANCE_TYPE, 'an EC2 instance type, e.g. t4g.medium'),
+      allowed('a list such as [t4g.medium, c6g.large]'),
+    )
+    .max(10, allowed('at most 10 instance types')),
   ami: z.union(
     [z.enum(AMI_NAMES), z.record(z.string(), z.unknown())],
     allowed(`one of ${AMI_NAMES.join(', ')}, or \`{ parameter: /path, docker: … }\`, or \`{ id: ami-…, docker: … }\``),

@@ -131,6 +131,7 @@ function group(since: Since): z.ZodType {
       }),
     ]),
     instanceType: text,
+    fallbackTypes: since(5, texts),
     ami: fields<Spec.AmiChoice>({
       source: z.discriminatedUnion('kind', [kind('parameter', { name: text }), kind('id', { imageId: text })]),
       docker: z.enum(['preinstalled', 'install']),

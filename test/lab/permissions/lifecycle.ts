@@ -42,7 +42,8 @@ export async function runLifecycle(world: DeployedWorld, roles: Roles, spec: Clu
     ...spec,
     groups: { ...spec.groups, [workers]: { ...workerGroup, labels: { disk: 'ssd' }, ...change } },
   });
-  const labelled = withWorkers({});
+  // Only EC2 knows the memory of this type.
+  const labelled = withWorkers({ fallbackTypes: ['i4g.large'] });
   const { [groupOf('vanilla')]: _, ...groups } = withWorkers({ allocation: fewer }).groups;
   const smaller: ClusterSpec = { ...spec, groups };
   async function change(what: string, declared: ClusterSpec): Promise<void> {

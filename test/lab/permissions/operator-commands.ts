@@ -101,7 +101,10 @@ export async function runOperatorCommands(session: OperatorSession, changed: Clu
   await commitProposal(operator, await proposeSpec(operator, changed, { ask: false }));
   const { workers } = changed.groups;
   assert.ok(workers !== undefined);
-  const larger = { ...changed, groups: { ...changed.groups, workers: { ...workers, instanceType: 't4g.medium' } } };
+  const larger = {
+    ...changed,
+    groups: { ...changed.groups, workers: { ...workers, instanceType: 't4g.medium', fallbackTypes: ['i4g.large'] } },
+  };
   const { unchecked } = await proposeSpec(operator, larger, { ask: false });
   assert.equal(unchecked, undefined, 'the operator may find out which zones have an instance type');
   await operator.store.version(1);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { concernsDisks } from '../../../lib/controller/plan/action-table.ts';
 import { variants } from '../../support/variants.ts';
+import { CAPACITY_STORIES } from '../capacity/stories.ts';
 import type { CrashPoint } from '../lambda.ts';
 import { OUTAGE_STORIES } from '../outages/stories.ts';
 import type { Overrides } from '../overrides.ts';
@@ -41,7 +42,15 @@ async function play(story: Story, crash?: CrashPoint) {
 }
 
 describe('when the function is killed around any write of an action', () => {
-  for (const story of [RESTORE_OF_MAJORITY, RESTORE_OF_ONE, GROWTH, SHRINKING, ...VOLUME_STORIES, ...OUTAGE_STORIES]) {
+  for (const story of [
+    RESTORE_OF_MAJORITY,
+    RESTORE_OF_ONE,
+    GROWTH,
+    SHRINKING,
+    ...VOLUME_STORIES,
+    ...OUTAGE_STORIES,
+    ...CAPACITY_STORIES,
+  ]) {
     it(`the next invocation finishes the work: ${story.name}`, async () => {
       const { violations, writes } = await play(story);
       assert.deepEqual(violations, []);

@@ -73,10 +73,12 @@ async function setUp(context: CommandContext, named: string | undefined, given: 
     ? await context.world.openAccount({ region: given.region, profile: given.profile })
     : undefined;
   const zoneOf = async (domain: string) => (typeof opened === 'object' ? await opened.zoneOf(domain) : undefined);
+  const offeringsOf = async (types: readonly string[]) =>
+    typeof opened === 'object' ? await opened.offeringsOf(types) : undefined;
   const beside = dirname(resolve(folder.path, compose.path));
   const places = { folder, compose, specFile };
   const whyNoCaddy = obstacleToCaddy(places);
-  const setting = { given, zoneOf, compose, folder: beside, root: folder.path, prices, whyNoCaddy };
+  const setting = { given, zoneOf, offeringsOf, compose, folder: beside, root: folder.path, prices, whyNoCaddy };
   const former = folder.read(specFile);
   const ask = interview(context);
   const answers =

@@ -8,8 +8,10 @@ import { EMAIL } from '../../../spec/settings/notify.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import { CliError } from '../../cli-error.ts';
 import { EXIT } from '../../exit-codes.ts';
+import type { Account } from '../../init/account/account.ts';
 import { CADDY, FLAVOR } from '../../init/caddy.ts';
 import type { NewAddress } from '../../init/compose-file.ts';
+import { CANDIDATES, chooseFallbackTypes } from '../../init/fallback-types.ts';
 import { PROCESSORS, type Processor, type SpecChoices, specFile } from '../../init/spec-file.ts';
 import { askAddress, askDomain, askProof, declaredHosts } from './address-questions.ts';
 import { specWithFlavor } from './caddy-choice.ts';
@@ -33,6 +35,7 @@ export interface InterviewContext {
   readonly whyNoCaddy: string | undefined;
   /** Finds the domain's zone in Route 53. */
   zoneOf(domain: string): Promise<string | undefined>;
+  readonly offeringsOf: Account['offeringsOf'];
 }
 
 export interface InitAnswers {
@@ -85,7 +88,9 @@ export async function askAll(ask: AskQuestion, setting: InterviewContext): Promi
   const processor = await askProcessor(ask, setting, (one) => cost({ processor: one }).groups[0]?.month ?? 0);
   const price = (machines: number) => cost({ ...ingress, processor, machines }).month;
   const machines = hasCaddy ? 1 : await askMachines(ask, given, price);
-  const text = specFile({ name, ...(hasCaddy ? { flavor: FLAVOR } : ingress), email, processor, machines });
+  const fallbackTypes = chooseFallbackTypes(processor, await setting.offeringsOf(CANDIDATES[processor]));
+  const front = hasCaddy ? { flavor: FLAVOR } : ingress;
+  const text = specFile({ name, ...front, email, processor, fallbackTypes, machines }, prices);
   const isOpen = domain !== undefined && https === undefined;
   const notes = isOpen
     ? [`${domain} has no HTTPS yet. Write its zone into swarm.yaml: \`everswarm docs addresses\`.`]

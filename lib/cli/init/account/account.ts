@@ -1,4 +1,5 @@
 import { readZonesOf } from '../../../aws/account.ts';
+import { readOfferings } from '../../../aws/ec2/offerings.ts';
 import { errorCode, errorMessage, isAwsError, isForbiddenByOrganisation, isUnauthorized } from '../../../aws/errors.ts';
 import { readParameter } from '../../../aws/ssm/read-parameter.ts';
 import { clusterParameterName } from '../../../base/names.ts';
@@ -20,14 +21,18 @@ export interface Account {
   readonly region: string;
   /** The id of the zone in Route 53 that a domain belongs into. */
   zoneOf(domain: string): Promise<string | undefined>;
+  /** `<type> <zone>` for each zone that offers one of the types; `undefined`: unknown. */
+  offeringsOf(types: readonly string[]): Promise<ReadonlySet<string> | undefined>;
   /** Finds what would make `cdk deploy` fail. @param openDomain one that the spec lacks, because it has no zone yet */
   check(spec: ClusterSpec, openDomain?: string): Promise<readonly AccountFinding[]>;
 }
 
 export function accountOf(tools: AccountTools): Account {
+  const unknown = (error: unknown) => (isAwsError(error) ? undefined : Promise.reject(error));
   return {
     region: tools.region,
-    zoneOf: (domain) => zoneOf(domain, tools).catch((error) => (isAwsError(error) ? undefined : Promise.reject(error))),
+    zoneOf: (domain) => zoneOf(domain, tools).catch(unknown),
+    offeringsOf: (types) => readOfferings(tools.ec2, types).catch(unknown),
     check: (spec, domain) =>
       checkAccount(domain === undefined ? spec : { ...spec, ingress: { ...spec.ingress, domain } }, tools),
   };

@@ -1,4 +1,5 @@
-import { countElasticIps, readEc2Quota, readRunningTypes, readVcpus } from '../../../aws/account.ts';
+import { countElasticIps, readEc2Quota, readRunningTypes } from '../../../aws/account.ts';
+import { readTypeSizes } from '../../../aws/ec2/offerings.ts';
 import { declaredLogicalIds, machineCount, mostMachines } from '../../../spec/groups/groups.ts';
 import type { AccountCheck, AccountVerdict } from './finding.ts';
 
@@ -23,9 +24,9 @@ export const checkVcpus: AccountCheck = async (spec, tools) => {
   if (groups.length === 0) return undefined;
   const [quota, all] = await Promise.all([readEc2Quota(tools, VCPUS), readRunningTypes(tools)]);
   const running = all.filter((type) => STANDARD.test(type));
-  const vcpus = await readVcpus(tools, [...running, ...groups.map(({ instanceType }) => instanceType)]);
+  const sizes = await readTypeSizes(tools.ec2, [...running, ...groups.map(({ instanceType }) => instanceType)]);
   const sum = (parts: readonly (readonly [string, number])[]): number =>
-    parts.reduce((total, [type, count]) => total + count * (vcpus.get(type) ?? 0), 0);
+    parts.reduce((total, [type, count]) => total + count * (sizes.get(type)?.vcpus ?? 0), 0);
   const spare = ({ allocation }: (typeof groups)[number]): number => (allocation.kind === 'size' ? 1 : 0);
   return verdictOf(tools.region, {
     ...{ code: VCPUS, quota },

@@ -1,12 +1,14 @@
 import { readOfferings } from '../../../aws/ec2/offerings.ts';
 import { preferOffering, readAvailableZones } from '../../../infra/custom-resources/zones/read-zones.ts';
+import { fallbackTypesOf } from '../../../spec/groups/fallback-types.ts';
 import { zoneOf } from '../../../spec/settings/network.ts';
 import type { AccountCheck } from './finding.ts';
 
 /** Chooses the zones as the deployment will, and looks for each group's instance type in them. */
 export const checkInstanceTypes: AccountCheck = async ({ groups, network }, { ec2, region }) => {
   const types = [...new Set(Object.values(groups).map(({ instanceType }) => instanceType))];
-  const [available, offered] = await Promise.all([readAvailableZones(ec2), readOfferings(ec2, types)]);
+  const all = new Set([...types, ...Object.values(groups).flatMap(fallbackTypesOf)]);
+  const [available, offered] = await Promise.all([readAvailableZones(ec2), readOfferings(ec2, all)]);
   if (available.length < network.zones) {
     const text =
       `the cluster needs ${network.zones} zones, but ${region} has only ${available.length} for this account. ` +
@@ -14,9 +16,15 @@ export const checkInstanceTypes: AccountCheck = async ({ groups, network }, { ec
     return { state: 'problem', text, command: 'aws configure set region us-east-2' };
   }
   const zones = (await preferOffering(ec2, available, types)).slice(0, network.zones);
-  for (const { instanceType: type, allocation } of Object.values(groups)) {
+  for (const group of Object.values(groups)) {
+    const { instanceType: type, allocation } = group;
     const ids = allocation.kind === 'size' ? undefined : allocation.logicalIds;
     const own = zones.filter((_, index) => ids?.some((id) => zoneOf(network, id) === index) ?? true);
+    const useless = fallbackTypesOf(group).find((one) => own.every((zone) => !offered.has(`${one} ${zone}`)));
+    if (useless !== undefined) {
+      const text = `${useless} is not offered in ${own.join(', ')}. Replace it in the fallbackTypes of swarm.yaml`;
+      return { state: 'problem', text };
+    }
     const missing = own.filter((zone) => !offered.has(`${type} ${zone}`));
     // A group with a size launches where it can.
     if (missing.length === 0 || (ids === undefined && missing.length < own.length)) continue;

@@ -48,7 +48,7 @@ export function launchRequest(
     ),
     launchTemplate: { id: launchTemplate.id, version: launchTemplate.version },
     imageId: image.imageId,
-    instanceType: group.instanceType,
+    instanceType: action.fallback?.instanceType ?? group.instanceType,
   };
   const key = deployment.volumeKeyArn === undefined ? {} : { keyArn: deployment.volumeKeyArn };
   const { order } = action;

@@ -14,7 +14,8 @@ import {
 } from '../../../aws/errors.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { namesToTakeOver } from '../../../cluster/disks/reserved-names.ts';
-import { passesByItself, withFailure, withRemedy } from '../../../cluster/launches/launch-remedies.ts';
+import { nextFallback, withRefusal } from '../../../cluster/launches/fallback.ts';
+import { withRemedy } from '../../../cluster/launches/launch-remedies.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { LaunchRecord } from '../../../cluster/records.ts';
 import type { LaunchAction } from '../../plan/action.ts';
@@ -48,7 +49,7 @@ export async function launch(action: LaunchAction, context: ActContext): Promise
     instanceIds = (answer.Instances ?? []).flatMap(({ InstanceId }) => InstanceId ?? []);
   } catch (error) {
     if (!isAwsError(error)) throw error;
-    return await refused(error, intent, context);
+    return await refused(error, { intent, action }, context);
   }
   if (instanceIds.length === 0 || instanceIds.length > intent.count) {
     const message = `RunInstances returned ${instanceIds.length} instances instead of ${intent.count}; repeating the request`;
@@ -62,7 +63,8 @@ export async function launch(action: LaunchAction, context: ActContext): Promise
     lastError: undefined,
   });
   const missing = intent.count - instanceIds.length;
-  const launched = `launched ${shortList(instanceIds)}`;
+  const type = intent.search === undefined ? '' : ` with the fallback type ${intent.request.instanceType}`;
+  const launched = `launched ${shortList(instanceIds)}${type}`;
   return done(missing === 0 ? launched : `${launched}; EC2 had no capacity for ${missing} more`);
 }
 
@@ -89,6 +91,7 @@ function newRecord(action: LaunchAction, context: ActContext): LaunchRecord | Ac
       confirmedAt: undefined,
       failures: action.failures,
       lastError: undefined,
+      ...(action.fallback && { search: action.fallback.search }),
       earlier: action.order.kind === 'subnet' ? earlierThan(previous, context.clock.now()) : [],
     };
   } catch (error) {
@@ -107,7 +110,11 @@ function earlierThan(previous: LaunchRecord | undefined, now: number): LaunchRec
   return [...earlier, ...last].filter((launch) => now - launch.launchedAt < LIMITS.unlisted);
 }
 
-async function refused(error: Error, intent: LaunchRecord, context: ActContext): Promise<ActionOutcome> {
+async function refused(
+  error: Error,
+  { intent, action }: { readonly intent: LaunchRecord; readonly action: LaunchAction },
+  context: ActContext,
+): Promise<ActionOutcome> {
   const code = errorCode(error);
   const message = errorMessage(error);
   // EC2 decided nothing, or may have launched: the record stays `intended`, and the next pass repeats the request.
@@ -118,17 +125,19 @@ async function refused(error: Error, intent: LaunchRecord, context: ActContext):
   }
   if (isTransient(error) && !isCapacity(error)) return failed(code, message, 'soon');
 
+  const lastError = `${code}: ${message}`;
+  const ended = { ...intent, state: 'failed' } as const;
+  const { search: _, ...withoutSearch } = ended;
   // The client token is used up: its instance is terminated already, or an older version of this program used it for a
   // different request, and the planner finds those instances by their tags. Neither counts as a failed launch.
-  const usedUp = isTokenOfTerminated(error) || isTokenMismatch(error);
-  const lastError = `${code}: ${message}`;
-  await context.store.put(context.lease, 'launches', {
-    ...intent,
-    state: 'failed',
-    failures: usedUp ? intent.failures : withFailure(intent.failures, passesByItself(lastError)),
-    lastError,
-    ...(isImageRefused(error) && { refusedImage: true }),
-  });
-  if (usedUp) return failed(code, `${message}; the next pass launches again`, 'soon');
+  if (isTokenOfTerminated(error) || isTokenMismatch(error)) {
+    await context.store.put(context.lease, 'launches', { ...withoutSearch, lastError });
+    return failed(code, `${message}; the next pass launches again`, 'soon');
+  }
+  // No other type helps against a refused image.
+  const record = withRefusal(isImageRefused(error) ? { ...withoutSearch, refusedImage: true } : ended, lastError);
+  await context.store.put(context.lease, 'launches', record);
+  const next = nextFallback({ ...context, now: context.clock.now() }, action, record);
+  if (next !== undefined) return failed(code, `${message.replace(/\.$/, '')}; trying ${next.instanceType}`, 'soon');
   return failed(code, withRemedy(message, code), 'backoff');
 }

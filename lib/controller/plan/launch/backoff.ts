@@ -1,9 +1,11 @@
 import type { Cluster } from '../../../cluster/cluster.ts';
-import { ownEntry } from '../../../cluster/groups/groups.ts';
+import { type Group, ownEntry } from '../../../cluster/groups/groups.ts';
 import type { HeldRule } from '../../../cluster/held-rules.ts';
+import { nextFallback } from '../../../cluster/launches/fallback.ts';
 import { needsPerson, passesByItself, withRemedy } from '../../../cluster/launches/launch-remedies.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { LaunchRecord } from '../../../cluster/records.ts';
+import type { LaunchAction } from '../action.ts';
 
 /** From the mildest on. `refused`: only a person can change the cause. */
 const RULES = ['backoff', 'refused', 'parked'] as const satisfies readonly HeldRule[];
@@ -16,24 +18,33 @@ export interface NotReady {
   readonly reason: string;
 }
 
-export type LaunchReadiness = { readonly ready: true } | NotReady;
+export type NextLaunch = Pick<LaunchAction, 'generation' | 'failures' | 'fallback'>;
+
+export type LaunchReadiness = { readonly ready: true; readonly next: NextLaunch } | NotReady;
 
 /**
  * Says whether a slot may launch again after `failures` failed launches in a row (Safety 9). An operator can ask for one
  * attempt at once. If EC2 refused an image that has been replaced since, the next launch can follow at once, too.
+ * So does the next of the group's `fallbackTypes`.
  */
 export function launchReadiness(
-  { records, committed, now }: Cluster,
-  record: LaunchRecord,
-  failures: number,
+  cluster: Cluster,
+  group: Group,
+  { record, failures }: { readonly record: LaunchRecord; readonly failures: number },
 ): LaunchReadiness {
-  if (failures === 0 || records.retry?.generations[record.slot] === record.generation) return { ready: true };
+  const { records, committed, now } = cluster;
+  const generation = record.generation + 1;
+  const fallback = nextFallback(cluster, group, record);
+  if (fallback !== undefined)
+    return { ready: true, next: { generation, failures: fallback.search.failures, fallback } };
+  const ready = { ready: true, next: { generation, failures } } as const;
+  if (failures === 0 || records.retry?.generations[record.slot] === record.generation) return ready;
   const image = ownEntry(committed.images, record.group);
-  if (record.refusedImage === true && record.request.imageId !== image?.imageId) return { ready: true };
+  if (record.refusedImage === true && record.request.imageId !== image?.imageId) return ready;
   const parked = failures >= LIMITS.failuresToPark;
   const delay = parked ? LIMITS.parked : LIMITS.backoffBase * 2 ** (failures - 1);
   const until = record.intendedAt + delay;
-  if (now >= until) return { ready: true };
+  if (now >= until) return ready;
   const { lastError } = record;
   if (!parked && needsPerson(lastError)) return { ready: false, rule: 'refused', until, reason: withRemedy(lastError) };
   const cause = lastError === undefined ? 'no machine became healthy' : `last error: ${withRemedy(lastError)}`;

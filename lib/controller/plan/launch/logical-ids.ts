@@ -152,10 +152,9 @@ function planLaunch(cluster: Cluster, draft: Draft, { logicalId, group, networkI
     draft.act({ ...launch, generation: 1, replay: false, failures: 0, order, reason });
     return;
   }
-  const { generation } = fate.record;
   if (fate.kind === 'settled') {
     const { record, failures } = fate;
-    const readiness = launchReadiness(cluster, record, failures);
+    const readiness = launchReadiness(cluster, group, fate);
     if (!readiness.ready) {
       draft.hold(readiness.rule, logicalId, readiness.reason, readiness.until);
       return;
@@ -164,7 +163,7 @@ function planLaunch(cluster: Cluster, draft: Draft, { logicalId, group, networkI
     const was =
       record.instanceIds.length > 0 ? `${record.instanceIds.join(', ')} is gone${why}` : 'the last launch failed';
     const reason = `${logicalId} has no machine: ${was}`;
-    draft.act({ ...launch, generation: generation + 1, replay: false, failures, order, reason });
+    draft.act({ ...launch, ...readiness.next, replay: false, order, reason });
     return;
   }
   if (fate.kind === 'unseen' && !fate.replay) {
@@ -172,7 +171,7 @@ function planLaunch(cluster: Cluster, draft: Draft, { logicalId, group, networkI
     draft.hurry();
     return;
   }
-  const { failures } = fate.record;
+  const { generation, failures } = fate.record;
   const reason =
     fate.kind === 'unseen'
       ? `EC2 still does not list ${fate.missing.join(', ')}, launched for ${logicalId}`

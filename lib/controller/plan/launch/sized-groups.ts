@@ -8,7 +8,7 @@ import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 import type { Draft } from '../draft.ts';
 import { keepsFailingOn } from '../failing-actions.ts';
 import { named } from '../named.ts';
-import { launchReadiness, mildestRule, type NotReady } from './backoff.ts';
+import { launchReadiness, mildestRule, type NextLaunch, type NotReady } from './backoff.ts';
 
 /** Launches missing machines of groups declared by size, and terminates their stopped machines. */
 export function fillSizedGroups(cluster: Cluster, draft: Draft): void {
@@ -114,8 +114,7 @@ interface Wanted {
 interface ZonePlan {
   readonly zone: string;
   readonly subnetId: string;
-  readonly generation: number;
-  readonly failures: number;
+  readonly next: NextLaunch;
   have: number;
   launch: number;
 }
@@ -133,11 +132,11 @@ export function spreadLaunches(cluster: Cluster, draft: Draft, { group, missing,
     const have = beside.filter((one) => one.zone === subnet.zone).length;
     const base = { zone: subnet.zone, subnetId: subnet.id, have, launch: 0 };
     if (fate.kind === 'never') {
-      zones.push({ ...base, generation: 1, failures: 0 });
+      zones.push({ ...base, next: { generation: 1, failures: 0 } });
       continue;
     }
-    const readiness = launchReadiness(cluster, fate.record, fate.failures);
-    if (readiness.ready) zones.push({ ...base, generation: fate.record.generation + 1, failures: fate.failures });
+    const readiness = launchReadiness(cluster, group, fate);
+    if (readiness.ready) zones.push({ ...base, next: readiness.next });
     else refused.push({ ...readiness, zone: subnet.zone });
   }
   const [first] = zones;
@@ -161,10 +160,9 @@ export function spreadLaunches(cluster: Cluster, draft: Draft, { group, missing,
       kind: 'launch',
       slot: slotOfZone(group.name, zone.zone),
       group: group.name,
-      generation: zone.generation,
+      ...zone.next,
       replay: false,
       version: group.version,
-      failures: zone.failures,
       order: { kind: 'subnet', zone: zone.zone, subnetId: zone.subnetId, count: zone.launch },
       reason: why,
     });

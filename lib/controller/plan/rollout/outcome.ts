@@ -5,6 +5,7 @@ import { type Group, isLive, isOutdated, slotOfLogicalId } from '../../../cluste
 import { hasProven } from '../../../cluster/groups/healthy-seconds.ts';
 import { isOnlyManager } from '../../../cluster/groups/only-manager.ts';
 import { hasSuccessor } from '../../../cluster/groups/replacement.ts';
+import { nextFallback } from '../../../cluster/launches/fallback.ts';
 import { launchOutcome } from '../../../cluster/launches/launches.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { Machine } from '../../../cluster/machine.ts';
@@ -73,6 +74,7 @@ function failureOf(cluster: ClusterWithQuorum, group: Group): string | undefined
     if (record.refusedImage === true && refreshTime(spec.update) !== undefined) continue;
     if (slots?.has(record.slot) === false) continue;
     const fate = launchOutcome(cluster, record.slot);
+    if (fate.kind === 'settled' && nextFallback(cluster, group, fate.record) !== undefined) continue;
     const failed = record.state === 'failed' || (fate.kind === 'settled' && fate.failures > record.failures);
     if (failed && record.intendedAt >= resumedAt && fate.kind === 'settled' && fate.failures >= LIMITS.failuresToHalt) {
       const last = record.lastError === undefined ? '' : ` (last error: ${record.lastError})`;

@@ -14,7 +14,8 @@ export function oneMachineOnTrial(cluster: Cluster, plan: Plan): Plan {
     if (action.kind !== 'launch' || !onTrial.has(action.group) || isAlone(cluster, plan, action)) return action;
     const good = cluster.lastGoodGroups.get(action.group);
     if (good === undefined || wasImageRefused(cluster.records, action.group, good.image.imageId)) return action;
-    return { ...action, version: good.version };
+    const hasSameType = good.spec.instanceType === cluster.committed.spec.groups[action.group]?.instanceType;
+    return { ...action, version: good.version, ...(!hasSameType && { fallback: undefined }) };
   });
   return { ...plan, actions };
 }

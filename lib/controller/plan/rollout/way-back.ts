@@ -14,6 +14,7 @@ import {
 } from '../../../cluster/groups/only-manager.ts';
 import { isReplacementDue } from '../../../cluster/groups/replacement.ts';
 import { answerOf, NEVER_BOOTED } from '../../../cluster/health/health.ts';
+import { nextFallback } from '../../../cluster/launches/fallback.ts';
 import { launchOutcome } from '../../../cluster/launches/launches.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import type { Machine } from '../../../cluster/machine.ts';
@@ -156,6 +157,7 @@ function failedLaunch(cluster: Cluster, group: Group, { logicalId, machine }: Ma
   const fate = launchOutcome(cluster, slotOfLogicalId(logicalId));
   if (machine !== undefined || fate.kind !== 'settled' || fate.alive > 0 || fate.failures === 0) return undefined;
   const { record } = fate;
+  if (nextFallback(cluster, group, record) !== undefined) return undefined;
   if (record.intendedAt < (group.rollout.resumedAt ?? 0)) return undefined;
   // The controller replaces an image that is gone. A paused rollout would keep it from doing so.
   if (record.refusedImage === true && refreshTime(group.spec.update) !== undefined) return undefined;

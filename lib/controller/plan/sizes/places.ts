@@ -1,6 +1,7 @@
 import { compareText } from '../../../base/text/text-order.ts';
 import type { ClusterWithQuorum } from '../../../cluster/cluster.ts';
 import type { SizedGroup } from '../../../cluster/groups/sized-groups.ts';
+import { fallbackTypeOf } from '../../../cluster/launches/fallback.ts';
 import type { LoadsSeen, ServiceLoad } from '../../../cluster/seen/loads-seen.ts';
 import { takesTasks } from '../../../cluster/swarm/swarm-view.ts';
 import type { GroupSpec, SizeRange } from '../../../spec/spec.ts';
@@ -136,7 +137,9 @@ function roomOf(
   { machines, types }: LoadsSeen,
   spec: GroupSpec,
 ): PackingResources | undefined {
-  const alike = cluster.machines.filter(({ group }) => group.spec.instanceType === spec.instanceType);
+  const alike = cluster.machines.filter(
+    (one) => (fallbackTypeOf(one) ?? one.group.spec.instanceType) === spec.instanceType,
+  );
   const ids = new Set(alike.flatMap((machine) => cluster.nodesOf(machine).map(({ id }) => id)));
   const [first, ...others] = machines.filter(({ nodeId }) => ids.has(nodeId)).map(({ resources }) => resources);
   if (first === undefined) return types.get(spec.instanceType);

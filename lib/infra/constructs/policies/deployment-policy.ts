@@ -42,6 +42,7 @@ export function deploymentStatements(scope: Construct, props: DeploymentPolicyPr
         'ec2:DescribeImages',
         'ec2:DescribeInstances',
         'ec2:DescribeInstanceTypeOfferings',
+        'ec2:DescribeInstanceTypes',
         'ec2:DescribeNetworkInterfaces',
         'ec2:DescribeSubnets',
         'ec2:DescribeVolumes',

@@ -66,6 +66,7 @@ export function operateStatements(scope: Construct, props: OperatePolicyProps): 
       'cloudwatch:DescribeAlarms',
       'ec2:DescribeImages',
       'ec2:DescribeInstanceTypeOfferings',
+      'ec2:DescribeInstanceTypes',
       'ec2:DescribeLaunchTemplates',
       'ec2:DescribeSnapshots',
       'ssm:ListDocuments',

@@ -8,6 +8,7 @@ import { LIMITS } from '../../../cluster/limits.ts';
 import { SILENT_AFTER_MS } from '../../overview/overview.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
+import { typeFindings } from '../machines/check-types.ts';
 
 /** Milliseconds. No repair takes longer than this, but a large rollout may. */
 const LONG = 15 * 60_000;
@@ -66,7 +67,8 @@ export function checkController({ overview }: DoctorFacts): CheckResult {
   return { check: 'controller', said: `it last reported ${age(unheard ?? 0)} ago`, looked: true, findings };
 }
 
-export function checkLaunches({ cluster }: DoctorFacts): CheckResult {
+export function checkLaunches(facts: DoctorFacts): CheckResult {
+  const { cluster } = facts;
   const failing = [...cluster.records.launches.values()].filter(
     ({ failures, confirmedAt }) => failures > 0 && confirmedAt === undefined,
   );
@@ -84,7 +86,12 @@ export function checkLaunches({ cluster }: DoctorFacts): CheckResult {
         : 'The controller tries again, less and less often. See `everswarm cluster events`.',
     };
   });
-  return { check: 'launches', said: 'no launch is failing', looked: true, findings };
+  return {
+    check: 'launches',
+    said: 'no launch is failing',
+    looked: true,
+    findings: [...findings, ...typeFindings(facts)],
+  };
 }
 
 export function checkRollouts({ overview }: DoctorFacts): CheckResult {

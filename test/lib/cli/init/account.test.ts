@@ -7,6 +7,7 @@ import { createQuotasService } from '../../../../lab/region/service-quotas/servi
 import type { RegionSettings } from '../../../../lab/region/settings.ts';
 import { accountLines } from '../../../../lib/cli/commands/init/account-view.ts';
 import { accountOf } from '../../../../lib/cli/init/account/account.ts';
+import { CANDIDATES, chooseFallbackTypes } from '../../../../lib/cli/init/fallback-types.ts';
 import { type SpecChoices, specFile } from '../../../../lib/cli/init/spec-file.ts';
 import { painter } from '../../../../lib/cli/terminal/style.ts';
 import { parseSpec } from '../../../../lib/spec/parse.ts';
@@ -71,6 +72,18 @@ describe('the check of an account', () => {
     const { others } = await createAccount({ missingTypes: { 'us-east-1b': ['t4g.small'] } });
     assert.match(await others(), /^problem machines: t4g.small is not offered in us-east-1b\./);
     assert.equal(await others({ machines: 1 }), '');
+  });
+
+  it('gives the spec two fallback types that all zones offer, and names one that is useless', async () => {
+    const { account, others } = await createAccount({ missingTypes: { 'us-east-1a': ['c6g.large'] } });
+    const fallbackTypes = chooseFallbackTypes('arm64', await account.offeringsOf(CANDIDATES.arm64));
+    const text = specFile({ name: 'shop', processor: 'arm64', machines: 1, fallbackTypes });
+    assert.match(text, /fallbackTypes: \[t4g.medium, c7g.large\] # .* \$25 or \$53 a month instead of \$12\n/);
+    assert.match(await others({ machines: 1, fallbackTypes: ['c6g.large'] }), /^problem machines: c6g.large is not/);
+    for (const processor of ['arm64', 'amd64'] as const) {
+      const all = { name: 'shop', processor, machines: 4, fallbackTypes: CANDIDATES[processor] };
+      assert.doesNotMatch(specFile(all) + (await others(all)), /undefined|problem/);
+    }
   });
 
   it("finds the domain's zone, and no zone for a name that only ends like it", async () => {

@@ -47,6 +47,7 @@ export const SPECS: readonly ClusterSpec[] = [
   ].map((top) => specWith(top)),
   ...[
     { backup: 'none' },
+    { fallbackTypes: ['t4g.large', 'm7g.large'] },
     { backup: { every: '1h' } },
     { update: { outage: 'window' } },
     { update: { outage: 'never' } },

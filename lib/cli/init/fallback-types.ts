@@ -1,0 +1,20 @@
+import type { Processor } from './spec-file.ts';
+
+/** Cheaper ones first. All have two vCPUs like the first type, so that the limits and reservations of services fit. */
+export const CANDIDATES: Readonly<Record<Processor, readonly string[]>> = {
+  arm64: ['t4g.medium', 'c6g.large', 'c7g.large', 'm6g.large', 'c8g.large', 'm7g.large'],
+  amd64: ['t3a.small', 't3.medium', 'c6a.large', 'c6i.large', 'c5.large', 'c7i.large', 'm5.large'],
+};
+
+/** For a Region that `init` can't ask. Many Regions have no AMD processors. */
+const WIDESPREAD: typeof CANDIDATES = { arm64: ['t4g.medium', 'c6g.large'], amd64: ['t3.medium', 'c6i.large'] };
+
+/** The two cheapest of the types that the most zones offer. @param offered `<type> <zone>` for each, if that is known */
+export function chooseFallbackTypes(processor: Processor, offered: ReadonlySet<string> | undefined): readonly string[] {
+  if (offered === undefined) return WIDESPREAD[processor];
+  const zones = (type: string) => [...offered].filter((offer) => offer.startsWith(`${type} `)).length;
+  return CANDIDATES[processor]
+    .filter((type) => zones(type) > 0)
+    .sort((a, b) => zones(b) - zones(a))
+    .slice(0, 2);
+}

@@ -1,0 +1,64 @@
+import { isTypeCapacityCode } from '../../base/capacity-codes.ts';
+import { fallbackTypesFor } from '../../spec/groups/fallback-types.ts';
+import type { Cluster } from '../cluster.ts';
+import { type Group, ownEntry } from '../groups/groups.ts';
+import { LIMITS } from '../limits.ts';
+import type { Machine } from '../machine.ts';
+import type { LaunchRecord, TypeSearch } from './launch-record.ts';
+import { codeOf, passesByItself, withFailure } from './launch-remedies.ts';
+
+/*
+ * If EC2 lacks a group's instance type, a slot searches its `fallbackTypes`. Each type is a launch with its own client
+ * token, and follows only EC2's clear refusal of the last one (Safety 1). A whole search counts as one launch (Safety 9).
+ */
+
+/** The next step of a search. */
+export interface FallbackLaunch {
+  readonly instanceType: string;
+  readonly search: TypeSearch;
+}
+
+/** Whether another type may help. @param cause begins with EC2's code */
+export function lacksType(cause: string): boolean {
+  const code = codeOf(cause);
+  return isTypeCapacityCode(code) || code === 'Unsupported';
+}
+
+/**
+ * The record after EC2 has refused its launch. Any refusal of a fallback type continues the search: a policy or a quota
+ * may forbid only this type, and that must not park a slot which waits for capacity.
+ */
+export function withRefusal(record: LaunchRecord, cause: string): LaunchRecord {
+  const { failures, request, search } = record;
+  const own = { instanceType: request.instanceType, cause };
+  const refusals = [...(search?.refusals ?? []), own];
+  const main = refusals.find((one) => passesByItself(one.cause)) ?? own;
+  const others = refusals.filter((one) => one !== main).map((one) => `${one.instanceType} (${codeOf(one.cause)})`);
+  return {
+    ...record,
+    failures: withFailure(failures, passesByItself(main.cause)),
+    lastError: others.length === 0 ? cause : `${main.cause.replace(/\.$/, '')}; also refused: ${others.join(', ')}`,
+    ...((search !== undefined || lacksType(cause)) && { search: { failures, refusals } }),
+  };
+}
+
+/** The type to launch at once; `undefined`: the next launch has the group's first type. @param record a settled one */
+export function nextFallback(
+  { committed, lastGoodGroups, now }: Pick<Cluster, 'committed' | 'lastGoodGroups' | 'now'>,
+  { version }: Pick<Group, 'version'>,
+  { group, search, intendedAt }: LaunchRecord,
+): FallbackLaunch | undefined {
+  if (search === undefined || now - intendedAt >= LIMITS.typeSearch) return undefined;
+  const newest = ownEntry(committed.spec.groups, group);
+  const launched = version === committed.version ? newest : lastGoodGroups.get(group)?.spec;
+  const refused = search.refusals.map(({ instanceType }) => instanceType);
+  if (newest === undefined || launched === undefined || !refused.includes(launched.instanceType)) return undefined;
+  const instanceType = fallbackTypesFor(launched, newest).find((type) => !refused.includes(type));
+  return instanceType === undefined ? undefined : { instanceType, search };
+}
+
+/** The type of a current machine that lacks its group's first type. The list may have changed since its launch. */
+export function fallbackTypeOf({ group, instance }: Pick<Machine, 'group' | 'instance'>): string | undefined {
+  const isFallback = instance.configHash === group.hash && instance.instanceType !== group.spec.instanceType;
+  return isFallback ? instance.instanceType : undefined;
+}

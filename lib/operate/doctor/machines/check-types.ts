@@ -1,0 +1,52 @@
+import { zonesOf } from '../../../aws/ec2/instance-types.ts';
+import { shortList } from '../../../base/text/few.ts';
+import { type Group, logicalIdsOf } from '../../../cluster/groups/groups.ts';
+import { isOnlyManager } from '../../../cluster/groups/only-manager.ts';
+import { fallbackTypeOf } from '../../../cluster/launches/fallback.ts';
+import { fallbackTypesOf } from '../../../spec/groups/fallback-types.ts';
+import type { DoctorFacts } from '../facts.ts';
+import type { Finding } from '../finding.ts';
+
+const check = 'launches';
+const MANUAL = '`everswarm docs ec2-has-no-capacity`';
+
+/** Which machines have a fallback type, and which could get none. */
+export function typeFindings(facts: DoctorFacts): readonly Finding[] {
+  return facts.cluster.groups.flatMap((group) => [inUse, undeclared, notOffered].flatMap((find) => find(facts, group)));
+}
+
+function inUse({ cluster }: DoctorFacts, { name, spec }: Group): readonly Finding[] {
+  const machines = cluster.machines
+    .filter((machine) => machine.group.name === name && fallbackTypeOf(machine) !== undefined)
+    .map(({ logicalId, instance }) => `${logicalId ?? instance.id} (${instance.instanceType})`);
+  if (machines.length === 0) return [];
+  const what = `EC2 had no ${spec.instanceType}, so ${shortList(machines)} got a fallback type`;
+  const remedy = `The next refresh tries ${spec.instanceType} again, and so does \`everswarm machine replace\`.`;
+  return [{ check, severity: 'note', what, remedy }];
+}
+
+/** Other machines take over the services of a lost one, unless it is the only manager or a disk's home. */
+function undeclared({ cluster }: DoctorFacts, { name, spec }: Group): readonly Finding[] {
+  const homes = new Set([...(cluster.records.disks?.values() ?? [])].map(({ home }) => home));
+  const isNeeded = isOnlyManager(spec) || logicalIdsOf(spec).some((logicalId) => homes.has(logicalId));
+  if (!isNeeded || fallbackTypesOf(spec).length > 0) return [];
+  const what = `services stay down if ${name} loses a machine while EC2 has no ${spec.instanceType}`;
+  const remedy = `Give the group \`fallbackTypes\`, which replaces no machine: ${MANUAL}.`;
+  return [{ check, severity: 'note', what, remedy }];
+}
+
+function notOffered({ cluster, offerings }: DoctorFacts, { name, spec }: Group): readonly Finding[] {
+  const types = fallbackTypesOf(spec);
+  if (types.length === 0 || offerings === undefined) return [];
+  if (!offerings.seen) {
+    const what = `could not find out which zones offer the fallbackTypes of ${name}: ${offerings.reason}`;
+    return [{ check, severity: 'note', what, remedy: 'Try again, with the right ec2:DescribeInstanceTypeOfferings.' }];
+  }
+  const hasNone = (zone: string) => types.every((type) => !offerings.value.has(`${type} ${zone}`));
+  const zones = zonesOf(spec, cluster.committed).filter(hasNone);
+  if (zones.length === 0) return [];
+  const what = `none of the fallbackTypes of ${name} (${types.join(', ')}) is offered in ${zones.join(', ')}`;
+  // A group with a size launches in another zone.
+  const severity = spec.allocation.kind === 'size' ? 'note' : 'warning';
+  return [{ check, severity, what, remedy: `Add a type that is offered there: ${MANUAL}.` }];
+}

@@ -1,0 +1,40 @@
+import type { SpecPath, SpecProblems } from '../read/problems.ts';
+import type { GroupSpec } from '../spec.ts';
+import { architectureOf, isNitro, memoryByName } from './instance-type.ts';
+
+export type GroupTypes = Pick<GroupSpec, 'instanceType' | 'fallbackTypes'>;
+
+/** The types to try after the first one, each once. The list may have the first one, because groups can share it. */
+export function fallbackTypesOf({ instanceType, fallbackTypes }: GroupTypes): readonly string[] {
+  return [...new Set(fallbackTypes)].filter((type) => type !== instanceType);
+}
+
+/** The list for an earlier configuration of a group. It is no part of a rollout, so the newest one counts if it fits. */
+export function fallbackTypesFor(former: GroupTypes, newest: GroupTypes): readonly string[] {
+  if (former.instanceType === newest.instanceType) return newest.fallbackTypes ?? [];
+  return former.fallbackTypes ?? fallbackTypesOf(newest).filter((type) => !whyUnfit(type, former.instanceType));
+}
+
+/** Refuses each type that can't do the work of the first one. @param path of the list */
+export function checkFallbackTypes(group: GroupTypes, path: SpecPath, problems: SpecProblems): void {
+  for (const [index, type] of (group.fallbackTypes ?? []).entries()) {
+    const unfit = whyUnfit(type, group.instanceType);
+    if (unfit !== undefined) problems.add([...path, index], type, unfit.found, unfit.allowed);
+  }
+}
+
+function whyUnfit(type: string, first: string): { readonly found: string; readonly allowed: string } | undefined {
+  const [processor, needed] = [type, first].map(architectureOf);
+  if (processor !== needed) {
+    return { found: `has an ${processor} processor`, allowed: `an ${needed} type, like the instanceType ${first}` };
+  }
+  if (isNitro(first) && !isNitro(type)) {
+    return { found: "is no Nitro type, so it can't mount disks", allowed: `a Nitro type, like ${first}` };
+  }
+  const [memory, least] = [type, first].map(memoryByName);
+  if (memory === undefined || least === undefined || memory >= least) return undefined;
+  return {
+    found: `has only ${memory} GiB of memory`,
+    allowed: `a type with at least the ${least} GiB of the instanceType ${first}`,
+  };
+}
