@@ -99,7 +99,7 @@ function savings(): readonly string[] {
   return [
     `**Let the managers run the services.** Without workers, the cluster costs ${costOf(withoutWorkers)}.`,
     '**Have only [as many workers as the services need](workers.md)**: `size: { min: 1, max: 5 }`.',
-    `**[Stop the machines at night](cluster.md#save-money-at-night),** or only the workers with \`everswarm scale workers=0\`. The two cost ${anHour} an hour.`,
+    `**[Stop the machines at night](cluster.md#save-money-at-night).** The two workers cost ${anHour} an hour.`,
     '**Commit to a year,** with a Savings Plan of AWS.',
     `**Use smaller volumes.** With 20 GiB and \`ami: amazon-linux-2023\`, the cluster costs ${costOf(small)}. New ` +
       'machines then start more slowly, because they install Docker first.',
