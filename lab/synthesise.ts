@@ -6,12 +6,14 @@ export interface Synthesis {
   readonly spec?: string;
   /** The directory to write to. @default cdk.out in the project */
   readonly output?: string;
+  /** The context value of this name. @default none */
+  readonly ebsKeys?: string;
 }
 
 /** Synthesises this project's CDK app. Returns the directory that it wrote. @throws CdkError */
-export async function synthesise({ spec, output }: Synthesis = {}): Promise<string> {
+export async function synthesise({ spec, output, ebsKeys }: Synthesis = {}): Promise<string> {
   const directory = output ?? fileURLToPath(new URL('../cdk.out', import.meta.url));
-  const context = spec === undefined ? [] : ['--context', `spec=${spec}`];
+  const context = Object.entries({ spec, ebsKeys }).flatMap(([name, value]) => (value ? ['--context', `${name}=${value}`] : []));
   // Skip the CDK's validation, which takes four seconds. `cdk deploy` and the app's own test run it.
   await runCdk(['synth', '--quiet', '--no-validation', '--output', directory, ...context], { endpoint: undefined });
   return directory;

@@ -16,7 +16,7 @@ import type { ReconcileDependencies } from '../../lib/controller/loop/reconcile.
 import { ServiceWatch, type ServiceWatchOptions } from '../../lib/controller/loop/service-watch.ts';
 import { observeAddresses } from '../../lib/controller/observe/addresses.ts';
 import { BalancerMemory } from '../../lib/controller/observe/balancer/memory.ts';
-import { observeInfrastructure } from '../../lib/controller/observe/ec2/infrastructure.ts';
+import { observeDefaultKey, observeInfrastructure } from '../../lib/controller/observe/ec2/infrastructure.ts';
 import { LoadsReader } from '../../lib/controller/observe/loads.ts';
 import { observeNetwork } from '../../lib/controller/observe/network.ts';
 import { probeMachines } from '../../lib/controller/observe/probe.ts';
@@ -101,6 +101,7 @@ export function assemble(surroundings: Surroundings, create = WORKERS): (wake: W
       listAddresses: (instanceIds, signal) => observeAddresses(runner, instanceIds, signal),
       askAboutNetwork: (via, instanceIds, signal) => observeNetwork({ runner, via, instanceIds, signal }),
       askAboutTrial: (via, question, signal) => observeTrial({ runner, via, ...question, signal }),
+      askAboutKey: () => observeDefaultKey(ec2, clock),
       askAboutLoads: (via, types, signal) => loads.read(via, types, signal),
       observeBalancer: (ingress, look) => access.observe(ingress, look),
       perform: (action, context) =>

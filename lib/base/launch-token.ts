@@ -26,3 +26,13 @@ export function readLaunchToken(token: string | undefined): LaunchedAs | undefin
   if (generation === undefined || configHash === undefined) return undefined;
   return { generation: Number(generation), configHash, logicalId: logicalId === '' ? undefined : logicalId };
 }
+
+/** The client token of an instance that only tries the key for EBS. @param subject, digest hex digits */
+export function keyTrialToken(subject: string, digest: string): string {
+  return `key_${subject}_${digest}`.slice(0, LENGTH);
+}
+
+/** The subject; `undefined` if `keyTrialToken` did not make the token. */
+export function readKeyTrialToken(token = ''): string | undefined {
+  return /^key_([0-9a-f]+)_[0-9a-f]+$/.exec(token)?.[1];
+}

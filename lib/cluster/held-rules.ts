@@ -82,6 +82,7 @@ export const HELD_RULES = [
   'rollout',
   'rollout-paused',
   'window',
+  'ebs-key',
   'outage-checks',
   'outage-failed',
   'settings',
@@ -103,6 +104,7 @@ interface HoldMessage {
 export const HOLD_MESSAGES: ReadonlyMap<string, HoldMessage> = new Map<HeldRule, HoldMessage>([
   ['action-fails', { title: 'an action keeps failing', after: 180_000 }],
   ['refused', { title: 'EC2 refuses its launch', after: 120_000 }],
+  ['ebs-key', { title: "EC2 can't encrypt the volume of a new machine", after: 45_000 }],
   ['tasks-fail', { title: "tasks can't start on it", after: 300_000 }],
   ['remount', { title: 'its disk has failed, and is being mounted again', after: 0 }],
   ['disk-fails', { title: 'a disk fails', after: 45_000 }],

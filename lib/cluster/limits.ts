@@ -127,6 +127,8 @@ export const LIMITS = {
   outageChecks: 30 * MINUTE,
   /** … and failed ones for this long. */
   failedOutageChecks: 5 * MINUTE,
+  /** The result of a trial of the key for EBS counts this long. */
+  keyTrial: 300_000,
   /** If a group's image is due for a refresh but there is no newer one, the controller checks again after this long … */
   imageCheck: 24 * HOUR,
   /** … or after this long while EC2 refuses to launch the image. */

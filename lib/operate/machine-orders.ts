@@ -1,3 +1,4 @@
+import { keyProblem } from '../cluster/launches/key-trials.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { changesProcessor, isOnlyManager, nextHash } from '../cluster/groups/only-manager.ts';
 import { nameOf } from '../cluster/machine.ts';
@@ -55,7 +56,7 @@ export async function proposeReplacement(operator: Operator, name: string): Prom
     .filter(({ condition, instanceId }) => condition !== 'healthy' && instanceId !== proposal.instanceId);
   const names = unhealthy.map(({ logicalId }) => logicalId).join(', ');
   const waits = unhealthy.length === 0 ? [] : [`the replacement waits until these managers are healthy: ${names}`];
-  const problem = situation.cluster.unbuildable?.get(proposal.machine.group ?? '');
+  const problem = situation.cluster.unbuildable?.get(proposal.machine.group ?? '') ?? keyProblem(situation.cluster);
   if (problem !== undefined) waits.push(`the replacement waits, because ${problem}`);
   return { ...proposal, warnings: [...proposal.warnings, ...waits], ...(outage && { outage }) };
 }

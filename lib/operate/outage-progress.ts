@@ -43,8 +43,8 @@ export async function readOutageProgress(operator: Operator, ordered: OrderedOut
   const { instanceId, logicalId } = ordered;
   const machine = cluster.atLogicalIds.find((one) => one.logicalId === logicalId);
   const isOld = machine?.instance.id === instanceId;
-  const needsPerson: HeldRule = isOld ? 'outage-checks' : 'outage-failed';
-  const hold = status?.held.find(({ rule }) => rule === needsPerson);
+  const needsPerson: readonly HeldRule[] = isOld ? ['outage-checks', 'ebs-key'] : ['outage-failed'];
+  const hold = status?.held.find(({ rule }) => needsPerson.some((one) => one === rule));
   if (hold !== undefined) return { kind: 'stuck', why: hold.reason };
   if (cluster.records.pause !== undefined) {
     return { kind: 'stuck', why: `${cluster.records.pause.by} paused the controller` };

@@ -230,6 +230,10 @@ export interface Deployment {
   readonly subnets: readonly { readonly id: string; readonly zone: string; readonly cidr: string }[];
   /** ARN of the KMS key for new volumes; `undefined` for the account's default key. */
   readonly volumeKeyArn?: string | undefined;
+  /** ARNs of the account's own default keys that the controller may use. */
+  readonly ebsKeys?: readonly string[] | undefined;
+  /** The security group of all machines. */
+  readonly securityGroupId?: string | undefined;
   /** The volume of each logical ID, as the stack created it. Tags are no proof, because others can change them. */
   readonly volumes?: Readonly<Record<string, string>> | undefined;
   /** Volumes with the state of an earlier cluster, by logical ID. Other logical IDs get new volumes. */

@@ -26,6 +26,7 @@ export const ALLOWED_CALLS: ReadonlySet<string> = new Set([
   'DescribeVolumes',
   'DetachVolume',
   'GetCommandInvocation',
+  'GetEbsDefaultKmsKeyId',
   'GetParameter',
   'ListCommandInvocations',
   'ModifyRule',

@@ -23,6 +23,7 @@ const RARE: ReadonlySet<ActionKind> = new Set([
   'beginRecovery',
   'closeOutage',
   'closeRecovery',
+  'endKeyTrial',
   'forceNewCluster',
   'forceTermination',
   'forgetStartRepair',
@@ -30,6 +31,7 @@ const RARE: ReadonlySet<ActionKind> = new Set([
   'prepareOutage',
   'recordOutage',
   'rollBack',
+  'tryKey',
   'unmarkVolume',
 ]);
 

@@ -41,7 +41,8 @@ export class IntentRules {
 
   /** A call is about to take effect. */
   called(invocation: string, name: string, input: object): void {
-    if (name !== 'RunInstances') return;
+    // An instance without a boot script becomes no machine. `stories/ebs-key.test.ts` counts these.
+    if (name !== 'RunInstances' || !('UserData' in input)) return;
     const token: unknown = Reflect.get(input, 'ClientToken');
     if (typeof token === 'string' && this.#intended.has(token)) return;
     this.#report('intent-before-effect', `${invocation} launches with a token that is in no launch record`);

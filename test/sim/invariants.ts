@@ -168,6 +168,7 @@ export class Invariants {
     const instance = truth.instance(id);
     if (instance === undefined) return;
     if (instance.tags.get(TAG.cluster) !== truth.spec.cluster) report('only-its-own', `${id} is not in the cluster`);
+    if (instance.userData === '') return;
     // The controller may end a lying machine because of its answers.
     if ((instance.state !== 'running' && instance.state !== 'pending') || truth.lies(id)) return;
     const surplus = this.isSurplus(instance, before);

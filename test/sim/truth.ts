@@ -72,10 +72,12 @@ export class Truth {
     return this.#declared().spec;
   }
 
-  /** Instances with the cluster's tag. */
+  /** Instances with the cluster's tag and a boot script. Others only try a key. */
   instances(): Instance[] {
     const { cluster } = this.spec;
-    return this.#inside.ec2.instances.filter(({ tags }) => tags.get(TAG.cluster) === cluster);
+    return this.#inside.ec2.instances.filter(
+      ({ tags, userData }) => tags.get(TAG.cluster) === cluster && userData !== '',
+    );
   }
 
   live(): Instance[] {

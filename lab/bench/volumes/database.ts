@@ -24,14 +24,14 @@ export class Database implements AsyncDisposable {
   readonly stage: Stage;
   readonly progress: Progress;
   readonly client: Client;
-  readonly #directory: string;
+  readonly directory: string;
   readonly #images: AsyncDisposable;
 
   private constructor(stage: Stage, directory: string, progress: Progress, images: AsyncDisposable) {
     this.stage = stage;
     this.progress = progress;
     this.client = new Client(stage.lab.state.name);
-    this.#directory = directory;
+    this.directory = directory;
     this.#images = images;
   }
 
@@ -48,14 +48,14 @@ export class Database implements AsyncDisposable {
 
   /** @param version the value of a variable of the service @returns the output */
   async deploy(version?: number): Promise<string> {
-    await writeFile(join(this.#directory, 'compose.yaml'), composeFile(version));
+    await writeFile(join(this.directory, 'compose.yaml'), composeFile(version));
     return await this.everswarm('deploy', STACK, '--yes');
   }
 
   /** Runs the program as a person does. @returns all its output @throws ClaimError if it fails */
   async everswarm(...words: readonly string[]): Promise<string> {
     const what = `everswarm ${words.join(' ')}`;
-    const running = runEverswarm(words, { ...this.stage.lab.state, cwd: this.#directory });
+    const running = runEverswarm(words, { ...this.stage.lab.state, cwd: this.directory });
     const { code, stdout, stderr } = await this.progress.during(what, running);
     if (code !== 0) throw new ClaimError(what, `exit code ${code}\n${stdout}${stderr}`);
     return stdout + stderr;

@@ -1,8 +1,9 @@
 import { ServiceError } from '../protocol/service-error.ts';
+import { defaultKey, keyArn } from './default-key.ts';
 import type { BlockDeviceSpec, LaunchSpec } from './launch-spec.ts';
 import type { Image, Instance } from './model.ts';
 import { attachWhenReady, recordAttachment } from './volume-attachment.ts';
-import { addVolume, keyArn, type VolumeOptions } from './volumes.ts';
+import { addVolume, type VolumeOptions } from './volumes.ts';
 import type { Ec2World } from './world.ts';
 
 interface DevicePlan {
@@ -57,7 +58,7 @@ function wish(world: Ec2World, device: BlockDeviceSpec | undefined, size: number
     size: device?.size ?? size,
     type: device?.type ?? 'gp3',
     encrypted,
-    kmsKeyId: encrypted ? keyArn(world, device?.kmsKeyId ?? 'alias/aws/ebs') : undefined,
+    kmsKeyId: encrypted ? keyArn(world, device?.kmsKeyId ?? defaultKey(world)) : undefined,
     iops: device?.iops,
     throughput: device?.throughput,
   };

@@ -1,11 +1,12 @@
 import { arn } from './action.ts';
 import { takeRoom } from './capacity.ts';
+import { defaultKey, keyArn } from './default-key.ts';
 import { interfaceOf } from './instance-rendering.ts';
 import { dropInterface } from './interfaces.ts';
 import { queueWork } from './machine-work.ts';
 import type { Instance, InstanceState } from './model.ts';
 import { attachedTo, detachAll, reattachAll, releaseVolume } from './volume-attachment.ts';
-import { dropVolume, keyArn } from './volumes.ts';
+import { dropVolume } from './volumes.ts';
 import { type Ec2World, pause } from './world.ts';
 
 /*
@@ -33,6 +34,12 @@ const CLIENT_ERROR: StateReason = {
   message: 'Client.InternalError: Client error on launch',
 };
 
+/** Source: https://github.com/CiscoDevNet/cloud-cml/issues/8 */
+const INVALID_KEY: StateReason = {
+  code: 'Client.InvalidKMSKey.InvalidState',
+  message: 'Client.InvalidKMSKey.InvalidState: The KMS key provided is in an incorrect state',
+};
+
 export function changeState(world: Ec2World, instance: Instance, state: InstanceState): void {
   instance.state = state;
   world.context.emit({
@@ -48,8 +55,9 @@ export function boot(world: Ec2World, instance: Instance): void {
   queueWork(world, instance.id, 'boot', async () => {
     await pause(world, world.settings.pendingMilliseconds);
     if (!stillPending(instance)) return;
-    if (needsDeniedKey(world, instance)) {
-      instance.stateReason = CLIENT_ERROR;
+    const denial = keyDenial(world, instance);
+    if (denial !== undefined) {
+      instance.stateReason = denial;
       finishTermination(world, instance);
       return;
     }
@@ -96,10 +104,12 @@ async function switchOn(world: Ec2World, instance: Instance): Promise<void> {
   await reattachAll(world, instanceId);
 }
 
-/** Whether one of its volumes is encrypted with a default key that its launcher may not use. */
-function needsDeniedKey(world: Ec2World, { id }: Instance): boolean {
-  const defaultKey = keyArn(world, 'alias/aws/ebs');
-  return world.settings.ebsKeyDenied && attachedTo(world, id).some(({ kmsKeyId }) => kmsKeyId === defaultKey);
+/** Why EC2 ends the instance, if its launcher may not use the key of one of its volumes. Sources show both reasons. */
+function keyDenial(world: Ec2World, { id, clientToken }: Instance): StateReason {
+  const keys = attachedTo(world, id).flatMap(({ kmsKeyId }) => kmsKeyId ?? []);
+  if (world.settings.ebsKeyDenied && keys.includes(keyArn(world, defaultKey(world)))) return CLIENT_ERROR;
+  const isDenied = keys.some((key) => key.includes(':key/') && world.mayUseKey?.(key, clientToken) === false);
+  return isDenied ? INVALID_KEY : undefined;
 }
 
 /** Whether the instance is still pending. A terminate request may arrive while the machine boots. */

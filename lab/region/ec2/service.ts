@@ -6,6 +6,7 @@ import { canonicalQuery, Params, parseQuery, type QueryNode } from '../wire/quer
 import { writeXml, type XmlElement } from '../wire/xml.ts';
 import type { Ec2Action, Ec2Actions } from './action.ts';
 import { addressActions } from './addresses.ts';
+import { defaultKeyActions } from './default-key.ts';
 import { imageActions } from './images.ts';
 import { instanceTypeActions } from './instance-types.ts';
 import { instanceActions } from './instances.ts';
@@ -35,6 +36,7 @@ import { zoneActions } from './zones.ts';
 const ACTIONS: ReadonlyMap<string, Ec2Action> = new Map(
   Object.entries({
     ...addressActions,
+    ...defaultKeyActions,
     ...imageActions,
     ...instanceActions,
     ...instanceTypeActions,

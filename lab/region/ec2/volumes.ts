@@ -4,6 +4,7 @@ import type { Params } from '../wire/query.ts';
 import type { XmlElement } from '../wire/xml.ts';
 import { DONE, type Ec2Actions, LISTING, timestamp } from './action.ts';
 import { checkZoneIsUp } from './capacity.ts';
+import { defaultKey, keyArn } from './default-key.ts';
 import { describe, type Listing } from './listing.ts';
 import type { Snapshot, Tags, Volume } from './model.ts';
 import { findSnapshot, pendingSnapshots } from './snapshots.ts';
@@ -125,13 +126,7 @@ function encryption(
       `The parameter KmsKeyId (${key}) requires the parameter Encrypted to be true.`,
     );
   }
-  return { encrypted, kmsKeyId: encrypted ? keyArn(world, key ?? snapshot?.kmsKeyId ?? 'alias/aws/ebs') : undefined };
-}
-
-/** Returns the ARN for a key's ARN, ID or alias. */
-export function keyArn({ context }: Ec2World, key: string): string {
-  if (key.startsWith('arn:')) return key;
-  return `arn:aws:kms:${context.region}:${context.account}:${key.startsWith('alias/') ? key : `key/${key}`}`;
+  return { encrypted, kmsKeyId: encrypted ? keyArn(world, key ?? snapshot?.kmsKeyId ?? defaultKey(world)) : undefined };
 }
 
 function remove(params: Params, world: Ec2World): XmlElement {

@@ -73,6 +73,10 @@ export interface Ec2World {
   readonly volumesBeingCreated: Map<string, Promise<void>>;
   /** Snapshots whose data is being copied. */
   readonly snapshotsBeingMade: Map<string, Promise<void>>;
+  /** The ARN of the default key for EBS, if somebody has changed it. */
+  defaultKey?: string;
+  /** Whether the caller of the launch with this client token may use a customer's key. @default all may */
+  mayUseKey?: (keyArn: string, clientToken: string | undefined) => boolean;
   instanceProfiles: InstanceProfiles | undefined;
   /** Called when an instance's machine stops, and its agent with it. */
   onMachineDown: (instanceId: string) => void;

@@ -5,6 +5,7 @@ import type { Region } from '../region.ts';
 import type { Interceptor, PendingCall } from '../router.ts';
 import { arn, type Check, type Context, type Session } from './check.ts';
 import { denialOf } from './denial.ts';
+import { guardEbsKeys } from './ebs-keys.ts';
 import type { Profiles } from './ec2-launch.ts';
 import { evaluate, type Verdict } from './evaluate.ts';
 import { guardMachines } from './machines.ts';
@@ -97,7 +98,15 @@ export function enforcePermissions(region: Region, directory: Directory): Permis
     const role = region.host.metadata(instanceId)?.role;
     return role !== undefined && permits({ kind: 'instance', name: instanceId, role }, check);
   };
-  const lifting = [region.intercept(refusal), guardMachines(inside.ssm, permitsInstance)];
+  const permitsCaller = ({ principal }: PendingCall, check: Check): boolean => {
+    const session = principal && sessionOf(principal);
+    return session === undefined || permits(session, check);
+  };
+  const lifting = [
+    region.intercept(refusal),
+    guardMachines(inside.ssm, permitsInstance),
+    guardEbsKeys(region, permitsCaller),
+  ];
   return {
     permits,
     permitsInstance,

@@ -35,6 +35,8 @@ const DEPLOYMENT = {
   launchTemplates: z.record(z.string(), z.object({ id: z.string(), version: z.string() })),
   subnets: z.array(z.object({ id: z.string(), zone: z.string(), cidr: z.string() })),
   volumeKeyArn: z.string().optional(),
+  ebsKeys: z.array(z.string()).optional(),
+  securityGroupId: z.string().optional(),
   logGroup: z.string().optional(),
   tokenRotationHours: count.optional(),
   volumes: z.record(z.string(), z.string()).optional(),

@@ -2,6 +2,7 @@ import { hasStuckStateVolume } from '../aws-delays.ts';
 import type { Cluster } from '../cluster.ts';
 import { WORKER_SERVICES } from '../health/health.ts';
 import { keptByFault } from '../health/shared-fault.ts';
+import { isKeyTrusted } from '../launches/key-trials.ts';
 import { LIMITS } from '../limits.ts';
 import type { Machine } from '../machine.ts';
 import { hasBegun } from '../operations.ts';
@@ -73,7 +74,8 @@ export function hasSuccessor({ unbuildable, committed }: Cluster, { name, versio
 
 /** True if a started replacement should continue. Otherwise the controller puts the machine back to work. */
 export function isBeingReplaced(cluster: Cluster, machine: Member): boolean {
-  return hasBegun(cluster, machine.instance.id, 'rolling') && isReplacementDue(cluster, machine);
+  if (!hasBegun(cluster, machine.instance.id, 'rolling') || !isReplacementDue(cluster, machine)) return false;
+  return isKeyTrusted(cluster) || !isDrainVoluntary(cluster, machine.instance);
 }
 
 export function whyReplaced(cluster: Cluster, { instance }: Member): string {

@@ -1,5 +1,10 @@
 import { isCapacityCode, isTypeCapacityCode } from '../../base/capacity-codes.ts';
+import { allowKeyRemedy } from '../../base/ebs-key.ts';
 import { LIMITS } from '../limits.ts';
+
+const KEY_REMEDY =
+  `the controller probably may not use the account's key for EBS: ${allowKeyRemedy()}; ` +
+  'if you have set that or volumeKey, see "everswarm docs held-ebs-key"';
 
 /**
  * What a person must change before EC2 can launch a machine, by the code of EC2's error or of the state reason with which
@@ -9,9 +14,8 @@ import { LIMITS } from '../limits.ts';
  */
 const REMEDIES: Readonly<Record<string, string>> = {
   Blocked: 'AWS has blocked the account; ask AWS Support',
-  'Client.InternalError':
-    'the volumes probably need a customer managed key: deploy with -c volumeKey=<ARN of the key>, or set ' +
-    'volumeKey of SelfHealingSwarm',
+  'Client.InternalError': KEY_REMEDY,
+  'Client.InvalidKMSKey.InvalidState': KEY_REMEDY,
   'Client.InvalidSnapshot.NotFound': 'declare another ami',
   // EC2's answer on AWS's free plan: "The specified instance type is not eligible for Free Tier".
   InvalidParameterCombination: "declare another instanceType; on AWS's free plan, you can also upgrade the account",

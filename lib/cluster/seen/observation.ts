@@ -17,6 +17,10 @@ export interface Observation {
   readonly instances: readonly InstanceSeen[];
   /** Other instances with the cluster's tag. The controller reports them and never changes them. @default none */
   readonly strangers?: readonly Stranger[] | undefined;
+  /** Instances that only try the key for EBS. They are no machines of the cluster. @default none */
+  readonly keyTrials?: readonly InstanceSeen[] | undefined;
+  /** The key that encrypts new volumes; `undefined` until this pass has asked. */
+  readonly ebsKey?: Sighting<string> | undefined;
   /** Zones whose instances EC2 can't describe now. @default none */
   readonly outages?: readonly ZoneOutage[] | undefined;
   readonly interfaces: readonly InterfaceSeen[];
@@ -113,6 +117,8 @@ export interface InstanceSeen {
   readonly endedAt?: number | undefined;
   /** True if someone removed the cluster's tag. Systems Manager refuses commands to such a machine. */
   readonly untagged?: boolean;
+  /** Set if it only tries the key for EBS. */
+  readonly keyTrial?: { readonly subject: string; readonly wasTerminatedOnRequest: boolean };
 }
 
 export interface InterfaceSeen {

@@ -23,6 +23,7 @@ import { rebootMachine } from './machines/reboot.ts';
 import { restoreTag } from './machines/restore-tag.ts';
 import { applySettings } from './machines/settings.ts';
 import { forceTermination, terminate } from './machines/terminate.ts';
+import { endKeyTrial, tryKey } from './rollout/key-trials.ts';
 import { prepareOutage } from './rollout/prepare-outage.ts';
 import { refreshImage } from './rollout/refresh-image.ts';
 import { rollBack } from './rollout/roll-back.ts';
@@ -83,6 +84,8 @@ const EXECUTORS: { readonly [K in Exclude<ActionKind, RecordActionKind>]: Execut
   forceNewCluster,
   rotateTokens,
   prepareOutage,
+  tryKey,
+  endKeyTrial,
   rollBack,
   refreshImage,
   allowDisk,

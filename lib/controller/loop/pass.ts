@@ -18,7 +18,7 @@ import type { BalancerLook } from './balancer-access.ts';
 import { discardEvent } from './events/event-log.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import { type DroppedAction, performAll } from './perform-all.ts';
-import { probeOf, sideQuestionOf } from './questions.ts';
+import { keyQuestionOf, probeOf, sideQuestionOf } from './questions.ts';
 import { type PassFacts, readFacts, unlessUrgent } from './read-facts.ts';
 import type { SideWork } from './side-work.ts';
 
@@ -38,6 +38,8 @@ export interface PassDependencies extends MachineQuestions {
   askAboutTrial?(via: string, question: TrialQuestion, signal: AbortSignal): Promise<TrialSeen>;
   /** Asks a manager what services reserve, and EC2 what such machines have. @default it asks neither */
   askAboutLoads?(via: string, instanceTypes: readonly string[], signal: AbortSignal): Promise<Sighting<LoadsSeen>>;
+  /** Asks EC2 for the account's default key for EBS. @default no replacement waits for the key */
+  askAboutKey?(): Promise<Sighting<string>>;
   /** Reads the load balancer. Its failure must not keep the controller from repairs. @default there is none */
   observeBalancer?(ingress: IngressDeployment, look: BalancerLook): Promise<Sighting<BalancerSeen>>;
   perform(action: Action, context: PerformContext): Promise<ActionOutcome>;
@@ -163,6 +165,11 @@ async function decide(pass: Pass, facts: PassFacts): Promise<Decision | 'interru
     const cluster = new Cluster({ ...facts, observation, now: deps.clock.now() });
     const decided = (deps.plan ?? plan)(cluster);
     const decision = { cluster, plan: decided, askedAt };
+    const keyQuestion = keyQuestionOf(pass, decision);
+    if (keyQuestion !== undefined) {
+      observation = { ...observation, ...(await keyQuestion()) };
+      continue;
+    }
     // Act on these answers now. Any further question would only make them older.
     if (askedAt !== undefined && decided.actions.some(isDrastic)) return decision;
     const unanswered = decided.ask.filter((id) => observation.probes?.has(id) !== true);

@@ -18,6 +18,7 @@ const ADDRESSES = 'listing the addresses';
 const NETWORK = 'checking the overlay networks';
 const TRIAL = 'trying the new AMI';
 const LOADS = 'listing the reservations';
+const KEY = 'reading the default key for EBS';
 const AGENTS = 'awaiting the agents of new workers';
 
 /** Asks machines for their own reports. */
@@ -42,6 +43,21 @@ export function probeOf({ deps, side }: Pass, { cluster, plan }: Planned, unansw
       probes.set(id, { kind: 'silent', why: 'failed', reason: 'no answer was collected' });
     }
     return { probes };
+  };
+}
+
+/** Asks which key encrypts new volumes, if the plan depends on that. */
+export function keyQuestionOf(
+  { deps, side }: Pass,
+  { cluster, plan }: Planned,
+): (() => ReturnType<Question>) | undefined {
+  if (!plan.askAboutKey || cluster.observation.ebsKey !== undefined || deps.askAboutKey === undefined) return undefined;
+  return async () => {
+    const { volumeKeyArn } = cluster.committed.deployment;
+    if (volumeKeyArn !== undefined) return { ebsKey: { seen: true, value: volumeKeyArn } };
+    const key = side.mustWait(KEY, cluster, plan) ? undefined : await side.timed(KEY, () => deps.askAboutKey?.());
+    if (key?.seen === false) side.fail(KEY, key.reason);
+    return { ebsKey: key ?? { seen: false, reason: `${KEY} failed` } };
   };
 }
 

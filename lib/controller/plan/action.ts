@@ -23,7 +23,7 @@ import type { StartRepair } from '../../cluster/starts/records.ts';
 import type { TrialRecord } from '../../cluster/trials/records.ts';
 import type { PinnedImage } from '../../spec/spec.ts';
 import type { DiskAction } from './disks/actions.ts';
-import type { PrepareOutage } from './rollout/actions.ts';
+import type { KeyTrialStep, PrepareOutage } from './rollout/actions.ts';
 
 /** One step that brings the cluster closer to the spec, with its reason. */
 export type Action = {
@@ -156,6 +156,7 @@ export type Action = {
     }
   | { readonly kind: 'recordTrial'; readonly group: string; readonly trial: TrialRecord }
   | PrepareOutage
+  | KeyTrialStep
   | { readonly kind: 'recordOutage'; readonly outage: Outage }
   | { readonly kind: 'closeOutage' }
   /** Reads the group's parameter again. If it names another image, commits the spec with that image. */
@@ -318,6 +319,8 @@ export interface Plan {
   readonly askAboutTrial?: TrialQuestion | undefined;
   /** Instance types: the pass asks what they have and what services reserve, and plans again. @default none */
   readonly askAboutLoads?: readonly string[] | undefined;
+  /** True if the pass must read the key for EBS and plan again, before it acts. @default false */
+  readonly askAboutKey?: boolean | undefined;
   /** `undefined`: the plan chooses no size. */
   readonly loads?: LoadsNoted | undefined;
 }

@@ -48,6 +48,7 @@ export class Draft {
   #askAboutNetwork: readonly string[] = [];
   #askAboutTrial: TrialQuestion | undefined;
   #askAboutLoads: readonly string[] = [];
+  #askAboutKey = false;
   #loads: LoadsNoted | undefined;
 
   readonly scope: PlanScope;
@@ -134,6 +135,10 @@ export class Draft {
     this.#askAboutLoads = instanceTypes;
   }
 
+  askAboutKey(): void {
+    this.#askAboutKey = true;
+  }
+
   noteLoads(loads: LoadsNoted): void {
     this.#loads = loads;
   }
@@ -185,6 +190,7 @@ export class Draft {
       ...(this.#isPressing && { isPressing: true }),
       ...(this.#askAboutLoads.length > 0 && { askAboutLoads: this.#askAboutLoads }),
       ...(this.#askAboutTrial && { askAboutTrial: this.#askAboutTrial }),
+      ...(this.#askAboutKey && { askAboutKey: true }),
       ...(this.#loads && { loads: this.#loads }),
       ...(this.#askAboutNetwork.length > 0 && { askAboutNetwork: this.#askAboutNetwork }),
     };

@@ -33,6 +33,7 @@ import { orderReplacements } from './repair/scheduled-events.ts';
 import { planStartRepairs } from './repair/starts.ts';
 import { planVanillaRepairs } from './repair/vanilla.ts';
 import { planWorkers } from './repair/workers.ts';
+import { endKeyTrials } from './rollout/key-trials.ts';
 import { rollLogicalIds } from './rollout/logical-ids.ts';
 import { replaceBrokenOnlyManager } from './rollout/only-manager.ts';
 import { planRolloutOutcomes } from './rollout/outcome.ts';
@@ -134,9 +135,10 @@ function planAll(cluster: Cluster, draft: Draft, seen: Cluster): Plan {
 
 function planCluster(cluster: Cluster, draft: Draft): void {
   const { recovery } = cluster.records;
-  // A recovery needs these two as well: it sends commands to machines, and waits until the old ones are terminated.
+  // A recovery needs these as well: it sends commands to machines, waits until the old ones have ended, and needs vCPUs.
   restoreTags(cluster, draft);
   endHangingShutdowns(cluster, draft);
+  endKeyTrials(cluster, draft);
   if (recovery !== undefined) {
     planRecovery(cluster, draft, recovery);
     // Without an image, the managers that the recovery needs could never be launched.

@@ -11,12 +11,19 @@ export interface SelfHealingSwarmProps extends NetworkChoices {
   readonly spec: ClusterSpec;
   /**
    * A customer managed key that encrypts all volumes: root volumes and those of logical IDs. The key's policy must let
-   * IAM policies grant access to the key, as default key policies do. Choose it before the first deployment: with
-   * another key, CloudFormation replaces the managers' volumes.
+   * IAM policies grant access to the key, as default key policies do. Choose it before the first deployment:
+   * CloudFormation can't change the key of the managers' volumes.
    *
    * @default the account's default key for EBS, which is AWS's own and free of charge unless somebody changed it
    */
   readonly volumeKey?: IKey;
+  /**
+   * ARNs of the account's own default key for EBS, and of former ones that volumes still have. The controller may then
+   * use them through EC2. This changes no volume, so it works on a running cluster.
+   *
+   * @default none: AWS's own key needs no permission
+   */
+  readonly ebsKeys?: readonly string[];
   /**
    * Permissions boundary of all roles, if the account requires one. This includes the roles of functions and machines.
    *

@@ -86,7 +86,7 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
 
   constructor(scope: Construct, id: string, props: SelfHealingSwarmProps) {
     super(scope, id);
-    const { spec, volumeKey } = props;
+    const { spec, volumeKey, ebsKeys = [] } = props;
     const { cluster } = spec;
     const logRetention = props.logRetention ?? RetentionDays.ONE_MONTH;
     if (props.permissionsBoundary !== undefined) iam.PermissionsBoundary.of(this).apply(props.permissionsBoundary);
@@ -135,6 +135,7 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
       tableArn: table.tableArn,
       tableName: table.tableName,
       volumeKey,
+      ebsKeys,
       logRetention,
     });
     const reconcile = this.controller.reconcile.function;
@@ -168,6 +169,8 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
         subnets: network.references(),
         volumes: Object.fromEntries(logicalIds.map(({ logicalId, volumeId }) => [logicalId, volumeId])),
         ...(volumeKey === undefined ? {} : { volumeKeyArn: volumeKey.keyArn }),
+        ...(ebsKeys.length > 0 && { ebsKeys }),
+        securityGroupId: network.members.securityGroupId,
         ...(network.reachesLogs ? { logGroup: logGroup.logGroupName } : {}),
         ...tokenRotationOf(props),
         ...(props.adoptVolumes === undefined ? {} : { adoptedVolumes: props.adoptVolumes }),

@@ -1,3 +1,4 @@
+import { KEY_ARN } from '../../base/ebs-key.ts';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { App } from 'aws-cdk-lib';
@@ -11,16 +12,16 @@ import type { ClusterSpec } from '../../spec/spec.ts';
 import { SwarmStack } from './swarm-stack.ts';
 import { warnOfOwnRegion } from './warnings.ts';
 
+const keyArn = z.string().regex(KEY_ARN, 'must be the ARN of a key (not of an alias): arn:…:key/…');
+
 const context = z.object({
   spec: z.string().min(1).default('swarm.yaml'),
   zones: z
     .string()
     .transform((text) => text.split(',').map((zone) => zone.trim()))
     .optional(),
-  volumeKey: z
-    .string()
-    .regex(/^arn:[\w-]+:kms:[\w-]+:\d{12}:key\/[\w-]+$/, 'must be the ARN of a key (not of an alias): arn:…:key/…')
-    .optional(),
+  volumeKey: keyArn.optional(),
+  ebsKeys: z.preprocess((keys) => (typeof keys === 'string' ? keys.split(',') : keys), z.array(keyArn).default([])),
   reserveAddresses: z.union([z.boolean(), z.stringbool()]).optional(),
 });
 
@@ -31,6 +32,7 @@ const context = z.object({
  * - `spec`: path of the spec (default: `swarm.yaml` in the working directory), e.g. `npx cdk deploy -c spec=prod.yaml`.
  * - `zones`: names of the availability zones, separated by commas (default: the first with the instance types).
  * - `volumeKey`: ARN of a customer managed key for all volumes (default: the account's default key).
+ * - `ebsKeys`: ARNs of the account's own default keys for EBS, which the controller may then use.
  * - `reserveAddresses`: `true` keeps the addresses next to the logical IDs free for further ones.
  *
  * @param extend adds your own resources to the stack
@@ -47,11 +49,12 @@ export async function synthesiseProject(extend?: (stack: SwarmStack) => unknown,
     console.error(`Can't use a context value (cdk.json, or -c on the command line):\n${reason}`);
     return 1;
   }
-  const { spec: path, zones, volumeKey, reserveAddresses } = settings.data;
+  const { spec: path, zones, volumeKey, ebsKeys, reserveAddresses } = settings.data;
   const spec = await readDeclared(path);
   if (spec === undefined) return 1;
   const stack = new SwarmStack(app, {
     spec,
+    ebsKeys,
     ...(zones === undefined ? {} : { availabilityZones: zones }),
     ...(volumeKey === undefined ? {} : { volumeKeyArn: volumeKey }),
     ...(reserveAddresses === undefined ? {} : { reserveAddresses }),

@@ -21,6 +21,7 @@ const NEEDS_ALL_RESOURCES = [
   'ec2:DescribeSnapshots',
   'ec2:DescribeSubnets',
   'ec2:DescribeVolumes',
+  'ec2:GetEbsDefaultKmsKeyId',
   // A token gives no rights of its own.
   'ecr:GetAuthorizationToken',
   // These find results by command id, and agents by Region.

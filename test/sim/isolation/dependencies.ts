@@ -80,6 +80,8 @@ const DEPENDENCIES: {
   askAboutNetwork: { 'the check of the networks throws': throwing('askAboutNetwork') },
   // It is asked only during a refresh. `../amis/stories.long.test.ts` breaks it.
   askAboutTrial: {},
+  // It is asked only during a rollout. `../stories/ebs-key.test.ts` breaks it.
+  askAboutKey: {},
   askAboutLoads: {
     'the reader of reservations throws': throwing('askAboutLoads'),
     'the list of reservations takes 10 s': lasting('loads-slow'),

@@ -85,6 +85,8 @@ export const OCCASIONS: Readonly<Record<ActionKind, Occasion | string>> = {
   demoteNode: ROLLOUT,
   promoteNode: ROLLOUT,
   settleRollout: ROLLOUT,
+  tryKey: '`../stories/ebs-key.test.ts` refuses it',
+  endKeyTrial: '`../stories/ebs-key.test.ts` refuses it',
   prepareOutage: BY_ORDER,
   closeOrder: BY_ORDER,
   closeOutage: BY_ORDER,

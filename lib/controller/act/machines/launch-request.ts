@@ -147,7 +147,8 @@ function placement(where: LaunchRequest['placement']): Partial<RunInstancesComma
   }
 }
 
-function found<T>(values: Readonly<Record<string, T>>, name: string, group: string, missing: string): T {
+/** @throws LaunchRequestError */
+export function found<T>(values: Readonly<Record<string, T>>, name: string, group: string, missing: string): T {
   const value = Object.hasOwn(values, name) ? values[name] : undefined;
   if (value === undefined) throw new LaunchRequestError(group, missing);
   return value;

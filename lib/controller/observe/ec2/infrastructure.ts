@@ -2,7 +2,8 @@ import type { EC2Client } from '@aws-sdk/client-ec2';
 import type { SSMClient } from '@aws-sdk/client-ssm';
 import { CALL_LIMITS } from '../../../aws/calls/call-limits.ts';
 import { ObservationError } from '../../../aws/calls/observation-error.ts';
-import { errorCode, errorMessage } from '../../../aws/errors.ts';
+import { readDefaultKey } from '../../../aws/ec2/default-key.ts';
+import { errorCode, errorMessage, isUnauthorized } from '../../../aws/errors.ts';
 import { onlineAgents } from '../../../aws/ssm/online-agents.ts';
 import { awaitAtMost, type Clock } from '../../../base/clock.ts';
 import type { Observation, Sighting } from '../../../cluster/seen/observation.ts';
@@ -56,7 +57,9 @@ export async function observeInfrastructure(options: {
   const reads = readInstances(ec2, cluster)
     .catch(async (failure: unknown) => readAroundOutages(ec2, cluster, { failure, held: (await holdings).flat() }))
     .then(async (read) => {
-      const running = read.instances.filter(({ state }) => state === 'running').map(({ id }) => id);
+      const instances = read.instances.filter(({ keyTrial }) => keyTrial === undefined);
+      const keyTrials = read.instances.filter(({ keyTrial }) => keyTrial !== undefined);
+      const running = instances.filter(({ state }) => state === 'running').map(({ id }) => id);
       const [agentsOnline, checks] = await Promise.all([
         hint('DescribeInstanceInformation', () => onlineAgents(ssm, running)),
         hint('DescribeInstanceStatus', () => readStatusChecks(ec2, running)),
@@ -65,6 +68,8 @@ export async function observeInfrastructure(options: {
       return {
         outages: [],
         ...read,
+        instances,
+        ...(keyTrials.length > 0 && { keyTrials }),
         agentsOnline,
         statusChecks: checks.seen ? checks.value : undefined,
         ...(unseen.length > 0 && { unseen }),
@@ -75,6 +80,15 @@ export async function observeInfrastructure(options: {
   const observation = { at, ...read, interfaces, volumes, probes: undefined };
   if (held.status === 'rejected') throw new PartialObservationError(held.reason, { ...observation, isPartial: true });
   return observation;
+}
+
+/** If a policy forbids the question, the key counts as a customer's, and a trial decides. */
+export function observeDefaultKey(ec2: EC2Client, clock: Clock): Promise<Sighting<string>> {
+  const read = readDefaultKey(ec2).catch((error: unknown) => {
+    if (isUnauthorized(error)) return "the account's default key";
+    throw error;
+  });
+  return sight(clock, 'GetEbsDefaultKmsKeyId', read);
 }
 
 /** Reads what only makes some repairs quicker. So neither an error nor a call that hangs may hold up the others. */

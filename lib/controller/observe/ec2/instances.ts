@@ -1,6 +1,6 @@
 import { type EC2Client, type Filter, type Instance, paginateDescribeInstances } from '@aws-sdk/client-ec2';
 import { clusterFilter, required, stateAmong, tagOf, withObservationError } from '../../../aws/calls/aws-fields.ts';
-import { readLaunchToken } from '../../../base/launch-token.ts';
+import { readKeyTrialToken, readLaunchToken } from '../../../base/launch-token.ts';
 import { groupOfProfile, profilePath, TAG } from '../../../base/names.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import type { InstanceSeen, InstanceState, Stranger } from '../../../cluster/seen/observation.ts';
@@ -74,13 +74,22 @@ function instanceSeen(instance: Instance, cluster: string): InstanceSeen | undef
     privateIp: instance.PrivateIpAddress,
     launchedAt: required(instance.LaunchTime, CALL, 'LaunchTime', id).getTime(),
     ...whyEnded(instance),
+    ...keyTrialOf(instance),
     endedAt: timeOfTransition(instance.StateTransitionReason),
     ...(tagOf(instance.Tags, TAG.cluster) !== cluster && { untagged: true }),
   };
 }
 
+const ON_REQUEST = 'Client.UserInitiatedShutdown';
+
+function keyTrialOf({ ClientToken, StateReason }: Instance): Pick<InstanceSeen, 'keyTrial'> {
+  const subject = readKeyTrialToken(ClientToken);
+  if (subject === undefined) return {};
+  return { keyTrial: { subject, wasTerminatedOnRequest: StateReason?.Code === ON_REQUEST } };
+}
+
 /** Reasons that are no failure: the instance is new, or somebody stopped or terminated it. */
-const HARMLESS: ReadonlySet<string> = new Set(['pending', 'Client.UserInitiatedShutdown']);
+const HARMLESS: ReadonlySet<string> = new Set(['pending', ON_REQUEST]);
 
 /**
  * EC2 gives the reason of the last change of state.

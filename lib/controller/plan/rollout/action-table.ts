@@ -3,6 +3,7 @@ import type { ActionTraits } from '../action-table.ts';
 
 /** The writes of the one record share a lane. */
 const OUTAGE = 'the only manager';
+const KEY = 'the key for EBS';
 
 /** The actions that decide about a rollout. */
 export const ROLLOUT_ACTIONS = {
@@ -30,6 +31,8 @@ export const ROLLOUT_ACTIONS = {
     names: () => [],
   },
   recordTrial: { words: 'record the trial of its new AMI', effect: 'note', subjects: ({ group }) => [group] },
+  tryKey: { words: 'launch an empty instance that tries the key', effect: 'change', subjects: () => [KEY] },
+  endKeyTrial: { words: 'terminate the instance that tried the key', effect: 'change', subjects: () => [KEY] },
   prepareOutage: {
     words: 'check the launch and take a snapshot',
     effect: 'change',

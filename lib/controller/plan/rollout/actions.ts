@@ -10,3 +10,16 @@ export interface PrepareOutage {
   readonly goodVersion?: number;
   readonly place: { readonly zone: string; readonly interfaceId: string; readonly volumeId: string };
 }
+
+/** The two steps of an instance that tries the key for EBS: `lib/cluster/launches/key-trials.ts`. */
+export type KeyTrialStep =
+  | {
+      readonly kind: 'tryKey';
+      readonly group: string;
+      readonly version: number;
+      readonly subject: string;
+      /** The instance id of the last trial. */
+      readonly after: string | undefined;
+      readonly subnetIds: readonly string[];
+    }
+  | { readonly kind: 'endKeyTrial'; readonly instanceIds: readonly string[] };

@@ -8,6 +8,7 @@ import { awaitsWindow, refreshRefusal, wasRefreshHeld } from '../../../cluster/g
 import { machineCount } from '../../../spec/groups/groups.ts';
 import { allVotersWork, canReplaceMachines } from '../disruption-budget.ts';
 import type { Draft } from '../draft.ts';
+import { cannotTryKey, proveKey } from './key-trials.ts';
 
 /**
  * Looks for a newer image for the first group whose image is too old, workers before managers. The rollout that follows
@@ -21,6 +22,8 @@ export function refreshOldImages(cluster: ClusterWithQuorum, draft: Draft): void
   if (!groups.every((group) => isAtRest(cluster, group, next))) return;
   const reason = `the image of ${next.name} was pinned more than ${next.spec.update.refresh} ago`;
   const hold = refreshRefusal(cluster, next);
+  // A rollout that waited for the key could miss its window. But a trial may need the newer image.
+  if (hold === undefined && !cannotTryKey(cluster) && !proveKey(cluster, draft, next)) return;
   draft.act({ kind: 'refreshImage', group: next.name, onlyIfGone: false, ...(hold && { hold }), reason });
 }
 

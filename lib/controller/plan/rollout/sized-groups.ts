@@ -5,6 +5,7 @@ import { leavingOrder } from '../../../cluster/groups/leaving-order.ts';
 import { isReplacementDue, isReplacementUrgent, whyReplaced } from '../../../cluster/groups/replacement.ts';
 import type { SizedGroup } from '../../../cluster/groups/sized-groups.ts';
 import { sharedFault, sharedFaultReason } from '../../../cluster/health/shared-fault.ts';
+import { keyProblem } from '../../../cluster/launches/key-trials.ts';
 import type { Machine } from '../../../cluster/machine.ts';
 import { allowance, type RolloutAllowance } from '../../../spec/groups/update-policy.ts';
 import { allVotersWork } from '../disruption-budget.ts';
@@ -12,6 +13,7 @@ import type { Draft } from '../draft.ts';
 import { isUnsettled, spreadLaunches } from '../launch/sized-groups.ts';
 import { beginRemoval } from '../nodes/drain.ts';
 import { awaitsDemotion } from '../swarm/promoted-workers.ts';
+import { proveKey } from './key-trials.ts';
 import { holdPausedRollout } from './outcome.ts';
 
 /**
@@ -55,17 +57,23 @@ function roll(cluster: ClusterWithQuorum, draft: Draft, { group, size, live, sta
   // Without a surge, no other machine can come before one has left.
   const first = surge === 0 && staying.length === size ? 1 : 0;
   const replaced = unproven ? 0 : Math.max(first, staying.length - size);
+  const spared = leavingOrder(cluster, old.filter(isHealthy)).slice(0, Math.max(0, spare));
+  // Those whose successors already work need no trial of the key, for which the quota may have no room now.
+  const succeeded = spared.slice(0, Math.max(0, proven.length - size));
+  const mustStay = succeeded.length < spared.length && !proveKey(cluster, draft, group);
   const leavers = [
     ...idle.slice(0, spare >= 0 ? undefined : replaced).map(({ instance }) => instance),
-    ...leavingOrder(cluster, old.filter(isHealthy)).slice(0, Math.max(0, spare)),
+    ...(mustStay ? succeeded : spared),
   ];
   for (const instance of leavers) {
     if (awaitsDemotion(cluster, draft, instance)) continue;
     const reason = `${whyReplaced(cluster, { group, instance })}; ${proven.length} of ${size} are healthy`;
     beginRemoval(cluster, draft, instance, reason);
   }
+  if (mustStay && idle.length === 0) return;
   if (unproven) draft.wait('its new machines to be healthy for "healthySeconds"', group.name);
-  else if (leavers.length === 0) draft.wait('its outdated machines to be replaced', group.name);
+  else if (leavers.length === 0 && keyProblem(cluster) === undefined)
+    draft.wait('its outdated machines to be replaced', group.name);
 
   const fresh = staying.length - old.length;
   // Machines that are being removed still count until they are gone.
@@ -74,6 +82,8 @@ function roll(cluster: ClusterWithQuorum, draft: Draft, { group, size, live, sta
   // launch before its last one has proven healthy.
   const launching = draft.actions.some((action) => action.kind === 'launch' && action.group === group.name);
   if (wanted <= 0 || launching || unproven || isUnsettled(cluster, group)) return;
+  // Launches that fail for the key would count against the new configuration.
+  if (idle.length === 0 && !proveKey(cluster, draft, group)) return;
   const beside = staying.map(({ instance }) => instance);
   const why = `the rollout of ${group.name} has ${old.length} of ${size} machines left`;
   spreadLaunches(cluster, draft, { group, missing: wanted, beside, why });

@@ -1,3 +1,4 @@
+import { allowEbsKeys } from '../policies/ebs-key-policy.ts';
 import { Duration } from 'aws-cdk-lib';
 import * as events from 'aws-cdk-lib/aws-events';
 import * as targets from 'aws-cdk-lib/aws-events-targets';
@@ -20,6 +21,7 @@ import { allowLoads } from '../policies/loads-policy.ts';
 import { WAKE_UPS } from './wake-ups.ts';
 
 export interface ControllerProps extends ControllerPolicyProps {
+  readonly ebsKeys?: readonly string[];
   readonly tableName: string;
   readonly logRetention: RetentionDays;
 }
@@ -65,6 +67,7 @@ export class Controller extends Construct {
     });
     allowDocuments(this.reconcile.role, props.spec.cluster, CONTROLLER_DOCUMENTS);
     allowLoads(this, this.reconcile.role, props.spec);
+    allowEbsKeys(this, this.reconcile.role, props.ebsKeys ?? []);
     if (hasSwarm(props.spec)) allowDisks(this, this.reconcile.role, props.spec);
     this.reconcile.function.configureAsyncInvoke({
       // Not SqsDestination, because that allows two more actions than Lambda needs.

@@ -29,8 +29,8 @@ export interface ControllerPolicyProps {
  * Put a new right into a managed policy.
  *
  * Encrypted volumes need no `kms` action while the account's default key for EBS is AWS's own (`aws/ebs`), because its
- * policy serves everybody in the account through EC2. An account with a default key of its own must pass that key as
- * `volumeKey`, or allow this role the actions of `ebsKeyStatements` in the key's policy. Otherwise EC2 terminates
+ * policy serves everybody in the account through EC2. An account with a default key of its own must name that key in
+ * `ebsKeys`, or allow this role the actions of `ebsKeyStatements` in the key's policy. Otherwise EC2 terminates
  * instances right after their launch.
  *
  * Resource types and condition keys:
@@ -48,7 +48,7 @@ export function controllerStatements(scope: Construct, props: ControllerPolicyPr
     observeStatement(),
     sendEventsStatement(scope),
     tableStatement(props.tableArn, 'dynamodb:ConditionCheckItem', 'dynamodb:DeleteItem'),
-    ...(props.volumeKey === undefined ? [] : ebsKeyStatements(scope, props.volumeKey)),
+    ...(props.volumeKey === undefined ? [] : ebsKeyStatements(scope, [props.volumeKey.keyArn])),
   ];
 }
 

@@ -1,12 +1,11 @@
 import { Stack } from 'aws-cdk-lib';
 import * as iam from 'aws-cdk-lib/aws-iam';
-import type { IKey } from 'aws-cdk-lib/aws-kms';
 import type { Construct } from 'constructs';
 
 /**
  * Permissions that a role needs on a customer managed key to launch machines and attach volumes. The role can use the
  * key only through EC2, and create grants only for AWS services. Without these permissions EC2 terminates a machine
- * right after its launch (`Client.InternalError`, "Client error on launch").
+ * right after its launch (`Client.InvalidKMSKey.InvalidState`, or `Client.InternalError`).
  *
  * The key's own policy must let IAM policies grant access to the key. Policies of keys made in the console or by the
  * CDK do.
@@ -14,7 +13,7 @@ import type { Construct } from 'constructs';
  * Source, with both actions of `kms:ReEncrypt*` named here:
  * https://docs.aws.amazon.com/ebs/latest/userguide/ebs-encryption-requirements.html
  */
-export function ebsKeyStatements(scope: Construct, key: IKey): iam.PolicyStatement[] {
+export function ebsKeyStatements(scope: Construct, keyArns: readonly string[]): iam.PolicyStatement[] {
   const { region } = Stack.of(scope);
   // The China Regions use the second name.
   const throughEc2 = { 'kms:ViaService': [`ec2.${region}.amazonaws.com`, `ec2.${region}.amazonaws.com.cn`] };
@@ -28,14 +27,20 @@ export function ebsKeyStatements(scope: Construct, key: IKey): iam.PolicyStateme
         'kms:ReEncryptFrom',
         'kms:ReEncryptTo',
       ],
-      resources: [key.keyArn],
+      resources: [...keyArns],
       conditions: { StringEquals: throughEc2 },
     }),
     new iam.PolicyStatement({
       sid: 'LendKeyToEc2',
       actions: ['kms:CreateGrant'],
-      resources: [key.keyArn],
+      resources: [...keyArns],
       conditions: { StringEquals: throughEc2, Bool: { 'kms:GrantIsForAWSResource': 'true' } },
     }),
   ];
+}
+
+/** Lets the controller use the account's own default keys. Its inline policies have no room for that. */
+export function allowEbsKeys(scope: Construct, controller: iam.IRole, keyArns: readonly string[]): void {
+  if (keyArns.length === 0) return;
+  new iam.ManagedPolicy(scope, 'EbsKeys', { roles: [controller], statements: ebsKeyStatements(scope, keyArns) });
 }

@@ -30,7 +30,7 @@ export function allowLoads(scope: Construct, controller: iam.IRole, spec: Cluste
       ]),
       new iam.PolicyStatement({
         sid: 'ReadTypes',
-        actions: [...offerings, 'ec2:DescribeInstanceTypes'],
+        actions: [...offerings, 'ec2:DescribeInstanceTypes', 'ec2:GetEbsDefaultKmsKeyId'],
         resources: ['*'],
       }),
     ],

@@ -46,6 +46,8 @@ const PROPERTIES = z.object({
     launchTemplates: z.record(z.string(), z.object({ id: z.string(), version: text })),
     subnets: z.array(z.object({ id: z.string(), zone: z.string(), cidr: z.string() })),
     volumeKeyArn: z.string().optional(),
+    ebsKeys: z.array(z.string()).optional(),
+    securityGroupId: z.string().optional(),
     volumes: z.record(z.string(), z.string()).optional(),
     adoptedVolumes: z.record(z.string(), z.string()).optional(),
     // A shell reads it on the machines. During a deployment, a forged request can contain anything here.

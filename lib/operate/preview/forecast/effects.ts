@@ -128,6 +128,9 @@ const EFFECTS: { readonly [K in Exclude<ActionKind, RecordActionKind | DiskActio
     cluster.records.rotation = record;
   },
   prepareOutage: ({ cluster }, { outage }) => putRecord(cluster.records, 'outage', outage),
+  // The forecast doesn't read the key, so it plans no trial.
+  tryKey: () => {},
+  endKeyTrial: () => {},
   rollBack,
   // The forecast can't know a newer image.
   refreshImage: ({ cluster }, { group }) =>

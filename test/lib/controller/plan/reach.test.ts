@@ -23,6 +23,8 @@ describe('the clusters that the properties draw', () => {
     others.push('recordStartRepair', 'forgetStartRepair');
     // `test/sim/amis` has this one.
     others.push('recordTrial');
+    // `test/sim/stories/ebs-key.test.ts` has these.
+    others.push('tryKey', 'endKeyTrial');
     const all = keysOf(ACTIONS).filter((kind) => !others.includes(kind));
     assert.deepEqual([...kindsIn(anyCluster, 4_000)].sort(), all.sort());
   });

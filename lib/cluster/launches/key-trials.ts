@@ -1,0 +1,56 @@
+import { AWS_EBS_KEY, allowKeyRemedy, KEY_ARN } from '../../base/ebs-key.ts';
+import { textHash } from '../../base/text/text-hash.ts';
+import { compareText } from '../../base/text/text-order.ts';
+import type { Cluster } from '../cluster.ts';
+import { isLive } from '../groups/groups.ts';
+import { LIMITS } from '../limits.ts';
+import type { InstanceSeen } from '../seen/observation.ts';
+
+/*
+ * Only a launch shows whether EC2 can encrypt a volume with a customer's key. So an empty instance tries the key before
+ * a healthy machine ends (Safety 38). EC2's list of instances is the only record.
+ * Why: docs/decisions/0060-an-empty-instance-tries-the-ebs-key.md
+ */
+
+/** What a trial is about. A deployment that allows other keys needs a new trial. */
+export function keyTrialSubject({ committed }: Cluster, key: string): string {
+  return textHash(JSON.stringify([key, committed.deployment.ebsKeys ?? []])).slice(0, 12);
+}
+
+/** The key of new volumes, if this pass has read it and it needs a trial. */
+export function customerKey({ observation: { ebsKey } }: Cluster): string | undefined {
+  return ebsKey?.seen === true && ebsKey.value !== AWS_EBS_KEY ? ebsKey.value : undefined;
+}
+
+/** The newest trial of the present key that has a result. Those who haven't read the key get that of any key. */
+export function lastKeyTrial(cluster: Cluster): InstanceSeen | undefined {
+  const { ebsKey, keyTrials = [] } = cluster.observation;
+  const subject = ebsKey?.seen === true ? keyTrialSubject(cluster, ebsKey.value) : undefined;
+  return keyTrials
+    .filter((trial) => !isLive(trial) && (hasPassed(trial) || trial.ended !== undefined))
+    .filter(({ keyTrial }) => subject === undefined || keyTrial?.subject === subject)
+    .toSorted((a, b) => a.launchedAt - b.launchedAt || compareText(a.id, b.id))
+    .at(-1);
+}
+
+/** The controller terminates a trial only once it runs. */
+export function hasPassed(trial: InstanceSeen | undefined): boolean {
+  return trial?.keyTrial?.wasTerminatedOnRequest === true;
+}
+
+/** True unless the key needs a trial that it has not passed. */
+export function isKeyTrusted(cluster: Cluster): boolean {
+  return customerKey(cluster) === undefined || hasPassed(lastKeyTrial(cluster));
+}
+
+/** Why the last trial has failed, with the remedy. A failure counts until the next trial must have ended. */
+export function keyProblem(cluster: Cluster): string | undefined {
+  const last = lastKeyTrial(cluster);
+  if (last?.ended === undefined || cluster.now - last.launchedAt >= 2 * LIMITS.keyTrial) return undefined;
+  const { volumeKeyArn, ebsKeys = [] } = cluster.committed.deployment;
+  const key = volumeKeyArn ?? customerKey(cluster) ?? '';
+  const isAllowed = volumeKeyArn !== undefined || ebsKeys.includes(key);
+  const remedy = isAllowed ? "enable the key, and allow the controller's role in its policy" : allowKeyRemedy(key);
+  const cause = `EC2 has ended an instance that tried the key for EBS (${last.ended})`;
+  return `${cause}; ${KEY_ARN.test(key) ? `${remedy}; ` : ''}see "everswarm docs held-ebs-key"`;
+}

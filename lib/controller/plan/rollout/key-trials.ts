@@ -1,0 +1,81 @@
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { type Group, isLive } from '../../../cluster/groups/groups.ts';
+import { isDrainVoluntary } from '../../../cluster/groups/replacement.ts';
+import {
+  customerKey,
+  hasPassed,
+  isKeyTrusted,
+  keyProblem,
+  keyTrialSubject,
+  lastKeyTrial,
+} from '../../../cluster/launches/key-trials.ts';
+import { LIMITS } from '../../../cluster/limits.ts';
+import type { Machine } from '../../../cluster/machine.ts';
+import { hasBegun } from '../../../cluster/operations.ts';
+import type { Draft } from '../draft.ts';
+
+const TRIAL_RUNS = { what: 'an empty instance to try the key for EBS', remedy: 'look at the instance in EC2' };
+const READ_AGAIN = 5_000;
+
+/** True if the key for EBS lets the replacement of this machine begin or continue. No repair waits (Safety 37). */
+export function keyAllowsReplacement(cluster: Cluster, draft: Draft, { group, instance }: Machine): boolean {
+  if (!isDrainVoluntary(cluster, instance)) return true;
+  if (!hasBegun(cluster, instance.id, 'rolling')) return proveKey(cluster, draft, group);
+  // If the key has changed during the drain, the machine goes back to work.
+  draft.askAboutKey();
+  return isKeyTrusted(cluster);
+}
+
+/**
+ * Safety 38: a healthy machine stays until EC2 can encrypt the volume of its successor.
+ * @returns true if nothing speaks against the key. The pass reads the key and plans again before it acts on that
+ */
+export function proveKey(cluster: Cluster, draft: Draft, group: Group): boolean {
+  const { observation, now } = cluster;
+  draft.askAboutKey();
+  const problem = keyProblem(cluster);
+  if (problem !== undefined) draft.hold('ebs-key', group.name, `healthy machines stay, because ${problem}`);
+  if (observation.ebsKey?.seen === false) {
+    draft.hold('rollout', group.name, 'EC2 has not said which key encrypts new volumes', now + READ_AGAIN);
+    return false;
+  }
+  const key = customerKey(cluster);
+  if (key === undefined) return problem === undefined;
+  const last = lastKeyTrial(cluster);
+  if (last !== undefined && now - last.launchedAt < LIMITS.keyTrial) return hasPassed(last);
+  // A trial must not take the last vCPUs of the quota from a repair.
+  const isLaunching = draft.actions.some(({ kind }) => kind === 'launch' || kind === 'tryKey');
+  if (isLaunching || observation.keyTrials?.some(isLive)) draft.waitForAws(TRIAL_RUNS, group.name);
+  else tryKey(cluster, draft, { group, key });
+  return false;
+}
+
+function tryKey(cluster: Cluster, draft: Draft, { group, key }: { group: Group; key: string }): void {
+  const own = cluster.machines.filter((machine) => machine.group === group);
+  const used = own.flatMap(({ instance }) => instance.subnetId ?? []);
+  const subnetIds = cluster.committed.deployment.subnets.map(({ id }) => id);
+  draft.act({
+    kind: 'tryKey',
+    group: group.name,
+    version: group.version,
+    subject: keyTrialSubject(cluster, key),
+    after: lastKeyTrial(cluster)?.id,
+    subnetIds: subnetIds.filter((id) => used.length === 0 || used.includes(id)),
+    reason: `before a healthy machine of ${group.name} ends, an empty instance tries ${key}`,
+  });
+}
+
+/** True if EC2 keeps refusing to launch a trial, for example because the AMI is gone. */
+export function cannotTryKey({ input }: Cluster): boolean {
+  return input.lastFailures?.some(({ kind, isLasting }) => kind === 'tryKey' && isLasting) === true;
+}
+
+export function endKeyTrials({ observation: { keyTrials = [] } }: Cluster, draft: Draft): void {
+  const instanceIds = keyTrials.flatMap(({ id, state }) => (state === 'running' || state === 'stopped' ? id : []));
+  if (instanceIds.length === 0) return;
+  draft.act({
+    kind: 'endKeyTrial',
+    instanceIds: instanceIds.sort(),
+    reason: 'it has shown that the key for EBS works',
+  });
+}
