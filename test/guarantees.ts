@@ -76,7 +76,7 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
     rules: ['repairs-need-no-side-work', 'failures-have-a-cause'],
     tests: ['unless their repair needs what is broken'],
   },
-  38: { tests: ['managers stay while their boot script is too long'] },
+  38: { tests: ['managers stay while their boot script is too long', 'if the key changes during the drain'] },
   39: {
     rules: ['half-dead-is-repaired-or-named', 'the-healthy-are-spared'],
     tests: ['is only named if it has local data', 'ten bad releases and the outage of a registry restart nothing'],

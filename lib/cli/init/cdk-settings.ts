@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { isObject } from '../../spec/read/is-object.ts';
 import { readSpecText } from '../../spec/read/spec-text.ts';
 import { utf8Text } from '../../spec/read/utf8-text.ts';
-import { readJson } from './json-text.ts';
+import { jsonLike, readJson } from './json-text.ts';
 
 const APP = 'node_modules/everswarm/dist/bin/installed-app.js';
 /** The user's own app, which adds resources to the same stack: docs/cluster/own-app.md */
@@ -17,6 +17,15 @@ const SETTINGS = z.object({
 export function cdkSettings(home: string): string {
   const settings = { app: `node ${home}${APP}`, versionReporting: false, context: { 'cli-telemetry': false } };
   return `${JSON.stringify(settings, undefined, 2)}\n`;
+}
+
+/** Adds a key to `ebsKeys` in a `cdk.json`. Former keys stay, because volumes may still have them. */
+export function withEbsKey(text: string, key: string | undefined): string {
+  const settings = readJson(text);
+  if (key === undefined || settings === undefined || text.includes(key)) return text;
+  const context = isObject(settings['context']) ? settings['context'] : {};
+  const former = String(context['ebsKeys'] ?? '').split(',').filter(Boolean);
+  return jsonLike(text, { ...settings, context: { ...context, ebsKeys: [...former, key] } });
 }
 
 /** Reads a `cdk.json` that runs Everswarm's app; `undefined` for that of another app. */

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { IgnoreLines } from '../../services/commands/init/secret-lines.ts';
 import { matcherOf } from '../../services/compose/mounts/evidence/ignore-file.ts';
 import { isObject } from '../../spec/read/is-object.ts';
-import { cdkSettings, readCdkSettings } from './cdk-settings.ts';
+import { cdkSettings, readCdkSettings, withEbsKey } from './cdk-settings.ts';
 import { InitError } from './init-error.ts';
 import { jsonLike, readJson } from './json-text.ts';
 import { launcher } from './launcher.ts';
@@ -90,7 +90,7 @@ export interface ProjectPackages {
 export function cdkFiles(
   read: ReadText,
   { home }: ProjectLayout,
-  packages: ProjectPackages,
+  { ebsKey, ...packages }: ProjectPackages & { readonly ebsKey?: string | undefined },
 ): readonly ProjectFileChange[] {
   const change = (path: string, edit: (before: string) => string): ProjectFileChange => {
     const before = read(path);
@@ -102,7 +102,7 @@ export function cdkFiles(
   const manifests = home === '' ? { '': { ...own, 'aws-cdk': cdk } } : { [home]: own, '': { 'aws-cdk': cdk } };
   const isUpdate = sourceIn(read(`${home}package.json`) ?? '') !== packages.source;
   return [
-    change('cdk.json', (text) => text || cdkSettings(home)),
+    change('cdk.json', (text) => withEbsKey(text || cdkSettings(home), ebsKey)),
     change(`${OWN_FOLDER}run.mjs`, (text) => (text === '' || isUpdate ? launcher(home === '' ? '..' : '.') : text)),
     ...Object.entries(manifests).map(([folder, wanted]) => {
       const path = `${folder}package.json`;

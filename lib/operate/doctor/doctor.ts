@@ -1,3 +1,4 @@
+import { checkEbsKey } from './stack/check-ebs-key.ts';
 import type { DoctorFacts } from './facts.ts';
 import type { CheckResult } from './finding.ts';
 import { checkBackups } from './machines/check-backups.ts';
@@ -42,6 +43,7 @@ export function runChecks(facts: DoctorFacts): readonly CheckResult[] {
     checkCredentials,
     checkBackups,
     checkLaunches,
+    checkEbsKey,
     checkRollouts,
     checkTokens,
     checkAlarms,

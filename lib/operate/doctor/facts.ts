@@ -1,3 +1,4 @@
+import { readDefaultKey } from '../../aws/ec2/default-key.ts';
 import type { FiringAlarm } from '../../aws/alarms.ts';
 import { type AmiSeen, seeImages } from '../../aws/ec2/images.ts';
 import { readOfferings } from '../../aws/ec2/offerings.ts';
@@ -51,6 +52,8 @@ export interface DoctorFacts {
   readonly networks?: readonly NetworkUse[] | undefined;
   /** `<type> <zone>` for the fallback types. `undefined`: the spec has none. */
   readonly offerings?: Sighting<ReadonlySet<string>> | undefined;
+  /** The key that encrypts new volumes. */
+  readonly ebsKey: Sighting<string>;
   /** The pinned images. */
   readonly images: Sighting<readonly AmiSeen[]>;
   /** `undefined`: the load balancer has none, or this computer can't reach it. */
@@ -150,6 +153,7 @@ export async function gatherFacts(
     networks,
     images,
     offerings,
+    ebsKey: await attempt(async () => cluster.committed.deployment.volumeKeyArn ?? (await readDefaultKey(aws.ec2))),
     certificate,
     otherCertificates,
     hosts,

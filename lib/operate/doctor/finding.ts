@@ -23,6 +23,7 @@ export const CHECKS = [
   'data',
   'backups',
   'launches',
+  'encryption',
   'rollouts',
   'tokens',
   'alarms',

@@ -87,6 +87,7 @@ export async function runOperatorCommands(session: OperatorSession, changed: Clu
     [true, true, true],
     'doctor may invoke the reconciler, read the alarms and look for deleted parts',
   );
+  assert.ok(facts.ebsKey.seen, 'doctor may read the default key for EBS');
   assert.ok((await reconcileNow(operator)).invoked, 'the reconciler was invoked');
   await listBackups(operator, new Map());
   await snapshotNewDisk(session.world, clients.ec2, BEFORE_RELEASE);

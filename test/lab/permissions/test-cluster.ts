@@ -170,6 +170,11 @@ export async function startTestCluster(world: DeployedWorld, roles: Roles, clust
       else if (!loads.value.types?.has(instanceType)) fail(`the controller can't read what a ${instanceType} has`);
     },
 
+    async askAboutKey(): Promise<void> {
+      const key = await untilSettled(assembleReconciler(controller, 'reconcile/key').askAboutKey());
+      if (!key?.seen || key.value !== 'alias/aws/ebs') fail("the controller can't read the default key for EBS");
+    },
+
     async stopController(): Promise<void> {
       stopped = true;
       await untilSettled(control);

@@ -55,6 +55,7 @@ export async function createOperateWorld(cluster: TestCluster = wholeCluster()) 
     aws: {
       ec2: fakeEc2((command, input) => {
         recordCall(command);
+        if (command === 'GetEbsDefaultKmsKeyIdCommand') return { $metadata: {}, KmsKeyId: 'alias/aws/ebs' };
         if (command === 'DescribeLaunchTemplatesCommand' && 'LaunchTemplateIds' in input) {
           if (input.LaunchTemplateIds?.some((id) => deleted.has(id)))
             throw awsError('InvalidLaunchTemplateId.NotFound');

@@ -90,6 +90,7 @@ async function setUp(context: CommandContext, named: string | undefined, given: 
     typeof opened === 'object'
       ? { region: opened.region, findings: await opened.check(spec, answers.openDomain) }
       : opened;
+  const ebsKey = typeof account === 'object' ? account.findings.find((one) => one.ebsKey)?.ebsKey : undefined;
 
   const { source, copy } = await sourceOf(context, folder, layout, given);
   const labelled = await composeChanges(compose, folder, answers);
@@ -97,7 +98,7 @@ async function setUp(context: CommandContext, named: string | undefined, given: 
     { path: specFile, before: former, after: withSchemaLine(answers.text ?? former ?? '', home) },
     ...labelled.changes,
     ...(hasCaddy && address ? caddyFiles(places, address) : []),
-    ...cdkFiles(folder.read, layout, { source, versions: cdkVersions() }),
+    ...cdkFiles(folder.read, layout, { source, versions: cdkVersions(), ebsKey }),
     ...ignoreFiles(folder.read, compose.secretLines),
   ].filter(({ before, after }) => before !== after);
   const agreed = await agreedChanges(context, wanted);

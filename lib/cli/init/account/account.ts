@@ -1,3 +1,4 @@
+import { checkEbsKey } from './ebs-key.ts';
 import { readZonesOf } from '../../../aws/account.ts';
 import { readOfferings } from '../../../aws/ec2/offerings.ts';
 import { errorCode, errorMessage, isAwsError, isForbiddenByOrganisation, isUnauthorized } from '../../../aws/errors.ts';
@@ -77,7 +78,8 @@ async function checkAccount(spec: ClusterSpec, tools: AccountTools): Promise<rea
   // A cluster that exists has its machines, addresses and records already.
   const text = `${spec.cluster} exists in this Region, so \`npx cdk deploy\` updates it`;
   const others = entry === undefined ? FOR_NEW_CLUSTER : { cluster: async () => ({ state: 'note', text }) as const };
-  const findings = (await Promise.all(Object.entries({ [BOOTSTRAP]: checkBootstrap, ...others }).map(run))).flat();
+  const checks = { [BOOTSTRAP]: checkBootstrap, ...others, 'EBS key': checkEbsKey };
+  const findings = (await Promise.all(Object.entries(checks).map(run))).flat();
   const [action] = forbidden;
   if (action === undefined) return findings;
   return [forbiddenRegion(action, tools.region), ...findings.filter(({ text }) => !text.startsWith(UNCHECKED))];

@@ -13,6 +13,8 @@ export interface AccountVerdict {
   readonly text: string;
   /** What fixes it, or shows the choices. */
   readonly command?: string;
+  /** The ARN of the account's own default key for EBS, which `init` adds to `cdk.json`. */
+  readonly ebsKey?: string;
 }
 
 export interface AccountFinding extends AccountVerdict {

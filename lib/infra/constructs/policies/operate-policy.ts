@@ -69,6 +69,7 @@ export function operateStatements(scope: Construct, props: OperatePolicyProps): 
       'ec2:DescribeInstanceTypes',
       'ec2:DescribeLaunchTemplates',
       'ec2:DescribeSnapshots',
+      'ec2:GetEbsDefaultKmsKeyId',
       'ssm:ListDocuments',
       LIST_RESULTS,
       ...addressReads(spec),

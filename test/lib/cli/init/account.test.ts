@@ -1,3 +1,4 @@
+import { cdkSettings, withEbsKey } from '../../../../lib/cli/init/cdk-settings.ts';
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
@@ -45,6 +46,15 @@ describe('the check of an account', () => {
       `  ✓ domain       shop.example.com is in the zone ${zone}`,
       '',
     ]);
+  });
+
+  it('names its own default key for EBS, which joins the former ones in cdk.json', async () => {
+    const { ec2, findings } = await createAccount();
+    const { KmsKeyId } = await ec2.modifyEbsDefaultKmsKeyId({ KmsKeyId: '1234abcd' });
+    const key = (await findings()).find(({ check }) => check === 'EBS key')?.ebsKey;
+    const settings = withEbsKey(withEbsKey(cdkSettings(''), 'former'), key);
+    assert.deepEqual(JSON.parse(settings).context, { 'cli-telemetry': false, ebsKeys: ['former', KmsKeyId] });
+    assert.equal(withEbsKey(settings, key), settings);
   });
 
   it('asks for the bootstrap', async () => {

@@ -1,0 +1,34 @@
+import { AWS_EBS_KEY, allowKeyRemedy } from '../../../base/ebs-key.ts';
+import { Cluster } from '../../../cluster/cluster.ts';
+import { isKeyTrusted, keyProblem } from '../../../cluster/launches/key-trials.ts';
+import type { DoctorFacts } from '../facts.ts';
+import type { CheckResult, Finding } from '../finding.ts';
+
+const check = 'encryption';
+const SEE = 'See `everswarm docs held-ebs-key`.';
+
+/** Says whether a new machine would get its volume. Only a launch proves that, so a key without a trial is no error. */
+export function checkEbsKey({ cluster: { input }, ebsKey }: Pick<DoctorFacts, 'cluster' | 'ebsKey'>): CheckResult {
+  const cluster = new Cluster({ ...input, observation: { ...input.observation, ebsKey } });
+  const found = (finding: Omit<Finding, 'check'>): CheckResult => ({
+    check,
+    said: '',
+    looked: true,
+    findings: [{ check, ...finding }],
+  });
+  const problem = keyProblem(cluster);
+  if (problem !== undefined) return found({ severity: 'error', what: problem, remedy: 'Until then, no machine comes back.' });
+  if (!ebsKey.seen) {
+    return { check, said: `can't read the default key for EBS: ${ebsKey.reason}`, looked: false, findings: [] };
+  }
+  const key = ebsKey.value;
+  const { volumeKeyArn, ebsKeys = [] } = cluster.committed.deployment;
+  if (key === volumeKeyArn || ebsKeys.includes(key) || isKeyTrusted(cluster)) {
+    return { check, said: `new volumes get ${key === AWS_EBS_KEY ? "AWS's own key" : key}`, looked: true, findings: [] };
+  }
+  return found({
+    severity: 'warning',
+    what: "the account has its own default key for EBS. Unless that key's policy allows the controller, no machine comes back",
+    remedy: `To allow the key, ${allowKeyRemedy(key)}. ${SEE}`,
+  });
+}
