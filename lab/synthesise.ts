@@ -13,7 +13,9 @@ export interface Synthesis {
 /** Synthesises this project's CDK app. Returns the directory that it wrote. @throws CdkError */
 export async function synthesise({ spec, output, ebsKeys }: Synthesis = {}): Promise<string> {
   const directory = output ?? fileURLToPath(new URL('../cdk.out', import.meta.url));
-  const context = Object.entries({ spec, ebsKeys }).flatMap(([name, value]) => (value ? ['--context', `${name}=${value}`] : []));
+  const context = Object.entries({ spec, ebsKeys }).flatMap(([name, value]) =>
+    value ? ['--context', `${name}=${value}`] : [],
+  );
   // Skip the CDK's validation, which takes four seconds. `cdk deploy` and the app's own test run it.
   await runCdk(['synth', '--quiet', '--no-validation', '--output', directory, ...context], { endpoint: undefined });
   return directory;

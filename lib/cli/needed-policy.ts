@@ -1,5 +1,8 @@
 import { askForPolicy, type PolicyPlace, policyName } from '../base/team-policies.ts';
 
+/** The commands for which the policy `view` is enough. */
+const FOR_VIEWERS = ['status', 'doctor', 'cluster events', 'volumes'];
+
 /** The commands for which the policy `deploy` is enough. */
 const FOR_DEPLOYERS = [
   ...['deploy', 'ps', 'services', 'logs', 'restart', 'remove', 'releases', 'exec', 'run', 'forward', 'docker'],
@@ -19,6 +22,7 @@ export function rightsFor(command: string): string {
   if (FOR_ADMINISTRATORS.includes(command)) {
     return "No policy of the cluster is enough for this command. Use an administrator's credentials.";
   }
+  if (FOR_VIEWERS.includes(command)) return askForPolicy('view');
   if (!FOR_DEPLOYERS.includes(command)) return askForPolicy('operate');
   const beyond = BEYOND[command];
   return askForPolicy('deploy') + (beyond === undefined ? '' : ` ${beyond}, you need ${policyName('operate')}.`);
@@ -27,6 +31,7 @@ export function rightsFor(command: string): string {
 /** Completes the names of policies in a text. A step that needs only `deploy` may belong to a command that needs more. */
 export function withPolicyNames(text: string, command: string, place: PolicyPlace): string {
   return text
+    .replaceAll(policyName('view'), policyName('view', place))
     .replaceAll(policyName('deploy'), policyName(FOR_DEPLOYERS.includes(command) ? 'deploy' : 'operate', place))
     .replaceAll(policyName('operate'), policyName('operate', place));
 }

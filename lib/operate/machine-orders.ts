@@ -1,6 +1,6 @@
-import { keyProblem } from '../cluster/launches/key-trials.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { changesProcessor, isOnlyManager, nextHash } from '../cluster/groups/only-manager.ts';
+import { keyProblem } from '../cluster/launches/key-trials.ts';
 import { nameOf } from '../cluster/machine.ts';
 import type { MachineOrder } from '../cluster/records.ts';
 import { wake } from './change/proposal.ts';

@@ -24,7 +24,9 @@ export function withEbsKey(text: string, key: string | undefined): string {
   const settings = readJson(text);
   if (key === undefined || settings === undefined || text.includes(key)) return text;
   const context = isObject(settings['context']) ? settings['context'] : {};
-  const former = String(context['ebsKeys'] ?? '').split(',').filter(Boolean);
+  const former = String(context['ebsKeys'] ?? '')
+    .split(',')
+    .filter(Boolean);
   return jsonLike(text, { ...settings, context: { ...context, ebsKeys: [...former, key] } });
 }
 

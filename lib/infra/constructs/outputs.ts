@@ -27,6 +27,7 @@ export function addOutputs(scope: Construct, swarm: SelfHealingSwarm): void {
   output('Status', 'Shows the quorum, the machines and the work in progress', everswarm('status'));
   output('AfterDestroy', 'After `cdk destroy`, lists what stays and costs money', everswarm('cluster leftovers'));
   const place = { cluster: spec.cluster, region };
+  output('ViewPolicy', 'IAM policy for those who only look at the cluster', policyName('view', place));
   output('DeployPolicy', 'IAM policy for those who deploy services', policyName('deploy', place));
   output('OperatePolicy', 'IAM policy for those who also operate the cluster', policyName('operate', place));
   const { amis } = swarm.policies;

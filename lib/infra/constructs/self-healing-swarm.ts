@@ -209,7 +209,8 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
     // CloudFormation then deletes it before the machines, so their end sends no message.
     this.notify?.node.addDependency(this.deployment);
     const operated = { spec, tableArn: table.tableArn, logGroup, reconcileFunctionArn: reconcile.functionArn };
-    this.policies = new TeamPolicies(this, 'Policies', operated);
+    const viewed = { dashboardName: dashboard.dashboardName, widgetFunctionArn: console.widget.function.functionArn };
+    this.policies = new TeamPolicies(this, 'Policies', { ...operated, ...viewed });
     this.policies.node.addDependency(entry);
     this.github = github && new GitHubAccess(this, 'GitHub', { github, policy: this.policies.deploy, logRetention });
     this.deployment.runsAfter(this.policies, ...(this.github ? [this.github] : []));
@@ -261,6 +262,14 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
    */
   grantDeploy(grantee: iam.IGrantable): iam.Grant {
     return this.policies.grant(grantee, 'Deploy');
+  }
+
+  /**
+   * Allows `everswarm status`, `doctor`, `cluster events`, `volumes`, and the dashboard without its buttons. It changes
+   * nothing and reads no stored secret. It can read the spec, the keys of private hosts, and the output of Run Command.
+   */
+  grantView(grantee: iam.IGrantable): iam.Grant {
+    return this.policies.grant(grantee, 'View');
   }
 
   /**

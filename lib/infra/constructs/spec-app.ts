@@ -1,10 +1,10 @@
-import { KEY_ARN } from '../../base/ebs-key.ts';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { App } from 'aws-cdk-lib';
 import * as z from 'zod';
 import { BootScriptError } from '../../aws/boot/boot.ts';
 import { checkBootScripts } from '../../aws/boot/boot-problems.ts';
+import { KEY_ARN } from '../../base/ebs-key.ts';
 import { packageRoot } from '../../base/package-root.ts';
 import { formatSpecError, SpecError } from '../../spec/error.ts';
 import { readSpec } from '../../spec/flavors/read-spec.ts';

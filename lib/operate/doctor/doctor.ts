@@ -1,4 +1,3 @@
-import { checkEbsKey } from './stack/check-ebs-key.ts';
 import type { DoctorFacts } from './facts.ts';
 import type { CheckResult } from './finding.ts';
 import { checkBackups } from './machines/check-backups.ts';
@@ -16,6 +15,7 @@ import { checkWorkloads } from './services/check-workloads.ts';
 import { checkAlarms } from './stack/check-alarms.ts';
 import { checkAccess, checkController, checkLaunches, checkRollouts } from './stack/check-controller.ts';
 import { checkDeclaration } from './stack/check-declaration.ts';
+import { checkEbsKey } from './stack/check-ebs-key.ts';
 import { checkListeners } from './stack/check-notify.ts';
 import { checkParts } from './stack/check-parts.ts';
 import { checkRoles } from './stack/check-roles.ts';

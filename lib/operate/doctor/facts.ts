@@ -1,5 +1,5 @@
-import { readDefaultKey } from '../../aws/ec2/default-key.ts';
 import type { FiringAlarm } from '../../aws/alarms.ts';
+import { readDefaultKey } from '../../aws/ec2/default-key.ts';
 import { type AmiSeen, seeImages } from '../../aws/ec2/images.ts';
 import { readOfferings } from '../../aws/ec2/offerings.ts';
 import { errorCode, errorMessage, isAwsError, isNotFound } from '../../aws/errors.ts';
@@ -46,6 +46,8 @@ export interface DoctorFacts {
   readonly alarms: Sighting<readonly FiringAlarm[]>;
   readonly listeners: ListenersSeen;
   readonly data: CheckResult;
+  /** True if this person may not run Docker's commands on a manager, as with the policy `view`. */
+  readonly isSessionDenied?: boolean | undefined;
   /** `undefined` if no manager has listed the services. */
   readonly roleUsers?: readonly RoleUser[] | undefined;
   /** `undefined` if no manager has counted their IP addresses. */
@@ -67,7 +69,7 @@ export interface DoctorFacts {
 }
 
 /** The check `data`, and what the same manager says about roles and networks. */
-export type ServicesChecked = CheckResult & Pick<DoctorFacts, 'roleUsers' | 'networks'>;
+export type ServicesChecked = CheckResult & Pick<DoctorFacts, 'roleUsers' | 'networks' | 'isSessionDenied'>;
 
 /** How many events to search for workers that somebody promoted. */
 const SEARCHED = 1_000;
@@ -135,7 +137,7 @@ export async function gatherFacts(
     .filter(({ id, state, group }) => state === 'running' && group !== undefined && !asked.has(id))
     .map(({ id }) => id);
   const outcomes = [...asked, ...(others.length === 0 ? [] : await operator.probe(others))];
-  const { roleUsers, networks, ...data } = await options.checkData(operator, cluster);
+  const { roleUsers, networks, isSessionDenied, ...data } = await options.checkData(operator, cluster);
   return {
     overview,
     cluster,
@@ -149,6 +151,7 @@ export async function gatherFacts(
     alarms,
     listeners: await seeListeners(operator, cluster.committed.spec),
     data,
+    isSessionDenied,
     roleUsers,
     networks,
     images,

@@ -1,3 +1,4 @@
+import { isUnauthorized } from '../../aws/errors.ts';
 import { STACK_LABEL } from '../../base/names.ts';
 import { shortList } from '../../base/text/few.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -14,7 +15,7 @@ import { lacksStartPeriod, servesDisk, shortStartInWords, startLimitOf } from '.
 import type { DataAdvice } from '../rules/verdicts.ts';
 import { imageIn, looker, lookIntoTasks, type TaskSeen } from '../swarm/look.ts';
 import { readKnown } from '../swarm/manager.ts';
-import { type ManagerSession, onAnyManager } from '../swarm/session.ts';
+import { type ManagerSession, onAnyManager, unlessRefused } from '../swarm/session.ts';
 import { outlineOf, type VolumeMount } from '../swarm/specs/mounts.ts';
 import { readUsers, type VolumeUser } from '../swarm/volume-users.ts';
 import { roleUsersOf } from './role-users.ts';
@@ -33,10 +34,15 @@ export async function checkData(operator: Operator, cluster: Cluster): Promise<S
     users: await readUsers(session),
     known: await readKnown(session),
   });
+  const unlessDenied = (error: unknown) =>
+    error instanceof Error && isUnauthorized(error.cause) ? ('denied' as const) : unlessRefused(error);
   const listed =
-    cluster.swarm.kind === 'quorum' ? await onAnyManager(operator, runningManagers(cluster), read) : undefined;
-  if (listed === undefined)
-    return { check: 'data', said: 'no manager lists the services', looked: false, findings: [] };
+    cluster.swarm.kind === 'quorum'
+      ? await onAnyManager(operator, runningManagers(cluster), read).catch(unlessDenied)
+      : undefined;
+  const skipped = { check: 'data', looked: false, findings: [] } as const;
+  if (listed === undefined) return { ...skipped, said: 'no manager lists the services' };
+  if (listed === 'denied') return { ...skipped, said: 'you may not look into the tasks', isSessionDenied: true };
   const { users, known } = listed;
   const wanted = users.map((user) => [user.name, { ...user, volumes: user.mounts.filter(isShared) }] as const);
   const seen = await lookIntoTasks(looker(operator), new Map(wanted));

@@ -186,13 +186,13 @@ export async function connectTo(
   return 'ask' in opened ? opened : undefined;
 }
 
-/** As `onMachine`, for the manager that answers first. It doesn't wait for an election. */
+/** As `onMachine`, for the manager that answers first. It doesn't wait for an election. @throws OperateError */
 export async function onAnyManager<T>(
   operator: Operator,
   managers: readonly string[],
   use: (session: ManagerSession) => Promise<T>,
 ): Promise<T | undefined> {
-  return await open(operator, managers).then((opened) => useOnce(opened, use), unlessRefused);
+  return await useOnce(await open(operator, managers), use);
 }
 
 /** For a question that may stay without an answer, because a role of the user's own may not allow it. */

@@ -76,7 +76,7 @@ export function assembleReconciler(parts: ControllerParts, owner: string) {
     askAboutNetwork: (via, instanceIds, signal) => observeNetwork({ runner, via, instanceIds, signal }),
     askAboutTrial: (via, question, signal) => observeTrial({ runner, via, ...question, signal }),
     askAboutKey: () => observeDefaultKey(ec2, clock),
- askAboutLoads: (via, types, signal) => loads.read(via, types, signal),
+    askAboutLoads: (via, types, signal) => loads.read(via, types, signal),
     observeBalancer: (ingress, look) => access.observe(ingress, look),
     perform: (action, context) =>
       access.around(action, () =>

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as iam from '@aws-sdk/client-iam';
 import { Template } from 'aws-cdk-lib/assertions';
+import { organisationDenial } from '../../../lab/region/permissions/denial.ts';
 import { handleGitHubRequest } from '../../../lib/infra/custom-resources/github/handle-github.ts';
 import { declared, stackOf } from '../../lib/infra/constructs/synth.ts';
 import { ANSWERS, request } from '../../lib/infra/custom-resources/cluster/requests.ts';
@@ -56,6 +57,12 @@ describe('`github` in swarm.yaml', () => {
     assert.deepEqual(found.ClientIDList, ['sts.amazonaws.com']);
     const other = new iam.CreateOpenIDConnectProviderCommand({ Url: 'https://example.com' });
     await assert.rejects(own.send(other), { name: 'AccessDenied' });
+  });
+
+  it("names the remedy if the account's organisation forbids providers", async (t) => {
+    t.after(world.region.intercept(({ service, action }) => organisationDenial(service, action)));
+    const outcome = await send('Create', world.administrator.iam);
+    assert.match(JSON.stringify(outcome), /FAILED.*Remove .*github.* from swarm\.yaml.*advanced features/);
   });
 
   it("names the command that adds the audience to somebody else's provider", async () => {

@@ -61,7 +61,7 @@ describe('explain says what to do about', () => {
     it.world.connect = () => Promise.reject(Object.assign(thrown('AccessDeniedException'), { message }));
     for (const [line, remedy] of Object.entries({
       services: / everswarm-shop-eu-west-3-deploy /,
-      status: / everswarm-shop-eu-west-3-operate /,
+      status: /-3-view or everswarm-shop-eu-west-3-operate /,
       'rollback shop': /-3-deploy .*For --restore.*-3-operate/,
       'rescue restore-table': /an administrator's credentials/,
     })) {

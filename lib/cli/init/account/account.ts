@@ -1,4 +1,3 @@
-import { checkEbsKey } from './ebs-key.ts';
 import { readZonesOf } from '../../../aws/account.ts';
 import { readOfferings } from '../../../aws/ec2/offerings.ts';
 import { errorCode, errorMessage, isAwsError, isForbiddenByOrganisation, isUnauthorized } from '../../../aws/errors.ts';
@@ -7,6 +6,7 @@ import { clusterParameterName } from '../../../base/names.ts';
 import { printable } from '../../../base/text/printable.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import { checkDomain } from './domain.ts';
+import { checkEbsKey } from './ebs-key.ts';
 import {
   type AccountCheck,
   type AccountFinding,

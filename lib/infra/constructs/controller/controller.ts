@@ -1,4 +1,3 @@
-import { allowEbsKeys } from '../policies/ebs-key-policy.ts';
 import { Duration } from 'aws-cdk-lib';
 import * as events from 'aws-cdk-lib/aws-events';
 import * as targets from 'aws-cdk-lib/aws-events-targets';
@@ -17,6 +16,7 @@ import {
 } from '../policies/controller-policy.ts';
 import { allowDisks } from '../policies/disk-policy.ts';
 import { allowDocuments } from '../policies/document-policy.ts';
+import { allowEbsKeys } from '../policies/ebs-key-policy.ts';
 import { allowLoads } from '../policies/loads-policy.ts';
 import { WAKE_UPS } from './wake-ups.ts';
 

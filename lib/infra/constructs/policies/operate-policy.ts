@@ -36,6 +36,12 @@ export interface OperatePolicyProps {
   readonly reconcileFunctionArn: string;
 }
 
+export interface ViewPolicyProps extends Pick<OperatePolicyProps, 'spec' | 'tableArn'> {
+  readonly dashboardName: string;
+  /** The function that draws the cluster on the dashboard. */
+  readonly widgetFunctionArn: string;
+}
+
 /**
  * Permissions of the command line: it shows the cluster, probes its machines, commits specs and orders, and wakes the
  * reconciler. A spec contains commands that run as root on the machines, so these permissions equal root access.
@@ -62,18 +68,7 @@ export function operateStatements(scope: Construct, props: OperatePolicyProps): 
       actions: ['ssm:GetParameter'],
       resources: [publicParametersArn(scope)],
     }),
-    readClusterStatement(
-      'cloudwatch:DescribeAlarms',
-      'ec2:DescribeImages',
-      'ec2:DescribeInstanceTypeOfferings',
-      'ec2:DescribeInstanceTypes',
-      'ec2:DescribeLaunchTemplates',
-      'ec2:DescribeSnapshots',
-      'ec2:GetEbsDefaultKmsKeyId',
-      'ssm:ListDocuments',
-      LIST_RESULTS,
-      ...addressReads(spec),
-    ),
+    readClusterStatement(...inspectionReads(spec), 'ec2:DescribeInstanceTypes'),
   ];
 }
 
@@ -90,11 +85,7 @@ export function deployStatements(
     // The controller then gives a new service its address and its disks at once. It ignores what the event contains.
     wakeStatement(reconcileFunctionArn),
     ...findStatements(scope, cluster),
-    new iam.PolicyStatement({
-      sid: 'ReadRecords',
-      actions: ['dynamodb:GetItem', 'dynamodb:Query'],
-      resources: [tableArn],
-    }),
+    readRecordsStatement(tableArn),
     new iam.PolicyStatement({
       sid: 'LogDeployments',
       actions: ['dynamodb:BatchWriteItem'],
@@ -114,6 +105,54 @@ export function deployStatements(
     // A volume that has backups gets no new, empty disk, and the plan says so.
     readClusterStatement('ec2:DescribeSnapshots', ...addressReads(spec)),
   ];
+}
+
+/**
+ * Permissions of `status`, `doctor`, `cluster events`, `volumes` and the dashboard. They change nothing and read no stored
+ * secret. The function for messages is missing, because it also sends them.
+ */
+export function viewStatements(scope: Construct, props: ViewPolicyProps): iam.PolicyStatement[] {
+  const { spec, tableArn, dashboardName, widgetFunctionArn } = props;
+  const { cluster } = spec;
+  const dashboard = Stack.of(scope).formatArn({
+    service: 'cloudwatch',
+    region: '',
+    resource: `dashboard/${dashboardName}`,
+  });
+  // The graph of the CPUs finds its machines by their tags.
+  const graphs = ['cloudwatch:GetMetricData', 'cloudwatch:ListMetrics', 'tag:GetResources'];
+  return [
+    ...findStatements(scope, cluster),
+    readRecordsStatement(tableArn),
+    documentStatement(scope, cluster, PROBES),
+    probeStatement(scope, cluster),
+    readClusterStatement(...inspectionReads(spec), 'cloudwatch:ListDashboards', ...graphs),
+    ...allow('OpenDashboard', ['cloudwatch:GetDashboard'], [dashboard]),
+    ...allow('DrawCluster', ['lambda:InvokeFunction'], [widgetFunctionArn]),
+  ];
+}
+
+/** What `status`, `doctor` and `volumes` read besides the machines. */
+function inspectionReads(spec: ClusterSpec): readonly string[] {
+  return [
+    'cloudwatch:DescribeAlarms',
+    'ec2:DescribeImages',
+    'ec2:DescribeInstanceTypeOfferings',
+    'ec2:DescribeLaunchTemplates',
+    'ec2:DescribeSnapshots',
+    'ec2:GetEbsDefaultKmsKeyId',
+    'ssm:ListDocuments',
+    LIST_RESULTS,
+    ...addressReads(spec),
+  ];
+}
+
+function readRecordsStatement(tableArn: string): iam.PolicyStatement {
+  return new iam.PolicyStatement({
+    sid: 'ReadRecords',
+    actions: ['dynamodb:GetItem', 'dynamodb:Query'],
+    resources: [tableArn],
+  });
 }
 
 /** By its name: a reference would let a policy that can't be deleted keep the function, and so the machines. */

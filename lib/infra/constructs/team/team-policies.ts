@@ -6,10 +6,16 @@ import { acknowledgeWildcards } from '../acknowledge.ts';
 import { ownImageParameterArns } from '../machines/image-parameters.ts';
 import { allow } from '../machines/secret-access.ts';
 import { deleteDisksStatements } from '../policies/delete-disks-policy.ts';
-import { deployStatements, type OperatePolicyProps, operateStatements } from '../policies/operate-policy.ts';
+import {
+  deployStatements,
+  type OperatePolicyProps,
+  operateStatements,
+  type ViewPolicyProps,
+  viewStatements,
+} from '../policies/operate-policy.ts';
 import { packStatements } from './pack-statements.ts';
 
-type Rights = 'Deploy' | 'Operate' | 'Amis' | 'DeleteVolumes';
+type Rights = 'View' | 'Deploy' | 'Operate' | 'Amis' | 'DeleteVolumes';
 
 interface Managed {
   readonly policy: iam.ManagedPolicy;
@@ -18,6 +24,7 @@ interface Managed {
 
 /** The rights of people and CI: docs/decisions/0043-the-stack-has-the-rights-of-the-team.md */
 export class TeamPolicies extends Construct {
+  readonly view: iam.ManagedPolicy;
   readonly deploy: iam.ManagedPolicy;
   readonly operate: iam.ManagedPolicy;
   /** Lets operators read the user's own parameters that name AMIs. Twenty of them would not fit into `operate`. */
@@ -26,10 +33,11 @@ export class TeamPolicies extends Construct {
   /** By stack and rights. */
   private readonly policies = new Map<string, Managed>();
 
-  constructor(scope: Construct, id: string, props: OperatePolicyProps) {
+  constructor(scope: Construct, id: string, props: OperatePolicyProps & ViewPolicyProps) {
     super(scope, id);
     const { spec } = props;
     this.statements = {
+      View: viewStatements(this, props),
       Deploy: deployStatements(this, props),
       Operate: operateStatements(this, props),
       Amis: allow('FindOwnImages', ['ssm:GetParameter'], ownImageParameterArns(this, spec)),
@@ -38,6 +46,7 @@ export class TeamPolicies extends Construct {
     const stack = Stack.of(this);
     const place = { cluster: spec.cluster, region: stack.region };
     const named = (rights: Rights, name: string) => this.managedIn(stack, rights, name).policy;
+    this.view = named('View', policyName('view', place));
     this.deploy = named('Deploy', policyName('deploy', place));
     this.operate = named('Operate', policyName('operate', place));
     this.amis = this.statements.Amis.length === 0 ? undefined : named('Amis', `${policyName('operate', place)}-amis`);

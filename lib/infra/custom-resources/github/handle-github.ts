@@ -2,7 +2,7 @@ import { CreateOpenIDConnectProviderCommand, GetOpenIDConnectProviderCommand, IA
 import * as z from 'zod';
 import { CALL_LIMITS } from '../../../aws/calls/call-limits.ts';
 import { DeploymentError } from '../../../aws/deployment-error.ts';
-import { errorCode } from '../../../aws/errors.ts';
+import { errorCode, isForbiddenByOrganisation } from '../../../aws/errors.ts';
 import { GITHUB_TOKEN } from '../../../spec/settings/github.ts';
 import { answer, failure, type ResourceOutcome } from '../cloudformation/answer.ts';
 import { type IncomingRequest, receive } from '../cloudformation/incoming.ts';
@@ -26,7 +26,7 @@ export async function handleGitHubRequest(
   const request = receive(invocation);
   const outcome = await serve(request, invocation.iam).then(
     (): ResourceOutcome => ({ status: 'SUCCESS', data: {} }),
-    failure,
+    (error: unknown) => failure(isForbiddenByOrganisation(error) ? forbiddenProvider() : error),
   );
   await answer(request, request.PhysicalResourceId ?? 'github', outcome, invocation);
   return outcome;
@@ -51,6 +51,16 @@ async function serve({ RequestType, ResourceProperties }: DeploymentRequest, iam
         `add-client-id-to-open-id-connect-provider --open-id-connect-provider-arn ${arn} --client-id ${audience}`,
     );
   }
+}
+
+/** Source: https://docs.aws.amazon.com/accounts/latest/reference/scps-and-rcps-for-projects.html */
+function forbiddenProvider(): DeploymentError {
+  return new DeploymentError(
+    'UnusableProvider',
+    'github: a service control policy forbids the identity provider for GitHub. Remove "github" from swarm.yaml, and ' +
+      "deploy again. To keep it, activate the advanced features of an account from AWS's new sign-up, or ask your " +
+      'organisation to allow iam:GetOpenIDConnectProvider and iam:CreateOpenIDConnectProvider',
+  );
 }
 
 function ignoring(code: string): (error: unknown) => undefined {

@@ -11,7 +11,7 @@ import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
 
 /** Reports machines whose tasks did not reach others in the controller's last pass, and networks that fill up. */
-export function checkNetwork({ overview, networks = [] }: DoctorFacts): CheckResult {
+export function checkNetwork({ overview, networks = [], isSessionDenied }: DoctorFacts): CheckResult {
   const held = overview.held.filter(({ rule }) => isNetworkRule(rule));
   const unreached = held.map(
     ({ rule, subject, reason }): Finding => ({
@@ -22,9 +22,12 @@ export function checkNetwork({ overview, networks = [] }: DoctorFacts): CheckRes
     }),
   );
   const isUnknown = overview.quorum.state === 'unknown';
+  const skipped = isSessionDenied ? '; skipped: the count of free IP addresses' : '';
   return {
     check: 'network',
-    said: isUnknown ? 'too few managers answer' : 'tasks reach those on other machines, and find services by name',
+    said: isUnknown
+      ? 'too few managers answer'
+      : `tasks reach those on other machines, and find services by name${skipped}`,
     looked: overview.lastPass !== undefined && !isUnknown,
     findings: [...unreached, ...networks.flatMap(judgeUse)],
   };

@@ -20,7 +20,7 @@ export interface RoleUser {
   readonly machines: readonly string[];
 }
 
-type Facts = Pick<DoctorFacts, 'cluster' | 'answers' | 'roleUsers'>;
+type Facts = Pick<DoctorFacts, 'cluster' | 'answers' | 'roleUsers' | 'isSessionDenied'>;
 
 /** Names the services that can't get the credentials of their role, and why. @returns nothing if no role is in use */
 export function checkCredentials(facts: Facts): readonly CheckResult[] {
@@ -32,6 +32,9 @@ export function checkCredentials(facts: Facts): readonly CheckResult[] {
     ...users.flatMap((user) => judgeService(user, facts)),
     ...(isDeclared ? [...judgeMachines(facts), ...judgeFailures(facts)] : []),
   ];
+  if (facts.isSessionDenied) {
+    return [{ check: 'credentials', said: "you may not read the services' roles", looked: false, findings }];
+  }
   const services =
     roleUsers === undefined ? 'no manager lists the services' : `${counted(users.length, 'service')} with a role`;
   return [

@@ -15,12 +15,15 @@ const LONG = 15 * 60_000;
 
 const OWN_TROUBLE: readonly string[] = ['stuck', 'unreadable-record', 'side-work', 'action-fails'] satisfies HeldRule[];
 
-export function checkAccess({ overview, wake, silent, alarms, images, missing, region }: DoctorFacts): CheckResult {
+export function checkAccess(facts: DoctorFacts): CheckResult {
+  const { overview, wake, silent, alarms, images, missing, region, isSessionDenied } = facts;
   const findings: Finding[] = [];
-  const remedy = askForPolicy('operate', { cluster: overview.cluster, region });
-  if (!wake.seen) {
+  const place = { cluster: overview.cluster, region };
+  const remedy = askForPolicy('view', place);
+  const onlyLooks = !wake.seen && isSessionDenied === true;
+  if (!wake.seen && !onlyLooks) {
     const what = `can't invoke the controller, so your commands wait for its next pass: ${wake.reason}`;
-    findings.push({ check: 'access', severity: 'warning', what, remedy });
+    findings.push({ check: 'access', severity: 'warning', what, remedy: askForPolicy('operate', place) });
   }
   for (const read of [alarms, images, missing]) {
     if (read.seen || denialIn(read.reason) === undefined) continue;
@@ -31,7 +34,9 @@ export function checkAccess({ overview, wake, silent, alarms, images, missing, r
   if (first !== undefined) {
     findings.push({ check: 'access', severity: 'error', what: `can't ask the machines: ${first[1]}`, remedy });
   }
-  const said = `you can read ${overview.cluster} and invoke its controller`;
+  const said = onlyLooks
+    ? `you can only look at ${overview.cluster}, so some checks are skipped`
+    : `you can read ${overview.cluster} and invoke its controller`;
   return { check: 'access', said, looked: true, findings };
 }
 

@@ -17,14 +17,20 @@ export function checkEbsKey({ cluster: { input }, ebsKey }: Pick<DoctorFacts, 'c
     findings: [{ check, ...finding }],
   });
   const problem = keyProblem(cluster);
-  if (problem !== undefined) return found({ severity: 'error', what: problem, remedy: 'Until then, no machine comes back.' });
+  if (problem !== undefined)
+    return found({ severity: 'error', what: problem, remedy: 'Until then, no machine comes back.' });
   if (!ebsKey.seen) {
     return { check, said: `can't read the default key for EBS: ${ebsKey.reason}`, looked: false, findings: [] };
   }
   const key = ebsKey.value;
   const { volumeKeyArn, ebsKeys = [] } = cluster.committed.deployment;
   if (key === volumeKeyArn || ebsKeys.includes(key) || isKeyTrusted(cluster)) {
-    return { check, said: `new volumes get ${key === AWS_EBS_KEY ? "AWS's own key" : key}`, looked: true, findings: [] };
+    return {
+      check,
+      said: `new volumes get ${key === AWS_EBS_KEY ? "AWS's own key" : key}`,
+      looked: true,
+      findings: [],
+    };
   }
   return found({
     severity: 'warning',

@@ -6,9 +6,10 @@ import type { CheckResult, Finding } from '../finding.ts';
 const RESTORE = 'Create it again with `npx cdk deploy --revert-drift`. See `everswarm docs something-was-deleted`.';
 
 /** Reports parts of the stack that somebody deleted. */
-export function checkParts({ missing, hasFunction }: DoctorFacts): CheckResult {
+export function checkParts({ missing, hasFunction, wake }: DoctorFacts): CheckResult {
+  const skipped = wake.seen ? '' : '; skipped: its function';
   const said = missing.seen
-    ? 'nothing that the controller needs was deleted'
+    ? `nothing that the controller needs was deleted${skipped}`
     : `can't look for them: ${missing.reason}`;
   const lost = [...(hasFunction ? [] : ["the controller's function"]), ...(missing.seen ? missing.value : [])];
   const findings: Finding[] = [];

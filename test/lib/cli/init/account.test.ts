@@ -1,4 +1,3 @@
-import { cdkSettings, withEbsKey } from '../../../../lib/cli/init/cdk-settings.ts';
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
@@ -9,6 +8,7 @@ import type { RegionSettings } from '../../../../lab/region/settings.ts';
 import { accountLines } from '../../../../lib/cli/commands/init/account-view.ts';
 import { accountOf } from '../../../../lib/cli/init/account/account.ts';
 import { CANDIDATES, chooseFallbackTypes } from '../../../../lib/cli/init/fallback-types.ts';
+import { cdkSettings, withEbsKey } from '../../../../lib/cli/init/cdk-settings.ts';
 import { type SpecChoices, specFile } from '../../../../lib/cli/init/spec-file.ts';
 import { painter } from '../../../../lib/cli/terminal/style.ts';
 import { parseSpec } from '../../../../lib/spec/parse.ts';

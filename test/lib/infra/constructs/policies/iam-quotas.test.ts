@@ -28,10 +28,11 @@ groups:
   managers: { flavor: swarm-manager, allocation: { logicalIds: [10.42.0.10, 10.42.1.10, 10.42.2.10] } }
 ${workers.join('\n')}
 `);
-  const app = new SwarmStack(testApp(), { spec, ...key });
+  const app = new SwarmStack(testApp(), { spec, ebsKeys: [KEY], ...key });
   const person = new Role(app, 'Person', { assumedBy: new AccountRootPrincipal() });
   app.swarm.grantOperate(person);
   app.swarm.grantDeploy(person);
+  app.swarm.grantView(person);
   app.swarm.grantDeleteVolumes(person);
   const { stackName } = app;
   const Resources = iamPart(Template.fromStack(app).toJSON(), stackName, REGION);

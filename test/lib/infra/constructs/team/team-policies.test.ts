@@ -31,13 +31,13 @@ test('the policies fit IAM with the longest names, also for users and groups, an
   const swarm = new SelfHealingSwarm(own, 'Swarm', { spec });
   const [ada, ops] = [User.fromUserName(own, 'Ada', 'ada'), Group.fromGroupName(own, 'Ops', 'ops')];
   for (const person of [ada, ops, new User(other, 'Bo'), new Group(other, 'Devs')]) {
-    for (const grant of [swarm.grantDeploy, swarm.grantOperate, swarm.grantDeleteVolumes]) {
+    for (const grant of [swarm.grantView, swarm.grantDeploy, swarm.grantOperate, swarm.grantDeleteVolumes]) {
       grant.call(swarm, person).assertSuccess();
     }
   }
   const all = Object.entries(iamPart(Template.fromStack(own).toJSON(), STACK, REGION));
   const Resources = Object.fromEntries(all.filter(([id]) => id.startsWith('SwarmPolicies')));
-  Template.fromStack(other).resourceCountIs('AWS::IAM::ManagedPolicy', 4);
+  Template.fromStack(other).resourceCountIs('AWS::IAM::ManagedPolicy', 5);
   assert.deepEqual(own.dependencies, []);
 
   const { clients, options } = createStage();
@@ -47,7 +47,7 @@ test('the policies fit IAM with the longest names, also for users and groups, an
   const next = JSON.parse(JSON.stringify(Resources).replace(/-session-\w{12}/g, '-session-0123456789ab'));
   assert.notDeepEqual(next, Resources);
   const updated = await updateStack({ ...options({ Resources: next }, { stackName: STACK }), stack });
-  for (const name of ['deploy', 'operate']) {
+  for (const name of ['view', 'deploy', 'operate']) {
     const arn = `arn:aws:iam::123456789012:policy/everswarm-${CLUSTER}-${REGION}-${name}`;
     const find = ({ resources }: typeof stack) => resources.find(({ identity }) => identity?.physicalId === arn);
     assert.ok(find(stack));
