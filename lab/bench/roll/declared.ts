@@ -15,7 +15,10 @@ const HEALTHY_SECONDS = 3;
 const ADDRESSES = ['10.42.0.10', '10.42.1.10', '10.42.2.10', '10.42.0.11', '10.42.1.11'];
 
 /** Writes the spec below a directory. Returns the input and the output directory for `cdk synth`. */
-export async function writeDeclared(directory: string, declared: Declared): Promise<Required<Synthesis>> {
+export async function writeDeclared(
+  directory: string,
+  declared: Declared,
+): Promise<Required<Pick<Synthesis, 'spec' | 'output'>>> {
   const name = `${declared.managers}-${declared.instanceType}`;
   await mkdir(directory, { recursive: true });
   const spec = join(directory, `${name}.yaml`);

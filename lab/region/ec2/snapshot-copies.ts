@@ -3,9 +3,9 @@ import { ServiceError } from '../protocol/service-error.ts';
 import type { Params } from '../wire/query.ts';
 import type { XmlElement } from '../wire/xml.ts';
 import type { Ec2Actions } from './action.ts';
+import { defaultKey, keyArn } from './default-key.ts';
 import { fill, findSnapshot } from './snapshots.ts';
 import { tagSet, tagsAtCreation } from './tags.ts';
-import { keyArn } from './volumes.ts';
 import type { Ec2World } from './world.ts';
 
 /**
@@ -25,7 +25,7 @@ function copy(params: Params, world: Ec2World): XmlElement {
     volumeId: 'vol-ffffffff',
     size: source.size,
     encrypted,
-    kmsKeyId: encrypted ? keyArn(world, params.text('KmsKeyId') ?? 'alias/aws/ebs') : undefined,
+    kmsKeyId: encrypted ? keyArn(world, params.text('KmsKeyId') ?? defaultKey(world)) : undefined,
     description: params.text('Description') ?? '',
     startedAt: world.context.clock.now(),
     bytes: undefined,

@@ -1,5 +1,5 @@
 import { type EC2Client, GetEbsDefaultKmsKeyIdCommand } from '@aws-sdk/client-ec2';
-import { AWS_EBS_KEY } from '../../base/ebs-key.ts';
+import { AWS_EBS_KEY } from '../../cluster/launches/ebs-key.ts';
 import { required } from '../calls/aws-fields.ts';
 
 /** The key that encrypts new EBS volumes in this Region: `AWS_EBS_KEY`, or an ARN. @throws AWS's errors */

@@ -1,10 +1,10 @@
-import { AWS_EBS_KEY, allowKeyRemedy, KEY_ARN } from '../../base/ebs-key.ts';
 import { textHash } from '../../base/text/text-hash.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import type { Cluster } from '../cluster.ts';
 import { isLive } from '../groups/groups.ts';
 import { LIMITS } from '../limits.ts';
 import type { InstanceSeen } from '../seen/observation.ts';
+import { AWS_EBS_KEY, allowKeyRemedy, KEY_ARN } from './ebs-key.ts';
 
 /*
  * Only a launch shows whether EC2 can encrypt a volume with a customer's key. So an empty instance tries the key before

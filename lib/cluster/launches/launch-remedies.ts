@@ -1,6 +1,6 @@
 import { isCapacityCode, isTypeCapacityCode } from '../../base/capacity-codes.ts';
-import { allowKeyRemedy } from '../../base/ebs-key.ts';
 import { LIMITS } from '../limits.ts';
+import { allowKeyRemedy } from './ebs-key.ts';
 
 const KEY_REMEDY =
   `the controller probably may not use the account's key for EBS: ${allowKeyRemedy()}; ` +

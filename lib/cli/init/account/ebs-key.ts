@@ -1,5 +1,5 @@
 import { readDefaultKey } from '../../../aws/ec2/default-key.ts';
-import { AWS_EBS_KEY, KEY_ARN } from '../../../base/ebs-key.ts';
+import { AWS_EBS_KEY, KEY_ARN } from '../../../cluster/launches/ebs-key.ts';
 import type { AccountCheck } from './finding.ts';
 
 export const checkEbsKey: AccountCheck = async (_, { ec2 }) => {

@@ -1,5 +1,5 @@
-import { AWS_EBS_KEY, allowKeyRemedy } from '../../../base/ebs-key.ts';
 import { Cluster } from '../../../cluster/cluster.ts';
+import { AWS_EBS_KEY, allowKeyRemedy } from '../../../cluster/launches/ebs-key.ts';
 import { isKeyTrusted, keyProblem } from '../../../cluster/launches/key-trials.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
@@ -34,7 +34,7 @@ export function checkEbsKey({ cluster: { input }, ebsKey }: Pick<DoctorFacts, 'c
   }
   return found({
     severity: 'warning',
-    what: "the account has its own default key for EBS. Unless that key's policy allows the controller, no machine comes back",
+    what: "the account has its own key for EBS. Unless the key's policy allows the controller, no machine comes back",
     remedy: `To allow the key, ${allowKeyRemedy(key)}. ${SEE}`,
   });
 }

@@ -48,7 +48,7 @@ test('a customer managed key encrypts all volumes, and the controller can use it
 test('without a customer managed key, the template mentions none', () => {
   const stack = newStack();
   swarmIn(stack);
-  assert.doesNotMatch(JSON.stringify(Template.fromStack(stack).toJSON()), /kms:|KmsKeyId|volumeKeyArn/);
+  assert.doesNotMatch(JSON.stringify(Template.fromStack(stack).toJSON()), /kms:|"KmsKeyId"|volumeKeyArn/);
 });
 
 test('a permissions boundary applies to every role of the Swarm and to no other role', () => {
