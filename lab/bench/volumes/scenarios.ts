@@ -3,8 +3,8 @@ import { z } from 'zod';
 import { waitUntilWhole } from '../../demo/heal.ts';
 import type { Lab } from '../../lab.ts';
 import { commit } from '../roll/commit.ts';
-import { FALLBACK_TYPES, withoutCapacity } from './capacity.ts';
 import { allowKey, denyKey } from './account-key.ts';
+import { FALLBACK_TYPES, withoutCapacity } from './capacity.ts';
 import { type Database, VOLUME, WAIT_SECONDS } from './database.ts';
 
 const WORKER = '10.42.0.20';

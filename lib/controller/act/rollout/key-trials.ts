@@ -3,6 +3,7 @@ import { describeInstances } from '../../../aws/ec2/describe-instances.ts';
 import { keyTrialToken } from '../../../base/launch-token.ts';
 import { TAG } from '../../../base/names.ts';
 import { textHash } from '../../../base/text/text-hash.ts';
+import { fallbackTypesOf } from '../../../spec/groups/fallback-types.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, done } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
@@ -22,7 +23,8 @@ export async function tryKey(action: ActionOf<'tryKey'>, context: ActContext): P
   const { spec, images, deployment } = committed;
   const { volumeKeyArn: keyArn, securityGroupId } = deployment;
   const image = found(images, group, group, 'pinned image');
-  const types = [found(spec.groups, group, group, 'declaration').instanceType];
+  const declared = found(spec.groups, group, group, 'declaration');
+  const types = [declared.instanceType, ...fallbackTypesOf(declared)];
   // Each attempt takes another zone or type, because EC2 may lack capacity.
   const attempt = Math.floor(context.clock.now() / ATTEMPT);
   const { UserData: _, ...input } = runInstancesInput({

@@ -7,8 +7,8 @@ import { createQuotasService } from '../../../../lab/region/service-quotas/servi
 import type { RegionSettings } from '../../../../lab/region/settings.ts';
 import { accountLines } from '../../../../lib/cli/commands/init/account-view.ts';
 import { accountOf } from '../../../../lib/cli/init/account/account.ts';
-import { CANDIDATES, chooseFallbackTypes } from '../../../../lib/cli/init/fallback-types.ts';
 import { cdkSettings, withEbsKey } from '../../../../lib/cli/init/cdk-settings.ts';
+import { CANDIDATES, chooseFallbackTypes } from '../../../../lib/cli/init/fallback-types.ts';
 import { type SpecChoices, specFile } from '../../../../lib/cli/init/spec-file.ts';
 import { painter } from '../../../../lib/cli/terminal/style.ts';
 import { parseSpec } from '../../../../lib/spec/parse.ts';
