@@ -9,7 +9,7 @@ import { age } from '../../base/text/words.ts';
 import { isVolumeSubject } from '../../cluster/disks/disks.ts';
 import type { ActionKind } from '../../controller/plan/action.ts';
 import { ACTIONS } from '../../controller/plan/action-table.ts';
-import { type EventTone, isActionKind, PURPOSES, placeOf, titleOf, toneOf } from './in-words.ts';
+import { type EventTone, isActionKind, PURPOSES, placeOf, titleOf, toneOf, type WorkPurpose } from './in-words.ts';
 
 /** One line for people. */
 export interface FoldedEvent {
@@ -23,6 +23,8 @@ export interface FoldedEvent {
   readonly reason: string;
   /** The events that it stands for, the oldest first. Empty if it is a single event, shown in full. */
   readonly steps: readonly EventRecord[];
+  /** The single event. @default it is a piece of work */
+  readonly event?: EventRecord;
   /** How often the same trouble came. @default once */
   readonly times?: number;
 }
@@ -47,9 +49,15 @@ const CAUSES: ReadonlySet<string> = new Set<ActionKind>([
   'rebootMachine',
   'restartEngine',
 ]);
+/** With these steps, a machine leaves. */
+const LEAVING: ReadonlySet<string> = new Set<ActionKind>(['beginOperation', 'drainNodes', 'demoteNode', 'terminate']);
 
-/** @param events newest first @returns newest first */
-export function foldEvents(events: readonly EventRecord[]): readonly FoldedEvent[] {
+/**
+ * @param events newest first
+ * @param isWhole the cluster is known to be whole now, so the newest work is over, too
+ * @returns newest first
+ */
+export function foldEvents(events: readonly EventRecord[], isWhole = false): readonly FoldedEvent[] {
   const failed = new Set(
     events.flatMap((one) => (one.name === 'deploy' && one.kind !== 'action' ? [one.correlationId] : [])),
   );
@@ -63,7 +71,8 @@ export function foldEvents(events: readonly EventRecord[]): readonly FoldedEvent
     episodes.at(-1)?.push(event);
     if (event.kind === 'whole') episodes.push([]);
   }
-  return episodes.flatMap((episode) => foldEpisode(episode, repeats)).reverse();
+  const isOver = (episode: readonly EventRecord[]) => isWhole || episode.at(-1)?.kind === 'whole';
+  return episodes.flatMap((episode) => foldEpisode(episode, repeats, isOver(episode))).reverse();
 }
 
 /** For the other kinds, the order tells what is true now, or a person has acted. */
@@ -89,21 +98,33 @@ interface Work {
   readonly topic: string;
   readonly first: EventRecord;
   readonly steps: EventRecord[];
+  /** The spec or a group's size has changed since it began. */
+  hasOldGoal?: boolean;
+  /** Later work has the same topic. */
+  hasSuccessor?: boolean;
+}
+
+/** Machines that come or leave for a new goal are new work, also if the cluster wasn't whole in between. */
+function continues({ steps, hasOldGoal }: Work, { at, name }: EventRecord): boolean {
+  if (hasOldGoal && (name === 'launch' || LEAVING.has(name))) return false;
+  return at - (steps.at(-1)?.at ?? 0) < GAP;
 }
 
 /** @param events oldest first. Only the last one can be `whole`. */
-function foldEpisode(events: readonly EventRecord[], repeats: Repeats): readonly FoldedEvent[] {
-  const isOver = events.at(-1)?.kind === 'whole';
+function foldEpisode(events: readonly EventRecord[], repeats: Repeats, isOver: boolean): readonly FoldedEvent[] {
   const [all, open] = [[] as Work[], new Map<string, Work>()];
   const single = new Set<EventRecord>();
   for (const event of events) {
     const topics = topicsOf(event, isOver);
     if (topics.length === 0) single.add(event);
+    const machines = open.get(MACHINES);
+    if (machines && (event.kind === 'spec' || event.name === 'chooseSize')) machines.hasOldGoal = true;
     for (const topic of topics) {
       const known = open.get(topic);
-      const goesOn = known !== undefined && event.at - (known.steps.at(-1)?.at ?? 0) < GAP;
+      const goesOn = known !== undefined && continues(known, event);
       const work = goesOn ? known : { topic, first: event, steps: [] };
       if (!goesOn) all.push(work);
+      if (!goesOn && known) known.hasSuccessor = true;
       work.steps.push(event);
       open.set(topic, work);
     }
@@ -153,23 +174,44 @@ function singleLine(event: EventRecord, same: readonly EventRecord[] = []): Fold
   const said = event.reason.replace(/:\s*$/, '').replace(/^no longer whole: /, '');
   const reason = event.kind === 'whole' ? 'every machine is healthy' : said;
   const line = { at: event.at, since: same.at(-1)?.at ?? event.at, tone: toneOf(event), title: titleOf(event), reason };
-  return { ...line, steps: [], ...(same.length > 1 && { times: same.length }) };
+  return { ...line, event, steps: [], ...(same.length > 1 && { times: same.length }) };
 }
 
-function workLine({ topic, first, steps }: Work, isOver: boolean): FoldedEvent {
+function workLine({ topic, first, steps, hasSuccessor }: Work, isOver: boolean): FoldedEvent {
   const last = steps.findLast(isChange) ?? first;
   const isDone = isOver || LAST_STEPS.has(last.name) || LAST_STEPS.has(steps.at(-1)?.name ?? '');
   const line = { at: steps.at(-1)?.at ?? first.at, since: first.at, tone: isDone ? 'good' : 'busy', steps } as const;
-  const purpose = PURPOSES.find(({ step }) => steps.some(({ name }) => name === step));
   if (isVolumeSubject(topic)) {
-    const words = purpose ?? { doing: 'preparing %', done: 'updated %' };
+    const words = purposeOf(steps) ?? { doing: 'preparing %', done: 'updated %' };
     return { ...line, title: (isDone ? words.done : words.doing).replace('%', () => topic), reason: '' };
   }
-  if (purpose === undefined) return { ...line, title: titleOf(last), reason: singleLine(last).reason };
+  if (isDone) return { ...line, ...workInWords(steps, last, 'done') };
+  if (hasSuccessor) return { ...line, tone: 'off', ...workInWords(steps, last, 'done') };
+  return { ...line, ...workInWords(presentSteps(steps), last, 'doing') };
+}
+
+/** Once a machine leaves, earlier launches no longer say what the controller is doing. */
+function presentSteps(steps: readonly EventRecord[]): readonly EventRecord[] {
+  const sinceLaunch = steps.slice(steps.findLastIndex(({ name }) => name === 'launch') + 1);
+  return sinceLaunch.some(({ name }) => LEAVING.has(name)) ? sinceLaunch : steps;
+}
+
+function purposeOf(steps: readonly EventRecord[]): WorkPurpose | undefined {
+  return PURPOSES.find(({ step }) => steps.some(({ name }) => name === step));
+}
+
+function workInWords(
+  steps: readonly EventRecord[],
+  last: EventRecord,
+  tense: 'doing' | 'done',
+): Pick<FoldedEvent, 'title' | 'reason'> {
+  const purpose = purposeOf(steps);
+  if (purpose === undefined) return { title: titleOf(last), reason: singleLine(last).reason };
   const subjects = steps.flatMap((step) => (step.name === purpose.step ? subjectsOf(step) : []));
-  const [reason = ''] = steps.find(({ name }) => CAUSES.has(name))?.reason.split(': ') ?? [];
   const names = [...new Set(subjects)];
-  const words = isDone ? purpose.done : purpose.doing;
-  const plural = names.length > 1 ? words.replace('a new machine', 'new machines') : words;
-  return { ...line, title: plural.replace('%', () => placeOf(shortList(names))), reason };
+  const causes = steps.filter(({ name }) => CAUSES.has(name));
+  const cause = causes.find((step) => subjectsOf(step).some((one) => names.includes(one))) ?? causes[0];
+  const [reason = ''] = cause?.reason.split(': ') ?? [];
+  const words = names.length > 1 ? purpose[tense].replace('a new machine', 'new machines') : purpose[tense];
+  return { title: words.replace('%', () => placeOf(shortList(names))), reason };
 }

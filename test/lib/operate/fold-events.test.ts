@@ -84,6 +84,35 @@ describe('the lines of the event log', () => {
     );
   });
 
+  describe('of a cluster that shrinks before its new machines are healthy', () => {
+    const grows = [NOT_WHOLE, ...steps('10.42.0.11', 'launch', 'attachVolume')];
+    const commit: Logged = ['spec', 'commit', 'demo'];
+    const leaves: Logged = ['action', 'terminate', 'i-1', '10.42.0.11 is no longer declared'];
+
+    it('tell the launch and the removal apart', () => {
+      assert.deepEqual(linesOf(...grows, commit, leaves), [
+        'off: started a new machine for 10.42.0.11',
+        'off: commit demo',
+        'busy: terminating i-1: 10.42.0.11 is no longer declared',
+      ]);
+      assert.equal(
+        linesOf(...grows, commit, leaves, WHOLE)[2],
+        'good: terminated i-1: 10.42.0.11 is no longer declared',
+      );
+    });
+
+    it('never say "starting" of a machine that leaves, also if the log lacks the new spec', () => {
+      assert.deepEqual(linesOf(...grows, leaves), ['busy: terminating i-1: 10.42.0.11 is no longer declared']);
+    });
+
+    it('keep a launch together that a new spec does not concern', () => {
+      assert.deepEqual(linesOf(...grows, commit, ...steps('i-1', 'join')), [
+        'off: commit demo',
+        'busy: starting a new machine for 10.42.0.11',
+      ]);
+    });
+  });
+
   it('show what still holds the controller, and no bookkeeping', () => {
     assert.deepEqual(linesOf(...steps('backups', 'checkBackups'), NOT_WHOLE, ['held', 'backoff', 'workers']), [
       'busy: demo is not whole',
