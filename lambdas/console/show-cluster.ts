@@ -1,6 +1,7 @@
 import { ObservationError } from '../../lib/aws/calls/observation-error.ts';
 import { errorCode, errorMessage, isAwsError, isUnavailable } from '../../lib/aws/errors.ts';
 import { type ButtonNotice, consoleView } from '../../lib/operate/dashboard/console-view.ts';
+import { withLastReleases } from '../../lib/operate/dashboard/history.ts';
 import { type LastReport, lastReport } from '../../lib/operate/dashboard/last-report.ts';
 import { renderConsole, renderProblem } from '../../lib/operate/dashboard/render.ts';
 import type { Viewer } from '../../lib/operate/dashboard/widget-event.ts';
@@ -31,8 +32,9 @@ export interface Showing {
 export async function showCluster({ operator, viewer, endpoint, notice }: Showing): Promise<string> {
   try {
     const [situation, events] = await Promise.all([situationInTime(operator), operator.store.events(EVENTS)]);
-    const overview = overviewOf(await withServices(operator, situation));
-    return renderConsole(consoleView(overview, events, { viewer, endpoint, notice }));
+    const listed = await withServices(operator, situation);
+    const log = withLastReleases(events, listed.stacks ?? []);
+    return renderConsole(consoleView(overviewOf(listed), log, { viewer, endpoint, notice }));
   } catch (error) {
     const isShown = error instanceof OperateError || isUnavailable(causeOf(error)) || notice !== undefined;
     if (!isShown) throw error;

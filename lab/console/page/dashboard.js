@@ -96,7 +96,7 @@ async function draw(widget, dashboard) {
   title.textContent = widget.title;
   place.append(title);
   if (widget.content.kind === 'custom') await drawCustom(widget, place);
-  else if (widget.content.kind === 'graph') place.append(...graph(widget.content, dashboard));
+  else if (widget.content.kind === 'graph') place.append(...graph(widget.content, dashboard, widget));
   else
     place.append(
       fragmentOf({ markdown: widget.content.markdown ?? `the lab can't draw widgets of type ${widget.content.type}` }),

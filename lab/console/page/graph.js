@@ -1,6 +1,8 @@
 const NAMESPACE = 'http://www.w3.org/2000/svg';
 const COLOURS = ['#1f77b4', '#ff7f0e', '#2ca02c', '#d62728'];
-const SIZE = { width: 300, height: 190, left: 34, bottom: 16, top: 6 };
+const MARGINS = { left: 34, bottom: 16, top: 6 };
+/** The size of a cell of the grid, and the height of a widget's title and legend. */
+const [COLUMN, ROW, FRAME] = [50, 48, 80];
 
 function element(name, attributes, text = '') {
   const made = document.createElementNS(NAMESPACE, name);
@@ -10,8 +12,9 @@ function element(name, attributes, text = '') {
 }
 
 /** Draws lines over time, with gaps where no data exists. */
-export function graph({ lines, unit }, { from, until }) {
-  const { width, height, left, bottom, top } = SIZE;
+export function graph({ lines, unit }, { from, until }, cells) {
+  const { left, bottom, top } = MARGINS;
+  const [width, height] = [cells.width * COLUMN, cells.height * ROW - FRAME];
   const values = lines.flatMap((line) => line.values).filter((value) => value !== null);
   const [low, high] = [Math.min(0, ...values), Math.max(1, ...values)];
   const y = (value) => height - bottom - ((value - low) / (high - low)) * (height - bottom - top);

@@ -1,16 +1,16 @@
 import type { EventRecord } from '../../aws/store/store.ts';
 import { age, SILENCE_ADVICE, unknownBut } from '../../base/text/words.ts';
-import { answersInWords } from '../addresses/in-words.ts';
+import { answersInWords, isAnswering } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
 import { isReady, volumesInWords } from '../disks/in-words.ts';
-import type { ClusterOverview, GroupOverview } from '../overview/overview.ts';
+import { type ClusterOverview, type GroupOverview, SILENT_AFTER_MS } from '../overview/overview.ts';
 import { sizeInWords } from '../overview/size-in-words.ts';
 import { isInTrouble, servicesInWords, verdictOnServices } from '../services/in-words.ts';
+import { type DashboardHistory, historyOf } from './history.ts';
 import type { LastReport } from './last-report.ts';
 import {
   addressLines,
   type DashboardLine,
-  eventLines,
   heldLines,
   rolloutLines,
   stepsOf,
@@ -55,7 +55,9 @@ export interface ConsoleView {
   readonly steps: readonly DashboardLine[];
   readonly rollouts: readonly DashboardLine[];
   readonly held: readonly DashboardLine[];
-  readonly events: readonly DashboardLine[];
+  readonly history: DashboardHistory;
+  /** Facts about the controller that are no news. */
+  readonly footnotes: ConsoleView['facts'];
   readonly footer: string;
 }
 
@@ -75,6 +77,7 @@ export function consoleView(
   const { cluster, mode, asked, at } = overview;
   const place = { cluster, mode, endpoint };
   const headline = headlineOf(overview);
+  const controller = controllerFacts(overview);
   const when = `at ${timeOf(at, viewer)} (${viewer.timeZone})`;
   return {
     theme: viewer.theme,
@@ -84,7 +87,7 @@ export function consoleView(
     apps: appRows(overview),
     headline: { ...headline, sign: SIGNS[headline.tone] },
     advice: overview.quorum.state === 'unknown' ? `${SILENCE_ADVICE}.` : undefined,
-    facts: [...serviceFacts(overview), ...factsOf(overview)],
+    facts: [...serviceFacts(overview), ...factsOf(overview), ...controller.filter(({ tone }) => tone !== 'plain')],
     buttons: orderButtons(place),
     reasonField: mode === 'active' || mode === 'recovering' ? REASON_FIELD : undefined,
     services: serviceTable(overview),
@@ -92,10 +95,11 @@ export function consoleView(
     strangers: strangerLines(overview),
     addresses: overview.ingress === undefined ? [] : addressLines(overview.ingress),
     volumes: volumeLines(overview),
-    steps: stepsOf(overview, events, viewer),
+    steps: stepsOf(overview),
     rollouts: rolloutLines(overview),
     held: [...heldLines(overview), ...unplacedLines(overview)],
-    events: eventLines(events, viewer),
+    history: historyOf(events, overview, viewer),
+    footnotes: controller.filter(({ tone }) => tone === 'plain'),
     footer: asked ? `Machines asked ${when}` : `Only EC2 read ${when}, because the machines did not answer in time`,
   };
 }
@@ -137,6 +141,7 @@ const UNSETTLED: Readonly<Partial<Record<ClusterOverview['quorum']['state'], Das
 };
 
 function ingressTone(ingress: IngressOverview): DashboardTone {
+  if (ingress.addresses?.some((one) => one.state === 'open' && !isAnswering(one))) return 'bad';
   if (addressLines(ingress).length > 0) return 'busy';
   const isUnknown = ingress.addresses === undefined || ingress.balancer?.unseen !== undefined;
   return isUnknown ? 'unsure' : 'good';
@@ -160,7 +165,7 @@ function groupFact(
   return { label: name, text, tone: healthy >= declared ? 'good' : 'busy' };
 }
 
-function factsOf({ quorum, groups, ingress, volumes, spec, lastPass, at }: ClusterOverview): ConsoleView['facts'] {
+function factsOf({ quorum, groups, ingress, volumes, at }: ClusterOverview): ConsoleView['facts'] {
   const isSafe = quorum.margin !== undefined && quorum.margin > 0;
   // Each routine replacement of a manager uses up the margin.
   const quorumTone = UNSETTLED[quorum.state] ?? (isSafe ? 'good' : quorum.state === 'quorum' ? 'unsure' : 'bad');
@@ -190,6 +195,11 @@ function factsOf({ quorum, groups, ingress, volumes, spec, lastPass, at }: Clust
     ...(volumes.length === 0
       ? []
       : [{ label: 'volumes', text: volumesInWords(volumes, at), tone: volumesTone(volumes) }]),
+  ];
+}
+
+function controllerFacts({ spec, lastPass, at }: ClusterOverview): ConsoleView['facts'] {
+  return [
     {
       label: 'spec',
       text: `version ${spec.version}, ${age(at - spec.committedAt)} ago by ${spec.committedBy}`,
@@ -198,7 +208,7 @@ function factsOf({ quorum, groups, ingress, volumes, spec, lastPass, at }: Clust
     {
       label: 'controller',
       text: lastPass === undefined ? 'has not reported yet' : `last reported ${age(at - lastPass.at)} ago`,
-      tone: lastPass === undefined ? 'unsure' : 'plain',
+      tone: lastPass === undefined || at - lastPass.at > SILENT_AFTER_MS ? 'unsure' : 'plain',
     },
   ];
 }

@@ -3,7 +3,7 @@ export const DESCRIPTION = `## A Swarm that repairs itself
 
 This widget shows one Everswarm cluster: first its services, with those in trouble at the top, then a map.
 Each availability zone is a column with its managers and workers.
-Below the map are the steps of the controller, held actions with their reasons, and the latest events.
+Below the map are the latest releases and repairs.
 
 The buttons start a pass of the controller, pause it, resume it, or replace a machine.
 

@@ -1,6 +1,7 @@
 import type { ClusterStatus, EventRecord } from '../../aws/store/store.ts';
 import { age } from '../../base/text/words.ts';
-import { type DashboardLine, eventLines, heldLines } from './lines.ts';
+import { historyOf } from './history.ts';
+import { type DashboardLine, heldLines } from './lines.ts';
 import type { Viewer } from './widget-event.ts';
 
 /** What the widget shows if EC2 can't be read: the controller's last report, and the newest events. */
@@ -17,8 +18,13 @@ export function lastReport(
 ): LastReport {
   const { whole, at, notWholeSince = at, held } = status;
   const state = whole ? 'whole' : `not whole for ${age(at - notWholeSince)}`;
+  const { releases, repairs } = historyOf(events, { at: now, whole: false, held }, viewer);
   return {
     said: `The controller reported ${age(now - at)} ago that the cluster was ${state}.`,
-    lines: [...heldLines({ held }), ...eventLines(events, viewer)],
+    lines: [
+      ...heldLines({ held }).flatMap((one) => [one, ...(one.steps?.lines ?? [])]),
+      ...releases.newest,
+      ...repairs.newest,
+    ],
   };
 }

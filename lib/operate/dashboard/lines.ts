@@ -3,8 +3,7 @@ import { counted } from '../../base/text/words.ts';
 import { ACTIONS } from '../../controller/plan/action-table.ts';
 import { isAnswering, problemInWords } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
-import { fullInWords, overdueInWords, unusedInWords } from '../disks/in-words.ts';
-import { countedTitle, foldEvents } from '../events/fold-events.ts';
+import { fullInWords, overdueInWords, unusedInWords, unusedPriceInWords } from '../disks/in-words.ts';
 import { type EventTone, isActionKind, placeOf, toneOf } from '../events/in-words.ts';
 import type { ClusterOverview } from '../overview/overview.ts';
 import { SIGNS } from './tones.ts';
@@ -19,44 +18,39 @@ export interface DashboardLine {
   readonly what: string;
   readonly subject: string;
   readonly why: string;
-  /** The events that it stands for. The viewer can unfold them. */
+  /** The command that says more. */
+  readonly next?: string;
+  /** The steps that it stands for, or further lines of its kind. The viewer can unfold them. */
   readonly steps?: { readonly count: string; readonly lines: readonly DashboardLine[] };
 }
 
 /** The most lines of each kind. */
-const STEPS = 12;
 const HELD = 12;
-const EVENTS = 12;
-const FOLDED = 20;
 /** The most characters of a reason. Messages from machines can have any length. */
 const MAX_REASON = 300;
 
-/**
- * The steps since the cluster was last whole: finished ones, then the next ones, then what the controller waits for.
- * @param events newest first
- */
-export function stepsOf(
-  overview: ClusterOverview,
-  events: readonly EventRecord[],
-  viewer: Viewer,
-): readonly DashboardLine[] {
-  const { doing, waiting } = overview;
-  if (overview.whole) return [];
-  const end = events.findIndex(({ kind }) => kind === 'whole');
-  const done = events
-    .slice(0, end === -1 ? events.length : end)
-    .filter(({ kind }) => kind === 'action' || kind === 'action-failed')
-    .slice(0, STEPS)
-    .reverse();
+/** What the controller does next, and what it waits for. Its finished steps are in the history. */
+export function stepsOf({ whole, doing, waiting }: ClusterOverview): readonly DashboardLine[] {
+  if (whole) return [];
   return [
-    ...done.map((event) => eventLine(event, viewer)),
-    ...doing.slice(0, STEPS).map(({ what, subject, reason }) => line('busy', 'next', wordsOf(what), subject, reason)),
-    ...waiting.slice(0, STEPS).map(({ what, subject }) => line('busy', 'waiting', `for ${what}`, subject, '')),
+    ...firstWithFold(doing.map(({ what, subject, reason }) => line('busy', 'next', wordsOf(what), subject, reason))),
+    ...firstWithFold(waiting.map(({ what, subject }) => line('busy', 'waiting', '', subject, `for ${what}`))),
   ];
 }
 
+/** One line for each rule. */
 export function heldLines({ held }: { readonly held: readonly Omit<HeldNoted, 'since'>[] }): readonly DashboardLine[] {
-  return held.slice(0, HELD).map(({ rule, subject, reason }) => line('unsure', 'held', rule, subject, reason));
+  return [...Map.groupBy(held, ({ rule }) => rule)].slice(0, HELD).flatMap(([rule, all]) => {
+    const lines = firstWithFold(all.map(({ subject, reason }) => line('unsure', 'held', '', subject, reason)));
+    const next = `everswarm docs held-${rule}`;
+    return lines.map((one) => (one.why.includes(next) ? one : { ...one, next }));
+  });
+}
+
+function firstWithFold([first, ...others]: readonly DashboardLine[]): readonly DashboardLine[] {
+  if (first === undefined) return [];
+  if (others.length === 0) return [first];
+  return [{ ...first, steps: { count: `${others.length} more`, lines: others.slice(0, HELD) } }];
 }
 
 /** Tasks that no machine has room for. */
@@ -87,12 +81,13 @@ export function addressLines({ addresses = [], problems }: IngressOverview): rea
 /** Disks that are almost full, lack backups or are unused. What a volume waits for is among the steps and the holds. */
 export function volumeLines({ volumes, spareDisks, at }: ClusterOverview): readonly DashboardLine[] {
   const about = (when: string, name: string, why: string | undefined) =>
-    why === undefined ? [] : [line('bad', when, name, '', why)];
+    why === undefined ? [] : [line('bad', when, '', name, why)];
   const unused = unusedInWords(volumes, spareDisks);
+  const cost = `${unusedPriceInWords(volumes, spareDisks)} for ${unused}`;
   return [
     ...volumes.flatMap((one) => about('full', one.name, fullInWords(one))),
     ...volumes.flatMap((one) => about('backup', one.name, overdueInWords(one, at))),
-    ...(unused === undefined ? [] : [line('unsure', 'unused', unused, '', '')]),
+    ...(unused === undefined ? [] : [{ ...line('off', 'cost', '', '', cost), next: 'everswarm volumes' }]),
   ].slice(0, HELD);
 }
 
@@ -106,24 +101,7 @@ export function rolloutLines({ groups }: ClusterOverview): readonly DashboardLin
   });
 }
 
-/** @param events newest first */
-export function eventLines(events: readonly EventRecord[], viewer: Viewer): readonly DashboardLine[] {
-  return foldEvents(events)
-    .slice(0, EVENTS)
-    .map((event) => {
-      const { at, tone, reason, steps } = event;
-      const folded = line(tone, timeOf(at, viewer), countedTitle(event), '', reason);
-      if (steps.length < 2) return folded;
-      const shown = steps.slice(-FOLDED).map((step) => eventLine(step, viewer));
-      const count = counted(steps.length, 'step');
-      return {
-        ...folded,
-        steps: { count: steps.length > FOLDED ? `last ${FOLDED} of ${count}` : count, lines: shown },
-      };
-    });
-}
-
-function eventLine(event: EventRecord, viewer: Viewer): DashboardLine {
+export function eventLine(event: EventRecord, viewer: Viewer): DashboardLine {
   const { at, kind, name, subject, reason } = event;
   const what = kind === 'action-failed' ? `failed: ${wordsOf(name)}` : wordsOf(name);
   return line(toneOf(event), timeOf(at, viewer), what, subject, reason);
@@ -134,7 +112,7 @@ function wordsOf(name: string): string {
   return isActionKind(name) ? ACTIONS[name].words : name;
 }
 
-function line(tone: EventTone, when: string, what: string, subject: string, why: string): DashboardLine {
+export function line(tone: EventTone, when: string, what: string, subject: string, why: string): DashboardLine {
   const short = why.length > MAX_REASON ? `${why.slice(0, MAX_REASON - 1)}…` : why;
   const place = placeOf(subject);
   // Most reasons start with the subject, so it would be there twice.

@@ -1,4 +1,4 @@
-import { age } from '../../base/text/words.ts';
+import { age, SILENCE_ADVICE } from '../../base/text/words.ts';
 import type { MachineOverview } from '../overview/machine-overview.ts';
 import type { ClusterOverview, GroupOverview } from '../overview/overview.ts';
 import { type OrderButton, type OrderPlace, replaceButton } from './order-button.ts';
@@ -136,7 +136,8 @@ function tileOf(machine: MachineOverview, now: number): MachineTile {
       node === undefined || node.availability === 'active' ? undefined : node.availability,
       upToDate === false ? 'outdated configuration' : undefined,
     ].filter((fact) => fact !== undefined),
-    notes: machine.notes.map(({ text }) => text),
+    // The advice stands above the map.
+    notes: machine.notes.map(({ text }) => text.replace(`. ${SILENCE_ADVICE}`, '')),
     replace: undefined,
   };
 }

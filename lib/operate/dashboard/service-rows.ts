@@ -1,6 +1,7 @@
 import { unknownBut } from '../../base/text/words.ts';
 import type { VolumeOverview } from '../disks/volume-overview.ts';
 import type { ClusterOverview } from '../overview/overview.ts';
+import type { AppOverview } from '../services/apps.ts';
 import {
   backupInWords,
   deploymentInWords,
@@ -22,6 +23,12 @@ export interface ServiceTable {
   readonly hasVolumes: boolean;
 }
 
+interface AddressLink {
+  readonly text: string;
+  /** `undefined` if no browser can open it, as with a wildcard. */
+  readonly href: string | undefined;
+}
+
 interface ServiceRow {
   readonly tone: DashboardTone | 'off';
   readonly sign: string;
@@ -30,7 +37,7 @@ interface ServiceRow {
   readonly news: string | undefined;
   /** The command that says more about its trouble. */
   readonly next: string | undefined;
-  readonly addresses: readonly string[];
+  readonly addresses: readonly AddressLink[];
   readonly volumes: readonly { readonly name: string; readonly about: string }[];
 }
 
@@ -52,20 +59,34 @@ const TONES: Readonly<Record<ServiceCondition, ServiceRow['tone']>> = {
 
 export interface AppRow {
   readonly name: string;
-  readonly addresses: readonly string[];
+  readonly addresses: readonly AddressLink[];
   readonly release: string | undefined;
   readonly backup: string | undefined;
-  readonly backupTone: 'bad' | 'plain';
+  /** `undefined` if each disk has a backup that is on time. */
+  readonly backupWarning: { readonly tone: DashboardTone; readonly sign: string } | undefined;
 }
 
 export function appRows({ apps, at }: ClusterOverview): readonly AppRow[] {
   return apps.slice(0, ROWS).map((app) => ({
     name: nameOfApp(app, apps),
-    addresses: firstOf(app.urls),
+    addresses: linksOf(app.urls),
     release: releaseInWords(app, at),
     backup: backupInWords(app, at),
-    backupTone: app.backup?.isOverdue ? 'bad' : 'plain',
+    backupWarning: backupWarningOf(app),
   }));
+}
+
+function backupWarningOf({ backup }: AppOverview): AppRow['backupWarning'] {
+  if (backup === undefined) return undefined;
+  if (backup.isOverdue) return { tone: 'bad', sign: SIGNS.bad };
+  return backup.at === undefined ? { tone: 'unsure', sign: '!' } : undefined;
+}
+
+/** Machines report the addresses, so only a plain web address becomes a link. */
+const WEB_ADDRESS = /^https?:\/\/[a-z0-9.-]+(:\d+)?(\/[^\s*]*)?$/i;
+
+function linksOf(urls: readonly string[]): readonly AddressLink[] {
+  return firstOf(urls).map((text) => ({ text, href: WEB_ADDRESS.test(text) ? text : undefined }));
 }
 
 /** @returns `undefined` if no service is known */
@@ -81,7 +102,7 @@ export function serviceTable({ services, volumes, at }: ClusterOverview): Servic
       tasks: tasksInWords(service, at - lastKnownAt),
       news: newsInWords(service, at),
       next: service.next,
-      addresses: firstOf(service.urls),
+      addresses: linksOf(service.urls),
       volumes: firstOf(service.volumes).map((name) => ({
         name,
         about: service.volumes.includes(name) ? diskInWords(disks.get(name)) : '',

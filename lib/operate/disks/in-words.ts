@@ -1,6 +1,8 @@
 import type { DiskSnapshot } from '../../aws/ec2/disk-snapshots.ts';
 import { shortList } from '../../base/text/few.ts';
 import { age, counted, unknownBut } from '../../base/text/words.ts';
+import { diskPrice } from '../../spec/cost/disk-items.ts';
+import { dollars } from '../../spec/cost/dollars.ts';
 import type { SpareDisk, VolumeOverview } from './volume-overview.ts';
 
 /** `120 MiB`, `3.4 GiB`. */
@@ -58,6 +60,14 @@ export function unusedInWords(volumes: readonly VolumeOverview[], spare: readonl
   if (unused.length === 0) return undefined;
   const size = unused.reduce((sum, { sizeGiB }) => sum + sizeGiB, 0);
   return `${counted(unused.length, 'unused disk')} with ${size} GiB: ${shortList(unused.map(({ name }) => name))}`;
+}
+
+/** What the disks of `unusedInWords` cost: `about $0.80 a month`. */
+export function unusedPriceInWords(volumes: readonly VolumeOverview[], spare: readonly SpareDisk[]): string {
+  const disks = [...volumes.filter(({ state }) => state === 'unused'), ...spare];
+  const sizeGiB = disks.reduce((sum, disk) => sum + disk.sizeGiB, 0);
+  const price = diskPrice({ sizeGiB }, undefined, new Map()).disk;
+  return `about ${dollars(price)} a month`;
 }
 
 /** What a restore of the Swarm means for these volumes; empty if there are none. */

@@ -27,6 +27,15 @@ test('the widget asks the machines, and uses the viewer’s theme', async () => 
   assert.deepEqual(calls, [], 'it changes nothing');
 });
 
+test('the widget shows the last release, however many events have followed', async () => {
+  const { operator, store, clock } = await createOperateWorld();
+  const common = { at: clock.now(), subject: 'shop', reason: '1 change' };
+  await store.log([{ ...common, at: common.at - 1, kind: 'action', name: 'deploy', release: { number: 8 } }]);
+  assert.equal((await show(operator)).match(/>shop 8</g)?.length, 1);
+  await store.log(Array.from({ length: 400 }, () => ({ ...common, kind: 'held', name: 'silent' })));
+  assert.match(await show(operator), />shop 8</);
+});
+
 test('the widget shows EC2’s state if the machines don’t answer in time', async () => {
   const { operator, clock } = await createOperateWorld();
   const silent: Operator = { ...operator, probe: () => new Promise(() => {}) };

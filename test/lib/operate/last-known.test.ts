@@ -59,7 +59,7 @@ describe('while the managers are silent', () => {
     for (const ask of [true, false]) {
       const { cluster, status } = fallenSilent();
       const { view, html } = await drawn(cluster, { ask, status });
-      assert.deepEqual(view.apps[0]?.addresses, ['http://shop.example.com/']);
+      assert.equal(view.apps[0]?.addresses[0]?.href, 'http://shop.example.com/');
       assert.equal(view.services?.rows[0]?.tasks, 'unknown; 2 of 2 ran 3 min ago');
       assert.doesNotMatch(html, /class="bad"|>Replace<|to offer the disk/);
     }

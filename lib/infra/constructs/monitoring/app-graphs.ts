@@ -5,9 +5,9 @@ import { TAG } from '../../../base/names.ts';
 import { PERIOD } from './swarm-metrics.ts';
 
 /** In units of the dashboard's grid, which has 24 columns. */
-const [ROW, QUARTER, HEIGHT] = [24, 6, 6];
+const [ROW, HALF, HEIGHT] = [24, 12, 6];
 
-/** The first row of the dashboard. AWS publishes all these metrics for free. Only a load balancer counts requests. */
+/** The first and largest graphs of the dashboard. AWS publishes all these metrics for free. Only a load balancer counts requests. */
 export function appGraphs(cluster: string, balancer: IApplicationLoadBalancer | undefined): cloudwatch.IWidget[] {
   if (balancer === undefined) return [new CpuGraph(cluster, ROW)];
   const { metrics } = balancer;
@@ -20,7 +20,7 @@ export function appGraphs(cluster: string, balancer: IApplicationLoadBalancer | 
   });
   const graph = (title: string, label: string, left: cloudwatch.Metric[]) => {
     const leftYAxis = { label, showUnits: false, min: 0 };
-    return new cloudwatch.GraphWidget({ width: QUARTER, height: HEIGHT, title, left, leftYAxis });
+    return new cloudwatch.GraphWidget({ width: HALF, height: HEIGHT, title, left, leftYAxis });
   };
   return [
     graph('Requests', 'requests', [metrics.requestCount(line('all services', Color.BLUE))]),
@@ -33,7 +33,7 @@ export function appGraphs(cluster: string, balancer: IApplicationLoadBalancer | 
       metrics.targetResponseTime(line('median', Color.BLUE, Stats.p(50))),
       metrics.targetResponseTime(line('p95', Color.ORANGE, Stats.p(95))),
     ]),
-    new CpuGraph(cluster, QUARTER),
+    new CpuGraph(cluster, HALF),
   ];
 }
 

@@ -18,10 +18,10 @@ export interface SwarmDashboardProps {
 
 /** In units of the dashboard's grid, which has 24 columns. */
 const WIDTH = 24;
-const MAP_HEIGHT = 20;
-const GRAPH = { width: 6, height: 6 };
+const MAP_HEIGHT = 18;
+const GRAPH = { width: 6, height: 5 };
 
-/** A CloudWatch dashboard with the app, its services and the map, then graphs of the app and of the controller. */
+/** A CloudWatch dashboard with the app, its services and the map, then graphs of the app, the machines and the controller. */
 export class SwarmDashboard extends Construct {
   /** Contains the Region, because dashboard names are unique per account. */
   readonly dashboardName: string;
@@ -85,14 +85,18 @@ function graphs(cluster: string, reconcile: lambda.IFunction): cloudwatch.GraphW
       [line(METRIC.healthyWorkers, 'healthy', MINIMUM), line(METRIC.declaredWorkers, 'declared', MAXIMUM)],
       'machines',
     ),
-    graph('Time to whole', [line(METRIC.secondsToWhole, 'longest', MAXIMUM)], 'seconds'),
-    graph('Actions', [line(METRIC.actions, 'started', SUM), line(METRIC.failedActions, 'failed', SUM)], 'actions'),
+    graph('Time until whole again', [line(METRIC.secondsToWhole, 'longest', MAXIMUM)], 'seconds'),
     graph(
-      'Failed launches',
+      'Controller: actions',
+      [line(METRIC.actions, 'started', SUM), line(METRIC.failedActions, 'failed', SUM)],
+      'actions',
+    ),
+    graph(
+      'Controller: failed launches',
       [line(METRIC.failedLaunches, 'failed', SUM), line(METRIC.parkedSlots, 'next try in hours', MAXIMUM)],
       'launches',
     ),
-    graph('Duration of a run', [run('longest', MAXIMUM), run('mean', AVERAGE)], 'milliseconds'),
-    graph('Throttles', [line(METRIC.throttles, 'throttled calls', SUM)], 'calls'),
+    graph('Controller: run time', [run('longest', MAXIMUM), run('mean', AVERAGE)], 'milliseconds'),
+    graph('Controller: throttled calls', [line(METRIC.throttles, 'throttled calls', SUM)], 'calls'),
   ];
 }

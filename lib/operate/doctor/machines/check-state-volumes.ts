@@ -7,10 +7,8 @@ import {
   localVolumeInWords,
   UNKNOWN_LOCAL_DATA,
 } from '../../../cluster/disks/local-data.ts';
-import { diskPrice } from '../../../spec/cost/disk-items.ts';
-import { dollars } from '../../../spec/cost/dollars.ts';
 import { diskBackupOf } from '../../../spec/settings/disks.ts';
-import { fullInWords, overdueInWords, unusedInWords } from '../../disks/in-words.ts';
+import { fullInWords, overdueInWords, unusedInWords, unusedPriceInWords } from '../../disks/in-words.ts';
 import type { VolumeOverview } from '../../disks/volume-overview.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { Finding } from '../finding.ts';
@@ -38,13 +36,8 @@ export function diskFindings({ cluster, overview }: DoctorFacts): readonly Findi
   }
   const unused = unusedInWords(volumes, spareDisks);
   if (unused !== undefined) {
-    const disks = [...volumes.filter(({ state }) => state === 'unused'), ...spareDisks];
-    const { disk: price } = diskPrice(
-      { sizeGiB: disks.reduce((sum, { sizeGiB }) => sum + sizeGiB, 0) },
-      undefined,
-      new Map(),
-    );
-    const remedy = `That costs about ${dollars(price)} a month. \`everswarm volumes\` lists them for you to delete.`;
+    const price = unusedPriceInWords(volumes, spareDisks);
+    const remedy = `That costs ${price}. \`everswarm volumes\` lists them for you to delete.`;
     findings.push({ severity: 'note', what: unused, remedy });
   }
   return findings.map((finding) => ({ check: 'disks', ...finding }));

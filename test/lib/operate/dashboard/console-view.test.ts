@@ -106,7 +106,7 @@ test('the widget names addresses over HTTPS, and hosts that the certificate does
 });
 
 describe('the widget of a cluster that is not whole', () => {
-  test('shows the missing manager, and the steps since the cluster was last whole', async () => {
+  test('shows the missing manager, the next step, and the steps so far', async () => {
     const cluster = wholeCluster();
     terminate(cluster, instanceId(1));
     const events = [
@@ -121,24 +121,29 @@ describe('the widget of a cluster that is not whole', () => {
     assert.deepEqual([tile?.name, tile?.condition, tile?.tone], ['10.42.0.10', 'missing', 'bad']);
     assert.match(tile?.notes.join() ?? '', /launch a machine/);
     assert.deepEqual(
-      view.steps.slice(0, 3).map(({ when, what, subject }) => [when, what, subject]),
+      view.steps.slice(0, 1).map(({ when, what, subject }) => [when, what, subject]),
       [
-        ['05:03:45', 'failed: launch a machine', '10.42.0.10'],
-        ['05:04:00', 'launch a machine', '10.42.0.10'],
         // Its reason starts with the address.
         ['next', 'launch a machine', ''],
       ],
     );
-    assert.equal(view.events.length, 4);
+    assert.deepEqual(
+      view.history.repairs.newest.map(({ sign, when, what }) => `${sign} ${when} ${what}`),
+      [
+        '… 05:04:00 starting a new machine for 10.42.0.10',
+        '✕ 05:03:45 failed to launch a machine (10.42.0.10)',
+        '✓ 04:52:25 join the Swarm (10.42.0.10)',
+      ],
+    );
     assert.notEqual(view.headline.tone, 'good');
   });
 
-  test('names the rule of a held action', async () => {
+  test('has one line for the holds of a rule, with its page of the runbook', async () => {
     const cluster = wholeCluster();
     for (const id of [1, 2]) terminate(cluster, instanceId(id));
     const { view } = await drawn(cluster);
     assert.deepEqual([view.headline.text, view.headline.tone], ['No quorum', 'bad']);
-    assert.ok(view.held.some(({ what }) => what === 'no-quorum'));
+    assert.equal(view.held.filter(({ next }) => next === 'everswarm docs held-no-quorum').length, 1);
   });
 
   test('shows how many machines a rollout has left to replace', async () => {

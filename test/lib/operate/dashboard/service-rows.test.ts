@@ -1,15 +1,43 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { addressed } from '../../../support/balancer.ts';
-import { wholeCluster } from '../../../support/cluster.ts';
+import { MINUTE, NOW, wholeCluster } from '../../../support/cluster.ts';
 import { answered } from '../../../support/cluster-answers.ts';
 import { withIngress } from '../../../support/ingress.ts';
 import { report } from '../../../support/services.ts';
+import { DATA, serving } from '../../controller/plan/disks/with-disk.ts';
 import { LISTED, reported } from '../listed-services.ts';
 import { drawn, elementsOf } from './drawn.ts';
 
 const textsOf = (html: string, element: string) =>
   elementsOf(html).flatMap(({ name, text }) => (name === element ? [text] : []));
+
+describe("the widget's app", () => {
+  it('links to each address that a browser can open', async () => {
+    const cluster = wholeCluster();
+    const sites = ['https://shop.example.com/api', 'https://*.example.com/', 'javascript:alert(1)//https://a.b/'];
+    const services = [{ name: 'shop_web', running: 1, wanted: 1, volumes: [], sites }];
+    cluster.records.watch = { services: [], known: { at: NOW, services } };
+    const { html } = await drawn(cluster, { ask: false });
+    assert.deepEqual(
+      elementsOf(html).flatMap(({ attributes }) => attributes['href'] ?? []),
+      [sites[0], sites[0]],
+    );
+    assert.ok(sites.every((site) => textsOf(html, 'div').includes(site)));
+  });
+
+  it('warns of a backup that is missing or overdue', async () => {
+    const warningWith = async (backups: { since: number; newest?: number }) => {
+      const cluster = serving();
+      cluster.records.backupCheck = { at: NOW, volumes: { [`volume:${DATA}`]: backups } };
+      const { html } = await drawn(cluster, { services: [LISTED.healthy('shop_db')] });
+      return /class="es-warning (\w+)">([^<]+)/.exec(html)?.slice(1).join(' ');
+    };
+    assert.equal(await warningWith({ since: NOW }), 'unsure ! last backup: none');
+    assert.equal(await warningWith({ since: 1 }), 'bad ✕ last backup: none, overdue');
+    assert.equal(await warningWith({ since: 1, newest: NOW - MINUTE }), undefined);
+  });
+});
 
 describe("the widget's services", () => {
   it('have their tasks, addresses and volumes', async () => {

@@ -167,6 +167,7 @@ describe('status, volumes, doctor, the dashboard and the metrics', () => {
     const { status, dashboard, doctor } = await shown(cluster);
     const unused = /2 unused disks with 20 GiB: shop_data, vol-b of shop_data/;
     for (const text of [status, dashboard, doctor.join()]) assert.match(text, unused);
+    assert.match(dashboard, /about \$[\d.]+ a month.*everswarm volumes/);
     assert.equal(doctor.length, 1);
   });
 

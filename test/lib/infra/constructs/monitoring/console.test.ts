@@ -105,6 +105,14 @@ test('graphs of the app follow the map, and only a load balancer gets those of r
   }
 });
 
+test("the controller's graphs come last, and say whose they are", () => {
+  const titles = dashboard().widgets.map(({ properties }) => properties.title);
+  assert.deepEqual(
+    titles.filter((title) => title.startsWith('Controller: ')),
+    titles.slice(-4),
+  );
+});
+
 test('each graph shows published metrics of this cluster, and the most important ones are there', () => {
   const names: ReadonlySet<unknown> = new Set(Object.values(METRIC));
   const read = dashboard().widgets.flatMap(({ type, properties }) => (type === 'metric' && properties.metrics) || []);
