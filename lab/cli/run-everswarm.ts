@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { type LabAccess, labVariables, programIn } from './environment.ts';
 
-const PROGRAM = fileURLToPath(new URL('../../bin/everswarm.ts', import.meta.url));
+export const PROGRAM = fileURLToPath(new URL('../../bin/everswarm.ts', import.meta.url));
 
 interface Ended {
   readonly code: number;

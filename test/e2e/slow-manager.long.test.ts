@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { openBrowser } from '../../lab/console/browser.ts';
 import { DEFAULT_DOCKER } from '../../lab/machines/image/recipe.ts';
 import { METRIC, type MetricName } from '../../lib/base/metrics.ts';
-import { openBrowser } from '../lab/console/browser.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { type DeployedCluster, deployedCluster } from './deployed-cluster.ts';
 import { ServiceFolder } from './service-folder.ts';

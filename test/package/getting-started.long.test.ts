@@ -7,15 +7,15 @@ import { fileURLToPath } from 'node:url';
 import { TerminateInstancesCommand } from '@aws-sdk/client-ec2';
 import { CreateHostedZoneCommand } from '@aws-sdk/client-route-53';
 import { LAB_CREDENTIALS } from '../../lab/cli/credentials.ts';
+import { type } from '../../lab/cli/reader.ts';
 import { type Clients, createClients, destroyClients } from '../../lab/cloudformation/clients.ts';
+import { type BaseImage, baseImagesOf, importImages } from '../../lab/demo/guestbook/base-images.ts';
 import { LAB_REGION, type Lab, startLab } from '../../lab/lab.ts';
 import { run } from '../../lab/machines/real/run.ts';
 import { defaultStateDirectory, type LabState, readState } from '../../lab/state.ts';
 import { shellQuote } from '../../lib/base/text/shell-words.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { belongingTo } from '../support/tagged.ts';
-import { type BaseImage, baseImagesOf, importImages } from './getting-started/base-images.ts';
-import { type } from './getting-started/reader.ts';
 import { packedPackage } from './packed.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { Browser, Locator, Page } from 'playwright-core';
-import { NO_BROWSER, openBrowser, refresh } from './browser.ts';
+import { NO_BROWSER, openBrowser, refresh } from '../../../lab/console/browser.ts';
 import { type DeployedConsole, deployConsole } from './deployed-console.ts';
 
 function textOf(locator: Locator): Promise<string> {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { stripVTControlCharacters } from 'node:util';
-import { type LabAccess, labVariables, programIn } from '../../../lab/cli/environment.ts';
-import { shellQuote } from '../../../lib/base/text/shell-words.ts';
+import { shellQuote } from '../../lib/base/text/shell-words.ts';
+import { type LabAccess, labVariables, programIn } from './environment.ts';
 
 /** A question that waits for its answer: `Name [shop]: `, `… [y/N] ` or `… (y/n) `. */
 const QUESTION = /^(?:(?<label>[^[\n]+) \[[^\]\n]*\]:|.*(?:\[y\/n\]|\(y\/n\)\??)) $/i;

@@ -3,10 +3,10 @@ import { createHash } from 'node:crypto';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { ensurePostgres, POSTGRES_SETTINGS } from '../../../lab/bench/volumes/postgres-image.ts';
-import { ensureTree } from '../../../lab/machines/image/tree-cache.ts';
-import { DEFAULT_CACHE_DIRECTORY } from '../../../lab/machines/real/fleet.ts';
-import { run } from '../../../lab/machines/real/run.ts';
+import { ensurePostgres, POSTGRES_SETTINGS } from '../../bench/volumes/postgres-image.ts';
+import { ensureTree } from '../../machines/image/tree-cache.ts';
+import { DEFAULT_CACHE_DIRECTORY } from '../../machines/real/fleet.ts';
+import { run } from '../../machines/real/run.ts';
 
 const SCRIPT = join(import.meta.dirname, 'node-tree.sh');
 
@@ -17,7 +17,7 @@ export interface BaseImage {
   readonly settings: readonly string[];
 }
 
-/** The images that the example names, made of Debian's PostgreSQL and of the Node.js that runs this test. */
+/** The images that the example names, made of Debian's PostgreSQL and of the Node.js that runs this program. */
 export async function baseImagesOf(example: string): Promise<readonly BaseImage[]> {
   const text = (file: string) => readFile(join(example, file), 'utf8');
   const node = /^FROM (node:\S+)$/m.exec(await text('Dockerfile'))?.[1] ?? assert.fail('no FROM node');
