@@ -10,6 +10,11 @@ import type { Stage } from '../stage.ts';
 import { baseImagesOf } from './base-images.ts';
 
 const EXAMPLE = join(import.meta.dirname, '../../../examples/guestbook');
+const VARIABLES = 'PGHOST=db\nPGUSER=postgres\nPGPASSWORD=only-for-the-lab\nPOSTGRES_PASSWORD=only-for-the-lab\n';
+/** The Compose file must fit into the README, so the image has the health check and the migration. */
+const SELF_CONTAINED = `HEALTHCHECK --interval=3s --start-period=5m CMD wget -qO- http://127.0.0.1:8080/health
+CMD ["sh", "-c", "until node migrate.js; do busybox sleep 3; done; exec node server.js"]
+`;
 const DEPLOY_MS = 10 * 60_000;
 export const GUESTBOOK_URL = 'https://guestbook.example.com/';
 
@@ -28,7 +33,8 @@ export class Guestbook {
     await cp(EXAMPLE, this.#folder, { recursive: true });
     await cp(specFile, join(this.#folder, 'swarm.yaml'));
     await cp(join(import.meta.dirname, 'compose.yaml'), join(this.#folder, 'compose.yaml'));
-    await writeFile(join(this.#folder, '.env'), 'DB_PASSWORD=only-for-the-lab\n');
+    await writeFile(join(this.#folder, '.env'), VARIABLES);
+    await appendFile(join(this.#folder, 'Dockerfile'), SELF_CONTAINED);
     await writeFile(join(this.#folder, '.gitignore'), '.env\n');
     await this.#git('init');
     await this.#commit('Add the guestbook');

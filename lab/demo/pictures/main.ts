@@ -17,6 +17,7 @@ import { createClients, destroyClients } from '../../cloudformation/clients.ts';
 import { openBrowser } from '../../console/browser.ts';
 import { LAB_REGION, type Lab } from '../../lab.ts';
 import { DEFAULT_DOCKER } from '../../machines/image/recipe.ts';
+import { EC2_DELAYS } from '../../region/paces.ts';
 import { deployedStage } from '../deployed-stage.ts';
 import { GUESTBOOK_URL, Guestbook } from '../guestbook/guestbook.ts';
 import { ClaimError, Progress } from '../progress.ts';
@@ -27,10 +28,10 @@ import { painted, prompt, terminalPicture } from './terminal.ts';
 
 const DOCS = join(import.meta.dirname, '../../../docs');
 const NAME = `picture-${process.pid}`;
-const TITLE = 'Recorded in the lab, with real Docker Engines and PostgreSQL';
+const TITLE = 'Recorded in the lab: real Docker Engines and PostgreSQL, emulated delays of EC2';
 const ENTRY = 'I was here';
 const TIMEOUT_SECONDS = 300;
-const HEALING = { theme: 'dark', shows: ':has(h2.bad):has(.es-tile:is(.bad, .busy))' } as const;
+const HEALING = { theme: 'dark', shows: ':has(h2.bad):has(.es-history .bad):has(.es-tile:is(.bad, .busy))' } as const;
 const WHOLE = { theme: 'light', shows: ':has(h2.good .good)' } as const;
 
 const progress = new Progress(process.stdout, { coloured: false });
@@ -121,4 +122,5 @@ async function readEntryAgain(guestbook: Guestbook): Promise<readonly string[]> 
   return [prompt(`curl ${GUESTBOOK_URL}`, comment), painted('green', page)];
 }
 
-await withLab({ name: NAME, docker: DEFAULT_DOCKER }, progress, record);
+// Without EC2's delays, the repair can end before the dashboard has loaded.
+await withLab({ name: NAME, docker: DEFAULT_DOCKER, settings: EC2_DELAYS }, progress, record);

@@ -7,7 +7,7 @@ import { PERIOD } from './swarm-metrics.ts';
 /** In units of the dashboard's grid, which has 24 columns. */
 const [ROW, HALF, HEIGHT] = [24, 12, 6];
 
-/** The first and largest graphs of the dashboard. AWS publishes all these metrics for free. Only a load balancer counts requests. */
+/** The first and largest graphs. AWS publishes all these metrics for free. Only a load balancer counts requests. */
 export function appGraphs(cluster: string, balancer: IApplicationLoadBalancer | undefined): cloudwatch.IWidget[] {
   if (balancer === undefined) return [new CpuGraph(cluster, ROW)];
   const { metrics } = balancer;

@@ -21,7 +21,7 @@ const WIDTH = 24;
 const MAP_HEIGHT = 18;
 const GRAPH = { width: 6, height: 5 };
 
-/** A CloudWatch dashboard with the app, its services and the map, then graphs of the app, the machines and the controller. */
+/** A CloudWatch dashboard with the app and the map, then graphs of the app, the machines and the controller. */
 export class SwarmDashboard extends Construct {
   /** Contains the Region, because dashboard names are unique per account. */
   readonly dashboardName: string;
