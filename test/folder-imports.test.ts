@@ -122,6 +122,7 @@ describe('the folders of the product', () => {
       'lib/controller/plan/action-table.ts',
       'lib/operate/addresses/in-words.ts',
       'lib/operate/services/in-words.ts',
+      'lib/operate/overview/silent-controller.ts',
       'lib/operate/overview/size-in-words.ts',
       'lib/operate/disks/in-words.ts',
       'lib/operate/events',

@@ -3,7 +3,8 @@ import type { AddressOverview } from '../../operate/addresses/address-overview.t
 import { answersInWords, isAnswering, problemInWords } from '../../operate/addresses/in-words.ts';
 import type { MachineOverview } from '../../operate/overview/machine-overview.ts';
 import type { PlanNote } from '../../operate/overview/notes.ts';
-import { type ClusterOverview, type GroupOverview, SILENT_AFTER_MS } from '../../operate/overview/overview.ts';
+import type { ClusterOverview, GroupOverview } from '../../operate/overview/overview.ts';
+import { SILENT_AFTER_MS } from '../../operate/overview/silent-controller.ts';
 import { sizeInWords, unplacedInWords } from '../../operate/overview/size-in-words.ts';
 import { verdictOnServices } from '../../operate/services/in-words.ts';
 import { alignBothEnds, wrapAfterLead } from '../terminal/layout.ts';

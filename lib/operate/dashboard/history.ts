@@ -1,10 +1,8 @@
 /** What has happened. Releases have their own list, so that no bad day pushes them out. Past obstacles are folded. */
-import { STACK_EVENTS } from '../../aws/store/keys.ts';
 import type { EventRecord, HeldNoted } from '../../aws/store/store.ts';
 import { counted } from '../../base/text/words.ts';
-import { HELD_RULES } from '../../cluster/held-rules.ts';
 import { countedTitle, type FoldedEvent, foldEvents } from '../events/fold-events.ts';
-import { isActionKind } from '../events/in-words.ts';
+import { isControllerError, isHold, isRelease, isVerdict } from '../events/kinds.ts';
 import { type DashboardLine, eventLine, line, timeOf } from './lines.ts';
 import type { Viewer } from './widget-event.ts';
 
@@ -58,23 +56,6 @@ export function historyOf(events: readonly EventRecord[], present: Present, view
   const obstacles = pastObstacles(events.filter(isObstacle), present).map(lineOf);
   const label = obstacles.length === 1 ? 'past wait or error' : 'past waits and errors';
   return { releases: listOf(releases.map(lineOf)), repairs: listOf(repairs.map(lineOf), foldOf(obstacles, label)) };
-}
-
-function isRelease({ name }: EventRecord): boolean {
-  return STACK_EVENTS.has(name);
-}
-
-function isVerdict({ kind }: EventRecord): boolean {
-  return kind === 'whole' || kind === 'not-whole';
-}
-
-/** A hold that lasts comes again as a warning. */
-function isHold({ kind, name }: EventRecord): boolean {
-  return kind === 'held' || (kind === 'warning' && HELD_RULES.some((rule) => rule === name));
-}
-
-function isControllerError({ kind, name }: EventRecord): boolean {
-  return kind === 'error' || (kind !== 'action' && isActionKind(name));
 }
 
 /** One for each rule or error and its subject, however often it came. Holds that last stand above the map instead. */

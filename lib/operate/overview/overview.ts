@@ -88,12 +88,6 @@ export interface GroupOverview {
   readonly machines: readonly MachineOverview[];
 }
 
-/**
- * Milliseconds without a report after which the controller counts as silent. It runs every minute and reports at least
- * every five.
- */
-export const SILENT_AFTER_MS = 7 * 60_000;
-
 export function overviewOf(situation: ClusterSituation): ClusterOverview {
   const { cluster, plan, asked, status } = situation;
   const { committed, records } = cluster;

@@ -5,7 +5,7 @@ import { AWAITS_CONSENT, type HeldRule } from '../../../cluster/held-rules.ts';
 import { withRemedy } from '../../../cluster/launches/launch-remedies.ts';
 import { whyFailed } from '../../../cluster/launches/launches.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
-import { SILENT_AFTER_MS } from '../../overview/overview.ts';
+import { SILENT_AFTER_MS } from '../../overview/silent-controller.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
 import { typeFindings } from '../machines/check-types.ts';

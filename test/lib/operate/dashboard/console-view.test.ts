@@ -56,6 +56,14 @@ describe('the widget of a whole cluster', () => {
   });
 });
 
+test('the widget mentions the controller above the map only if it has stopped reporting', async () => {
+  const toneAfter = async (minutes: number) => {
+    const status = { ...reportOf(wholeCluster()).status, at: NOW - minutes * MINUTE };
+    return (await drawn(wholeCluster(), { status })).view.facts.find(({ label }) => label === 'controller')?.tone;
+  };
+  assert.deepEqual([await toneAfter(5), await toneAfter(8)], [undefined, 'unsure']);
+});
+
 test('the widget names strangers in the Swarm, if there are any', async () => {
   const cluster = wholeCluster();
   assert.doesNotMatch((await drawn(cluster)).html, /Strangers in the Swarm/);

@@ -1,0 +1,22 @@
+import { STACK_EVENTS } from '../../aws/store/keys.ts';
+import type { EventRecord } from '../../aws/store/store.ts';
+import { HELD_RULES } from '../../cluster/held-rules.ts';
+import { isActionKind } from './in-words.ts';
+
+/** The removal of a stack counts, too. */
+export function isRelease({ name }: EventRecord): boolean {
+  return STACK_EVENTS.has(name);
+}
+
+export function isVerdict({ kind }: EventRecord): boolean {
+  return kind === 'whole' || kind === 'not-whole';
+}
+
+/** A hold that lasts comes again as a warning. */
+export function isHold({ kind, name }: EventRecord): boolean {
+  return kind === 'held' || (kind === 'warning' && HELD_RULES.some((rule) => rule === name));
+}
+
+export function isControllerError({ kind, name }: EventRecord): boolean {
+  return kind === 'error' || (kind !== 'action' && isActionKind(name));
+}
