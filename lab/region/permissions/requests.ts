@@ -22,9 +22,6 @@ import { ssmChecks } from './ssm.ts';
 /** Calls that need no permission. Source: STS API Reference, `GetCallerIdentity`: "No permissions are required". */
 const FREE = new Set(['sts:GetCallerIdentity']);
 
-/** Prefixes of IAM actions that differ from the service's signing name. */
-const PREFIXES: Readonly<Record<string, string>> = { monitoring: 'cloudwatch' };
-
 /**
  * Returns the checks for a call. Services that this project's roles never call are checked without resources, so only
  * `*` allows them.
@@ -62,6 +59,11 @@ export function checksOf(inside: RegionInternals, profiles: Profiles, call: Pend
       return logsChecks(context, action, request.body);
     case 'sns':
       return snsChecks(action, request.body);
+    case 'monitoring': {
+      const name = action === 'GetDashboard' ? parseJsonObject(request.body)['DashboardName'] : undefined;
+      const resource = name === undefined ? '*' : `arn:aws:cloudwatch::${context.account}:dashboard/${name}`;
+      return [{ action: `cloudwatch:${action}`, resource, context: {} }];
+    }
     case 'iam': {
       const input = new URLSearchParams(request.body);
       const url = input.get('Url');
@@ -80,6 +82,6 @@ export function checksOf(inside: RegionInternals, profiles: Profiles, call: Pend
       return actions.map((one) => ({ action: `secretsmanager:${one}`, resource, context: {} }));
     }
     default:
-      return [checkWithoutResource(`${PREFIXES[service] ?? service}:${action}`)];
+      return [checkWithoutResource(`${service}:${action}`)];
   }
 }

@@ -22,7 +22,7 @@ export const doctor: CommandDefinition = {
     'It checks services and their addresses, permissions, the controller, deleted parts of the stack, the quorum, ' +
       'machines, strangers in the Swarm, Docker, clocks and certificates, images, volumes, data without a disk, ' +
       "the services' credentials, " +
-      'launches, rollouts, join tokens, alarms, and who hears of them. ' +
+      'launches, the key for EBS, rollouts, join tokens, alarms, and who hears of them. ' +
       "It compares the spec in force with a file, and the cluster's version with this command's.",
     'It asks every machine and changes nothing. It exits with 1 if it finds an error. A service in trouble is a warning.',
   ],

@@ -1,3 +1,4 @@
+import { denialIn } from '../../../aws/errors.ts';
 import { age } from '../../../base/text/words.ts';
 import { RESTORE_STACK } from '../../../controller/notify/channel.ts';
 import type { Listener } from '../../../controller/notify/questions.ts';
@@ -19,8 +20,10 @@ export function checkListeners({ listeners: seen, cluster }: ListenerFacts): Che
       return only(warning('you get no message when a service is down: the spec has no `notify`', DECLARE_NOTIFY));
     case 'broken':
       return only(warning(`you get no messages: ${seen.why}`, RESTORE_STACK));
-    case 'unknown':
-      return { check, said: `can't ask who listens: ${seen.why}`, looked: false, findings: [] };
+    case 'unknown': {
+      const said = `can't ask who listens: ${denialIn(seen.why)?.name ?? seen.why}`;
+      return { check, said, looked: false, findings: [] };
+    }
     case 'seen': {
       const said = `messages go to ${seen.listeners.map(nameOf).join(', ')}`;
       return { check, said, looked: true, findings: seen.listeners.flatMap((one) => findingsOf(one, cluster.now)) };
