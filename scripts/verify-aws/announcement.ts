@@ -1,3 +1,4 @@
+import { BACKUP_HOURS } from './cluster/scheduled-backup.ts';
 import { UNIT_PRICES } from '../../lib/spec/cost/prices.ts';
 import type { Account } from './account.ts';
 import { MANAGERS, WORKERS, ZONES } from './cluster/spec.ts';
@@ -38,16 +39,24 @@ const OTHER_COSTS = [
 ];
 
 /** What a run costs in us-east-1, in dollars. Rounded up to ten cents, for CPU credits, Lambda and other small things. */
-export function dollarsOf(type: MachineType): number {
+export function dollarsOf(type: MachineType, hours = HOURS): number {
   const perHour = OTHER_COSTS.reduce((sum, cost) => sum + cost, MACHINES * MACHINE_TYPES[type]);
-  return Math.ceil(perHour * HOURS * 10) / 10;
+  return Math.ceil(perHour * hours * 10) / 10;
+}
+
+interface AnnouncedRun {
+  readonly names: RunNames;
+  readonly type: MachineType;
+  readonly zones: readonly string[];
+  readonly awaitsBackup: boolean;
 }
 
 /** What a run will do, for the person who must allow it. */
 export function announcement(
   { id, region, caller }: Account,
-  { names, type, zones }: { readonly names: RunNames; readonly type: MachineType; readonly zones: readonly string[] },
+  { names, type, zones, awaitsBackup }: AnnouncedRun,
 ): readonly string[] {
+  const hours = awaitsBackup ? HOURS + BACKUP_HOURS : HOURS;
   return [
     `Account ${id} in ${region}, as ${caller}`,
     '',
@@ -57,14 +66,14 @@ export function announcement(
     `  stack ${names.stack}`,
     `    ${MANAGERS} managers, ${WORKERS} worker and 1 trial machine at a time: ${type} in ${zones.join(', ')}`,
     `    a VPC, ${MANAGERS} Elastic IP addresses, a load balancer, and the functions, roles and alarms of a cluster`,
-    `    a policy for backups, and a snapshot of each manager's volume`,
+    `    policies for hourly backups without locks, and snapshots of each manager's volume`,
     '    a role for a service, with its token; two roles that deploy and operate',
     '  the project, which your Docker builds',
     '    two disks of up to 2 GiB with their snapshots, a repository in ECR, and a stored secret',
     `  stack ${names.toolkitStack}`,
     '    roles and a bucket, for the CDK',
     '',
-    `It takes up to ${HOURS * 60} minutes and costs about $${dollarsOf(type).toFixed(2)} in us-east-1, ` +
+    `It takes up to ${hours * 60} minutes and costs about $${dollarsOf(type, hours).toFixed(2)} in us-east-1, ` +
       'and up to twice as much elsewhere.',
   ];
 }

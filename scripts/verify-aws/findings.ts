@@ -57,6 +57,7 @@ export const CHECKS = {
   'exec-output': 'all output of a command in a container arrives, unchanged',
   'service-role': "a container gets a role's credentials within a second, and only with its token",
   'backup-policy': "the policy for backups is enabled, and its tags match each manager's volume",
+  'scheduled-backup': 'AWS takes a scheduled backup of each volume, with the tags by which a restore finds it',
   'volume-kept': "the disk has its data on the home's next machine",
   'volume-grown': 'a disk and its file system grow while a service uses them',
   'volume-deleted': 'a disk is detached from a running machine, and deleted after its last snapshot',
@@ -94,6 +95,8 @@ export class StepError extends Error {
 export class Findings {
   readonly delays = new Map<DelayName, number>();
   readonly checks = new Map<CheckName, { readonly holds: boolean; readonly found: string }>();
+  /** Optional checks that this run leaves open, with the reason. */
+  readonly skipped = new Map<CheckName, string>();
   readonly answers = new Map<QuestionName, string>();
   readonly heals: Healed[] = [];
   /** The version of the Docker Engine, if the run came that far. */

@@ -1,4 +1,5 @@
 // Checks Everswarm's assumptions on a real AWS account: npm run verify:aws -- --help
+import { BACKUP_HOURS } from './cluster/scheduled-backup.ts';
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
@@ -25,6 +26,7 @@ the machines, and removes it all again. It needs Docker. First it says what it w
   --profile <name>    the AWS CLI profile [AWS_PROFILE]
   --instance-type <t> t4g.small, or c6g.medium for an account with only 5 vCPUs [t4g.small].
                       AWS's free plan refuses c6g.medium: upgrade the plan first, or get more vCPUs
+  --backup            also wait until AWS takes a scheduled backup, up to ${BACKUP_HOURS * 60} minutes more
   --report <file>     the report, for a GitHub issue [everswarm-on-aws.md]
   --remove <name>     only remove what an earlier run has left
   -y, --yes           start without asking
@@ -68,7 +70,7 @@ async function main(): Promise<ExitCode> {
       terminal.out(`The report is in ${options.report}. Please attach it to an issue.`);
     };
     const listen = (): AbortSignal => interruption(terminal, systemClock, names);
-    return verify({ ...common, type, terminal, interruption: listen, version, publish }, options);
+    return verify({ ...common, type, awaitsBackup: options.backup, terminal, interruption: listen, version, publish }, options);
   }
   const left = await removeRun({ ...common, account: await readAccount(common.clients), tell: terminal.out });
   if (left === undefined) return EXIT.done;
@@ -89,6 +91,7 @@ function readOptions() {
       profile: { type: 'string' },
       'instance-type': { type: 'string', default: 't4g.small' },
       report: { type: 'string', default: 'everswarm-on-aws.md' },
+      backup: { type: 'boolean', default: false },
       remove: { type: 'string' },
       yes: { type: 'boolean', short: 'y', default: false },
       help: { type: 'boolean', short: 'h', default: false },

@@ -18,9 +18,9 @@ export interface Report {
 }
 
 /** Whether everything was measured, and nothing is different from what the code assumes. */
-export function isGood({ findings: { delays, checks, answers, problems }, failure, left }: Report): boolean {
+export function isGood({ findings: { delays, checks, skipped, answers, problems }, failure, left }: Report): boolean {
   const ended = failure === undefined && left === undefined && problems.length === 0;
-  const measured = delays.size === namesIn(DELAYS).length && checks.size === namesIn(CHECKS).length;
+  const measured = delays.size === namesIn(DELAYS).length && checks.size + skipped.size === namesIn(CHECKS).length;
   const answered = answers.size === namesIn(QUESTIONS).length;
   return ended && measured && answered && [...checks.values()].every(({ holds }) => holds);
 }
@@ -76,8 +76,8 @@ function delayRow(name: DelayName, { delays }: Findings): readonly string[] {
   ];
 }
 
-function checkRow(name: CheckName, { checks }: Findings): readonly string[] {
-  const { holds, found = '' } = checks.get(name) ?? {};
+function checkRow(name: CheckName, { checks, skipped }: Findings): readonly string[] {
+  const { holds, found = skipped.get(name) ?? '' } = checks.get(name) ?? {};
   return [`\`${name}\``, holds === undefined ? 'unknown' : holds ? 'as assumed' : '**different**', CHECKS[name], found];
 }
 

@@ -23,6 +23,8 @@ import { readWarnings } from './warnings.ts';
 export interface Run {
   readonly names: RunNames;
   readonly type: MachineType;
+  /** The option `--backup`. */
+  readonly awaitsBackup: boolean;
   readonly clients: Clients;
   readonly world: CliWorld;
   readonly clock: Clock;
@@ -47,7 +49,7 @@ export async function verify(run: Run, { yes }: { readonly yes: boolean }): Prom
   await checkDocker();
   await checkPlan(type);
   const zones = await findZones(clients, type);
-  for (const line of announcement(account, { names, type, zones })) terminal.out(line);
+  for (const line of announcement(account, { ...run, zones })) terminal.out(line);
   await confirm({ terminal, yes }, 'Create the cluster?');
 
   const began = clock.monotonic();
@@ -81,7 +83,7 @@ async function perform(
   run: Run,
   { account, zones, tell }: Performing,
 ): Promise<Pick<Report, 'findings' | 'failure' | 'events'>> {
-  const { names, type, clients } = run;
+  const { names, type, clients, awaitsBackup } = run;
   const findings = new Findings();
   const failed = new AbortController();
   const signal = AbortSignal.any([run.interruption(), failed.signal]);
@@ -94,7 +96,7 @@ async function perform(
     operator = createOperator({ entry, by: 'verify-aws', aws: clients, clock });
     const stop = (error: unknown): void => failed.abort(error);
     const update = () => deploy(deploying, 2);
-    await measure({ names, operator, clients, clock, outputs, findings, tell, signal, update, stop });
+    await measure({ names, operator, clients, clock, outputs, findings, tell, signal, awaitsBackup, update, stop });
     return { findings, failure: undefined, events: await newestEvents(operator) };
   } catch (error) {
     return { findings, failure: errorMessage(error), events: await newestEvents(operator) };

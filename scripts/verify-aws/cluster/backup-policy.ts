@@ -20,7 +20,7 @@ type Policy = z.infer<typeof Policy>;
 const SECONDS = 120;
 
 /**
- * Checks that Data Lifecycle Manager would take backups. A run is too short for one.
+ * Checks that Data Lifecycle Manager would take backups.
  * @param id of the policy; `undefined` if the stack has none
  */
 export async function checkBackupPolicy(

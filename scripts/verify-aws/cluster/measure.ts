@@ -22,6 +22,7 @@ import { runTrials } from '../trials/run-trials.ts';
 import { checkBackupPolicy, managersPolicy } from './backup-policy.ts';
 import type { Outputs } from './deploy.ts';
 import { FAULTS, type Fault, measureHeal } from './heals.ts';
+import { checkScheduledBackup } from './scheduled-backup.ts';
 
 export interface Measuring {
   readonly names: RunNames;
@@ -32,6 +33,8 @@ export interface Measuring {
   readonly findings: Findings;
   readonly tell: (line: string) => void;
   readonly signal: AbortSignal;
+  /** Whether the run waits until AWS has taken its scheduled backups. */
+  readonly awaitsBackup: boolean;
   /** Deploys the stack with another configuration of its machines. */
   readonly update: () => Promise<unknown>;
   /** Ends everything that still runs, with this error. */
@@ -76,8 +79,9 @@ export async function measure(measuring: Measuring): Promise<void> {
   await Promise.allSettled(parts);
   const [runs] = await Promise.all(parts);
   await heal(FAULTS.worker);
+  if (runs) await replaceMachines(project, measuring);
+  await findings.experiment('a scheduled backup', () => checkScheduledBackup(measuring));
   if (!runs) return;
-  await replaceMachines(project, measuring);
   // This is late, because a disk that can't grow keeps the cluster from being whole.
   await growVolume(project, measuring);
   await deleteVolume(project, measuring);

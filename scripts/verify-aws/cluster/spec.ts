@@ -14,6 +14,7 @@ export function smallCluster(cluster: string, instanceType: string, generation: 
 cluster: ${cluster}
 network: { cidr: 10.42.0.0/16, zones: ${ZONES}, subnetMask: 24 }
 ingress: {}
+volumes: { backup: { hourly: 2 } } # no lock: nobody could remove it after the run
 roles:
   ${ROLE}:
     allow: [{ actions: [ssm:GetParameter], resources: ["arn:*:ssm:*:*:parameter${clusterParameterName(cluster)}"] }]
@@ -21,6 +22,7 @@ groups:
   managers:
     flavor: swarm-manager
     allocation: { logicalIds: [10.42.0.10, 10.42.1.10, 10.42.2.10] }
+    backup: { every: 1h, keep: 2 }
     instanceType: ${instanceType}
     initCommands: [echo generation ${generation}]
     update: { healthySeconds: 10 }

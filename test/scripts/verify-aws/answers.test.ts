@@ -1,3 +1,7 @@
+import type { Snapshot } from '@aws-sdk/client-ec2';
+import { checkScheduledBackup } from '../../../scripts/verify-aws/cluster/scheduled-backup.ts';
+import { namesOf } from '../../../scripts/verify-aws/names.ts';
+import { snapshot } from '../../lib/operate/snapshot.ts';
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -96,6 +100,23 @@ describe('npm run verify:aws, where AWS is unlike the lab', () => {
     await checkRules({ operator, clients: { balancer, ssm: commanded(() => '') }, ingress: INGRESS }, findings);
     assert.match(rowsOf(findings), /^rule-hosts false: ValidationError/);
     assert.equal(findings.answers.get('rule-protocols'), 'yes');
+  });
+
+  it('counts only a complete backup of a schedule with its tags, and fails only a run that has waited', async () => {
+    const check = async (awaitsBackup: boolean, more: Partial<Snapshot>) => {
+      const Snapshots = [snapshot('snap-1', '10.42.0.10', 0, more)];
+      const ec2 = fakeEc2(() => ({ $metadata: {}, Volumes: [{ VolumeId: 'vol-10.42.0.10' }], Snapshots }));
+      const hasty = hastyClock();
+      const clock = { ...hasty, sleep: () => hasty.sleep(3_600_000) };
+      const [names, findings] = [namesOf('verify-1a2b3c') ?? assert.fail(), new Findings()];
+      await checkScheduledBackup({ names, clients: { ec2 }, clock, findings, tell() {}, awaitsBackup });
+      return findings.skipped.get('scheduled-backup') ?? rowsOf(findings);
+    };
+    assert.equal(await check(false, {}), 'scheduled-backup true: 1 of 1 volumes have one');
+    assert.match(await check(false, { State: 'pending' }), /^0 of 1 .* add --backup$/);
+    for (const Key of ['everswarm:logical-id', 'aws:dlm:lifecycle-policy-id']) {
+      assert.match(await check(true, { Tags: [{ Key, Value: 'only' }] }), /^scheduled-backup false: 0 of 1/);
+    }
   });
 
   it('reports a policy for backups that has an error, or that misses a volume', async (t) => {

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -52,7 +53,7 @@ describe('npm run verify:aws', () => {
 
   /** Runs the command. @param interruptAt the AWS call at which it gets one Ctrl-C, because the third ends it */
   async function verify(interruptAt?: string): Promise<{ readonly code: number; readonly output: string }> {
-    const child = spawn(process.execPath, ['scripts/verify-aws/main.ts', '--yes', '--report', report], {
+    const child = spawn(process.execPath, ['scripts/verify-aws/main.ts', '--yes', '--backup', '--report', report], {
       cwd: ROOT,
       env: { ...process.env, ...exportedVariables(lab.endpoint), EVERSWARM_DOCKER: 'false' },
     });
@@ -62,7 +63,16 @@ describe('npm run verify:aws', () => {
       ignore();
       child.kill('SIGINT');
     });
-    const [output, errors, code] = await Promise.all([text(child.stdout), text(child.stderr), ended]);
+    const readOutput = async () => {
+      const lines: string[] = [];
+      for await (const line of createInterface(child.stdout)) {
+        lines.push(line);
+        // The full hour comes early.
+        if (line.includes("for AWS's scheduled backups")) await lab.services.lifecycle.runNow();
+      }
+      return lines.join('\n');
+    };
+    const [output, errors, code] = await Promise.all([readOutput(), text(child.stderr), ended]);
     ignore();
     return { code, output: output + errors };
   }
@@ -97,6 +107,7 @@ describe('npm run verify:aws', () => {
       `${output}\n${markdown}`,
     );
     assert.match(markdown, /`denied-command` \| as assumed/);
+    assert.match(markdown, /`scheduled-backup` \| as assumed.*3 of 3 volumes/);
     assert.match(markdown, /`leftovers` \| as assumed.*secret: 1/);
     assert.doesNotMatch(markdown, /^\| from .*unknown/m);
     assert.equal(code, 1);
