@@ -35,7 +35,9 @@ export function forecast(model: ClusterModel): Forecast {
   for (let passes = 0; passes < MAX_PASSES; passes += 1) {
     skipAlike(model, { actions, alike });
     const { actions: next, held, waiting } = planPass(model);
-    idlePasses = next.length === 0 ? idlePasses + 1 : 0;
+    // This check comes every hour, also while the cluster waits in vain.
+    const isIdle = next.every(({ kind }) => kind === 'checkBackups');
+    idlePasses = isIdle ? idlePasses + 1 : 0;
     const canChange = waiting.length > 0 || held.some(({ until }) => until !== undefined);
     if (idlePasses > (canChange ? MAX_IDLE_PASSES : 1)) return { model, actions, alike, held, ends: true };
     for (const action of next) perform(model, action);

@@ -121,7 +121,8 @@ function boot(model: ClusterModel, instance: InstanceSeen, machine: ModelMachine
   if (model.doomed.has(instance.configHash ?? '') || cluster.now - instance.launchedAt < BOOTED_AFTER) return;
   const volume = cluster.volumes.find(({ attachedTo }) => attachedTo === instance.id);
   if (instance.logicalId !== undefined && volume === undefined) return;
-  const nodeId = model.disks.get(volume?.id ?? '');
+  // A machine mounts only the volume of its own logical ID, so another one doesn't make it that manager.
+  const nodeId = volume?.logicalId === instance.logicalId ? model.disks.get(volume?.id ?? '') : undefined;
   if (nodeId === undefined) {
     machine.engine = 'blank';
     return;

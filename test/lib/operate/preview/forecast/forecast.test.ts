@@ -1,3 +1,4 @@
+import { advanceTime } from '../../../../../lib/operate/preview/forecast/model.ts';
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
@@ -56,6 +57,16 @@ describe('the preview', () => {
       }),
       { numRuns: 200 },
     );
+  });
+
+  it("makes no manager of a worker to which somebody has attached a manager's volume", () => {
+    const model = wholeModel();
+    const { cluster, machines } = model;
+    const { id } = cluster.instances.find(({ group }) => group === 'workers') ?? assert.fail();
+    machines.set(id, { engine: 'booting', nodeId: undefined, settings: '' });
+    cluster.volumes = cluster.volumes.map((one, index) => (index === 0 ? { ...one, attachedTo: id } : one));
+    advanceTime(model, 60_000);
+    assert.equal(machines.get(id)?.engine, 'blank');
   });
 
   it('counts the replacements of 1,000 workers and the managers', () => {
