@@ -1,12 +1,13 @@
 import { readCluster } from '../aws/cluster-directory.ts';
-import { errorMessage, isAwsError, isNotFound, isUnauthorized } from '../aws/errors.ts';
+import { errorCode, errorMessage, isAwsError, isNotFound, isUnauthorized } from '../aws/errors.ts';
 import { leftLogGroups, leftRecords, leftRepository, leftSecrets } from '../aws/leftovers/elsewhere.ts';
-import { listRemovedClusters, readHistory, type StackHistory } from '../aws/leftovers/history.ts';
+import { copyRegionsOf, listRemovedClusters, readHistory, type StackHistory } from '../aws/leftovers/history.ts';
 import { leftTables } from '../aws/leftovers/in-dynamodb.ts';
 import { leftAddresses, leftSnapshots, leftVolumes } from '../aws/leftovers/in-ec2.ts';
 import { leftBuckets } from '../aws/leftovers/in-s3.ts';
-import type { Leftover, RegionAccess } from '../aws/leftovers/leftover.ts';
+import { type Leftover, type RegionAccess, regionAccess } from '../aws/leftovers/leftover.ts';
 import { readInstances } from '../controller/observe/ec2/instances.ts';
+import { DISK_BACKUP_FIELDS } from '../spec/settings/disk-backup.ts';
 import { OperateError } from './errors.ts';
 
 export interface ClusterLeftovers {
@@ -14,6 +15,8 @@ export interface ClusterLeftovers {
   readonly found: readonly Leftover[];
   /** The kinds that this person may not read, each with AWS's reason. */
   readonly unread: readonly string[];
+  /** The other Regions to which the cluster has copied its backups and secrets. */
+  readonly copiedTo: readonly string[];
 }
 
 type Finder = (aws: RegionAccess, cluster: string, history: StackHistory) => Promise<Leftover[]>;
@@ -47,9 +50,8 @@ export async function findLeftovers(aws: RegionAccess, cluster: string): Promise
     const remedy = '`npx cdk destroy` removes it. Then this command lists what stays. For unused images, add --images.';
     throw new OperateError('ClusterExists', `the cluster "${cluster}" still exists in ${aws.region}${why}`, remedy);
   };
-  if ((await readCluster(aws.ssm, cluster)) !== undefined) refuse('');
-  const machine = (await readInstances(aws.ec2, cluster)).instances.find(({ state }) => state !== 'terminated');
-  if (machine !== undefined) refuse(`: its machine ${machine.id} is ${machine.state}`);
+  const sign = await signOfLife(aws, cluster);
+  if (sign !== undefined) refuse(sign);
 
   const unread: string[] = [];
   const orUnread = (kind: string, reading: Promise<Leftover[]>) =>
@@ -66,7 +68,39 @@ export async function findLeftovers(aws: RegionAccess, cluster: string): Promise
   );
   if (history.standing !== undefined) refuse(`: its stack ${history.standing.name} is ${history.standing.status}`);
   const others = Object.entries(FINDERS).map(([kind, find]) => orUnread(kind, find(aws, cluster, history)));
-  return { found: [...(await Promise.all(others)).flat(), ...logGroups], unread: unread.sort() };
+  const found = await spareCopies(aws, cluster, [...(await Promise.all(others)).flat(), ...logGroups]);
+  return { found, unread: unread.sort(), copiedTo: copyRegionsOf(history) };
+}
+
+/** The end of a sentence that says that the cluster exists; `undefined` if it has no entry and no machine. */
+async function signOfLife(aws: RegionAccess, cluster: string): Promise<string | undefined> {
+  if ((await readCluster(aws.ssm, cluster)) !== undefined) return '';
+  const machine = (await readInstances(aws.ec2, cluster)).instances.find(({ state }) => state !== 'terminated');
+  return machine && `: its machine ${machine.id} is ${machine.state}`;
+}
+
+/** A copy is a leftover only if the Region of its cluster proves that the cluster is gone. */
+async function spareCopies(aws: RegionAccess, cluster: string, found: readonly Leftover[]): Promise<Leftover[]> {
+  const reasons = new Map<string | undefined, string | undefined>();
+  for (const region of new Set(found.flatMap(({ copiedFrom }) => copiedFrom ?? []))) {
+    reasons.set(region, await whyCopiesStay(aws, cluster, region));
+  }
+  return found.map((leftover) => {
+    const stays = reasons.get(leftover.copiedFrom);
+    return stays === undefined ? leftover : { ...leftover, stays, remove: undefined };
+  });
+}
+
+async function whyCopiesStay(aws: RegionAccess, cluster: string, region: string): Promise<string | undefined> {
+  if (!DISK_BACKUP_FIELDS.copyTo.safeParse(region).success) return 'it is a copy, and its tag names no Region';
+  const there = regionAccess({ ...aws.options, region, maxAttempts: 2 }, aws.clock);
+  try {
+    const sign = (await signOfLife(there, cluster)) ?? (await readHistory(there, cluster, [])).standing;
+    return sign === undefined ? undefined : `it is a copy, and its cluster still exists in ${region}`;
+  } catch (error) {
+    if (!isAwsError(error)) throw error;
+    return `it is a copy, and ${region} doesn't say whether its cluster exists (${errorCode(error)})`;
+  }
 }
 
 /** What became of a leftover that was to be deleted. */

@@ -1,6 +1,6 @@
-import { BACKUP_HOURS } from './cluster/scheduled-backup.ts';
 import { UNIT_PRICES } from '../../lib/spec/cost/prices.ts';
 import type { Account } from './account.ts';
+import { BACKUP_HOURS } from './cluster/scheduled-backup.ts';
 import { MANAGERS, WORKERS, ZONES } from './cluster/spec.ts';
 import type { RunNames } from './names.ts';
 

@@ -1,5 +1,5 @@
 // Checks Everswarm's assumptions on a real AWS account: npm run verify:aws -- --help
-import { BACKUP_HOURS } from './cluster/scheduled-backup.ts';
+
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
@@ -12,6 +12,7 @@ import { adoptDefaultRegion, systemWorld } from '../../lib/cli/system/system-wor
 import { textOnly } from '../../lib/cli/terminal/terminal.ts';
 import { createClients, readAccount } from './account.ts';
 import { MACHINE_TYPES, type MachineType } from './announcement.ts';
+import { BACKUP_HOURS } from './cluster/scheduled-backup.ts';
 import { interruption } from './interruption.ts';
 import { namesOf, newCluster, removeCommand } from './names.ts';
 import { removeRun } from './removal/remove.ts';
@@ -70,7 +71,10 @@ async function main(): Promise<ExitCode> {
       terminal.out(`The report is in ${options.report}. Please attach it to an issue.`);
     };
     const listen = (): AbortSignal => interruption(terminal, systemClock, names);
-    return verify({ ...common, type, awaitsBackup: options.backup, terminal, interruption: listen, version, publish }, options);
+    return verify(
+      { ...common, type, awaitsBackup: options.backup, terminal, interruption: listen, version, publish },
+      options,
+    );
   }
   const left = await removeRun({ ...common, account: await readAccount(common.clients), tell: terminal.out });
   if (left === undefined) return EXIT.done;

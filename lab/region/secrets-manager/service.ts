@@ -10,6 +10,7 @@ export interface SecretsManager extends Service {
 }
 
 interface Secret {
+  tags?: z.output<typeof CREATE>['Tags'];
   /** The values by the id of their version. */
   readonly versions: Map<string, string>;
   /** The version with the label AWSCURRENT. */
@@ -86,7 +87,9 @@ export function createSecretsManagerService(context: RegionContext): SecretsMana
         if (secrets.has(secretArn(context, Name)) && !usable(Name).versions.has(value.ClientRequestToken ?? '')) {
           throw new ServiceError('ResourceExistsException', `The secret ${Name} already exists.`);
         }
-        return { ...add(Name, value), Name };
+        const added = add(Name, value);
+        existing(Name).tags = value.Tags;
+        return { ...added, Name };
       },
       PutSecretValue(input) {
         const { SecretId, ...value } = parseInput(Value.extend({ SecretId: Id }), input);
@@ -106,7 +109,7 @@ export function createSecretsManagerService(context: RegionContext): SecretsMana
         const { Filters } = parseInput(z.strictObject({ Filters: z.array(filter).default([]) }), input);
         const SecretList = [...secrets]
           .filter(([, { isDeleted }]) => !isDeleted)
-          .map(([ARN]) => ({ ARN, Name: ARN.replace(/^.*?:secret:|-\w{6}$/g, '') }))
+          .map(([ARN, { tags }]) => ({ ARN, Tags: tags, Name: ARN.replace(/^.*?:secret:|-\w{6}$/g, '') }))
           .filter(({ Name }) => Filters.every(({ Values }) => Values.some((start) => Name.startsWith(start))));
         return { SecretList };
       },

@@ -11,7 +11,7 @@ import { counted } from '../../base/text/words.ts';
 import { GIB } from '../../spec/cost/stored-items.ts';
 import { errorCode, isNotFound } from '../errors.ts';
 import type { StackHistory } from './history.ts';
-import { allOf, type Leftover, type RegionAccess } from './leftover.ts';
+import { allOf, type Leftover, originOf, type RegionAccess } from './leftover.ts';
 
 /* What a cluster leaves in CloudWatch Logs, ECR, Secrets Manager and Route 53. All functions throw AWS's errors. */
 
@@ -52,21 +52,23 @@ export async function leftRepository({ ecr: client }: RegionAccess, cluster: str
   }
 }
 
-export async function leftSecrets({ secrets: client }: RegionAccess, cluster: string): Promise<Leftover[]> {
+export async function leftSecrets(aws: RegionAccess, cluster: string): Promise<Leftover[]> {
+  const client = aws.secrets;
   const kinds = [
     { nameOf: stackSecretName, what: 'secrets of the stack' },
     { nameOf: roleTokenName, what: 'token of the role' },
   ];
   const Values = kinds.map(({ nameOf }) => nameOf(cluster, '*').replace(/\*.*/, ''));
   const pages = paginateListSecrets({ client }, { Filters: [{ Key: 'name', Values }] });
-  return (await allOf(pages, ({ SecretList }) => SecretList)).flatMap(({ ARN: SecretId, Name: id = '' }) => {
+  return (await allOf(pages, ({ SecretList }) => SecretList)).flatMap(({ ARN: SecretId, Name: id = '', Tags }) => {
     // People keep their own secrets beside these, such as the URL of a chat.
     const owner = id.split('/').at(-2) ?? '';
     const kind = kinds.find(({ nameOf }) => nameOf(cluster, owner) === id);
     // During a recovery window, a new cluster of this name could not create the secret.
     const remove = () => client.send(new DeleteSecretCommand({ SecretId, ForceDeleteWithoutRecovery: true }));
+    const copiedFrom = originOf(aws, Tags);
     return kind
-      ? [{ kind: 'secret', id, what: `${kind.what} ${owner}`, billed: [['secret', 1]], remove } as const]
+      ? [{ kind: 'secret', id, what: `${kind.what} ${owner}`, billed: [['secret', 1]], copiedFrom, remove } as const]
       : [];
   });
 }

@@ -9,10 +9,15 @@ import { clusterParameterName, clusterStackName, TAG } from '../../base/names.ts
 import { tagOf } from '../calls/aws-fields.ts';
 import { allOf, type RegionAccess } from './leftover.ts';
 
+const SCHEDULE = z.object({ CrossRegionCopyRules: z.array(z.object({ Target: z.string() })).default([]) });
+const POLICY = 'AWS::DLM::LifecyclePolicy';
+
 const PROPERTIES = z.object({
   Tags: z.array(z.object({ Key: z.string(), Value: z.string() })),
   /** Of a certificate. */
   DomainValidationOptions: z.array(z.object({ DomainName: z.string(), HostedZoneId: z.string() })).optional(),
+  /** Of a policy for backups. */
+  PolicyDetails: z.object({ Schedules: z.array(SCHEDULE) }).optional(),
 });
 
 /** A resource that a stack has created with the cluster's tag. */
@@ -63,6 +68,12 @@ export function idsOf({ created }: StackHistory, type: string): readonly string[
   return created.filter((one) => one.type === type).map(({ id }) => id);
 }
 
+/** The Regions that `copyTo` has ever named. */
+export function copyRegionsOf({ created }: StackHistory): readonly string[] {
+  const schedules = created.flatMap(({ PolicyDetails }) => PolicyDetails?.Schedules ?? []);
+  return [...new Set(schedules.flatMap((one) => one.CrossRegionCopyRules).map(({ Target }) => Target))];
+}
+
 /** The clusters whose own stack was deleted, and not created again. @throws AWS's errors */
 export async function listRemovedClusters(aws: RegionAccess): Promise<readonly string[]> {
   const start = clusterStackName('');
@@ -77,7 +88,9 @@ function listStacks({ cloudformation: client }: RegionAccess): Promise<StackSumm
 }
 
 function createdBy({ ResourceType: type, PhysicalResourceId: id, ResourceStatus, ResourceProperties }: StackEvent) {
-  if (type === undefined || id === undefined || ResourceStatus !== 'CREATE_COMPLETE') return [];
+  // A policy often gets its rule for copies later.
+  const isNews = ResourceStatus === 'CREATE_COMPLETE' || (type === POLICY && ResourceStatus === 'UPDATE_COMPLETE');
+  if (type === undefined || id === undefined || !isNews) return [];
   try {
     const { data } = PROPERTIES.safeParse(JSON.parse(ResourceProperties ?? '{}'));
     return data === undefined ? [] : [{ type, id, ...data }];

@@ -7,22 +7,25 @@ import {
   type Snapshot,
   type Volume,
 } from '@aws-sdk/client-ec2';
-import { TAG } from '../../base/names.ts';
-import { CHANGING } from '../../spec/cost/disk-items.ts';
+import { BACKUP_SCHEDULES, TAG } from '../../base/names.ts';
+import { momentInWords } from '../../base/text/words.ts';
+import { CHANGING, CHANGING_HOURLY } from '../../spec/cost/disk-items.ts';
 import { HOURS_A_MONTH } from '../../spec/cost/prices.ts';
 import { type BilledUnits, GIB, volumeBilled } from '../../spec/cost/stored-items.ts';
 import { clusterFilter, tagOf } from '../calls/aws-fields.ts';
 import { batchesOf } from '../calls/in-batches.ts';
 import { deleteDisk } from '../ec2/disk-deletion.ts';
+import { readLocks, type SnapshotLock } from '../ec2/snapshot-locks.ts';
 import { describeSnapshots } from '../ec2/state-volume-snapshots.ts';
+import { isAwsError } from '../errors.ts';
 import { idsOf, type StackHistory } from './history.ts';
-import { allOf, type Leftover, type LeftoverFate, type RegionAccess } from './leftover.ts';
+import { allOf, type Leftover, type LeftoverFate, originOf, type RegionAccess } from './leftover.ts';
 
 /* All functions here throw AWS's errors. */
 
 /** The most values that a filter of EC2 takes. */
 const VALUES = 200;
-/** The id of the volume of each copied snapshot. Everswarm copies none. */
+/** The id of the volume of each copied snapshot. */
 const COPIED = 'vol-ffffffff';
 const BY_SCHEDULE = 'aws:dlm:lifecycle-policy-id';
 
@@ -47,23 +50,48 @@ export async function leftSnapshots(aws: RegionAccess, cluster: string, history:
   const present = await describeVolumes(aws, clusterFilter(cluster));
   const spared = new Set(present.flatMap((volume) => (userOf(volume) ? [volume.VolumeId] : [])));
   const all = [...(await untaggedSnapshots(aws, { cluster, history, tagged, present })), ...tagged];
+  const locks = await locksIfKnown(aws);
+  const series = Map.groupBy(all, (snapshot) => seriesOf(aws, snapshot));
   return all.map((snapshot) => {
     const { SnapshotId: id = '', VolumeId, VolumeSize = 0, StartTime } = snapshot;
-    const relatives = all.filter((other) => other === snapshot || (other.VolumeId === VolumeId && VolumeId !== COPIED));
+    const relatives = series.get(seriesOf(aws, snapshot)) ?? [];
+    const copiedFrom = originOf(aws, snapshot.Tags);
+    const purpose = copiedFrom === undefined ? purposeOf(snapshot) : `copy from ${copiedFrom}`;
     const content = relatives.map(contentOf).find(Boolean) ?? createdContent(history, VolumeId) ?? VolumeId;
     const bytes = snapshot.FullSnapshotSizeInBytes ?? VolumeSize * GIB;
     // Snapshots of one volume share their blocks, and AWS doesn't say how many.
-    const billed: BilledUnits[] = [['snapshot', (bytes / GIB) * (relatives[0] === snapshot ? 1 : CHANGING)]];
-    const what = `${content}, ${StartTime?.toISOString().slice(0, 10)}, ${purposeOf(snapshot)}`;
-    const fate = spared.has(VolumeId) ? { stays: `its volume ${VolumeId} is in use` } : fateOf(aws, snapshot);
-    return { kind: 'snapshot', id, what, bytes, billed, ...fate };
+    const changed = purpose === HOURLY_BACKUP ? CHANGING_HOURLY : CHANGING;
+    const billed: BilledUnits[] = [['snapshot', (bytes / GIB) * (relatives[0] === snapshot ? 1 : changed)]];
+    const what = `${content}, ${StartTime?.toISOString().slice(0, 10)}, ${purpose}${locks ? '' : ', lock unknown'}`;
+    const lock = locks?.get(id);
+    const fate = spared.has(VolumeId) ? { stays: `its volume ${VolumeId} is in use` } : fateOf(aws, snapshot, lock);
+    return { kind: 'snapshot', id, what, bytes, billed, lockedUntil: lock?.until, copiedFrom, ...fate };
   });
 }
 
-function fateOf({ ec2 }: RegionAccess, { SnapshotId, VolumeId, Tags }: Snapshot): LeftoverFate {
+/** An unknown lock risks nothing: AWS itself refuses to delete a locked snapshot. */
+async function locksIfKnown({ ec2 }: RegionAccess) {
+  try {
+    return await readLocks(ec2);
+  } catch (error) {
+    if (isAwsError(error)) return undefined;
+    throw error;
+  }
+}
+
+/** The same text for snapshots that share their blocks. */
+function seriesOf(aws: RegionAccess, snapshot: Snapshot): string | undefined {
+  const origin = originOf(aws, snapshot.Tags);
+  if (origin !== undefined) return `${origin} ${contentOf(snapshot)}`;
+  return snapshot.VolumeId === COPIED ? snapshot.SnapshotId : snapshot.VolumeId;
+}
+
+function fateOf(aws: RegionAccess, { SnapshotId, VolumeId, Tags }: Snapshot, lock?: SnapshotLock): LeftoverFate {
+  if (lock !== undefined) return { stays: `it is locked until ${momentInWords(lock.until)}` };
   if (tagOf(Tags, 'aws:backup:source-resource') !== undefined) return { stays: 'only AWS Backup can delete it' };
-  if (VolumeId === COPIED) return { stays: 'it is a copy, and its cluster may run in another Region' };
-  return { remove: () => ec2.send(new DeleteSnapshotCommand({ SnapshotId })) };
+  const hasUnknownOrigin = VolumeId === COPIED && originOf(aws, Tags) === undefined;
+  if (hasUnknownOrigin) return { stays: 'it is a copy, and its cluster may run in another Region' };
+  return { remove: () => aws.ec2.send(new DeleteSnapshotCommand({ SnapshotId })) };
 }
 
 /**
@@ -82,7 +110,7 @@ async function untaggedSnapshots(
   const ownerOf = ({ Tags }: Snapshot | Volume) => tagOf(Tags, TAG.cluster);
   const idOf = ({ VolumeId = '' }: Snapshot | Volume) => VolumeId;
   const proven = new Set([...idsOf(history, 'AWS::EC2::Volume'), ...present.map(idOf)]);
-  const likely = tagged.filter((one) => purposeOf(one) !== OTHER).map(idOf);
+  const likely = tagged.filter((one) => purposeOf(one) !== OTHER && originOf(aws, one.Tags) === undefined).map(idOf);
   const ids = [...new Set([...proven, ...likely])].filter((id) => id !== COPIED);
   const found: Snapshot[] = [];
   for (const Values of batchesOf(ids, VALUES)) {
@@ -99,10 +127,12 @@ async function untaggedSnapshots(
 }
 
 const OTHER = 'tagged';
+export const HOURLY_BACKUP = 'hourly backup';
 
 function purposeOf({ Tags }: Snapshot): string {
   if (tagOf(Tags, TAG.cluster) === undefined) return 'no tag';
   if (tagOf(Tags, TAG.release) !== undefined) return 'release';
+  if (tagOf(Tags, 'aws:dlm:lifecycle-schedule-name') === BACKUP_SCHEDULES.hourly) return HOURLY_BACKUP;
   if (tagOf(Tags, TAG.mark) === 'retired') return 'retired';
   return [BY_SCHEDULE, TAG.madeBy].some((key) => tagOf(Tags, key) !== undefined) ? 'backup' : OTHER;
 }

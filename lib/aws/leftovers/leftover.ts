@@ -9,7 +9,9 @@ import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { SSMClient } from '@aws-sdk/client-ssm';
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
 import type { Clock } from '../../base/clock.ts';
+import { TAG } from '../../base/names.ts';
 import type { BilledUnits } from '../../spec/cost/stored-items.ts';
+import { tagOf } from '../calls/aws-fields.ts';
 
 export type LeftoverKind =
   | 'disk'
@@ -33,6 +35,10 @@ export type Leftover = {
   readonly what: string;
   readonly bytes?: number | undefined;
   readonly billed: readonly BilledUnits[];
+  /** Milliseconds since the epoch. @default it has no lock */
+  readonly lockedUntil?: number | undefined;
+  /** The Region of its cluster. @default it is no copy */
+  readonly copiedFrom?: string | undefined;
 } & LeftoverFate;
 
 /** A leftover can be deleted, or it says why it stays. */
@@ -50,6 +56,7 @@ export type RegionOptions = Pick<EC2ClientConfig, 'credentials' | 'endpoint' | '
 
 export function regionAccess(options: RegionOptions, clock: Clock) {
   return {
+    options,
     region: options.region,
     clock,
     cloudformation: new CloudFormationClient(options),
@@ -62,6 +69,12 @@ export function regionAccess(options: RegionOptions, clock: Clock) {
     secrets: new SecretsManagerClient(options),
     ssm: new SSMClient(options),
   };
+}
+
+/** The Region from which a backup or a secret was copied; `undefined`: it is no copy. */
+export function originOf({ region }: RegionAccess, tags: Parameters<typeof tagOf>[0]): string | undefined {
+  const origin = tagOf(tags, TAG.region);
+  return origin === region ? undefined : origin;
 }
 
 /** The items of all pages. */

@@ -20,6 +20,16 @@ export function age(milliseconds: number): string {
   return seconds < 172_800 ? `${Math.floor(seconds / 3_600)} h` : `${Math.floor(seconds / 86_400)} d`;
 }
 
+/** E.g. `2027-01-03`, in UTC. @param at milliseconds since the epoch */
+export function dateInWords(at: number): string {
+  return new Date(at).toISOString().slice(0, 10);
+}
+
+/** E.g. `2027-01-03 00:40 UTC`. @param at milliseconds since the epoch */
+export function momentInWords(at: number): string {
+  return `${dateInWords(at)} ${new Date(at).toISOString().slice(11, 16)} UTC`;
+}
+
 /** E.g. `unknown; 2 of 2 ready 3 min ago`. @param milliseconds the age of what was last known */
 export function unknownBut(lastKnown: string, milliseconds: number): string {
   return `unknown; ${lastKnown} ${age(milliseconds)} ago`;

@@ -44,6 +44,7 @@ export function specFile(choices: SpecChoices, prices?: OwnPrices): string {
     ...(ingress === undefined ? [] : ingressLines(ingress)),
     ...(email === undefined ? [] : [`notify: { email: [${scalar(email)}] }`]),
     `# github: ${GITHUB_FORM} # lets GitHub deploy: \`everswarm docs ci\``,
+    'volumes: { backup: { hourly: 24 } } # beside 7 daily ones: `everswarm docs backups`',
     'network: { cidr: 10.42.0.0/16 }',
     'groups:',
     '  managers: # they run services, too',

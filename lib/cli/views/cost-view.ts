@@ -1,10 +1,14 @@
 import type { CpuCredits } from '../../spec/cost/cpu-credits.ts';
 import { costDifference } from '../../spec/cost/difference.ts';
+import { CHANGING, CHANGING_HOURLY, diskPrice, SAMPLE_DISK } from '../../spec/cost/disk-items.ts';
 import { dollars } from '../../spec/cost/dollars.ts';
 import type { CostEstimate } from '../../spec/cost/estimate.ts';
 import { listedInstancePrice } from '../../spec/cost/instance-prices.ts';
 import type { CostItem } from '../../spec/cost/item.ts';
 import { CAPACITY_UNIT, HOURS_A_MONTH, type OwnPrices, PRICE_LIST, UnknownPriceError } from '../../spec/cost/prices.ts';
+import { STORAGE_PRICES } from '../../spec/cost/stored-items.ts';
+import { lockRisk } from '../../spec/settings/backup-risks.ts';
+import { diskBackupOf } from '../../spec/settings/disks.ts';
 import type { ClusterSpec } from '../../spec/spec.ts';
 import { fitTable, wrapAfterLead } from '../terminal/layout.ts';
 import { type Paint, widthOf } from '../terminal/style.ts';
@@ -64,7 +68,12 @@ export function costRows(estimate: CostEstimate): readonly CostRow[] {
 }
 
 /** Formats what a cluster costs, and what is not included. */
-export function costLines(cluster: string, estimate: CostEstimate, own: OwnPrices, look: CostLook): readonly string[] {
+export function costLines(
+  spec: ClusterSpec,
+  estimate: CostEstimate,
+  own: OwnPrices,
+  look: CostLook,
+): readonly string[] {
   const { paint, columns } = look;
   const rows = costRows(estimate).map(({ isSum, cells: [what = '', ...amounts] }) =>
     isSum ? [what, ...amounts].map((cell) => paint('strong', cell)) : [`  ${what}`, ...amounts],
@@ -74,12 +83,12 @@ export function costLines(cluster: string, estimate: CostEstimate, own: OwnPrice
   const amount = estimate.atMost === undefined ? '' : ` to ${dollars(estimate.atMost)}`;
   const title = `${dollars(estimate.month)}${amount} a month, ${priceWords(own)}`;
   return [
-    ...wrapAfterLead(`${paint('strong', cluster)}: `, title, columns),
+    ...wrapAfterLead(`${paint('strong', spec.cluster)}: `, title, columns),
     '',
     paint('faint', header),
     ...lines,
     '',
-    ...notesOf(estimate).flatMap((note) => wrapAfterLead('', note, columns)),
+    ...[...notesOf(estimate), ...backupNotes(spec, own)].flatMap((note) => wrapAfterLead('', note, columns)),
   ];
 }
 
@@ -126,20 +135,48 @@ function notesOf({ balancer, disks, controller, cpuCredits, withoutRootVolume }:
   ];
 }
 
+export const BACKUP_ASSUMPTIONS =
+  `That assumes a half full disk, of whose data ${CHANGING * 100} % change between two daily backups, ` +
+  `and ${CHANGING_HOURLY * 100} % in an hour.`;
+
+const SAMPLE_BACKUPS = `The backups of a ${SAMPLE_DISK.sizeGiB} GiB disk`;
+
+function sampleBackupPrice(spec: ClusterSpec, own: OwnPrices): string {
+  return dollars(diskPrice(SAMPLE_DISK, diskBackupOf(spec), own).backups);
+}
+
+function backupNotes(spec: ClusterSpec, own: OwnPrices): readonly string[] {
+  const backup = diskBackupOf(spec);
+  if (backup === undefined) return [];
+  return [
+    `${SAMPLE_BACKUPS} cost about ${sampleBackupPrice(spec, own)} a month. ${BACKUP_ASSUMPTIONS}`,
+    backup.copyTo &&
+      `The copy of a stack's stored secrets in ${backup.copyTo} adds ${dollars(STORAGE_PRICES.secret)} a month.`,
+    lockRisk(spec),
+  ].filter((note) => note !== undefined);
+}
+
 export interface ChangedSpec {
   readonly before: { readonly spec: ClusterSpec };
   readonly after: { readonly spec: ClusterSpec };
 }
 
 /**
- * One sentence about what a change costs, or why that is unknown. Empty if the costs stay the same.
+ * What a change costs, or why that is unknown. Empty if the costs stay the same.
  * @param region of the cluster
  */
 export function costChangeLines(
   { before, after }: ChangedSpec,
   { own, region, columns }: { readonly own: OwnPrices; readonly region: string; readonly columns: number | undefined },
 ): readonly string[] {
-  return wrapAfterLead('', costChange(before.spec, after.spec, own, region), columns).filter((line) => line !== '');
+  return [costChange(before.spec, after.spec, own, region), backupChange(before.spec, after.spec, own)]
+    .filter((text) => text !== '')
+    .flatMap((text) => wrapAfterLead('', text, columns));
+}
+
+function backupChange(from: ClusterSpec, to: ClusterSpec, own: OwnPrices): string {
+  const [before, after] = [sampleBackupPrice(from, own), sampleBackupPrice(to, own)];
+  return before === after ? '' : `${SAMPLE_BACKUPS} cost about ${after} a month instead of ${before}.`;
 }
 
 function costChange(from: ClusterSpec, to: ClusterSpec, own: OwnPrices, region: string): string {

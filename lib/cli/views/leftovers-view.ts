@@ -1,6 +1,7 @@
+import { HOURLY_BACKUP } from '../../aws/leftovers/in-ec2.ts';
 import type { LeftoverKind } from '../../aws/leftovers/leftover.ts';
 import { compareText } from '../../base/text/text-order.ts';
-import { counted } from '../../base/text/words.ts';
+import { counted, momentInWords } from '../../base/text/words.ts';
 import type { ClusterLeftovers } from '../../operate/leftovers.ts';
 import { dollars } from '../../spec/cost/dollars.ts';
 import { costItem, sumOf } from '../../spec/cost/item.ts';
@@ -27,38 +28,64 @@ export type LeftoverList = ReturnType<typeof leftoverList>;
 
 /** What `-o json` prints. `month` is in US dollars. */
 export function leftoverList(
-  { cluster, region, found, unread }: ClusterLeftovers & { readonly cluster: string; readonly region: string },
+  {
+    cluster,
+    region,
+    found,
+    unread,
+    copiedTo,
+  }: ClusterLeftovers & { readonly cluster: string; readonly region: string },
   own: OwnPrices,
 ) {
   const leftovers = found
-    .map(({ kind, id, what, bytes, billed, stays }) => {
+    .map(({ kind, id, what, bytes, billed, stays, lockedUntil, copiedFrom }) => {
       const { month } = costItem(what, 1, priceOfStored(billed, own));
-      return { kind, id, what, bytes, month, stays };
+      return { kind, id, what, bytes, month, stays, lockedUntil, copiedFrom };
     })
     .sort((a, b) => RANK[a.kind] - RANK[b.kind] || compareText(a.what, b.what) || compareText(a.id, b.id));
-  return { cluster, region, leftovers, month: sumOf(leftovers), prices: PRICE_LIST, unread };
+  return { cluster, region, leftovers, month: sumOf(leftovers), prices: PRICE_LIST, unread, copiedTo };
 }
 
 export function leftoverLines(list: LeftoverList, columns: number | undefined): string[] {
-  const { cluster, region, leftovers, month } = list;
+  const { cluster, region, leftovers, month, copiedTo } = list;
   const say = (text: string, lead = '') => wrapAfterLead(lead, text, columns);
-  if (leftovers.length === 0) return say(`Found nothing of a cluster "${cluster}" in ${region}.`);
+  const elsewhere = copiedTo.map(
+    (other) => `To list its copies in ${other}: everswarm cluster leftovers --cluster ${cluster} --region ${other}`,
+  );
+  if (leftovers.length === 0) return [...say(`Found nothing of a cluster "${cluster}" in ${region}.`), ...elsewhere];
   // The names of log groups are long. In the last column, they push no other column away.
-  const rows = leftovers.map(({ kind, id, what, bytes, month }) => [
+  const rows = foldHourly(leftovers).map(({ kind, id, what, bytes, month }) => [
     kind,
     dollars(month),
     bytes === undefined ? '' : size(bytes),
     what === '' ? id : `${id}  ${what}`,
   ]);
-  const staying = leftovers.flatMap(({ kind, id, stays }) => (stays ? say(`${kind} ${id}: ${stays}`, '  ') : []));
+  const staying = foldHourly(leftovers).flatMap(({ kind, id, stays }) =>
+    stays ? say(`${kind} ${id}: ${stays}`, '  ') : [],
+  );
+  const lastLock = Math.max(0, ...leftovers.map(({ lockedUntil = 0 }) => lockedUntil));
   const source = region === PRICE_LIST.region ? '' : ` at the prices of ${PRICE_LIST.region}`;
   const price = `about ${dollars(month)} a month${source}`;
   return [
     ...table(['KIND', 'A MONTH', 'SIZE', 'WHAT'], rows),
     '',
     ...say(`The cluster "${cluster}" has left ${counted(leftovers.length, 'thing')} in ${region}, for ${price}.`),
-    ...(staying.length === 0 ? [] : ['This command never deletes these:', ...staying]),
+    ...(staying.length === 0 ? [] : ["This command doesn't delete these:", ...staying]),
+    ...(lastLock === 0
+      ? []
+      : say(`The last lock ends at ${momentInWords(lastLock)}. Locked backups cost money at least until then.`)),
+    ...elsewhere,
   ];
+}
+
+/** One row for the hourly backups of a volume and a day. */
+function foldHourly(leftovers: LeftoverList['leftovers']): LeftoverList['leftovers'] {
+  const groups = Map.groupBy(leftovers, (one) => (one.what.includes(HOURLY_BACKUP) ? `${one.what} ${one.stays}` : one));
+  return [...groups.values()].flatMap((alike) => {
+    const [first, ...others] = alike;
+    if (first === undefined || others.length === 0) return alike;
+    return { ...first, id: `${first.id} and ${others.length} more`, month: sumOf(alike) };
+  });
 }
 
 export function size(bytes: number): string {

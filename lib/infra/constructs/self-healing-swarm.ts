@@ -102,7 +102,7 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
       secrets: secretsOf(spec).secrets.length > 0,
       roles: hasRoles(spec),
     });
-    addWarnings(this, spec, network);
+    addWarnings(this, spec, network, { ebsKeys, volumeKeyArn: volumeKey?.keyArn });
     openFlavorPorts(network.members, spec);
     const { ingressSubnets } = props;
     const { ingress } = spec;

@@ -2,6 +2,7 @@ import { Annotations, Stack } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 import { declaredLogicalIds } from '../../spec/groups/groups.ts';
 import { zoneRisk } from '../../spec/groups/layout-risks.ts';
+import { type CustomerKeys, keyWarning, lockRisk } from '../../spec/settings/backup-risks.ts';
 import { ownRegionRisk } from '../../spec/settings/disk-backup.ts';
 import { diskBackupOf } from '../../spec/settings/disks.ts';
 import { zoneOf } from '../../spec/settings/network.ts';
@@ -12,11 +13,14 @@ import type { SwarmNetwork } from './network/network.ts';
 const DEFAULT_ELASTIC_IPS = 5;
 
 /** Warns at synthesis about specs that are valid but risky. Users can acknowledge each warning by its id. */
-export function addWarnings(scope: Construct, spec: ClusterSpec, network: SwarmNetwork): void {
+export function addWarnings(scope: Construct, spec: ClusterSpec, network: SwarmNetwork, keys: CustomerKeys): void {
   warnOfOwnRegion(scope, spec, Stack.of(scope).region);
   const annotations = Annotations.of(scope);
   const risk = zoneRisk(spec);
   if (risk !== undefined) annotations.addWarningV2('everswarm:quorumInOneZone', risk);
+  const [lock, key] = [lockRisk(spec), keyWarning(spec, keys)];
+  if (lock !== undefined) annotations.addWarningV2('everswarm:lockedBackups', lock);
+  if (key !== undefined) annotations.addWarningV2('everswarm:keyDefeatsLock', key);
 
   const addresses = declaredLogicalIds(spec).filter(({ logicalId }) =>
     hasPublicAddress(spec, network, logicalId),

@@ -1,12 +1,14 @@
 import { type DiskSnapshot, isCurrentBackup } from '../../aws/ec2/disk-snapshots.ts';
 import { compareText } from '../../base/text/text-order.ts';
+import type { DiskBackup, DiskBackups, RegionBackups } from '../../cluster/disks/backups.ts';
 import { type LocalVolumeSurvey, localDataOf } from '../../cluster/disks/local-data.ts';
 import { type PriceRange, snapshotPrice } from '../../spec/cost/backup-items.ts';
 import { diskPrice } from '../../spec/cost/disk-items.ts';
 import type { OwnPrices } from '../../spec/cost/prices.ts';
 import { DEFAULT_RELEASE_DAYS, diskBackupOf, releaseSnapshotDays } from '../../spec/settings/disks.ts';
-import type { BackupSpec } from '../../spec/spec.ts';
+import type { DiskBackupSpec } from '../../spec/spec.ts';
 import { notesOf } from '../overview/notes.ts';
+import { observedProtection, unknownsInWords } from './backup-protection.ts';
 import { type DiskSituation, newestBackup } from './disk-situation.ts';
 import { type SpareDisk, spareDisks, type VolumeOverview, volumeOverviews } from './volume-overview.ts';
 
@@ -19,14 +21,21 @@ export interface VolumeList {
   /** Volumes of which only backups are left. */
   readonly onlyBackups: readonly BackedUpVolume[];
   /** All snapshots of these volumes, the newest first. */
-  readonly backups: readonly DiskSnapshot[];
+  readonly backups: readonly ListedBackup[];
+  /** Those in the second Region; `undefined`: the cluster copies nothing. */
+  readonly copies: RegionBackups | undefined;
+  /** What AWS has not told about locks and copies, and why. */
+  readonly unknown: readonly string[];
   /** What the spec declares; `undefined`: no backups. */
-  readonly declared: BackupSpec | undefined;
+  readonly declared: DiskBackupSpec | undefined;
   /** For how many days the snapshots of releases stay. */
   readonly releaseDays: number;
   /** `backups` is `undefined` if EC2 doesn't say how large they are. */
   readonly price: { readonly disks: number; readonly backups: PriceRange | undefined };
 }
+
+/** A snapshot that is no backup has no `kind`. */
+export type ListedBackup = DiskSnapshot & Partial<Pick<DiskBackup, 'kind' | 'lockedUntil' | 'canBeUnlocked'>>;
 
 export interface ListedVolume extends VolumeOverview {
   /** The backup that a restore would take. */
@@ -44,8 +53,8 @@ export interface BackedUpVolume {
 }
 
 /** @param only the name of a volume. @default all */
-export function listVolumes(situation: DiskSituation, own: OwnPrices, only?: string): VolumeList {
-  const { cluster, plan } = situation;
+export function listVolumes(situation: DiskSituation & DiskBackups, own: OwnPrices, only?: string): VolumeList {
+  const { cluster, plan, here, copies } = situation;
   const isWanted = (name: string) => only === undefined || name === only;
   const priceOf = (disk: { readonly sizeGiB: number }) => diskPrice(disk, undefined, own).disk;
   const volumes = volumeOverviews(cluster, notesOf(plan))
@@ -53,10 +62,16 @@ export function listVolumes(situation: DiskSituation, own: OwnPrices, only?: str
     .map((one) => {
       const newest = newestBackup(situation, one.name);
       const price = one.diskId === undefined ? 0 : priceOf(one);
-      return { ...one, backedUpAt: newest?.takenAt, newestBackup: newest, price };
+      const protection = observedProtection(cluster, one.name, situation);
+      return { ...one, backedUpAt: newest?.takenAt, protection, newestBackup: newest, price };
     });
   const spare = spareDisks(cluster).flatMap((one) => (isWanted(one.volume) ? [{ ...one, price: priceOf(one) }] : []));
-  const backups = situation.snapshots.filter(({ volume }) => isWanted(volume));
+  const withLocks = new Map<string, Pick<ListedBackup, 'kind' | 'lockedUntil'>>(
+    here.backups?.map((one) => [one.id, one]),
+  );
+  const backups = situation.snapshots
+    .filter(({ volume }) => isWanted(volume))
+    .map((one): ListedBackup => ({ ...withLocks.get(one.id), ...one }));
   const withDisks = new Set([...volumes.map(({ name }) => name), ...spare.map(({ volume }) => volume)]);
   const onlyBackups = [...Map.groupBy(backups, ({ volume }) => volume)]
     .filter(([name]) => !withDisks.has(name))
@@ -74,6 +89,8 @@ export function listVolumes(situation: DiskSituation, own: OwnPrices, only?: str
     spareDisks: spare,
     onlyBackups,
     backups,
+    copies: copies && { ...copies, backups: copies.backups?.filter(({ volume }) => isWanted(volume)) },
+    unknown: unknownsInWords(situation),
     declared: diskBackupOf(cluster.committed.spec),
     releaseDays: releaseSnapshotDays(cluster.committed.spec) ?? DEFAULT_RELEASE_DAYS,
     price: {
@@ -85,7 +102,8 @@ export function listVolumes(situation: DiskSituation, own: OwnPrices, only?: str
 
 function priceOfBackups(backups: readonly DiskSnapshot[], own: OwnPrices): PriceRange | undefined {
   if (backups.some(({ bytes, state }) => bytes === undefined && state === 'completed')) return undefined;
-  const byDisk = Map.groupBy(backups, ({ volumeId }) => volumeId);
+  // All copies have the same `volumeId`.
+  const byDisk = Map.groupBy(backups, ({ volume, volumeId }) => `${volume} ${volumeId}`);
   return snapshotPrice(
     [...byDisk.values()].map((some) => some.flatMap(({ bytes }) => bytes ?? [])),
     own,

@@ -1,5 +1,5 @@
 import { compareText } from '../../base/text/text-order.ts';
-import { diskBackupKey, overdueDiskBackups } from '../../cluster/backups.ts';
+import { type BackupTrouble, backupTroubles, diskBackupKey, overdueDiskBackups } from '../../cluster/backups.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type Disk, disksOf, volumeSubject } from '../../cluster/disks/disks.ts';
 import { filesLeft, isAlmostFull, percentUsed } from '../../cluster/disks/fullness.ts';
@@ -10,6 +10,7 @@ import { isThere } from '../../cluster/seen/is-there.ts';
 import type { EbsVolumeSeen } from '../../cluster/seen/observation.ts';
 import { unreadableVolumes } from '../../cluster/unreadable.ts';
 import type { PlanNote, PlanNotes } from '../overview/notes.ts';
+import { type ProtectionOverview, recordedProtection } from './backup-protection.ts';
 
 /** A service's volume that has a disk or gets one. */
 export interface VolumeOverview {
@@ -37,6 +38,8 @@ export interface VolumeOverview {
   /** When its newest backup began, as the controller saw it within the last hour. Milliseconds since the epoch. */
   readonly backedUpAt: number | undefined;
   readonly isBackupOverdue: boolean;
+  readonly protection: ProtectionOverview;
+  readonly backupTroubles: readonly BackupTrouble[];
   readonly order: DiskOrder | undefined;
   /** What the controller does about it, or waits for. */
   readonly notes: readonly PlanNote[];
@@ -61,6 +64,7 @@ export interface SpareDisk {
 /** By name. */
 export function volumeOverviews(cluster: Cluster, notes: PlanNotes): readonly VolumeOverview[] {
   const overdue = new Set(overdueDiskBackups(cluster).map(({ volume }) => volume));
+  const troubles = backupTroubles(cluster);
   return disksOf(cluster)
     .filter(({ record, order }) => record.state !== 'ended' || order !== undefined)
     .map((disk) => {
@@ -84,6 +88,8 @@ export function volumeOverviews(cluster: Cluster, notes: PlanNotes): readonly Vo
         services,
         backedUpAt: cluster.records.backupCheck?.volumes[diskBackupKey(volume)]?.newest,
         isBackupOverdue: overdue.has(volume),
+        protection: recordedProtection(cluster, volume),
+        backupTroubles: troubles.filter((trouble) => trouble.volume === volume),
         order,
         notes: own,
       };

@@ -1,5 +1,7 @@
 import type { FiringAlarm } from '../../aws/alarms.ts';
 import { readDefaultKey } from '../../aws/ec2/default-key.ts';
+import { readDiskBackups } from '../../aws/ec2/disk-backups.ts';
+import { readDiskSnapshots } from '../../aws/ec2/disk-snapshots.ts';
 import { type AmiSeen, seeImages } from '../../aws/ec2/images.ts';
 import { readOfferings } from '../../aws/ec2/offerings.ts';
 import { errorCode, errorMessage, isAwsError, isNotFound } from '../../aws/errors.ts';
@@ -8,6 +10,7 @@ import type { EventRecord } from '../../aws/store/store.ts';
 import { checkInvokePermission } from '../../aws/wake.ts';
 import { packageVersion } from '../../base/package-version.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import type { DiskBackups } from '../../cluster/disks/backups.ts';
 import type { MachineProbe, Sighting } from '../../cluster/seen/observation.ts';
 import type { NetworkUse } from '../../cluster/services/network-use.ts';
 import { fallbackTypesOf } from '../../spec/groups/fallback-types.ts';
@@ -56,6 +59,7 @@ export interface DoctorFacts {
   readonly offerings?: Sighting<ReadonlySet<string>> | undefined;
   /** The key that encrypts new volumes. */
   readonly ebsKey: Sighting<string>;
+  readonly diskBackups: Sighting<DiskBackups>;
   /** The pinned images. */
   readonly images: Sighting<readonly AmiSeen[]>;
   /** `undefined`: the load balancer has none, or this computer can't reach it. */
@@ -137,7 +141,12 @@ export async function gatherFacts(
     .filter(({ id, state, group }) => state === 'running' && group !== undefined && !asked.has(id))
     .map(({ id }) => id);
   const outcomes = [...asked, ...(others.length === 0 ? [] : await operator.probe(others))];
-  const { roleUsers, networks, isSessionDenied, ...data } = await options.checkData(operator, cluster);
+  const [{ roleUsers, networks, isSessionDenied, ...data }, diskBackups] = await Promise.all([
+    options.checkData(operator, cluster),
+    attempt(async () =>
+      readDiskBackups(aws, cluster.committed.spec, await readDiskSnapshots(aws.ec2, operator.cluster)),
+    ),
+  ]);
   return {
     overview,
     cluster,
@@ -154,6 +163,7 @@ export async function gatherFacts(
     isSessionDenied,
     roleUsers,
     networks,
+    diskBackups,
     images,
     offerings,
     ebsKey: await attempt(async () => cluster.committed.deployment.volumeKeyArn ?? (await readDefaultKey(aws.ec2))),

@@ -48,6 +48,8 @@ export interface CheckResult {
   readonly check: CheckName;
   /** The summary if there are no findings, or why the check was skipped. */
   readonly said: string;
+  /** Facts that are shown with and without findings. @default none */
+  readonly details?: readonly string[];
   /** False if the check was skipped. */
   readonly looked: boolean;
   readonly findings: readonly Finding[];

@@ -25,7 +25,7 @@ export interface ChangePreview {
   readonly refused: readonly ChangeRefusal[];
   /** Missing if the spec stays the same, like `warnings`. */
   readonly layout?: readonly GroupLayout[];
-  /** The risks of the layout. A second line is there to be copied into the spec. */
+  /** The risks of the change. A second line is there to be copied into the spec. */
   readonly warnings?: readonly string[];
   /** The replacement among `refused` that only waits for consent. Missing if there is none. */
   readonly outage?: AwaitedOutage | undefined;

@@ -4,13 +4,14 @@ import type { PortRule } from '../../spec/flavors/custom-flavor.ts';
 import { secretsOf } from '../../spec/flavors/secrets-of.ts';
 import { declaredGroup } from '../../spec/groups/groups.ts';
 import { backupOf } from '../../spec/settings/backup.ts';
+import { scheduleInWords } from '../../spec/settings/backup-words.ts';
 import { diskBackupOf, releaseSnapshotDays, windowText } from '../../spec/settings/disks.ts';
 import { domainsOf, redirectOf } from '../../spec/settings/ingress.ts';
 import type {
   AmiChoice,
-  BackupSpec,
   ClusterSpec,
   CommittedSpec,
+  DiskBackupSpec,
   GroupSpec,
   PinnedImage,
   UpdatePolicy,
@@ -210,8 +211,8 @@ function volumeText({ volume }: GroupSpec): string {
   return `${volume.sizeGiB} GiB ${volume.type}`;
 }
 
-function backupText(backup: BackupSpec | undefined): string {
-  return backup === undefined ? ABSENT : `every ${backup.every}, the last ${backup.keep}`;
+function backupText(backup: DiskBackupSpec | undefined): string {
+  return backup === undefined ? ABSENT : scheduleInWords(backup);
 }
 
 function listText(values: readonly string[]): string {

@@ -1,10 +1,13 @@
 import { architectureOf } from '../../spec/groups/instance-type.ts';
 import { processorRisk, zoneRisk } from '../../spec/groups/layout-risks.ts';
+import { backupChangeRisks } from '../../spec/settings/backup-risks.ts';
+import { ownRegionRisk } from '../../spec/settings/disk-backup.ts';
+import { diskBackupOf } from '../../spec/settings/disks.ts';
 import { zoneOf } from '../../spec/settings/network.ts';
 import type { CommittedSpec } from '../../spec/spec.ts';
 import type { ChangePreview, GroupLayout } from './change-preview.ts';
 
-/** The zones and the processors of the machines after a change, and their risks. */
+/** The zones and the processors of the machines after a change, and the risks of the change. */
 export function layoutOf(
   before: CommittedSpec,
   { spec, deployment }: CommittedSpec,
@@ -18,6 +21,12 @@ export function layoutOf(
         : Array.from({ length: spec.network.zones }, (_, index) => ({ zone: zoneName(index) }));
     return { group, instanceType, processor: architectureOf(instanceType), places };
   });
-  const risks = [zoneRisk(spec, before.spec), processorRisk(spec, before.spec)];
+  const region = deployment.subnets[0]?.zone.replace(/[a-z]$/, '');
+  const risks = [
+    zoneRisk(spec, before.spec),
+    processorRisk(spec, before.spec),
+    ...backupChangeRisks(before.spec, spec, deployment),
+    ownRegionRisk(diskBackupOf(spec), region),
+  ];
   return { layout, warnings: risks.filter((risk) => risk !== undefined) };
 }

@@ -4,7 +4,7 @@ import type { DiskOrder, DiskRecord } from '../../cluster/disks/records.ts';
 import { OF_VOLUMES, type UnreadableRecord } from '../../cluster/unreadable.ts';
 import { refuseUnreadable } from '../../operate/errors.ts';
 import type { OwnPrices } from '../../spec/cost/prices.ts';
-import type { BackupSpec } from '../../spec/spec.ts';
+import type { DiskBackupSpec } from '../../spec/spec.ts';
 
 /** What a deployment must know about the cluster to give volumes their disks. */
 export interface VolumeFacts {
@@ -21,7 +21,7 @@ export interface VolumeFacts {
   readonly disks: readonly DiskFound[];
   /** Or why EC2 has not listed them. That stops only a plan that asks for `newestBackup`. */
   readonly snapshots: readonly Pick<DiskSnapshot, 'id' | 'volume' | 'takenAt'>[] | Error;
-  readonly backup: BackupSpec | undefined;
+  readonly backup: DiskBackupSpec | undefined;
   readonly prices: OwnPrices;
   /** Milliseconds since the epoch. */
   readonly now: number;

@@ -27,6 +27,8 @@ export const UNIT_PRICES = {
   balancer: 0.0225,
   /** A GiB of data in snapshots, for a month. */
   snapshot: 0.05,
+  /** A GiB that goes to another Region. To us-east-2 it costs half. Source: EC2's pricing page, "Data Transfer". */
+  transfer: 0.02,
 } as const;
 export type UnitName = keyof typeof UNIT_PRICES;
 

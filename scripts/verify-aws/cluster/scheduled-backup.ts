@@ -12,7 +12,7 @@ type BackupTrial = Pick<Measuring, 'names' | 'clock' | 'findings' | 'tell' | 'aw
   readonly clients: { readonly ec2: EC2Client };
 };
 
-/** Checks that Data Lifecycle Manager has backed up each volume. Unless the run waits, a missing backup proves nothing. */
+/** Checks that AWS has backed up each volume. Unless the run waits, a missing backup proves nothing. */
 export async function checkScheduledBackup(trial: BackupTrial): Promise<void> {
   const { names, clients, clock, findings, tell, awaitsBackup } = trial;
   const look = () => countBackups(clients.ec2, names.cluster);

@@ -14,7 +14,7 @@ export function smallCluster(cluster: string, instanceType: string, generation: 
 cluster: ${cluster}
 network: { cidr: 10.42.0.0/16, zones: ${ZONES}, subnetMask: 24 }
 ingress: {}
-volumes: { backup: { hourly: 2 } } # no lock: nobody could remove it after the run
+volumes: { backup: { hourly: 2 } } # no lock: it would outlive the run
 roles:
   ${ROLE}:
     allow: [{ actions: [ssm:GetParameter], resources: ["arn:*:ssm:*:*:parameter${clusterParameterName(cluster)}"] }]

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { DescribeAlarmsCommand } from '@aws-sdk/client-cloudwatch';
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
+import { readLocks } from '../../../lib/aws/ec2/snapshot-locks.ts';
 import type { Store } from '../../../lib/aws/store/store.ts';
 import { listBackups } from '../../../lib/operate/backups/list-backups.ts';
 import { commitProposal, proposeSpec } from '../../../lib/operate/change/proposal.ts';
@@ -92,6 +93,7 @@ export async function runOperatorCommands(session: OperatorSession, changed: Clu
   await listBackups(operator, new Map());
   await snapshotNewDisk(session.world, clients.ec2, BEFORE_RELEASE);
   await snapshotNewDisk(session.world, clients.ec2, { kind: 'backup' });
+  await readLocks(clients.ec2);
   await pauseController(operator, 'a test');
   await resumeController(operator);
   const worker = facts.cluster.instances.find(({ group, state }) => group === 'workers' && state === 'running');

@@ -68,6 +68,8 @@ export async function protectedDisk(settings: Partial<DiskBackupSpec>) {
   return {
     world,
     second,
+    cluster,
+    stack,
     controller,
     check,
     /** The oldest first. */

@@ -17,6 +17,8 @@ it('a run of npm run verify:aws is good only if every row is filled in, and none
   assert.ok(isGoodAfter(() => {}));
   assert.ok(!isGoodAfter((findings) => findings.check('exec-input', false, '')));
   assert.ok(!isGoodAfter(({ checks }) => checks.delete('exec-input')));
-  assert.ok(isGoodAfter(({ checks, skipped }) => checks.delete('scheduled-backup') && skipped.set('scheduled-backup', '')));
+  assert.ok(
+    isGoodAfter(({ checks, skipped }) => checks.delete('scheduled-backup') && skipped.set('scheduled-backup', '')),
+  );
   assert.ok(!isGoodAfter(({ answers }) => answers.delete('last-snapshot')));
 });

@@ -47,7 +47,7 @@ export const cost: CommandDefinition = {
     const { paint, terminal } = context;
     print(context, {
       data: { cluster, currency: 'USD', prices: { ...PRICE_LIST, own: Object.fromEntries(own) }, ...estimate },
-      lines: () => costLines(cluster, estimate, own, { paint, columns: terminal.columns }),
+      lines: () => costLines(spec, estimate, own, { paint, columns: terminal.columns }),
     });
     return EXIT.done;
   },

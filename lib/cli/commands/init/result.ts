@@ -1,7 +1,10 @@
 import { counted } from '../../../base/text/words.ts';
 import { EVERY_HOST } from '../../../cluster/addresses/labels.ts';
+import { diskPrice, SAMPLE_DISK } from '../../../spec/cost/disk-items.ts';
+import { dollars } from '../../../spec/cost/dollars.ts';
 import { estimateCost } from '../../../spec/cost/estimate.ts';
 import { type OwnPrices, UnknownPriceError } from '../../../spec/cost/prices.ts';
+import { diskBackupOf } from '../../../spec/settings/disks.ts';
 import { secureIngress } from '../../../spec/settings/ingress.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -63,6 +66,7 @@ export function resultOf({ paint, terminal }: CommandContext, outcome: InitOutco
       '',
       ...(files.length === 0 ? ['This folder is set up already. No file has changed.'] : files),
       ...(address === undefined ? [] : wrapAfterLead('Public   ', addressInWords(address), columns)),
+      ...(created.length > 0 ? wrapAfterLead('Backups  ', backupsInWords(outcome), columns) : []),
       ...(spec.github === undefined && created.length > 0 ? wrapAfterLead('CI       ', NO_CI, columns) : []),
       ...notes.flatMap((note) => {
         const [text = '', ...lines] = note.split('\n');
@@ -78,6 +82,17 @@ export function resultOf({ paint, terminal }: CommandContext, outcome: InitOutco
 
 function addressInWords({ service, port, host }: NewAddress): string {
   return `the service ${service.name} with its port ${port}, at ${host === EVERY_HOST ? "the load balancer's address" : host}`;
+}
+
+function backupsInWords({ spec, prices }: InitOutcome): string {
+  const backup = diskBackupOf(spec);
+  if (backup === undefined) return 'none';
+  const { backups } = diskPrice(SAMPLE_DISK, backup, prices);
+  const every = backup.hourly === undefined ? backup.every : 'hour';
+  const declared = `every ${every}, about ${dollars(backups)} a month for a ${SAMPLE_DISK.sizeGiB} GiB disk`;
+  if (backup.copyTo !== undefined) return declared;
+  const copies = diskPrice(SAMPLE_DISK, { ...backup, copyTo: 'another Region' }, prices).backups - backups;
+  return `${declared}. A copy in a second Region would add ${dollars(copies)} (\`everswarm docs backups\`)`;
 }
 
 function monthOf({ spec, prices }: InitOutcome): number | undefined {

@@ -48,7 +48,7 @@ export const doctor: CommandDefinition = {
       lines: () => [
         `${context.paint('strong', operator.cluster)} in ${region}: ${trouble}${countOf(checked)}`,
         '',
-        ...checked.flatMap((check) => linesOf(context, check)),
+        ...checked.flatMap((check) => [...linesOf(context, check), ...detailLines(context, check)]),
       ],
     });
     return findings.some(({ severity }) => severity === 'error') ? EXIT.failed : EXIT.done;
@@ -68,6 +68,7 @@ const MARKS: Readonly<Record<Severity, { readonly mark: string; readonly tone: T
 };
 /** The lengths of the longest check name and of the longest mark. */
 const [NAME, MARK] = [11, 9];
+const INDENT = ' '.repeat(NAME + MARK + 4);
 
 function linesOf(
   { paint, terminal }: CommandContext,
@@ -83,9 +84,13 @@ function linesOf(
     const { mark, tone } = MARKS[severity];
     return [
       ...wrapAfterLead(lead(mark, tone), what, terminal.columns),
-      ...wrapAfterLead(' '.repeat(NAME + MARK + 4), `→ ${remedy}`, terminal.columns),
+      ...wrapAfterLead(INDENT, `→ ${remedy}`, terminal.columns),
     ];
   });
+}
+
+function detailLines({ terminal }: CommandContext, { check, details = [] }: CheckResult): readonly string[] {
+  return details.flatMap((text) => wrapAfterLead(check.padEnd(INDENT.length), text, terminal.columns));
 }
 
 function countOf(checked: readonly CheckResult[]): string {

@@ -22,6 +22,7 @@ export const leftovers: CommandDefinition = {
   detail: [
     'Run it after `npx cdk destroy`, as an administrator. It refuses while the cluster exists.',
     "It deletes only after you have typed the cluster's name in a terminal, also with --yes, and it never deletes a bucket.",
+    'Locked backups stay. So do copies, unless the Region of their cluster says that the cluster is gone.',
     'With --images, it is for a cluster that runs. It notes which built images are in use, and asks only yes or no.',
   ],
   options: [
@@ -49,8 +50,8 @@ async function listOrDelete(context: CommandContext, given: TypedArguments): Pro
   }
   const aws = await world.openRegion(place);
   const cluster = named ?? (await onlyRemovedCluster(aws));
-  const { found, unread } = await findLeftovers(aws, cluster);
-  const list = leftoverList({ cluster, region: aws.region, found, unread }, own);
+  const { found, unread, copiedTo } = await findLeftovers(aws, cluster);
+  const list = leftoverList({ cluster, region: aws.region, found, unread, copiedTo }, own);
   const deletable = found.filter(({ remove }) => remove !== undefined);
   const exit = unread.length === 0 ? EXIT.done : EXIT.aws;
   const lines = leftoverLines(list, terminal.columns);

@@ -2,9 +2,14 @@ import type { DiskSnapshot } from '../../../aws/ec2/disk-snapshots.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { age, counted } from '../../../base/text/words.ts';
 import { localDataRemedy } from '../../../cluster/disks/local-data.ts';
+import {
+  copyInWords,
+  lockInWords,
+  protectionInWords,
+  protectionsInWords,
+} from '../../../operate/disks/backup-protection.ts';
 import { orderInWords } from '../../../operate/disks/disk-orders.ts';
 import {
-  backupSizeInWords,
   bytesInWords,
   fullInWords,
   isReady,
@@ -18,17 +23,12 @@ import type { SpareDisk, VolumeOverview } from '../../../operate/disks/volume-ov
 import type { PlanNote } from '../../../operate/overview/notes.ts';
 import type { ClusterOverview } from '../../../operate/overview/overview.ts';
 import { dollars } from '../../../spec/cost/dollars.ts';
+import { scheduleInWords } from '../../../spec/settings/backup-words.ts';
 import { fitTable, wrapAfterLead, wrapList } from '../../terminal/layout.ts';
-import type { Paint, TextTone } from '../../terminal/style.ts';
-import { clockTime } from '../../terminal/times.ts';
+import type { TextTone } from '../../terminal/style.ts';
 import { coloured, noteLines } from '../machine-rows.ts';
-
-export interface VolumesLook {
-  readonly paint: Paint;
-  readonly columns: number | undefined;
-  /** Milliseconds since the epoch. */
-  readonly now: number;
-}
+import { backupLines } from './volume-backups-view.ts';
+import { section, type VolumesLook } from './volume-section.ts';
 
 const TONES: Readonly<Record<VolumeOverview['state'], TextTone>> = {
   ready: 'good',
@@ -47,15 +47,19 @@ const WHY: Readonly<Record<SpareDisk['why'], string>> = {
 
 /** The part of `status`; empty if the cluster has no disks. */
 export function volumeStatusLines({ volumes, spareDisks }: ClusterOverview, look: VolumesLook): readonly string[] {
-  const { paint, columns } = look;
+  const { paint } = look;
   if (volumes.length === 0 && spareDisks.length === 0) return [];
   const tone = volumes.every((one) => isReady(one) || one.state === 'unknown') ? 'plain' : 'busy';
   const unused = unusedInWords(volumes, spareDisks);
   return [
     `${paint('strong', 'volumes')}  ${paint(tone, volumes.length === 0 ? 'none' : volumesInWords(volumes, look.now))}`,
     ...volumes.flatMap((one) => newsOf(one, `  └ ${one.name}: `, look)),
-    ...(unused === undefined ? [] : coloured(paint, 'faint', wrapAfterLead('  └ ', unused, columns))),
+    ...[...protectionsInWords(volumes, look.now), unused].flatMap((text) => asideLines(text, look)),
   ];
+}
+
+function asideLines(text: string | undefined, { paint, columns }: VolumesLook): readonly string[] {
+  return text === undefined ? [] : coloured(paint, 'faint', wrapAfterLead('  └ ', text, columns));
 }
 
 /** What a volume waits for, and what is wrong with it. */
@@ -67,6 +71,7 @@ function newsOf(volume: VolumeOverview, lead: string, { paint, columns, now }: V
     ...(ordered === undefined ? [] : wrapAfterLead(lead, ordered, columns)),
     ...weightiest(notes).flatMap((note) => noteLines(lead, note, paint, columns)),
     ...troubles.flatMap((text) => coloured(paint, 'bad', wrapAfterLead(lead, text, columns))),
+    ...volume.backupTroubles.flatMap(({ what }) => coloured(paint, 'bad', wrapAfterLead('  └ ', what, columns))),
   ];
 }
 
@@ -101,6 +106,7 @@ export function volumeListLines(list: VolumeList, look: VolumesLook): readonly s
       expendable: [1],
       advice: '`everswarm volumes restore NAME` brings one back.',
     }),
+    unknownLines(list, look),
     isEmpty ? [] : priceLines(list, look),
   ]);
 }
@@ -120,44 +126,36 @@ function volumeTable(volumes: readonly ListedVolume[], look: VolumesLook): reado
   ]);
   const header = ['VOLUME', 'STATE', 'HOME', 'SIZE', 'USE', 'BACKUP', 'A MONTH', 'SERVICES'];
   const [head = '', ...lines] = fitTable(header, rows, columns, [7, 6, 3, 5, 4, 2]);
-  return [paint('faint', head), ...volumes.flatMap((one, index) => [lines[index] ?? '', ...detailsOf(one, look)])];
+  return [
+    paint('faint', head),
+    ...volumes.flatMap((one, index) => [
+      lines[index] ?? '',
+      ...detailsOf(one, look),
+      ...asideLines(protectionInWords(one.protection, look.now), look),
+    ]),
+  ];
 }
 
 /** One volume, with all its disks and backups. */
-export function volumeLines(list: VolumeList, look: VolumesLook): readonly string[] {
+export function volumeLines(list: VolumeList, look: VolumesLook & { readonly all: boolean }): readonly string[] {
   const { backups, volumes } = list;
   const hasCosts = volumes.length + list.spareDisks.length + backups.length > 0;
   return paragraphs([
     ...volumes.map((one) => factLines(one, look)),
     localLines(list, look),
     spareLines(list, look),
-    section(look, {
-      title: 'Backups',
-      header: ['BACKUP', 'TAKEN', 'AGE', 'SIZE', 'OF DISK', ''],
-      rows: backups.map(({ id, takenAt, state, bytes, volumeId = '-', ...marks }) => [
-        id,
-        clockTime(takenAt, look.now),
-        age(look.now - takenAt),
-        backupSizeInWords({ state, bytes }),
-        volumeId === volumes[0]?.diskId ? 'the present one' : volumeId,
-        occasionOf(marks),
-      ]),
-      expendable: [1, 3, 4],
-      advice: `\`everswarm volumes restore ${backups[0]?.volume} --backup BACKUP\` returns to one.`,
-    }),
+    backupLines(list, look),
+    unknownLines(list, look),
     hasCosts ? priceLines(list, look) : [],
   ]);
 }
 
-function occasionOf(snapshot: Pick<DiskSnapshot, 'release' | 'isRetired' | 'isOfFailedDisk'>): string {
-  const { release, isRetired, isOfFailedDisk } = snapshot;
-  if (release !== undefined) return `before release ${release.number} of ${release.stack}`;
-  if (isOfFailedDisk) return 'of the failed disk';
-  return isRetired ? 'deleted' : '';
+function unknownLines({ unknown }: VolumeList, { paint, columns }: VolumesLook): readonly string[] {
+  return unknown.flatMap((text) => wrapAfterLead(paint('busy', 'warning: '), text, columns));
 }
 
 function factLines(volume: ListedVolume, look: VolumesLook): readonly string[] {
-  const { name, state, home, zone, diskId, sizeGiB, use, services } = volume;
+  const { name, state, home, zone, diskId, sizeGiB, use, services, protection } = volume;
   const { paint, columns } = look;
   const unit = volume.filesLeft === undefined ? '%' : '% of its inodes';
   const used =
@@ -167,6 +165,10 @@ function factLines(volume: ListedVolume, look: VolumesLook): readonly string[] {
     { lead: 'disk', text: diskId === undefined ? 'none yet' : `${diskId}, ${sizeGiB} GiB` },
     { lead: 'use', text: used ?? (state === 'unknown' ? state : 'unknown until a container mounts it') },
     { lead: 'services', text: services === undefined ? 'unknown' : services.join(', ') || 'none' },
+    {
+      lead: 'backup',
+      text: `${ageOf(volume.newestBackup, look)}; ${lockInWords(protection)}; ${copyInWords(protection, look.now)}`,
+    },
   ];
   return [
     `${paint('strong', name)}: ${paint(TONES[state], state)}`,
@@ -212,7 +214,7 @@ function spareLines({ spareDisks }: VolumeList, look: VolumesLook): readonly str
 }
 
 function priceLines(
-  { price, declared, backups, releaseDays }: VolumeList,
+  { price, declared, backups, copies, releaseDays }: VolumeList,
   { columns }: VolumesLook,
 ): readonly string[] {
   const [least, most] = [price.backups?.least ?? 0, price.backups?.most ?? 0].map(dollars);
@@ -226,37 +228,12 @@ function priceLines(
   const plan =
     declared === undefined
       ? 'The spec declares no backups.'
-      : `Backups: every ${declared.every}, the last ${declared.keep}.`;
+      : `Backups: ${scheduleInWords(declared, copies !== undefined)}.`;
   return wrapAfterLead('', `${dollars(price.disks)} a month for disks${stored}. ${plan}${expiry}`, columns);
 }
 
 function ageOf(backup: DiskSnapshot | undefined, { now }: VolumesLook): string {
   return backup === undefined ? 'none' : `${age(now - backup.takenAt)} ago`;
-}
-
-interface Section {
-  readonly title: string;
-  readonly tone?: TextTone;
-  readonly header: readonly string[];
-  readonly rows: readonly (readonly string[])[];
-  /** The columns to drop on a narrow terminal, in this order. */
-  readonly expendable: readonly number[];
-  readonly advice: string;
-}
-
-/** Empty without rows. */
-function section(
-  { paint, columns }: VolumesLook,
-  { title, tone = 'strong', header, rows, expendable, advice }: Section,
-): readonly string[] {
-  if (rows.length === 0) return [];
-  const [head = '', ...lines] = fitTable(header, rows, columns, expendable, '  ');
-  return [
-    ...coloured(paint, tone, wrapAfterLead('', title, columns)),
-    paint('faint', head),
-    ...lines,
-    ...coloured(paint, 'faint', wrapAfterLead('  ', advice, columns)),
-  ];
 }
 
 function paragraphs(all: readonly (readonly string[])[]): readonly string[] {

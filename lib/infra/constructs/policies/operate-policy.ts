@@ -139,6 +139,7 @@ function inspectionReads(spec: ClusterSpec): readonly string[] {
     'ec2:DescribeImages',
     'ec2:DescribeInstanceTypeOfferings',
     'ec2:DescribeLaunchTemplates',
+    'ec2:DescribeLockedSnapshots',
     'ec2:DescribeSnapshots',
     'ec2:GetEbsDefaultKmsKeyId',
     'ssm:ListDocuments',

@@ -3,9 +3,10 @@ import { overdueBackups } from '../../../cluster/backups.ts';
 import { declaredBackups } from '../../../spec/settings/backup.ts';
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
+import { protectionDetails, protectionFindings } from './check-protection.ts';
 import { diskBackupFindings } from './check-state-volumes.ts';
 
-/** Reports volumes whose newest backup is too old. */
+/** Reports volumes whose newest backup is too old, or lacks its lock or its copy. */
 export function checkBackups(facts: DoctorFacts): CheckResult {
   const { cluster } = facts;
   const { committed, records, now } = cluster;
@@ -19,5 +20,11 @@ export function checkBackups(facts: DoctorFacts): CheckResult {
   const newest = Object.values(records.backupCheck?.volumes ?? {}).flatMap((one) => one.newest ?? []);
   const none = declaredBackups(committed.spec).length > 0 ? 'there is none yet' : 'the spec declares none';
   const said = newest.length === 0 ? none : `the newest is ${age(now - Math.max(...newest))} old`;
-  return { check, said, looked: true, findings: [...findings, ...diskBackupFindings(facts)] };
+  return {
+    check,
+    said,
+    details: protectionDetails(facts),
+    looked: true,
+    findings: [...findings, ...diskBackupFindings(facts), ...protectionFindings(facts)],
+  };
 }

@@ -88,7 +88,7 @@ export function diskBackupFindings({ cluster, overview }: DoctorFacts): readonly
     const remedy = 'The spec declares `volumes: { backup: none }`. To get backups, remove that, and run `cdk deploy`.';
     findings.push({ severity: 'warning', what: `these volumes get no backups: ${names(withDisks)}`, remedy });
   } else if (young.length > 0) {
-    const remedy = `AWS takes one every ${backup?.every}, counted from midnight UTC.`;
+    const remedy = `AWS takes one every ${backup?.hourly === undefined ? backup?.every : 'hour'}, counted from midnight UTC.`;
     findings.push({ severity: 'note', what: `no backup yet: ${names(young)}`, remedy });
   }
   const local = localDataOf(cluster).volumes.flatMap(({ volume, isGlobal }) => (isGlobal ? [] : [volume]));

@@ -14,7 +14,9 @@ export function diskCost(sizeGiB: number, { backup, prices }: Prices): string {
 export function backupWords(sizeGiB: number, { backup, prices }: Prices): string {
   if (backup === undefined) return 'no backups, as the spec declares';
   const { backups } = diskPrice({ sizeGiB }, backup, prices);
-  return `backups every ${backup.every}, ${backup.keep} kept, about ${dollars(backups)} a month`;
+  const locked = backup.lock === undefined ? '' : `, locked for ${backup.lock}`;
+  const hourly = backup.hourly === undefined ? '' : `, and ${backup.hourly} hourly`;
+  return `backups every ${backup.every}, ${backup.keep} kept${locked}${hourly}, about ${dollars(backups)} a month`;
 }
 
 /** One sentence about the price of several new disks. */

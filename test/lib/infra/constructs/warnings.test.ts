@@ -39,6 +39,13 @@ for (const [name, logicalIds, zone] of [
   });
 }
 
+test("a lock causes a warning about its cost, and one about a customer's key", () => {
+  const spec = { ...declared(), volumes: { backup: { every: '24h', keep: 7, lock: '5d' } } } as const;
+  const stack = stackOf({ spec, ebsKeys: ['arn:aws:kms:us-east-1:123456789012:key/own'] });
+  const warnings = Annotations.fromStack(stack).findWarning('*', Match.anyValue());
+  assert.match(warnings.map(({ entry }) => entry.data).join(), /can't be taken back.*KMS key defeats the lock/);
+});
+
 test('five managers spread 2, 2, 1 cause no warning', () => {
   assert.deepEqual(warningsFor(['10.42.0.10', '10.42.0.11', '10.42.1.10', '10.42.1.11', '10.42.2.10']), []);
 });

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { widthOf } from '../../../../../lib/cli/terminal/style.ts';
+import { DEFAULT_BACKUP } from '../../../../../lib/spec/settings/backup.ts';
+import type { DiskBackupSpec } from '../../../../../lib/spec/spec.ts';
+import { wholeCluster } from '../../../../support/cluster.ts';
 import { createCliWorld } from '../../world.ts';
 
 const DEFAULT = readFileSync(new URL('../../../../../swarm.yaml', import.meta.url), 'utf8');
@@ -36,6 +39,15 @@ describe('everswarm cost', () => {
     assert.match(text, /^ {2}disk, 100 GiB gp3 +1 +\$8\.00 +\$8\.00\n {2}backups, about 65\.0 GiB/m);
     assert.match(text, /^total +\$11\d\.\d\d$/m);
     assert.equal((await world.run('cost', '--disk', 'big')).exit, 2);
+  });
+
+  it('counts hourly backups and copies, and says that a lock is for good', async () => {
+    const world = await worldWith(`${DEFAULT}volumes: { backup: { hourly: 24, lock: 5d, copyTo: eu-west-1 } }`);
+    const text = (await world.run('cost', '--disk', '100G')).out.join('\n');
+    assert.match(text, /hourly backups, about 12\.0 GiB .*\$0\.60$/m);
+    assert.match(text, /copies in eu-west-1, about 65\.0 GiB .*\$3\.25$/m);
+    assert.match(text, /transfer of copies, about 76\.0 GiB .*\$1\.52$/m);
+    assert.match(text, /stored secrets in eu-west-1 adds \$0\.40.*\n.*can't be taken back/);
   });
 
   it('says what CPU credits can cost, only for types that have them', async () => {
@@ -113,6 +125,22 @@ describe('the plan of a change', () => {
     it.variables['EVERSWARM_PRICES'] = 'x9g.large=0.1';
     const priced = await it.run('plan', '-f', 'odd.yaml');
     assert.match(priced.out.at(-1) ?? '', /^Costs \$[\d.]+ more a month/);
+  });
+
+  it('warns of a new lock, and of backups that the change leaves behind', async () => {
+    const planOf = async (before: Partial<DiskBackupSpec>, after: string) => {
+      const cluster = wholeCluster();
+      const spec = { ...cluster.committed.spec, volumes: { backup: { ...DEFAULT_BACKUP, ...before } } };
+      const it = await createCliWorld({ ...cluster, committed: { ...cluster.committed, spec } });
+      const image = '$&\n    ami: { parameter: /images/base, docker: preinstalled }';
+      it.files.set('new.yaml', `${DEFAULT.replaceAll('instanceType: t4g.small', image)}volumes: { backup: ${after} }`);
+      return (await it.run('plan', '-f', 'new.yaml')).out.join(' ');
+    };
+    assert.match(await planOf({}, '{ lock: 5d }'), /locked for 5d.*costs money that can't be taken back/);
+    assert.match(await planOf({}, '{ copyTo: us-east-1 }'), /own Region, so nothing is copied/);
+    const less = await planOf({ hourly: 24, lock: '5d', copyTo: 'us-west-2' }, '{ keep: 3 }');
+    assert.match(less, /expires during its lock.*no longer expire.*can stay in us-west-2.*\$0\.28 a month instead/);
+    assert.doesNotMatch(less, /taken back/);
   });
 
   it('says nothing about costs that stay the same', async () => {

@@ -54,6 +54,12 @@ async function project(files: Readonly<Record<string, string>> = { 'compose.yaml
   };
 }
 
+it('init declares hourly backups and no lock, and shows their price', async () => {
+  const { init, spec } = await project();
+  assert.match((await init('--yes')).said, /Backups +every hour, about \$0\.39 a month .* would add \$0\.48/);
+  assert.deepEqual(spec().volumes?.backup, { every: '24h', keep: 7, hourly: 24 });
+});
+
 describe('init reads the project as deploy does', () => {
   const WEB = 'services:\n  web:\n    image: shop\n    platform: linux/amd64\n    ports: ["80"]\n';
   const LABEL = '    deploy:\n      labels:\n        everswarm.host: "*"\n';

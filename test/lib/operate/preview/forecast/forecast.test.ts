@@ -1,14 +1,15 @@
-import { advanceTime } from '../../../../../lib/operate/preview/forecast/model.ts';
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import type { ChangePreview } from '../../../../../lib/operate/preview/change-preview.ts';
+import { advanceTime } from '../../../../../lib/operate/preview/forecast/model.ts';
 import { previewChange } from '../../../../../lib/operate/preview/preview.ts';
 import type { CommittedSpec } from '../../../../../lib/spec/spec.ts';
 import { anyCluster } from '../../../../support/any-cluster.ts';
 import { changeGroup, planInput, type TestCluster, wholeCluster } from '../../../../support/cluster.ts';
 import { converge } from '../../../../support/cluster-loop.ts';
 import { wholeModel } from '../../../../support/cluster-model.ts';
+import { clusterWithBackups } from '../../snapshot.ts';
 
 const size = fc.integer({ min: 0, max: 12 });
 
@@ -57,6 +58,13 @@ describe('the preview', () => {
       }),
       { numRuns: 200 },
     );
+  });
+
+  it('finishes while a manager waits in vain, although backups are checked every hour', () => {
+    const cluster = clusterWithBackups();
+    cluster.instances = cluster.instances.slice(1);
+    cluster.volumes = cluster.volumes.map((one, index) => (index === 0 ? { ...one, attachedTo: 'i-foreign' } : one));
+    assert.ok(preview(cluster).refused.every(({ code }) => code !== 'endless'));
   });
 
   it("makes no manager of a worker to which somebody has attached a manager's volume", () => {

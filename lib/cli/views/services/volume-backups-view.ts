@@ -1,0 +1,50 @@
+import { age, counted, dateInWords } from '../../../base/text/words.ts';
+import { backupSizeInWords } from '../../../operate/disks/in-words.ts';
+import type { ListedBackup, VolumeList } from '../../../operate/disks/list-volumes.ts';
+import { clockTime } from '../../terminal/times.ts';
+import { section, type VolumesLook } from './volume-section.ts';
+
+/** More hourly backups would push the daily ones off the screen. */
+const NAMED_HOURLY = 3;
+
+/** The backups of one volume. */
+export function backupLines(
+  { backups, volumes }: VolumeList,
+  look: VolumesLook & { readonly all: boolean },
+): readonly string[] {
+  const hidden = look.all ? [] : backups.filter(({ kind }) => kind === 'hourly').slice(NAMED_HOURLY);
+  const more = hidden.length === 0 ? '' : `--all shows ${counted(hidden.length, 'older hourly backup')}. `;
+  return section(look, {
+    title: 'Backups',
+    header: ['BACKUP', 'TAKEN', 'AGE', 'SIZE', 'OF DISK', ''],
+    rows: backups
+      .filter((backup) => !hidden.includes(backup))
+      .map((backup) => [
+        backup.id,
+        clockTime(backup.takenAt, look.now),
+        age(look.now - backup.takenAt),
+        backupSizeInWords(backup),
+        diskOf(backup, volumes[0]?.diskId),
+        [occasionOf(backup), lockOf(backup)].filter(Boolean).join(', '),
+      ]),
+    expendable: [3, 1, 4],
+    advice: `${more}\`everswarm volumes restore ${backups[0]?.volume} --backup BACKUP\` returns to one.`,
+  });
+}
+
+function diskOf({ kind, takenIn, volumeId = '-' }: ListedBackup, presentId: string | undefined): string {
+  if (kind === 'copy') return `one in ${takenIn}`;
+  return volumeId === presentId ? 'the present one' : volumeId;
+}
+
+function occasionOf({ release, isRetired, isOfFailedDisk, kind }: ListedBackup): string {
+  if (release !== undefined) return `before release ${release.number} of ${release.stack}`;
+  if (isOfFailedDisk) return 'of the failed disk';
+  if (isRetired) return 'deleted';
+  return kind === 'hourly' || kind === 'copy' ? kind : '';
+}
+
+function lockOf({ lockedUntil, canBeUnlocked }: ListedBackup): string {
+  if (lockedUntil === undefined) return '';
+  return `${canBeUnlocked ? 'removable lock' : 'locked'} until ${dateInWords(lockedUntil)}`;
+}

@@ -1,0 +1,58 @@
+/** What people must hear before they lock backups, or change what expires. */
+
+import type { ClusterSpec, Deployment } from '../spec.ts';
+import { keptDaysOf, lockDaysOf } from './disk-backup.ts';
+import { diskBackupOf } from './disks.ts';
+
+/** `undefined` if the spec locks nothing. */
+export function lockRisk(spec: ClusterSpec): string | undefined {
+  const days = lockDaysOf(diskBackupOf(spec));
+  if (days === undefined) return undefined;
+  return (
+    `volumes.backup.lock costs money that can't be taken back. For ${days} days, not even the account's root user ` +
+    'can delete a locked backup. You pay for its storage until then, also after `cdk destroy`.'
+  );
+}
+
+/** The customer's own keys that encrypt disks. No user can delete AWS's key. */
+export type CustomerKeys = Pick<Deployment, 'volumeKeyArn' | 'ebsKeys'>;
+
+/** Source: https://docs.aws.amazon.com/ebs/latest/userguide/snapshot-lock-considerations.html */
+export function keyRisk(spec: ClusterSpec, { volumeKeyArn, ebsKeys = [] }: CustomerKeys) {
+  const hasKey = volumeKeyArn !== undefined || ebsKeys.length > 0;
+  if (!hasKey || diskBackupOf(spec)?.lock === undefined) return undefined;
+  return {
+    what: 'deleting your KMS key defeats the lock: without the key, a locked backup is unreadable',
+    remedy: 'Deny kms:ScheduleKeyDeletion and kms:PutKeyPolicy for the key, e.g. with a service control policy.',
+  };
+}
+
+/** `keyRisk` in whole sentences. */
+export function keyWarning(spec: ClusterSpec, keys: CustomerKeys): string | undefined {
+  const risk = keyRisk(spec, keys);
+  return risk && `Backups are locked, but ${risk.what}. ${risk.remedy}`;
+}
+
+/** The risks that a change of `volumes.backup` brings. */
+export function backupChangeRisks(before: ClusterSpec, after: ClusterSpec, keys: CustomerKeys): readonly string[] {
+  const [old, wanted] = [diskBackupOf(before), diskBackupOf(after)];
+  const risks: (string | undefined)[] = [];
+  if (old?.lock !== wanted?.lock || old?.copyTo !== wanted?.copyTo)
+    risks.push(lockRisk(after), keyWarning(after, keys));
+  const lockDays = lockDaysOf(old);
+  if (lockDays !== undefined && wanted !== undefined && keptDaysOf(wanted) < lockDays + 1) {
+    risks.push(
+      `Backups stay locked for up to ${lockDays} days, and AWS never deletes one that expires during its lock. ` +
+        `Change \`lock\` now, and \`keep\` or \`every\` ${lockDays} days later.`,
+    );
+  }
+  if (old?.hourly !== undefined && wanted?.hourly === undefined) {
+    risks.push('The hourly backups that exist no longer expire. `everswarm doctor` then names them for you to delete.');
+  }
+  if (old?.copyTo !== undefined && old.copyTo !== wanted?.copyTo) {
+    risks.push(
+      `Copies of backups and secrets can stay in ${old.copyTo}, and cost money. Delete those that you don't need.`,
+    );
+  }
+  return risks.filter((risk) => risk !== undefined);
+}
