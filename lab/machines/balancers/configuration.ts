@@ -63,7 +63,7 @@ function frontend(address: string, listener: Listener, { directory, outside }: S
     ...rule,
     id: index + 1,
   }));
-  const choices = all.map(({ hosts, paths, id }) => `set-var(txn.rule) int(${id}) if ${condition(hosts, paths)}`);
+  const choices = all.map((rule) => `set-var(txn.rule) int(${rule.id}) if ${condition(rule)}`);
   const answers = all.map(
     ({ action, id }) => `${answer(action, { protocol, port })} if { var(txn.rule) -m int ${id} }`,
   );
@@ -90,12 +90,14 @@ backend successor-${name}
 }
 
 /** The first rule that matches is the one that counts. */
-function condition(hosts: readonly string[], paths: readonly string[]): string {
+function condition({ hosts, paths, headers = [], sources }: Listener['rules'][number]): string {
   const lowercase = hosts.map((host) => host.toLowerCase());
   return [
     '!{ var(txn.rule) -m found }',
     ...(hosts.length === 0 ? [] : [`{ var(txn.host) -m reg ${lowercase.map(wildcards).join(' ')} }`]),
     ...(paths.length === 0 ? [] : [`{ path -m reg ${paths.map(wildcards).join(' ')} }`]),
+    ...headers.map(({ name, values }) => `{ req.fhdr(${word(name)}) -i -m reg ${values.map(wildcards).join(' ')} }`),
+    ...(sources === undefined ? [] : [`{ src ${sources.map(word).join(' ')} }`]),
   ].join(' ');
 }
 

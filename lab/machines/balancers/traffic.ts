@@ -27,6 +27,10 @@ export interface BalancerPlan {
       readonly hosts: readonly string[];
       /** Wildcards `*` and `?`. Empty: every path. */
       readonly paths: readonly string[];
+      /** Wildcards, without regard to case. Any line of each header may match. @default none */
+      readonly headers?: readonly { readonly name: string; readonly values: readonly string[] }[];
+      /** Ranges for the connection's address. `X-Forwarded-For` doesn't count. @default every client */
+      readonly sources?: readonly string[];
       readonly action: BalancerAction;
     }[];
     readonly otherwise: BalancerAction;

@@ -60,7 +60,9 @@ export interface Rule extends Resource {
 }
 
 export interface RuleCondition {
-  readonly field: 'host-header' | 'path-pattern';
+  readonly field: 'host-header' | 'path-pattern' | 'http-header' | 'source-ip';
+  /** Its name, for `http-header`. */
+  readonly header?: string;
   readonly values: readonly string[];
 }
 

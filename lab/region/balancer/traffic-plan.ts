@@ -17,6 +17,7 @@ export function trafficPlan(world: BalancerWorld): readonly BalancerPlan[] {
         rules: orderedRules(world, id).map((rule) => ({
           hosts: valuesOf(rule.conditions, 'host-header'),
           paths: valuesOf(rule.conditions, 'path-pattern'),
+          ...clientPlan(rule.conditions),
           action: actionPlan(world, balancer, rule.action),
         })),
         otherwise: actionPlan(world, balancer, action),
@@ -27,6 +28,12 @@ export function trafficPlan(world: BalancerWorld): readonly BalancerPlan[] {
 function tlsPlan({ certificates }: BalancerWorld, certificateArn: string): TlsPlan {
   const { names = [], imported } = certificates?.find(certificateArn) ?? {};
   return { names, imported: imported && `${imported.pem}\n${imported.key}` };
+}
+
+function clientPlan(conditions: readonly RuleCondition[]) {
+  const headers = conditions.flatMap(({ header: name, values }) => (name === undefined ? [] : [{ name, values }]));
+  const sources = valuesOf(conditions, 'source-ip');
+  return { ...(headers.length > 0 && { headers }), ...(sources.length > 0 && { sources }) };
 }
 
 function valuesOf(conditions: readonly RuleCondition[], field: RuleCondition['field']): readonly string[] {
