@@ -6,8 +6,8 @@ services:
     deploy:
       replicas: ${REPLICAS:-3}
       labels:
-        everswarm.host: ${ADDRESS:-shop.example.com} # previews have their own
-        everswarm.role: ${ROLE:-shop} # and their own bucket
+        everswarm.host: shop.example.com # compose.private.yaml replaces it for staging and previews
+        everswarm.role: ${ROLE:-shop} # they have their own bucket
         everswarm.notify: ${NOTIFY:-true} # previews say `false`, so they wake no person
       placement:
         preferences: [{ spread: node.labels.zone }]

@@ -13,9 +13,9 @@ export const NO_BROWSER: string | false =
   found === undefined && process.getuid?.() !== 0 ? `no browser at ${PLACES.join(' or ')}` : false;
 
 /** @throws when no browser is installed */
-export function openBrowser(): Promise<Browser> {
+export function openBrowser(flags: readonly string[] = []): Promise<Browser> {
   // The browser's sandbox doesn't run as root. It only loads the lab's own pages.
-  return chromium.launch({ executablePath: found ?? 'chromium', args: ['--no-sandbox'] });
+  return chromium.launch({ executablePath: found ?? 'chromium', args: ['--no-sandbox', ...flags] });
 }
 
 /** Redraws the dashboard. Resolves when it is complete. */

@@ -200,6 +200,20 @@ export const ADDRESS_LABELS = {
 } as const;
 export type AddressLabel = keyof typeof ADDRESS_LABELS;
 
+/** Labels for an address that only some may use (docs/apps/private.md). */
+export const PRIVATE_LABELS = {
+  /** Takes the place of `everswarm.host`, so that older versions give the service no address. */
+  privateHost: 'everswarm.private-host',
+  /** Admits requests that have this secret in a cookie. */
+  key: 'everswarm.key',
+  /** Admits requests from these IP ranges, separated by commas. */
+  allow: 'everswarm.allow',
+} as const;
+export type PrivateLabel = keyof typeof PRIVATE_LABELS;
+
+/** Either label gives a service an address. */
+export const HOST_LABELS = [ADDRESS_LABELS.host, PRIVATE_LABELS.privateHost] as const;
+
 /** How the names of the controller's target groups begin. */
 export const TARGET_GROUP_PREFIX = 'everswarm-';
 

@@ -1,6 +1,5 @@
 /** `restart` and `scale`. They change the specs that run, with the steps and rules of `rollback.ts`. */
 
-import { ADDRESS_LABELS } from '../base/names.ts';
 import { REMARKS } from '../base/text/remarks.ts';
 import { OperateError } from '../operate/errors.ts';
 import { reachedFrom } from './compose/order/needs.ts';
@@ -21,6 +20,7 @@ import { unfinishedRestore } from './plan/stopped-for-restore.ts';
 import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { releaseFormer } from './release/release.ts';
 import { type KeptOrder, needsIn } from './swarm/about.ts';
+import { hasAddress } from './swarm/addressed-service.ts';
 import { type DockerWrite, networkNames } from './swarm/answers.ts';
 import { askForPlan, readPrevious } from './swarm/manager.ts';
 import { type ManagerSession, withAnyManager } from './swarm/session.ts';
@@ -90,7 +90,7 @@ async function plan(deployment: DeployContext, asked: RunningChange) {
     ),
   };
   const specs = running.flatMap((one) => (change.wishes.has(nameOf(one)) ? [one.Spec] : []));
-  const addresses = specs.some(({ Labels }) => Labels?.[ADDRESS_LABELS.host] !== undefined);
+  const addresses = specs.some(hasAddress);
   const intent = intentTo(commandOf(asked), { prune: false, skip: change.skip });
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
   const plan = await planWishes(session, { ...change, specs }, input);

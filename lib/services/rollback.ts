@@ -1,4 +1,3 @@
-import { ADDRESS_LABELS } from '../base/names.ts';
 import { OperateError } from '../operate/errors.ts';
 import { isDue } from './model/data-return.ts';
 import type { DeployOptions, WaitOptions } from './model/options.ts';
@@ -21,6 +20,7 @@ import { holderInWords } from './release/await-turn.ts';
 import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { releaseFormer } from './release/release.ts';
 import { afterRestore, restoreData } from './release/restore/restore-data.ts';
+import { hasAddress } from './swarm/addressed-service.ts';
 import { historyOf } from './swarm/history.ts';
 import { underLock } from './swarm/manager.ts';
 import { withAnyManager } from './swarm/session.ts';
@@ -94,8 +94,8 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   const { holder } = target;
   const restored = [...new Set(options.restore)];
   const volumes = await planRestore(deployment, target, { ...options, volumes: restored });
-  const addresses = target.services.some(({ spec }) => spec.Labels?.[ADDRESS_LABELS.host] !== undefined);
-  const intent = intentTo('rollback', { prune: true, skip: options.skip });
+  const addresses = target.services.some(({ spec }) => hasAddress(spec));
+  const intent = { ...intentTo('rollback', { prune: true, skip: options.skip }), isUnasked: failed !== undefined };
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
   // The plan of a repeated command lacks what its first run has written.
   const given = { input, restored, failed: firstRun === newest ? failed : undefined, stopsCode: isDue({ volumes }) };

@@ -7,6 +7,7 @@ Json = dict[str, Any]
 
 NAMESPACE = "com.docker.stack.namespace"
 ADDRESS = "everswarm.host"
+PRIVATE_ADDRESS = "everswarm.private-host"
 SCHEDULE = "everswarm.schedule"
 SCALING = ("everswarm.replicas", "everswarm.cpu")
 # The label of a job's run. It names the job.

@@ -6,6 +6,8 @@ import { runInNewContext } from 'node:vm';
 import { parse } from 'yaml';
 import { inspectLocal } from '../../lib/cli/system/inspect-local.ts';
 import { missingSources } from '../../lib/services/build/check-sources.ts';
+import { addressLabelsOf } from '../../lib/services/compose/checks/address-labels.ts';
+import { fieldAt } from '../../lib/services/compose/values/tree.ts';
 import { bundleStack } from '../../lib/services/project/read-stack.ts';
 import { declared, templateOf } from '../lib/infra/constructs/synth.ts';
 
@@ -62,4 +64,20 @@ test('a preview has a bucket of its own, and a host that the certificate covers'
   const [, live = ''] = /everswarm.role: \$\{ROLE:-(\w+)\}/.exec(await read('compose.yaml')) ?? [];
   assert.ok(roles[ROLE].buckets.every((name: string) => !roles[live].buckets.includes(name)));
   assert.equal(ADDRESS.replace(/^pr-\$\{\{.*\}\}\./, ''), ingress.domain);
+});
+
+test('a preview has only a private host', async () => {
+  const { run, env } = parse(await read('.github/workflows/preview.yaml')).jobs.deploy.steps.at(-1);
+  const files = String(run).match(/(?<=-f )\S+/g) ?? [];
+  const { tree, problems } = await bundleStack({
+    paths: files.map((name) => fileURLToPath(new URL(`../../examples/deploy-from-ci/${name}`, import.meta.url))),
+    stack: 'pr-12',
+    environment: env,
+    read: (name) => readFile(name).catch(() => undefined),
+  });
+  assert.deepEqual(problems.all, []);
+  assert.deepEqual(
+    [...addressLabelsOf(fieldAt(tree, 'services', 'web')).keys()],
+    ['everswarm.private-host', 'everswarm.key'],
+  );
 });

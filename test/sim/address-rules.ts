@@ -8,16 +8,18 @@ import { TAG } from '../../lib/base/names.ts';
 import { LIMITS } from '../../lib/cluster/limits.ts';
 import type { Operation } from '../../lib/cluster/records.ts';
 import { aroundCalls } from '../support/store-calls.ts';
-import { conditionsFor, placeOf, protocolOf, rankOf } from './address-places.ts';
+import { conditionsFor, guestsOf, isGuard, placeIn, placeOf, protocolOf, rankOf } from './address-places.ts';
 import { hasRuleFor, serviceAt } from './answers.ts';
 import type { SentCall } from './aws-layer.ts';
 import { listenerFor } from './domain.ts';
 import { DomainRemoval } from './domain-removal.ts';
 import { MAX_DATA_AGE, type RuleParts } from './invariants.ts';
+import { PrivateRules } from './private-rules.ts';
 
 /** The service's host and path, and since when it has wanted them. */
 interface Wish {
   readonly place: string;
+  readonly guests: string;
   readonly since: number;
 }
 
@@ -30,10 +32,12 @@ export class AddressRules {
   readonly #answered = new Map<string, number>();
   /** When the controller began to replace or remove a machine, by instance id. */
   readonly #leaving = new Map<string, number>();
+  readonly #private: PrivateRules;
   readonly domainRemoval: DomainRemoval;
 
   constructor(parts: RuleParts) {
     this.#parts = parts;
+    this.#private = new PrivateRules(parts);
     this.domainRemoval = new DomainRemoval(parts);
   }
 
@@ -58,11 +62,12 @@ export class AddressRules {
     const { truth, now } = this.#parts;
     const services = truth.spec.ingress && truth.state()?.services;
     if (services === undefined) return;
-    const places = new Map([...services.values()].map((service) => [service.id, placeOf(service)]));
-    for (const id of new Set([...places.keys(), ...this.#wishes.keys()])) {
-      const place = places.get(id) ?? '';
-      if (this.#wishes.get(id)?.place !== place) this.#wishes.set(id, { place, since: now() });
+    for (const id of new Set([...services.keys(), ...this.#wishes.keys()])) {
+      const [service, last] = [services.get(id), this.#wishes.get(id)];
+      const [place = '', guests = ''] = service ? [placeOf(service, truth.spec), guestsOf(service).join()] : [];
+      if (last?.place !== place || last.guests !== guests) this.#wishes.set(id, { place, guests, since: now() });
     }
+    this.#private.check();
   }
 
   /** A call of the controller is about to take effect. */
@@ -70,6 +75,7 @@ export class AddressRules {
     if (service !== 'balancer' || name.startsWith('Describe')) return;
     if (frozenFor > 0 || invocation.isJustThawed) {
       this.#answered.clear();
+      this.#private.excuseLateCall();
       return;
     }
     const { report } = this.#parts;
@@ -92,7 +98,7 @@ export class AddressRules {
       const isForeign = this.#find(arn ?? '')?.tags.has(TAG.cluster) === false;
       if (isForeign) report('foreign-rules-stay', `${name} changes ${arn}`);
     }
-    const created = Tags.find(({ Key }) => Key === TAG.service)?.Value;
+    const created = Tags.find(({ Key }) => Key === TAG.service)?.Value.match(/^(?!keys\/)[^/]+/)?.[0];
     const wish = this.#wishes.get(created ?? '');
     if (created !== undefined && (wish === undefined || (wish.place === '' && this.#isOld(wish.since)))) {
       report('no-rule-without-service', `${name} for the service ${created}, which is gone`);
@@ -134,7 +140,7 @@ export class AddressRules {
     this.#checkAnswers();
     const { rules } = inside.balancer;
     const wanted = this.#wantedPlaces();
-    const own = rules.filter(({ tags }) => tags.has(TAG.cluster));
+    const own = rules.filter((rule) => rule.tags.has(TAG.cluster) && !isGuard(rule));
     const groups = this.#ownGroups();
     const flaws =
       own.length === wanted.size && groups.length === wanted.size
@@ -144,9 +150,7 @@ export class AddressRules {
       flaws.push('the rule of other people is gone');
     flaws.push(...this.placesWithoutRule().map((place) => `no rule for ${place} on the right listener`));
     for (const [place, services] of wanted) {
-      const rule = own.find(
-        ({ conditions }) => conditionsFor(place) === JSON.stringify(conditions.map(({ values }) => values)),
-      );
+      const rule = own.find(({ conditions }) => conditionsFor(place) === placeIn(conditions));
       const group = groups.find(({ id }) => rule?.action.kind === 'forward' && rule.action.groupArn === id);
       const service = services.find(({ id }) => id === group?.tags.get(TAG.service));
       if (group === undefined || service === undefined) {
@@ -162,7 +166,7 @@ export class AddressRules {
     }
     const order = [...own].sort((a, b) => a.priority - b.priority).map(({ conditions }) => rankOf(conditions));
     if (order.some((rank, at) => rank > (order[at + 1] ?? rank))) flaws.push('the rules have a wrong order');
-    return flaws;
+    return [...flaws, ...this.#private.flaws()];
   }
 
   /** What services want, but has no rule on the listener that should have it. */
@@ -171,31 +175,32 @@ export class AddressRules {
     const listener = this.#listener();
     const conditions = new Set(
       inside.balancer.rules
-        .filter((rule) => rule.listenerArn === listener?.id)
-        .map((rule) => JSON.stringify(rule.conditions.map(({ values }) => values))),
+        .filter((rule) => rule.listenerArn === listener?.id && !isGuard(rule))
+        .map((rule) => placeIn(rule.conditions)),
     );
     const places = new Set([...this.#wishes.values()].map(({ place }) => place));
     return [...places].filter((place) => place !== '' && !conditions.has(conditionsFor(place)));
   }
 
   #wantedPlaces(): ReadonlyMap<string, readonly ServiceRecord[]> {
-    const services = [...(this.#parts.truth.state()?.services.values() ?? [])];
-    return Map.groupBy(
-      services.filter((one) => placeOf(one) !== ''),
-      placeOf,
-    );
+    const { truth } = this.#parts;
+    const places = Map.groupBy(truth.state()?.services.values() ?? [], (one) => placeOf(one, truth.spec));
+    places.delete('');
+    return places;
   }
 
   /** A service keeps the requests for its place while rules change. New labels can put rules in a wrong order. */
   #checkAnswers(): void {
     const { balancer } = this.#parts.inside;
+    // A key gives an address only while the cluster has a domain.
+    this.swarmChanged();
     const losesDomain = this.domainRemoval.isUnderWay();
     if ([...this.#wishes.values()].some(({ since }) => !this.#isOld(since))) return;
     for (const [id, { place, since }] of this.#wishes) {
       if (place === '') continue;
       const isContested = [...this.#wishes].some(([other, wish]) => other !== id && wish.place === place);
       // Safety 20 holds for labels that work.
-      if (isContested && losesDomain) this.#answered.delete(id);
+      if ((isContested && losesDomain) || this.#private.leaks(id)) this.#answered.delete(id);
       else if (serviceAt(balancer, place) === id) {
         if (hasRuleFor(balancer, id, place)) this.#answered.set(id, since);
       } else if (this.#answered.get(id) === since) {
@@ -210,14 +215,15 @@ export class AddressRules {
     const id = this.#serviceOf(ruleArn);
     const wish = this.#wishes.get(id);
     if (rule === undefined || wish === undefined || wish.place === '' || !this.#isOld(wish.since)) return;
-    if (conditionsFor(wish.place) !== JSON.stringify(rule.conditions.map(({ values }) => values))) return;
+    if (conditionsFor(wish.place) !== placeIn(rule.conditions)) return;
+    if (this.#private.leaks(id)) return;
     const { listeners } = this.#parts.inside.balancer;
     const isTwin = (other: typeof rule) =>
       other !== rule &&
       // HTTP is redirected as long as there is a listener for HTTPS.
       (other.listenerArn === rule.listenerArn || listeners.get(rule.listenerArn)?.port === 80) &&
       this.#serviceOf(other.id) === id &&
-      JSON.stringify(other.conditions) === JSON.stringify(rule.conditions);
+      placeIn(other.conditions) === placeIn(rule.conditions);
     if (this.#parts.inside.balancer.rules.filter(isTwin).length > 0) return;
     // The listener that only redirects needs no rules.
     if (rule.listenerArn !== this.#listener()?.id && !this.placesWithoutRule().includes(wish.place)) return;

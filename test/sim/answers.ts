@@ -2,16 +2,19 @@ import type { BalancerWorld, RuleCondition } from '../../lab/region/balancer/mod
 import { orderedRules } from '../../lab/region/balancer/rules.ts';
 import { wildcard } from '../../lab/region/ec2/listing.ts';
 import { TAG } from '../../lib/base/names.ts';
-import { conditionsFor } from './address-places.ts';
+import { conditionsFor, isAboutClient, placeIn } from './address-places.ts';
 
 /**
  * The service that gets a client's requests for a place, such as `*.example.com/api`. The client begins with HTTP, and
  * follows a redirect. @returns the service's id; `undefined`: the load balancer answers itself
  */
-export function serviceAt(world: BalancerWorld, place: string): string | undefined {
+export function serviceAt(world: BalancerWorld, place: string, hasRight = true): string | undefined {
   const [name = '', path = ''] = place.split('/');
-  const request = { 'host-header': name === '*' ? 'other.test' : name.replace('*', 'any'), 'path-pattern': `/${path}` };
-  const matches = ({ field, values }: RuleCondition) => values.some((value) => wildcard(value).test(request[field]));
+  const host = name === '*' ? 'other.test' : name.replace('*', 'any');
+  const matches = (one: RuleCondition) =>
+    isAboutClient(one)
+      ? hasRight
+      : one.values.some((value) => wildcard(value).test(one.field === 'host-header' ? host : `/${path}`));
   for (const port of [80, 443]) {
     const listener = world.listeners.find((one) => one.port === port);
     const rules = listener === undefined ? [] : orderedRules(world, listener.id);
@@ -28,7 +31,7 @@ export function hasRuleFor({ rules, groups }: BalancerWorld, serviceId: string, 
     ({ action, conditions }) =>
       action.kind === 'forward' &&
       groups.get(action.groupArn)?.tags.get(TAG.service) === serviceId &&
-      JSON.stringify(conditions.map(({ values }) => values)) === conditionsFor(place),
+      placeIn(conditions) === conditionsFor(place),
   );
   return own.length > 0;
 }

@@ -1,6 +1,6 @@
 import type { NodeRecord, ServiceRecord, SwarmState } from '../../lab/machines/simulated/swarm/log.ts';
 import type { Store } from '../../lib/aws/store/store.ts';
-import { ADDRESS_LABELS, NOTIFY_LABEL, RUN_LABEL } from '../../lib/base/names.ts';
+import { HOST_LABELS, NOTIFY_LABEL, RUN_LABEL } from '../../lib/base/names.ts';
 import { type ServiceNews, SWARM_EVENT } from '../../lib/cluster/swarm-events.ts';
 import { Contact } from './contact.ts';
 import type { Truth } from './truth.ts';
@@ -66,7 +66,7 @@ export class MessageRules {
     if (state === undefined) return;
     this.#lastLed = state;
     const services = [...state.services.values()];
-    for (const { name, labels } of services) if (ADDRESS_LABELS.host in labels) this.#addressed.add(name);
+    for (const { name, labels } of services) if (HOST_LABELS.some((one) => one in labels)) this.#addressed.add(name);
     const down = new Map(services.filter((one) => isDown(state, one)).map((one) => [one.name, one]));
     for (const [name, spells] of this.#spells) {
       const spell = spells.at(-1);

@@ -41,6 +41,20 @@ export function route(
   };
 }
 
+export const KEY = '5f0c1d9a7be24c3681aa90d4e7f3b216';
+export const OFFICE = '203.0.113.0/24';
+
+/** As `addressed`, with a private host. */
+export function privately(name: string, labels: Partial<AddressedService['labels']>): AddressedService {
+  return addressed(name, { host: '', privateHost: 'shop.example.com', ...labels });
+}
+
+/** A service whose rule admits only `OFFICE`. */
+export function gated(name: string): RouteSeen {
+  const { rule, ...rest } = route(name, { targets: targets() });
+  return { ...rest, rule: rule && { ...rule, ranges: [OFFICE] } };
+}
+
 /** A service whose targets AWS did not describe. */
 export function unread(name: string): RouteSeen {
   return { ...route(name), unread: { reason: 'DescribeTargetHealth failed (Throttling)', isPostponed: false } };

@@ -16,8 +16,9 @@ export async function requestPage(
   page: ServicePage,
   answerMs = ANSWER_MS,
 ): Promise<PageAnswer | CertificateProblem | undefined> {
-  const { balancer, host, path, isSecure = false } = page;
-  const options = { headers: { host }, signal: AbortSignal.timeout(answerMs), agent: false } as const;
+  const { balancer, host, path, cookie, isSecure = false } = page;
+  const headers = { host, ...(cookie !== undefined && { cookie }) };
+  const options = { headers, signal: AbortSignal.timeout(answerMs), agent: false } as const;
   const request = isSecure
     ? getSecurely(`https://${balancer}${path}`, { ...options, servername: host })
     : get(`http://${balancer}${path}`, options);

@@ -1,11 +1,14 @@
-import { ADDRESS_LABELS } from '../../base/names.ts';
+import { ADDRESS_LABELS, PRIVATE_LABELS } from '../../base/names.ts';
 import { printableLine } from '../../base/text/printable.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import type { BalancerSeen, RouteSeen } from '../seen/balancer-seen.ts';
 import type { AddressedService } from '../seen/services-seen.ts';
+import { barredPorts, hostLabelOf, isPrivate } from './access.ts';
 import { areSame, conditionsOf } from './conditions.ts';
+import { findGuard, isGuardId, ruleIdsOf } from './guards.ts';
 import { type AddressWish, EVERY_HOST, wishOf } from './labels.ts';
 import { lastRuleOf, lastWishOf, routesByService } from './last-address.ts';
+import { publicPaths } from './public-paths.ts';
 import { isCovered, notCovered } from './secure-hosts.ts';
 import type { AddressProblem, ServiceAddress } from './service-address.ts';
 
@@ -21,7 +24,7 @@ export const MOST_RULES = 100;
 /**
  * The addresses that services get, and what is wrong with their labels. If two services want the same host and path, the
  * one that has the rule keeps it, or else the older one. The other one keeps its other host names. A service whose labels
- * became wrong keeps what it has, so that a mistake doesn't interrupt it.
+ * became wrong keeps what it has, so that a mistake doesn't interrupt it. Safety 44: a private one loses it.
  * @param seen `undefined`: unknown, or there is no load balancer
  * @param secureHosts `IngressDeployment.secureHosts`. Services get only hosts that these cover; `undefined`: any host
  */
@@ -35,7 +38,10 @@ export function addressesOf(
   const read = oldestFirst.map((service) => {
     const { wish: asked, problems } = wishOf(service);
     const { wish, uncovered } = secured(asked, routes, secureHosts);
-    return { wish: wish ?? lastWishOf(routes.get(service.id), service.name), problems: [...problems, ...uncovered] };
+    return {
+      wish: wish ?? keptWishOf(service, routes.get(service.id), services),
+      problems: [...problems, ...uncovered],
+    };
   });
   const wishes = read.flatMap(({ wish }) => wish ?? []);
   const owners = new Map<string, AddressWish>();
@@ -54,7 +60,7 @@ export function addressesOf(
       const { serviceId, service, path } = wish;
       const found = `belongs to the service ${printableLine(owner.service)}`;
       const remedy = `another host name, or another ${ADDRESS_LABELS.path}`;
-      return [{ serviceId, service, place: ADDRESS_LABELS.host, value: `${host}${path}`, found, remedy }];
+      return [{ serviceId, service, place: hostLabelOf(wish), value: `${host}${path}`, found, remedy }];
     }),
   );
   const all = wishes.flatMap((wish): readonly ServiceAddress[] => {
@@ -62,8 +68,27 @@ export function addressesOf(
     return hosts.length === 0 ? [] : [{ ...wish, hosts: namedHosts(hosts) }];
   });
   const { addresses, surplus } = limited(all, seen, routes);
-  return { addresses, problems: [...read.flatMap(({ problems }) => problems), ...taken, ...surplus] };
+  return {
+    addresses,
+    problems: [...read.flatMap(({ problems }) => problems), ...taken, ...surplus, ...publicPaths(addresses)],
+  };
 }
+
+function keptWishOf(
+  { id, name, labels }: AddressedService,
+  route: RouteSeen | undefined,
+  services: readonly AddressedService[],
+): AddressWish | undefined {
+  const last = isPrivate(labels) ? undefined : lastWishOf(route, name);
+  return last === undefined || barredPorts(services, id).includes(last.port) ? undefined : last;
+}
+
+const KEY_WITHOUT_HTTPS = {
+  place: PRIVATE_LABELS.key,
+  value: '',
+  found: 'needs HTTPS, and the cluster has no domain',
+  remedy: `\`domain\` under \`ingress\` in swarm.yaml, or only ${PRIVATE_LABELS.allow}`,
+};
 
 /** Leaves out the hosts that the certificate doesn't cover, unless the service has them already. */
 function secured(
@@ -71,6 +96,9 @@ function secured(
   routes: ReadonlyMap<string, RouteSeen>,
   secureHosts: readonly string[] | undefined,
 ): { readonly wish: AddressWish | undefined; readonly uncovered: readonly AddressProblem[] } {
+  if (wish?.access?.key !== undefined && secureHosts === undefined) {
+    return { wish: undefined, uncovered: [{ serviceId: wish.serviceId, service: wish.service, ...KEY_WITHOUT_HTTPS }] };
+  }
   if (wish === undefined || secureHosts === undefined) return { wish, uncovered: [] };
   const bad = wish.hosts.filter((host) => host !== EVERY_HOST && !isCovered(host, secureHosts));
   const uncovered = bad.map((host) => notCovered(wish, host, secureHosts));
@@ -86,14 +114,26 @@ function limited(
 ) {
   const room = Math.max(0, MOST_RULES - (seen?.foreignPriorities.length ?? 0));
   const isOpen = ({ serviceId }: ServiceAddress) => lastRuleOf(routes.get(serviceId)) !== undefined;
-  const openFirst = [...all.filter(isOpen), ...all.filter((address) => !isOpen(address))];
-  const surplus = openFirst.slice(room).map(({ serviceId, service, hosts, path }): AddressProblem => {
+  // An address that becomes private needs more rules, and must not take them from another one.
+  const grows = (one: ServiceAddress) => ruleIdsOf([one]).some((id) => isGuardId(id) && !findGuard(seen, id));
+  const rank = (one: ServiceAddress) => (isOpen(one) ? Number(grows(one)) : 2);
+  const addresses: ServiceAddress[] = [];
+  const left: ServiceAddress[] = [];
+  const used = new Set<string>();
+  for (const address of all.toSorted((a, b) => rank(a) - rank(b))) {
+    const more = ruleIdsOf([address]).filter((id) => !used.has(id));
+    const fits = used.size + more.length <= room;
+    (fits ? addresses : left).push(address);
+    if (fits) for (const id of more) used.add(id);
+  }
+  const surplus = left.map((address): AddressProblem => {
+    const { serviceId, service, hosts, path } = address;
     const value = `${hosts.join(', ') || EVERY_HOST}${path}`;
     const found = `comes after the ${MOST_RULES} rules that a load balancer can have`;
     const remedy = 'the label on fewer services';
-    return { serviceId, service, place: ADDRESS_LABELS.host, value, found, remedy };
+    return { serviceId, service, place: hostLabelOf(address), value, found, remedy };
   });
-  return { addresses: openFirst.slice(0, room), surplus };
+  return { addresses, surplus };
 }
 
 function placeOf(host: string, { path }: AddressWish): string {

@@ -1,9 +1,10 @@
-import { ADDRESS_LABELS } from '../../base/names.ts';
+import { ADDRESS_LABELS, PRIVATE_LABELS } from '../../base/names.ts';
 import { shortList } from '../../base/text/few.ts';
 import { printableLine } from '../../base/text/printable.ts';
 import type { AddressedService } from '../seen/services-seen.ts';
-import { conditionsOf, MOST_VALUES } from './conditions.ts';
-import type { AddressProblem, ServiceAddress } from './service-address.ts';
+import { accessOf, isPrivate, type ReportLabel } from './access.ts';
+import { conditionsOf, fitsRule, MOST_IN_CONDITION, MOST_VALUES } from './conditions.ts';
+import type { AddressProblem, PrivateAccess, ServiceAddress } from './service-address.ts';
 
 /** The host name that stands for every host that no other service has. */
 export const EVERY_HOST = '*';
@@ -22,8 +23,6 @@ export interface AddressWish extends Omit<ServiceAddress, 'hosts'> {
   readonly hosts: readonly string[];
 }
 
-type Report = (place: string, value: string, found: string, remedy: string) => void;
-
 /** Reads the labels and ports of a service. @returns `wish`: `undefined` if they give it no address */
 export function wishOf(service: AddressedService): {
   readonly wish: AddressWish | undefined;
@@ -32,7 +31,11 @@ export function wishOf(service: AddressedService): {
   const { id: serviceId, name, labels } = service;
   const { problems, report } = reporterFor(service);
   const path = pathOf(labels.path, report);
-  const hosts = withinRule(hostsOf(labels.host, report), path ?? '', report);
+  const named = hostsOf(labels, report);
+  const access = isPrivate(labels) ? accessOf(labels, report) : undefined;
+  const hosts = isPrivate(labels)
+    ? withinPrivateRules({ hosts: named, path: path ?? '' }, access, report)
+    : withinRule(named, path ?? '', report);
   const port = portOf(service, report);
   const healthPath = healthPathOf(labels.health, report);
   const protocol = protocolOf(labels.protocol, report);
@@ -44,14 +47,17 @@ export function wishOf(service: AddressedService): {
     hosts.length === 0
   )
     return { wish: undefined, problems };
-  return { wish: { serviceId, service: name, hosts, path, port, healthPath, protocol }, problems };
+  return {
+    wish: { serviceId, service: name, hosts, path, port, healthPath, protocol, ...(access && { access }) },
+    problems,
+  };
 }
 
 /** What is wrong with the labels of a service behind the cluster's own proxy. That needs no published port. */
 export function siteProblemsOf(service: AddressedService): readonly AddressProblem[] {
   const { problems, report } = reporterFor(service);
   const { host, path, health } = service.labels;
-  if (hostsOf(host, report).includes(EVERY_HOST))
+  if (hostsOf(service.labels, report).includes(EVERY_HOST))
     report(
       ADDRESS_LABELS.host,
       host,
@@ -65,21 +71,22 @@ export function siteProblemsOf(service: AddressedService): readonly AddressProbl
 
 function reporterFor({ id: serviceId, name }: AddressedService) {
   const problems: AddressProblem[] = [];
-  const report: Report = (place, value, found, remedy) => {
+  const report: ReportLabel = (place, value, found, remedy) => {
     problems.push({ serviceId, service: name, place, value: printableLine(value), found, remedy });
   };
   return { problems, report };
 }
 
-function healthPathOf(label: string, report: Report): string | undefined {
+function healthPathOf(label: string, report: ReportLabel): string | undefined {
   const path = label.trim() || '/';
   if (HEALTH_PATH.test(path) && path.length <= 1024) return path;
   report(ADDRESS_LABELS.health, path, 'is not a path', 'a path such as /health');
   return undefined;
 }
 
-function hostsOf(label: string, report: Report): readonly string[] {
-  const place = ADDRESS_LABELS.host;
+function hostsOf({ host, privateHost }: AddressedService['labels'], report: ReportLabel): readonly string[] {
+  const place = privateHost === undefined ? ADDRESS_LABELS.host : PRIVATE_LABELS.privateHost;
+  const label = privateHost ?? host;
   const names = [...new Set(label.split(',').map((name) => name.trim().toLowerCase()))].filter((name) => name !== '');
   if (names.length === 0)
     report(place, label, 'names no host', 'a name such as shop.example.com, or * for every other name');
@@ -93,7 +100,7 @@ function hostsOf(label: string, report: Report): readonly string[] {
 }
 
 /** None if one rule of the load balancer can't have them all. */
-function withinRule(hosts: readonly string[], path: string, report: Report): readonly string[] {
+function withinRule(hosts: readonly string[], path: string, report: ReportLabel): readonly string[] {
   const most = MOST_VALUES - conditionsOf({ hosts, path }).paths.length;
   if (hosts.length <= most) return hosts;
   const beside = path === '' ? '' : ' beside a path';
@@ -102,14 +109,33 @@ function withinRule(hosts: readonly string[], path: string, report: Report): rea
   return [];
 }
 
-function pathOf(label: string, report: Report): string | undefined {
+/** None if no request may use them, or if a rule can't have them beside the key or the ranges. */
+function withinPrivateRules(
+  place: Pick<AddressWish, 'hosts' | 'path'>,
+  access: PrivateAccess | undefined,
+  report: ReportLabel,
+): readonly string[] {
+  if (access === undefined) return [];
+  const { hosts } = place;
+  const { ranges } = access;
+  if ([conditionsOf({ ...place, access }), { ...conditionsOf(place), ranges }].every(fitsRule)) return hosts;
+  const [label, values] =
+    ranges.length > hosts.length ? [PRIVATE_LABELS.allow, ranges] : [PRIVATE_LABELS.privateHost, hosts];
+  const remedy =
+    `at most ${MOST_IN_CONDITION} names and ${MOST_IN_CONDITION} ranges, and ${MOST_VALUES} together. ` +
+    'A path counts as two, and a key without ranges as one';
+  report(label, shortList(values), 'are too many for the load balancer', remedy);
+  return [];
+}
+
+function pathOf(label: string, report: ReportLabel): string | undefined {
   const path = label.trim().replace(/\/$/, '');
   if (PATH.test(path) && path.length <= LONGEST - '/*'.length) return path;
   report(ADDRESS_LABELS.path, label, 'is not a path', 'a path such as /api, which includes everything below it');
   return undefined;
 }
 
-function protocolOf(label: string, report: Report): AddressWish['protocol'] | undefined {
+function protocolOf(label: string, report: ReportLabel): AddressWish['protocol'] | undefined {
   const protocol = label.trim().toLowerCase() || 'http';
   if (protocol === 'http' || protocol === 'https') return protocol;
   report(ADDRESS_LABELS.protocol, label, 'is not a protocol that the load balancer speaks', 'http or https');
@@ -117,7 +143,7 @@ function protocolOf(label: string, report: Report): AddressWish['protocol'] | un
 }
 
 /** The published port for the container's port. If Swarm publishes that several times, the lowest one. */
-function portOf({ labels, ports }: AddressedService, report: Report): number | undefined {
+function portOf({ labels, ports }: AddressedService, report: ReportLabel): number | undefined {
   const label = labels.port.trim();
   const own = ports.filter(({ target, published }) => published > 0 && (label === '' || String(target) === label));
   const everywhere = own.filter(({ mode }) => mode === 'ingress');

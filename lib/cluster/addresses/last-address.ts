@@ -1,5 +1,6 @@
 import { compareText } from '../../base/text/text-order.ts';
 import type { BalancerSeen, RouteSeen, RuleSeen } from '../seen/balancer-seen.ts';
+import { hasGate } from './conditions.ts';
 import { type AddressWish, EVERY_HOST } from './labels.ts';
 
 /** What the load balancer has for each service, by its id. Of several target groups, the one with requests counts. */
@@ -19,11 +20,11 @@ export function lastRuleOf(route: RouteSeen | undefined): RuleSeen | undefined {
 /** Stands for the port of targets that are unknown. The controller doesn't change such a service. */
 const UNKNOWN_PORT = 0;
 
-/** What a service has on the load balancer, as if its labels asked for that; `undefined`: nothing that works. */
+/** What a service has on the load balancer, as if its labels asked for that; `undefined`: nothing public that works. */
 export function lastWishOf(route: RouteSeen | undefined, service: string): AddressWish | undefined {
   const port = route?.unread === undefined ? route && portOf(route) : UNKNOWN_PORT;
   const rule = lastRuleOf(route);
-  if (route === undefined || rule === undefined || port === undefined) return undefined;
+  if (route === undefined || rule === undefined || port === undefined || hasGate(rule)) return undefined;
   const { serviceId, healthPath, protocol } = route;
   const path = rule.paths.find((one) => !one.endsWith('*')) ?? '';
   return {

@@ -1,5 +1,5 @@
-import { ADDRESS_LABELS } from '../../base/names.ts';
 import { shortList } from '../../base/text/few.ts';
+import { hostLabelOf } from './access.ts';
 import { type AddressWish, EVERY_HOST } from './labels.ts';
 import type { AddressProblem } from './service-address.ts';
 
@@ -15,14 +15,11 @@ export function isCovered(host: string, secureHosts: readonly string[]): boolean
 export const NOT_COVERED = "is not covered by the load balancer's certificate";
 
 /** Says that the load balancer's certificate doesn't cover one of the service's hosts. */
-export function notCovered(
-  { serviceId, service }: AddressWish,
-  host: string,
-  secureHosts: readonly string[],
-): AddressProblem {
+export function notCovered(wish: AddressWish, host: string, secureHosts: readonly string[]): AddressProblem {
+  const { serviceId, service } = wish;
   const covered = `a host name that it covers (${shortList([...new Set(secureHosts)])})`;
   const remedy = `${covered}, or ${EVERY_HOST} for every other name, or cover it under \`ingress\` in swarm.yaml`;
-  return { serviceId, service, place: ADDRESS_LABELS.host, value: host, found: NOT_COVERED, remedy };
+  return { serviceId, service, place: hostLabelOf(wish), value: host, found: NOT_COVERED, remedy };
 }
 
 /** Names such as co.uk, below which people register domains. A wrong guess is refused by the check of the zone. */

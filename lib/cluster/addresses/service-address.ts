@@ -12,6 +12,16 @@ export interface ServiceAddress {
   readonly healthPath: string;
   /** What the service speaks at this port. The load balancer accepts any certificate. */
   readonly protocol: 'http' | 'https';
+  /** @default everybody may use the address */
+  readonly access?: PrivateAccess;
+}
+
+/** Who may use a private address. It has a key or a range, and a request needs only one of them. */
+export interface PrivateAccess {
+  /** A secret, in lower case. */
+  readonly key: string | undefined;
+  /** E.g. `203.0.113.0/24`. */
+  readonly ranges: readonly string[];
 }
 
 /** Why a service has no address, or lacks one of its host names. Reads as `<place> <value> <found>. Use <remedy>.` */

@@ -1,6 +1,8 @@
 /** What the controller has made on the load balancer. */
 export interface BalancerSeen {
   readonly routes: readonly RouteSeen[];
+  /** The further rules of private addresses, in the order of their priorities. @default none */
+  readonly guards?: readonly GuardSeen[];
   /**
    * Priorities of all other rules, also on the listener that redirects: they count among those that a load balancer can
    * have. The controller never changes them.
@@ -30,8 +32,8 @@ export interface RouteSeen {
    */
   readonly strayRule?: RuleSeen | undefined;
   /**
-   * True if only a rule on another listener, or one of other people, leads to the group. After a cluster loses its domain,
-   * CloudFormation deletes such a listener, but first it waits for the controller. @default false
+   * True if only a guard, a rule on another listener, or one of other people leads to the group. After a cluster loses its
+   * domain, CloudFormation deletes such a listener, but first it waits for the controller. @default false
    */
   readonly isUsedElsewhere?: boolean | undefined;
   /** Empty and without meaning if they are `unread`. */
@@ -47,6 +49,19 @@ export interface RuleSeen {
   readonly hosts: readonly string[];
   /** Values of the condition for the path. */
   readonly paths: readonly string[];
+  /** Values of the condition for the header `Cookie`. They contain a secret. @default none */
+  readonly cookies?: readonly string[];
+  /** Values of the condition for the client's IP address. @default none */
+  readonly ranges?: readonly string[];
+}
+
+export interface GuardSeen extends RuleSeen {
+  /** `GuardRule.id`, from the rule's tag. */
+  readonly id: string;
+  /** `undefined`: the load balancer answers itself. */
+  readonly targetGroupArn: string | undefined;
+  /** It is on the listener that now only redirects. @default false */
+  readonly isStray?: boolean;
 }
 
 /** A machine's port that gets requests for a service. */

@@ -1,4 +1,4 @@
-import type { AddressLabel } from '../../base/names.ts';
+import type { AddressLabel, PrivateLabel } from '../../base/names.ts';
 
 /** The replicated services with one of `SERVICE_LABELS`, and facts of all services. */
 export interface ServicesSeen {
@@ -9,7 +9,7 @@ export interface ServicesSeen {
   readonly services: readonly SwarmService[];
   /** True if the report had no space for all of `services`. @default false */
   readonly lacksSome?: boolean | undefined;
-  /** The services with the label `everswarm.host`. @default none */
+  /** The services with one of `HOST_LABELS`. @default none */
   readonly addressed?: readonly AddressedService[] | undefined;
   /** True if `addressed` may lack some: the leader could not list them all, or the report had no space. @default false */
   readonly isCut?: boolean | undefined;
@@ -24,8 +24,9 @@ export interface AddressedService {
   /**
    * The labels of `ADDRESS_LABELS`; `''` for one that is missing. `host` is also `''` if only the containers have the label
    * (in Compose, `labels` instead of `deploy.labels`). One that is too long is replaced by its length, which is invalid.
+   * Those of `PRIVATE_LABELS` are absent if they are missing, because an empty one closes the address.
    */
-  readonly labels: { readonly [K in AddressLabel]: string };
+  readonly labels: { readonly [K in AddressLabel]: string } & { readonly [K in PrivateLabel]?: string | undefined };
   /** Its published TCP ports. With the mode `host`, only machines with a task answer. */
   readonly ports: readonly {
     /** In the container. */

@@ -4,6 +4,7 @@ import { type ActionOutcome, failed } from '../plan/action-outcome.ts';
 import { isRecordAction, type RecordActionKind } from '../plan/record-writes.ts';
 import { failedInAws } from './aws-failure.ts';
 import { closeAddress, openAddress } from './balancer/addresses.ts';
+import { guardAddress } from './balancer/guards.ts';
 import { deregisterManager, registerManager } from './balancer/managers.ts';
 import { orderAddresses, removeStrayRules } from './balancer/rules.ts';
 import type { ActContext } from './context.ts';
@@ -102,6 +103,7 @@ const EXECUTORS: { readonly [K in Exclude<ActionKind, RecordActionKind>]: Execut
   linkDisks,
   labelDisks,
   openAddress,
+  guardAddress,
   closeAddress,
   orderAddresses,
   removeStrayRules,

@@ -61,6 +61,8 @@ function useOf(action: Action): { readonly calls: BalancerCalls; readonly groups
       };
     case 'closeAddress':
       return { calls: { reads: 3, changes: 2 }, groups: [action.seen.targetGroupArn] };
+    case 'guardAddress':
+      return { calls: { changes: action.changes.length }, groups: [] };
     case 'orderAddresses':
       return { calls: { changes: 1 }, groups: [] };
     case 'removeStrayRules':

@@ -79,6 +79,9 @@ const addressSchema = z.strictObject({
   port: z.string(),
   health: z.string(),
   protocol: z.string(),
+  privateHost: z.string().optional(),
+  key: z.string().optional(),
+  allow: z.string().optional(),
   /** `<in the container>:<on the machines>:<mode>`, separated by spaces. */
   ports: z.string(),
 });

@@ -30,6 +30,7 @@ const BACKUPS = 'backups';
 const BALANCER = 'load balancer';
 const BALANCER_KINDS: ReadonlySet<ActionKind> = new Set([
   'openAddress',
+  'guardAddress',
   'closeAddress',
   'orderAddresses',
   'removeStrayRules',
@@ -201,6 +202,12 @@ export const ACTIONS: { readonly [K in ActionKind]: ActionTraits<ActionOf<K>> } 
     effect: 'change',
     subjects: ({ address }) => [address.service],
     lane: ({ address }) => `${BALANCER} ${address.serviceId}`,
+  },
+  guardAddress: {
+    words: 'change whom the load balancer admits',
+    effect: 'change',
+    subjects: ({ service }) => [service],
+    lane: ({ serviceId }) => `${BALANCER} ${serviceId}`,
   },
   closeAddress: {
     words: 'remove it from the load balancer',

@@ -1,4 +1,6 @@
 import type { SwarmRole } from '../../base/names.ts';
+import type { RuleConditions } from '../../cluster/addresses/conditions.ts';
+import type { GuardRule } from '../../cluster/addresses/guards.ts';
 import type { ServiceAddress } from '../../cluster/addresses/service-address.ts';
 import type { Outage } from '../../cluster/groups/only-manager.ts';
 import type { RefreshHold } from '../../cluster/groups/refresh-delays.ts';
@@ -222,6 +224,13 @@ export type Action = {
       /** Registered before the rule exists. */
       readonly targets: readonly BalancerTarget[];
     }
+  /** Changes the rules that keep strangers from a private address, in this order. */
+  | {
+      readonly kind: 'guardAddress';
+      readonly serviceId: string;
+      readonly service: string;
+      readonly changes: readonly RuleChange[];
+    }
   /** Deletes the rule and then the target group of a service that is gone or has lost its label. */
   | { readonly kind: 'closeAddress'; readonly seen: RouteSeen; readonly service: string }
   /** Changes the order of rules, so that exact hosts come before wildcards, and long paths before short ones. */
@@ -231,6 +240,17 @@ export type Action = {
   | ManagerTargets<'registerManager'>
   | ManagerTargets<'deregisterManager'>
 );
+
+/** `targetGroupArn`: where the rule leads from now on, if that is new. */
+export type RuleChange =
+  | { readonly verb: 'create'; readonly guard: GuardRule; readonly priority: number; readonly targetGroupArn?: string }
+  | {
+      readonly verb: 'change';
+      readonly arn: string;
+      readonly conditions: RuleConditions;
+      readonly targetGroupArn?: string;
+    }
+  | { readonly verb: 'delete'; readonly arn: string };
 
 export interface FormerRule {
   readonly ruleArn: string;

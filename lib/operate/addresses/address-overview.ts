@@ -1,6 +1,7 @@
 import { areSame, conditionsOf } from '../../cluster/addresses/conditions.ts';
+import { isGuarded, leaksOf } from '../../cluster/addresses/guards.ts';
 import { routesByService } from '../../cluster/addresses/last-address.ts';
-import type { ServiceAddress } from '../../cluster/addresses/service-address.ts';
+import type { PrivateAccess, ServiceAddress } from '../../cluster/addresses/service-address.ts';
 import type { BalancerSeen, RouteSeen, TargetSeen } from '../../cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../cluster/seen/observation.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
@@ -13,6 +14,8 @@ export interface AddressOverview {
    * HTTP the balancer's own name.
    */
   readonly urls: readonly string[];
+  /** For a private address: the word `key` if it has one, and its IP ranges. @default everybody */
+  readonly admits?: readonly string[];
   /** `open`: it gets requests. `opening`: it lacks its rule, or its first certificate. `unknown`: no answer came. */
   readonly state: 'open' | 'opening' | 'unknown';
   /** Machines that get its requests, without those that are leaving; `undefined` until it is open. */
@@ -27,17 +30,32 @@ export function addressOverview(
   ingress: BalancerNames,
   balancer: Sighting<BalancerSeen>,
 ): AddressOverview {
-  const common = { service: address.service, urls: urlsOf(address, ingress) };
+  const { service, access } = address;
+  const common = { service, urls: urlsOf(address, ingress), ...(access && { admits: admittedBy(access) }) };
   if (!balancer.seen) return { ...common, state: 'unknown', targets: undefined, reason: balancer.reason };
   const route = routesByService(balancer.value).get(address.serviceId);
+  if (access !== undefined && leaksOf(balancer.value, address.serviceId, access).length > 0) {
+    return { ...common, state: 'opening', targets: undefined, reason: 'the load balancer still admits others' };
+  }
   if (route?.unread) return { ...common, state: 'unknown', targets: undefined, reason: route.unread.reason };
   const targets = route === undefined ? [] : targetsOf(route, address);
-  if (route === undefined || !leadsTo(route, address) || targets.length === 0) {
+  if (route === undefined || !leadsTo(route, address) || !isGuarded(address, balancer.value) || targets.length === 0) {
     return { ...common, state: 'opening', targets: undefined, reason: whyOpening(address, balancer.value) };
   }
   const healthy = targets.filter(({ state }) => state === 'healthy').length;
   const reason = whyIll(targets, address);
   return { ...common, state: 'open', targets: { healthy, all: targets.length }, reason };
+}
+
+export const BY_KEY = 'key';
+
+export function admittedBy({ key, ranges }: PrivateAccess): readonly string[] {
+  return key === undefined ? ranges : [BY_KEY, ...ranges];
+}
+
+/** E.g. `requests with the key or from 203.0.113.0/24`. */
+export function admittedInWords(admits: readonly string[]): string {
+  return `requests ${admits.map((one) => (one === BY_KEY ? 'with the key' : `from ${one}`)).join(' or ')}`;
 }
 
 /** Those that stay. */

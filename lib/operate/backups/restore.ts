@@ -18,6 +18,7 @@ import { logDecision, type Operator } from '../operator.ts';
 import { recoveryInForce } from '../recover.ts';
 import { readSituation } from '../situation.ts';
 import { type ChangedStack, readChangedStacks, setbackInWords } from './changed-stacks.ts';
+import { openingWarnings } from './private-hosts.ts';
 
 /** What a restore would do. It has not started yet. */
 export interface RestoreProposal {
@@ -111,6 +112,7 @@ export async function proposeRestore(operator: Operator, snapshotId?: string): P
       ...(lost === undefined || lost === snapshot ? [] : [maybeEmpty(lost, now)]),
       ...(newer === undefined ? [] : [`There is a newer backup: ${newer.id} of ${newer.logicalId}.`]),
       ...untagged.flat(),
+      ...openingWarnings(cluster.observation.balancer),
     ],
   };
 }

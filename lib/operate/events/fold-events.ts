@@ -39,7 +39,7 @@ const DECISIONS: ReadonlySet<string> = new Set<ActionKind>([
   'orderReplacement',
   'forceNewCluster',
 ]);
-const ADDRESS_STEPS: ReadonlySet<string> = new Set<ActionKind>(['openAddress', 'closeAddress']);
+const ADDRESS_STEPS: ReadonlySet<string> = new Set<ActionKind>(['openAddress', 'guardAddress', 'closeAddress']);
 /** They complete their work, also in a cluster that is not whole. */
 const LAST_STEPS: ReadonlySet<string> = new Set(['labelDisks', 'forgetDisk', 'closeDiskOrder', ...ADDRESS_STEPS]);
 /** Their reasons say why a machine had to go, or was disturbed. */

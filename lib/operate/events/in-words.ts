@@ -93,6 +93,7 @@ export const PURPOSES: readonly WorkPurpose[] = (
     ['snapshotFailedDisk', 'taking a snapshot of the failed %', 'took a snapshot of the failed %'],
     ['snapshotDisk', 'taking a snapshot of %', 'took a snapshot of %'],
     ['openAddress', 'opening the address of %', 'opened the address of %'],
+    ['guardAddress', 'changing who may reach %', 'changed who may reach %'],
     ['closeAddress', 'closing the address of %', 'closed the address of %'],
     ['launch', 'starting a new machine for %', 'started a new machine for %'],
     ['terminate', 'terminating %', 'terminated %'],

@@ -1,10 +1,12 @@
+import { HIDDEN } from '../../base/text/mask.ts';
 import { leakWarnings } from '../compose/leaks/leak.ts';
+import { addressKeyIn } from '../compose/leaks/secret-values.ts';
 import { databaseWarnings, forecast } from '../compose/mounts/unnamed/words.ts';
 import { movingImage, movingNote } from '../compose/moving-tags.ts';
 import { printCompose } from '../compose/print-compose.ts';
 import { assertNoProblems } from '../compose/problems.ts';
 import { repeatNotes } from '../compose/repeats.ts';
-import { servicesOf } from '../compose/values/tree.ts';
+import { mapTexts, servicesOf, type TreePath, type TreeText } from '../compose/values/tree.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { ComposeFiles } from '../model/options.ts';
 import { externalNetworkNotes } from '../project/externals.ts';
@@ -42,5 +44,10 @@ export async function showConfig(person: Dialogue, files: ComposeFiles): Promise
   const databases = (bundle.results.leftOut ?? []).flatMap(databaseWarnings);
   const warnings = [...bundle.warnings, ...unnamed.warnings, ...databases, ...leakWarnings(bundle.results.leaks)];
   person.tell({ kind: 'warnings', warnings });
-  return printCompose(bundle.shown);
+  return printCompose(mapTexts(bundle.shown, withoutKey));
+}
+
+function withoutKey(value: TreeText, path: TreePath): TreeText {
+  const key = addressKeyIn(value.text, path);
+  return key ? { ...value, text: `${value.text.slice(0, -key.length)}${HIDDEN}` } : value;
 }

@@ -1,7 +1,7 @@
 import { ADDRESS_LABELS } from '../../base/names.ts';
 import { shortList } from '../../base/text/few.ts';
 import { REMARKS } from '../../base/text/remarks.ts';
-import { addressLabelsOf } from './checks/address-labels.ts';
+import { addressLabelsOf, wantsAddress } from './checks/address-labels.ts';
 import { LOOPBACK, type PublishedPort, portsOf, splitAddress } from './ports.ts';
 import type { Translation } from './translation.ts';
 import {
@@ -72,7 +72,7 @@ function withLabelledPort(service: TreeFields): TreeFields {
   const labels = addressLabelsOf(service);
   const label = labels.get(ADDRESS_LABELS.port);
   const port = textOf(label)?.trim() ?? '';
-  if (label === undefined || !labels.has(ADDRESS_LABELS.host) || !/^[1-9]\d*$/.test(port)) return service;
+  if (label === undefined || !wantsAddress(service) || !/^[1-9]\d*$/.test(port)) return service;
   const isPublished = portsIn(service, 'ports').some(({ target, mode }) => `${target}` === port && mode !== 'host');
   if (isPublished || !labelPublishes(service, Number(port))) return service;
   const ports = [...itemsOf(service.fields.get('ports')), textTree(port, label.place)];
@@ -86,7 +86,7 @@ function isLoopback({ address, ports }: Entry): boolean {
 /** Without the label that chooses a port, an address takes the one for the loopback only if there is no other. */
 function servesAddress(service: TreeFields, entries: readonly Entry[]): (entry: Entry) => boolean {
   const labels = addressLabelsOf(service);
-  if (!labels.has(ADDRESS_LABELS.host)) return () => false;
+  if (!wantsAddress(service)) return () => false;
   const chosen = textOf(labels.get(ADDRESS_LABELS.port))?.trim() ?? '';
   const fits = ({ ports }: Entry): boolean =>
     ports.some(({ target, protocol }) => protocol === 'tcp' && (chosen === '' || String(target) === chosen));

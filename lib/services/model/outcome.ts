@@ -68,7 +68,9 @@ export interface FollowedAddress extends AddressOverview {
   readonly isDeaf?: true;
   /** `reason` is a mistake that only a person can correct, such as an expired certificate. */
   readonly isStuck?: true;
-  /** The cluster's own proxy gave no answer. */
+  /** For a private address: what became of this computer's request without the key. */
+  readonly withoutKey?: 'refused' | 'admitted';
+  /** The cluster's own proxy gave no answer, or AWS's checks fail at an address that refuses this computer. */
   readonly isDown?: true;
   /** It can't be checked now, e.g. before its first certificate. That fails no release. */
   readonly isExcused?: true;

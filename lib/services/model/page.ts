@@ -9,6 +9,8 @@ export interface ServicePage {
   readonly path: string;
   /** Whether to use HTTPS. @default false */
   readonly isSecure?: boolean;
+  /** Has the key of a private host. @default none */
+  readonly cookie?: string;
 }
 
 export interface PageAnswer {

@@ -20,6 +20,8 @@ export interface StackPlanInput {
 export interface PlanIntent {
   /** Only `deploy` has Compose files. Several rules that refuse the other commands only warn a `rollback`. */
   readonly command: 'deploy' | 'rollback' | 'restart' | 'scale';
+  /** It is the rollback of `deploy --rollback`, which asks nothing. */
+  readonly isUnasked: boolean;
   /** The command removes the stack's other services. */
   readonly prune: boolean;
   /** The volumes whose data the person does without. */
@@ -65,6 +67,8 @@ export interface PlanLookups {
 export interface PlannedIngress {
   readonly deployment: IngressDeployment;
   readonly spec: IngressSpec;
+  /** The controller reads `PRIVATE_LABELS`. */
+  readonly knowsPrivateHosts: boolean;
 }
 
 /** By the name of the volume. */
@@ -81,7 +85,7 @@ export function intentTo(
   command: PlanIntent['command'],
   { prune, skip = [] }: { readonly prune: boolean; readonly skip?: readonly string[] | undefined },
 ): PlanIntent {
-  return { command, prune, skip, reruns: new Map(), isBeforeBuild: false, approved: undefined };
+  return { command, isUnasked: false, prune, skip, reruns: new Map(), isBeforeBuild: false, approved: undefined };
 }
 
 /** The input for another plan of the same command. */

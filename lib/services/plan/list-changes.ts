@@ -8,6 +8,7 @@ import type { AdjustedService, RuleResult } from '../rules/rule.ts';
 import type { DockerWrite } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
 import { runsOnce } from '../swarm/specs/condition.ts';
+import { withAccessOf } from '../swarm/specs/private-host.ts';
 import { withoutScaledNumber } from '../swarm/specs/scaling-of.ts';
 import { isSharing } from '../swarm/specs/sharing.ts';
 
@@ -60,7 +61,7 @@ function changeOf(
 ): Omit<StackChange, 'lines'> | undefined {
   const kind = KINDS[(path.split('/')[1] ?? '') as keyof typeof KINDS];
   const name = body?.Labels?.[VERSION_LABEL] ?? shortName((current?.Spec ?? body)?.Name ?? path, stack);
-  const base = current && hashWithoutLooseNumber(current.Spec);
+  const base = current && stableHash(current.Spec);
   const change = { id, kind, name, spec: body ?? undefined, differences: [], base };
   if (method === 'DELETE') return { ...change, verb: 'remove' };
   if (current === undefined) return { ...change, verb: 'add' };
@@ -68,10 +69,15 @@ function changeOf(
   return differences.length === 0 ? undefined : { ...change, verb: 'change', differences };
 }
 
-/** The controller changes the number of a service that follows CPU, and `removeSurplus` that of one that shares. */
-function hashWithoutLooseNumber(spec: ServiceSpec): string {
+/**
+ * The controller changes the number of a service that follows CPU, and `removeSurplus` that of one that shares.
+ * `AddressCloser` writes the labels of a private host.
+ */
+function stableHash(spec: ServiceSpec): string {
   const stable = isSharing(spec) ? withValue(spec, REPLICAS, undefined) : withoutScaledNumber(spec);
-  return createHash('sha256').update(JSON.stringify(stable)).digest('hex');
+  return createHash('sha256')
+    .update(JSON.stringify(withAccessOf(stable, {})))
+    .digest('hex');
 }
 
 /** Leaves out the settings for updates that only a default has changed, because the plan has lines for them. */

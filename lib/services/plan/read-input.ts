@@ -48,7 +48,7 @@ export async function readPlanInput(
   const { operator } = deployment;
   const { committed, records } = await loadMemory(operator);
   const lookups = lookupsOf(deployment, committed, intent);
-  const ingress = wants.addresses ? ingressOf(committed) : undefined;
+  const ingress = wants.addresses ? ingressOf(committed, operator.specFormat) : undefined;
   const [balancer, volumes] = await Promise.all([
     ingress && operator.observeBalancer(ingress.deployment, []),
     wants.volumes ? lookups.readVolumes() : undefined,
@@ -58,9 +58,16 @@ export async function readPlanInput(
   return { intent, cluster: { ...cluster, setback: undefined }, lookups };
 }
 
-function ingressOf({ deployment, spec }: CommittedSpec): PlannedIngress | undefined {
+/** Private hosts came with this format of the spec, which a stack publishes for its controller. */
+const PRIVATE_HOSTS_FORMAT = 5;
+
+function ingressOf({ deployment, spec }: CommittedSpec, format = 0): PlannedIngress | undefined {
   if (deployment.ingress === undefined) return undefined;
-  return { deployment: deployment.ingress, spec: spec.ingress ?? {} };
+  return {
+    deployment: deployment.ingress,
+    spec: spec.ingress ?? {},
+    knowsPrivateHosts: format >= PRIVATE_HOSTS_FORMAT,
+  };
 }
 
 /** Compose files may bring new volumes, whose guard needs the list of snapshots. So `deploy` waits longer for it. */

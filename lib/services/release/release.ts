@@ -22,6 +22,7 @@ import { isCopyStep } from '../rules/disks/copy-steps.ts';
 import { inEvent, type KeptOrder, needsIn } from '../swarm/about.ts';
 import { removeLocalNetworks } from '../swarm/leftovers.ts';
 import type { TaskState } from '../swarm/stack-state.ts';
+import { AddressCloser } from './address-closer.ts';
 import { giveDisks } from './give-disk-owners.ts';
 import { growDisks, growingDisks } from './grow-disks.ts';
 import { keptFileWarnings } from './kept-files.ts';
@@ -29,9 +30,9 @@ import { watcherOf } from './restore/restore-data.ts';
 import { runReleaseSteps } from './run-steps.ts';
 import { mountsAfter } from './setback.ts';
 import { takeSnapshots } from './snapshots.ts';
-import { StackWriter } from './stack-writer.ts';
+import { StackWriter, type WriterOptions } from './stack-writer.ts';
 import { startInOrder } from './start-in-order.ts';
-import { type AppliedChanges, type ApplyOptions, type ApprovedPlan, inForce } from './write-plan.ts';
+import { type AppliedChanges, type ApprovedPlan, inForce } from './write-plan.ts';
 
 /** A manager answers within seconds. After a longer silence, no answer will come. */
 const ANSWER_MS = 20_000;
@@ -103,8 +104,9 @@ export async function releaseFormer(
   const { plan } = approved;
   const begun = begin(deployment, approved, times);
   if (!begun.changed) return begun;
-  const apply = applyOptionsOf(deployment);
+  const apply = applyOptionsOf(deployment, approved);
   const writer = new StackWriter(session, approved, apply);
+  await writer.closeAddresses();
   const options = {
     ...begun,
     limit: timeout,
@@ -171,12 +173,13 @@ async function writeInOrder(
 ): Promise<ReleasedChange['stopped']> {
   const { operator, session } = deployment;
   const { stack, changes, managers } = planned.plan;
-  const apply = applyOptionsOf(deployment);
+  const apply = applyOptionsOf(deployment, planned);
   // The manager that writes does this itself.
   if (managers.length > 1 && changes.some(({ kind }) => kind === 'network')) {
     await removeLocalNetworks(operator, stack, managers);
   }
   const writer = new StackWriter(session, planned, apply);
+  await writer.closeAddresses();
   const options = {
     ...begun,
     limit: timeout,
@@ -201,9 +204,11 @@ function monitoredServices(tree: Tree): ReadonlySet<string> {
   return new Set(services.flatMap(([name, one]) => (fieldAt(one, 'deploy', 'update_config', 'monitor') ? [name] : [])));
 }
 
-function applyOptionsOf(deployment: DeployContext): ApplyOptions {
+function applyOptionsOf(deployment: DeployContext, { plan, ingress }: Planned): WriterOptions {
   const { clock, person } = deployment;
-  return { clock, signal: person.interruption(ANSWER_MS), waiting: waitingFor(deployment) };
+  const signal = person.interruption(ANSWER_MS);
+  const closer = ingress && new AddressCloser(deployment, { plan, ingress: ingress.deployment, signal });
+  return { clock, signal, closer, waiting: waitingFor(deployment) };
 }
 
 /** Waits for the writes of a stack. @throws OperateError `Interrupted`, with what is in force */

@@ -1,17 +1,23 @@
 import type { PlannedStack } from '../model/planned.ts';
 import { labelOf, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import type { ManagerSession } from '../swarm/session.ts';
+import type { AddressCloser } from './address-closer.ts';
 import { type AppliedChanges, type ApplyOptions, type ApprovedPlan, applyPlan, planRest } from './write-plan.ts';
+
+export interface WriterOptions extends ApplyOptions {
+  /** @default the stack has no address on a load balancer */
+  readonly closer?: AddressCloser | undefined;
+}
 
 /** Carries out an approved plan in parts. */
 export class StackWriter<Source extends PlannedStack | ApprovedPlan = PlannedStack> {
   readonly session: ManagerSession;
   readonly approved: Source;
-  readonly #options: ApplyOptions;
+  readonly #options: WriterOptions;
   readonly #made: string[] = [];
   #plan: StackPlan;
 
-  constructor(session: ManagerSession, approved: Source, options: ApplyOptions) {
+  constructor(session: ManagerSession, approved: Source, options: WriterOptions) {
     this.approved = approved;
     this.#options = options;
     this.#plan = approved.plan;
@@ -27,8 +33,25 @@ export class StackWriter<Source extends PlannedStack | ApprovedPlan = PlannedSta
     return { made: [...this.#made], left: this.left.map(labelOf) };
   }
 
+  /** Must come before the first write. @throws OperateError */
+  async closeAddresses(): Promise<void> {
+    if (await this.#options.closer?.closeRunning()) await this.planAgain();
+  }
+
   /** Makes some of the changes that are left. @throws as `applyPlan` */
   async write(chosen: (change: StackChange) => boolean): Promise<void> {
+    const { closer } = this.#options;
+    const late = this.left.filter((change) => chosen(change) && closer?.takesPort(change));
+    if (closer !== undefined && late.length > 0) {
+      // These may free a port.
+      const isEarly = (change: StackChange) => chosen(change) && !closer.takesPort(change);
+      if (this.left.some(isEarly)) await this.#apply(isEarly);
+      await closer.awaitPorts(late);
+    }
+    await this.#apply(chosen);
+  }
+
+  async #apply(chosen: (change: StackChange) => boolean): Promise<void> {
     const only = (change: StackChange): boolean => chosen(change) && !this.#made.includes(labelOf(change));
     const part = { plan: this.#plan, planRest: () => this.planAgain() };
     const { made } = await applyPlan(this.session, part, { ...this.#options, only, earlier: this.#made });

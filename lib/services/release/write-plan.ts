@@ -9,6 +9,7 @@ import { applyWrites } from '../swarm/manager.ts';
 import { isNoManager, type ManagerSession, mayPass, withAnyManager } from '../swarm/session.ts';
 import { LateAnswerError } from '../swarm/session-steps.ts';
 import { takesDiskOf } from '../swarm/specs/mounts.ts';
+import { hasPrivateHost } from '../swarm/specs/private-host.ts';
 import { removeSurplus } from './remove-surplus.ts';
 
 /** An approved plan, from Compose files or not. */
@@ -133,8 +134,11 @@ function refuseOthers({ stack, changes }: StackPlan, approved: ReadonlySet<strin
 }
 
 /** What a change does to what. Ids differ from plan to plan, and so may a number that the controller sets. */
-function identityOf({ kind, verb, name, differences, base, bounds }: StackChange): string {
-  const own = differences.filter(({ what }) => bounds === undefined || what !== 'replicas');
+function identityOf({ kind, verb, name, differences, base, bounds, spec }: StackChange): string {
+  const own = differences
+    .filter(({ what }) => bounds === undefined || what !== 'replicas')
+    // `AddressCloser` writes them first.
+    .filter(({ what }) => !hasPrivateHost(spec) || what !== 'labels');
   return JSON.stringify([kind, verb, name, own, base]);
 }
 

@@ -1,11 +1,16 @@
-import { ADDRESS_LABELS } from '../../base/names.ts';
+import { ADDRESS_LABELS, HOST_LABELS, PRIVATE_LABELS } from '../../base/names.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
-import { nameOf, type Service } from '../docker/service-spec.ts';
+import { nameOf, type Service, type ServiceSpec } from '../docker/service-spec.ts';
+
+/** Whether a service has a public or a private host. */
+export function hasAddress({ Labels }: Pick<ServiceSpec, 'Labels'>): boolean {
+  return HOST_LABELS.some((name) => Labels?.[name] !== undefined);
+}
 
 /** What the load balancer needs to know about a service; `undefined` if it has no label for an address. */
 export function addressedServiceOf(service: Service): AddressedService | undefined {
   const { ID, CreatedAt, Spec, Endpoint } = service;
-  if (Spec.Labels?.[ADDRESS_LABELS.host] === undefined) return undefined;
+  if (!hasAddress(Spec)) return undefined;
   return {
     id: ID,
     name: nameOf(service),
@@ -23,5 +28,14 @@ export function addressedServiceOf(service: Service): AddressedService | undefin
 export function addressLabels(read: (name: string) => string | undefined): AddressedService['labels'] {
   const { host, path, port, health, protocol } = ADDRESS_LABELS;
   const text = (name: string): string => read(name) ?? '';
-  return { host: text(host), path: text(path), port: text(port), health: text(health), protocol: text(protocol) };
+  const given = Object.entries(PRIVATE_LABELS).filter(([, name]) => read(name) !== undefined);
+  const access = Object.fromEntries(given.map(([field, name]) => [field, text(name)]));
+  return {
+    host: text(host),
+    path: text(path),
+    port: text(port),
+    health: text(health),
+    protocol: text(protocol),
+    ...access,
+  };
 }

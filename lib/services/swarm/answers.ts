@@ -24,7 +24,7 @@ const LISTED = z.object({
   /** The prefix length of a new network without a subnet of its own. It comes with `use`. */
   subnetMask: z.number().optional(),
   ports: z.array(z.object({ service: z.string(), published: z.number(), protocol: z.string(), mode: z.string() })),
-  /** Services with the label `everswarm.host`, without their `TaskTemplate`. */
+  /** Services with a public or a private host, without their `TaskTemplate`. */
   addressed: z.array(SERVICE),
   /** All services, by their full names. `mounts` are those of the engine's spec. */
   services: z

@@ -1,6 +1,8 @@
 import { ADDRESS_LABELS } from '../../base/names.ts';
+import { NO_SERVICE } from '../../cluster/addresses/guards.ts';
+import { cookieOf } from '../../cluster/addresses/key-page.ts';
 import type { ServiceAddress } from '../../cluster/addresses/service-address.ts';
-import { type AddressOverview, exampleOf, urlsOf } from '../../operate/addresses/address-overview.ts';
+import { type AddressOverview, BY_KEY, exampleOf, urlsOf } from '../../operate/addresses/address-overview.ts';
 import type { CertificateProblem } from '../../operate/addresses/certificate.ts';
 import type { IngressDeployment } from '../../spec/spec.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
@@ -34,6 +36,55 @@ export async function askAddress(
 ): Promise<FollowedAddress> {
   if (seen.state === 'opening') return { ...seen, answers: false, isChecked: false };
   const served = withoutRedirected(address, ingress);
+  const { access } = served;
+  if (access === undefined) return await askService(world, { served, seen }, ingress);
+
+  const withoutKey = await askWithoutKey(world, healthPages(served, ingress));
+  const tried = { ...seen, ...(withoutKey && { withoutKey }) };
+  if (isLeaking(tried)) {
+    const reason = 'the load balancer still admits a request without the key';
+    return { ...tried, state: 'opening', answers: false, isChecked: true, reason };
+  }
+  if (isShutOut(tried)) {
+    const answers = (seen.targets?.healthy ?? 0) > 0;
+    return { ...tried, answers, isChecked: false, ...(!answers && seen.state === 'open' && { isDown: true }) };
+  }
+  const right = access.key === undefined ? {} : { cookie: cookieOf(access.key) };
+  const requestPage: RequestPage = (page) => world.requestPage({ ...page, ...right });
+  const asked = await askService({ requestPage }, { served, seen: tried }, ingress);
+  // Only the rules can tell a client in a range from a leak.
+  return withoutKey === 'refused' || seen.state === 'open' ? asked : { ...asked, answers: false };
+}
+
+type TriedAddress = Pick<FollowedAddress, 'admits' | 'withoutKey'>;
+
+/** Only the key gives the right, and a request has passed without it. */
+export function isLeaking({ admits = [], withoutKey }: TriedAddress): boolean {
+  return withoutKey === 'admitted' && admits.every((one) => one === BY_KEY);
+}
+
+/** This computer is in none of the ranges, and there is no key. */
+export function isShutOut({ admits = [], withoutKey }: TriedAddress): boolean {
+  return withoutKey === 'refused' && !admits.includes(BY_KEY);
+}
+
+/** @returns `undefined` if this computer can't reach the balancer */
+async function askWithoutKey(
+  world: { readonly requestPage: RequestPage },
+  pages: readonly ServicePage[],
+): Promise<FollowedAddress['withoutKey']> {
+  const all = await Promise.all(pages.map((page) => world.requestPage(page)));
+  const answers = all.filter((answer) => answer !== undefined && 'status' in answer);
+  if (answers.some(({ status, server = '' }) => status !== NO_SERVICE.status || !BALANCER.test(server)))
+    return 'admitted';
+  return answers.length === pages.length ? 'refused' : undefined;
+}
+
+async function askService(
+  world: { readonly requestPage: RequestPage },
+  { served, seen }: { readonly served: ServiceAddress; readonly seen: AddressOverview },
+  ingress: IngressDeployment,
+): Promise<FollowedAddress> {
   const pages = healthPages(served, ingress);
   const all = await Promise.all(pages.map(async (page) => judged(seen, page, await world.requestPage(page))));
   const doubt = all.find(({ answers }) => !answers) ?? all.find(({ isChecked }) => !isChecked);

@@ -16,7 +16,8 @@ import { isOverdue } from '../follow/stopping.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { FollowedAddress } from '../model/outcome.ts';
 import type { DeployTools } from '../model/tools.ts';
-import { askAddress } from './ask-address.ts';
+import { addressNotes } from './address-notes.ts';
+import { askAddress, isLeaking, isShutOut } from './ask-address.ts';
 
 export interface AddressOutcome {
   /**
@@ -72,6 +73,8 @@ const BROKEN_AT_FIRST_MS = 300_000;
 const NOT_YET: ReadonlySet<number> = new Set([502, 503, 504]);
 /** The time between two questions about the tasks. */
 const TASKS_MS = 5_000;
+/** AWS needs two health checks to notice that new tasks fail. */
+const NOTICE_MS = 15_000;
 
 /** Waits until these services answer at their addresses, and tells what it still waits for. */
 export async function followAddresses(
@@ -89,6 +92,7 @@ export async function followAddresses(
   const told = new Map<string, string>();
   let last: readonly FollowedAddress[] | undefined;
   let hopedAt = clock.monotonic() - began;
+  const noticedAt = options.changed ? hopedAt + NOTICE_MS : 0;
   const tasksRun = taskChecker(options, hopedAt);
   for (;;) {
     const looks = await lookUnlessInterrupted();
@@ -100,13 +104,14 @@ export async function followAddresses(
     tellNewReasons(world, now, told);
     const elapsed = clock.monotonic() - began;
     if (!(await tasksRun(elapsed))) return { kind: 'disturbed', addresses: now };
-    if (now.every(isSettled)) {
+    const awaited = now.filter((one) => !isSettled(one) || (isShutOut(one) && elapsed < noticedAt));
+    if (awaited.length === 0) {
       tellAnswering(world, now, { ...options, elapsed });
       return { kind: 'answering', addresses: now };
     }
     if (looks.some(({ isBroken }) => isBroken)) return { kind: 'failed', addresses: now };
     for (const address of now) await options.onLook?.(address);
-    if (now.some((one) => !isSettled(one) && !one.isStuck)) hopedAt = elapsed;
+    if (awaited.some(({ isStuck }) => !isStuck)) hopedAt = elapsed;
     if (elapsed - hopedAt >= STUCK_MS) return { kind: 'stuck', addresses: now };
     if (isOverdue(options, clock.monotonic())) return { kind: 'unfinished', addresses: now };
     await sleepUntilAborted(clock, pause, signal);
@@ -138,7 +143,7 @@ function tellAnswering(
 ): void {
   const text = `${stack} answers after ${Math.round(elapsed / 1000)} s.`;
   const unchecked = addresses.filter(({ isChecked }) => !isChecked);
-  for (const note of notChecked(unchecked, ingress)) person.tell({ kind: 'text', lead: 'note: ', text: note });
+  for (const note of addressNotes(addresses, ingress)) person.tell({ kind: 'text', lead: 'note: ', text: note });
   if (changed && unchecked.length === 0 && addresses.length > 0) person.tell({ kind: 'progress', text, state: 'over' });
 }
 
@@ -150,17 +155,6 @@ function taskChecker({ runsStill = async () => true }: AddressOptions, start: nu
     checkedAt = elapsed;
     return await runsStill();
   };
-}
-
-function notChecked(addresses: readonly FollowedAddress[], ingress: IngressDeployment | undefined): readonly string[] {
-  if (ingress === undefined)
-    return addresses.map(
-      ({ service, urls, reason }) => `could not check ${urls.join(', ') || `the address of ${service}`}: ${reason}`,
-    );
-  const urls = addresses.flatMap((one) => one.urls);
-  if (urls.length === 0) return [];
-  const what = `${urls.join(', ')} ${urls.length === 1 ? 'was' : 'were'} not checked`;
-  return [`${what}, because this computer can't reach ${ingress.dnsName}. The load balancer's own health checks pass`];
 }
 
 interface AddressLook {
@@ -271,6 +265,11 @@ export function notAnswering(stack: string, { kind, addresses }: AddressOutcome)
     return new OperateError('Interrupted', `you interrupted the wait. ${stack} runs, but ${what}`, remedy);
   }
   const remedy = 'See `everswarm docs an-address-does-not-answer`.';
+  const open = addresses.filter(isLeaking).flatMap(({ urls }) => urls);
+  if (open.length > 0) {
+    const advice = "Look for a rule of your own on the load balancer, before the controller's.";
+    return new OperateError('StackUnfinished', `${stack} is not private at ${open.join(', ')}`, advice);
+  }
   if (kind === 'failed')
     return new OperateError('StackFailed', `${stack} does not work at ${silent.join(', ')}`, remedy);
   if (kind === 'stuck')

@@ -5,10 +5,12 @@ Usage: addresses.py <socket of the engine>
 
 from everswarm.engine import read_engine
 from everswarm.report import needs_engine, print_list
-from everswarm.swarm import ADDRESS, Json, labels_of, seconds
+from everswarm.swarm import ADDRESS, PRIVATE_ADDRESS, Json, labels_of, seconds
 
 # Each has the label `everswarm.<field>`: `ADDRESS_LABELS` in lib/base/names.ts.
 FIELDS = ("host", "path", "port", "health", "protocol")
+# `PRIVATE_LABELS`. A missing one is left out, because an empty one closes the address.
+PRIVATE_FIELDS = {"privateHost": PRIVATE_ADDRESS, "key": "everswarm.key", "allow": "everswarm.allow"}
 LONGEST_VALUE_BYTES = 700
 MOST_PORTS = 8
 MOST_SERVICES = 4095
@@ -17,7 +19,8 @@ MOST_SERVICES = 4095
 def wants_address(service: Json) -> bool:
     """The label does nothing on the containers. Such a service is listed, so that the controller can say that."""
     container = service["Spec"].get("TaskTemplate", {}).get("ContainerSpec") or {}
-    return ADDRESS in labels_of(service) or ADDRESS in (container.get("Labels") or {})
+    labels = {**labels_of(service), **(container.get("Labels") or {})}
+    return ADDRESS in labels or PRIVATE_ADDRESS in labels
 
 
 def shown_value(value: str) -> str:
@@ -38,12 +41,14 @@ def shown_ports(service: Json, chosen: str) -> str:
 
 
 def describe(service: Json) -> Json:
-    values = {field: shown_value(labels_of(service).get(f"everswarm.{field}", "")) for field in FIELDS}
+    labels = labels_of(service)
+    values = {field: shown_value(labels.get(f"everswarm.{field}", "")) for field in FIELDS}
     return {
         "id": service["ID"],
         "name": service["Spec"]["Name"],
         "created": seconds(service["CreatedAt"]),
         **values,
+        **{field: shown_value(labels[name]) for field, name in PRIVATE_FIELDS.items() if name in labels},
         "ports": shown_ports(service, values["port"]),
     }
 

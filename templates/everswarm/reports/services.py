@@ -11,7 +11,7 @@ from typing import Any
 from everswarm.engine import read_engine
 from everswarm.report import json_line, needs_engine, print_packed
 from everswarm.reports.failed_starts import failed_starts
-from everswarm.swarm import ADDRESS, ENDED, ONCE, RUN, SCALING, SCHEDULE, Json, labels_of, seconds
+from everswarm.swarm import ADDRESS, ENDED, ONCE, PRIVATE_ADDRESS, RUN, SCALING, SCHEDULE, Json, labels_of, seconds
 
 # Seconds. A task that exits with 0 sooner, and is started again sooner, has not done any work.
 BRIEF = 30
@@ -183,7 +183,8 @@ class Service:
             *starts, *map(json_line, visits),
         ]
         is_suspect = not flags["q"] and (running < wanted or len(failures) > 0)
-        is_needed = ADDRESS in labels or flags["j"] or flags["r"] or flags["a"] or len(starts) > 0
+        has_address = ADDRESS in labels or PRIVATE_ADDRESS in labels
+        is_needed = has_address or flags["j"] or flags["r"] or flags["a"] or len(starts) > 0
         urgency = 0 if is_suspect or visits else 1 if is_needed else 2
         return urgency, " ".join(str(word) or "-" for word in words)
 

@@ -5,6 +5,7 @@ import json
 from everswarm.engine import ask_engine, read_engine
 from everswarm.network_use import network_use
 from everswarm.session.state import services_of
+from everswarm.swarm import PRIVATE_ADDRESS, labels_of
 
 
 def known(request):
@@ -27,7 +28,7 @@ def known(request):
         for service in services
         for port in (service.get("Endpoint", {}).get("Ports") or [])
     ]
-    addressed = [service for service in services if request["addressLabel"] in (service["Spec"].get("Labels") or {})]
+    addressed = [service for service in services if {request["addressLabel"], PRIVATE_ADDRESS} & {*labels_of(service)}]
     return {
         **names,
         "networks": networks,

@@ -136,6 +136,7 @@ export const OCCASIONS: Readonly<Record<ActionKind, Occasion | string>> = {
   closeDiskOrder: RELEASED_VOLUME,
   forgetDisk: RELEASED_VOLUME,
   openAddress: BALANCER,
+  guardAddress: BALANCER,
   closeAddress: BALANCER,
   orderAddresses: BALANCER,
   removeStrayRules: BALANCER,

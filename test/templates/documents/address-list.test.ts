@@ -48,6 +48,14 @@ async function listOf(made: StubMachine) {
 }
 
 describe("a manager's list of addresses", () => {
+  it('has a private host, and tells an empty key from none', async () => {
+    await using made = await manager([
+      listed('web', { 'everswarm.private-host': 'a.example.com', 'everswarm.key': '' }),
+    ]);
+    const { host, privateHost, key, allow } = (await listOf(made)).addressed?.[0]?.labels ?? assert.fail();
+    assert.deepEqual([host, privateHost, key, allow], ['', 'a.example.com', '', undefined]);
+  });
+
   it('has the services with a host, with labels and ports', async () => {
     const services = [
       listed('web', { 'everswarm.host': 'web.example.com', 'everswarm.path': '/api', 'everswarm.port': '80' }),

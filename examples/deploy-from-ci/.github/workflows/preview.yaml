@@ -1,4 +1,4 @@
-# Gives each pull request its own copy of the shop, e.g. https://pr-12.shop.example.com, until it is closed.
+# Gives each pull request a private copy of the shop, e.g. https://pr-12.shop.example.com, until it is closed.
 # It needs `previews: true` under `github` in swarm.yaml.
 name: Preview
 on:
@@ -36,8 +36,9 @@ jobs:
         with:
           role-to-assume: arn:aws:iam::123456789012:role/… # the output GitHubPreviewRole
           aws-region: eu-central-1
-      - run: node .everswarm/run.mjs deploy "$STACK" --yes
+      - run: node .everswarm/run.mjs deploy "$STACK" -f compose.yaml -f compose.private.yaml --yes
         env:
+          TEAM_KEY: ${{ secrets.TEAM_KEY }} # a colleague opens https://pr-12.shop.example.com/.everswarm/key#KEY
           DB_PASSWORD: ${{ secrets.DB_PASSWORD }} # of the environment "preview", if it has one
   remove:
     if: >- # after only one of the two events

@@ -10,7 +10,7 @@ export const config: CommandDefinition = {
   detail: [
     'It merges the files, replaces variables and aliases, translates them for a Swarm, and reports all mistakes. ' +
       'Like `docker compose config`, it prints the values of your variables and of `env_file`, also passwords. ' +
-      'It leaves out only the contents of `secrets`.',
+      'It leaves out only the contents of `secrets`, and the keys of private hosts.',
     'It prints what a new stack gets. What depends on the cluster, such as the disks of volumes, stored secrets or ' +
       'the way a running stack reads `env_file`, shows only in the plan of `deploy`.',
   ],

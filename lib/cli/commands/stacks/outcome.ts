@@ -5,9 +5,10 @@ import { type DeployOutcome, undoneInWords } from '../../../services/model/outco
 import { releaseSteps } from '../../../services/plan/release-steps.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
+import { wrapAfterLead } from '../../terminal/layout.ts';
 import { print, printNotes } from '../../terminal/output.ts';
 import { stopwatch } from '../../terminal/times.ts';
-import { urlLines } from '../../views/services/address-view.ts';
+import { privateNotes, urlLines } from '../../views/services/address-view.ts';
 import { offerLines } from '../../views/services/restore-view.ts';
 import { noteHosts } from './dns-notes.ts';
 
@@ -30,6 +31,9 @@ export async function printOutcome(context: CommandContext, outcome: DeployOutco
     throw new OperateError(error.code, `release ${outcome.release} of ${plan.stack} has failed`, undoneInWords(undone));
   }
   if (error !== undefined) throw error;
+  for (const note of privateNotes(answering)) {
+    for (const line of wrapAfterLead('', note, terminal.noteColumns)) terminal.note(line);
+  }
   if (ingress !== undefined) await noteHosts(context, addresses, ingress);
   return EXIT.done;
 }

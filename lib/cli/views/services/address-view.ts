@@ -1,5 +1,6 @@
 import { compareText } from '../../../base/text/text-order.ts';
-import type { AddressOverview } from '../../../operate/addresses/address-overview.ts';
+import { keyLink } from '../../../cluster/addresses/key-page.ts';
+import { type AddressOverview, admittedInWords, BY_KEY } from '../../../operate/addresses/address-overview.ts';
 import { problemInWords } from '../../../operate/addresses/in-words.ts';
 import type { IngressOverview } from '../../../operate/addresses/ingress-overview.ts';
 import type { CommandContext } from '../../command-context.ts';
@@ -9,6 +10,15 @@ import type { Paint, TextTone } from '../../terminal/style.ts';
 /** One line for each URL, e.g. `http://shop.example.com/ → shop_web`. */
 export function urlLines(addresses: readonly AddressOverview[], paint: Paint): readonly string[] {
   return addresses.flatMap(({ urls, service }) => urls.map((url) => `${paint('strong', url)} → ${service}`));
+}
+
+/** Says whom each private address admits, and how a browser gets the key. */
+export function privateNotes(addresses: readonly AddressOverview[]): readonly string[] {
+  return addresses.flatMap(({ service, urls: [url = ''], admits }) => {
+    if (admits === undefined) return [];
+    const link = admits.includes(BY_KEY) ? ` Put the key into this link, and open it once: ${keyLink(url, 'KEY')}` : '';
+    return [`${service} admits only ${admittedInWords(admits)}.${link}`];
+  });
 }
 
 /** The addresses of these services and what is wrong with them, after an empty line. None if they want no address. */
@@ -24,6 +34,7 @@ export function ingressLines(
     .sort(([a = ''], [b = '']) => compareText(a, b));
   const [header, ...lines] = rows.length === 0 ? [] : fitTable(['ADDRESS', 'SERVICE', 'HEALTHY'], rows, columns, [1]);
   const notes = [
+    ...privateNotes(addresses),
     ...addresses.flatMap(({ service, reason }) => (reason === undefined ? [] : [`${service}: ${reason}`])),
     ...(ingress?.problems ?? [])
       .filter(isChosen)

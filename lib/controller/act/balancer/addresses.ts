@@ -1,17 +1,15 @@
 import { DeleteTargetGroupCommand } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { errorCode, errorMessage } from '../../../aws/errors.ts';
 import { ADDRESS_LABELS } from '../../../base/names.ts';
+import { MOST_IN_CONDITION } from '../../../cluster/addresses/conditions.ts';
 import { lastRuleOf } from '../../../cluster/addresses/last-address.ts';
 import type { BalancerTarget, RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
 import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, done, failed, outdated } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
-import { isInvalidRule, unlessGone, withRemedies } from './refusals.ts';
+import { isInvalidRule, unlessGone, withoutBalancer, withRemedies } from './refusals.ts';
 import { detach, rulesNaming, setRule } from './rules.ts';
 import { changeHealthPath, createTargetGroup, deregister, register, setAttributes } from './target-groups.ts';
-
-/** AWS's quotas allow five values in a rule, but its guide only three in a condition. */
-const SURE_HOSTS = 3;
 
 /**
  * Has the load balancer send requests to a service. The rule comes last: when it exists, the target group is complete. So
@@ -35,8 +33,8 @@ export function openAddress(action: ActionOf<'openAddress'>, context: ActContext
     try {
       await setRule(action, groupArn, ingress, context);
     } catch (error) {
-      if (address.hosts.length <= SURE_HOSTS || !isInvalidRule(error)) throw error;
-      const remedy = `use at most ${SURE_HOSTS} names in ${ADDRESS_LABELS.host}, or a wildcard`;
+      if (address.hosts.length <= MOST_IN_CONDITION || !isInvalidRule(error)) throw error;
+      const remedy = `use at most ${MOST_IN_CONDITION} names in ${ADDRESS_LABELS.host}, or a wildcard`;
       return failed(errorCode(error), `${errorMessage(error).replace(/\.$/, '')}; ${remedy}`, 'backoff');
     }
     if (action.former?.keepsRequests === true) {
@@ -77,7 +75,8 @@ export function closeAddress({ seen }: ActionOf<'closeAddress'>, context: ActCon
   return withRemedies(async () => {
     const { ingress } = committed.deployment;
     if (ingress === undefined) return withoutBalancer();
-    const rules = await rulesNaming(TargetGroupArn, ingress, context);
+    const { own, guards } = await rulesNaming(TargetGroupArn, ingress, context);
+    const rules = [...guards, ...own];
     if (!context.isCurrent()) return outdated();
     for (const rule of rules) await detach(rule, TargetGroupArn, context);
     try {
@@ -91,8 +90,4 @@ export function closeAddress({ seen }: ActionOf<'closeAddress'>, context: ActCon
     }
     return done('removed its rule and target group');
   });
-}
-
-function withoutBalancer(): ActionOutcome {
-  return failed('NoLoadBalancer', 'the cluster no longer has a load balancer; the next pass plans again', 'soon');
 }

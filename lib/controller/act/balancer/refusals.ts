@@ -2,6 +2,7 @@ import { IncompleteAnswerError } from '../../../aws/calls/incomplete-answer.ts';
 import { ObservationError } from '../../../aws/calls/observation-error.ts';
 import { errorCode, errorMessage, isNotFound } from '../../../aws/errors.ts';
 import { ADDRESS_LABELS } from '../../../base/names.ts';
+import { withoutKeys } from '../../../cluster/addresses/key-page.ts';
 import { type ActionOutcome, failed } from '../../plan/action-outcome.ts';
 
 const FEWER = `remove the label ${ADDRESS_LABELS.host} from a service, or raise this quota in Service Quotas`;
@@ -22,6 +23,8 @@ export async function withRemedies(act: () => Promise<ActionOutcome>): Promise<A
   try {
     return await act();
   } catch (error) {
+    if (error instanceof Error && error.message !== withoutKeys(error.message))
+      error.message = withoutKeys(error.message);
     if (error instanceof IncompleteAnswerError) return failed(error.code, error.message, 'soon');
     if (error instanceof ObservationError) return failed(error.code, error.reason, 'soon');
     const code = errorCode(error);
@@ -52,4 +55,8 @@ export async function unlessGone(call: Promise<unknown>): Promise<boolean> {
     if (isNotFound(error)) return false;
     throw error;
   }
+}
+
+export function withoutBalancer(): ActionOutcome {
+  return failed('NoLoadBalancer', 'the cluster no longer has a load balancer; the next pass plans again', 'soon');
 }

@@ -5,9 +5,18 @@ import {
   ModifyRuleCommand,
   SetRulePrioritiesCommand,
 } from '@aws-sdk/client-elastic-load-balancing-v2';
-import { areSame, conditionsOf, type RuleConditions } from '../../../cluster/addresses/conditions.ts';
+import { areSame, conditionsOf, gateOf, type RuleConditions } from '../../../cluster/addresses/conditions.ts';
+import type { ServiceAddress } from '../../../cluster/addresses/service-address.ts';
+import type { GuardSeen } from '../../../cluster/seen/balancer-seen.ts';
 import type { IngressDeployment } from '../../../spec/spec.ts';
-import { CHECK_HOST, isCheckRule, listRules, type OwnRule, sortOut } from '../../observe/balancer/rules.ts';
+import {
+  CHECK_HOST,
+  isCheckRule,
+  type ListenerRules,
+  listRules,
+  type OwnRule,
+  sortOut,
+} from '../../observe/balancer/rules.ts';
 import { servicesByArn } from '../../observe/balancer/tags.ts';
 import type { ActionOf, FormerRule } from '../../plan/action.ts';
 import { type ActionOutcome, done, outdated } from '../../plan/action-outcome.ts';
@@ -32,12 +41,12 @@ export async function setRule(
     } catch (error) {
       if (!former.keepsRequests || !isInvalidRule(error)) throw error;
       await balancer.send(new ModifyRuleCommand(change));
-      await addCheckRule({ serviceId: address.serviceId, targetGroupArn, listenerArn }, context);
+      await addCheckRule(address, { targetGroupArn, listenerArn }, context);
     }
     return;
   }
   // The plan may have missed a new rule.
-  const known = seen?.rule === undefined ? await rulesNaming(targetGroupArn, { listenerArn }, context) : [];
+  const known = seen?.rule === undefined ? (await rulesNaming(targetGroupArn, { listenerArn }, context)).own : [];
   const rule = seen?.rule ?? known.find((one) => one.targetGroupArn === targetGroupArn && !isCheckRule(one));
   if (rule === undefined) {
     await balancer.send(
@@ -58,7 +67,7 @@ export async function setRule(
  * Leads requests to a target group. If the former group keeps them, AWS only checks the new one's targets: it checks each
  * group that a rule names. Source: https://docs.aws.amazon.com/elasticloadbalancing/latest/application/load-balancer-target-groups.html
  */
-function forward(TargetGroupArn: string, former?: FormerRule): Action {
+export function forward(TargetGroupArn: string, former?: FormerRule): Action {
   if (former?.keepsRequests !== true) return { Type: 'forward', TargetGroupArn };
   const TargetGroups = [
     { TargetGroupArn: former.targetGroupArn, Weight: 1 },
@@ -68,11 +77,12 @@ function forward(TargetGroupArn: string, former?: FormerRule): Action {
 }
 
 /**
- * Has AWS check a group through a rule that no request matches. No source says whether one rule may name groups for HTTP
+ * Has AWS check a group through a rule that no browser matches. No source says whether one rule may name groups for HTTP
  * and for HTTPS, so this is the way if AWS refuses that. It needs room for one more rule.
  */
 async function addCheckRule(
-  { serviceId, targetGroupArn, listenerArn }: Readonly<Record<'serviceId' | 'targetGroupArn' | 'listenerArn', string>>,
+  { serviceId, access }: ServiceAddress,
+  { targetGroupArn, listenerArn }: Readonly<Record<'targetGroupArn' | 'listenerArn', string>>,
   { balancer, committed }: ActContext,
 ): Promise<void> {
   const rules = await listRules(balancer, listenerArn);
@@ -83,17 +93,21 @@ async function addCheckRule(
     new CreateRuleCommand({
       ListenerArn: listenerArn,
       Priority,
-      Conditions: described({ hosts: [CHECK_HOST], paths: [] }),
+      Conditions: described({ hosts: [CHECK_HOST], paths: [], ...gateOf(access) }),
       Actions: [forward(targetGroupArn)],
       Tags: tagsOf(committed.spec.cluster, serviceId),
     }),
   );
 }
 
-function described({ hosts, paths }: RuleConditions) {
+export function described({ hosts, paths, cookies, ranges }: RuleConditions) {
   return [
     ...(hosts.length === 0 ? [] : [{ Field: 'host-header', HostHeaderConfig: { Values: [...hosts] } }]),
     ...(paths.length === 0 ? [] : [{ Field: 'path-pattern', PathPatternConfig: { Values: [...paths] } }]),
+    ...(cookies
+      ? [{ Field: 'http-header', HttpHeaderConfig: { HttpHeaderName: 'Cookie', Values: [...cookies] } }]
+      : []),
+    ...(ranges ? [{ Field: 'source-ip', SourceIpConfig: { Values: [...ranges] } }] : []),
   ];
 }
 
@@ -102,20 +116,24 @@ export async function rulesNaming(
   targetGroupArn: string,
   { listenerArn, redirectListenerArn }: Pick<IngressDeployment, 'listenerArn' | 'redirectListenerArn'>,
   { balancer, committed }: ActContext,
-): Promise<readonly OwnRule[]> {
+): Promise<ListenerRules> {
   const listeners = redirectListenerArn === undefined ? [listenerArn] : [listenerArn, redirectListenerArn];
   const all = (await Promise.all(listeners.map((arn) => listRules(balancer, arn)))).flat();
   const naming = all.filter((rule) => rule.targetGroupArn === targetGroupArn || rule.spareGroupArn === targetGroupArn);
-  return (await sortOut(naming, (arns) => servicesByArn(balancer, committed.spec.cluster, arns))).own;
+  return await sortOut(naming, (arns) => servicesByArn(balancer, committed.spec.cluster, arns));
 }
 
 /** Deletes a rule that leads to the target group. One that leads to another group only forgets this one. */
-export async function detach(rule: OwnRule, targetGroupArn: string, { balancer }: ActContext): Promise<void> {
-  const { arn: RuleArn } = rule;
+export async function detach(
+  rule: OwnRule | GuardSeen,
+  targetGroupArn: string,
+  { balancer }: ActContext,
+): Promise<void> {
+  const { arn: RuleArn, targetGroupArn: leadsTo = targetGroupArn } = rule;
   await unlessGone(
-    rule.targetGroupArn === targetGroupArn
+    leadsTo === targetGroupArn
       ? balancer.send(new DeleteRuleCommand({ RuleArn }))
-      : balancer.send(new ModifyRuleCommand({ RuleArn, Actions: [forward(rule.targetGroupArn)] })),
+      : balancer.send(new ModifyRuleCommand({ RuleArn, Actions: [forward(leadsTo)] })),
   );
 }
 

@@ -30,7 +30,7 @@ export async function observeBalancer(
   try {
     const { listenerArn, redirectListenerArn } = ingress;
     const rulesOn = async (arn: string) => await sortOut(await listRules(client, arn), servicesOf);
-    const [{ own, foreignPriorities }, strays, groups] = await Promise.all([
+    const [{ own, guards, foreignPriorities }, strays, groups] = await Promise.all([
       rulesOn(listenerArn),
       redirectListenerArn === undefined ? undefined : rulesOn(redirectListenerArn),
       readTargetGroups(client, ingress, servicesOf),
@@ -55,7 +55,11 @@ export async function observeBalancer(
       }))
       .sort((a, b) => compareText(a.serviceId, b.serviceId) || compareText(a.targetGroupArn, b.targetGroupArn));
     const foreign = [...foreignPriorities, ...(strays?.foreignPriorities ?? [])];
-    return { seen: true, value: { routes, foreignPriorities: foreign } };
+    const allGuards = [...guards, ...(strays?.guards ?? []).map((guard) => ({ ...guard, isStray: true }))];
+    return {
+      seen: true,
+      value: { routes, foreignPriorities: foreign, ...(allGuards.length > 0 && { guards: allGuards }) },
+    };
   } catch (error) {
     if (error instanceof ObservationError) return { seen: false, reason: error.reason };
     throw error;

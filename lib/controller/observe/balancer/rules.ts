@@ -5,7 +5,9 @@ import {
 } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { required, withObservationError } from '../../../aws/calls/aws-fields.ts';
 import { TARGET_GROUP_PREFIX } from '../../../base/names.ts';
-import type { RuleSeen } from '../../../cluster/seen/balancer-seen.ts';
+import { isGuardId, NO_SERVICE } from '../../../cluster/addresses/guards.ts';
+import { KEY_PAGE_PATH } from '../../../cluster/addresses/key-page.ts';
+import type { GuardSeen, RuleSeen } from '../../../cluster/seen/balancer-seen.ts';
 import { type ServicesOf, servicesByArn } from './tags.ts';
 
 const CALL = 'DescribeRules';
@@ -19,9 +21,11 @@ export interface OwnRule extends RuleSeen {
   readonly spareGroupArn: string | undefined;
 }
 
-interface ListenerRules {
+export interface ListenerRules {
   /** Those that the controller has made for this cluster, in the order in which the balancer tries them. */
   readonly own: readonly OwnRule[];
+  /** The controller has made these, too. They are not among `own`. */
+  readonly guards: readonly GuardSeen[];
   readonly foreignPriorities: readonly number[];
 }
 
@@ -49,14 +53,17 @@ export function listRules(client: ElasticLoadBalancingV2Client, ListenerArn: str
 
 /** Tells the controller's rules from the others. @throws ObservationError */
 export async function sortOut(rules: readonly ListedRule[], servicesOf: ServicesOf): Promise<ListenerRules> {
-  const possible = rules.filter(({ targetGroupArn }) =>
-    targetGroupArn?.includes(`:targetgroup/${TARGET_GROUP_PREFIX}`),
-  );
-  const services = await servicesOf(possible.map(({ arn }) => arn));
-  const sorted = rules.toSorted((a, b) => a.priority - b.priority);
+  const services = await servicesOf(rules.flatMap(({ arn, mayBeOwn }) => (mayBeOwn ? [arn] : [])));
+  const sorted = rules.map(({ mayBeOwn: _, ...rule }) => rule).sort((a, b) => a.priority - b.priority);
+  const tagOf = ({ arn }: RuleSeen) => services.get(arn) ?? '';
   return {
     own: sorted.flatMap(({ targetGroupArn, ...rule }) =>
-      targetGroupArn !== undefined && services.has(rule.arn) ? [{ ...rule, targetGroupArn }] : [],
+      targetGroupArn !== undefined && services.has(rule.arn) && !isGuardId(tagOf(rule))
+        ? [{ ...rule, targetGroupArn }]
+        : [],
+    ),
+    guards: sorted.flatMap(({ spareGroupArn: _, ...rule }) =>
+      isGuardId(tagOf(rule)) ? [{ ...rule, id: tagOf(rule) }] : [],
     ),
     foreignPriorities: sorted.flatMap(({ arn, priority }) => (services.has(arn) ? [] : [priority])),
   };
@@ -66,17 +73,29 @@ function ruleSeen({ RuleArn, Priority, Conditions = [], Actions = [] }: Rule) {
   const arn = required(RuleArn, CALL, 'RuleArn', 'a rule');
   const forward = Actions.find(({ Type }) => Type === 'forward');
   const groups = forward?.ForwardConfig?.TargetGroups ?? [];
+  const targetGroupArn = forward?.TargetGroupArn ?? groups.find(({ Weight }) => Weight !== 0)?.TargetGroupArn;
+  const paths = Conditions.flatMap(({ PathPatternConfig }) => PathPatternConfig?.Values ?? []);
+  const cookies = Conditions.flatMap(({ HttpHeaderConfig: header }) =>
+    header?.HttpHeaderName?.toLowerCase() === 'cookie' ? (header.Values ?? []) : [],
+  );
+  const ranges = Conditions.flatMap(({ SourceIpConfig }) => SourceIpConfig?.Values ?? []);
+  const isWall = Actions[0]?.FixedResponseConfig?.MessageBody?.trim() === NO_SERVICE.body.trim();
   return {
     arn,
     priority: Number(required(Priority, CALL, 'Priority', arn)),
     hosts: Conditions.flatMap(({ HostHeaderConfig }) => HostHeaderConfig?.Values ?? []),
-    paths: Conditions.flatMap(({ PathPatternConfig }) => PathPatternConfig?.Values ?? []),
-    targetGroupArn: forward?.TargetGroupArn ?? groups.find(({ Weight }) => Weight !== 0)?.TargetGroupArn,
+    paths,
+    ...(cookies.length > 0 && { cookies }),
+    ...(ranges.length > 0 && { ranges }),
+    /** Spares the controller the tags of other people's rules. */
+    mayBeOwn:
+      isWall || paths.includes(KEY_PAGE_PATH) || targetGroupArn?.includes(`:targetgroup/${TARGET_GROUP_PREFIX}`),
+    targetGroupArn,
     spareGroupArn: groups.find(({ Weight }) => Weight === 0)?.TargetGroupArn,
   };
 }
 
-/** No client asks for this name (RFC 6761). */
+/** No browser asks for this name (RFC 6761), but any program can. */
 export const CHECK_HOST = 'check.everswarm.invalid';
 
 /** True for a rule that exists only to have AWS check the targets of its group. */

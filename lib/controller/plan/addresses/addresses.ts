@@ -1,11 +1,12 @@
 import { compareText } from '../../../base/text/text-order.ts';
-import { areSame, conditionsOf } from '../../../cluster/addresses/conditions.ts';
+import { areSame, conditionsOf, isSamePlace } from '../../../cluster/addresses/conditions.ts';
 import { portOf, routesByService } from '../../../cluster/addresses/last-address.ts';
 import type { ServiceAddress } from '../../../cluster/addresses/service-address.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { BalancerSeen, RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
 import type { ActionOf, FormerRule, RulePriority } from '../action.ts';
 import type { Draft } from '../draft.ts';
+import { keptGuards, planGuards } from './guards.ts';
 import { IN_ONE_PASS, inTurn } from './in-turn.ts';
 import { isMoreExact, prioritiesOf } from './rule-order.ts';
 import { canReplace, groupsFor, type ServiceGroups } from './service-groups.ts';
@@ -101,8 +102,13 @@ function planRules(cluster: Cluster, draft: Draft, seen: BalancerSeen, { routes,
     const later =
       before(address.serviceId, (id) => priorities.get(id)) -
       before(address.serviceId, (id) => routes.get(id)?.rule?.priority);
-    return [{ ruleArn: rule.arn, priority, later: areSame(rule, conditionsOf(address)) ? 0 : later }];
+    return [{ ruleArn: rule.arn, priority, later: isSamePlace(rule, conditionsOf(address)) ? 0 : later }];
   });
+  const kept = keptGuards(addresses, routes, seen);
+  for (const [id, { arn: ruleArn, priority: present }] of kept) {
+    const priority = priorities.get(id) ?? present;
+    if (priority !== present) moved.push({ ruleArn, priority, later: 0 });
+  }
   // A rule must never stand before more exact ones, because it would get their requests. So a rule that will come earlier
   // gets its conditions first, and one that will come later gets its place first.
   const waits = new Set(moved.filter(({ later }) => later > 0).map(({ ruleArn }) => ruleArn));
@@ -113,24 +119,28 @@ function planRules(cluster: Cluster, draft: Draft, seen: BalancerSeen, { routes,
   }
   const missing = addresses.filter(({ serviceId }) => groups.get(serviceId)?.serving === undefined);
   const priorityOf = ({ serviceId }: ServiceAddress) => priorities.get(serviceId) ?? 0;
+  const mayTakePlace = (address: ServiceAddress): boolean => {
+    const rule = routes.get(address.serviceId)?.rule;
+    // Another rule may still have the priority of a new one.
+    if (moved.length > 0) return rule !== undefined && !waits.has(rule.arn);
+    // New conditions would get the requests of more exact rules that are missing. So these come first.
+    const isNew = rule === undefined || !isSamePlace(rule, conditionsOf(address));
+    return !isNew || !missing.some((one) => priorityOf(one) < priorityOf(address) && isMoreExact(one, address));
+  };
+  const freePriorities = moved.length === 0 ? priorities : new Map<string, number>();
+  const unguarded = planGuards(cluster, draft, { seen, routes, kept, freePriorities, mayTakePlace });
   const openings: ActionOf<'openAddress'>[] = [];
   for (const address of addresses) {
     const own = groups.get(address.serviceId);
     const priority = priorities.get(address.serviceId);
     if (own === undefined || priority === undefined || unread.has(address.serviceId)) continue;
-    const { serving, wanted } = own;
+    const { wanted } = own;
     const former = formerRule(own);
     const reason = whyOpening(address, own, former);
     if (reason === undefined && former !== undefined && isStarting(wanted)) {
       draft.wait('the load balancer to find it healthy', address.service);
     }
-    if (reason === undefined) continue;
-    // Another rule may still have the priority of a new one.
-    if (serving === undefined ? moved.length > 0 : waits.has(serving.rule?.arn ?? '')) continue;
-    // New conditions would get the requests of more exact rules that are missing. These come first, unless they wait above.
-    const isNew = serving?.rule === undefined || !areSame(serving.rule, conditionsOf(address));
-    const isEarly = missing.some((one) => priorityOf(one) < priority && isMoreExact(one, address));
-    if (isNew && isEarly && moved.length === 0) continue;
+    if (reason === undefined || unguarded.has(address.serviceId) || !mayTakePlace(address)) continue;
     const targets = managersFor(cluster, wanted, address.port).map((manager) => ({
       address: manager,
       port: address.port,
@@ -160,7 +170,8 @@ function whyOpening(
   former: FormerRule | undefined,
 ): string | undefined {
   if (serving?.rule === undefined) return 'the service has a new address';
-  if (!areSame(serving.rule, conditionsOf(address))) return 'its host names or its path changed';
+  if (!isSamePlace(serving.rule, conditionsOf(address))) return 'its host names or its path changed';
+  if (!areSame(serving.rule, conditionsOf(address))) return 'the service now admits others';
   if (former !== undefined && wanted?.isSpare !== true) return `the service now speaks ${address.protocol}`;
   if (former?.keepsRequests === false) return `it is ready for requests over ${address.protocol}`;
   return wanted?.healthPath === address.healthPath ? undefined : 'the path of its health check changed';

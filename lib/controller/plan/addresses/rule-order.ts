@@ -1,32 +1,37 @@
 import { compareText } from '../../../base/text/text-order.ts';
+import { ruleIdsOf } from '../../../cluster/addresses/guards.ts';
 import type { ServiceAddress } from '../../../cluster/addresses/service-address.ts';
 import type { BalancerSeen, RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
+import { keptGuards } from './guards.ts';
 
 /** Source: ELB API Reference, `CreateRule`. */
 const HIGHEST_PRIORITY = 50_000;
 
 /**
- * The priorities of all addresses, by service id. The load balancer uses the first rule that matches. So exact hosts come
+ * The priorities of all rules, by `ruleIdsOf`. The load balancer uses the first rule that matches. So exact hosts come
  * before wildcards, and long paths before short ones. Rules keep their priorities unless their order is wrong, or no number
  * is free where a new rule belongs.
  */
 export function prioritiesOf(
   addresses: readonly ServiceAddress[],
   routes: ReadonlyMap<string, RouteSeen>,
-  { routes: all, foreignPriorities }: BalancerSeen,
+  seen: BalancerSeen,
 ): ReadonlyMap<string, number> {
+  const { routes: all, guards = [], foreignPriorities } = seen;
   const present = new Map(
     addresses.flatMap(({ serviceId }): readonly [string, number][] => {
       const rule = routes.get(serviceId)?.rule;
       return rule === undefined ? [] : [[serviceId, rule.priority]];
     }),
   );
+  for (const [id, { priority }] of keptGuards(addresses, routes, seen)) present.set(id, priority);
   const own = new Set(present.values());
   const others = all
     .flatMap(({ rule, surplusRules = [] }) => (rule === undefined ? surplusRules : [rule, ...surplusRules]))
+    .concat(guards.filter(({ isStray }) => isStray !== true))
     .flatMap(({ priority }) => (own.has(priority) ? [] : [priority]));
   const taken = new Set([...foreignPriorities, ...others]);
-  const order = inOrder(addresses, present).map(({ serviceId }) => serviceId);
+  const order = ruleIdsOf(inOrder(addresses, present));
   return between(order, present, taken) ?? between(order, new Map(), taken) ?? present;
 }
 

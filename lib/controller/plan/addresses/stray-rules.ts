@@ -1,5 +1,6 @@
 import { compareText } from '../../../base/text/text-order.ts';
 import { areSame, conditionsOf } from '../../../cluster/addresses/conditions.ts';
+import { serviceOfGuard } from '../../../cluster/addresses/guards.ts';
 import { isCovered } from '../../../cluster/addresses/secure-hosts.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { RouteSeen, RuleSeen } from '../../../cluster/seen/balancer-seen.ts';
@@ -16,7 +17,9 @@ import { canReplace } from './service-groups.ts';
  */
 export function removeStrayRules(cluster: Cluster, draft: Draft, routes: ReadonlyMap<string, RouteSeen>): void {
   const { balancer } = cluster.observation;
-  const strays = (balancer?.seen === true ? balancer.value.routes : [])
+  if (balancer?.seen !== true) return;
+  const { routes: all, guards = [] } = balancer.value;
+  const strays = all
     .flatMap((route) => (route.strayRule === undefined ? [] : [{ route, rule: route.strayRule }]))
     .sort((a, b) => b.rule.priority - a.rule.priority || compareText(a.rule.arn, b.rule.arn));
   const staying: RuleSeen[] = [];
@@ -24,7 +27,8 @@ export function removeStrayRules(cluster: Cluster, draft: Draft, routes: Readonl
   // The last rule goes first. Otherwise one with a wildcard would get the requests of a more exact one.
   for (const { route, rule } of strays) {
     const isOver = isReplaced(cluster, route, rule, routes) && !staying.some((other) => mayTakeFrom(rule, other));
-    if (isOver) leaving.push(rule.arn);
+    const walls = guards.filter((guard) => guard.isStray === true && serviceOfGuard(guard) === route.serviceId);
+    if (isOver) leaving.push(...walls.map(({ arn }) => arn), rule.arn);
     else staying.push(rule);
   }
   if (leaving.length === 0) return;

@@ -1,4 +1,5 @@
 import { compareText } from '../../../base/text/text-order.ts';
+import { barredPorts } from '../../../cluster/addresses/access.ts';
 import { lastRuleOf } from '../../../cluster/addresses/last-address.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { isBeingRemoved } from '../../../cluster/groups/in-service.ts';
@@ -48,6 +49,7 @@ function registerWorking(cluster: Cluster, draft: Draft, wanted: readonly Wanted
     const targets = wanted.flatMap(({ route, port }) => {
       // `openAddress` registers them before it creates the rule.
       if (port === undefined || (lastRuleOf(route) === undefined && route.isSpare !== true)) return [];
+      if (isBarred(cluster, route, port)) return [];
       const isThere = registeredAt(route, logicalId).some((target) => target.port === port);
       return isThere ? [] : [{ targetGroupArn: route.targetGroupArn, port }];
     });
@@ -65,12 +67,18 @@ function deregisterLeaving(cluster: Cluster, draft: Draft, wanted: readonly Want
   const why = whyLeaving(cluster, logicalId);
   const targets = wanted.flatMap(({ route, port }) => {
     const own = registeredAt(route, logicalId);
-    const leaving = why === undefined && port !== undefined ? replaced(own, port) : own;
+    const former = why === undefined && port !== undefined ? replaced(own, port) : own;
+    const leaving = own.filter((target) => former.includes(target) || isBarred(cluster, route, target.port));
     return leaving.map((target) => ({ targetGroupArn: route.targetGroupArn, port: target.port }));
   });
   if (targets.length === 0) return;
   const reason = why ?? 'the service now has another port or protocol';
   draft.act({ kind: 'deregisterManager', logicalId, targets: inTurn(cluster, targets, IN_ONE_PASS.targets), reason });
+}
+
+/** Safety 44: no other service's requests go to the port of a private one. */
+function isBarred({ swarm }: Cluster, { serviceId }: RouteSeen, port: number): boolean {
+  return swarm.kind === 'quorum' && barredPorts(swarm.services?.addressed ?? [], serviceId).includes(port);
 }
 
 function registeredAt({ targets }: RouteSeen, logicalId: string): readonly TargetSeen[] {

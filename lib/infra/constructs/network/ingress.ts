@@ -4,6 +4,7 @@ import * as elb from 'aws-cdk-lib/aws-elasticloadbalancingv2';
 import * as iam from 'aws-cdk-lib/aws-iam';
 import type { RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct, type IConstruct } from 'constructs';
+import { NO_SERVICE } from '../../../cluster/addresses/guards.ts';
 import { domainsOf, redirectsOf, secureIngress } from '../../../spec/settings/ingress.ts';
 import type { ClusterSpec, IngressDeployment, IngressSpec } from '../../../spec/spec.ts';
 import { acknowledge, acknowledgeWildcards } from '../acknowledge.ts';
@@ -42,9 +43,9 @@ const SERVICE_PORTS: readonly [from: number, to: number][] = [
 
 const OPEN = 'Everybody who can reach the load balancer may use the services.';
 
-const NO_SERVICE = elb.ListenerAction.fixedResponse(404, {
-  contentType: 'text/plain',
-  messageBody: 'No service has this address.\n',
+const NOT_FOUND = elb.ListenerAction.fixedResponse(NO_SERVICE.status, {
+  contentType: NO_SERVICE.contentType,
+  messageBody: NO_SERVICE.body,
 });
 
 /** Source: ELB API Reference, `CreateRule`. All other rules come first. */
@@ -100,7 +101,7 @@ export class SwarmIngress extends Construct {
     this.domains = [...(first === undefined ? [] : [first]), ...(others?.domains ?? [])];
     this.domain = this.domains[0];
     this.checksBefore([clients, this.balancer]);
-    const http = this.balancer.addListener('Http', { port: 80, defaultAction: NO_SERVICE });
+    const http = this.balancer.addListener('Http', { port: 80, defaultAction: NOT_FOUND });
     this.listener = this.domain === undefined ? http : this.addHttps(this.domain, http, clients);
     this.redirect = this.domain && http;
     first?.leadTo(this.balancer);
@@ -128,7 +129,7 @@ export class SwarmIngress extends Construct {
       open: false,
       certificates: [domain.certificate],
       sslPolicy: elb.SslPolicy.RECOMMENDED_TLS,
-      defaultAction: NO_SERVICE,
+      defaultAction: NOT_FOUND,
     });
     // An update to `ingress: {}` deletes these two after the controller has added rules to the listener for HTTP. So there
     // is always an answer. Changes of the security group itself and of the default action would come before.

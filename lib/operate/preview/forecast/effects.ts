@@ -74,6 +74,7 @@ const EFFECTS: { readonly [K in Exclude<ActionKind, RecordActionKind | DiskActio
   repairNetwork() {},
   /** The model has no load balancer. */
   openAddress() {},
+  guardAddress() {},
   closeAddress() {},
   orderAddresses() {},
   removeStrayRules() {},

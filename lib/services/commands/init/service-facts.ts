@@ -1,4 +1,4 @@
-import { ADDRESS_LABELS } from '../../../base/names.ts';
+import { HOST_LABELS } from '../../../base/names.ts';
 import { readBuilds } from '../../compose/build/read-builds.ts';
 import { addressLabelsOf } from '../../compose/checks/address-labels.ts';
 import type { LocalFiles } from '../../compose/local-files.ts';
@@ -24,7 +24,7 @@ export interface ServiceFacts {
   /** It has a Dockerfile, and neither that nor a well-known base image has a `VOLUME`. @default false */
   readonly isBuiltWithoutVolume?: boolean;
   readonly needsAmd64: boolean;
-  /** Its label `everswarm.host`. */
+  /** Its public or private host. */
   readonly host: string | undefined;
   readonly ports: readonly ComposePort[];
   /** TCP ports in the container that a load balancer can reach. */
@@ -82,7 +82,7 @@ export function serviceFacts(
     const tcp = ports.filter(({ protocol }) => protocol === 'tcp');
     const published = [...new Set(tcp.filter(({ reach }) => reach === 'open').map(({ target }) => target))];
     const named = [...tcp.map(({ target }) => target), ...routes.flatMap(({ port }) => port ?? [])];
-    const host = addressLabelsOf(tree).get(ADDRESS_LABELS.host);
+    const [host] = HOST_LABELS.flatMap((label) => addressLabelsOf(tree).get(label) ?? []);
     return {
       ...{ name, tree, ports, published, proxy, routes },
       loopback: entries

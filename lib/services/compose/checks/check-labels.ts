@@ -1,10 +1,10 @@
-import { ADDRESS_LABELS, NOTIFY_LABEL, RELEASE_LABEL, ROLE_LABEL } from '../../../base/names.ts';
+import { ADDRESS_LABELS, NOTIFY_LABEL, PRIVATE_LABELS, RELEASE_LABEL, ROLE_LABEL } from '../../../base/names.ts';
 import { NAME } from '../../../spec/read/fields.ts';
 import { labelsIn } from '../labels.ts';
 import type { ComposeProblems } from '../problems.ts';
 import { commandWords } from '../values/command-words.ts';
 import { fieldAt, fieldsOf, type Tree, type TreeFields, textOf } from '../values/tree.ts';
-import { addressLabelsOf } from './address-labels.ts';
+import { ADDRESS_LABEL_NAMES, addressLabelsOf, wantsAddress } from './address-labels.ts';
 
 type Service = readonly [name: string, service: Tree];
 
@@ -16,11 +16,12 @@ export function checkLabels(tree: TreeFields, problems: ComposeProblems): void {
 }
 
 function checkAddress([name, service]: Service, problems: ComposeProblems): void {
-  const labels = { keys: Object.values(ADDRESS_LABELS), effect: "the load balancer doesn't see it" };
+  const labels = { keys: ADDRESS_LABEL_NAMES, effect: "the load balancer doesn't see it" };
   const own = addressLabelsOf(service);
-  if (reportMisplaced([name, service], labels, problems) || own.has(ADDRESS_LABELS.host)) return;
+  if (reportMisplaced([name, service], labels, problems) || wantsAddress(service)) return;
   for (const [label, { place }] of own) {
-    const found = `has no effect without the label ${ADDRESS_LABELS.host}`;
+    const isPrivate = label === PRIVATE_LABELS.key || label === PRIVATE_LABELS.allow;
+    const found = `has no effect without the label ${isPrivate ? PRIVATE_LABELS.privateHost : ADDRESS_LABELS.host}`;
     problems.add(place, ['services', name, 'deploy', 'labels', label], undefined, found, 'both, or remove it');
   }
 }

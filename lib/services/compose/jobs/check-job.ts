@@ -1,4 +1,4 @@
-import { ADDRESS_LABELS, JOB_LABELS, RUN_LABEL } from '../../../base/names.ts';
+import { HOST_LABELS, JOB_LABELS, RUN_LABEL } from '../../../base/names.ts';
 import { suggest } from '../../../base/text/suggest.ts';
 import { readSchedule } from '../../../spec/jobs/schedule.ts';
 import { labelsIn } from '../labels.ts';
@@ -41,11 +41,11 @@ function wrongLabels({ name, service }: DeclaredJob): readonly ComposeProblem[] 
     return { place: given.place, path: pathOf(name, label), value: textOf(given), found, remedy };
   };
   const { problems = [] } = readSchedule(Object.fromEntries([...labels].map(([key, one]) => [key, textOf(one) ?? ''])));
-  const { host } = ADDRESS_LABELS;
+  const host = HOST_LABELS.find((label) => labels.has(label));
   const noAddress = "can't be the address of a job, which runs only now and then";
   return [
     ...problems.map(({ label, why, use }) => at(label, why, use)),
-    ...(labels.has(host) ? [at(host, noAddress, `either ${host} or ${JOB_LABELS.schedule}`)] : []),
+    ...(host !== undefined ? [at(host, noAddress, `either ${host} or ${JOB_LABELS.schedule}`)] : []),
   ];
 }
 

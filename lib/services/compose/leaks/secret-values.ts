@@ -1,6 +1,6 @@
 /** Decides which values are secret, and gives them to a mask. In doubt, a value is secret. */
 
-import { RELEASE_LABEL } from '../../../base/names.ts';
+import { PRIVATE_LABELS, RELEASE_LABEL } from '../../../base/names.ts';
 import { HIDDEN, type Mask } from '../../../base/text/mask.ts';
 import type { TreePath } from '../values/tree.ts';
 import type { Substitution } from '../variables/variables.ts';
@@ -100,6 +100,18 @@ function addForms(mask: Mask, text: string, { shown, hasParts }: { shown: string
   }
 }
 
+/** The key of a private host is secret, also if the file has it as plain text, or its variable has a public name. */
+export function maskAddressKey(mask: Mask, text: string, path: TreePath): void {
+  const key = addressKeyIn(text, path);
+  if (key !== undefined) maskSecret(mask, key);
+}
+
+export function addressKeyIn(text: string, path: TreePath): string | undefined {
+  const item = `${PRIVATE_LABELS.key}=`;
+  if (path.at(-1) === PRIVATE_LABELS.key) return text;
+  return text.startsWith(item) ? text.slice(item.length) : undefined;
+}
+
 const COMMAND = /^services\/[^/]+\/(command|entrypoint|healthcheck\/test)\b/;
 
 /**
@@ -109,6 +121,7 @@ const COMMAND = /^services\/[^/]+\/(command|entrypoint|healthcheck\/test)\b/;
 export function maskAsTyped(mask: Mask, typed: string, { text, uses, path }: Substitution & { path: TreePath }): void {
   const given = uses.flatMap(({ name, value }) => (value === undefined ? [] : [{ name, value }]));
   for (const { name, value } of given) maskVariable(mask, name, value);
+  maskAddressKey(mask, text, path);
   // An item of a list of labels or variables.
   const key = typeof path.at(-1) === 'number' ? (/^\w[\w.-]*=/.exec(typed)?.[0] ?? '') : '';
   const result = text.slice(key.length).trim();

@@ -1,4 +1,5 @@
-import { ADDRESS_LABELS, REPLICA_LABELS, VOLUME_LABELS } from '../../../base/names.ts';
+import { REPLICA_LABELS, VOLUME_LABELS } from '../../../base/names.ts';
+import { wantsAddress } from '../checks/address-labels.ts';
 import { labelsIn } from '../labels.ts';
 import { splitMount } from '../values/mount-entry.ts';
 import { fieldAt, itemsOf, servicesOf, type Tree, type TreeFields, textOf } from '../values/tree.ts';
@@ -69,9 +70,7 @@ export function costOfDisk(bind: BindMount, tree: TreeFields): string | undefine
     (one) =>
       one.type === 'volume' && one.source && !isScratch(one.target) && !isShared(fieldAt(tree, 'volumes', one.source)),
   );
-  const isSafe =
-    labelsIn(fieldAt(service, 'deploy', 'labels')).has(ADDRESS_LABELS.host) ||
-    volumes.some(({ source }) => isShared(fieldAt(tree, 'volumes', source)));
+  const isSafe = wantsAddress(service) || volumes.some(({ source }) => isShared(fieldAt(tree, 'volumes', source)));
   const isAsked = textOf(fieldAt(service, 'deploy', 'update_config', 'order')) === 'start-first';
   const isFree = isShared(fieldAt(tree, 'volumes', volumeKeyOf(bind.source)));
   return !isFree && (isAsked || (isSafe && !pauses)) ? 'its updates without downtime' : undefined;

@@ -1,6 +1,5 @@
-import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { FORMERLY, startsDatabase } from '../../docker/programs.ts';
-import { labelsIn } from '../labels.ts';
+import { wantsAddress } from '../checks/address-labels.ts';
 import { fieldAt, isNothing, itemsOf, type TreeFields, textOf, textsOf } from '../values/tree.ts';
 import type { ServiceNeed } from './needs.ts';
 
@@ -32,7 +31,7 @@ export function whyServer(
   awaited: readonly ServiceNeed['until'][],
   { hasLoopback, isDatabase }: { readonly hasLoopback: boolean; readonly isDatabase: boolean },
 ): string | undefined {
-  if (labelsIn(fieldAt(service, 'deploy', 'labels')).has(ADDRESS_LABELS.host)) return 'it has an address';
+  if (wantsAddress(service)) return 'it has an address';
   if (hasLoopback || itemsOf(service.fields.get('ports')).length > 0) return 'it has ports';
   if (awaited.includes('healthy')) return 'others wait until it is healthy';
   if (isDatabase) return 'it is a database';

@@ -1,6 +1,6 @@
 import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
-import { addressLabelsOf } from '../checks/address-labels.ts';
+import { wantsAddress } from '../checks/address-labels.ts';
 import type { ProxyFiles } from '../results.ts';
 import { networksOf } from '../swarm/networks.ts';
 import type { Translation } from '../translation.ts';
@@ -62,7 +62,7 @@ export function membersOf(tree: TreeFields, proxyFiles: ReadonlyMap<string, Prox
   const around = { labels: labelsOfAll(services), hasSocket: services.some(socketOf), isForServices };
   const found = servicesOf(tree).map(([name, service]) => {
     const files = proxyFiles.get(name);
-    const hasAddress = addressLabelsOf(service).has(ADDRESS_LABELS.host);
+    const hasAddress = wantsAddress(service);
     return { name, service, hasAddress, own: files && recogniseProxy(service, files, around) };
   });
   const owns = found.flatMap(({ own }) => own ?? []);

@@ -1,5 +1,4 @@
-import { ADDRESS_LABELS } from '../../../base/names.ts';
-import { addressLabelsOf } from '../checks/address-labels.ts';
+import { wantsAddress } from '../checks/address-labels.ts';
 import { DNS_NAME } from '../checks/check-names.ts';
 import { leftOutNote } from '../fates/apply.ts';
 import { shortHash } from '../mounts/paths.ts';
@@ -96,7 +95,7 @@ function obstacleOf(service: TreeFields, mode: string, isFree: boolean): string 
   }
   if (mode !== HOST && mode !== NONE) return "it joins the stack's networks, and reaches the internet";
   const open = mode === NONE ? ', and it reaches the internet' : '';
-  if (addressLabelsOf(service).has(ADDRESS_LABELS.host)) return `the load balancer can reach its ports${open}`;
+  if (wantsAddress(service)) return `the load balancer can reach its ports${open}`;
   if (service.fields.has('networks')) return 'it stays in its `networks`';
   return isFree || mode === NONE
     ? undefined

@@ -1,5 +1,5 @@
 import type { Mask } from '../../../base/text/mask.ts';
-import { maskAsTyped } from '../leaks/secret-values.ts';
+import { maskAddressKey, maskAsTyped } from '../leaks/secret-values.ts';
 import { type CountSize, TOO_LONG } from '../limits.ts';
 import { type ComposeProblems, throwProblems } from '../problems.ts';
 import { mapTexts, type TreeFields, type TreePath, type TreeText } from '../values/tree.ts';
@@ -25,8 +25,12 @@ export function interpolate(
   problems: ComposeProblems,
 ): { readonly tree: TreeFields; readonly lacksValues: boolean } {
   let lacksValues = false;
+  const plain = (value: TreeText, path: TreePath): TreeText => {
+    if (mask !== undefined) maskAddressKey(mask, value.text, path);
+    return value;
+  };
   const tree = mapTexts(file, (value: TreeText, path: TreePath): TreeText => {
-    if (!value.text.includes('$')) return value;
+    if (!value.text.includes('$')) return plain(value, path);
     const isBuild = path[0] === 'services' && path[2] === 'build';
     const first = substitute(value.text, variables);
     lacksValues ||= first.missing.length > 0 && !isBuild;

@@ -1,4 +1,3 @@
-import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { addressesOf } from '../../../cluster/addresses/addresses.ts';
 import { siteProblemsOf } from '../../../cluster/addresses/labels.ts';
 import { lostToRedirects } from '../../../cluster/addresses/redirected.ts';
@@ -7,12 +6,13 @@ import { sitePortsOf } from '../../../cluster/addresses/sites.ts';
 import type { AddressedService } from '../../../cluster/seen/services-seen.ts';
 import { NO_BALANCER } from '../../../operate/addresses/ingress-overview.ts';
 import type { Bundle } from '../../compose/bundle.ts';
-import { addressLabelsOf } from '../../compose/checks/address-labels.ts';
+import { addressLabelsOf, wantsAddress } from '../../compose/checks/address-labels.ts';
 import { portsOf } from '../../compose/ports.ts';
 import { fieldAt, fieldsOf, itemsOf, type Tree, textOf } from '../../compose/values/tree.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import { addressedServiceOf, addressLabels } from '../../swarm/addressed-service.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
+import { privateProblems } from './check-private.ts';
 
 /** Stands for a port that Swarm chooses when it creates the service. It chooses from 30000 on. */
 const CHOSEN_BY_SWARM = 30_000;
@@ -30,7 +30,7 @@ export function checkAddresses(
   const declared = [...fieldsOf(tree.fields.get('services'))].map(([key, service]) => {
     return { key, service, name: `${stack}_${key}`, labels: addressLabelsOf(service) };
   });
-  const wanted = declared.filter(({ labels }) => labels.has(ADDRESS_LABELS.host));
+  const wanted = declared.filter(({ service }) => wantsAddress(service));
   if (wanted.length === 0) return;
   const existing = known.addressed.flatMap((service) => addressedServiceOf(service) ?? []);
   const others = existing.filter(
@@ -42,7 +42,7 @@ export function checkAddresses(
       id,
       name,
       createdAt,
-      labels: addressLabels((label) => textOf(labels.get(label))),
+      labels: addressLabels((label) => (labels.has(label) ? (textOf(labels.get(label)) ?? '') : undefined)),
       ports: publishedBy(service),
     };
   });
@@ -58,10 +58,9 @@ export function checkAddresses(
       problems.add((label ?? fieldAt(service, at) ?? service).place, path, value, what, remedy);
     };
     const mistakes = found.filter((problem) => problem.service === name);
-    for (const { place, value, found: what, remedy } of [
-      ...(balancer === undefined && !hasSites ? [NO_BALANCER] : []),
-      ...mistakes,
-    ]) {
+    const obstacles = privateProblems(service, cluster);
+    const lacks = balancer === undefined && !hasSites ? [NO_BALANCER] : [];
+    for (const { place, value, found: what, remedy } of obstacles.length > 0 ? obstacles : [...lacks, ...mistakes]) {
       const lines = what === NOT_COVERED ? howToCover(value, secureHosts ?? []) : '';
       report(place, value === '' ? undefined : value, what, `${remedy}${lines}`);
     }

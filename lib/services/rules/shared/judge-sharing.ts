@@ -1,8 +1,8 @@
-import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { isForUploads } from '../../compose/mounts/evidence/signs.ts';
 import { containerOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
+import { hasAddress } from '../../swarm/addressed-service.ts';
 import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { lockPortOf } from '../../swarm/specs/lock-port.ts';
 import { knownOutline, mountOf, outlineOf, type VolumeMount, whySeveral } from '../../swarm/specs/mounts.ts';
@@ -23,8 +23,6 @@ export function doubtfulVolumes({ spec, current }: Pick<PlannedService, 'spec' |
     ({ volume, isReadOnly }) => !isReadOnly && (hasAddress(spec) || mountOf(own, volume)?.isShared),
   );
 }
-
-const hasAddress = (spec: ServiceSpec): boolean => spec.Labels?.[ADDRESS_LABELS.host] !== undefined;
 
 /** Says what the label of a shared volume does to a service, where it is a danger, and where it would help. */
 export function judgeSharing(service: PlannedService, context: RuleContext): RuleResult {

@@ -1,10 +1,10 @@
-import { ADDRESS_LABELS } from '../../../base/names.ts';
 import { ROUTINE } from '../../../base/text/remarks.ts';
 import { sitePortsOf } from '../../../cluster/addresses/sites.ts';
 import { endingServices } from '../../compose/order/start-order.ts';
 import { hostPortsOf, type Mount, mountsOf, portsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import type { StackNow } from '../../model/stack-plan.ts';
+import { hasAddress } from '../../swarm/addressed-service.ts';
 import { hasCheck, staysUp } from '../../swarm/specs/check-settings.ts';
 import { usesHostNetwork } from '../../swarm/specs/condition.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
@@ -143,10 +143,6 @@ export function unsafeMount(spec: ServiceSpec): Mount | undefined {
   if (!isSharing(spec)) return lasting[0];
   const shared = outlineOf(spec).mounts.filter(({ isShared, kind }) => isShared && kind !== 'local');
   return lasting.find(({ Source, ReadOnly }) => !ReadOnly && !shared.some(({ volume }) => volume === Source));
-}
-
-function hasAddress(spec: ServiceSpec): boolean {
-  return spec.Labels?.[ADDRESS_LABELS.host] !== undefined;
 }
 
 function hasHostPort(spec: ServiceSpec): boolean {

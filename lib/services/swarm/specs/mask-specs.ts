@@ -1,6 +1,6 @@
-import { ADDRESS_LABELS, RELEASE_LABEL } from '../../../base/names.ts';
+import { ADDRESS_LABELS, PRIVATE_LABELS, RELEASE_LABEL } from '../../../base/names.ts';
 import type { Mask } from '../../../base/text/mask.ts';
-import { hasPublicName, maskPasswordsIn, maskVariable } from '../../compose/leaks/secret-values.ts';
+import { hasPublicName, maskPasswordsIn, maskSecret, maskVariable } from '../../compose/leaks/secret-values.ts';
 import { containerOf, SERVICE_SPEC } from '../../docker/service-spec.ts';
 import { CREDENTIALS_VARIABLE } from './role-variables.ts';
 
@@ -9,6 +9,7 @@ export function specMasker(mask: Mask): (answer: unknown) => void {
   const seen = new Set<string>();
   const learn = (value: unknown): void => {
     if (typeof value !== 'object' || value === null) return;
+    if (PRIVATE_LABELS.key in value) maskSecret(mask, String(value[PRIVATE_LABELS.key]));
     if (!('TaskTemplate' in value)) {
       for (const inner of Object.values(value)) learn(inner);
       return;
@@ -17,6 +18,7 @@ export function specMasker(mask: Mask): (answer: unknown) => void {
     const spec = seen.has(text) ? undefined : SERVICE_SPEC.safeParse(value).data;
     seen.add(text);
     const { Env, Command, Args, Image } = containerOf(spec);
+    learn(spec?.Labels);
     mask.spare(spec?.Name ?? '');
     const variables = (Env ?? []).map((one) => one.split(/=(.*)/s));
     const names = variables.flatMap(([name = '', own]) => (hasPublicName(name) && !/[:=]/.test(own ?? '') ? own : []));

@@ -1,6 +1,7 @@
-import { ADDRESS_LABELS, RUN_LABEL, STACK_LABEL, VOLUME_LABELS } from '../../../base/names.ts';
+import { RUN_LABEL, STACK_LABEL, VOLUME_LABELS } from '../../../base/names.ts';
 import { fieldAt, fieldsOf, type Tree, textOf } from '../../compose/values/tree.ts';
 import { hostPortsOf, type ServiceSpec } from '../../docker/service-spec.ts';
+import { hasAddress } from '../addressed-service.ts';
 import { lockPortOf } from './lock-port.ts';
 import { outlineOf, type ServiceOutline, type VolumeMount, whySeveral } from './mounts.ts';
 
@@ -69,6 +70,6 @@ export function sharingLine(volume: string, { stack, tree }: { stack: string; tr
 
 /** For a message about replicas that a disk forbids. Only a service with an address gets this hint. */
 export function uploadsHint({ labels }: ServiceOutline, { isShared, isExternal }: VolumeMount): string {
-  if (labels[ADDRESS_LABELS.host] === undefined || isShared || isExternal) return '';
+  if (!hasAddress({ Labels: labels }) || isShared || isExternal) return '';
   return `. If it has only files such as uploads, and no database, give the volume the label ${SHARED_WORDS}`;
 }

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { after, before, describe, it } from 'node:test';
 import type { BalancerAction } from '../../../../lab/machines/balancers/traffic.ts';
+import { KEY_PAGE } from '../../../../lib/cluster/addresses/key-page.ts';
 import { unfitHost } from '../unfit-host.ts';
 import { EchoedRequest, send, targetOf } from './client.ts';
 import { ARN, balancer, forward, group, TARGETS, VpcWithTargets } from './vpc-with-targets.ts';
@@ -17,6 +18,30 @@ describe("the load balancer's rules", { skip: await unfitHost() }, () => {
     address = vpc.traffic.addressOf(ARN);
   });
   after(() => vpc[Symbol.asyncDispose]());
+
+  it('compare any line of a header without its case, and the address of the connection', async () => {
+    const all = { hosts: [], paths: [] };
+    await vpc.traffic.apply(
+      balancer([
+        { ...all, headers: [{ name: 'Cookie', values: ['*key=abc*'] }], action: text('key') },
+        { ...all, sources: ['127.0.0.76/31'], action: text('office') },
+        { ...all, paths: ['/page'], action: text(KEY_PAGE) },
+      ]),
+    );
+    const clients = [
+      { headers: ['host', 'a.test', 'cookie', 'a=1,2; KEY=ABC', 'cookie', 'b=1'] },
+      { localAddress: '127.0.0.77' },
+      { headers: { cookie: 'key=ab', 'x-forwarded-for': '127.0.0.77' } },
+      { path: '/page' },
+    ];
+    const answers = await Promise.all(
+      clients.map((client) => send(address, 'a.test', '/', { ...client, agent: false })),
+    );
+    assert.deepEqual(
+      answers.map(({ body }) => body),
+      ['key', 'office', 'no service', KEY_PAGE],
+    );
+  });
 
   it('answer with the first one that matches host and path', async () => {
     const rule = (name: string, hosts: readonly string[], paths: readonly string[]) => ({

@@ -6,7 +6,8 @@ import { route, targets } from '../../../support/balancer.ts';
 import { networkUse } from '../../../support/network-use.ts';
 import type { Service, Swarm } from './swarm.ts';
 
-export const hostOf = ({ spec }: Pick<Service, 'spec'>): string | undefined => spec.Labels?.['everswarm.host'];
+export const hostOf = ({ spec }: Pick<Service, 'spec'>): string | undefined =>
+  spec.Labels?.['everswarm.host'] ?? spec.Labels?.['everswarm.private-host'];
 
 export const ENDPOINT = { Ports: [{ Protocol: 'tcp', TargetPort: 80, PublishedPort: 30_000, PublishMode: 'ingress' }] };
 

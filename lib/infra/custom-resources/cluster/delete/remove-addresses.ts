@@ -72,8 +72,8 @@ async function removeOnce(client: ElasticLoadBalancingV2Client, cluster: string)
 async function removeRules(client: ElasticLoadBalancingV2Client, cluster: string, balancer: string): Promise<void> {
   for await (const { Listeners = [] } of paginateDescribeListeners({ client }, { LoadBalancerArn: balancer })) {
     for (const { ListenerArn = '' } of Listeners) {
-      const { own } = await readRules(client, cluster, ListenerArn);
-      for (const { arn: RuleArn } of own) {
+      const { own, guards } = await readRules(client, cluster, ListenerArn);
+      for (const { arn: RuleArn } of [...guards, ...own]) {
         await unlessGone(() => client.send(new DeleteRuleCommand({ RuleArn })));
       }
     }

@@ -55,10 +55,13 @@ export async function awaitAddresses(update: Update, tools: Tools, limit: TimeLi
   }
   if (before.redirectListenerArn !== after || update.isRollback) return;
   const hosts = left?.map(({ hosts, paths }) => `${hosts[0] ?? '*'}${paths[0] ?? ''}`);
+  const why = left?.some(({ cookies }) => cookies !== undefined)
+    ? 'the key of a private host needs HTTPS. Remove that service or its key'
+    : 'the controller has not created the rules for that. Fix what `everswarm doctor` reports';
   throw new DeploymentError(
     'AddressesNotMoved',
     `the domain stays, because ${hosts === undefined ? 'the services' : shortList(hosts)} would not answer over HTTP: ` +
-      'the controller has not created the rules for that. Fix what `everswarm doctor` reports, then deploy again.',
+      `${why}, then deploy again.`,
   );
 }
 

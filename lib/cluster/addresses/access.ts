@@ -1,0 +1,71 @@
+import { ADDRESS_LABELS, PRIVATE_LABELS } from '../../base/names.ts';
+import { canonical, formatCidr, isCanonical, parseCidr } from '../../spec/settings/cidr.ts';
+import type { AddressedService } from '../seen/services-seen.ts';
+import { KEY_PATTERN } from './key-page.ts';
+import type { PrivateAccess } from './service-address.ts';
+
+type Labels = AddressedService['labels'];
+export type ReportLabel = (place: string, value: string, found: string, remedy: string) => void;
+
+const KEY = new RegExp(`^${KEY_PATTERN}$`);
+const A_RANGE = 'an IPv4 address or range such as 203.0.113.0/24';
+
+/** Each of these labels keeps strangers out, also an empty or misplaced one. */
+export function isPrivate({ privateHost, key, allow }: Labels): boolean {
+  return (privateHost ?? key ?? allow) !== undefined;
+}
+
+export function hostLabelOf({ access }: { readonly access?: PrivateAccess }): string {
+  return access === undefined ? ADDRESS_LABELS.host : PRIVATE_LABELS.privateHost;
+}
+
+/** Reads whom a private service admits. No report has the key. @returns `undefined` after any mistake */
+export function accessOf(labels: Labels, report: ReportLabel = () => {}): PrivateAccess | undefined {
+  let isValid = true;
+  const refuse: ReportLabel = (...problem) => {
+    isValid = false;
+    report(...problem);
+  };
+  const { privateHost, key, allow } = PRIVATE_LABELS;
+  if (labels.privateHost === undefined || labels.host !== '') {
+    const remedy = `${privateHost} in its place`;
+    refuse(ADDRESS_LABELS.host, labels.host, 'is public, but the service has labels of a private host', remedy);
+  } else if ((labels.key ?? labels.allow) === undefined) {
+    refuse(privateHost, labels.privateHost, 'admits no request', `the label ${key}, ${allow}, or both`);
+  }
+  const access = {
+    key: labels.key === undefined ? undefined : keyOf(labels.key, refuse),
+    ranges: labels.allow === undefined ? [] : rangesOf(labels.allow, refuse),
+  };
+  return isValid ? access : undefined;
+}
+
+function keyOf(label: string, refuse: ReportLabel): string {
+  const key = label.trim().toLowerCase();
+  const found = key === '' ? 'is empty' : 'is not 32 to 64 hexadecimal digits';
+  if (!KEY.test(key)) refuse(PRIVATE_LABELS.key, '', found, 'a variable with the output of `openssl rand -hex 16`');
+  return key;
+}
+
+function rangesOf(label: string, refuse: ReportLabel): readonly string[] {
+  const place = PRIVATE_LABELS.allow;
+  const ranges = label.split(',').map((entry) => {
+    const text = entry.trim();
+    const range = text.includes('/') ? text : `${text}/32`;
+    const cidr = parseCidr(range);
+    if (text === '') refuse(place, '', label.includes(',') ? 'has an empty entry' : 'is empty', A_RANGE);
+    else if (KEY.test(text.toLowerCase())) refuse(place, '', 'has a key', `the label ${PRIVATE_LABELS.key} for it`);
+    // The load balancer has no IPv6 address, and AWS refuses the broadcast address.
+    else if (cidr === undefined || range === '255.255.255.255/32') refuse(place, text, 'is not an IPv4 range', A_RANGE);
+    else if (cidr.prefix === 0) refuse(place, text, 'admits everybody', A_RANGE);
+    else if (!isCanonical(cidr)) refuse(place, text, 'is not the start of its range', formatCidr(canonical(cidr)));
+    return range;
+  });
+  return [...new Set(ranges)];
+}
+
+/** The ports of the other private services. Swarm gives a free port away again, while a rule may still lead there. */
+export function barredPorts(services: readonly AddressedService[], serviceId: string): readonly number[] {
+  const others = services.filter(({ id, labels }) => id !== serviceId && isPrivate(labels));
+  return others.flatMap(({ ports }) => ports.map(({ published }) => published));
+}

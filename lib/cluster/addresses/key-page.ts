@@ -1,0 +1,43 @@
+/** How the key of a private address gets from a link into a cookie. */
+
+import { HIDDEN } from '../../base/text/mask.ts';
+
+const COOKIE = 'everswarm-key';
+/** The load balancer ignores case, so only length makes a key strong. */
+export const KEY_PATTERN = '[0-9a-f]{32,64}';
+export const KEY_PAGE_PATH = '/.everswarm/key';
+
+export function cookieOf(key: string): string {
+  return `${COOKIE}=${key}`;
+}
+
+/** AWS's errors can quote the conditions of a rule. */
+export function withoutKeys(text: string): string {
+  return text.replace(new RegExp(cookieOf(KEY_PATTERN), 'gi'), cookieOf(HIDDEN));
+}
+
+/** Browsers send nothing after the `#`. @param url of the address */
+export function keyLink(url: string, key: string): string {
+  return url.replace(/(?<=\/\/[^/]+)\/.*/, (path) => `${KEY_PAGE_PATH}#${key}${path === '/' ? '' : path}`);
+}
+
+/** Chromium keeps no cookie longer. */
+const COOKIE_SECONDS = 400 * 24 * 3_600;
+
+/**
+ * AWS allows 1,024 characters. The page is the same for all hosts, and knows no key. `__Host-` keeps the cookie from other
+ * hosts and from HTTP. The cookie has the last three keys, so an old link locks no browser out.
+ */
+export const KEY_PAGE = [
+  '<!doctype html><meta name="viewport" content="width=device-width"><title>Key</title><body>',
+  '<noscript>This link needs JavaScript.</noscript><script>',
+  'onhashchange = () => location.reload();',
+  `const [, key, path = "/"] = /^#(${KEY_PATTERN})([/].*)?$/i.exec(location.hash) || [];`,
+  `const keys = new Set(["${COOKIE}=" + key, ...(document.cookie.match(/${COOKIE}=${KEY_PATTERN}/gi) || [])]);`,
+  'if (key) document.cookie = "__Host-" + [...keys].slice(0, 3).join("&") +',
+  `"; Path=/; Secure; SameSite=Lax; Max-Age=${COOKIE_SECONDS}";`,
+  'if (!key) document.body.append("This link is incomplete. Ask for the whole link.");',
+  'else if (document.cookie.includes(key)) location.replace(location.origin + path);',
+  'else document.body.append("This link needs cookies.");',
+  '</script>',
+].join('');

@@ -1,0 +1,25 @@
+import { ADDRESS_LABELS, PRIVATE_LABELS } from '../../base/names.ts';
+import { printableLine } from '../../base/text/printable.ts';
+import { EVERY_HOST } from './labels.ts';
+import type { AddressProblem, ServiceAddress } from './service-address.ts';
+
+/** Reports each public path below a private address, for both services. The longer path would win. */
+export function publicPaths(addresses: readonly ServiceAddress[]): readonly AddressProblem[] {
+  const open = addresses.filter(({ access }) => access === undefined);
+  const closed = addresses.filter(({ access }) => access !== undefined);
+  return closed.flatMap((above) => open.flatMap((below) => problemsOf(above, below)));
+}
+
+const hostsOf = ({ hosts }: ServiceAddress) => (hosts.length === 0 ? [EVERY_HOST] : hosts);
+
+function problemsOf(above: ServiceAddress, below: ServiceAddress): readonly AddressProblem[] {
+  const value = hostsOf(above).find((host) => hostsOf(below).includes(host));
+  if (value === undefined || !below.path.startsWith(`${above.path}/`)) return [];
+  const name = printableLine(below.service);
+  const found = `is private for ${printableLine(above.service)}, but ${name} opens ${below.path} there to everybody`;
+  const remedy = `${PRIVATE_LABELS.privateHost} for ${name}, too, or another host name`;
+  return [
+    { serviceId: above.serviceId, service: above.service, place: PRIVATE_LABELS.privateHost, value, found, remedy },
+    { serviceId: below.serviceId, service: below.service, place: ADDRESS_LABELS.host, value, found, remedy },
+  ];
+}

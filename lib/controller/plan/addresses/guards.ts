@@ -1,0 +1,130 @@
+import { isPrivate } from '../../../cluster/addresses/access.ts';
+import { areSame, conditionsOf, fitsRule, gateOf, isSamePlace } from '../../../cluster/addresses/conditions.ts';
+import {
+  findGuard,
+  type GuardRule,
+  guardsOf,
+  leaksOf,
+  PAGE_GUARD,
+  serviceOfGuard,
+  sharedGuardsOf,
+} from '../../../cluster/addresses/guards.ts';
+import type { ServiceAddress } from '../../../cluster/addresses/service-address.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import type { BalancerSeen, GuardSeen, RouteSeen, RuleSeen } from '../../../cluster/seen/balancer-seen.ts';
+import type { RuleChange } from '../action.ts';
+import type { Draft } from '../draft.ts';
+import { IN_ONE_PASS, inTurn } from './in-turn.ts';
+
+export interface GuardFacts {
+  readonly seen: BalancerSeen;
+  /** By service id. */
+  readonly routes: ReadonlyMap<string, RouteSeen>;
+  readonly kept: ReadonlyMap<string, GuardSeen>;
+  /** By the id of the rule. Empty while rules change their order, because another one may still have the number. */
+  readonly freePriorities: ReadonlyMap<string, number>;
+  /** False while the address's hosts and path would take requests from another service. */
+  mayTakePlace(address: ServiceAddress): boolean;
+}
+
+/** The guards that stay, by id. They move with their main rule, so one for another place would block other services. */
+export function keptGuards(
+  addresses: readonly ServiceAddress[],
+  routes: ReadonlyMap<string, RouteSeen>,
+  seen: BalancerSeen,
+): ReadonlyMap<string, GuardSeen> {
+  const kept = [...sharedGuardsOf(addresses), ...addresses.flatMap(guardsOf)].flatMap((guard) => {
+    const found = findGuard(seen, guard.id);
+    const places = [guard.conditions, routes.get(serviceOfGuard(guard))?.rule ?? []].flat();
+    return found !== undefined && places.some((place) => isSamePlace(found, place)) ? [found] : [];
+  });
+  return new Map(kept.map((guard) => [guard.id, guard]));
+}
+
+/**
+ * Safety 44: gives private addresses their guards, and closes each rule that admits too many. The closing waits neither
+ * for targets nor for the order of rules.
+ * @returns the ids of the services whose main rule must not change otherwise in this pass
+ */
+export function planGuards(cluster: Cluster, draft: Draft, facts: GuardFacts): ReadonlySet<string> {
+  const listed = cluster.swarm.kind === 'quorum' ? cluster.swarm.services : undefined;
+  if (listed === undefined) return new Set();
+  const addresses = cluster.serviceAddresses?.addresses ?? [];
+  const services = new Map(listed.addressed?.map((service) => [service.id, service]));
+  const guarded = [...sharedGuardsOf(addresses), ...(facts.seen.guards ?? [])].map(serviceOfGuard);
+  const closed = [...services.values()].flatMap(({ id, labels }) => (isPrivate(labels) ? [id] : []));
+  const all = [...new Set([...guarded, ...closed])].sort().flatMap((serviceId) => {
+    const address = addresses.find((one) => one.serviceId === serviceId);
+    const isPage = serviceId === serviceOfGuard(PAGE_GUARD);
+    const own = address !== undefined && facts.mayTakePlace(address) ? guardsOf(address) : [];
+    const wanted = isPage ? sharedGuardsOf(addresses) : own;
+    const leaks = closed.includes(serviceId) ? leaksOf(facts.seen, serviceId, address?.access) : [];
+    const isKnown = services.has(serviceId) || listed.isCut !== true;
+    const changes = oncePerRule([
+      ...wanted.toReversed().flatMap((guard) => written(guard, facts) ?? []),
+      ...leaks.map((rule) => sealed(rule, address, facts)),
+      ...(isKnown ? needless(serviceId, address, facts) : []),
+    ]);
+    const service = isPage ? 'private hosts' : (services.get(serviceId)?.name ?? serviceId);
+    return changes.length === 0 ? [] : [{ serviceId, service, changes, hasLeak: leaks.length > 0 }];
+  });
+  const due = [true, false].flatMap((isUrgent) =>
+    inTurn(
+      cluster,
+      all.filter(({ hasLeak }) => hasLeak === isUrgent),
+      IN_ONE_PASS.addresses,
+    ),
+  );
+  for (const { hasLeak, ...action } of due) {
+    const reason = hasLeak ? 'the service no longer admits all who can reach it' : 'a private address has changed';
+    draft.act({ kind: 'guardAddress', ...action, reason });
+  }
+  return new Set(all.filter((one) => one.hasLeak || !due.includes(one)).map(({ serviceId }) => serviceId));
+}
+
+function oncePerRule(changes: readonly RuleChange[]): readonly RuleChange[] {
+  const rules = changes.map((change) => (change.verb === 'create' ? change.guard.id : change.arn));
+  return changes.filter((_, index) => rules.indexOf(rules[index] ?? '') === index);
+}
+
+/** @returns `undefined` if the guard is right, or must wait */
+function written(guard: GuardRule, { routes, kept, freePriorities }: GuardFacts): RuleChange | undefined {
+  const { id, kind, conditions } = guard;
+  const route = routes.get(serviceOfGuard(guard));
+  // While the cluster loses its domain, an early wall would refuse those whom the redirect still serves.
+  if (route?.rule === undefined && (kind === 'ranges' || route?.isUsedElsewhere === true)) return undefined;
+  const target = kind === 'ranges' && route !== undefined ? { targetGroupArn: route.targetGroupArn } : {};
+  const found = kept.get(id);
+  if (found === undefined) {
+    const priority = freePriorities.get(id);
+    return priority === undefined ? undefined : { verb: 'create', guard, priority, ...target };
+  }
+  const isRight = areSame(found, conditions) && found.targetGroupArn === target.targetGroupArn;
+  return isRight ? undefined : { verb: 'change', arn: found.arn, conditions, ...target };
+}
+
+/** The main rule gets the gate where it stands. Any other rule is deleted. */
+function sealed(
+  { arn, hosts, paths }: RuleSeen,
+  address: ServiceAddress | undefined,
+  { routes }: GuardFacts,
+): RuleChange {
+  const isMain = address !== undefined && routes.get(address.serviceId)?.rule?.arn === arn;
+  const conditions = { hosts, paths, ...gateOf(address?.access) };
+  return isMain && fitsRule(conditions) ? { verb: 'change', arn, conditions } : { verb: 'delete', arn };
+}
+
+function needless(serviceId: string, address: ServiceAddress | undefined, facts: GuardFacts): readonly RuleChange[] {
+  const { seen, routes, kept } = facts;
+  const main = routes.get(serviceId)?.rule;
+  const isChanging = address !== undefined && main !== undefined && !areSame(main, conditionsOf(address));
+  const hasStrayRule = seen.routes.some((route) => route.serviceId === serviceId && route.strayRule !== undefined);
+  const stays = (guard: GuardSeen): boolean => {
+    // `removeStrayRules` deletes it with that rule.
+    if (guard.isStray === true) return hasStrayRule && address?.access !== undefined;
+    // The ranges keep their rule until the main rule admits them.
+    return kept.get(guard.id) === guard || (isChanging && guard.targetGroupArn !== undefined);
+  };
+  const own = (seen.guards ?? []).filter((guard) => serviceOfGuard(guard) === serviceId);
+  return own.filter((guard) => !stays(guard)).map(({ arn }) => ({ verb: 'delete', arn }));
+}

@@ -1,0 +1,42 @@
+import { ADDRESS_LABELS, PRIVATE_LABELS } from '../../../base/names.ts';
+import type { AddressProblem } from '../../../cluster/addresses/service-address.ts';
+import { outsidePorts } from '../../../spec/flavors/outside-ports.ts';
+import { addressLabelsOf } from '../../compose/checks/address-labels.ts';
+import { portsOf } from '../../compose/ports.ts';
+import { fieldAt, itemsOf, type Tree } from '../../compose/values/tree.ts';
+import type { ClusterFacts } from '../../model/plan-input.ts';
+import { portRangeOf } from '../../swarm/specs/private-host.ts';
+
+type LabelProblem = Omit<AddressProblem, 'serviceId' | 'service'>;
+
+/** Source: https://caddyserver.com/docs/caddyfile/matchers#remote-ip */
+const WITH_CADDY = [
+  `\`ingress\` in swarm.yaml, or only ${ADDRESS_LABELS.host} and these lines for the site in your Caddyfile:`,
+  '  @strangers not remote_ip 203.0.113.0/24',
+  '  respond @strangers 404',
+  'For a password with `basic_auth`, see `everswarm docs private`',
+].join('\n  ');
+
+/** Safety 44: why this cluster can't keep a service private. None for a public one. */
+export function privateProblems(service: Tree, { ingress, spec }: ClusterFacts): readonly LabelProblem[] {
+  const place = Object.values(PRIVATE_LABELS).find((name) => addressLabelsOf(service).has(name));
+  if (place === undefined) return [];
+  if (ingress === undefined) {
+    return [{ place, value: '', found: 'needs a load balancer, and the cluster has none', remedy: WITH_CADDY }];
+  }
+  if (!ingress.knowsPrivateHosts) {
+    const remedy = '`npx cdk deploy` first, which updates the controller';
+    return [{ place, value: '', found: "is unknown to the cluster's controller", remedy }];
+  }
+  const ports = itemsOf(fieldAt(service, 'ports')).flatMap((entry) => portsOf(entry) ?? []);
+  return ports.flatMap(({ target, published, protocol }) => {
+    const [lowest, highest] = portRangeOf(published);
+    const open = outsidePorts(spec).find((one) => one.protocol === protocol && one.from <= highest && lowest <= one.to);
+    if (open === undefined) return [];
+    const opened = open.from === open.to ? `port ${open.from}` : `the ports ${open.from}-${open.to}`;
+    const found = `lets requests bypass the private host, because a flavor opens ${opened} on the machines`;
+    return [
+      { place: 'ports', value: String(published ?? target), found, remedy: 'a published port that no flavor opens' },
+    ];
+  });
+}

@@ -1,0 +1,130 @@
+import { denialIn } from '../../aws/errors.ts';
+import { sleepUntilAborted } from '../../base/clock.ts';
+import { leaksOf } from '../../cluster/addresses/guards.ts';
+import { lastRuleOf } from '../../cluster/addresses/last-address.ts';
+import { OperateError } from '../../operate/errors.ts';
+import { startPass } from '../../operate/reconcile-now.ts';
+import type { IngressDeployment } from '../../spec/spec.ts';
+import { portsOf, type ServiceSpec } from '../docker/service-spec.ts';
+import { type StackChange, type StackPlan, writtenServices } from '../model/stack-plan.ts';
+import type { DeployContext } from '../model/tools.ts';
+import { hasAddress } from '../swarm/addressed-service.ts';
+import { readKnown, readState, writeService } from '../swarm/manager.ts';
+import { withAnyManager } from '../swarm/session.ts';
+import { accessIn, hasPrivateHost, hasSameAccess, portRangeOf, withAccessOf } from '../swarm/specs/private-host.ts';
+
+const POLL_MS = 2_000;
+/** The controller usually needs seconds. */
+const PATIENCE_MS = 300_000;
+
+interface Closing {
+  readonly plan: StackPlan;
+  readonly ingress: IngressDeployment;
+  readonly signal: AbortSignal;
+}
+
+/** Safety 44: has the load balancer refuse strangers before a private service gets new tasks or ports. */
+export class AddressCloser {
+  readonly #deployment: DeployContext;
+  readonly #closing: Closing;
+
+  constructor(deployment: DeployContext, closing: Closing) {
+    this.#deployment = deployment;
+    this.#closing = closing;
+  }
+
+  /**
+   * Gives running services only their new host, key and ranges, and waits for their rules.
+   * @returns whether it has written, so that the plan is stale
+   */
+  async closeRunning(): Promise<boolean> {
+    const { plan } = this.#closing;
+    const running = writtenServices(plan).flatMap(({ name, spec = {} }) => {
+      const current = plan.before.services.find(({ Spec }) => Spec.Name === spec.Name);
+      if (current === undefined || !hasPrivateHost(spec)) return [];
+      const isNew = hasAddress(current.Spec) && !hasSameAccess(current.Spec, spec);
+      return [{ name, spec, id: current.ID, isNew }];
+    });
+    if (running.length === 0) return false;
+    const changed = running.filter(({ isNew }) => isNew);
+    for (const { spec } of changed)
+      await this.#until(() => withAnyManager(this.#deployment, () => this.#relabel(spec)));
+    await this.#until(async () => {
+      const balancer = await this.#observe([]);
+      // An everyday release doesn't depend on AWS's answer.
+      if (!balancer.seen) return changed.length === 0 ? undefined : balancer.reason;
+      const open = running.find(({ id, spec }) => leaksOf(balancer.value, id, accessIn(spec)).length > 0);
+      return open && `the load balancer still admits others to ${open.name}`;
+    });
+    return changed.length > 0;
+  }
+
+  /** Whether a change may give a private service the former port of another one. */
+  takesPort({ verb, spec, differences }: StackChange): boolean {
+    return hasPrivateHost(spec) && (verb === 'add' || differences.some(({ what }) => what === 'ports'));
+  }
+
+  /** Waits until no rule leads to a free port that one of these services may get. */
+  async awaitPorts(changes: readonly StackChange[]): Promise<void> {
+    const ranges = changes.flatMap(({ spec }) => portsOf(spec)).map(({ PublishedPort }) => portRangeOf(PublishedPort));
+    const mayGet = (port: number) => ranges.some(([lowest, highest]) => lowest <= port && port <= highest);
+    await this.#until(async () => {
+      const balancer = await this.#observe();
+      if (!balancer.seen) return balancer.reason;
+      const { ports } = await withAnyManager(this.#deployment, () => readKnown(this.#deployment.session));
+      const routes = balancer.value.routes.filter((route) => lastRuleOf(route) !== undefined || route.isSpare);
+      const stale = routes
+        .flatMap(({ targets }) => targets)
+        .find(
+          ({ state, port }) => state !== 'draining' && mayGet(port) && ports.every((one) => one.published !== port),
+        );
+      if (stale !== undefined) return `the load balancer still sends another service's requests to port ${stale.port}`;
+      return routes.find(({ unread }) => unread !== undefined)?.unread?.reason;
+    });
+  }
+
+  /** Swarm's own rollback returns to the spec before the last write. So it takes two writes. */
+  async #relabel(wanted: ServiceSpec): Promise<string | undefined> {
+    const { session } = this.#deployment;
+    for (let writes = 0; writes < 2; writes++) {
+      const { services } = await readState(session, this.#closing.plan.stack);
+      const service = services.find(({ Spec }) => Spec.Name === wanted.Name);
+      try {
+        if (service !== undefined) await writeService(session, service, withAccessOf(service.Spec, wanted));
+      } catch (error) {
+        // Swarm writes to a service, too, after each change.
+        if (error instanceof OperateError && error.code === 'EngineRefused') return error.message;
+        throw error;
+      }
+    }
+    return undefined;
+  }
+
+  async #observe(services?: readonly string[]) {
+    const balancer = await this.#deployment.operator.observeBalancer(this.#closing.ingress, services);
+    const denial = balancer.seen ? undefined : denialIn(balancer.reason);
+    if (denial !== undefined) throw denial;
+    return balancer;
+  }
+
+  /** @param whyNot says what is in the way @throws OperateError `StackUnfinished`, `Interrupted` */
+  async #until(whyNot: () => Promise<string | undefined>): Promise<void> {
+    const { clock, person, operator } = this.#deployment;
+    const { plan, signal } = this.#closing;
+    const deadline = clock.monotonic() + PATIENCE_MS;
+    let told: string | undefined;
+    for (let why = await whyNot(); why !== undefined; why = await whyNot()) {
+      if (told === undefined) await startPass(operator);
+      if (why !== told) person.tell({ kind: 'progress', text: `waiting: ${why}` });
+      told = why;
+      await sleepUntilAborted(clock, POLL_MS, signal);
+      if (!signal.aborted && clock.monotonic() < deadline) continue;
+      const remedy = 'See `everswarm status`, then run the command again.';
+      throw new OperateError(
+        signal.aborted ? 'Interrupted' : 'StackUnfinished',
+        `${plan.stack} is not private yet: ${why}`,
+        remedy,
+      );
+    }
+  }
+}

@@ -1,0 +1,33 @@
+import type { IngressDeployment } from '../../spec/spec.ts';
+import type { FollowedAddress } from '../model/outcome.ts';
+import { isShutOut } from './ask-address.ts';
+
+/** Says what a release could not check at addresses that answer. */
+export function addressNotes(
+  addresses: readonly FollowedAddress[],
+  ingress: IngressDeployment | undefined,
+): readonly string[] {
+  const unreached = addresses.filter((one) => !one.isChecked && !isShutOut(one));
+  return [...notChecked(unreached, ingress), ...addresses.flatMap(rangeNotes)];
+}
+
+function rangeNotes(address: FollowedAddress): readonly string[] {
+  const { service, withoutKey } = address;
+  if (isShutOut(address))
+    return [`${service} refuses this computer's IP address. The load balancer's own health checks pass`];
+  if (withoutKey !== 'admitted') return [];
+  return [
+    `${service} admits this computer's IP address, so only the load balancer's rules show that it refuses others`,
+  ];
+}
+
+function notChecked(addresses: readonly FollowedAddress[], ingress: IngressDeployment | undefined): readonly string[] {
+  if (ingress === undefined)
+    return addresses.map(
+      ({ service, urls, reason }) => `could not check ${urls.join(', ') || `the address of ${service}`}: ${reason}`,
+    );
+  const urls = addresses.flatMap((one) => one.urls);
+  if (urls.length === 0) return [];
+  const what = `${urls.join(', ')} ${urls.length === 1 ? 'was' : 'were'} not checked`;
+  return [`${what}, because this computer can't reach ${ingress.dnsName}. The load balancer's own health checks pass`];
+}
