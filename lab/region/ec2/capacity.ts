@@ -37,8 +37,8 @@ export function checkOutages(world: Ec2World, instanceIds: readonly string[]): v
 }
 
 /**
- * During an outage of a zone, EC2 launches nothing there and changes none of its volumes. It still lists them, and makes
- * volumes from their snapshots in other zones. This is an assumption: AWS doesn't document it.
+ * During an outage of a zone, EC2 creates no subnet there, and changes no instance or volume. It still lists the volumes,
+ * and makes volumes from their snapshots in other zones. This is an assumption: AWS doesn't document it.
  *
  * @throws ServiceError `Unavailable`
  */

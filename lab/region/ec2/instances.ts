@@ -2,7 +2,7 @@ import { ServiceError } from '../protocol/service-error.ts';
 import type { Params } from '../wire/query.ts';
 import type { XmlElement } from '../wire/xml.ts';
 import { DONE, type Ec2Actions, LISTING } from './action.ts';
-import { checkOutages } from './capacity.ts';
+import { checkOutages, checkZoneIsUp } from './capacity.ts';
 import { interfaceOf, renderReservation, stateOf } from './instance-rendering.ts';
 import { publicAddress } from './interfaces.ts';
 import { reboot, start, stop, terminate } from './lifecycle.ts';
@@ -39,7 +39,8 @@ function change(
 ) {
   return (params: Params, world: Ec2World): XmlElement => {
     const instances = named(params, world);
-    for (const { id, state } of instances) {
+    for (const { id, state, zone } of instances) {
+      checkZoneIsUp(world, zone);
       if (!refused.includes(state)) continue;
       throw new ServiceError(
         'IncorrectInstanceState',

@@ -3,6 +3,7 @@ import { ServiceError } from '../protocol/service-error.ts';
 import type { Params } from '../wire/query.ts';
 import type { XmlElement } from '../wire/xml.ts';
 import { DONE, dependency, type Ec2Actions, existing, LISTING } from './action.ts';
+import { checkZoneIsUp } from './capacity.ts';
 import { overlap, parseCidr, within } from './cidr.ts';
 import { describe, type Listing } from './listing.ts';
 import type { Subnet } from './model.ts';
@@ -21,6 +22,7 @@ function createSubnet(params: Params, world: Ec2World): XmlElement {
   refuseParticipant(world, vpc.id);
   const cidr = parseCidr(params.required('CidrBlock'));
   const zone = checkZone(world, params.text('AvailabilityZone') ?? world.context.zones[0] ?? '');
+  checkZoneIsUp(world, zone);
   if (cidr.mask < 16 || cidr.mask > 28 || !within(parseCidr(vpc.cidr), cidr)) {
     throw new ServiceError(
       'InvalidSubnet.Range',

@@ -46,6 +46,8 @@ export function quorumVerdict(cluster: Cluster): QuorumVerdict {
   // No pass asks a machine whose SSM agent is offline.
   if (mayHold && count('notAsked') === 0) return { kind: 'unknown', silent };
   if (outage?.failing !== undefined) return { kind: 'lost', missing: 1 };
+  const isOutOfReach = managers.length >= needed && managers.every(({ state }) => state === 'unknown');
+  if (isOutOfReach) return { kind: 'unknown', silent: managers.length };
   const missing = needed - managers.filter((one) => !isDead(cluster, one)).length;
   return missing > 0 ? { kind: 'lost', missing } : { kind: 'notJudged' };
 }

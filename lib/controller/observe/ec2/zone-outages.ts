@@ -11,7 +11,7 @@ type Held = Pick<InterfaceSeen | EbsVolumeSeen, 'zone' | 'attachedTo'>;
 /**
  * Reads the instances zone by zone, by their ids, after a request for all of them has failed. That happens during an
  * outage of a zone. The ids come from the cluster's interfaces and volumes: every instance has a root volume.
- * @throws the first error, if it has another cause or no zone can be read
+ * @throws the first error, if it has another cause or none of several zones can be read
  */
 export async function readAroundOutages(
   ec2: EC2Client,
@@ -19,7 +19,7 @@ export async function readAroundOutages(
   { failure, held }: { readonly failure: unknown; readonly held: readonly Held[] },
 ): Promise<InstancesRead & { readonly outages: readonly ZoneOutage[] }> {
   const cause = failure instanceof ObservationError ? failure.cause : undefined;
-  if (!isTransient(cause) || isThrottle(cause)) throw failure;
+  if (!isTransient(cause) || isThrottle(cause) || held.length === 0) throw failure;
   const zones = Map.groupBy(
     held.filter(({ attachedTo }) => attachedTo !== undefined),
     ({ zone }) => zone,
@@ -37,6 +37,7 @@ export async function readAroundOutages(
       }
     }),
   );
-  if (outages.length === zones.size) throw failure;
+  // Several zones hardly fail at once. But a cluster may have all its machines in one, or none yet.
+  if (zones.size > 1 && outages.length === zones.size) throw failure;
   return { ...classify(described.flat(), cluster), outages };
 }

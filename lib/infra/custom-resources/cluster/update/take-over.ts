@@ -4,6 +4,8 @@ import type { LaunchRecord } from '../../../../cluster/records.ts';
 import type { EbsVolumeSeen, InstanceSeen } from '../../../../cluster/seen/observation.ts';
 import { readEbsVolumes } from '../../../../controller/observe/ec2/ebs-volumes.ts';
 import { readInstances } from '../../../../controller/observe/ec2/instances.ts';
+import { readInterfaces } from '../../../../controller/observe/ec2/interfaces.ts';
+import { readAroundOutages } from '../../../../controller/observe/ec2/zone-outages.ts';
 import { configHash } from '../../../../spec/groups/config-hash.ts';
 import type { PinnedImage } from '../../../../spec/spec.ts';
 import type { DeclaredCluster } from '../../cloudformation/request.ts';
@@ -37,7 +39,7 @@ export async function takeOver(
   limit: TimeLimit,
 ): Promise<TakenOver | undefined> {
   const { ec2, cluster, store } = tools;
-  const live = (await readInstances(ec2, cluster)).instances.filter(isLive);
+  const live = (await readAllInstances(ec2, cluster)).filter(isLive);
   if (live.length === 0) return undefined;
   const machines = await describe(ec2, live);
   const volumes = await readEbsVolumes(ec2, cluster);
@@ -51,6 +53,18 @@ export async function takeOver(
 export async function runningImages(declared: DeclaredCluster, { ec2, cluster }: DeploymentTools): Promise<TakenOver> {
   const live = (await readInstances(ec2, cluster)).instances.filter(isLive);
   return { images: imagesOf(await describe(ec2, live), declared) };
+}
+
+/** A new cluster must be possible during the outage of a zone that it doesn't use. @throws ObservationError */
+async function readAllInstances(ec2: EC2Client, cluster: string): Promise<readonly InstanceSeen[]> {
+  try {
+    return (await readInstances(ec2, cluster)).instances;
+  } catch (failure) {
+    const held = (await Promise.all([readInterfaces(ec2, cluster), readEbsVolumes(ec2, cluster)])).flat();
+    const { instances, outages } = await readAroundOutages(ec2, cluster, { failure, held });
+    if (outages.length > 0) throw failure;
+    return instances;
+  }
 }
 
 async function describe(ec2: EC2Client, live: readonly InstanceSeen[]): Promise<readonly Machine[]> {

@@ -12,7 +12,10 @@ const OUTAGE = awsError('Unavailable', 503);
 const failed = (cause: Error) => new ObservationError('DescribeInstances', cause.name, cause.message, cause);
 
 /** Reads around an outage of these zones. EC2 doesn't know the ids in `forgotten`. */
-function read({ out, forgotten = [], cause = OUTAGE }: { out: string[]; forgotten?: string[]; cause?: Error }) {
+function read(
+  { out, forgotten = [], cause = OUTAGE }: { out: string[]; forgotten?: string[]; cause?: Error },
+  held: readonly { attachedTo: string | undefined; zone: string }[] = HELD,
+) {
   const ec2 = fakeEc2((command, input) => {
     assert.equal(command, 'DescribeInstancesCommand');
     const ids = 'InstanceIds' in input ? (input.InstanceIds ?? []) : [];
@@ -27,7 +30,7 @@ function read({ out, forgotten = [], cause = OUTAGE }: { out: string[]; forgotte
     }));
     return { Reservations: [{ Instances }], $metadata: {} };
   });
-  return readAroundOutages(ec2, 'demo', { failure: failed(cause), held: HELD });
+  return readAroundOutages(ec2, 'demo', { failure: failed(cause), held });
 }
 
 describe('when EC2 refuses to describe all instances', () => {
@@ -46,6 +49,13 @@ describe('when EC2 refuses to describe all instances', () => {
       instances.map(({ id }) => id),
       ['i-3', 'i-5'],
     );
+  });
+
+  it('a cluster in one zone sees its outage, and a new cluster sees that it has no machine', async () => {
+    const alone = await read({ out: ['a'] }, HELD.slice(0, 1));
+    assert.deepEqual(alone.outages, [{ zone: 'a', reason: 'Unavailable', instanceIds: ['i-1'] }]);
+    const fresh = await read({ out: ['a'] }, [{ attachedTo: undefined, zone: 'b' }]);
+    assert.deepEqual([fresh.instances, fresh.outages], [[], []]);
   });
 
   it('the pass fails if no zone can be read, or if an outage is not the cause', async () => {
