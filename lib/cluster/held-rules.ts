@@ -72,6 +72,7 @@ export const HELD_RULES = [
   ...NETWORK_RULES,
   // A service's volume lacks its disk, or an order about it can't be carried out.
   'disk',
+  'stranded',
   // A disk is read-only, fails, or can soon take no further file.
   'remount',
   'disk-fails',
@@ -106,6 +107,7 @@ export const HOLD_MESSAGES: ReadonlyMap<string, HoldMessage> = new Map<HeldRule,
   ['refused', { title: 'EC2 refuses its launch', after: 120_000 }],
   ['ebs-key', { title: "EC2 can't encrypt the volume of a new machine", after: 45_000 }],
   ['tasks-fail', { title: "tasks can't start on it", after: 300_000 }],
+  ['stranded', { title: 'its home stays away', after: 0 }],
   ['remount', { title: 'its disk has failed, and is being mounted again', after: 0 }],
   ['disk-fails', { title: 'a disk fails', after: 45_000 }],
   ['inodes', { title: 'a disk runs out of inodes', after: 45_000 }],

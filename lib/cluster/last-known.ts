@@ -22,9 +22,17 @@ const KNOWN_DISK = z.object({
   percentUsed: count.optional(),
 });
 
+/** The home of a disk that has had no working machine since this time. */
+export type AbsentHome = Stored<typeof ABSENT_HOME>;
+const ABSENT_HOME = z.object({ logicalId: z.string(), since: time });
+
 /**
  * What the machines have last said, for the time in which they are silent. It is for views and alarms: no repair rests on
  * it. Times are milliseconds since the epoch.
  */
 export type LastKnown = Stored<typeof LAST_KNOWN>;
-export const LAST_KNOWN = z.object({ swarm: KNOWN_SWARM.optional(), disks: z.array(KNOWN_DISK) });
+export const LAST_KNOWN = z.object({
+  swarm: KNOWN_SWARM.optional(),
+  disks: z.array(KNOWN_DISK),
+  absentHomes: z.array(ABSENT_HOME).optional(),
+});

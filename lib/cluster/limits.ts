@@ -38,6 +38,10 @@ export const LIMITS = {
   hostRecovery: 5 * MINUTE,
   /** AWS may take this long to start or stop an instance, or to attach or detach a volume. */
   stuck: 5 * MINUTE,
+  /** After this long without a machine at a disk's home, people hear how to move the disk. */
+  stranded: 15 * MINUTE,
+  /** The controller looks at its backups before that, after this long. */
+  strandedBackups: 12 * MINUTE,
   /** A machine must look broken for this long before a repair. */
   suspicion: 60 * SECOND,
   /** Pause between engine restarts while the machine may not be replaced. */

@@ -15,6 +15,7 @@ const ANCHORS = sectionsOf(RUNBOOK).map(({ anchor }) => anchor);
 
 /** The sections about other tasks. */
 const OTHER_TASKS = [
+  'the-only-machines-zone-is-down',
   'deployment-failed',
   'finding-the-traces-of-one-event',
   'an-address-does-not-answer',

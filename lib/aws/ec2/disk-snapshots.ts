@@ -110,6 +110,29 @@ export function isCurrentBackup(snapshot: Pick<DiskSnapshot, 'isRetired' | 'rele
   return !snapshot.isRetired && !snapshot.isOfFailedDisk && snapshot.release === undefined;
 }
 
+interface VolumeToRestore {
+  readonly volume: string;
+  /** Its present disk, and the snapshot that this was made from. */
+  readonly diskId?: string | undefined;
+  readonly source?: string | undefined;
+}
+
+/**
+ * The backup that a restore takes unless a person names one. Those of the present disk come first, because everybody with
+ * `ec2:CreateTags` can give another snapshot the volume's tags. Those of a deleted volume count only while no other volume
+ * has its name. The snapshot of a release or of a failed disk never counts.
+ */
+export function backupToRestore(
+  snapshots: readonly DiskSnapshot[],
+  { volume, diskId, source }: VolumeToRestore,
+): DiskSnapshot | undefined {
+  const backups = snapshots.filter((one) => one.volume === volume && !one.release && !one.isOfFailedDisk);
+  const complete = backups.filter(({ state }) => state === 'completed');
+  const current = complete.filter(({ isRetired }) => !isRetired);
+  if (diskId === undefined) return current[0] ?? complete[0];
+  return current.find(({ volumeId }) => volumeId === diskId) ?? complete.find(({ id }) => id === source) ?? current[0];
+}
+
 /** The snapshots of all disks of the cluster, or of one volume's, the newest first. @throws AWS's errors */
 export async function readDiskSnapshots(ec2: EC2Client, cluster: string, volume?: string): Promise<DiskSnapshot[]> {
   const found = await describeSnapshots(ec2, [

@@ -38,3 +38,8 @@ export function unknownBut(lastKnown: string, milliseconds: number): string {
 /** The alarm, the events and the commands all give this advice. It names no outage (Safety 42). */
 export const SILENCE_ADVICE =
   'A silent machine may only be slow, so replace none. Check its load, its SSM agent and AWS Health';
+
+/** E.g. `2026-12-22 21:26 UTC`. */
+export function utcMinute(at: number): string {
+  return `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+}

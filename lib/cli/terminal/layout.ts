@@ -53,7 +53,7 @@ export function wrapAfterLead(lead: string, text: string, columns: number | unde
   const room = Math.max(MIN_TEXT, columns - indent);
   const lines: string[] = [];
   let line = '';
-  for (const word of text.split(' ')) {
+  for (const word of wordsOf(text)) {
     if (line !== '' && widthOf(line) + 1 + widthOf(word) > room) {
       lines.push(line);
       line = word;
@@ -63,6 +63,13 @@ export function wrapAfterLead(lead: string, text: string, columns: number | unde
   }
   lines.push(line);
   return lines.map((each, index) => (index === 0 ? lead + each : ' '.repeat(indent) + each).trimEnd());
+}
+
+/** People paste this command in an emergency, and its first half would be another order. So it counts as one word. */
+const MOVE_OR_WORD = /(?<=^| )(?:`everswarm volumes move \S+ \d[^`]*`)?[^ ]*/g;
+
+function wordsOf(text: string): readonly string[] {
+  return text.match(MOVE_OR_WORD) ?? [];
 }
 
 /** Formats a list whose texts start in the same column. */

@@ -28,6 +28,8 @@ export const CHECKED_BACKUPS = z.object({
   since: time,
   /** When the newest backup began; `undefined`: there is none. */
   newest: time.optional(),
+  /** The same for the complete backup that a restore of a disk would take. */
+  restorable: time.optional(),
   // The rest is only for disks with `hourly`, `lock` or `copyTo`.
   ...BACKUP_SUMMARY.shape,
   /** The schedules, and when the controller first saw them. Nothing is late that was due earlier. */

@@ -20,6 +20,16 @@ export function volumesAt({ disks }: DiskRecords, logicalId: string | undefined)
   return here.map(({ volume }) => volume).sort(compareText);
 }
 
+/** The home of each disk but those of these volumes. One that moves counts at both. */
+export function takenHomes({ disks, diskOrders }: DiskRecords, except: readonly string[]): readonly string[] {
+  return [...(disks?.values() ?? [])]
+    .filter(({ volume, state }) => state !== 'ended' && !except.includes(volume))
+    .flatMap(({ volume, home }) => {
+      const order = diskOrders?.get(volume);
+      return [...new Set([home, order === undefined || order.what === 'release' ? home : order.home])];
+    });
+}
+
 /** The homes with disks, or orders for them, that a change of the spec removes or keeps services off. */
 export function lostHomes(before: Placed, after: Placed, records: DiskRecords): readonly HomeInUse[] {
   const staying = new Set(homesOf(after).map(({ logicalId }) => logicalId));

@@ -41,6 +41,24 @@ export function diskConstraint(volume: string): string {
   return `node.labels.${diskLabel(volume)}==${DISK_IS_HERE}`;
 }
 
+/** This volume and all that must be on one machine with it, because a chain of services mounts them. */
+export function tiedVolumes(volume: string, services: readonly (readonly string[])[]): ReadonlySet<string> {
+  const tied = new Set([volume]);
+  // A set's iterator also visits what is added meanwhile.
+  for (const one of tied) {
+    for (const volumes of services.filter((own) => own.includes(one))) for (const other of volumes) tied.add(other);
+  }
+  return tied;
+}
+
+const ON_DISK = `node.labels.${DISK_LABEL_PREFIX}`;
+
+/** The volume whose disk a constraint follows, as `diskConstraint` does. */
+export function followedVolume(constraint: string): string | undefined {
+  const [, key = ''] = /^\s*(\S+?)\s*==\s*here\s*$/i.exec(constraint) ?? [];
+  return key.startsWith(ON_DISK) ? key.slice(ON_DISK.length) : undefined;
+}
+
 /** The value of the service's label, e.g. `size=10,home=10.42.0.10`. */
 export function wishText({ sizeGiB, home, diskId }: DiskWish): string {
   return `size=${sizeGiB},home=${home}${diskId === undefined ? '' : `,disk=${diskId}`}`;

@@ -17,6 +17,8 @@ export interface VolumeUserSeen {
   readonly name: string;
   readonly isGlobal: boolean;
   readonly wishes: readonly DiskWish[];
+  /** Of a service beside a disk, without those that follow its wishes. @default none */
+  readonly constraints?: readonly string[];
   /** Names of its volumes on the machines' own disks, apart from those whose data may be lost. */
   readonly local: readonly string[];
   /** If it has such volumes and is not global: the nodes that run its tasks, or ran the last ones. None: any node. */

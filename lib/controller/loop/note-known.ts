@@ -1,4 +1,5 @@
 import { type Cluster, hasQuorum } from '../../cluster/cluster.ts';
+import { absentHomes } from '../../cluster/disks/absent-homes.ts';
 import { type Disk, linksOn } from '../../cluster/disks/disks.ts';
 import { fullManagerDisks, percentUsed } from '../../cluster/disks/fullness.ts';
 import { lastKnownOf } from '../../cluster/disks/offer.ts';
@@ -7,7 +8,12 @@ import type { KnownDisk, KnownSwarm, LastKnown } from '../../cluster/last-known.
 
 /** Takes what the machines have said in this pass, and keeps the rest. */
 export function noteKnown(cluster: Cluster): LastKnown {
-  return { swarm: knownSwarm(cluster), disks: cluster.disks.flatMap((disk) => knownDisk(cluster, disk) ?? []) };
+  const absent = absentHomes(cluster);
+  return {
+    swarm: knownSwarm(cluster),
+    disks: cluster.disks.flatMap((disk) => knownDisk(cluster, disk) ?? []),
+    ...(absent.length > 0 && { absentHomes: absent }),
+  };
 }
 
 function knownSwarm(cluster: Cluster): KnownSwarm | undefined {

@@ -180,6 +180,7 @@ function fingerprint(status: ClusterStatus): string {
     status.silentSince,
     status.known?.swarm?.voters,
     status.known?.swarm?.fullDisks,
+    status.known?.absentHomes,
     status.known?.disks.map(({ volume, offered, percentUsed = 0 }) => [
       volume,
       offered,

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { ALARMS, alarmName } from '../../base/names.ts';
 import { ALARM_EVENT, TEST_EVENT } from '../../base/notify-names.ts';
 import { printableLine } from '../../base/text/printable.ts';
-import { age } from '../../base/text/words.ts';
+import { age, utcMinute } from '../../base/text/words.ts';
 import { HOLD_MESSAGES } from '../../cluster/held-rules.ts';
 import {
   JOB_TROUBLES,
@@ -96,7 +96,7 @@ function serviceMessage({ detail, ...event }: z.output<typeof SERVICES>, place: 
   const isDown = event['detail-type'] === SWARM_EVENT.serviceDown;
   const who = count === 1 ? `${services[0]?.name} is` : `${count} services are`;
   const lines = services.map(({ name, why, since }) => {
-    const when = isDown ? `since ${timeOf(since)}` : `its trouble began ${timeOf(since)}`;
+    const when = isDown ? `since ${utcMinute(since)}` : `its trouble began ${utcMinute(since)}`;
     return count === 1 ? `${sentence(why)} ${sentence(when)}` : `${name}: ${why} (${when})`;
   });
   const title = `${place.cluster}: ${who} ${isDown ? 'down' : 'no longer down'}`;
@@ -112,7 +112,8 @@ function holdMessage(
   if (known === undefined) return undefined;
   const title = `${place.cluster}: ${subject}: ${known.title}`;
   const reason = text.replace(`${SWARM_EVENT.actionHeld}: ${subject} in ${place.cluster}: `, '');
-  return { id, kind: 'hold', title, lines: [sentence(reason)], more: 0, next: command('everswarm status', place) };
+  const placed = reason.replace(/(?<=`)everswarm volumes move [\w .-]+(?=`)/, (words) => command(words, place));
+  return { id, kind: 'hold', title, lines: [sentence(placed)], more: 0, next: command('everswarm status', place) };
 }
 
 function isAboutJob(event: z.output<typeof SERVICES | typeof JOB>): event is z.output<typeof JOB> {
@@ -131,7 +132,7 @@ const JOB_TITLES: Readonly<Record<JobTrouble, string>> = {
 function jobMessage({ id, job, count, next }: z.output<typeof JOB>['detail'], place: ClusterInRegion): NotifyMessage {
   const { name, outcome, why, due } = job;
   const lines = [
-    due === undefined ? sentence(why) : `The run of ${timeOf(due)}: ${why.replace(/\.?$/, '.')}`,
+    due === undefined ? sentence(why) : `The run of ${utcMinute(due)}: ${why.replace(/\.?$/, '.')}`,
     ...(count > 1 ? [`It is the last of ${count} that went wrong and had no message yet.`] : []),
   ];
   const title = `${place.cluster}: the job ${name} ${JOB_TITLES[outcome]}`;
@@ -150,11 +151,11 @@ function alarmMessage(detail: z.output<typeof ALARM>['detail'], place: ClusterIn
   const common = { id: `alarm/${key}/${state.timestamp}`, kind: 'alarm', more: 0 } as const;
   const problem = what.replace(/^it\b/, 'the cluster').replace(/^its\b/, "the cluster's");
   if (!begins) {
-    const lasted = `It lasted ${age(state.timestamp - previousState.timestamp)}, since ${timeOf(previousState.timestamp)}.`;
+    const lasted = `It lasted ${age(state.timestamp - previousState.timestamp)}, since ${utcMinute(previousState.timestamp)}.`;
     const lines = [lasted, ...(problem === '' ? [] : [`It said: ${problem}`])];
     return { ...common, title: `${place.cluster}: the alarm ${key} has ended`, lines, next: undefined };
   }
-  const lines = [`${sentence(problem)} Alarm since ${timeOf(state.timestamp)}.`.trim(), advice.join(' ')];
+  const lines = [`${sentence(problem)} Alarm since ${utcMinute(state.timestamp)}.`.trim(), advice.join(' ')];
   const [, next = 'everswarm doctor'] = /`(everswarm [a-z ]+)`/.exec(advice.join(' ')) ?? [];
   const title = `${place.cluster}: alarm ${key}`;
   return { ...common, title, lines: lines.filter((each) => each !== ''), next: command(next, place) };
@@ -162,7 +163,7 @@ function alarmMessage(detail: z.output<typeof ALARM>['detail'], place: ClusterIn
 
 function testMessage({ id, by, time }: z.output<typeof TEST>['detail'], { cluster }: ClusterInRegion): NotifyMessage {
   const lines = [
-    `Sent by ${by} at ${timeOf(time)}. You need not do anything.`,
+    `Sent by ${by} at ${utcMinute(time)}. You need not do anything.`,
     'You get a message here when a service goes down, a job fails or an alarm goes off.',
   ];
   return { id, kind: 'test', title: `${cluster}: test message`, lines, more: 0, next: undefined };
@@ -170,11 +171,6 @@ function testMessage({ id, by, time }: z.output<typeof TEST>['detail'], { cluste
 
 function command(words: string, { cluster, region }: ClusterInRegion): string {
   return `${words} --cluster ${cluster} --region ${region}`;
-}
-
-/** E.g. `2026-12-22 21:26 UTC`. */
-function timeOf(at: number): string {
-  return `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }
 
 function sentence(clause: string): string {

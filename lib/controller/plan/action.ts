@@ -109,7 +109,8 @@ export type Action = {
       readonly target: string | undefined;
     }
   /** Looks how old the backups are, and records it. */
-  | { readonly kind: 'checkBackups' }
+  /** @param sources by disk id: the snapshot that the disk was made from */
+  | { readonly kind: 'checkBackups'; readonly sources?: Readonly<Record<string, string>> }
   | { readonly kind: 'expireSnapshots'; readonly snapshotIds: readonly string[] }
   /** Stops a manager's engine cleanly before its machine is terminated. The script checks the quorum first. */
   | { readonly kind: 'stopEngine'; readonly instanceId: string; readonly nodeId: string }

@@ -1,6 +1,7 @@
 import { backupTarget, DISK_BACKUPS } from '../../base/names.ts';
 import { isCheckDue, isOrdered } from '../../cluster/backups.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { needsBackupCheck } from '../../cluster/disks/absent-homes.ts';
 import { volumeSubject } from '../../cluster/disks/disks.ts';
 import { logicalIdsOf } from '../../cluster/groups/groups.ts';
 import { LIMITS } from '../../cluster/limits.ts';
@@ -10,8 +11,6 @@ import { unreadableVolumes } from '../../cluster/unreadable.ts';
 import { backupOf } from '../../spec/settings/backup.ts';
 import { diskBackupOf, releaseSnapshotDays } from '../../spec/settings/disks.ts';
 import type { Draft } from './draft.ts';
-
-const CHECK = { kind: 'checkBackups', reason: 'the age of the backups was last checked an hour ago' } as const;
 
 /**
  * Tags the volumes that have backups, because Data Lifecycle Manager finds them by a tag. So a volume that took the place
@@ -47,7 +46,17 @@ export function planBackups(cluster: Cluster, draft: Draft): void {
   const mayExpire =
     cluster.records.backupCheck?.expired !== undefined ||
     (disks.length > 0 && releaseSnapshotDays(cluster.committed.spec) !== undefined);
-  if ((wanted.size > 0 || mayExpire) && isCheckDue(cluster) && !mayYield(cluster)) draft.act(CHECK);
+  if ((wanted.size > 0 || mayExpire) && isCheckDue(cluster) && !mayYield(cluster)) planCheck(cluster, draft);
+  else if (needsBackupCheck(cluster)) planCheck(cluster, draft, 'the home of a disk stays away');
+}
+
+function planCheck(
+  { disks }: Cluster,
+  draft: Draft,
+  reason = 'the age of the backups was last checked an hour ago',
+): void {
+  const sources = disks.flatMap(({ seen }) => (seen?.snapshotId === undefined ? [] : [[seen.id, seen.snapshotId]]));
+  draft.act({ kind: 'checkBackups', sources: Object.fromEntries(sources), reason });
 }
 
 /**
@@ -62,7 +71,7 @@ function mayYield({ committed, records, now }: Cluster): boolean {
 
 /** Plans the check that `planBackups` has left for an idle pass. */
 export function planYieldingCheck(cluster: Cluster, draft: Draft): void {
-  if (draft.isIdle && isCheckDue(cluster) && mayYield(cluster)) draft.act(CHECK);
+  if (draft.isIdle && isCheckDue(cluster) && mayYield(cluster)) planCheck(cluster, draft);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { type DiskSnapshot, readDiskSnapshots } from '../../aws/ec2/disk-snapshots.ts';
+import { backupToRestore, type DiskSnapshot, readDiskSnapshots } from '../../aws/ec2/disk-snapshots.ts';
 import { suggest } from '../../base/text/suggest.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { isVolumeName } from '../../cluster/disks/labels.ts';
@@ -71,17 +71,8 @@ export function refuseUnknown(situation: DiskSituation, volume: string): void {
   throw new OperateError('UnknownVolume', `no volume "${volume}" has a disk or a backup`, remedy);
 }
 
-/**
- * The backup that a restore takes unless a person names one. Those of the present disk come first, because everybody with
- * `ec2:CreateTags` can give another snapshot the volume's tags. Those of a deleted volume count only while no other volume
- * has its name. The snapshot of a release or of a failed disk never counts.
- */
 export function newestBackup({ cluster, snapshots }: DiskSituation, volume: string): DiskSnapshot | undefined {
   const diskId = recordOf(cluster, volume)?.diskId;
-  const backups = snapshots.filter((one) => one.volume === volume && !one.release && !one.isOfFailedDisk);
-  const complete = backups.filter(({ state }) => state === 'completed');
-  const current = complete.filter(({ isRetired }) => !isRetired);
-  if (diskId === undefined) return current[0] ?? complete[0];
   const source = cluster.diskVolumes.find(({ id }) => id === diskId)?.snapshotId;
-  return current.find(({ volumeId }) => volumeId === diskId) ?? complete.find(({ id }) => id === source) ?? current[0];
+  return backupToRestore(snapshots, { volume, diskId, source });
 }

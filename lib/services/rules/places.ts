@@ -1,12 +1,12 @@
 import { LOGICAL_ID_LABEL } from '../../base/names.ts';
-import { diskLabel } from '../../cluster/disks/labels.ts';
+import { diskLabel, followedVolume } from '../../cluster/disks/labels.ts';
 import { factsOfNext, isAllowed } from '../../controller/plan/services/constraints.ts';
 import { isFreeOfWorkloads, machineCount, mostMachines } from '../../spec/groups/groups.ts';
 import type { ClusterSpec, GroupSpec } from '../../spec/spec.ts';
 import { constraintsOf, type ServiceSpec } from '../docker/service-spec.ts';
 import { replicasOf } from '../docker/spec-parts.ts';
 import type { NodeFacts } from '../swarm/answers.ts';
-import { followedVolume, outlineOf, wishOf } from '../swarm/specs/mounts.ts';
+import { outlineOf, wishOf } from '../swarm/specs/mounts.ts';
 
 /** Keys of constraints whose value a machine gets only when it runs. */
 const LATER = /^\s*node\.(ip\b|labels\.zone\b)/i;

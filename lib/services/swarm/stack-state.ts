@@ -1,6 +1,7 @@
 import { PROJECT_LABEL, RUN_LABEL, STACK_LABEL } from '../../base/names.ts';
 import { suggest } from '../../base/text/suggest.ts';
 import { compareText } from '../../base/text/text-order.ts';
+import { followedVolume } from '../../cluster/disks/labels.ts';
 import { problemText, type ReplicaWish } from '../../cluster/replicas/labels.ts';
 import type { AddressedService } from '../../cluster/seen/services-seen.ts';
 import { NO_IP_ADDRESS } from '../../cluster/services/network-use.ts';
@@ -26,7 +27,6 @@ import { type CheckState, checkStateOf } from './specs/check-state.ts';
 import { isJob, runsOnce } from './specs/condition.ts';
 import { isRun, jobLabelsOf } from './specs/job-template.ts';
 import { LOCK_NAME } from './specs/lock-port.ts';
-import { followedVolume } from './specs/mounts.ts';
 import { readingOf } from './specs/scaling-of.ts';
 
 /** A service as it runs now. */

@@ -34,14 +34,25 @@ def local_volumes(spec: dict[str, Any], disposable: list[str]) -> list[str]:
     return sorted(names)
 
 
+def further_constraints(spec: dict[str, Any], prefix: str) -> list[str]:
+    """What else a service beside a disk demands of its machine. Its labels name its own disks already."""
+    constraints = (spec.get("TaskTemplate", {}).get("Placement") or {}).get("Constraints") or []
+    if not any(prefix in one for one in constraints):
+        return []
+    own = {f"node.labels.{key}==here" for key in spec.get("Labels") or {}}
+    return [one for one in constraints if one not in own]
+
+
 def describe(spec: dict[str, Any], prefix: str, disposable: list[str]) -> dict[str, Any]:
     labels = spec.get("Labels") or {}
+    constraints = further_constraints(spec, prefix)
     return {
         "name": spec.get("Name", ""),
         "global": any(mode in spec.get("Mode", {}) for mode in ("Global", "GlobalJob")),
         "wishes": {key[len(prefix):][:255]: value[:100] for key, value in labels.items() if key.startswith(prefix)},
         "local": local_volumes(spec, disposable),
         "nodes": [],
+        **({"constraints": constraints} if constraints else {}),
     }
 
 
@@ -84,7 +95,7 @@ def in_order(services: list[dict[str, Any]]) -> list[str]:
     for one in services:
         rank = 0 if set(one["wishes"]) - wished else 1 if one["wishes"] else 3 if one["global"] else 2
         wished.update(one["wishes"])
-        if one["wishes"] or one["local"]:
+        if one["wishes"] or one["local"] or "constraints" in one:
             ranked.append((rank, "service " + json_line(one)))
     return [line for _, line in sorted(ranked)]
 

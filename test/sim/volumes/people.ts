@@ -124,7 +124,8 @@ class Owner {
     if (this.#remedies === MAX_REMEDIES) return;
     const subject = volumeSubject(this.#commands.volume);
     const { held = [], waiting = [] } = (await world.store.status()) ?? {};
-    const reasons = held.filter((one) => one.subject === subject).map((one) => one.reason);
+    // A stranded disk needs no person: its home must come back by itself.
+    const reasons = held.filter((one) => one.subject === subject && one.rule !== 'stranded').map((one) => one.reason);
     const reason = reasons.find((text) => REMEDIES.some(([words]) => words.test(text))) ?? reasons[0];
     // A pass that asks no machine reports no hold.
     if (reason === undefined && waiting.some((one) => one.subject === subject)) return;

@@ -62,6 +62,18 @@ async function withDevices(made: StubMachine) {
 }
 
 describe("a manager's list of volumes", () => {
+  it('has the further constraints of the services beside a disk', async () => {
+    const [onDisk, onWorker] = ['node.labels.everswarm.disk.shop_data==here', 'node.role==worker'];
+    const placed = (Name: string, Constraints: readonly string[], Labels = {}) => ({
+      ID: Name,
+      Spec: { Name, Labels, TaskTemplate: { Placement: { Constraints } } },
+    });
+    const db = placed('db', [onDisk, onWorker], { 'everswarm.disk.shop_data': WISH });
+    await using made = await managerWith([db, placed('beside', [onDisk]), placed('web', [onWorker])]);
+    const found = (await listed(made)).services.map(({ name, constraints }) => `${name} ${constraints}`);
+    assert.deepEqual(found, [`db ${onWorker}`, `beside ${onDisk}`]);
+  });
+
   it('has the named volumes that only a machine keeps', async () => {
     const mounts = [
       mount('plain', { Labels: { 'com.docker.stack.namespace': 'shop' } }),

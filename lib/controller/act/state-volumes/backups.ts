@@ -1,5 +1,6 @@
 import { CreateTagsCommand, DeleteSnapshotCommand, DeleteTagsCommand } from '@aws-sdk/client-ec2';
 import {
+  backupToRestore,
   type DiskSnapshot,
   isCurrentBackup,
   readAllSnapshots,
@@ -34,7 +35,7 @@ export async function tagBackup(
  * Locks new backups. Records when the newest backup of each logical ID and of each disk began, what protects it, and
  * which snapshots have expired.
  */
-export async function checkBackups(_: ActionOf<'checkBackups'>, context: ActContext): Promise<ActionOutcome> {
+export async function checkBackups({ sources }: ActionOf<'checkBackups'>, context: ActContext): Promise<ActionOutcome> {
   const { committed, records, store, lease, clock, ec2 } = context;
   const { spec } = committed;
   const at = clock.now();
@@ -51,7 +52,10 @@ export async function checkBackups(_: ActionOf<'checkBackups'>, context: ActCont
     const volumes = keys.map((key): [string, BackupCheck['volumes'][string]] => {
       const newest = snapshots.find((one) => one.key === key)?.takenAt;
       const since = before?.volumes[key]?.since ?? at;
-      return [key, { since, ...(newest !== undefined && { newest }), ...protection.get(key) }];
+      const disk = [...(records.disks?.values() ?? [])].find(({ volume }) => diskBackupKey(volume) === key);
+      const usable = disk && backupToRestore(ofDisks, { ...disk, source: sources?.[disk.diskId ?? ''] });
+      const restorable = usable && { restorable: usable.takenAt };
+      return [key, { since, ...(newest !== undefined && { newest }), ...restorable, ...protection.get(key) }];
     });
     const expiring = ofDisks.some(({ release }) => release !== undefined);
     const expired = expiredAmong(ofDisks, context).slice(-LIMITS.expiredSnapshots);

@@ -10,6 +10,7 @@ const userSchema = z.strictObject({
   name: z.string(),
   global: z.boolean(),
   wishes: z.record(z.string(), z.string()),
+  constraints: z.array(z.string()).optional(),
   local: z.array(z.string()),
   nodes: z.array(z.string().regex(new RegExp(`^${NODE_ID}$`))),
 });
@@ -48,11 +49,12 @@ export function parseVolumeUse(value: string): VolumeUseSeen {
 }
 
 function userOf(text: string): VolumeUserSeen {
-  const { name, global, wishes, local, nodes } = json('service', text, userSchema);
+  const { name, global, wishes, constraints, local, nodes } = json('service', text, userSchema);
   return {
     name,
     isGlobal: global,
     wishes: Object.entries(wishes).flatMap(([volume, wish]) => readWish(diskLabel(volume), wish) ?? []),
+    ...(constraints && { constraints }),
     local,
     nodeIds: nodes,
   };

@@ -18,6 +18,7 @@ import { toRemount } from './remount.ts';
 import { isCleared, toAskAgain, toReserve } from './reserve.ts';
 import { toAdjust, toRetireFormer, toServe } from './serve-and-grow.ts';
 import { DiskSteps, type NextDiskStep, NOTHING, recordAs, waitFor } from './steps.ts';
+import { holdStranded } from './stranded.ts';
 
 /** What a pass knows about one volume besides its record. */
 interface Asked {
@@ -43,6 +44,7 @@ export function planDisks(cluster: Cluster, draft: Draft): void {
   for (const volume of unreadableVolumes(cluster.records)) names.delete(volume);
   const isAsked = cluster.observation.probes !== undefined;
   holdFailingDisks(cluster, draft);
+  holdStranded(cluster, draft, use);
   const steps = new DiskSteps(cluster, draft);
   for (const volume of [...names].sort(compareText)) {
     const disk = disks.get(volume);

@@ -1,10 +1,12 @@
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { strandedFor } from '../../../cluster/disks/absent-homes.ts';
 import { type Disk, diskById } from '../../../cluster/disks/disks.ts';
 import { offerOf } from '../../../cluster/disks/offer.ts';
 import type { DiskRecord } from '../../../cluster/disks/records.ts';
 import type { EbsVolumeSeen, InstanceSeen } from '../../../cluster/seen/observation.ts';
 import { holderOf, isInOutage, SEE_STATUS, toAttach, toDetach } from './attachments.ts';
 import { act, hold, type NextDiskStep, recordAs, waitFor } from './steps.ts';
+import { isAtOnlyManager, SEE_OTHER_ZONE } from './stranded.ts';
 
 /** The next step towards a disk that its home offers to Docker. @returns `undefined` if the home does */
 export function toServe(cluster: Cluster, disk: Disk): NextDiskStep | undefined {
@@ -12,7 +14,10 @@ export function toServe(cluster: Cluster, disk: Disk): NextDiskStep | undefined 
   if (seen === undefined || seen.state === 'error') return withoutDisk(record, seen);
   const move = `\`everswarm volumes move ${volume} <home>`;
   if (isInOutage(cluster, seen.zone)) {
-    return hold(`its disk is in ${seen.zone}, which has an outage. To run it elsewhere: ${move} --from-backup\``);
+    const found = `its disk is in ${seen.zone}, which has an outage`;
+    if (strandedFor(cluster, disk) !== undefined) return hold(found);
+    const way = isAtOnlyManager(cluster, disk) ? SEE_OTHER_ZONE : `${move} --from-backup\``;
+    return hold(`${found}. To run it elsewhere: ${way}`);
   }
   if (home === undefined) return hold(`its home ${record.home} no longer runs services. Run ${move}\``);
   if (home.zone !== seen.zone) return hold(`its disk is in ${seen.zone}, and its home is not. Run ${move}\``);

@@ -1,3 +1,6 @@
+import { LOGICAL_ID_LABEL } from '../../../base/names.ts';
+import type { Home } from '../../../cluster/disks/homes.ts';
+import { followedVolume } from '../../../cluster/disks/labels.ts';
 import type { Machine } from '../../../cluster/machine.ts';
 import type { SwarmNode } from '../../../cluster/seen/observation.ts';
 import { architectureOf } from '../../../spec/groups/instance-type.ts';
@@ -52,4 +55,21 @@ export function isAllowed(constraints: readonly string[], facts: MachineFacts): 
     if (operator === undefined || value === undefined) return false;
     return (value.toLowerCase() === expected.toLowerCase()) === (operator === '==');
   });
+}
+
+/**
+ * The first constraint that a home doesn't meet for good. Its next machine has another hostname, and may have another
+ * node, without the labels that people have set by hand.
+ */
+export function unmetConstraint(constraints: readonly string[], { spec, zone, logicalId }: Home): string | undefined {
+  const facts = new Map([
+    ...factsOfNext(spec),
+    ['node.id', ''],
+    ['node.hostname', ''],
+    ['node.ip', logicalId],
+    ['node.role', spec.flavor === 'swarm-manager' ? 'manager' : 'worker'],
+    ['node.labels.zone', new Map(Object.entries(spec.labels)).get('zone') ?? zone],
+    [`engine.labels.${LOGICAL_ID_LABEL}`, logicalId],
+  ]);
+  return constraints.find((one) => followedVolume(one) === undefined && !isAllowed([one], facts));
 }

@@ -1,6 +1,6 @@
 import { STACK_LABEL } from '../../../base/names.ts';
 import { suggest } from '../../../base/text/suggest.ts';
-import { DISK_LIMITS, type DiskWish, isVolumeName } from '../../../cluster/disks/labels.ts';
+import { DISK_LIMITS, type DiskWish, isVolumeName, tiedVolumes } from '../../../cluster/disks/labels.ts';
 import type { DiskOrder } from '../../../cluster/disks/records.ts';
 import { orderInWords } from '../../../operate/disks/disk-orders.ts';
 import { OperateError } from '../../../operate/errors.ts';
@@ -10,7 +10,7 @@ import { rivalInWords, rivalsOf } from '../../rules/data/one-writer.ts';
 import { fittingHomes, type HomeRequirements, whyNoHome } from '../../rules/disks/fit.ts';
 import { usersOf } from '../../rules/disks/services.ts';
 import type { TaskSeen } from '../../swarm/look.ts';
-import { mayLose, mountOf, tiedVolumes, volumesOf, wishOf } from '../../swarm/specs/mounts.ts';
+import { mayLose, mountOf, volumesOf, wishOf } from '../../swarm/specs/mounts.ts';
 import { whyCrowded } from '../../swarm/specs/sharing.ts';
 import type { VolumeUser } from '../../swarm/volume-users.ts';
 import { copiesOf, type LocalVolumeCopy, machineNamed, onlyCopy } from './copies.ts';

@@ -1,8 +1,8 @@
 import type { Clock } from '../../../base/clock.ts';
+import { unmetConstraint } from '../../../controller/plan/services/constraints.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { CONSTRAINTS, containerOf, HOSTNAME, withValue } from '../../docker/service-spec.ts';
 import { hostNameInUse } from '../../rules/data/at-risk.ts';
-import { unmetConstraint } from '../../rules/disks/fit.ts';
 import { restartNotes, withDisks } from '../../rules/disks/with-disks.ts';
 import { withStartPeriod } from '../../rules/start/disk-defaults.ts';
 import { imageIn } from '../../swarm/look.ts';

@@ -4,18 +4,18 @@ import { compareText } from '../../../base/text/text-order.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { liveMachineAt } from '../../../cluster/disks/disks.ts';
 import { type Home, homesOf } from '../../../cluster/disks/homes.ts';
-import { DISK_LIMITS } from '../../../cluster/disks/labels.ts';
-import { openOrder } from '../../../operate/disks/disk-orders.ts';
+import { takenHomes } from '../../../cluster/disks/homes-in-use.ts';
+import { DISK_LIMITS, followedVolume, tiedVolumes } from '../../../cluster/disks/labels.ts';
+import { unmetConstraint } from '../../../controller/plan/services/constraints.ts';
 import { servicesOf } from '../../../operate/disks/volume-overview.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Operator } from '../../../operate/operator.ts';
 import { copiedBy } from '../../rules/disks/copy-steps.ts';
-import { fittingHomes, unmetConstraint, whyNoHome } from '../../rules/disks/fit.ts';
+import { fittingHomes, whyNoHome } from '../../rules/disks/fit.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
 import { readKnown } from '../../swarm/manager.ts';
 import { withSession } from '../../swarm/session.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
-import { followedVolume, tiedVolumes } from '../../swarm/specs/mounts.ts';
 
 /** Volumes that must have the same home, because services connect them. */
 export interface ConnectedVolumes {
@@ -65,7 +65,8 @@ export function namedHome(cluster: Cluster, logicalId: string, household: Connec
     const unmet = unmetConstraint(constraints, home);
     if (unmet !== undefined) throw refuse(`${name} can't run at ${logicalId}, because of its constraint ${unmet}`);
   }
-  const disks = takenHomes(cluster, household).filter((one) => one === logicalId).length + household.volumes.length;
+  const disks =
+    takenHomes(cluster.records, household.volumes).filter((one) => one === logicalId).length + household.volumes.length;
   if (disks > DISK_LIMITS.atOneHome) {
     throw refuse(`${logicalId} would have ${disks} disks, and a home takes ${DISK_LIMITS.atOneHome} at most`);
   }
@@ -78,7 +79,7 @@ export function homesFor(cluster: Cluster, household: ConnectedVolumes): readonl
     ...home,
     instanceId: liveMachineAt(cluster, home.logicalId)?.id,
   }));
-  return fittingHomes(homes, needOf(household), takenHomes(cluster, household));
+  return fittingHomes(homes, needOf(household), takenHomes(cluster.records, household.volumes));
 }
 
 /** Why no home fits, as a remedy. */
@@ -89,16 +90,6 @@ export function noHome(homes: readonly Home[], household: ConnectedVolumes): str
 
 function needOf({ volumes, services }: ConnectedVolumes) {
   return { constraints: services.flatMap(({ constraints }) => constraints), architectures: [], disks: volumes.length };
-}
-
-/** The home of each other disk. One that moves counts at both. */
-function takenHomes({ records }: Cluster, { volumes }: ConnectedVolumes): readonly string[] {
-  return [...(records.disks?.values() ?? [])]
-    .filter(({ volume, state }) => state !== 'ended' && !volumes.includes(volume))
-    .flatMap(({ volume, home }) => {
-      const order = openOrder(records, volume);
-      return [...new Set([home, order === undefined || order.what === 'release' ? home : order.home])];
-    });
 }
 
 /** A warning if the services could not start at this home now. */

@@ -1,6 +1,7 @@
 import { VOLUME_LABELS } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { DISK_LIMITS, type DiskWish } from '../../../cluster/disks/labels.ts';
+import { unmetConstraint } from '../../../controller/plan/services/constraints.ts';
 import { endingServices } from '../../compose/order/start-order.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { unlocked } from '../../swarm/specs/lock-port.ts';
@@ -8,7 +9,6 @@ import { isTemplate, mountOf, outlineOf, volumesOf, wishOf } from '../../swarm/s
 import { uploadsHint } from '../../swarm/specs/sharing.ts';
 import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 import { adjustCopies, copiedBy } from './copy-steps.ts';
-import { unmetConstraint } from './fit.ts';
 import { diskInWords } from './kinds.ts';
 import { placeVolumes, type VolumeDecisions } from './place.ts';
 import { type DiskMount, diskMounts, refusalsOf } from './refusals.ts';

@@ -1,27 +1,8 @@
-import { LOGICAL_ID_LABEL } from '../../../base/names.ts';
 import type { Home } from '../../../cluster/disks/homes.ts';
 import { DISK_LIMITS } from '../../../cluster/disks/labels.ts';
-import { factsOfNext, isAllowed } from '../../../controller/plan/services/constraints.ts';
+import { unmetConstraint } from '../../../controller/plan/services/constraints.ts';
 import { architectureOf } from '../../../spec/groups/instance-type.ts';
 import type { HomeNow } from '../../model/volume-facts.ts';
-import { followedVolume } from '../../swarm/specs/mounts.ts';
-
-/**
- * The first constraint that a home doesn't meet for good. Its next machine has another hostname, and may have another
- * node, without the labels that people have set by hand.
- */
-export function unmetConstraint(constraints: readonly string[], { spec, zone, logicalId }: Home): string | undefined {
-  const facts = new Map([
-    ...factsOfNext(spec),
-    ['node.id', ''],
-    ['node.hostname', ''],
-    ['node.ip', logicalId],
-    ['node.role', spec.flavor === 'swarm-manager' ? 'manager' : 'worker'],
-    ['node.labels.zone', new Map(Object.entries(spec.labels)).get('zone') ?? zone],
-    [`engine.labels.${LOGICAL_ID_LABEL}`, logicalId],
-  ]);
-  return constraints.find((one) => followedVolume(one) === undefined && !isAllowed([one], facts));
-}
 
 /** What volumes that belong together need of their home. */
 export interface HomeRequirements {

@@ -1,16 +1,9 @@
 import { DRAINED_LABEL } from '../../../base/names.ts';
-import { DISK_LIMITS } from '../../../cluster/disks/labels.ts';
+import { DISK_LIMITS, followedVolume, tiedVolumes } from '../../../cluster/disks/labels.ts';
 import { isNamedAsScratch } from '../../compose/mounts/scratch-folders.ts';
 import { anyDatabase } from '../../docker/programs.ts';
 import { type DiskFound, type HomeNow, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
-import {
-  followedVolume,
-  mayLose,
-  mountOf,
-  type ServiceOutline,
-  tiedVolumes,
-  volumesOf,
-} from '../../swarm/specs/mounts.ts';
+import { mayLose, mountOf, type ServiceOutline, volumesOf } from '../../swarm/specs/mounts.ts';
 import { fittingHomes, type HomeRequirements, runsImages, TOO_MANY_TOGETHER, whyNoHome } from './fit.ts';
 import { diskInWords, keepCommand, kindOf, type VolumeKind, type VolumeTrouble } from './kinds.ts';
 import { type SwarmServices, usersOf, type WrittenService } from './services.ts';

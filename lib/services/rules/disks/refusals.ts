@@ -1,11 +1,11 @@
 import { VOLUME_LABELS } from '../../../base/names.ts';
-import { diskLabel } from '../../../cluster/disks/labels.ts';
+import { diskLabel, followedVolume } from '../../../cluster/disks/labels.ts';
+import { unmetConstraint } from '../../../controller/plan/services/constraints.ts';
 import { STEP_LABEL } from '../../compose/mounts/labels.ts';
 import { shortName } from '../../docker/service-spec.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
-import { followedVolume, mountOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
+import { mountOf, type VolumeMount } from '../../swarm/specs/mounts.ts';
 import { uploadsHint } from '../../swarm/specs/sharing.ts';
-import { unmetConstraint } from './fit.ts';
 import { crowdedHome, keepCommand, type VolumeTrouble } from './kinds.ts';
 import { leftBehind, type VolumeDecisions, type VolumePlacement } from './place.ts';
 import { isOfStack, type WrittenService } from './services.ts';

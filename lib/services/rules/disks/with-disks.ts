@@ -1,5 +1,5 @@
 import { REPLICA_LABELS, SCALES_AT_HOME_LABEL, SERVICE_LABELS, VOLUME_LABELS } from '../../../base/names.ts';
-import { type DiskWish, diskConstraint, diskLabel, wishText } from '../../../cluster/disks/labels.ts';
+import { type DiskWish, diskConstraint, diskLabel, followedVolume, wishText } from '../../../cluster/disks/labels.ts';
 import {
   CONSTRAINTS,
   constraintsOf,
@@ -10,7 +10,7 @@ import {
   withValue,
 } from '../../docker/service-spec.ts';
 import { lockPortOf, withLock, withoutLock } from '../../swarm/specs/lock-port.ts';
-import { deviceOf, followedVolume } from '../../swarm/specs/mounts.ts';
+import { deviceOf } from '../../swarm/specs/mounts.ts';
 
 interface Overridden {
   readonly spec: ServiceSpec;

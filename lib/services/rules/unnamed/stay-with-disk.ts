@@ -1,10 +1,10 @@
 import { REPLICA_LABELS } from '../../../base/names.ts';
+import { unmetConstraint } from '../../../controller/plan/services/constraints.ts';
 import { CONSTRAINTS, constraintsOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import type { HomeNow } from '../../model/volume-facts.ts';
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import { mayShare } from '../../swarm/specs/sharing.ts';
-import { unmetConstraint } from '../disks/fit.ts';
 
 /**
  * Sets aside what would take a service away from its disks. Files that name a volume are refused for that. These never

@@ -1,4 +1,4 @@
-import { DISK_LABEL_PREFIX, DISK_LINKS, STACK_LABEL, VOLUME_LABELS } from '../../../base/names.ts';
+import { DISK_LINKS, STACK_LABEL, VOLUME_LABELS } from '../../../base/names.ts';
 import { type DiskWish, diskLabel, readWish } from '../../../cluster/disks/labels.ts';
 import { constraintsOf, type Labels, type Mount, mountsOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import type { SwarmInventory } from '../answers.ts';
@@ -119,24 +119,6 @@ export function whySeveral(spec: ServiceSpec): string | undefined {
 /** Swarm fills in such a name for each task, e.g. `data-{{.Task.Slot}}`. */
 export function isTemplate(volume: string): boolean {
   return volume.includes('{{');
-}
-
-/** This volume and all that must be on one machine with it, because a chain of services mounts them. */
-export function tiedVolumes(volume: string, services: readonly (readonly string[])[]): ReadonlySet<string> {
-  const tied = new Set([volume]);
-  // A set's iterator also visits what is added meanwhile.
-  for (const one of tied) {
-    for (const volumes of services.filter((own) => own.includes(one))) for (const other of volumes) tied.add(other);
-  }
-  return tied;
-}
-
-const ON_DISK = `node.labels.${DISK_LABEL_PREFIX}`;
-
-/** The volume whose disk a constraint follows, as `diskConstraint` does. */
-export function followedVolume(constraint: string): string | undefined {
-  const [, key = ''] = /^\s*(\S+?)\s*==\s*here\s*$/i.exec(constraint) ?? [];
-  return key.startsWith(ON_DISK) ? key.slice(ON_DISK.length) : undefined;
 }
 
 /** Whether a service writes to a disk of another one at the same path, as it does after a rename. */

@@ -125,5 +125,11 @@ describe('the message about a held action', () => {
     assert.match(mailOf(messageFor(held('refused'))).text, /EC2 refuses its launch\n\n.*OperationNotPermitted/);
   });
 
+  it('has a move that works in any folder', () => {
+    const text = 'run `everswarm volumes move shop_data 10.42.1.10 --from-backup`';
+    const event = serviceEvent({ rule: 'stranded', subject: 'volume shop_data', text }, SWARM_EVENT.actionHeld);
+    assert.match(mailOf(messageFor(event)).text, /10 --from-backup --cluster demo --region eu-west-1`/);
+  });
+
   it('is left out for other rules', () => assert.equal(messageOf(held('window'), PLACE), undefined));
 });

@@ -1,0 +1,132 @@
+import { shortList } from '../../../base/text/few.ts';
+import { age, utcMinute } from '../../../base/text/words.ts';
+import { diskBackupKey } from '../../../cluster/backups.ts';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { awaitsAnswers, strandedFor } from '../../../cluster/disks/absent-homes.ts';
+import { type Disk, liveMachineAt, volumeSubject } from '../../../cluster/disks/disks.ts';
+import { type Home, homesOf } from '../../../cluster/disks/homes.ts';
+import { takenHomes } from '../../../cluster/disks/homes-in-use.ts';
+import { DISK_LIMITS, followedVolume, tiedVolumes } from '../../../cluster/disks/labels.ts';
+import type { VolumeUserSeen, VolumeUseSeen } from '../../../cluster/seen/volume-use-seen.ts';
+import { takesTasks } from '../../../cluster/swarm/swarm-view.ts';
+import { architectureOf } from '../../../spec/groups/instance-type.ts';
+import type { Draft } from '../draft.ts';
+import { unmetConstraint } from '../services/constraints.ts';
+import { isInOutage } from './attachments.ts';
+
+export const SEE_OTHER_ZONE = '`everswarm docs the-only-machines-zone-is-down`';
+
+/** The disks that get one advice. */
+interface StrandedDisks {
+  readonly first: Disk;
+  /** With the first one. */
+  readonly all: readonly Disk[];
+  /** Of all their services; `undefined`: no manager lists the services. */
+  readonly constraints: readonly string[] | undefined;
+}
+
+/** Tells people how to move the disks of a home that stays away. The controller moves none by itself (decision 59). */
+export function holdStranded(cluster: Cluster, draft: Draft, use: VolumeUseSeen | undefined): void {
+  if (awaitsAnswers(cluster)) return;
+  const advised = new Set<Disk>();
+  for (const disk of cluster.disks) {
+    const lasted = strandedFor(cluster, disk);
+    if (lasted === undefined || advised.has(disk)) continue;
+    const stranded = strandedWith(cluster, disk, use);
+    for (const one of stranded.all) advised.add(one);
+    // A person has decided already, and the order has holds of its own.
+    if (stranded.all.some(({ order }) => order !== undefined)) continue;
+
+    const state = disk.machine?.state === 'unknown' ? 'has been out of reach' : 'has had no machine';
+    const found = `its home ${disk.record.home} ${state} for ${age(lasted)}`;
+    draft.hold('stranded', volumeSubject(disk.volume), `${found}. ${adviceFor(cluster, stranded)}`);
+  }
+}
+
+export function isAtOnlyManager({ managerIds }: Cluster, { record }: Disk): boolean {
+  return managerIds.declared.size === 1 && managerIds.declared.has(record.home);
+}
+
+/** `volumes move` takes all volumes along that share a service. */
+function strandedWith({ disks }: Cluster, first: Disk, use: VolumeUseSeen | undefined): StrandedDisks {
+  if (use === undefined) {
+    return { first, all: disks.filter(({ record }) => record.home === first.record.home), constraints: undefined };
+  }
+  const tied = tiedVolumes(first.volume, use.services.map(volumesOf));
+  const services = use.services.filter((service) => volumesOf(service).some((volume) => tied.has(volume)));
+  const constraints = services.flatMap((service) => service.constraints ?? []);
+  return { first, all: disks.filter(({ volume }) => tied.has(volume)), constraints };
+}
+
+function volumesOf({ wishes, constraints = [] }: VolumeUserSeen): readonly string[] {
+  return [...wishes.map(({ volume }) => volume), ...constraints.flatMap((one) => followedVolume(one) ?? [])];
+}
+
+function adviceFor(cluster: Cluster, stranded: StrandedDisks): string {
+  const { first, all, constraints } = stranded;
+  const withData = all.filter(({ record }) => record.state === 'used');
+  const areFree = withData.every(({ seen }) => seen?.state === 'available' && !isInOutage(cluster, seen.zone));
+  const { loss, withoutBackup } = backupsOf(cluster, withData);
+  if (!areFree && withoutBackup.length > 0) {
+    const lack = `there is no complete backup of ${shortList(withoutBackup)}`;
+    return `No move is possible: a disk is out of reach, and ${lack}. Wait for EC2`;
+  }
+  if (isAtOnlyManager(cluster, first)) {
+    const price = areFree ? 'loses nothing if `everswarm volumes backup` succeeds first' : `loses ${loss}`;
+    return `No move is possible without the only manager. Wait, or follow ${SEE_OTHER_ZONE}, which ${price}`;
+  }
+  if (constraints === undefined) return 'A move needs managers with a leader. Then `everswarm status` names it';
+
+  const unborn = all.find(({ record }) => record.state === 'wanted');
+  if (unborn !== undefined) return `No move is possible while its services use ${unborn.volume}, which has no disk`;
+
+  const home = bestHome(cluster, stranded, areFree);
+  if (home === undefined) {
+    const remedy =
+      'add a worker with `logicalIds` in another zone that meets them. Then `everswarm status` names the move';
+    return `No other home works, has room, and meets the constraints of its services. Wait, or ${remedy}`;
+  }
+  const move = `everswarm volumes move ${first.volume} ${home.logicalId}`;
+  const others = all.filter((one) => one !== first).map(({ volume }) => volume);
+  const along = others.length === 0 ? '' : `takes ${shortList(others)} along, and `;
+  if (areFree) return `Wait, or run \`${move}\`. That ${along}loses nothing`;
+  return `Wait, or run \`${move} --from-backup\`. That ${along}loses ${loss}`;
+}
+
+/** What these volumes lose if they return to their backups. The oldest one counts. */
+function backupsOf({ records, now }: Cluster, disks: readonly Disk[]) {
+  const checks = disks.map(({ volume }) => ({ volume, seen: records.backupCheck?.volumes[diskBackupKey(volume)] }));
+  const withoutBackup = checks.flatMap(({ volume, seen }) => (seen && seen.restorable === undefined ? volume : []));
+  const times = checks.flatMap(({ seen }) => seen?.restorable ?? []);
+  if (times.length < disks.length) return { withoutBackup, loss: 'the writes since the last backup, if there is one' };
+
+  const oldest = Math.min(...times);
+  const loss = `the writes of the last ${age(now - oldest)}, since the backup of ${utcMinute(oldest)}`;
+  return { withoutBackup, loss };
+}
+
+/** A free disk moves fastest within its zone. One that is out of reach should leave the zone. */
+function bestHome(cluster: Cluster, { first, all, constraints = [] }: StrandedDisks, areFree: boolean) {
+  const volumes = all.map(({ volume }) => volume);
+  const taken = takenHomes(cluster.records, volumes);
+  const disksAt = ({ logicalId }: Home) => taken.filter((home) => home === logicalId).length;
+  const processor = first.home && architectureOf(first.home.spec.instanceType);
+  const hasProcessor = ({ spec }: Home) => architectureOf(spec.instanceType) === processor;
+  const isInBestZone = ({ zone }: Home) => (zone === first.seen?.zone) === areFree;
+  const isInGroup = ({ group }: Home) => group === first.home?.group;
+  return homesOf(cluster.committed)
+    .filter((home) => runsTasks(cluster, home) && unmetConstraint(constraints, home) === undefined)
+    .filter((home) => disksAt(home) + all.length <= DISK_LIMITS.atOneHome)
+    .toSorted(
+      (a, b) =>
+        Number(hasProcessor(b)) - Number(hasProcessor(a)) ||
+        Number(isInBestZone(b)) - Number(isInBestZone(a)) ||
+        Number(isInGroup(b)) - Number(isInGroup(a)) ||
+        disksAt(a) - disksAt(b),
+    )[0];
+}
+
+function runsTasks(cluster: Cluster, { logicalId }: Home): boolean {
+  const machine = liveMachineAt(cluster, logicalId);
+  return machine !== undefined && cluster.healthy.has(machine.id) && cluster.nodesOn(machine.id).some(takesTasks);
+}
