@@ -3,6 +3,7 @@ import { carryOutOrders, type GivenOrders, type OrderWaiting } from './disks/ord
 import { readHousehold } from './disks/orders/choose-home.ts';
 import { watcherOf } from './disks/orders/follow-orders.ts';
 import { proposeCopy, refuseOlderController } from './disks/orders/propose-copy.ts';
+import { namesCluster, proposeImport } from './disks/orders/propose-import.ts';
 import { proposeVolumeRestore } from './disks/orders/propose-restore.ts';
 import { takeBackup } from './disks/orders/take-snapshots.ts';
 import type { CommandTools } from './model/tools.ts';
@@ -13,7 +14,7 @@ export interface VolumeRestoreOptions extends OrderWaiting {
   readonly backup: string | undefined;
   /** The id of a disk that the volume had, instead of a backup. */
   readonly disk: string | undefined;
-  /** Another volume to copy. */
+  /** Another volume to copy, or `CLUSTER/VOLUME`. */
   readonly from: string | undefined;
   /** The logical ID that gets the disk. @default its home */
   readonly to: string | undefined;
@@ -28,6 +29,11 @@ export async function restoreVolume(tools: CommandTools, options: VolumeRestoreO
   const own = tools.prices();
   const { operator } = await tools.connect();
   const situation = await readDiskSituation(operator);
+  if (from !== undefined && namesCluster(from)) {
+    const household = await readHousehold(operator, situation.cluster, volume);
+    const plan = await proposeImport(operator, situation, { volume, household, backup, from, to, own });
+    return carryOutOrders(tools, plan, options);
+  }
   refuseUnknown(situation, from ?? volume);
   if (from !== undefined) await refuseOlderController(operator);
   const household = await readHousehold(operator, situation.cluster, volume);

@@ -104,7 +104,12 @@ export async function createOperatedCluster(region?: DeployedWorld) {
     /** Runs a command line. It is interrupted when it prints `stopAt`. `text` is all its output in one line. */
     async run(
       line: string,
-      options: { role?: (typeof ROLES)[number]; answer?: () => Promise<string>; stopAt?: RegExp } = {},
+      options: {
+        role?: (typeof ROLES)[number];
+        answer?: () => Promise<string>;
+        stopAt?: RegExp;
+        ec2?: Operator['aws']['ec2'];
+      } = {},
     ) {
       const own = as(options.role ?? 'Owner').operator;
       const run: Operator['run'] = (order) => (order.document === 'session' ? managers.run(order) : own.run(order));
@@ -123,7 +128,8 @@ export async function createOperatedCluster(region?: DeployedWorld) {
         note(text);
       };
       const terminal = { ...template.terminal, note, ask, out: print };
-      const connect = async () => ({ ...(await template.connect(NOWHERE)), operator: { ...own, run } });
+      const aws = { ...own.aws, ec2: options.ec2 ?? own.aws.ec2 };
+      const connect = async () => ({ ...(await template.connect(NOWHERE)), operator: { ...own, aws, run } });
       const cli = { ...template, terminal, clock, connect, interruption: () => interruption.signal };
       const exit = await settle(runCli(cli, line.split(' ')));
       if (process.env['SHOW'] !== undefined) console.log([`$ everswarm ${line}`, ...lines, `[${exit}]`, ''].join('\n'));

@@ -30,6 +30,7 @@ export const restoreCommand: CommandDefinition = {
     { line: 'volumes restore shop_data', what: 'return to the newest backup' },
     { line: 'volumes restore shop_data --disk vol-0a1b2c3d4e5f60718', what: 'return to the disk that it had before' },
     { line: 'volumes restore shop-staging_data --from shop_data', what: "give staging a copy of production's data" },
+    { line: 'volumes restore shop_data --from demo/shop_data', what: 'take the newest backup of the cluster demo' },
   ],
   async run(context, given) {
     const volume = await volumeNamed(context, given.operands[0] ?? '');

@@ -8,7 +8,7 @@ import { type FollowedOrders, followOrders } from './follow-orders.ts';
 import { confirmPlan, type PlannedOrders } from './proposal.ts';
 
 /** A plan whose orders need a step after the person has agreed. */
-interface LateOrders extends Omit<PlannedOrders, 'orders'> {
+export interface LateOrders extends Omit<PlannedOrders, 'orders'> {
   prepare(): Promise<PlannedOrders['orders']>;
 }
 

@@ -31,10 +31,7 @@ export interface PlannedCopy extends Omit<PlannedOrders, 'orders'> {
 export function proposeCopy(situation: DiskSituation, request: VolumeCopyRequest): PlannedCopy {
   const { cluster } = situation;
   const { volume, from, household } = request;
-  if (!isVolumeName(volume)) {
-    const remedy = 'Use the name of the stack, `_` and the name in the Compose file, e.g. shop-staging_data.';
-    throw new OperateError('UnknownVolume', `"${volume}" is no name for a volume`, remedy);
-  }
+  refuseBadName(volume);
   refuseRestore(cluster, volume);
   const { source, sizeGiB, which, first } = sourceOf(situation, request);
   const { home, steps, ending } = switchOf(cluster, request, sizeGiB);
@@ -52,6 +49,13 @@ export function proposeCopy(situation: DiskSituation, request: VolumeCopyRequest
     order: { what: 'restore', volume, home: home.logicalId, copyOf: from },
     result: `${volume} has a copy of ${from}, ${ending}`,
   };
+}
+
+export function refuseBadName(volume: string): void {
+  if (!isVolumeName(volume)) {
+    const remedy = 'Use the name of the stack, `_` and the name in the Compose file, e.g. shop-staging_data.';
+    throw new OperateError('UnknownVolume', `"${volume}" is no name for a volume`, remedy);
+  }
 }
 
 /**
@@ -91,7 +95,7 @@ function sourceOf(situation: DiskSituation, { from, backup: named }: VolumeCopyR
 }
 
 /** A person may have swapped the two names, or mistyped one. */
-function fateOfPresent({ cluster }: DiskSituation, { volume, from }: VolumeCopyRequest): readonly string[] {
+export function fateOfPresent({ cluster }: DiskSituation, { volume, from }: VolumeCopyRequest): readonly string[] {
   const record = recordOf(cluster, volume);
   if (record?.diskId !== undefined) return [`The copy takes the place of all data that ${volume} has now.`];
   if (record !== undefined) return [];

@@ -1,0 +1,36 @@
+import { CreateVolumeCommand, type EC2Client } from '@aws-sdk/client-ec2';
+import { TAG } from '../../base/names.ts';
+import type { VolumeMark } from '../../cluster/seen/observation.ts';
+import { required } from '../calls/aws-fields.ts';
+
+export interface DiskImport {
+  /** The cluster and the volume that get the disk. */
+  readonly cluster: string;
+  readonly volume: string;
+  readonly zone: string;
+  readonly snapshotId: string;
+  /** `undefined`: the snapshot's key. */
+  readonly keyArn: string | undefined;
+}
+
+/**
+ * Makes a disk from another cluster's backup. This takes the caller's own rights, because no controller may read it.
+ * @returns the id of the disk, which has the tag `restoring` until an order takes it
+ * @throws AWS's errors
+ */
+export async function importDisk(ec2: EC2Client, wanted: DiskImport): Promise<string> {
+  const { cluster, volume, zone, snapshotId, keyArn } = wanted;
+  const tags = { [TAG.cluster]: cluster, [TAG.volume]: volume, [TAG.mark]: 'restoring' satisfies VolumeMark };
+  const Tags = Object.entries({ ...tags, Name: volume }).map(([Key, Value]) => ({ Key, Value }));
+  const { VolumeId } = await ec2.send(
+    new CreateVolumeCommand({
+      AvailabilityZone: zone,
+      SnapshotId: snapshotId,
+      VolumeType: 'gp3',
+      Encrypted: true,
+      KmsKeyId: keyArn,
+      TagSpecifications: [{ ResourceType: 'volume', Tags }],
+    }),
+  );
+  return required(VolumeId, 'CreateVolume', 'VolumeId', 'the new disk');
+}

@@ -1,0 +1,105 @@
+import {
+  backupToRestore,
+  type DiskSnapshot,
+  isCurrentBackup,
+  readDiskSnapshots,
+} from '../../../aws/ec2/disk-snapshots.ts';
+import { type DiskImport, importDisk } from '../../../aws/ec2/import-disk.ts';
+import { isUnauthorized } from '../../../aws/errors.ts';
+import { age } from '../../../base/text/words.ts';
+import { isVolumeName } from '../../../cluster/disks/labels.ts';
+import { type DiskSituation, recordOf } from '../../../operate/disks/disk-situation.ts';
+import { backupInWords } from '../../../operate/disks/in-words.ts';
+import { OperateError } from '../../../operate/errors.ts';
+import type { Operator } from '../../../operate/operator.ts';
+import type { LateOrders } from './carry-out-orders.ts';
+import { absenceOf } from './choose-home.ts';
+import { fateOfPresent, refuseBadName, type VolumeCopyRequest } from './propose-copy.ts';
+import { apartOf, refuseRestore, switchOf } from './propose-restore.ts';
+
+/** True for a name such as `demo/shop_data`. */
+export function namesCluster(from: string): boolean {
+  return from.includes('/');
+}
+
+/**
+ * Proposes to give a volume a backup of another cluster in this Region. That cluster need not work, or exist.
+ * @throws OperateError `WrongArguments`, `UnknownVolume`, and as `proposeVolumeRestore`; AWS's errors
+ */
+export async function proposeImport(
+  operator: Operator,
+  situation: DiskSituation,
+  request: VolumeCopyRequest,
+): Promise<LateOrders> {
+  const { cluster } = situation;
+  const { volume, from, household } = request;
+  const source = parseSource(from, cluster.name);
+  refuseBadName(volume);
+  refuseRestore(cluster, volume);
+
+  const snapshots = await readDiskSnapshots(operator.aws.ec2, source.cluster);
+  const backup = chooseBackup(snapshots, source, request.backup);
+  const { home, steps, ending } = switchOf(cluster, request, backup.volumeSizeGiB);
+  const keyArn = cluster.committed.deployment.volumeKeyArn;
+  const disk = { cluster: cluster.name, volume, zone: home.zone, snapshotId: backup.id, keyArn };
+
+  const left = volumesAmong(snapshots).filter((one) => one !== source.volume && !recordOf(cluster, one));
+  const reminder = ` Before you deploy, restore these volumes too, or they begin empty: ${left.join(', ')}.`;
+  return {
+    headline: `${volume} gets a copy of ${from}, from the backup ${backupInWords(backup, cluster.now)}.`,
+    steps,
+    warnings: [
+      ...fateOfPresent(situation, request),
+      `The copy lacks the writes of the last ${age(cluster.now - backup.takenAt)}.`,
+      `A database expects the passwords that it had in ${source.cluster}.`,
+      ...apartOf(household, volume),
+      ...absenceOf(cluster, home),
+    ],
+    question: `Copy ${from} to ${cluster.name}/${volume}?`,
+    prepare: async () => [{ what: 'adopt', volume, home: home.logicalId, diskId: await createDisk(operator, disk) }],
+    result: `${volume} has a copy of ${from}, ${ending}${left.length === 0 ? '' : reminder}`,
+  };
+}
+
+type ForeignVolume = Pick<DiskImport, 'cluster' | 'volume'>;
+
+function parseSource(from: string, ownCluster: string): ForeignVolume {
+  // EC2's filters would take `*` and `?` for wildcards.
+  const [, cluster, volume = ''] = /^([\w-]+)\/(.*)$/.exec(from) ?? [];
+  if (cluster === undefined || !isVolumeName(volume)) {
+    const remedy = 'Write the cluster, `/` and the volume, e.g. demo/shop_data.';
+    throw new OperateError('WrongArguments', `--from "${from}" names no volume of a cluster`, remedy);
+  }
+  if (cluster === ownCluster) {
+    const remedy = `Name the cluster that gets the copy with --cluster, or leave out "${cluster}/".`;
+    throw new OperateError('WrongArguments', `--from ${from} names this cluster itself`, remedy);
+  }
+  return { cluster, volume };
+}
+
+function chooseBackup(snapshots: readonly DiskSnapshot[], source: ForeignVolume, id: string | undefined): DiskSnapshot {
+  const { cluster, volume } = source;
+  const named = snapshots.find((one) => one.id === id && one.volume === volume && one.state === 'completed');
+  const backup = id === undefined ? backupToRestore(snapshots, { volume }) : named;
+  if (backup !== undefined) return backup;
+
+  const volumes = volumesAmong(snapshots).join(', ');
+  const found = `${cluster}/${volume} has no complete backup ${id ?? 'in this Region'}`;
+  const remedy = volumes === '' ? "Check the cluster's name." : `${cluster} has backups of: ${volumes}.`;
+  throw new OperateError('NoBackup', found, remedy);
+}
+
+function volumesAmong(snapshots: readonly DiskSnapshot[]): readonly string[] {
+  const usable = snapshots.filter((one) => isCurrentBackup(one) && one.state === 'completed');
+  return [...new Set(usable.map(({ volume }) => volume))].filter(isVolumeName).sort();
+}
+
+async function createDisk({ aws }: Operator, disk: DiskImport): Promise<string> {
+  try {
+    return await importDisk(aws.ec2, disk);
+  } catch (error) {
+    if (!isUnauthorized(error)) throw error;
+    const remedy = 'Nothing has changed. Ask an administrator: this needs ec2:CreateVolume and ec2:CreateTags.';
+    throw new OperateError('NotRestorable', `you may not make a disk from ${disk.snapshotId}`, remedy);
+  }
+}
