@@ -23,6 +23,7 @@ export class Client implements AsyncDisposable {
   readonly #lab: string;
   readonly #isWanted: (server: MachineProcess) => boolean;
   readonly #writing: AsyncDisposable;
+  #avoided: string | undefined;
   #commits: Commit[] = [];
   #open: { readonly connection: Connection; readonly server: MachineProcess } | undefined;
   #tries = 0;
@@ -42,6 +43,12 @@ export class Client implements AsyncDisposable {
   /** Why the last write failed. Empty after a commit. */
   get problem(): string {
     return this.#problem;
+  }
+
+  /** Stops writing to this machine. A Unix socket would outlast the loss of its network. */
+  avoid(instanceId: string): void {
+    this.#avoided = instanceId;
+    this.#open?.connection.close();
   }
 
   /** Returns the commits that the database no longer has, and forgets them. @throws DatabaseError */
@@ -79,10 +86,15 @@ export class Client implements AsyncDisposable {
   }
 
   async #connect(): Promise<{ connection: Connection; server: MachineProcess }> {
-    const server = processesNamed(this.#lab, 'postgres').find(this.#isWanted);
+    const servers = processesNamed(this.#lab, 'postgres').filter(({ instanceId }) => instanceId !== this.#avoided);
+    const server = servers.find(({ pid }) => pid === this.#open?.server.pid) ?? servers.find(this.#isWanted);
     if (server === undefined) throw new DatabaseError('no server runs');
-    const connection = await Connection.open(`/proc/${server.pid}/root/run/postgresql/.s.PGSQL.5432`);
+    const connection = await Connection.open(socketOf(server));
     await connection.query('create table if not exists commits (number integer primary key)');
     return { connection, server };
   }
+}
+
+export function socketOf({ pid }: MachineProcess): string {
+  return `/proc/${pid}/root/run/postgresql/.s.PGSQL.5432`;
 }

@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ifAvailable } from '../../../lib/infra/custom-resources/if-available.ts';
 import { runEverswarm } from '../../cli/run-everswarm.ts';
 import { ClaimError, type Progress } from '../../demo/progress.ts';
 import type { Stage } from '../../demo/stage.ts';
@@ -55,10 +56,15 @@ export class Database implements AsyncDisposable {
   /** Runs the program as a person does. @returns all its output @throws ClaimError if it fails */
   async everswarm(...words: readonly string[]): Promise<string> {
     const what = `everswarm ${words.join(' ')}`;
-    const running = runEverswarm(words, { ...this.stage.lab.state, cwd: this.directory });
-    const { code, stdout, stderr } = await this.progress.during(what, running);
+    const { code, stdout, stderr } = await this.tryEverswarm(...words);
     if (code !== 0) throw new ClaimError(what, `exit code ${code}\n${stdout}${stderr}`);
     return stdout + stderr;
+  }
+
+  /** The same for a command that may fail. */
+  tryEverswarm(...words: readonly string[]): ReturnType<typeof runEverswarm> {
+    const running = runEverswarm(words, { ...this.stage.lab.state, cwd: this.directory });
+    return this.progress.during(`everswarm ${words.join(' ')}`, running);
   }
 
   /** The logical ID that has the disk. */
@@ -82,7 +88,9 @@ export class Database implements AsyncDisposable {
     const sightings: Sighting[] = [];
     {
       await using _watch = repeat(700, async () => {
-        const nodes = (await this.stage.engines.nodes()) ?? [];
+        const nodes = await ifAvailable(async () => (await this.stage.engines.nodes()) ?? []);
+        // EC2 lists no machines during the outage of a zone.
+        if (nodes === undefined) return;
         const ready = nodes.flatMap(({ hostname, status }) => (status === 'Ready' ? [hostname] : []));
         sightings.push({ at: Date.now(), ready: new Set(ready) });
       });

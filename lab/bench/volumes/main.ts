@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { runCdk } from '../../cdk.ts';
 import { deployedStage } from '../../demo/deployed-stage.ts';
 import { ClaimError, Progress } from '../../demo/progress.ts';
 import { waitUntilControllerReportsWhole } from '../../demo/run-demo.ts';
@@ -9,8 +10,10 @@ import { DEFAULT_DOCKER, dockerRelease } from '../../machines/image/recipe.ts';
 import { paceNamed } from '../../region/paces.ts';
 import { withLab } from '../with-lab.ts';
 import { Database } from './database.ts';
+import { ONLY_ZONE } from './only-zone.ts';
 import { type Row, reportText, wronglyLost } from './report.ts';
 import { backUp, move, SCENARIOS, type Scenario, SPEC } from './scenarios.ts';
+import { STRANDED } from './stranded.ts';
 
 /**
  * Measures what PostgreSQL loses, and how long it takes no writes, while its machines come and go:
@@ -20,32 +23,43 @@ import { backUp, move, SCENARIOS, type Scenario, SPEC } from './scenarios.ts';
 const NAME = `bench-volumes-${process.pid}`;
 
 async function runBenchmark(scenarios: readonly Scenario[], directory: string, lab: Lab): Promise<void> {
+  const rows: Row[] = [];
+  try {
+    for (const [spec, own] of Map.groupBy(scenarios, (one) => one.spec ?? SPEC)) {
+      if (rows.length > 0)
+        await runCdk(['destroy', '--force', '--app', join(directory, 'cdk.out')], { endpoint: lab.endpoint });
+      await writeFile(join(directory, 'swarm.yaml'), spec);
+      for await (const row of onNewCluster(own, directory, lab)) rows.push(row);
+    }
+  } finally {
+    progress.heading('Results');
+    progress.table(reportText(rows));
+  }
+  const lost = rows.reduce((sum, row) => sum + wronglyLost(row), 0);
+  if (lost > 0) throw new ClaimError('every commit survives', `${lost} are lost`);
+}
+
+async function* onNewCluster(scenarios: readonly Scenario[], directory: string, lab: Lab): AsyncGenerator<Row> {
   progress.heading('Deploying');
   const spec = join(directory, 'swarm.yaml');
-  await writeFile(spec, SPEC);
   const stage = await deployedStage(NAME, progress, { spec, output: join(directory, 'cdk.out') });
   await using database = await Database.create(stage, directory, progress);
-  const rows: Row[] = [];
   try {
     progress.say(await database.deploy());
     for (const scenario of scenarios) {
       progress.heading(`${scenario.name}: ${scenario.what}`);
       const row = await measure(scenario, database, lab);
-      rows.push(row);
       progress.table(reportText([row]));
+      yield row;
     }
   } catch (error) {
-    // The lab is removed next, and the cause with it.
-    for (const { at, name, reason } of (await stage.store.events(40)).toReversed())
+    // The lab is removed next, and the cause with it. A scenario may have deleted the table.
+    for (const { at, name, reason } of (await stage.store.events(40).catch(() => [])).toReversed())
       progress.say(`${new Date(at).toISOString()} ${name}: ${reason}`);
     throw error;
   } finally {
-    progress.heading('Results');
-    progress.table(reportText(rows));
     stage.close();
   }
-  const lost = rows.reduce((sum, row) => sum + wronglyLost(row), 0);
-  if (lost > 0) throw new ClaimError('every commit survives', `${lost} are lost`);
 }
 
 async function measure({ what, home, backup, run }: Scenario, database: Database, lab: Lab): Promise<Row> {
@@ -61,13 +75,14 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { docker: { type: 'string', default: DEFAULT_DOCKER }, pace: { type: 'string', default: 'ec2' } },
 });
-const names = SCENARIOS.map(({ name }) => name);
+const all = [...SCENARIOS, ...STRANDED, ONLY_ZONE];
+const names = all.map(({ name }) => name);
 const unknown = positionals.find((name) => !names.includes(name));
 if (unknown !== undefined) {
   console.error(`There is no scenario ${JSON.stringify(unknown)}. Use some of: ${names.join(', ')}.`);
   process.exit(2);
 }
-const chosen = SCENARIOS.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
+const chosen = all.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
 const progress = new Progress(process.stdout, { coloured: false });
 await withLab(
   { name: NAME, docker: dockerRelease(values.docker), pace: paceNamed(values.pace) },

@@ -27,6 +27,8 @@ groups:
 export interface Scenario {
   readonly name: string;
   readonly what: string;
+  /** The text of its `swarm.yaml`. @default `SPEC` */
+  readonly spec?: string;
   /** Where the volume must be first. @default anywhere */
   readonly home?: string;
   /** A backup is taken first. `volume`: the volume returns to it, and loses newer commits. */
