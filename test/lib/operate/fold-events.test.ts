@@ -134,7 +134,8 @@ describe('the lines of the event log', () => {
       fc.constantFrom('volume a', 'volume a, volume b and 2 more', 'i-1', ''),
     );
     const holds = (logged: readonly Logged[]) => {
-      const log = logOf(logged);
+      // Troubles with the same reason share a line.
+      const log = logOf(logged).map((one) => ({ ...one, reason: `reason ${one.at}` }));
       const lines = foldEvents(log);
       const times = (some: readonly { readonly at: number }[]) => some.map(({ at }) => at);
       assert.deepEqual(
