@@ -125,6 +125,7 @@ describe('the folders of the product', () => {
       'lib/operate/overview/silent-controller.ts',
       'lib/operate/overview/size-in-words.ts',
       'lib/operate/disks/in-words.ts',
+      'lib/operate/disks/backup-protection.ts',
       'lib/operate/events',
     ];
     const rendering = ['lib/operate/dashboard', 'lib/base/templates.ts', ...words, 'zod'];

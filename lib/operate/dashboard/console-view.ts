@@ -2,6 +2,7 @@ import type { EventRecord } from '../../aws/store/store.ts';
 import { age, SILENCE_ADVICE, unknownBut } from '../../base/text/words.ts';
 import { answersInWords, isAnswering } from '../addresses/in-words.ts';
 import type { IngressOverview } from '../addresses/ingress-overview.ts';
+import { protectionsInWords } from '../disks/backup-protection.ts';
 import { isReady, volumesInWords } from '../disks/in-words.ts';
 import type { ClusterOverview, GroupOverview } from '../overview/overview.ts';
 import { SILENT_AFTER_MS } from '../overview/silent-controller.ts';
@@ -196,6 +197,7 @@ function factsOf({ quorum, groups, ingress, volumes, at }: ClusterOverview): Con
     ...(volumes.length === 0
       ? []
       : [{ label: 'volumes', text: volumesInWords(volumes, at), tone: volumesTone(volumes) }]),
+    ...protectionsInWords(volumes, at).map((text) => ({ label: 'backups', text, tone: 'plain' as const })),
   ];
 }
 

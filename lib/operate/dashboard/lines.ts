@@ -87,6 +87,7 @@ export function volumeLines({ volumes, spareDisks, at }: ClusterOverview): reado
   return [
     ...volumes.flatMap((one) => about('full', one.name, fullInWords(one))),
     ...volumes.flatMap((one) => about('backup', one.name, overdueInWords(one, at))),
+    ...volumes.flatMap((one) => one.backupTroubles.flatMap(({ what }) => about('backup', one.name, what))),
     ...(unused === undefined ? [] : [{ ...line('off', 'cost', '', '', cost), next: 'everswarm volumes' }]),
   ].slice(0, HELD);
 }

@@ -27,6 +27,8 @@ interface AddressLink {
   readonly text: string;
   /** `undefined` if no browser can open it, as with a wildcard. */
   readonly href: string | undefined;
+  /** Whom a private host admits: `key or 203.0.113.0/24`. It never has the key. */
+  readonly admits: string | undefined;
 }
 
 interface ServiceRow {
@@ -66,10 +68,10 @@ export interface AppRow {
   readonly backupWarning: { readonly tone: DashboardTone; readonly sign: string } | undefined;
 }
 
-export function appRows({ apps, at }: ClusterOverview): readonly AppRow[] {
+export function appRows({ apps, ingress, at }: ClusterOverview): readonly AppRow[] {
   return apps.slice(0, ROWS).map((app) => ({
     name: nameOfApp(app, apps),
-    addresses: linksOf(app.urls),
+    addresses: linksOf(app.urls, ingress),
     release: releaseInWords(app, at),
     backup: backupInWords(app, at),
     backupWarning: backupWarningOf(app),
@@ -85,12 +87,16 @@ function backupWarningOf({ backup }: AppOverview): AppRow['backupWarning'] {
 /** Machines report the addresses, so only a plain web address becomes a link. */
 const WEB_ADDRESS = /^https?:\/\/[a-z0-9.-]+(:\d+)?(\/[^\s*]*)?$/i;
 
-function linksOf(urls: readonly string[]): readonly AddressLink[] {
-  return firstOf(urls).map((text) => ({ text, href: WEB_ADDRESS.test(text) ? text : undefined }));
+function linksOf(urls: readonly string[], ingress: ClusterOverview['ingress']): readonly AddressLink[] {
+  return firstOf(urls).map((text) => ({
+    text,
+    href: WEB_ADDRESS.test(text) ? text : undefined,
+    admits: ingress?.addresses?.find((one) => one.urls.includes(text))?.admits?.join(' or '),
+  }));
 }
 
 /** @returns `undefined` if no service is known */
-export function serviceTable({ services, volumes, at }: ClusterOverview): ServiceTable | undefined {
+export function serviceTable({ services, volumes, ingress, at }: ClusterOverview): ServiceTable | undefined {
   const { list, total = list.length, failedDeployments = [], restoredStacks = [], lastKnownAt = at } = services;
   const disks = new Map(volumes.map((volume) => [volume.name, volume]));
   const rows = list.slice(0, ROWS).map((service): ServiceRow => {
@@ -102,7 +108,7 @@ export function serviceTable({ services, volumes, at }: ClusterOverview): Servic
       tasks: tasksInWords(service, at - lastKnownAt),
       news: newsInWords(service, at),
       next: service.next,
-      addresses: linksOf(service.urls),
+      addresses: linksOf(service.urls, ingress),
       volumes: firstOf(service.volumes).map((name) => ({
         name,
         about: service.volumes.includes(name) ? diskInWords(disks.get(name)) : '',

@@ -76,7 +76,10 @@ test('any hostile text in the view becomes text, never markup', async () => {
   terminate(cluster, instanceId(1));
   changeGroup(cluster, 'workers', { instanceType: 't4g.large' });
   const { view } = await drawn(cluster, { events: events('plain'), services: [LISTED.crashing('web')] });
-  const used = { addresses: [{ text: 'plain', href: 'plain' }], volumes: [{ name: 'plain', about: 'plain' }] };
+  const used = {
+    addresses: [{ text: 'plain', href: 'plain', admits: 'plain' }],
+    volumes: [{ name: 'plain', about: 'plain' }],
+  };
   const rows = view.services?.rows.map((row) => ({ ...row, ...used }));
   const services = { rows, more: 1, hasAddresses: true, hasVolumes: true };
   const notice = { tone: 'good' as const, sign: '✓', text: 'plain' };

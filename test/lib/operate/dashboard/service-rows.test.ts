@@ -26,6 +26,30 @@ describe("the widget's app", () => {
     assert.ok(sites.every((site) => textsOf(html, 'div').includes(site)));
   });
 
+  it('says whom a private host admits, and never has its key, also if that is refused', async () => {
+    const key = '9f2c41d07be85a36c1d94e70ab52f368';
+    const cluster = withIngress(wholeCluster(), {}, { domain: 'example.com', zone: 'Z0123456789ABC' });
+    const good = addressed('web', { host: '', privateHost: 'a.example.com', key, allow: '203.0.113.0/24' });
+    const refused = addressed('old', { host: '', privateHost: 'b.example.com', key: `${key}*` });
+    report(cluster, [], { addressed: [good, refused] });
+    const { html } = await drawn(cluster, { services: [LISTED.healthy('web')] });
+    assert.match(html, /private: key or 203\.0\.113\.0\/24.*everswarm\.key/s);
+    assert.ok(!html.includes(key));
+  });
+
+  it('has the locks and copies of its backups, and a lock that fails', async () => {
+    const cluster = serving();
+    const volumes = { backup: { every: '24h', keep: 7, lock: '5d', copyTo: 'eu-west-1' } } as const;
+    cluster.committed = { ...cluster.committed, spec: { ...cluster.committed.spec, volumes } };
+    const copy = { region: 'eu-west-1', takenAt: NOW - 30 * MINUTE };
+    const unlocked = { since: 1, region: 'eu-west-1', why: 'denied' };
+    const backups = { since: 1, newest: NOW, lockedUntil: NOW + MINUTE, copy, unlocked };
+    cluster.records.backupCheck = { at: NOW, volumes: { [`volume:${DATA}`]: backups } };
+    const { view, html } = await drawn(cluster);
+    assert.match(html, /a backup is locked until 2026-01-02; copy in eu-west-1 from 30 min ago, not locked/);
+    assert.match(view.volumes.find(({ tone }) => tone === 'bad')?.why ?? '', /fails to lock \(denied\)/);
+  });
+
   it('warns of a backup that is missing or overdue', async () => {
     const warningWith = async (backups: { since: number; newest?: number }) => {
       const cluster = serving();
