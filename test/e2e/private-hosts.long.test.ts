@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openBrowser } from '../lab/console/browser.ts';
+import { openBrowser } from '../../lab/console/browser.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { type PageRequest, privateStage, server } from './private-stage.ts';
 

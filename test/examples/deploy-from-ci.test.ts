@@ -69,8 +69,11 @@ test('a preview has a bucket of its own, and a host that the certificate covers'
 test('a preview has only a private host', async () => {
   const { run, env } = parse(await read('.github/workflows/preview.yaml')).jobs.deploy.steps.at(-1);
   const files = String(run).match(/(?<=-f )\S+/g) ?? [];
+  const [first = '', ...more] = files.map((name) =>
+    fileURLToPath(new URL(`../../examples/deploy-from-ci/${name}`, import.meta.url)),
+  );
   const { tree, problems } = await bundleStack({
-    paths: files.map((name) => fileURLToPath(new URL(`../../examples/deploy-from-ci/${name}`, import.meta.url))),
+    paths: [first, ...more],
     stack: 'pr-12',
     environment: env,
     read: (name) => readFile(name).catch(() => undefined),
