@@ -86,4 +86,5 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   42: { rules: ['silence-is-no-alarm', 'silence-is-told'], tests: ['silence alone raises no other alarm'] },
   43: { tests: ['a migration that outlasts its release', 'a release step that waits for room'] },
   44: { tests: ['a host that becomes private gives strangers to no wildcard', 'a release of a private host'] },
+  45: { rules: ['only-declared-locks'], tests: ['has a daily backup and a copy that no administrator can delete'] },
 };

@@ -98,29 +98,41 @@ export function backupTroubles(cluster: Cluster): readonly BackupTrouble[] {
     const key = diskBackupKey(volume);
     const seen = check.volumes[key];
     if (diskId === undefined || seen === undefined || lateness(cluster, key, declared) !== undefined) return [];
-    const troubles = [...lateSchedules(seen, declared, now)];
-    const { unlocked } = seen;
-    if (declared.lock !== undefined && unlocked !== undefined && check.at - unlocked.since >= LIMITS.lockLate) {
-      troubles.push(['lock', `has a backup in ${unlocked.region} that the controller fails to lock (${unlocked.why})`]);
-    }
+    const troubles = [...lateSchedules(seen, declared, now), ...lateLocks(seen, declared, now)];
     return troubles.map(([kind, predicate]) => ({ volume, kind, what: `${volume} ${predicate}` }));
   });
 }
 
+type TroubleInWords = [kind: BackupTrouble['kind'], predicate: string];
+
+function* lateLocks(
+  { watched, daily, unlocked }: CheckedBackups,
+  declared: DiskBackupSpec,
+  now: number,
+): Iterable<TroubleInWords> {
+  if (declared.lock === undefined || watched === undefined) return;
+  if (unlocked !== undefined && watched.until - unlocked.since >= LIMITS.lockLate) {
+    yield ['lock', `has a backup in ${unlocked.region} that the controller fails to lock (${unlocked.why})`];
+  } else if (now - Math.max(watched.until, runAfter(daily ?? watched.since, declared)) > LIMITS.backupLate) {
+    yield ['lock', `gets no new locks: the controller last checked its backups ${age(now - watched.until)} ago`];
+  }
+}
+
+/** Judges by the last check, because AWS continues while the controller is paused. */
 function* lateSchedules(
   { watched, newest, daily, copy }: CheckedBackups,
   declared: DiskBackupSpec,
   now: number,
-): Iterable<[kind: BackupTrouble['kind'], predicate: string]> {
+): Iterable<TroubleInWords> {
   if (watched?.schedules !== schedulesOf(declared)) return;
   const { every } = declared;
   const delayOf = (last: number | undefined, interval: BackupSpec['every']) =>
-    now - runAfter(Math.max(last ?? 0, watched.since), { every: interval });
+    watched.until - runAfter(Math.max(last ?? 0, watched.since), { every: interval });
   const found = (last: number | undefined) =>
     last === undefined ? 'there is none' : `the newest is ${age(now - last)} old`;
-  if (declared.hourly !== undefined && delayOf(newest, '1h') > LIMITS.backupLate) {
+  if (declared.hourly !== undefined && delayOf(newest, '1h') > LIMITS.scheduleLate) {
     yield ['hourly', `should get a backup every hour, but ${found(newest)}`];
-  } else if (delayOf(daily, every) > LIMITS.backupLate) {
+  } else if (delayOf(daily, every) > LIMITS.scheduleLate) {
     yield ['daily', `should get a backup from the schedule \`every: ${every}\`, but ${found(daily)}`];
   }
   if (copy !== undefined && delayOf(copy.takenAt, every) > LIMITS.copyLate) {

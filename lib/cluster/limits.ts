@@ -153,7 +153,9 @@ export const LIMITS = {
   deletedSnapshots: 10,
   /** Backups that are late by more than this are reported. They begin up to an hour after their time. */
   backupLate: 3 * HOUR,
-  /** The same for copies in another Region. A copy begins when its backup is complete, and AWS promises no speed. */
+  /** A check reports a schedule that it finds this late … */
+  scheduleLate: 2 * HOUR,
+  /** … and a copy in another Region. A copy begins when its backup is complete, and AWS promises no speed. */
   copyLate: 6 * HOUR,
   /** A missing lock is reported when checks have failed to set it for this long, which is the second failure. */
   lockLate: 30 * MINUTE,

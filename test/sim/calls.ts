@@ -9,6 +9,8 @@ export function isChange(name: string, input: object): boolean {
     );
     return !isProbe || Object.hasOwn(Object(Reflect.get(input, 'Parameters')), 'write');
   }
+  // A new backup gets its lock up to an hour later, also in a cluster at rest. `LockRules` judges that.
+  if (name === 'LockSnapshot') return false;
   return !name.startsWith('Describe') && !name.startsWith('Get') && !name.startsWith('List');
 }
 

@@ -150,6 +150,15 @@ const ANSWERS: Readonly<Record<string, (answer: XmlElement) => object>> = {
   }),
   CreateSnapshot: (answer) => ({ SnapshotId: text(answer['snapshotId']) }),
   DeleteSnapshot: () => ({}),
+  LockSnapshot: () => ({}),
+  DescribeLockedSnapshots: (answer) => ({
+    Snapshots: elements(answer['snapshotSet']).map((lock) => ({
+      SnapshotId: text(lock['snapshotId']),
+      LockState: text(lock['lockState']),
+      LockExpiresOn: new Date(text(lock['lockExpiresOn']) ?? ''),
+    })),
+    NextToken: text(answer['nextToken']),
+  }),
   DescribeSnapshots: (answer) => ({
     Snapshots: elements(answer['snapshotSet']).map((snapshot) => ({
       SnapshotId: text(snapshot['snapshotId']),

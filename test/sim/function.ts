@@ -98,13 +98,14 @@ export class ReconcileFunction {
 
   /** Work that an invocation leaves behind continues as a part of the next one, as in Lambda. */
   #start(first: Tenant): Process {
-    const { overrides, cluster, contact, outlets } = this.#parts;
+    const { overrides, cluster, contact, outlets, troubles } = this.#parts;
     let tenant = first;
+    const abroad: Carry = () => troubles.call('second-region', tenant.invocation.clock, async () => ({}));
     const surroundings = {
       cluster,
       clock: forwarding(() => tenant.invocation.clock),
       store: forwarding(() => tenant.store),
-      ...clientsOver((...call) => tenant.carry(...call)),
+      ...clientsOver((...call) => tenant.carry(...call), abroad),
       ...outlets.of(() => tenant.invocation),
     };
     const assembled = assemble(surroundings, {

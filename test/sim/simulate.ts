@@ -15,6 +15,7 @@ import { hasSlowManagers, slowManagersAtRest } from './slow/ordeal.ts';
 import { specOf, withEnsemble } from './spec.ts';
 import { breakStartsAmidFaults, breakStartsAtRest, hasStartFaults } from './starts/ordeal.ts';
 import { failDisks } from './volumes/failing-disks.ts';
+import { drawBackups } from './volumes/locks.ts';
 import { drawHomes, hasVolumes, useVolumes } from './volumes/people.ts';
 import { createWorld, type WorldOptions } from './world.ts';
 
@@ -68,7 +69,7 @@ export async function simulate(options: SimulateOptions): Promise<SimulationResu
   const { isPlain = false, side = !isPlain && hasSideFaults(seed) } = options;
   const overrides = { ...options.overrides, checksServices: !isPlain || crashes || jobs || replicas };
   const soldOut = !isPlain && options.faults === undefined && lacksCapacity(seed) && !without.includes('sold-out');
-  const declared = volumes ? drawHomes(spec, seed) : spec;
+  const declared = volumes ? drawBackups(drawHomes(spec, seed), seed) : spec;
   const world = await createWorld({ ...options, overrides, spec: soldOut ? withFallbackTypes(declared) : declared });
   const faults = withoutKinds(options.faults ?? drawFaultPlan(dice), without);
   const plan = replicas ? { ...faults, duration: faults.duration + LONGER_FAULTS } : faults;

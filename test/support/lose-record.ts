@@ -15,12 +15,12 @@ export async function loseRecord(store: Store, volume: string, before?: () => Pr
   return true;
 }
 
-/** Makes the table forget when the backups were checked, so that a check is due. @returns as `loseRecord` */
-export async function hurryBackupCheck(store: Store): Promise<boolean> {
+/** Dates the last check of the backups back, so that a new one is due. @returns as `loseRecord` */
+export async function hurryBackupCheck(store: Store, at = 0): Promise<boolean> {
   const taken = await store.acquire('mishap');
   if (!taken.acquired) return false;
   const { backupCheck } = (await store.load()).records;
-  await store.put(taken.lease, 'backupCheck', { volumes: {}, ...backupCheck, at: 0 });
+  await store.put(taken.lease, 'backupCheck', { volumes: {}, ...backupCheck, at });
   await store.release(taken.lease, taken.wanted);
   return true;
 }

@@ -32,8 +32,8 @@ export const CHECKED_BACKUPS = z.object({
   restorable: time.optional(),
   // The rest is only for disks with `hourly`, `lock` or `copyTo`.
   ...BACKUP_SUMMARY.shape,
-  /** The schedules, and when the controller first saw them. Nothing is late that was due earlier. */
-  watched: z.object({ schedules: z.string(), since: time }).optional(),
+  /** The schedules, and when the controller first and last checked them. Nothing is late that was due earlier. */
+  watched: z.object({ schedules: z.string(), since: time, until: time }).optional(),
   /** Each check since then has left a backup without its lock. */
   unlocked: z.object({ since: time, region: z.string(), why: z.string() }).optional(),
 });

@@ -123,7 +123,10 @@ interface SpecInForce {
   readonly now: number;
 }
 
-/** Never names the newest complete backup of a volume in a Region, nor the copies from which a cluster is rescued. */
+/**
+ * People delete what this names. So it leaves out the copies from which a cluster is rescued, and the newest complete
+ * backup of a volume in each Region, unless that is locked.
+ */
 export function abandonedBackups({ here, copies }: DiskBackups, cluster: SpecInForce): readonly AbandonedBackup[] {
   const own = { ...here, backups: here.backups?.filter(({ kind }) => kind !== 'copy') };
   return [own, ...(copies === undefined ? [] : [copies])].flatMap(({ region, backups = [] }) => {
@@ -139,7 +142,8 @@ function abandonedOfVolume(backups: readonly DiskBackup[], cluster: SpecInForce)
     const isFormer = series[0] !== backups.find(({ kind }) => kind === series[0]?.kind);
     return series.flatMap((backup) => {
       const { id, volume, lockedUntil } = backup;
-      const why = backup === backups[0] ? undefined : whyAbandoned(backup, { series, isFormer }, cluster);
+      const isSpared = backup === backups[0] && lockedUntil === undefined;
+      const why = isSpared ? undefined : whyAbandoned(backup, { series, isFormer }, cluster);
       return why === undefined ? [] : [{ id, volume, why, ...(lockedUntil !== undefined && { lockedUntil }) }];
     });
   });

@@ -66,11 +66,20 @@ describe('a disk with hourly backups, locks and copies', () => {
     assert.deepEqual(disk.alarms(), []);
   });
 
+  it('raises no alarm while the controller is paused, until a lock is missing', async () => {
+    const pause = (hours: number) => disk.world.untilSettled(disk.world.clock.sleep(hours * HOUR));
+    await pause(20);
+    assert.deepEqual(disk.alarms(), []);
+    await pause(5);
+    assert.deepEqual(disk.alarms(), ['shop_data gets no new locks: the controller last checked its backups 25 h ago']);
+    await disk.check();
+  });
+
   it('raises the alarm when the hourly backups stop', async () => {
     disk.world.lifecycle.stop();
-    await disk.live(3 * HOUR, DAY);
+    await disk.live(2 * HOUR, DAY);
     assert.deepEqual(disk.alarms(), []);
     await disk.live(HOUR);
-    assert.deepEqual(disk.alarms(), ['shop_data should get a backup every hour, but the newest is 4 h old']);
+    assert.deepEqual(disk.alarms(), ['shop_data should get a backup every hour, but the newest is 3 h old']);
   });
 });

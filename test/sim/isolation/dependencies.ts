@@ -1,3 +1,6 @@
+import assert from 'node:assert/strict';
+import { clusterKey } from '../../../lib/aws/store/keys.ts';
+import { recordKey } from '../../../lib/aws/store/record-kinds.ts';
 import type { Store } from '../../../lib/aws/store/store.ts';
 import type { PassDependencies } from '../../../lib/controller/loop/pass.ts';
 import type { ReconcileDependencies } from '../../../lib/controller/loop/reconcile.ts';
@@ -102,6 +105,13 @@ const DEPENDENCIES: {
       told: /terminate the machine \(i-\w+\): OperationNotPermitted/,
     },
     'snapshots hang': { ...lasting('snapshots-fail', ['snapshots', 'hangs']), told: /backups/ },
+    'the second Region hangs': {
+      ...lasting('second-region-fails', ['second-region', 'hangs']),
+      check({ table }) {
+        const record = table.get({ pk: clusterKey('sim'), sk: recordKey('backupCheck', undefined) });
+        assert.match(JSON.stringify(record), /did not answer in time/);
+      },
+    },
     'tags for backups and the event log are denied': {
       ...lasting('backup-tags-fail', ['backup-tags', 'denied'], ['event-log', 'denied']),
       shown: /looking after backups/,

@@ -8,6 +8,7 @@ import { specOf } from '../spec.ts';
 import { MINUTE, viaLeader } from '../stories/story.ts';
 import { db, finish } from '../stories/volumes.ts';
 import { cut } from '../victims.ts';
+import { withBackups } from '../volumes/locks.ts';
 import { beginVolumes } from '../volumes/people.ts';
 import { createWorld, type World } from '../world.ts';
 
@@ -37,7 +38,11 @@ function spec(): ClusterSpec {
   const plain = specOf(3, 2);
   const allocation = { kind: 'size', size: 2, range: { min: 2, max: 4 } } as const;
   const workers = { ...(plain.groups['workers'] ?? assert.fail()), allocation };
-  return { ...plain, ingress: {}, groups: { ...plain.groups, workers } };
+  return {
+    ...withBackups(plain, { lock: '5d', copyTo: 'us-west-2' }),
+    ingress: {},
+    groups: { ...plain.groups, workers },
+  };
 }
 
 /** Breaks one thing, and then one machine after the other. @returns the seconds of each repair that has happened */

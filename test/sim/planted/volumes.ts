@@ -184,6 +184,16 @@ export const volumeBugs: readonly PlantedBug[] = [
     }),
   },
   {
+    name: 'lock-outlasts-backup',
+    breaks: 'the controller locks a backup for longer than it stays',
+    caughtBy: ['only-declared-locks'],
+    scenario: scenarioOf(stories.LOCKED_BACKUP),
+    plant: () => ({
+      carry: (real) => (service, name, input, command) =>
+        real(service, name, name === 'LockSnapshot' ? { ...input, LockDuration: 7 } : input, command),
+    }),
+  },
+  {
     name: 'expiry-trusts-tags',
     breaks: "the controller deletes a backup to which somebody gave the tags of a release's snapshot",
     caughtBy: ['only-expired-snapshots'],

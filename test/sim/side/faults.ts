@@ -1,10 +1,12 @@
 import { clusterKey, SK } from '../../../lib/aws/store/keys.ts';
 import { recordKey } from '../../../lib/aws/store/record-kinds.ts';
 import { TAG } from '../../../lib/base/names.ts';
+import { hurryBackupCheck } from '../../support/lose-record.ts';
 import { NEVER_FIXED, viaLeader } from '../crashes.ts';
 import type { Dice } from '../dice.ts';
 import { hasRange } from '../load.ts';
 import { isWorker, running } from '../victims.ts';
+import { backupsOf } from '../volumes/locks.ts';
 import type { World } from '../world.ts';
 import type { SideApi, Trouble } from './troubles.ts';
 
@@ -86,6 +88,18 @@ export const SIDE_FAULTS = {
       disk.fault = { condition: 'failing', nextMount: 'fails' };
       disk.freeInodes = 5_000;
     },
+  },
+  'second-region-fails': {
+    async begin(world, dice) {
+      failing('second-region', ['denied', 'hangs'])(world, dice);
+      // A seed is too short for hourly checks. The older ones no longer yield to repairs.
+      while (!world.removal.begun) {
+        await hurryBackupCheck(world.store, world.clock.now() - dice.within([60, 100]) * 60_000);
+        await world.clock.sleep(dice.within([20_000, 200_000]));
+      }
+    },
+    fits: ({ truth }) => backupsOf(truth.spec).copyTo !== undefined,
+    explains: /backups/,
   },
 } satisfies Readonly<Record<string, SideFault>>;
 

@@ -5,7 +5,7 @@ import { awsError } from '../aws-error.ts';
 import type { Carry } from '../clients.ts';
 import type { Dice } from '../dice.ts';
 
-export type SideApi = 'balancer' | 'snapshots' | 'backup-tags' | 'event-bus' | 'event-log';
+export type SideApi = 'balancer' | 'snapshots' | 'second-region' | 'backup-tags' | 'event-bus' | 'event-log';
 export type Trouble = 'denied' | 'hangs' | 'nonsense';
 
 /** The SDK gives up after three attempts of 5 s. */

@@ -8,7 +8,7 @@ import { backUp, requestRestore } from '../restore.ts';
 import { HOME_IDS } from '../spec.ts';
 import type { World } from '../world.ts';
 import { MINUTE, scenarioOf } from './story.ts';
-import { db, deployDb, EXPIRED_SNAPSHOT, finish, killHome, NEW_DISK } from './volumes.ts';
+import { db, deployDb, EXPIRED_SNAPSHOT, finish, killHome, LOCKED_BACKUP, NEW_DISK } from './volumes.ts';
 
 it("a home keeps its service after a person has removed its engine's labels", async () => {
   const play = async (world: World) => {
@@ -118,4 +118,8 @@ it('all replicas on a shared volume find the last write after a lost home, a mov
 
 it('the controller deletes the expired snapshots of releases, and no others', async () => {
   assert.deepEqual(await scenarioOf(EXPIRED_SNAPSHOT)(1, {}), []);
+});
+
+it(LOCKED_BACKUP.name, async () => {
+  assert.deepEqual(await scenarioOf(LOCKED_BACKUP)(1, {}), []);
 });

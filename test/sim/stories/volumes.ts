@@ -7,6 +7,7 @@ import { cut } from '../victims.ts';
 import { VolumeCommands } from '../volumes/commands.ts';
 import { RELEASE_SNAPSHOTS_LAST } from '../volumes/expiry-rules.ts';
 import { mountedDisks } from '../volumes/failing-disks.ts';
+import { withBackups } from '../volumes/locks.ts';
 import { beginVolumes } from '../volumes/people.ts';
 import type { World } from '../world.ts';
 import { MINUTE, type Story } from './story.ts';
@@ -126,6 +127,22 @@ export const EXPIRED_SNAPSHOT: Story = {
     };
   },
   isDone: (world) => db(world).backups.length === 2,
+};
+
+export const LOCKED_BACKUP: Story = {
+  name: 'a daily backup gets its lock, and an hourly one none',
+  spec: withBackups(NEW_DISK.spec, { hourly: 24, lock: '5d' }),
+  async prepare(world) {
+    await deployDb(world, 'on a disk');
+    for (const schedule of ['every 24h', 'hourly'] as const) {
+      for (const disk of db(world).disks) await db(world).backUp(disk, schedule);
+      await run(world, MINUTE);
+    }
+    return async () => {
+      while (!(await hurryBackupCheck(world.store, world.clock.now() - 60 * MINUTE))) await run(world, 1_000);
+    };
+  },
+  isDone: (world) => db(world).backups[0]?.lock?.mode === 'compliance',
 };
 
 export const READ_ONLY_DISK: Story = {

@@ -159,10 +159,15 @@ export class VolumeCommands {
   }
 
   /** Does what the Lifecycle Manager does. @throws AWS's errors */
-  async backUp({ id: VolumeId, tags }: Volume): Promise<void> {
+  async backUp({ id: VolumeId, tags }: Volume, schedule: 'every 24h' | 'hourly' = 'every 24h'): Promise<void> {
+    const { region, volumes, clock } = this.#world;
     const Tags = [...tags].map(([Key, Value]) => ({ Key, Value }));
     const TagSpecifications = [{ ResourceType: 'snapshot', Tags }];
-    await callDirectly(this.#world.region.internals, 'ec2', 'CreateSnapshot', { VolumeId, TagSpecifications });
+    const taken = await callDirectly(region.internals, 'ec2', 'CreateSnapshot', { VolumeId, TagSpecifications });
+    const id = String(Reflect.get(taken, 'SnapshotId'));
+    const marks = region.internals.ec2.snapshots.get(id)?.tags;
+    marks?.set('aws:dlm:lifecycle-policy-id', 'policy-0').set('aws:dlm:lifecycle-schedule-name', schedule);
+    if (schedule !== 'hourly') volumes.locks.dailies.set(id, clock.now());
     this.#world.timeline.add('user', `backs up ${VolumeId} of ${this.volume}`);
   }
 

@@ -9,6 +9,7 @@ import { cut } from '../victims.ts';
 import type { World } from '../world.ts';
 import type { VolumeCommands } from './commands.ts';
 import { RELEASE_SNAPSHOTS_LAST } from './expiry-rules.ts';
+import { backupsOf } from './locks.ts';
 
 /** What a person sees of one volume. */
 export interface Scene {
@@ -54,10 +55,14 @@ export const DEEDS = {
     await commands.remove();
     return true;
   },
-  'volume-backed-up': async ({ commands, record }) => {
+  'volume-backed-up': async ({ world, commands, record }) => {
     const disk = commands.disks.find(({ id, tags }) => id === record?.diskId && tags.has(TAG.backup));
-    if (disk !== undefined) await commands.backUp(disk);
-    return disk !== undefined;
+    if (disk === undefined) return false;
+    const { hourly, lock } = backupsOf(world.truth.spec);
+    await commands.backUp(disk, hourly !== undefined && commands.backups.length % 2 === 1 ? 'hourly' : 'every 24h');
+    // By then, the backup is complete.
+    if (lock !== undefined) void world.clock.sleep(30_000).then(() => hurryBackupCheck(world.store));
+    return true;
   },
   'volume-moved': async ({ commands, record, order, home }) => {
     if (order !== undefined || record?.state !== 'used' || record.home === home.logicalId) return false;

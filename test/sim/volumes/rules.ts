@@ -9,6 +9,7 @@ import type { Truth } from '../truth.ts';
 import { isManager } from '../victims.ts';
 import { ExpiryRules } from './expiry-rules.ts';
 import { Ledger } from './ledger.ts';
+import { LockRules } from './locks.ts';
 import { SparingRules } from './sparing-rules.ts';
 
 interface Parts {
@@ -27,11 +28,13 @@ export class VolumeRules {
   readonly #parts: Parts;
   readonly ledger: Ledger;
   readonly expiry: ExpiryRules;
+  readonly locks: LockRules;
   readonly #tokens = new Set<unknown>();
 
   constructor(parts: Parts) {
     this.#parts = parts;
     this.expiry = new ExpiryRules(parts);
+    this.locks = new LockRules(parts);
     this.ledger = new Ledger({ ...parts, engines: () => parts.fleet.world.engines.values() });
   }
 
@@ -56,6 +59,7 @@ export class VolumeRules {
   called(sent: SentCall): void {
     const { invocation, name, input } = sent;
     this.expiry.called(sent);
+    this.locks.called(sent);
     if (name === 'DetachVolume' && Reflect.get(input, 'Force') === true) {
       this.#parts.report('no-forced-detach', `${invocation.name} forces ${Reflect.get(input, 'VolumeId')} off`);
     }

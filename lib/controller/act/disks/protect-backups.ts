@@ -36,6 +36,7 @@ interface LockedRegion extends RegionBackups {
 
 /**
  * Locks the daily backups and their copies, as the spec declares. A Region that fails or hangs costs the other nothing.
+ * Safety 45: `missingLocks` chooses the backups and the days.
  * @returns what to record, by `diskBackupKey`
  */
 export async function protectBackups(
@@ -129,7 +130,7 @@ function protectionOf(
     daily,
     lockedUntil: here.unknown === undefined ? lockedUntil : before?.lockedUntil,
     copy: withLastKnown(copy, before?.copy),
-    watched: before?.watched?.schedules === schedules ? before.watched : { schedules, since: now },
+    watched: { schedules, since: before?.watched?.schedules === schedules ? before.watched.since : now, until: now },
     unlocked,
   };
 }

@@ -4,7 +4,7 @@ import { overdueBackups } from '../../../../lib/cluster/backups.ts';
 import { Cluster } from '../../../../lib/cluster/cluster.ts';
 import { changeGroup, MANAGER_IPS, NOW, planInput, type TestCluster, wholeCluster } from '../../../support/cluster.ts';
 import { changeDisk, DATA, HOME, serving } from './disks/with-disk.ts';
-import { ofKind, planned } from './planned.ts';
+import { ofKind, planned, W1 } from './planned.ts';
 
 const HOUR = 3_600_000;
 const [FIRST, SECOND, THIRD] = MANAGER_IPS;
@@ -51,6 +51,19 @@ describe('backups', () => {
       planned(cluster).actions.map(({ kind }) => kind),
       ['checkBackups'],
     );
+  });
+
+  it('in another Region are looked at after a repair, unless that lasts', () => {
+    const cluster = backedUp();
+    const volumes = { backup: { every: '24h', keep: 7, copyTo: 'eu-west-1' } } as const;
+    cluster.committed = { ...cluster.committed, spec: { ...cluster.committed.spec, volumes } };
+    const checksAfter = (hours: number) => {
+      cluster.records.backupCheck = { at: NOW - hours * HOUR, volumes: {} };
+      return ofKind(planned(cluster).actions, 'checkBackups').length;
+    };
+    assert.deepEqual([0.9, 1, 1.5].map(checksAfter), [0, 1, 1]);
+    cluster.instances = cluster.instances.filter(({ id }) => id !== W1);
+    assert.deepEqual([0.9, 1, 1.5].map(checksAfter), [0, 0, 1]);
   });
 
   it('are overdue three hours after their time, also if there was never one', () => {
