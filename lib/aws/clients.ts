@@ -41,7 +41,7 @@ export function clientOptions({ region, profile }: AwsOptions): { region?: strin
 export function createAwsClients(given: AwsOptions = {}): AwsClients {
   const options = { ...CALL_LIMITS, ...clientOptions(given) };
   const ec2 = new EC2Client(options);
-  // The same credentials, so that nobody is asked for a second code.
+  // The same credentials, so that a profile with MFA asks only once.
   const { credentials } = ec2.config;
   return {
     ec2,

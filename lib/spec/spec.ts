@@ -144,7 +144,7 @@ export interface BackupSpec {
 export interface DiskBackupSpec extends BackupSpec {
   /** How many hourly snapshots of each disk are kept beside the others. @default none are taken */
   readonly hourly?: number | undefined;
-  /** For how long nobody can delete a snapshot or its copy, e.g. `5d`. @default no lock */
+  /** For how long no user can delete a snapshot or its copy, e.g. `5d`. @default no lock */
   readonly lock?: string | undefined;
   /** The Region that gets copies of the snapshots and of the stored secrets. @default none */
   readonly copyTo?: string | undefined;

@@ -87,7 +87,7 @@ const DISK_BACKUP = section(
   {
     ...BACKUP_WORDS,
     hourly: 'How many hourly backups stay beside the others, such as 24. They are neither locked nor copied.',
-    lock: 'For how long nobody can delete a backup, such as 5d. You pay for it until then.',
+    lock: 'For how long no user can delete a backup, such as 5d. You pay for it until then.',
     copyTo: 'The Region that gets copies of the backups and of the stored secrets, such as eu-west-1.',
   },
   { defaults: DEFAULT_BACKUP },

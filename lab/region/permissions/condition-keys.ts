@@ -45,6 +45,8 @@ const KEYS: ReadonlySet<string> = new Set(
     'events:source',
     'iam:AssociatedResourceArn',
     'iam:PassedToService',
+    'kms:GrantIsForAWSResource',
+    'kms:ViaService',
     's3:prefix',
     // The lab has no SES, and no other call has this key.
     'ses:FromAddress',

@@ -3,7 +3,7 @@ import { DescribeLockedSnapshotsCommand, type EC2Client, LockSnapshotCommand } f
 export interface SnapshotLock {
   /** Milliseconds since the epoch. */
   readonly until: number;
-  /** True if nobody can remove it, not even the account's root user. */
+  /** True if no user can remove it, not even the account's root user. */
   readonly isCompliance: boolean;
 }
 
@@ -22,7 +22,7 @@ export async function readLocks(ec2: EC2Client): Promise<ReadonlyMap<string, Sna
   return locks;
 }
 
-/** Nobody can undo this. It names days and no date, because IAM's cap is for days. @throws AWS's errors */
+/** No user can undo this. It names days and no date, because IAM's cap is for days. @throws AWS's errors */
 export async function lockSnapshot(ec2: EC2Client, SnapshotId: string, days: number): Promise<void> {
   await ec2.send(new LockSnapshotCommand({ SnapshotId, LockMode: 'compliance', LockDuration: days }));
 }

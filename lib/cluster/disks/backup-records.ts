@@ -6,7 +6,7 @@ export type BackupSummary = Stored<typeof BACKUP_SUMMARY>;
 const BACKUP_SUMMARY = z.object({
   /** When the newest backup of the schedule `every` began. */
   daily: time.optional(),
-  /** When the last lock ends that nobody can remove. */
+  /** When the last lock ends that no user can remove. */
   lockedUntil: time.optional(),
   /** @default the cluster copies nothing */
   copy: z

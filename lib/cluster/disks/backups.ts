@@ -92,7 +92,7 @@ export interface MissingLock {
 }
 
 /**
- * The backups that should have a lock which nobody can remove, and lack it; the newest first. AWS locks for whole days
+ * The backups that should have a lock which no user can remove, and lack it; the newest first. AWS locks for whole days
  * from now, so a lock ends within half a day of its declared end. The lock of a pending backup would begin at an unknown
  * time.
  */

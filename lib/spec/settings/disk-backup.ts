@@ -11,7 +11,7 @@ const FEWEST_DAYS = 2;
 export const DISK_BACKUP_FIELDS = {
   ...BACKUP_FIELDS,
   hourly: whole(1, 1000, ' (how many hourly backups stay, such as 24), or no `hourly`'),
-  lock: text(/^([2-9]|[1-9]\d)d$/, 'the days for which nobody can delete a backup, from 2d to 99d, or no `lock`'),
+  lock: text(/^([2-9]|[1-9]\d)d$/, 'the days for which no user can delete a backup, from 2d to 99d, or no `lock`'),
   copyTo: text(
     /^[a-z]{2,4}(-[a-z]+)?-(central|east|west|(north|south)(east|west)?)-[1-9]\d?$/,
     'the name of one AWS Region, such as eu-west-1, or no `copyTo`',

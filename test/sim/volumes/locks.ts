@@ -32,7 +32,7 @@ interface Parts {
   report(rule: string, what: string): void;
 }
 
-/** Nobody can take a lock back. So the controller locks only daily backups, and no longer than declared. */
+/** No user can take a lock back. So the controller locks only daily backups, and no longer than declared. */
 export class LockRules {
   readonly #parts: Parts;
   /** By id: when the daily schedule has really taken it, regardless of tags. */

@@ -12,17 +12,24 @@ import type { Construct } from 'constructs';
  *
  * Source, with both actions of `kms:ReEncrypt*` named here:
  * https://docs.aws.amazon.com/ebs/latest/userguide/ebs-encryption-requirements.html
+ * @param copyRegion for a role that also copies snapshots to that Region
  */
-export function ebsKeyStatements(scope: Construct, keyArns: readonly string[]): iam.PolicyStatement[] {
-  const { region } = Stack.of(scope);
+export function ebsKeyStatements(
+  scope: Construct,
+  keyArns: readonly string[],
+  copyRegion?: string,
+): iam.PolicyStatement[] {
+  const regions = [Stack.of(scope).region, ...(copyRegion === undefined ? [] : [copyRegion])];
   // The China Regions use the second name.
-  const throughEc2 = { 'kms:ViaService': [`ec2.${region}.amazonaws.com`, `ec2.${region}.amazonaws.com.cn`] };
+  const services = regions.flatMap((region) => [`ec2.${region}.amazonaws.com`, `ec2.${region}.amazonaws.com.cn`]);
+  const throughEc2 = { 'kms:ViaService': services };
   return [
     new iam.PolicyStatement({
       sid: 'EncryptVolumes',
       actions: [
         'kms:Decrypt',
         'kms:DescribeKey',
+        ...(copyRegion === undefined ? [] : ['kms:GenerateDataKey']),
         'kms:GenerateDataKeyWithoutPlaintext',
         'kms:ReEncryptFrom',
         'kms:ReEncryptTo',

@@ -8,6 +8,7 @@ import type { ClusterSpec } from '../../../spec/spec.ts';
 import type { Wildcard } from '../acknowledge.ts';
 import { ownedBy } from './arns.ts';
 import { snapshotsArn } from './backup-policy.ts';
+import { ebsKeyStatements } from './ebs-key-policy.ts';
 
 /**
  * Lets the controller lock the snapshots of disks, if the spec declares a lock. Without the cap, a stolen role could lock
@@ -70,6 +71,7 @@ export function copyStatements(scope: Construct, spec: ClusterSpec): iam.PolicyS
       ],
       resources: [lifecycleRulesArn(scope)],
     }),
+    ...ebsKeyStatements(scope, [keysArn(scope)], region),
   ];
 }
 
@@ -80,10 +82,15 @@ export function copyWildcards(scope: Construct, spec: ClusterSpec): readonly Wil
   return [
     { resource: snapshotsArn(scope, region), reason: "The ids of copies aren't known in advance." },
     { resource: lifecycleRulesArn(scope), reason: 'Data Lifecycle Manager names its own rules.' },
+    { resource: keysArn(scope), reason: "The default keys of both Regions aren't known. Only EC2 may use them." },
   ];
 }
 
 function lifecycleRulesArn(scope: Construct): string {
   const resourceName = 'AwsDataLifecycleRule.managed-cwe.*';
   return Stack.of(scope).formatArn({ service: 'events', region: '*', resource: 'rule', resourceName });
+}
+
+function keysArn(scope: Construct): string {
+  return Stack.of(scope).formatArn({ service: 'kms', region: '*', resource: 'key', resourceName: '*' });
 }
