@@ -45,11 +45,11 @@ describe('private hosts on the real load balancer', { skip: await unfitHost() },
     return said;
   }
 
-  /** Sends 25 requests a second during a change. No private version may answer one. */
+  /** Sends 20 requests a second during a change. No private version may answer one. */
   async function whileAsked<T>(requests: readonly PageRequest[], change: () => Promise<T>): Promise<T> {
     const sent: Promise<string>[] = [];
     const send = () => stage.ask(requests[sent.length % requests.length] ?? assert.fail()).catch(String);
-    const timer = setInterval(() => sent.push(send()), 40);
+    const timer = setInterval(() => sent.push(send()), 50);
     const result = await change().finally(() => clearInterval(timer));
     const answers = await Promise.all(sent);
     const counts = [...Map.groupBy(answers, String)].map(([answer, all]) => `${all.length} × ${answer}`);

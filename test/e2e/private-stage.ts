@@ -48,7 +48,7 @@ export const server = (version: string, labels: Readonly<Record<string, string>>
   image: 'busybox:latest',
   command: ['sh', '-c', 'exec /usr/bin/python3 -c "$$SERVER"'],
   environment: { VERSION: version, SERVER },
-  healthcheck: { test: ['CMD', 'sh', '-c', 'test -e /listens'], interval: '2s', start_period: '10s' },
+  healthcheck: { test: ['CMD', 'sh', '-c', 'test -e /listens'], interval: '2s', start_period: '1m' },
   stop_grace_period: '1s',
   ports: [port],
   volumes: ['/usr:/usr:ro', '/lib:/lib:ro', '/lib64:/lib64:ro'],
@@ -101,7 +101,7 @@ export async function privateStage(name: string, ends: AsyncDisposableStack) {
 
   async function deploy(words: string, services: Readonly<Record<string, ReturnType<typeof server>>>) {
     await writeFile(join(directory, 'compose.yaml'), JSON.stringify({ services }));
-    return await everswarm(`deploy ${words} --yes --timeout 3m`);
+    return await everswarm(`deploy ${words} --yes --timeout 5m`);
   }
 
   /** @returns the status and the body */

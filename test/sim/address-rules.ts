@@ -215,8 +215,7 @@ export class AddressRules {
     const id = this.#serviceOf(ruleArn);
     const wish = this.#wishes.get(id);
     if (rule === undefined || wish === undefined || wish.place === '' || !this.#isOld(wish.since)) return;
-    if (conditionsFor(wish.place) !== placeIn(rule.conditions)) return;
-    if (this.#private.leaks(id)) return;
+    if (conditionsFor(wish.place) !== placeIn(rule.conditions) || this.#private.leaks(id)) return;
     const { listeners } = this.#parts.inside.balancer;
     const isTwin = (other: typeof rule) =>
       other !== rule &&

@@ -16,6 +16,8 @@ export interface AddressOverview {
   readonly urls: readonly string[];
   /** For a private address: the word `key` if it has one, and its IP ranges. @default everybody */
   readonly admits?: readonly string[];
+  /** A rule admits more than `admits`. @default false */
+  readonly hasLeak?: true;
   /** `open`: it gets requests. `opening`: it lacks its rule, or its first certificate. `unknown`: no answer came. */
   readonly state: 'open' | 'opening' | 'unknown';
   /** Machines that get its requests, without those that are leaving; `undefined` until it is open. */
@@ -35,7 +37,13 @@ export function addressOverview(
   if (!balancer.seen) return { ...common, state: 'unknown', targets: undefined, reason: balancer.reason };
   const route = routesByService(balancer.value).get(address.serviceId);
   if (access !== undefined && leaksOf(balancer.value, address.serviceId, access).length > 0) {
-    return { ...common, state: 'opening', targets: undefined, reason: 'the load balancer still admits others' };
+    return {
+      ...common,
+      state: 'opening',
+      targets: undefined,
+      reason: 'the load balancer still admits others',
+      hasLeak: true,
+    };
   }
   if (route?.unread) return { ...common, state: 'unknown', targets: undefined, reason: route.unread.reason };
   const targets = route === undefined ? [] : targetsOf(route, address);

@@ -25,7 +25,8 @@ export function checkIngress(facts: DoctorFacts): CheckResult {
   }
   const { balancer, addresses = [], problems } = ingress;
   const unseen = balancer?.unseen;
-  const silent = unseen === undefined ? addresses.filter((address) => !isAnswering(address)) : [];
+  const silent = unseen === undefined ? addresses.filter((address) => !isAnswering(address) && !address.hasLeak) : [];
+  const leaking = addresses.filter(({ hasLeak }) => hasLeak);
   return {
     check: 'ingress',
     said: answersInWords(ingress),
@@ -40,6 +41,13 @@ export function checkIngress(facts: DoctorFacts): CheckResult {
       ),
       ...recordFindings(facts),
       ...(unseen === undefined ? [] : [finding('warning', `AWS doesn't describe the load balancer: ${unseen}`, SEE)]),
+      ...leaking.map(({ urls, service, reason }) =>
+        finding(
+          'error',
+          `${urls.join(', ')} (${service}) is not private yet: ${reason}`,
+          'See in `everswarm status` what holds the controller.',
+        ),
+      ),
       ...silent.map(({ urls, service, state, reason }) =>
         // A new service is no error. The controller starts within a minute.
         finding(

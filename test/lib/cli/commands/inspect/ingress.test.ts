@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { BalancerSeen, TargetSeen } from '../../../../../lib/cluster/seen/balancer-seen.ts';
 import type { AddressedService } from '../../../../../lib/cluster/seen/services-seen.ts';
 import type { IngressSpec } from '../../../../../lib/spec/spec.ts';
-import { addressed, route } from '../../../../support/balancer.ts';
+import { addressed, KEY, privately, route } from '../../../../support/balancer.ts';
 import { MANAGER_IPS, wholeCluster } from '../../../../support/cluster.ts';
 import { INGRESS, withIngress } from '../../../../support/ingress.ts';
 import { report } from '../../../../support/services.ts';
@@ -56,8 +56,8 @@ async function services(
 }
 
 /** A cluster whose leader lists these services. */
-async function withServices(all: readonly AddressedService[]) {
-  const cluster = withIngress(wholeCluster());
+async function withServices(all: readonly AddressedService[], ingress: IngressSpec = {}) {
+  const cluster = withIngress(wholeCluster(), {}, ingress);
   report(cluster, [], { addressed: all });
   const it = await createCliWorld(cluster, { columns: 100 });
   it.balancer.see = () => ({ seen: true, value: { routes: ROUTES, foreignPriorities: [] } });
@@ -149,4 +149,11 @@ describe('everswarm status', () => {
   it('does not mention a load balancer that no service needs', async () => {
     assert.doesNotMatch((await (await createCliWorld()).run('status')).out.join('\n'), /ingress/);
   });
+});
+
+it('a private host with a public rule is an error, and the overview that the dashboard shows has no key', async () => {
+  const { run } = await withServices([privately('shop_web', { key: KEY })], { domain: 'example.com', zone: 'Z1' });
+  const said = JSON.stringify([await run('status', '-o', 'json'), await run('doctor', '-o', 'json')]);
+  assert.match(said, /\(shop_web\) is not private yet/);
+  assert.ok(!said.includes(KEY));
 });
