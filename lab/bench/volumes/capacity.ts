@@ -11,9 +11,9 @@ export function withoutCapacity(endHome: (database: Database) => Promise<void>) 
   return async (database: Database, { region }: Lab): Promise<void> => {
     for (const type of SOLD_OUT) region.ec2.setSoldOut(type, true);
     await endHome(database);
-    const status = await database.everswarm('status');
-    database.progress.table(status);
-    if (!status.includes(SPARE)) throw new ClaimError(`status shows the ${SPARE}`, status);
+    const { instanceId } = (await database.untilItWrites()).server;
+    const launched = region.internals.ec2.instances.get(instanceId)?.type;
+    if (launched !== SPARE) throw new ClaimError(`the database runs on a ${SPARE}`, `${instanceId} is a ${launched}`);
     for (const type of SOLD_OUT) region.ec2.setSoldOut(type, false);
   };
 }
