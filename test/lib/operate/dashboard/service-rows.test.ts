@@ -43,7 +43,8 @@ describe("the widget's app", () => {
     cluster.committed = { ...cluster.committed, spec: { ...cluster.committed.spec, volumes } };
     const copy = { region: 'eu-west-1', takenAt: NOW - 30 * MINUTE };
     const unlocked = { since: 1, region: 'eu-west-1', why: 'denied' };
-    const backups = { since: 1, newest: NOW, lockedUntil: NOW + MINUTE, copy, unlocked };
+    const watched = { schedules: '24h eu-west-1', since: NOW, until: NOW };
+    const backups = { since: 1, newest: NOW, lockedUntil: NOW + MINUTE, copy, watched, unlocked };
     cluster.records.backupCheck = { at: NOW, volumes: { [`volume:${DATA}`]: backups } };
     const { view, html } = await drawn(cluster);
     assert.match(html, /a backup is locked until 2026-01-02; copy in eu-west-1 from 30 min ago, not locked/);
