@@ -18,10 +18,10 @@ groups:
 
 /** A person pastes the move that `status` names. The rows skip most of the 15 minutes before that. */
 export const STRANDED: readonly Scenario[] = [
-  { name: 'stranded', what: 'no capacity, pasted move (+15 min)', spec: SPEC, home: HOME, run: withoutCapacity },
+  { name: 'stranded', what: 'no capacity, pasted move (short wait)', spec: SPEC, home: HOME, run: withoutCapacity },
   {
     name: 'stranded-zone',
-    what: 'zone down, pasted move (+15 min)',
+    what: 'zone down, pasted move (short wait)',
     spec: SPEC,
     home: HOME,
     backup: 'volume',
