@@ -56,7 +56,7 @@ export function findGuard(seen: BalancerSeen | undefined, id: string): GuardSeen
   return seen?.guards?.find((one) => one.id === id && one.isStray !== true);
 }
 
-/** Safety 44: the rules that lead requests without the right to a service. @param access `undefined`: no request has it */
+/** Safety 44: the rules that lead requests without the right to a service. @param access `undefined`: none has it */
 export function leaksOf(seen: BalancerSeen, serviceId: string, access: PrivateAccess | undefined): readonly RuleSeen[] {
   const routes = seen.routes.filter((route) => route.serviceId === serviceId);
   const rules = routes.flatMap(({ rule = [], strayRule = [], surplusRules = [], targetGroupArn }) => {
