@@ -5,7 +5,9 @@ import { it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const PAGE = readFileSync(join(ROOT, 'docs', 'security.md'), 'utf8');
+const PAGE = ['dev/defences.md', 'security.md']
+  .map((page) => readFileSync(join(ROOT, 'docs', page), 'utf8'))
+  .join('\n');
 
 it('docs/security.md names only tests that exist', () => {
   const named = [...PAGE.matchAll(/`([\w/-]+(?:\.long)?\.test\.ts)`/g)].map(([, path = '']) => path);

@@ -62,7 +62,7 @@ const FORMER_NAMES: Names = {
   'release-rules': 'release-checks',
   'release-rules#what-deploy-refuses': 'what-it-refuses',
   'updates#from-an-early-010': 'from-an-earlier-version',
-  'measurements#bad-versions': 'releases#what-a-bad-version-costs',
+  'benchmarks#bad-versions': 'releases#what-a-bad-version-costs',
   'images#private-images': 'images#declare-your-registries images#deploy-a-private-image',
   'images#arm-or-x86': 'images#processors',
   'images#what-stays': 'images#disk-space',
