@@ -27,7 +27,11 @@ export const BOOTSTRAP_VERSION = '/cdk-bootstrap/hnb659fds/version';
 const Outputs = z.record(z.string(), z.record(z.string(), z.string()));
 
 /** Runs `cdk bootstrap`, unless this lab is bootstrapped already. @throws CdkError */
-export async function bootstrap(endpoint: string, onLine: (line: string) => void, region: string = LAB_REGION.region): Promise<void> {
+export async function bootstrap(
+  endpoint: string,
+  onLine: (line: string) => void,
+  region: string = LAB_REGION.region,
+): Promise<void> {
   const clients = createClients({ region, endpoint, credentials: LAB_CREDENTIALS });
   try {
     if ((await readStoredParameter(clients, BOOTSTRAP_VERSION)) !== undefined) return;

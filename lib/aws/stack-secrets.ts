@@ -1,5 +1,5 @@
 import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
-import { type DynamoDBDocumentClient, GetCommand, PutCommand } from '@aws-sdk/lib-dynamodb';
+import { type DynamoDBDocumentClient, GetCommand, PutCommand, paginateQuery } from '@aws-sdk/lib-dynamodb';
 import * as z from 'zod';
 import { stackSecretName, TAG } from '../base/names.ts';
 import { CALL_LIMITS } from './calls/call-limits.ts';
@@ -16,10 +16,18 @@ const RECORD = z.object({
 export type SecretsRecord = z.output<typeof RECORD>;
 
 /** The secret of each stack in Secrets Manager, and its record in the table. All methods throw AWS's errors. */
-export interface SecretStore {
+export interface SecretStore extends SecretVersions {
   /** Calls only the table. */
   record(stack: string): Promise<SecretsRecord | undefined>;
   putRecord(stack: string, record: SecretsRecord): Promise<void>;
+  /** The stacks that have a record. Calls only the table. */
+  stacks(): Promise<readonly string[]>;
+  /** A copy has the name and the versions of its original, so a cluster in that Region finds it as its own secret. */
+  copiesIn(region: string): SecretVersions;
+}
+
+/** The secrets of the stacks in one Region. */
+export interface SecretVersions {
   /** @param version @default the current one @returns `undefined` if there is no such secret or version */
   read(stack: string, version?: number): Promise<string | undefined>;
   /** Adds a version, and makes it the current one. @returns false if that version exists with another text */
@@ -30,18 +38,19 @@ export interface SecretStoreParts {
   readonly cluster: string;
   readonly table: string;
   readonly dynamo: DynamoDBDocumentClient;
-  client(): Promise<SecretsManagerClient>;
+  /** @param region @default the cluster's */
+  client(region?: string): Promise<SecretsManagerClient>;
 }
 
 /** A deployment without stored secrets doesn't pay for loading it. */
 const sdk = () => import('@aws-sdk/client-secrets-manager');
 
 export function secretsClient(given: AwsOptions): SecretStoreParts['client'] {
-  let client: Promise<SecretsManagerClient> | undefined;
-  return () => {
-    client ??= sdk().then(
-      ({ SecretsManagerClient: Client }) => new Client({ ...CALL_LIMITS, ...clientOptions(given) }),
-    );
+  const clients = new Map<string | undefined, SecretsManagerClient>();
+  return async (region = given.region) => {
+    const { SecretsManagerClient: Client } = await sdk();
+    const client = clients.get(region) ?? new Client({ ...CALL_LIMITS, ...clientOptions({ ...given, region }) });
+    clients.set(region, client);
     return client;
   };
 }
@@ -52,23 +61,12 @@ export function secretsClient(given: AwsOptions): SecretStoreParts['client'] {
  */
 const idOf = (version: number): string => `everswarm-version-${String(version).padStart(14, '0')}`;
 
-export function secretStore({ cluster, table, dynamo, client }: SecretStoreParts): SecretStore {
+export function secretStore(parts: SecretStoreParts): SecretStore {
+  const { cluster, table, dynamo } = parts;
   const keyOf = (stack: string) => ({ pk: clusterKey(cluster), sk: secretsKey(stack) });
-
-  async function add(stack: string, version: number, SecretString: string): Promise<void> {
-    const [{ CreateSecretCommand, PutSecretValueCommand }, manager] = await Promise.all([sdk(), client()]);
-    const [name, value] = [stackSecretName(cluster, stack), { SecretString, ClientRequestToken: idOf(version) }];
-    try {
-      await manager.send(new PutSecretValueCommand({ SecretId: name, ...value }));
-    } catch (error) {
-      if (!isNotFound(error)) throw error;
-      const Description = `The secrets of the stack ${stack}. Change them only with everswarm secrets.`;
-      const Tags = [{ Key: TAG.cluster, Value: cluster }];
-      await manager.send(new CreateSecretCommand({ Name: name, Description, Tags, ...value }));
-    }
-  }
-
   return {
+    ...versionsIn(parts),
+    copiesIn: (region) => versionsIn(parts, region),
     async record(stack) {
       const { Item } = await dynamo.send(new GetCommand({ TableName: table, Key: keyOf(stack), ConsistentRead: true }));
       // A record that makes no sense must not mean the local files.
@@ -77,8 +75,42 @@ export function secretStore({ cluster, table, dynamo, client }: SecretStoreParts
     async putRecord(stack, record) {
       await dynamo.send(new PutCommand({ TableName: table, Item: { ...keyOf(stack), ...record } }));
     },
+    async stacks() {
+      const { pk, sk: prefix } = keyOf('');
+      const query = {
+        TableName: table,
+        KeyConditionExpression: 'pk = :pk AND begins_with(sk, :prefix)',
+        ExpressionAttributeValues: { ':pk': pk, ':prefix': prefix },
+        ConsistentRead: true,
+      };
+      const stacks: string[] = [];
+      for await (const { Items = [] } of paginateQuery({ client: dynamo }, query)) {
+        stacks.push(...Items.map(({ sk }) => String(sk).slice(prefix.length)));
+      }
+      return stacks;
+    },
+  };
+}
+
+/** @param region that of the copies. @default the cluster's */
+function versionsIn({ cluster, client }: SecretStoreParts, region?: string): SecretVersions {
+  async function add(stack: string, version: number, SecretString: string): Promise<void> {
+    const [{ CreateSecretCommand, PutSecretValueCommand }, manager] = await Promise.all([sdk(), client(region)]);
+    const [name, value] = [stackSecretName(cluster, stack), { SecretString, ClientRequestToken: idOf(version) }];
+    try {
+      await manager.send(new PutSecretValueCommand({ SecretId: name, ...value }));
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+      const Description = `The secrets of the stack ${stack}. Change them only with everswarm secrets.`;
+      const origin = region === undefined ? [] : [{ Key: TAG.region, Value: await (await client()).config.region() }];
+      const Tags = [{ Key: TAG.cluster, Value: cluster }, ...origin];
+      await manager.send(new CreateSecretCommand({ Name: name, Description, Tags, ...value }));
+    }
+  }
+
+  return {
     async read(stack, version) {
-      const [{ GetSecretValueCommand }, manager] = await Promise.all([sdk(), client()]);
+      const [{ GetSecretValueCommand }, manager] = await Promise.all([sdk(), client(region)]);
       const wanted = { SecretId: stackSecretName(cluster, stack), VersionId: version ? idOf(version) : undefined };
       try {
         return (await manager.send(new GetSecretValueCommand(wanted))).SecretString ?? '';

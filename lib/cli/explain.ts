@@ -41,6 +41,7 @@ const UNREACHABLE: ReadonlySet<string> = new Set([
 /** The exit codes of errors that are no failures of the command itself. */
 const EXITS: Readonly<Partial<Record<OperateErrorCode, ExitCode>>> = {
   WrongArguments: EXIT.usage,
+  OnlyCopyLeft: EXIT.usage,
   StackName: EXIT.usage,
   UnknownTarget: EXIT.usage,
   Interrupted: EXIT.interrupted,

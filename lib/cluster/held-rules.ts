@@ -79,6 +79,8 @@ export const HELD_RULES = [
   'inodes',
   // A proxy has not renewed the certificate of a site.
   'certificate',
+  // A command could not copy stored secrets to the other Region.
+  'secrets-copy',
   // A change of the spec has to wait.
   'rollout',
   'rollout-paused',
@@ -99,6 +101,8 @@ interface HoldMessage {
   readonly title: string;
   /** Milliseconds for which the hold must last. */
   readonly after: number;
+  /** The command that shows more. @default `everswarm status` */
+  readonly next?: string;
 }
 
 /** These holds get a message by mail and chat, because an alarm can name neither the machine nor the cause. */
@@ -110,6 +114,7 @@ export const HOLD_MESSAGES: ReadonlyMap<string, HoldMessage> = new Map<HeldRule,
   ['stranded', { title: 'its home stays away', after: 0 }],
   ['remount', { title: 'its disk has failed, and is being mounted again', after: 0 }],
   ['disk-fails', { title: 'a disk fails', after: 45_000 }],
+  ['secrets-copy', { title: 'its secrets are not copied', after: 0, next: 'everswarm doctor' }],
   ['inodes', { title: 'a disk runs out of inodes', after: 45_000 }],
   ['certificate', { title: 'its certificate is about to expire', after: 0 }],
 ]);

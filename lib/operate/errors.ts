@@ -72,6 +72,8 @@ export type OperateErrorCode =
   | 'NoRecovery'
   /** There is no complete backup of a manager. */
   | 'NoBackup'
+  /** A volume would start empty, although another Region has its backup. */
+  | 'OnlyCopyLeft'
   /** The Swarm can't come back from this snapshot. */
   | 'NotRestorable'
   /** A recovery has already given up the other managers. */

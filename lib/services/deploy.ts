@@ -12,7 +12,7 @@ import type { PlannedDeployment } from './model/planned.ts';
 import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
 import { plan, showOnly } from './plan/plan-deployment.ts';
 import type { ReadFiles } from './project/read-stack.ts';
-import { recordSource } from './project/secrets/check-source.ts';
+import { copySource, recordSource } from './project/secrets/check-source.ts';
 import { withProject } from './project/with-project.ts';
 import { locked, planAskAndLock, unlockAfter } from './release/lock.ts';
 import { release } from './release/release.ts';
@@ -57,6 +57,7 @@ async function carryOut(
   options: DeployOptions,
 ): Promise<DeployOutcome> {
   await recordSource(deployment, planned);
+  await copySource(deployment, planned);
   const released = await release(deployment, planned, options);
   const outcome = await judge(deployment, released);
   if (outcome.kind !== 'stopped') await endSetback(deployment, planned);

@@ -20,6 +20,7 @@ const OTHER_TASKS = [
   'finding-the-traces-of-one-event',
   'an-address-does-not-answer',
   'something-was-deleted',
+  'after-an-intruder',
   'an-ssm-document-was-changed',
 ];
 

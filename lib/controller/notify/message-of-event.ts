@@ -113,7 +113,8 @@ function holdMessage(
   const title = `${place.cluster}: ${subject}: ${known.title}`;
   const reason = text.replace(`${SWARM_EVENT.actionHeld}: ${subject} in ${place.cluster}: `, '');
   const placed = reason.replace(/(?<=`)everswarm volumes move [\w .-]+(?=`)/, (words) => command(words, place));
-  return { id, kind: 'hold', title, lines: [sentence(placed)], more: 0, next: command('everswarm status', place) };
+  const next = command(known.next ?? 'everswarm status', place);
+  return { id, kind: 'hold', title, lines: [sentence(placed)], more: 0, next };
 }
 
 function isAboutJob(event: z.output<typeof SERVICES | typeof JOB>): event is z.output<typeof JOB> {

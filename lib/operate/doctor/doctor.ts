@@ -42,6 +42,7 @@ export function runChecks(facts: DoctorFacts): readonly CheckResult[] {
     () => facts.data,
     checkCredentials,
     checkBackups,
+    () => facts.secrets ?? [],
     checkLaunches,
     checkEbsKey,
     checkRollouts,

@@ -51,6 +51,8 @@ export interface DoctorFacts {
   readonly data: CheckResult;
   /** True if this person may not run Docker's commands on a manager, as with the policy `view`. */
   readonly isSessionDenied?: boolean | undefined;
+  /** @default the stored secrets get no copies */
+  readonly secrets?: CheckResult | undefined;
   /** `undefined` if no manager has listed the services. */
   readonly roleUsers?: readonly RoleUser[] | undefined;
   /** `undefined` if no manager has counted their IP addresses. */

@@ -31,8 +31,8 @@ export const CHECKS = [
   'declaration',
   'versions',
 ] as const;
-/** `credentials` is checked only where a role is in use. */
-export type CheckName = (typeof CHECKS)[number] | 'credentials';
+/** `credentials` is checked only where a role is in use, and `secrets` only with `copyTo`. */
+export type CheckName = (typeof CHECKS)[number] | 'credentials' | 'secrets';
 
 /** A problem, with its remedy. */
 export interface Finding {

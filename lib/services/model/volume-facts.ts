@@ -20,7 +20,7 @@ export interface VolumeFacts {
   /** What EC2 has, without what a person has deleted. */
   readonly disks: readonly DiskFound[];
   /** Or why EC2 has not listed them. That stops only a plan that asks for `newestBackup`. */
-  readonly snapshots: readonly Pick<DiskSnapshot, 'id' | 'volume' | 'takenAt'>[] | Error;
+  readonly snapshots: readonly Pick<DiskSnapshot, 'id' | 'volume' | 'takenAt' | 'takenIn'>[] | Error;
   readonly backup: DiskBackupSpec | undefined;
   readonly prices: OwnPrices;
   /** Milliseconds since the epoch. */

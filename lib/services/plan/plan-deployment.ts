@@ -18,6 +18,7 @@ import { keepIgnoredFiles } from '../project/secrets/ignored-files.ts';
 import { folderOf } from '../project/secrets/local-secrets.ts';
 import { sharedSecretWarnings } from '../project/secrets/other-stacks.ts';
 import { withAnyManager } from '../swarm/session.ts';
+import { refuseCopiedVolumes } from './checks/copied-volumes.ts';
 import { nextRelease } from './next-release.ts';
 import { planSnapshots } from './plan-snapshots.ts';
 import { askForWrites, planOrRefuse } from './plan-stack.ts';
@@ -51,6 +52,7 @@ async function planRelease(
   const { order = NO_ORDER } = bundle.results;
   const first = await planWithWarnings(deployment, bundle, input);
   refuseDuringRestore(first.plan.before, cluster.volumes);
+  const unchecked = await refuseCopiedVolumes(deployment, first.plan, input);
   const lacking = await keepIgnoredFiles(first.plan, { inspect: deployment.inspect, folder: folderOf(files), skip });
 
   // The history may show that a migration must run again. That takes a second plan.
@@ -86,6 +88,7 @@ async function planRelease(
   const stopped = unfinishedRestore(plan.before);
   const warnings = [
     ...plan.warnings,
+    ...unchecked,
     ...lacking,
     ...past.warnings,
     ...runs.warnings,

@@ -5,6 +5,7 @@ import { gatherFacts } from '../../../operate/doctor/facts.ts';
 import type { CheckResult, Severity } from '../../../operate/doctor/finding.ts';
 import { alarmInWords } from '../../../operate/services/in-words.ts';
 import { checkData } from '../../../services/commands/check-data.ts';
+import { checkSecretCopies } from '../../../services/commands/secrets/check-copies.ts';
 import { pageOf } from '../../../services/verdict/ask-address.ts';
 import type { ClusterSpec, IngressDeployment } from '../../../spec/spec.ts';
 import { type CommandDefinition, optionsOf } from '../../command.ts';
@@ -39,7 +40,8 @@ export const doctor: CommandDefinition = {
       context.world.requestPage(pageOf({ hosts: [], path: '' }, ingress));
     const findHost = (host: string) => context.world.findHost(host);
     const facts = await gatherFacts(operator, { alarms, declared, checkData, seeCertificate, findHost });
-    const checked = runChecks({ ...facts, region });
+    const secrets = await checkSecretCopies(await context.connect(), facts.cluster.committed.spec);
+    const checked = runChecks({ ...facts, secrets, region });
     const alarm = alarmInWords(facts.overview.services);
     const trouble = alarm?.isBad === true ? `${context.paint('bad', alarm.text)}; ` : '';
     const findings = checked.flatMap((check) => check.findings);

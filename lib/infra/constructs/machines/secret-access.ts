@@ -30,8 +30,8 @@ export function allow(sid: string, actions: string[], resources: string[]): iam.
 }
 
 /** The ARN of a secret ends in six random characters. People may leave them out, even of an ARN. */
-export function secretArns(scope: Construct, secret: string): string[] {
+export function secretArns(scope: Construct, secret: string, region = Stack.of(scope).region): string[] {
   if (secret.startsWith('arn:')) return [secret, `${secret}-??????`];
   const parts = { service: 'secretsmanager', resource: 'secret', arnFormat: ArnFormat.COLON_RESOURCE_NAME };
-  return [Arn.format({ ...parts, resourceName: `${secret}-??????` }, Stack.of(scope))];
+  return [Arn.format({ ...parts, region, resourceName: `${secret}-??????` }, Stack.of(scope))];
 }

@@ -12,6 +12,7 @@ import {
   stackSecretName,
 } from '../../../base/names.ts';
 import { notifyFunctionName } from '../../../base/notify-names.ts';
+import { diskBackupOf } from '../../../spec/settings/disks.ts';
 import { hasRoles } from '../../../spec/settings/roles.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import { publicParametersArn } from '../machines/image-parameters.ts';
@@ -59,7 +60,7 @@ export function operateStatements(scope: Construct, props: OperatePolicyProps): 
     readLogsStatement(logGroup),
     ...pushStatements(scope, cluster),
     ...takeSnapshotStatements(scope, cluster, 'operator'),
-    storedSecretsStatement(scope, cluster, 'CreateSecret', 'PutSecretValue', 'TagResource'),
+    storedSecretsStatement(scope, spec, 'CreateSecret', 'PutSecretValue', 'TagResource'),
     ...tokenStatements(scope, spec),
     ...notifyStatements(scope, spec),
     // The command line pins the images when it commits a spec.
@@ -100,7 +101,7 @@ export function deployStatements(
     ...terminalStatements(scope, cluster),
     ...pushStatements(scope, cluster),
     ...takeSnapshotStatements(scope, cluster, 'deployment'),
-    storedSecretsStatement(scope, cluster),
+    storedSecretsStatement(scope, spec),
     ...tokenStatements(scope, spec),
     // A volume that has backups gets no new, empty disk, and the plan says so.
     readClusterStatement('ec2:DescribeSnapshots', ...addressReads(spec)),
@@ -162,12 +163,19 @@ function notifyStatements(scope: Construct, { cluster, notify }: ClusterSpec): i
   return allow('AskNotify', ['lambda:InvokeFunction'], notify === undefined ? [] : [arn]);
 }
 
-/** Reads the secrets that `everswarm secrets` stores. The key that AWS manages needs no permission. */
-function storedSecretsStatement(scope: Construct, cluster: string, ...writes: readonly string[]): iam.PolicyStatement {
+/** Reads the secrets that `everswarm secrets` stores, and their copies. The key that AWS manages needs no permission. */
+function storedSecretsStatement(
+  scope: Construct,
+  spec: ClusterSpec,
+  ...writes: readonly string[]
+): iam.PolicyStatement {
+  const name = stackSecretName(spec.cluster, '*');
+  const copyTo = diskBackupOf(spec)?.copyTo;
+  const copies = copyTo === undefined ? [] : secretArns(scope, name, copyTo);
   return new iam.PolicyStatement({
     sid: writes.length === 0 ? 'ReadStoredSecrets' : 'StoreSecrets',
     actions: ['GetSecretValue', ...writes].map((action) => `secretsmanager:${action}`),
-    resources: secretArns(scope, stackSecretName(cluster, '*')),
+    resources: [...secretArns(scope, name), ...copies],
   });
 }
 

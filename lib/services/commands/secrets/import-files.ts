@@ -47,6 +47,9 @@ export async function importFiles(store: OpenStore, { names, as, declinedOf }: F
     notes: unused.map(
       (key) => `the Compose files don't use ${key}. If it stands for another file, name that with --as`,
     ),
-    warnings: left.map((key) => `the Compose files also use ${key}, which is still only on this computer`),
+    warnings: [
+      ...outcome.warnings,
+      ...left.map((key) => `the Compose files also use ${key}, which is still only on this computer`),
+    ],
   };
 }

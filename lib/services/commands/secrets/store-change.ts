@@ -5,6 +5,7 @@ import { filesOf, type SecretsChange, writeChange } from '../../project/secrets/
 import { pack } from '../../project/secrets/stored-files.ts';
 import { recordUse } from '../../project/secrets/swarm-record.ts';
 import { SessionError, withSession } from '../../swarm/session.ts';
+import { copySecrets } from './copy-secrets.ts';
 import type { OpenStore } from './open-store.ts';
 
 interface AskedChange extends SecretsChange {
@@ -51,7 +52,10 @@ export async function storeChange(store: OpenStore, change: AskedChange): Promis
     lines.push(
       `From now on, ${stack} gets these files from Secrets Manager, on every computer. That costs $0.40 a month.`,
     );
-  return { stack, version, isUsed: !change.leaves, changes, said: lines, notes: [], warnings: unread };
+  const copied = await copySecrets(await store.connect(), stack);
+  const said = [...lines, ...copied.said];
+  const warnings = [...unread, ...copied.warnings];
+  return { stack, version, isUsed: !change.leaves, changes, said, notes: [], warnings };
 }
 
 /** Safety 36: the Swarm remembers the store, also if the table is lost. */

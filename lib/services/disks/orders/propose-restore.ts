@@ -1,4 +1,4 @@
-import type { DiskSnapshot } from '../../../aws/ec2/disk-snapshots.ts';
+import { type DiskSnapshot, isCurrentBackup } from '../../../aws/ec2/disk-snapshots.ts';
 import { TAG } from '../../../base/names.ts';
 import { age } from '../../../base/text/words.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
@@ -10,10 +10,12 @@ import type { EbsVolumeSeen } from '../../../cluster/seen/observation.ts';
 import { refuseOpenOrders } from '../../../operate/disks/disk-orders.ts';
 import { type DiskSituation, localVolume, newestBackup, recordOf } from '../../../operate/disks/disk-situation.ts';
 import { backupInWords } from '../../../operate/disks/in-words.ts';
+import { servicesOf } from '../../../operate/disks/volume-overview.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { diskPrice } from '../../../spec/cost/disk-items.ts';
 import { dollars } from '../../../spec/cost/dollars.ts';
 import type { OwnPrices } from '../../../spec/cost/prices.ts';
+import { isFromElsewhere, laterCopy } from '../../model/copied-backups.ts';
 import { absenceOf, type ConnectedVolumes, homesFor, namedHome, noHome } from './choose-home.ts';
 import { type PlannedOrders, SERVICES_START } from './proposal.ts';
 import { staysBehind } from './propose-move.ts';
@@ -52,7 +54,11 @@ export function proposeVolumeRestore(situation: DiskSituation, request: RestoreR
         ? `${volume} gets the disk ${disk.id}.`
         : `${volume} returns to the backup ${backupInWords(backup, cluster.now)}.`,
     steps,
-    warnings: [...warningsOf(situation, request, source), ...absenceOf(cluster, home)],
+    warnings: [
+      ...warningsOf(situation, request, { ...source, home }),
+      ...unusedElsewhere(cluster, request, home),
+      ...absenceOf(cluster, home),
+    ],
     question: `Restore ${volume}?`,
     orders: [
       backup === undefined
@@ -127,7 +133,10 @@ function sourceOf(situation: DiskSituation, { volume, backup, disk }: RestoreReq
   if (backup !== undefined) return { backup: namedBackup(situation, volume, backup) };
   if (disk !== undefined) return { disk: namedDisk(cluster, volume, disk) };
   const [last, ...others] = lastDisks(cluster, volume);
-  if (last !== undefined && others.length === 0) return { disk: namedDisk(cluster, volume, last.id) };
+  if (last !== undefined && others.length === 0) {
+    refuseOutdated(situation, volume, last);
+    return { disk: namedDisk(cluster, volume, last.id) };
+  }
   const see = `\`everswarm volumes ${volume}\` lists its disks and backups.`;
   if (last !== undefined) {
     const found = `several disks may have the newest data of ${volume}: ${[last, ...others].map(({ id }) => id).join(', ')}`;
@@ -136,6 +145,14 @@ function sourceOf(situation: DiskSituation, { volume, backup, disk }: RestoreReq
   const newest = newestBackup(situation, volume);
   if (newest === undefined) throw new OperateError('NoBackup', `${volume} has no complete backup`, see);
   return { backup: newest };
+}
+
+function refuseOutdated({ cluster, snapshots }: DiskSituation, volume: string, disk: EbsVolumeSeen): void {
+  const backups = snapshots.filter((one) => one.volume === volume && isCurrentBackup(one) && one.state === 'completed');
+  const copy = laterCopy(backups, disk);
+  if (copy === undefined) return;
+  const found = `${volume} has the disk ${disk.id}, but ${copy.takenIn} has since sent ${backupInWords(copy, cluster.now)}`;
+  throw new OperateError('UnfitDisk', found, `Choose with --backup ${copy.id} or --disk ${disk.id}.`);
 }
 
 /** The disks that a volume without a disk on record had last. They are newer than its backups. */
@@ -215,10 +232,18 @@ export function apartOf({ volumes }: ConnectedVolumes, volume: string): readonly
     : [`These volumes of its services keep their present data: ${partners.join(', ')}.`];
 }
 
+/** Before the first deployment, no service shows which volumes need the same home. */
+function unusedElsewhere(cluster: Cluster, { volume, to }: RestoreRequest, home: Home): readonly string[] {
+  if (to !== undefined || recordOf(cluster, volume) !== undefined) return [];
+  return disksOf(cluster)
+    .filter((one) => one.record.home !== home.logicalId && servicesOf(cluster, one.volume)?.length === 0)
+    .map((one) => `If a service uses both ${volume} and ${one.volume}, add --to ${one.record.home}.`);
+}
+
 function warningsOf(
   situation: DiskSituation,
   { volume, household }: RestoreRequest,
-  { backup, disk }: Source,
+  { backup, disk, home }: Source & { readonly home: Home },
 ): readonly string[] {
   const { cluster } = situation;
   const diskId = recordOf(cluster, volume)?.diskId;
@@ -232,9 +257,13 @@ function warningsOf(
     ];
   }
   const newest = newestBackup(situation, volume);
-  const isForeign = diskId !== undefined && backup.volumeId !== diskId;
+  const isCopy = isFromElsewhere(backup, home.zone);
+  const isForeign = !isCopy && diskId !== undefined && backup.volumeId !== diskId;
   return [
     ...(diskId === undefined ? [] : [`${volume} loses the writes of the last ${age(cluster.now - backup.takenAt)}.`]),
+    ...(isCopy
+      ? [`This is a copy from ${backup.takenIn}. Its age counts from the copying, so its data is older.`]
+      : []),
     ...(isForeign ? [`This is a backup of ${backup.volumeId ?? 'another disk'}, and not of its present disk.`] : []),
     ...(newest === undefined || newest.takenAt <= backup.takenAt
       ? []

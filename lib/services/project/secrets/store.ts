@@ -75,7 +75,7 @@ export async function readVersion(store: StackStore, version?: number): Promise<
 }
 
 /** Secrets Manager keeps a deleted secret for some days. */
-const isDeleted = (error: unknown): boolean => errorCode(error) === 'InvalidRequestException';
+export const isDeleted = (error: unknown): boolean => errorCode(error) === 'InvalidRequestException';
 
 const secretOf = ({ operator, stack }: StackStore): string => stackSecretName(operator.cluster, stack);
 

@@ -1,5 +1,6 @@
 import { age } from '../../../base/text/words.ts';
 import { type DiskWish, isVolumeName } from '../../../cluster/disks/labels.ts';
+import { laterCopy } from '../../model/copied-backups.ts';
 import { type DiskFound, newestBackup, recordedDisk, type VolumeFacts } from '../../model/volume-facts.ts';
 import { isTemplate, mayLose, mountOf, wishOf } from '../../swarm/specs/mounts.ts';
 import { type SwarmServices, usersOf, type WrittenService } from './services.ts';
@@ -63,7 +64,7 @@ function isBlocked(volume: string, { records, orders }: VolumeFacts): boolean {
 function withoutRecord(volume: string, wish: DiskWish | undefined, facts: VolumeFacts): VolumeKind | undefined {
   const disks = facts.disks.filter((one) => one.volume === volume);
   const [disk, ...more] = disks.filter(({ isCurrent }) => isCurrent);
-  if (disk !== undefined && more.length === 0) return { kind: 'found', disk };
+  if (disk !== undefined && more.length === 0) return foundUnlessOutdated(disk, facts);
   const restore = `everswarm volumes restore ${volume}`;
   const orEmpty = `or \`everswarm volumes delete ${volume}\` to begin without data`;
   if (disks.length > 0) {
@@ -77,6 +78,19 @@ function withoutRecord(volume: string, wish: DiskWish | undefined, facts: Volume
     return { kind: 'refused', found, remedy: `\`${restore}\`, ${orEmpty}` };
   }
   return wish && { kind: 'disk', home: wish.home, sizeGiB: wish.sizeGiB };
+}
+
+function foundUnlessOutdated(disk: DiskFound, facts: VolumeFacts): VolumeKind {
+  const { id, volume, attachedAt } = disk;
+  const backups = facts.snapshots instanceof Error ? [] : facts.snapshots.filter((one) => one.volume === volume);
+  const copy = attachedAt === undefined ? laterCopy(backups, disk) : undefined;
+  if (copy === undefined) return { kind: 'found', disk };
+  const found = `has the disk ${diskInWords(disk, facts)}, but ${copy.takenIn} has sent a backup since`;
+  return {
+    kind: 'refused',
+    found,
+    remedy: `\`everswarm volumes restore ${volume}\` with --backup ${copy.id} or --disk ${id}`,
+  };
 }
 
 /** E.g. `vol-0ab1 (10 GiB, 3 d old)`. */

@@ -25,21 +25,25 @@ export async function createSecretsWorld(
   answers: Answers = {},
   more: Parameters<typeof createServicesWorld>[1] = {},
 ) {
-  const { region } = labRegion();
-  region.register(createSecretsManagerService(region.context));
+  const first = labRegion();
+  const { region } = first;
+  const second = labRegion({}, first).region;
+  for (const one of [region, second]) one.register(createSecretsManagerService(one.context));
   const credentials = { accessKeyId: 'A', secretAccessKey: 'A' };
   const options = { region: region.context.region, requestHandler: region.requestHandler(), credentials };
   const client = new SecretsManagerClient(options);
+  const secondClient = new SecretsManagerClient({ ...options, region: second.context.region, maxAttempts: 1 });
   const [records, configs] = [new Map<string, SecretsRecord>(), new Set<string>()];
   const state = { calls: 0, sent: '', services: [] as object[], secrets: [] as string[], beforeWrite: async () => {} };
   const dynamo = DynamoDBDocumentClient.from(new DynamoDBClient(options));
-  const clientOf = async () => {
+  const clientOf = async (other?: string) => {
     state.calls += 1;
-    return client;
+    return other === second.context.region ? secondClient : client;
   };
   const real = secretStore({ cluster: 'demo', table: 'none', dynamo, client: clientOf });
   const secrets: SecretStore = {
-    read: real.read,
+    ...real,
+    stacks: async () => [...records.keys()],
     record: async (stack) => records.get(stack),
     putRecord: async (stack, record) => void records.set(stack, record),
     async write(...words) {
@@ -113,5 +117,19 @@ export async function createSecretsWorld(
     await says(0, `${line} --yes --no-wait`);
     return state.sent;
   }
-  return { ...it, client, secrets: real, records, configs, state, commands, use, ends, says, deployed };
+  return {
+    ...it,
+    client,
+    second,
+    secondClient,
+    secrets: real,
+    records,
+    configs,
+    state,
+    commands,
+    use,
+    ends,
+    says,
+    deployed,
+  };
 }

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ClusterStatus } from '../../../../../lib/aws/store/store.ts';
+import { TAG } from '../../../../../lib/base/names.ts';
 import type { ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
 import type { ContainerRunner } from '../../../../../lib/services/swarm/terminal/in-container.ts';
+import { declareCopies } from '../../../../support/copy-to.ts';
+import { awsError, fakeEc2 } from '../../../../support/fake-aws.ts';
 import { DB, deploy, FIRST, mount, REPLICAS, recordsOf, specOf } from '../../../services/rules/disks/samples.ts';
 import { containerFacts, planned, service, write } from '../../../services/samples.ts';
 import { createServicesWorld, task } from '../../services-world.ts';
@@ -44,6 +47,27 @@ describe('a deployment with a volume', () => {
     assert.equal(exit, 1);
     assert.ok(seconds >= 90 && seconds < 110, `${seconds}`);
     assert.ok(it.calls.includes('InvokeCommand'));
+  });
+
+  it('gives no empty disk to a volume of which only the copy in another Region is left', async () => {
+    const it = await createWorld(() => ({}));
+    await declareCopies(it.store);
+    const Tags = [{ Key: 'everswarm:volume', Value: 'shop_data' }];
+    const copy = { SnapshotId: 'snap-1', StartTime: new Date(0), State: 'completed' as const, Tags };
+    let answer = () => ({ $metadata: {}, Snapshots: [copy] });
+    Object.assign(it.operator.aws, { ec2In: () => fakeEc2(() => answer()) });
+    const { exit, text } = await it.deploy();
+    assert.equal(exit, 2, text);
+    assert.match(text, /shop_data would start empty.*--source-region us-west-2 --source-snapshot-id snap-1/s);
+    assert.equal((await it.deploy('--dry-run', '--skip', 'shop_data')).exit, 0);
+
+    it.snapshots.push({ ...copy, Tags: [...Tags, { Key: TAG.mark, Value: 'retired' }] });
+    assert.equal((await it.deploy('--dry-run')).exit, 0, 'a person has deleted the volume');
+    answer = () => assert.fail(awsError('Unavailable'));
+    assert.match(
+      (await it.deploy('--dry-run')).text,
+      /warning: can't tell whether us-west-2 has a backup of shop_data/,
+    );
   });
 
   it('gives the controller a pass to end a hold from before', async () => {

@@ -18,6 +18,7 @@ network: { cidr: 10.42.0.0/16 }
 ingress: {}
 notify: { email: [ops@example.com] }
 roles: { shop: {} }
+volumes: { backup: { lock: 5d, copyTo: ap-northeast-1 } }
 groups:
   managers:
     flavor: swarm-manager

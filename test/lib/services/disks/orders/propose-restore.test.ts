@@ -80,6 +80,26 @@ describe('the restore of a volume after a new deployment', () => {
     assert.match(propose(situation, { backup: 'snap-1' }).warnings.join(' '), /The disk vol-a may have newer data/);
   });
 
+  it("takes another Region's copy, and asks if the disk of a rehearsal is left", () => {
+    const copy = backup('snap-1', 5, { takenIn: 'us-east-2', volumeId: 'vol-ffffffff' });
+    assert.match(propose(situationOf(left(), copy)).warnings.join(' '), /^This is a copy from us-east-2/);
+    const cluster = left(diskSeen('vol-a', { createdAt: copy.takenAt - 1 }));
+    assert.throws(() => propose(situationOf(cluster, copy)), { remedy: /--backup snap-1 or --disk vol-a/ });
+    assert.equal(
+      propose(situationOf(cluster, { ...copy, takenIn: zoneOfIp(HOME).slice(0, -1) })).orders[0]?.what,
+      'adopt',
+    );
+  });
+
+  it('names the home of a restored volume that a service may need, too', () => {
+    const cluster = serving();
+    listed(cluster, { services: [] });
+    const volume = 'shop_files';
+    const request = { volume, household: { volumes: [volume], services: [] } };
+    const { warnings } = propose(situationOf(cluster, backup('snap-1', 5, { volume })), request);
+    assert.deepEqual(warnings, [`If a service uses both shop_files and shop_data, add --to ${HOME}.`]);
+  });
+
   it('lets the person choose among several disks', () => {
     assert.throws(
       () => propose(situationOf(left(diskSeen('vol-a'), diskSeen('vol-b')))),

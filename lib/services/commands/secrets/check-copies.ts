@@ -1,0 +1,43 @@
+import { errorMessage, isUnauthorized } from '../../../aws/errors.ts';
+import { shortList } from '../../../base/text/few.ts';
+import type { CheckResult, Finding } from '../../../operate/doctor/finding.ts';
+import type { ClusterSpec } from '../../../spec/spec.ts';
+import { attempt, SIDE_WORK_MS } from '../../model/side-work.ts';
+import {
+  COPY_COMMAND,
+  copyRemedy,
+  missingVersions,
+  type SecretsAccess,
+  secretCopiesOf,
+} from '../../project/secrets/copies.ts';
+
+const check = 'secrets';
+
+/** `doctor` compares the stored secrets with their copies. Without `copyTo`, it has no such check. */
+export async function checkSecretCopies(access: SecretsAccess, spec: ClusterSpec): Promise<CheckResult | undefined> {
+  const copies = secretCopiesOf(access, spec);
+  if (copies === undefined) return undefined;
+  const { operator, secrets, copyTo } = copies;
+  const read = <T>(work: () => Promise<T>) => attempt(operator.clock, work, SIDE_WORK_MS);
+  const stacks = await read(() => secrets.stacks());
+  if (stacks instanceof Error) return skipped(`can't list the stacks: ${errorMessage(stacks)}`);
+  const [first] = stacks;
+  if (first === undefined) return skipped(`no stack has stored secrets, so ${copyTo} gets none`);
+  // A denial in the other Region alone is a finding.
+  if (isUnauthorized(await read(() => secrets.read(first)))) return skipped('you may not read the stored secrets');
+
+  const findingsOf = async (stack: string): Promise<Finding[]> => {
+    const missing = await read(() => missingVersions({ ...copies, stack }));
+    if (missing instanceof Error) {
+      const what = `${copyTo} may lack the secrets of ${stack}: ${errorMessage(missing)}`;
+      return [{ check, severity: 'warning', what, remedy: `${copyRemedy(missing)}.` }];
+    }
+    if (missing.length === 0) return [];
+    const what = `${copyTo} lacks version ${missing.at(-1)} of the secrets of ${stack}`;
+    return [{ check, severity: 'warning', what, remedy: `Run ${COPY_COMMAND}.` }];
+  };
+  const findings = (await Promise.all(stacks.map(findingsOf))).flat();
+  return { check, said: `${copyTo} is up to date for ${shortList(stacks)}`, looked: true, findings };
+}
+
+const skipped = (said: string): CheckResult => ({ check, said, looked: false, findings: [] });

@@ -1,0 +1,27 @@
+import { errorMessage } from '../../../aws/errors.ts';
+import { attempt, SIDE_WORK_MS } from '../../model/side-work.ts';
+import {
+  type CopiedStore,
+  copyStack,
+  type SecretsAccess,
+  type SecretsCopied,
+  secretCopiesOf,
+} from '../../project/secrets/copies.ts';
+
+/** Brings the copies of stored secrets up to date. It never fails. @param only a stack @default all */
+export async function copySecrets(access: SecretsAccess, only?: string): Promise<SecretsCopied> {
+  const { clock, store } = access.operator;
+  const findStores = async (): Promise<readonly CopiedStore[]> => {
+    const spec = (await store.load()).committed?.spec;
+    const copies = spec && secretCopiesOf(access, spec);
+    if (copies === undefined) return [];
+    const stacks = only === undefined ? await copies.secrets.stacks() : [only];
+    return stacks.map((stack) => ({ ...copies, stack }));
+  };
+  const stores = await attempt(clock, findStores, SIDE_WORK_MS);
+  if (stores instanceof Error) {
+    return { said: [], warnings: [`can't tell whether stored secrets need a copy: ${errorMessage(stores)}`] };
+  }
+  const results = await Promise.all(stores.map(copyStack));
+  return { said: results.flatMap(({ said }) => said), warnings: results.flatMap(({ warnings }) => warnings) };
+}

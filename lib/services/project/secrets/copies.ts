@@ -1,0 +1,116 @@
+/** A database's password is on its disk. So the Region with the backups' copies gets the stored secrets, too. */
+
+import { errorMessage, isUnauthorized } from '../../../aws/errors.ts';
+import { stackSecretName } from '../../../base/names.ts';
+import type { HeldRule } from '../../../cluster/held-rules.ts';
+import { SWARM_EVENT } from '../../../cluster/swarm-events.ts';
+import { logDecision } from '../../../operate/operator.ts';
+import { copyRegionOf } from '../../../spec/settings/disk-backup.ts';
+import { diskBackupOf } from '../../../spec/settings/disks.ts';
+import type { ClusterSpec } from '../../../spec/spec.ts';
+import { attempt, SIDE_WORK_MS } from '../../model/side-work.ts';
+import type { ClusterAccess } from '../../model/tools.ts';
+import { isDeleted, readRecord, readStored, type StackStore } from './store.ts';
+import { unpack } from './stored-files.ts';
+
+export type SecretsAccess = Pick<ClusterAccess, 'operator' | 'secrets' | 'region'>;
+
+/** The stored secrets of a cluster, and where their copies are. */
+export interface SecretCopies extends Omit<StackStore, 'stack'> {
+  readonly copyTo: string;
+}
+
+export type CopiedStore = SecretCopies & StackStore;
+
+/** `undefined` if the spec names no other Region. */
+export function secretCopiesOf(
+  { operator, secrets, region }: SecretsAccess,
+  spec: ClusterSpec,
+): SecretCopies | undefined {
+  const copyTo = copyRegionOf(diskBackupOf(spec), region);
+  return copyTo === undefined || secrets === undefined ? undefined : { operator, secrets, copyTo };
+}
+
+/** Only a person knows whether a copy may be replaced. */
+class ForeignCopyError extends Error {
+  readonly remedy: string;
+  constructor({ operator, stack, copyTo }: CopiedStore, change: 'changed' | 'deleted') {
+    super(change === 'deleted' ? 'somebody has deleted the copy' : 'the copy has a version that this Region lacks');
+    const place = `--region ${copyTo} --secret-id ${stackSecretName(operator.cluster, stack)}`;
+    const restore = `Run \`aws secretsmanager restore-secret ${place}\``;
+    const remove = `run \`aws secretsmanager delete-secret ${place} --force-delete-without-recovery\``;
+    const first = change === 'deleted' ? restore : `If no rescue needs that version, ${remove}`;
+    this.remedy = `${first}, and then ${COPY_COMMAND}`;
+  }
+}
+
+export const COPY_COMMAND = '`everswarm cluster reconcile`';
+
+/** An older backup may need an older password. */
+const MOST_VERSIONS = 10;
+
+/** The versions that a stack's copy lacks, the oldest first. @throws ForeignCopyError, OperateError, AWS's errors */
+export async function missingVersions(store: CopiedStore): Promise<readonly number[]> {
+  const { stack, secrets, copyTo } = store;
+  const text = await secrets
+    .copiesIn(copyTo)
+    .read(stack)
+    .catch((error: unknown) => Promise.reject(isDeleted(error) ? new ForeignCopyError(store, 'deleted') : error));
+  const { newest } = await readStored(store, await readRecord(store));
+  if (newest === undefined || (text === undefined && newest.hasLeft)) return [];
+  const copied = unpack(text ?? '')?.version ?? 0;
+  // A rescued cluster has changed the copy, or this store has begun again after its loss.
+  if (text !== undefined && text !== (await secrets.read(stack, copied))) throw new ForeignCopyError(store, 'changed');
+  const length = Math.min(newest.version - copied, MOST_VERSIONS);
+  return Array.from({ length }, (_, index) => newest.version - index).toReversed();
+}
+
+/**
+ * Each writer adds all missing versions in their order, and repeating a version changes nothing. So a slow colleague
+ * can't make an older version the current one.
+ * @returns whether a version was missing
+ */
+async function addMissing(store: CopiedStore): Promise<boolean> {
+  const { stack, secrets, copyTo } = store;
+  const copies = secrets.copiesIn(copyTo);
+  const missing = await missingVersions(store);
+  const texts = await Promise.all(missing.map((version) => secrets.read(stack, version)));
+  for (const [index, version] of missing.entries()) {
+    const text = texts[index];
+    if (text === undefined && version === missing.at(-1)) throw new Error(`can't read version ${version} yet`);
+    if (text !== undefined && !(await copies.write(stack, version, text))) throw new ForeignCopyError(store, 'changed');
+  }
+  return missing.length > 0;
+}
+
+export interface SecretsCopied {
+  /** Sentences about new copies. */
+  readonly said: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+const RULE: HeldRule = 'secrets-copy';
+const HOUR = 3_600_000;
+
+/** This is side work: a failure becomes a warning, and a message to the team. */
+export async function copyStack(store: CopiedStore): Promise<SecretsCopied> {
+  const { stack, operator, copyTo } = store;
+  const { clock } = operator;
+  const result = await attempt(clock, () => addMissing(store), SIDE_WORK_MS);
+  if (!(result instanceof Error)) {
+    return { said: result ? [`Copied the secrets of ${stack} to ${copyTo}.`] : [], warnings: [] };
+  }
+  const cause = errorMessage(result).replace(/\.$/, '');
+  const reason = `can't copy the secrets of ${stack} to ${copyTo}: ${cause}. ${copyRemedy(result)}`;
+  // Events with the same id send one message.
+  const id = `action-held/${RULE}/${stack}/${Math.floor(clock.now() / HOUR)}`;
+  const notice = { type: SWARM_EVENT.actionHeld, id, rule: RULE };
+  const log = () => logDecision(operator, { kind: 'warning', name: RULE, subject: stack, reason, notice });
+  const logged = await attempt(clock, log, SIDE_WORK_MS);
+  return { said: [], warnings: [logged instanceof Error ? `${reason}. Your team gets no message about this` : reason] };
+}
+
+export function copyRemedy(error: Error): string {
+  if (error instanceof ForeignCopyError) return error.remedy;
+  return isUnauthorized(error) ? `Let an operator run ${COPY_COMMAND}` : `Run ${COPY_COMMAND} later`;
+}
