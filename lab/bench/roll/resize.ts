@@ -20,7 +20,7 @@ export interface Resize {
 export async function resize(
   stage: Stage,
   managers: number,
-  synthesis: Required<Synthesis>,
+  synthesis: Required<Pick<Synthesis, 'output' | 'spec'>>,
   progress: Progress,
 ): Promise<UnderLoad<Resize>> {
   const { lab, clients, deployed, expected } = stage;
