@@ -102,5 +102,6 @@ export const PURPOSES: readonly WorkPurpose[] = (
     ['repairNetwork', 'repairing the network of %', 'repaired the network of %'],
     ['beginOperation', 'working on %', 'worked on %'],
     ['suspect', 'checking %', 'checked %'],
+    ['deregisterManager', 'keeping requests away from %', 'kept requests away from %'],
   ] as const
 ).map(([step, doing, done]) => ({ step, doing, done }));
