@@ -5,8 +5,20 @@ import { ClaimError } from '../../demo/progress.ts';
 import { deployStack } from '../../deploy-stack.ts';
 import { synthesise } from '../../synthesise.ts';
 import { type Database, WAIT_SECONDS } from './database.ts';
+import type { Scenario } from './scenarios.ts';
 
 const KEY = '1234abcd-12ab-34cd-56ef-1234567890ab';
+
+const spec = `
+cluster: keys
+network: { cidr: 10.42.0.0/16 }
+groups: { managers: { flavor: swarm-manager, allocation: { logicalIds: [10.42.0.10] } } }
+`;
+
+export const ACCOUNT_KEY: readonly Scenario[] = [
+  { name: 'key-denied', what: 'a denied EBS key: the only machine stays', spec, run: denyKey },
+  { name: 'key-allowed', what: 'the key allowed, the machine replaced', spec, run: allowKey },
+];
 
 /** An administrator makes a key the default that the controller may not use. Then a person orders a new home. */
 async function heldHome(database: Database): Promise<string> {
@@ -23,13 +35,13 @@ async function heldHome(database: Database): Promise<string> {
   return instanceId;
 }
 
-export async function denyKey(database: Database): Promise<void> {
+async function denyKey(database: Database): Promise<void> {
   await database.everswarm('machine', 'replace', await heldHome(database), '--undo', '--yes');
   await setDefaultKey(database, 'alias/aws/ebs');
 }
 
 /** The remedy of the runbook, on the running cluster. The replacement then continues by itself. */
-export async function allowKey(database: Database): Promise<void> {
+async function allowKey(database: Database): Promise<void> {
   const { stage, progress, directory } = database;
   const instanceId = await heldHome(database);
   const ebsKeys = await setDefaultKey(database, KEY);

@@ -9,6 +9,7 @@ import type { Lab } from '../../lab.ts';
 import { DEFAULT_DOCKER, dockerRelease } from '../../machines/image/recipe.ts';
 import { paceNamed } from '../../region/paces.ts';
 import { withLab } from '../with-lab.ts';
+import { ACCOUNT_KEY } from './account-key.ts';
 import { Database } from './database.ts';
 import { ONLY_ZONE } from './only-zone.ts';
 import { type Row, reportText, wronglyLost } from './report.ts';
@@ -75,7 +76,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { docker: { type: 'string', default: DEFAULT_DOCKER }, pace: { type: 'string', default: 'ec2' } },
 });
-const all = [...SCENARIOS, ...STRANDED, ONLY_ZONE];
+const all = [...SCENARIOS, ...ACCOUNT_KEY, ...STRANDED, ONLY_ZONE];
 const names = all.map(({ name }) => name);
 const unknown = positionals.find((name) => !names.includes(name));
 if (unknown !== undefined) {

@@ -3,7 +3,6 @@ import { z } from 'zod';
 import { waitUntilWhole } from '../../demo/heal.ts';
 import type { Lab } from '../../lab.ts';
 import { commit } from '../roll/commit.ts';
-import { allowKey, denyKey } from './account-key.ts';
 import { FALLBACK_TYPES, withoutCapacity } from './capacity.ts';
 import { type Database, VOLUME, WAIT_SECONDS } from './database.ts';
 
@@ -39,8 +38,6 @@ export interface Scenario {
 /** In an order that needs no further moves. */
 export const SCENARIOS: readonly Scenario[] = [
   { name: 'redeploy', what: 'a redeploy', run: (database) => database.deploy(2) },
-  { name: 'key-denied', what: 'an EBS key holds a replacement', home: WORKER, run: denyKey },
-  { name: 'key-allowed', what: 'the key allowed, the home replaced', home: WORKER, run: allowKey },
   { name: 'kill-worker', what: 'a killed home (worker)', home: WORKER, run: killHome },
   { name: 'sold-out-worker', what: 'a sold-out type (worker)', home: WORKER, run: withoutCapacity(killHome) },
   { name: 'dead-host', what: 'a dead host (worker)', home: WORKER, run: failHost },
