@@ -26,11 +26,14 @@ describe('everswarm volumes', () => {
   const write = (volume: string, data: number) => Object.assign(given(lab.mounted(volume)).disk, { data });
   const place = (volume: string) => [lab.mounted(volume)?.at, lab.mounted(volume)?.disk.data];
   const diskOf = async (volume: string) => given((await lab.recordOf(volume))?.diskId);
-  async function withData(service: string, ...volumes: readonly string[]): Promise<void> {
+  async function deployed(service: string, ...volumes: readonly string[]): Promise<void> {
     await lab.deploy(service, MANAGER, ...volumes);
     // The last status is whole until the controller's next run finds the service.
     await lab.world.clock.run(() => volumes.every((volume) => lab.mounted(volume) !== undefined), 120_000);
     await lab.untilWhole();
+  }
+  async function withData(service: string, ...volumes: readonly string[]): Promise<void> {
+    await deployed(service, ...volumes);
     for (const volume of volumes) write(volume, 1);
   }
   async function done(line: string): Promise<string> {
@@ -220,8 +223,7 @@ describe('everswarm volumes', () => {
     assert.match((await lab.run('volumes mail_box')).text, /snap-\w+ .* the present one/);
     await lab.remove('mail_imap');
     await done('volumes delete mail_box');
-    await lab.deploy('mail_imap', MANAGER, 'mail_box');
-    await lab.untilWhole();
+    await deployed('mail_imap', 'mail_box');
     assert.deepEqual(place('mail_box'), [MANAGER, 0]);
     await refused('volumes restore mail_box', /has no complete backup/);
   });
