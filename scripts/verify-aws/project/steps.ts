@@ -23,6 +23,8 @@ export async function release(project: Project, measuring: Measuring): Promise<b
   });
   const runs = await findings.step('first-deploy', measuring, async () => {
     await project.storeSecret('operate');
+    // If no session opens, this fails within a minute. `deploy` would try for ten.
+    await project.everswarm('deploy', ['services']);
     await project.deploy(1);
     return project.expect(1);
   });
