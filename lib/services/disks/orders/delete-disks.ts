@@ -9,7 +9,7 @@ import { recordOf } from '../../../operate/disks/disk-situation.ts';
 import { OperateError, refuseUnreadable } from '../../../operate/errors.ts';
 import { logDecision, type Operator } from '../../../operate/operator.ts';
 import { loadMemory } from '../../../operate/situation.ts';
-import type { VolumeDeletion } from './propose-deletion.ts';
+import { backupsToRetire, type VolumeDeletion } from './propose-deletion.ts';
 import { awaitSnapshots, type SnapshotWatcher, takeSnapshot } from './take-snapshots.ts';
 
 /** AWS recommends smaller requests than the 1,000 ids that CreateTags takes. */
@@ -76,7 +76,7 @@ export async function deleteDisks(
   if (!(await awaitSnapshots(operator, { volume, ids: last, ifFailed: 'no disk was deleted' }, watcher)))
     return undefined;
   await refuseTakenAgain(operator, deletion);
-  if (isWhole) await retireBackups(operator, volume);
+  if (isWhole) await retireBackups(operator, deletion);
   for (const [index, { id }] of disks.entries()) {
     try {
       await deleteDisk(operator.aws.ec2, id);
@@ -109,8 +109,9 @@ async function refuseTakenAgain(
 }
 
 /** Reads them again, because Data Lifecycle Manager may have taken another one. */
-async function retireBackups({ aws: { ec2 }, cluster }: Operator, volume: string): Promise<void> {
-  const ids = (await readDiskSnapshots(ec2, cluster, volume)).filter(isCurrentBackup).map(({ id }) => id);
+async function retireBackups({ aws: { ec2 }, cluster }: Operator, deletion: VolumeDeletion): Promise<void> {
+  const current = (await readDiskSnapshots(ec2, cluster, deletion.volume)).filter(isCurrentBackup);
+  const ids = backupsToRetire(current, deletion).map(({ id }) => id);
   for (let from = 0; from < ids.length; from += IDS_PER_CALL) {
     await retireSnapshots(ec2, ids.slice(from, from + IDS_PER_CALL));
   }

@@ -16,6 +16,7 @@ import type { Operator } from '../../../operate/operator.ts';
 import { diskPrice } from '../../../spec/cost/disk-items.ts';
 import { dollars } from '../../../spec/cost/dollars.ts';
 import type { OwnPrices } from '../../../spec/cost/prices.ts';
+import { isFromElsewhere } from '../../model/copied-backups.ts';
 import type { VolumePlan } from '../../model/dialogue.ts';
 import { ELECTION_MS } from '../../swarm/session.ts';
 
@@ -89,9 +90,15 @@ export function proposeDeletion(situation: DiskSituation, request: DeletionReque
     (a, b) => isLast(a) - isLast(b) || (a.createdAt ?? 0) - (b.createdAt ?? 0),
   );
   for (const one of disks) refuseUnfit(one, needsRelease && one.id === record?.diskId);
-  const backups = isWhole ? snapshots.filter((one) => one.volume === volume && isCurrentBackup(one)) : [];
+  const isAwaited = record?.state === 'wanted';
+  const current = isWhole ? snapshots.filter((one) => one.volume === volume && isCurrentBackup(one)) : [];
+  const backups = backupsToRetire(current, { disks, isAwaited });
+  const spared = current.find((one) => !backups.includes(one));
+  const copy = backups.find((one) =>
+    cluster.committed.deployment.subnets.some(({ zone }) => isFromElsewhere(one, zone)),
+  );
   if (!needsRelease && !isLost && disks.length === 0 && backups.length === 0) return undefined;
-  const waiting = isWhole && record?.state === 'wanted' ? (servicesOf(cluster, volume) ?? []) : [];
+  const waiting = isWhole && isAwaited ? (servicesOf(cluster, volume) ?? []) : [];
   const saved = disks.reduce(
     (sum, { disk }) => sum + (disk === undefined ? 0 : diskPrice(disk, undefined, own).disk),
     0,
@@ -104,7 +111,7 @@ export function proposeDeletion(situation: DiskSituation, request: DeletionReque
     isWhole,
     needsRelease,
     isLost,
-    isAwaited: record?.state === 'wanted',
+    isAwaited,
     disks,
     backups,
     headline: `This deletes ${isWhole ? volume : `an unused disk of ${volume}`}${saving}.`,
@@ -113,14 +120,15 @@ export function proposeDeletion(situation: DiskSituation, request: DeletionReque
       ...disks.map(
         (one) => `${diskInWords(one, cluster.now)} gets a last snapshot. When that is complete, the disk is deleted.`,
       ),
-      ...(isWhole
-        ? ['The name is free again: the next volume with it begins empty.']
-        : [`${volume} keeps its other disks and backups.`]),
+      isWhole ? fateOfName(spared) : `${volume} keeps its other disks and backups.`,
       ...(kept === 0
         ? []
         : [`It leaves ${counted(kept, 'snapshot')} for a restore. You pay for snapshots until you delete them.`]),
     ],
     warnings: [
+      ...(copy === undefined
+        ? []
+        : [`This gives up the copies from ${copy.takenIn}, so a rescue here can begin empty.`]),
       ...(waiting.length === 0
         ? []
         : [`These services wait for ${volume}, and then start with an empty disk: ${waiting.join(', ')}.`]),
@@ -131,6 +139,22 @@ export function proposeDeletion(situation: DiskSituation, request: DeletionReque
     ],
     question: isWhole ? `Delete ${volume}?` : `Delete ${only}?`,
   };
+}
+
+/**
+ * A disk may be that of a rehearsal, and the cluster in the other Region still needs its copies. So a person gives
+ * those up only when they forbid a new disk.
+ */
+export function backupsToRetire(
+  current: readonly DiskSnapshot[],
+  { disks, isAwaited }: Pick<VolumeDeletion, 'disks' | 'isAwaited'>,
+): readonly DiskSnapshot[] {
+  return isAwaited ? current : current.filter((one) => !disks.some(({ zone }) => isFromElsewhere(one, zone)));
+}
+
+function fateOfName(spared: DiskSnapshot | undefined): string {
+  if (spared === undefined) return 'The name is free again: the next volume with it begins empty.';
+  return `The copies from ${spared.takenIn} keep the name, for a rescue. To free it, repeat this command afterwards.`;
 }
 
 function diskInWords({ id, disk, zone, createdAt }: EbsVolumeSeen, now: number): string {

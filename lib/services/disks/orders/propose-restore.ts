@@ -1,4 +1,4 @@
-import { type DiskSnapshot, isCurrentBackup } from '../../../aws/ec2/disk-snapshots.ts';
+import type { DiskSnapshot } from '../../../aws/ec2/disk-snapshots.ts';
 import { TAG } from '../../../base/names.ts';
 import { age } from '../../../base/text/words.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
@@ -15,10 +15,11 @@ import { OperateError } from '../../../operate/errors.ts';
 import { diskPrice } from '../../../spec/cost/disk-items.ts';
 import { dollars } from '../../../spec/cost/dollars.ts';
 import type { OwnPrices } from '../../../spec/cost/prices.ts';
-import { isFromElsewhere, laterCopy } from '../../model/copied-backups.ts';
+import { isFromElsewhere } from '../../model/copied-backups.ts';
 import { absenceOf, type ConnectedVolumes, homesFor, namedHome, noHome } from './choose-home.ts';
 import { type PlannedOrders, SERVICES_START } from './proposal.ts';
 import { staysBehind } from './propose-move.ts';
+import { refuseOutdated, refuseRival } from './two-regions.ts';
 
 export interface RestoreRequest {
   readonly volume: string;
@@ -144,15 +145,8 @@ function sourceOf(situation: DiskSituation, { volume, backup, disk }: RestoreReq
   }
   const newest = newestBackup(situation, volume);
   if (newest === undefined) throw new OperateError('NoBackup', `${volume} has no complete backup`, see);
+  refuseRival(situation, newest);
   return { backup: newest };
-}
-
-function refuseOutdated({ cluster, snapshots }: DiskSituation, volume: string, disk: EbsVolumeSeen): void {
-  const backups = snapshots.filter((one) => one.volume === volume && isCurrentBackup(one) && one.state === 'completed');
-  const copy = laterCopy(backups, disk);
-  if (copy === undefined) return;
-  const found = `${volume} has the disk ${disk.id}, but ${copy.takenIn} has since sent ${backupInWords(copy, cluster.now)}`;
-  throw new OperateError('UnfitDisk', found, `Choose with --backup ${copy.id} or --disk ${disk.id}.`);
 }
 
 /** The disks that a volume without a disk on record had last. They are newer than its backups. */

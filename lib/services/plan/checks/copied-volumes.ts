@@ -1,9 +1,11 @@
 import { type DiskSnapshot, isCurrentBackup, readDiskSnapshots } from '../../../aws/ec2/disk-snapshots.ts';
 import { errorMessage } from '../../../aws/errors.ts';
 import { TAG } from '../../../base/names.ts';
+import { runAfter } from '../../../cluster/disks/backups.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import { copyRegionOf } from '../../../spec/settings/disk-backup.ts';
 import { diskBackupOf } from '../../../spec/settings/disks.ts';
+import type { BackupSpec } from '../../../spec/spec.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import { attempt, SIDE_WORK_MS } from '../../model/side-work.ts';
 import { type StackPlan, writtenServices } from '../../model/stack-plan.ts';
@@ -22,8 +24,9 @@ export async function refuseCopiedVolumes(
   { cluster, intent, lookups }: StackPlanInput,
 ): Promise<readonly string[]> {
   const { aws, clock, cluster: name } = access.operator;
-  const copyTo = copyRegionOf(diskBackupOf(cluster.spec), access.region);
-  if (copyTo === undefined) return [];
+  const declared = diskBackupOf(cluster.spec);
+  const copyTo = copyRegionOf(declared, access.region);
+  if (declared === undefined || copyTo === undefined) return [];
   const disks = writtenServices(plan).flatMap(({ spec = {} }) =>
     outlineOf(spec).mounts.filter(({ kind }) => kind === 'disk'),
   );
@@ -39,11 +42,19 @@ export async function refuseCopiedVolumes(
   }
   const copies = there.filter((one) => empty.has(one.volume) && isCurrentBackup(one) && one.state === 'completed');
   if (copies.length === 0) return [];
-  // `volumes delete` marks only the backups in this Region.
-  const deleted = (await readDiskSnapshots(aws.ec2, name)).filter(({ isRetired }) => isRetired);
-  const copy = copies.find(({ volume }) => !deleted.some((one) => one.volume === volume));
+  const here = await readDiskSnapshots(aws.ec2, name);
+  const copy = copies.find((one) => !isGivenUp(one, here, declared));
   if (copy !== undefined) throw onlyCopyLeft(copy, copyTo, access);
   return [];
+}
+
+/**
+ * `volumes delete` marks only the backups in this Region, so the copy's source or a later daily backup must have the mark.
+ * The snapshots of a deleted spare disk and of an earlier volume with the name have it, too.
+ */
+function isGivenUp(copy: DiskSnapshot, here: readonly DiskSnapshot[], declared: BackupSpec): boolean {
+  const dailies = here.filter(({ volume, takenIn }) => volume === copy.volume && takenIn !== undefined);
+  return dailies.some(({ isRetired, takenAt }) => isRetired && runAfter(takenAt, declared) > copy.takenAt);
 }
 
 function onlyCopyLeft({ id, volume }: DiskSnapshot, copyTo: string, { operator, region }: ClusterAccess): OperateError {

@@ -61,7 +61,11 @@ describe('a deployment with a volume', () => {
     assert.match(text, /shop_data would start empty.*--source-region us-west-2 --source-snapshot-id snap-1/s);
     assert.equal((await it.deploy('--dry-run', '--skip', 'shop_data')).exit, 0);
 
-    it.snapshots.push({ ...copy, Tags: [...Tags, { Key: TAG.mark, Value: 'retired' }] });
+    const last = { ...copy, Tags: [...Tags, { Key: TAG.mark, Value: 'retired' }] };
+    const daily = { ...last, Tags: [...last.Tags, { Key: TAG.region, Value: 'eu-west-1' }] };
+    it.snapshots.push(last, { ...daily, StartTime: new Date(-86_400_000) });
+    assert.equal((await it.deploy('--dry-run')).exit, 2, 'only a spare disk and an earlier volume were deleted');
+    it.snapshots.push(daily);
     assert.equal((await it.deploy('--dry-run')).exit, 0, 'a person has deleted the volume');
     answer = () => assert.fail(awsError('Unavailable'));
     assert.match(

@@ -47,6 +47,16 @@ describe('the plan of a deletion', () => {
     assert.match(warnings.join(' '), /then start with an empty disk: shop_db/);
   });
 
+  it("spares another Region's copies with the disk of a rehearsal, and warns before it gives them up", () => {
+    const copy = backup('snap-copy', 5, { takenIn: 'us-east-2' });
+    const cluster = serving();
+    listed(cluster, { services: [] });
+    assert.deepEqual(propose(cluster, copy)?.backups, []);
+    assert.match(String(propose(cluster, copy)?.steps), /copies from us-east-2 keep the name/);
+    assert.deepEqual(propose(wholeCluster(), copy)?.backups, [copy]);
+    assert.match(String(propose(wholeCluster(), copy)?.warnings), /gives up the copies from us-east-2/);
+  });
+
   it('ends the hold of a lost volume, although nothing of it is left', () => {
     const cluster = wishing();
     recorded(cluster, {});
@@ -103,6 +113,14 @@ describe('a released disk', () => {
   it('is deleted after its last snapshot is complete and its name is free', async () => {
     const { changes, end } = await deleted((last) => Object.assign(last, { State: 'completed' }));
     assert.deepEqual([changes, end], [['CreateSnapshot', 'CreateTags', 'DeleteVolume'], 'snap-last']);
+  });
+
+  it("is deleted without a mark on another Region's copy", async () => {
+    const { changes } = await deleted((listed) => {
+      listed.Tags?.push({ Key: TAG.region, Value: 'us-east-2' });
+      listed.State = 'completed';
+    });
+    assert.deepEqual(changes, ['CreateSnapshot', 'DeleteVolume']);
   });
 
   it('stays if that snapshot fails, or if the person stops waiting', async () => {

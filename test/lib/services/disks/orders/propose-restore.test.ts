@@ -91,6 +91,29 @@ describe('the restore of a volume after a new deployment', () => {
     );
   });
 
+  it('asks if the volume has backups of two Regions, whichever is newer', () => {
+    const copy = backup('snap-copy', 5, { takenIn: 'us-east-2', volumeId: 'vol-ffffffff' });
+    const cases = [
+      [backup('snap-rehearsed', 1), copy],
+      [copy, backup('snap-rescued', 9)],
+      [backup('snap-last', 1, { isRetired: true }), copy],
+    ];
+    for (const backups of cases) {
+      const situation = situationOf(left(), ...backups);
+      assert.throws(() => propose(situation), /has run in two Regions.*us-east-2 took snap-copy/);
+      assert.match(propose(situation, { backup: copy.id }).headline, /snap-copy/);
+    }
+  });
+
+  it('does not return a waiting cluster to the copy of its rehearsal', () => {
+    const copy = (id: string, hours: number) => backup(id, hours, { takenIn: 'us-east-2', volumeId: 'vol-ffffffff' });
+    const old = copy('snap-old', 77);
+    const cluster = serving();
+    changeDisk(cluster, 'vol-a', { snapshotId: old.id, createdAt: old.takenAt + 1 });
+    assert.throws(() => propose(situationOf(cluster, copy('snap-new', 5), old)), { remedy: /--backup snap-new/ });
+    assert.match(propose(situationOf(cluster, backup('snap-own', 1), old)).headline, /snap-own/);
+  });
+
   it('names the home of a restored volume that a service may need, too', () => {
     const cluster = serving();
     listed(cluster, { services: [] });
