@@ -135,5 +135,5 @@ const FAILED_MACHINES = 2;
 function blamesDisk({ records }: Cluster, logicalId: string, { raftState, certificateEnds }: MachineProbe): boolean {
   if (raftState === 'none') return certificateEnds !== undefined;
   const record = records.launches.get(slotOfLogicalId(logicalId));
-  return record?.confirmedAt === undefined && (record?.failures ?? 0) >= FAILED_MACHINES;
+  return record?.confirmedAt === undefined && (record?.failedMachines ?? record?.failures ?? 0) >= FAILED_MACHINES;
 }

@@ -82,6 +82,8 @@ export const LAUNCH = z.object({
   confirmedAt: time.optional(),
   /** How many launches in a row before this one never became healthy. */
   failures: count,
+  /** Those of them that EC2 neither refused nor ended. @default all */
+  failedMachines: count.optional(),
   /** The AWS error code and message of the last launch, if it failed. */
   lastError: z.string().optional(),
   /** True if EC2 refused the last launch because of its image, which may be gone. */

@@ -285,6 +285,8 @@ export interface LaunchAction {
   readonly version: number;
   /** How many launches in a row before this one never became healthy. */
   readonly failures: number;
+  /** Those of them that EC2 neither refused nor ended. @default all */
+  readonly failedMachines?: number;
   readonly order: LaunchOrder;
   /** @default the group's first instance type */
   readonly fallback?: FallbackLaunch | undefined;

@@ -33,7 +33,7 @@ function loseMachines(world: World, victims = running(world)): void {
 
 const declare = (world: World, types: string[]) => world.commit((spec) => withFallbackTypes(spec, types));
 const liveTypes = ({ truth }: World) => truth.live().map(({ type }) => type);
-const failures = async ({ store }: World) => (await store.load()).records.launches.get('10.42.0.10')?.failures;
+const lastLaunch = async ({ store }: World) => (await store.load()).records.launches.get('10.42.0.10');
 
 /** Gives `answer` the type of each launch, and the function that sends it. */
 function onLaunch(answer: (type: unknown, send: () => Promise<object>) => Promise<object>): Overrides {
@@ -94,6 +94,7 @@ describe('EC2 lacks the instance type', () => {
       await declare(world, [SPARE, 'r7g.large']);
       await run(world, 10_000);
       assert.deepEqual(liveTypes(world), ['r7g.large']);
+      assert.equal((await lastLaunch(world))?.failedMachines, 0);
     };
     await play(story, ALONE, forbidding);
   });
@@ -107,7 +108,7 @@ describe('EC2 lacks the instance type', () => {
       const reason = { code: 'Server.InsufficientInstanceCapacity', message: 'Insufficient capacity.' };
       terminate(world.region.internals.ec2, successor() ?? assert.fail(), { reason });
       assert.ok(await isWholeWithin(world, 5 * MINUTE));
-      assert.deepEqual([typesOf(world), await failures(world)], [[FIRST, FIRST, SOLD_OUT].join(), 0]);
+      assert.deepEqual([typesOf(world), (await lastLaunch(world))?.failures], [[FIRST, FIRST, SOLD_OUT].join(), 0]);
     }));
 
   it('machines of a fallback type whose boots fail still park their slot', () =>
@@ -117,6 +118,7 @@ describe('EC2 lacks the instance type', () => {
       await run(world, 45 * MINUTE);
       assert.ok((await world.store.status())?.held.some(({ rule }) => rule === 'parked'));
       assert.equal(world.truth.instances().filter(({ type }) => type === SPARE).length, 8);
+      assert.equal((await lastLaunch(world))?.failedMachines, 7);
     }));
 
   for (const [managers, workers] of [[1, 0], ...variants([3, 1] as const)] as const) {

@@ -90,6 +90,7 @@ function newRecord(action: LaunchAction, context: ActContext): LaunchRecord | Ac
       launchedAt: undefined,
       confirmedAt: undefined,
       failures: action.failures,
+      ...(action.failedMachines !== undefined && { failedMachines: action.failedMachines }),
       lastError: undefined,
       ...(action.fallback && { search: action.fallback.search }),
       earlier: action.order.kind === 'subnet' ? earlierThan(previous, context.clock.now()) : [],

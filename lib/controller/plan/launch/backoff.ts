@@ -18,7 +18,7 @@ export interface NotReady {
   readonly reason: string;
 }
 
-export type NextLaunch = Pick<LaunchAction, 'generation' | 'failures' | 'fallback'>;
+export type NextLaunch = Pick<LaunchAction, 'generation' | 'failures' | 'failedMachines' | 'fallback'>;
 
 export type LaunchReadiness = { readonly ready: true; readonly next: NextLaunch } | NotReady;
 
@@ -33,11 +33,10 @@ export function launchReadiness(
   { record, failures }: { readonly record: LaunchRecord; readonly failures: number },
 ): LaunchReadiness {
   const { records, committed, now } = cluster;
-  const generation = record.generation + 1;
   const fallback = nextFallback(cluster, group, record);
   if (fallback !== undefined)
-    return { ready: true, next: { generation, failures: fallback.search.failures, fallback } };
-  const ready = { ready: true, next: { generation, failures } } as const;
+    return { ready: true, next: { ...launchAfter(record, fallback.search.failures), fallback } };
+  const ready = { ready: true, next: launchAfter(record, failures) } as const;
   if (failures === 0 || records.retry?.generations[record.slot] === record.generation) return ready;
   const image = ownEntry(committed.images, record.group);
   if (record.refusedImage === true && record.request.imageId !== image?.imageId) return ready;
@@ -58,4 +57,10 @@ export function launchReadiness(
 /** The rule that holds a group whose zones are all not ready: if one zone may recover by itself, the group may. */
 export function mildestRule(zones: readonly NotReady[]): LaunchRule {
   return RULES.find((rule) => zones.some((zone) => zone.rule === rule)) ?? 'parked';
+}
+
+function launchAfter(record: LaunchRecord, failures: number): NextLaunch {
+  const hadMachine = record.state === 'launched' && record.lastError === undefined;
+  const failedMachines = (record.failedMachines ?? 0) + Number(hadMachine);
+  return { generation: record.generation + 1, failures, ...(failures > 0 && { failedMachines }) };
 }

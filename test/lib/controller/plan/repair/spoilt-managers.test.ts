@@ -65,6 +65,12 @@ describe("a manager's engine that does not start", () => {
     assert.deepEqual(kinds(planned(cluster).actions), ['leaveSwarm']);
   });
 
+  it('gets a new machine if EC2 had only refused the launches before', () => {
+    const cluster = deadEngine('engine-down', { raftState: 'present', certificate: true });
+    changeLaunch(cluster, slotOfLogicalId(THIRD), { failures: 6, failedMachines: 0, confirmedAt: undefined });
+    assert.ok(kinds(planned(cluster).actions).includes('terminate'));
+  });
+
   it('rejoins after two machines in a row could not start it', () => {
     const cluster = deadEngine('raft-state', { raftState: 'present', certificate: true });
     changeLaunch(cluster, slotOfLogicalId(THIRD), { failures: 2, confirmedAt: undefined });
