@@ -9,12 +9,15 @@ import { portRangeOf } from '../../swarm/specs/private-host.ts';
 
 type LabelProblem = Omit<AddressProblem, 'serviceId' | 'service'>;
 
-/** Source: https://caddyserver.com/docs/caddyfile/matchers#remote-ip */
+/**
+ * Without accounts, `basic_auth` admits no stranger. `respond` would, because Caddy runs it after the site's `handle`.
+ * Source: https://caddyserver.com/docs/caddyfile/directives#directive-order
+ */
 const WITH_CADDY = [
   `\`ingress\` in swarm.yaml, or only ${ADDRESS_LABELS.host} and these lines for the site in your Caddyfile:`,
   '  @strangers not remote_ip 203.0.113.0/24',
-  '  respond @strangers 404',
-  'For a password with `basic_auth`, see `everswarm docs private`',
+  '  basic_auth @strangers',
+  'To admit others with a password, see `everswarm docs private`',
 ].join('\n  ');
 
 /** Safety 44: why this cluster can't keep a service private. None for a public one. */

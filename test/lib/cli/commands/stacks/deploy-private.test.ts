@@ -26,7 +26,7 @@ describe('everswarm deploy refuses a private host', () => {
     'with a key over HTTP': [{ text: KEYED, ingress: {} }, /needs HTTPS/],
     'without a load balancer': [
       { text: KEYED, hasBalancer: false },
-      /\n +@strangers not remote_ip .*\n +respond @strangers 404/,
+      /\n +@strangers not remote_ip .*\n +basic_auth @strangers\n/,
     ],
   } as const;
   for (const [name, [options, expected]] of Object.entries(cases)) {
