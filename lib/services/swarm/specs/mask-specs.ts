@@ -1,4 +1,4 @@
-import { ADDRESS_LABELS, PRIVATE_LABELS, RELEASE_LABEL } from '../../../base/names.ts';
+import { HOST_LABELS, PRIVATE_LABELS, RELEASE_LABEL } from '../../../base/names.ts';
 import type { Mask } from '../../../base/text/mask.ts';
 import { hasPublicName, maskPasswordsIn, maskSecret, maskVariable } from '../../compose/leaks/secret-values.ts';
 import { containerOf, SERVICE_SPEC } from '../../docker/service-spec.ts';
@@ -22,8 +22,9 @@ export function specMasker(mask: Mask): (answer: unknown) => void {
     mask.spare(spec?.Name ?? '');
     const variables = (Env ?? []).map((one) => one.split(/=(.*)/s));
     const names = variables.flatMap(([name = '', own]) => (hasPublicName(name) && !/[:=]/.test(own ?? '') ? own : []));
+    const hosts = HOST_LABELS.map((label) => spec?.Labels?.[label]);
     // People take the name of the app or its user for a password.
-    const words = [Image?.split(':')[0], spec?.Labels?.[ADDRESS_LABELS.host], ...names].join(' ').match(/\b[a-z]+\b/g);
+    const words = [Image?.split(':')[0], ...hosts, ...names].join(' ').match(/\b[a-z]+\b/g);
     for (const word of words ?? []) mask.spare(word);
     for (const [name = '', own = ''] of variables) {
       // The name of the role before the token is public.

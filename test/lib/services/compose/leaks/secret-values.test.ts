@@ -20,6 +20,12 @@ function shown(variable: string, text = variable.replace(/^\w+=/, '')): string {
 }
 
 describe('the mask', () => {
+  it('leaves a private host readable, although a password is a word of it', () => {
+    const [mask, host] = [new Mask(), 'backoffice.example.com'];
+    specMasker(mask)(web({ Labels: { 'everswarm.private-host': host }, 'Container.Env': ['PASSWORD=backoffice'] }));
+    assert.equal(mask.hide(host), host);
+  });
+
   it('leaves short and public values readable', () => {
     const values = [
       'true',
