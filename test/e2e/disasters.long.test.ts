@@ -135,6 +135,8 @@ describe('PostgreSQL, by the commands of the manual', { skip: await unfitHost() 
     await shop.write({ '.env': 'POSTGRES_PASSWORD=first-password\n' });
     assert.match(await expect(0, shop, 'secrets import shop .env --yes'), /Copied the secrets of shop to us-west-2/);
     await expect(0, shop, 'deploy --yes');
+    // The image appends to its settings without fsync, and Linux would write that only half a minute later.
+    await shop.exec('db', 'sync $PGDATA/*.conf');
     await liveADay(first);
     assert.match((await shop.everswarm('doctor')).text, /secrets ✓ ok us-west-2/);
   });
