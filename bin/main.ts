@@ -1,5 +1,5 @@
 import './older-node.ts';
-import { packageVersion } from '../lib/base/package-version.ts';
+import { EVERSWARM_VERSION } from '../lib/base/version.ts';
 import { runCli } from '../lib/cli/run.ts';
 import { reportBug, reportStrayErrors } from '../lib/cli/system/report-bugs.ts';
 import { adoptDefaultRegion, systemWorld } from '../lib/cli/system/system-world.ts';
@@ -15,6 +15,6 @@ for (const stream of [process.stdout, process.stderr]) {
 reportStrayErrors();
 adoptDefaultRegion(process.env);
 // The bundle is no module, so it can't `await` here.
-export const ended = runCli(systemWorld(packageVersion()), process.argv.slice(2)).then((code) => {
+export const ended = runCli(systemWorld(EVERSWARM_VERSION), process.argv.slice(2)).then((code) => {
   process.exitCode = code;
 }, reportBug);

@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util';
 import { freezeDocuments } from './freeze-documents.ts';
 
 const CHANGELOG = 'CHANGELOG.md';
+const VERSION_FILE = 'lib/base/version.ts';
 const UNRELEASED = '## Unreleased\n';
 
 export interface ReleaseState {
@@ -63,6 +64,7 @@ async function main(): Promise<boolean> {
   }
   writeFileSync(CHANGELOG, datedChangelog(changelog, version, date));
   run('npm', 'version', version, '--no-git-tag-version', '--allow-same-version');
+  writeFileSync(VERSION_FILE, readFileSync(VERSION_FILE, 'utf8').replace(/= '.*'/, `= '${version}'`));
   freezeDocuments(process.cwd(), version);
   run('git', 'add', '--all');
   run('git', 'commit', '--message', `Release ${version}`);

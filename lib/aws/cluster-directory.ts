@@ -16,8 +16,6 @@ export interface ClusterEntry {
   readonly reconcileFunction: string;
   /** The newest format of specs that this function reads. Stacks say it from format 5 on. */
   readonly specFormat?: number | undefined;
-  /** The version of Everswarm that has deployed the stack. Stacks say it from 0.2.0 on. */
-  readonly version?: string | undefined;
 }
 
 /** A cluster's entry can't be read: someone edited it, or an unknown version of the stack wrote it. */
@@ -35,7 +33,6 @@ const VALUE = z.object({
   table: z.string().min(1),
   reconcileFunction: z.string().min(1),
   specFormat: z.int().min(1).optional(),
-  version: z.string().optional(),
 });
 
 /** @returns `undefined` if this account and Region have no such cluster @throws GarbledEntryError, AWS's errors */

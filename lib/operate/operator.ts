@@ -40,7 +40,6 @@ export interface Operator {
   readonly aws: Pick<AwsClients, 'ec2' | 'ec2In' | 'ssm' | 'lambda'>;
   readonly reconcileFunction: string;
   readonly specFormat?: ClusterEntry['specFormat'];
-  readonly clusterVersion?: ClusterEntry['version'];
   /** Runs one of the cluster's documents on machines. */
   readonly run: CommandRunner['run'];
   /** Reads EC2 and Systems Manager, without asking the machines. */
@@ -71,7 +70,6 @@ export function createOperator(options: {
     aws,
     reconcileFunction,
     specFormat: entry.specFormat,
-    clusterVersion: entry.version,
     run: (order) => runner.run(order),
     observe: (more) => observeInfrastructure({ ec2, ssm, clock, cluster, ...more }),
     observeBalancer: balancerObserver({ client: aws.balancer, clock, cluster }),

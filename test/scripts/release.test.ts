@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -8,6 +8,7 @@ import { clusterDocument } from '../../lib/aws/ssm/documents/documents.ts';
 import { releasedDocuments } from '../../lib/aws/ssm/documents/released-documents.ts';
 import { terminalDocument } from '../../lib/aws/ssm/documents/terminal-document.ts';
 import { DOCUMENTS } from '../../lib/base/names.ts';
+import { EVERSWARM_VERSION } from '../../lib/base/version.ts';
 import { freezeDocuments } from '../../scripts/freeze-documents.ts';
 import { datedChangelog, releaseProblems } from '../../scripts/release.ts';
 import { run } from '../support/command.ts';
@@ -41,6 +42,14 @@ describe('a release', () => {
     );
   });
 
+  it('has one number in the package, the source and the steps to install it', async () => {
+    const read = (file: string) => readFile(join(ROOT, file), 'utf8');
+    assert.equal(JSON.parse(await read('package.json')).version, EVERSWARM_VERSION);
+    for (const page of ['README.md', 'docs/start/install.md', 'examples/README.md']) {
+      assert.ok((await read(page)).includes(`everswarm-${EVERSWARM_VERSION}.tgz`), page);
+    }
+  });
+
   it('commits and tags only after a yes, and changes only versions, the changelog and new documents', async () => {
     const cwd = await mkdtemp(join(tmpdir(), 'everswarm-release-'));
     const person = { NAME: 'A', EMAIL: 'a@example.com' };
@@ -54,7 +63,9 @@ describe('a release', () => {
       run(process.execPath, [join(ROOT, 'scripts/release.ts'), ...words], { cwd, env });
     try {
       await git('init', '--initial-branch=main');
-      for (const file of ['package.json', 'package-lock.json']) await copyFile(join(ROOT, file), join(cwd, file));
+      for (const file of ['package.json', 'package-lock.json', 'lib/base/version.ts']) {
+        await cp(join(ROOT, file), join(cwd, file));
+      }
       await writeFile(join(cwd, 'CHANGELOG.md'), CHANGELOG);
       freezeDocuments(cwd, '0.1.0');
       await writeFile(join(cwd, 'released-documents/1-0.1.0/terminal.json'), '{}\n');
@@ -69,7 +80,8 @@ describe('a release', () => {
       assert.equal(await git('describe'), 'v99.0.0');
       assert.equal(await git('status', '--porcelain'), '');
       assert.equal(JSON.parse(await readFile(join(cwd, 'package.json'), 'utf8')).version, '99.0.0');
-      assert.match(await git('diff', '--shortstat', 'HEAD~'), /^4 files changed, 6 insertions\(\+\), 3 deletions/);
+      assert.match(await git('diff', '--shortstat', 'HEAD~'), /^5 files changed, 7 insertions\(\+\), 4 deletions/);
+      assert.match(await readFile(join(cwd, 'lib/base/version.ts'), 'utf8'), /= '99\.0\.0';/);
       const terminals = releasedDocuments('shop', 'terminal', cwd).map(({ content }) => content);
       assert.deepEqual(terminals, [terminalDocument('shop').content, '{}']);
       for (const key of DOCUMENTS)

@@ -173,6 +173,8 @@ export const STATUS = z.object({
   notWholeSince: time.optional(),
   fence: count,
   specVersion: count,
+  /** Of Everswarm, from 0.2.0 on. */
+  version: z.string().optional(),
   held: z.array(HELD_NOTED),
   /** `since` is missing only in statuses of older versions. */
   waiting: z.array(z.object({ what: z.string(), subject: z.string(), since: time.optional() })),

@@ -1,5 +1,6 @@
 import type { ClusterStatus, HeldNoted, StrangersNoted } from '../../aws/store/store.ts';
 import { compareText } from '../../base/text/text-order.ts';
+import { EVERSWARM_VERSION } from '../../base/version.ts';
 import { isVolumeSubject } from '../../cluster/disks/disks.ts';
 import { ALMOST_FULL_PERCENT } from '../../cluster/disks/fullness.ts';
 import { HOLD_MESSAGES, isNetworkRule } from '../../cluster/held-rules.ts';
@@ -54,6 +55,7 @@ export function statusOf(
     notWholeSince: whole ? undefined : since,
     fence,
     specVersion,
+    version: EVERSWARM_VERSION,
     held: noteHeld(before?.held ?? [], [...plan.held.filter(({ rule }) => rule !== 'side-work'), ...failing], {
       asked,
       knowsNetwork,

@@ -8,7 +8,7 @@ import { errorCode, errorMessage, isAwsError, isNotFound } from '../../aws/error
 import { missingParts } from '../../aws/ssm/missing-parts.ts';
 import type { EventRecord } from '../../aws/store/store.ts';
 import { checkInvokePermission } from '../../aws/wake.ts';
-import { packageVersion } from '../../base/package-version.ts';
+import { EVERSWARM_VERSION } from '../../base/version.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { DiskBackups } from '../../cluster/disks/backups.ts';
 import type { MachineProbe, Sighting } from '../../cluster/seen/observation.ts';
@@ -30,7 +30,7 @@ import type { RoleUser } from './services/check-credentials.ts';
 export interface DoctorFacts {
   readonly overview: ClusterOverview;
   readonly cluster: Cluster;
-  /** Of Everswarm. */
+  /** Of Everswarm. The cluster's is unknown without a status of its controller. */
   readonly versions: { readonly cluster: string | undefined; readonly command: string };
   /** For the names of policies. @default a placeholder */
   readonly region?: string;
@@ -76,6 +76,9 @@ export interface DoctorFacts {
 
 /** The check `data`, and what the same manager says about roles and networks. */
 export type ServicesChecked = CheckResult & Pick<DoctorFacts, 'roleUsers' | 'networks' | 'isSessionDenied'>;
+
+/** Only the controllers of this version don't name theirs. */
+const FIRST_VERSION = '0.1.0';
 
 /** How many events to search for workers that somebody promoted. */
 const SEARCHED = 1_000;
@@ -152,7 +155,7 @@ export async function gatherFacts(
   return {
     overview,
     cluster,
-    versions: { cluster: operator.clusterVersion, command: packageVersion() },
+    versions: { cluster: situation.status && (situation.status.version ?? FIRST_VERSION), command: EVERSWARM_VERSION },
     answers: outcomes.flatMap(([, outcome]) => (outcome.kind === 'answered' ? [outcome.probe] : [])),
     silent: new Map(outcomes.flatMap(([id, outcome]) => (outcome.kind === 'silent' ? [[id, outcome.reason]] : []))),
     log,

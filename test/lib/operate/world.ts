@@ -3,7 +3,6 @@ import { createVirtualClock } from '../../../lab/sim/clock.ts';
 import { clusterDocument } from '../../../lib/aws/ssm/documents/documents.ts';
 import type { Lease, Store } from '../../../lib/aws/store/store.ts';
 import { DOCUMENTS } from '../../../lib/base/names.ts';
-import { packageVersion } from '../../../lib/base/package-version.ts';
 import type { BalancerSeen } from '../../../lib/cluster/seen/balancer-seen.ts';
 import type { Sighting } from '../../../lib/cluster/seen/observation.ts';
 import type { Operator } from '../../../lib/operate/operator.ts';
@@ -102,7 +101,6 @@ export async function createOperateWorld(cluster: TestCluster = wholeCluster()) 
     },
     reconcileFunction: 'reconcile',
     specFormat: SPEC_FORMAT,
-    clusterVersion: packageVersion(),
     async run({ document, instanceIds }) {
       if (document !== 'services') return new Map();
       const stdout = (id: string) => packedReport('services', id, services);

@@ -2,7 +2,6 @@ import { Stack } from 'aws-cdk-lib';
 import { StringParameter } from 'aws-cdk-lib/aws-ssm';
 import { Construct } from 'constructs';
 import { clusterParameterName, repositoryName, repositoryParameterName } from '../../../base/names.ts';
-import { packageVersion } from '../../../base/package-version.ts';
 import { SPEC_FORMAT } from '../../../spec/stored/formats.ts';
 import { ownRegistry } from '../machines/image-repository.ts';
 
@@ -28,7 +27,7 @@ export class ClusterParameter extends Construct {
     new StringParameter(this, 'Parameter', {
       parameterName: clusterParameterName(cluster),
       description: `The everswarm command line finds the Swarm "${cluster}" through this parameter`,
-      stringValue: Stack.of(this).toJsonString({ table, reconcileFunction, version: packageVersion(), ...format }),
+      stringValue: Stack.of(this).toJsonString({ table, reconcileFunction, ...format }),
     });
     new StringParameter(this, 'Repository', {
       parameterName: repositoryParameterName(cluster),

@@ -1,12 +1,13 @@
 import type { DoctorFacts } from '../facts.ts';
 import type { CheckResult, Finding } from '../finding.ts';
 
-/** Only stacks of this version don't publish theirs. */
-const FIRST_VERSION = '0.1.0';
-
-/** Compares the version that has deployed the cluster with that of this command. */
+/** Compares the version of the cluster's controller with that of this command. */
 export function checkVersions({ versions }: Pick<DoctorFacts, 'versions'>): CheckResult {
-  const { cluster = FIRST_VERSION, command } = versions;
+  const { cluster, command } = versions;
+  if (cluster === undefined) {
+    const said = `this command is ${command}, and the controller has reported no version`;
+    return { check: 'versions', said, looked: false, findings: [] };
+  }
   const said = `the cluster has Everswarm ${cluster}, and this command is ${command}`;
   if (cluster === command) return { check: 'versions', said, looked: true, findings: [] };
   const { risk, step } = isBefore(cluster, command)

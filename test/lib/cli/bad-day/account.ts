@@ -4,7 +4,6 @@ import { regionAccess } from '../../../../lib/aws/leftovers/leftover.ts';
 import { clusterDocument } from '../../../../lib/aws/ssm/documents/documents.ts';
 import { secretStore } from '../../../../lib/aws/stack-secrets.ts';
 import { clusterParameterName, DOCUMENTS } from '../../../../lib/base/names.ts';
-import { packageVersion } from '../../../../lib/base/package-version.ts';
 import { systemClock } from '../../../../lib/base/system-clock.ts';
 import type { CliWorld } from '../../../../lib/cli/command-context.ts';
 import { restoreTable } from '../../../../lib/infra/custom-resources/cluster/update/restore-table.ts';
@@ -27,7 +26,7 @@ interface SdkCommand {
 }
 type Send = (command: SdkCommand, call: string) => unknown;
 
-const ENTRY = { table: 'memory', reconcileFunction: 'reconcile', specFormat: SPEC_FORMAT, version: packageVersion() };
+const ENTRY = { table: 'memory', reconcileFunction: 'reconcile', specFormat: SPEC_FORMAT };
 const DOCUMENT_KEYS = new Map(DOCUMENTS.map((key) => [clusterDocument('demo', key).name, key]));
 /** Only their classes are used, which the paginators check. */
 const CLIENTS = regionAccess({ region: 'eu-west-1', requestHandler: {} }, systemClock);

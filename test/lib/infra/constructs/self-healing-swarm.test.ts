@@ -8,7 +8,6 @@ import { Key } from 'aws-cdk-lib/aws-kms';
 import { Bucket } from 'aws-cdk-lib/aws-s3';
 import { clusterDocument } from '../../../../lib/aws/ssm/documents/documents.ts';
 import { terminalDocument } from '../../../../lib/aws/ssm/documents/terminal-document.ts';
-import { packageVersion } from '../../../../lib/base/package-version.ts';
 import { SelfHealingSwarm } from '../../../../lib/infra/constructs/self-healing-swarm.ts';
 import type { SelfHealingSwarmProps } from '../../../../lib/infra/constructs/self-healing-swarm-props.ts';
 import { withGroup } from '../../../sim/changes.ts';
@@ -113,8 +112,8 @@ test('parameters contain the table, the reconciler and the repository for the co
   );
   const value = render(parameter?.['Properties'].Value);
   assert.match(
-    value.replace(`"version":"${packageVersion()}"`, 'VERSION'),
-    /^\{"table":"\$\{SwarmStoreTable\w+\}","reconcileFunction":"\$\{SwarmControllerReconcileFunction\w+\}",VERSION,"specFormat":5\}$/,
+    value,
+    /^\{"table":"\$\{SwarmStoreTable\w+\}","reconcileFunction":"\$\{SwarmControllerReconcileFunction\w+\}","specFormat":5\}$/,
   );
   const [repository] = Object.values(
     template.findResources('AWS::SSM::Parameter', { Properties: { Name: '/everswarm-repositories/demo' } }),

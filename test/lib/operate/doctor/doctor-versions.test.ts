@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { checkVersions } from '../../../../lib/operate/doctor/stack/check-versions.ts';
+import { expect, healthyCluster } from './findings.ts';
 
 const check = (cluster: string | undefined, command: string) => checkVersions({ versions: { cluster, command } });
 
@@ -11,10 +12,18 @@ describe('the versions of the cluster and of the command', () => {
     assert.deepEqual(findings, []);
   });
 
-  it('take a stack that names none for 0.1.0', () => {
-    const [finding] = check(undefined, '0.2.0').findings;
-    assert.equal(finding?.severity, 'warning');
-    assert.match(finding.what, /has Everswarm 0\.1\.0, and this command is 0\.2\.0\. They don't fit/);
+  it('take a controller that names none for 0.1.0', async () => {
+    await expect('versions warning', /has Everswarm 0\.1\.0, and this command is .* They don't fit/, healthyCluster(), {
+      before: ({ store, clock, write }) => {
+        const status = { whole: true, at: clock.now(), fence: 1, specVersion: 1, held: [], waiting: [] };
+        return write((lease) => store.putStatus(lease, status));
+      },
+    });
+  });
+
+  it('are not compared before the controller has reported', () => {
+    const { looked, findings } = check(undefined, '0.2.0');
+    assert.deepEqual([looked, findings], [false, []]);
   });
 
   for (const [older, newer] of [

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { FiringAlarm } from '../../../../lib/aws/alarms.ts';
+import { EVERSWARM_VERSION } from '../../../../lib/base/version.ts';
 import type { Wait } from '../../../../lib/cluster/input.ts';
 import type { CertificateSeen } from '../../../../lib/operate/addresses/certificate.ts';
 import type { FindHost } from '../../../../lib/operate/addresses/dns-records.ts';
@@ -28,7 +29,7 @@ export async function reportStatus(
   waiting: readonly Wait[] = [],
 ): Promise<void> {
   const status = { whole: notWholeSince === undefined, at: clock.now(), notWholeSince, fence: 1, specVersion: 1 };
-  await write((lease) => store.putStatus(lease, { ...status, held: [], waiting }));
+  await write((lease) => store.putStatus(lease, { ...status, version: EVERSWARM_VERSION, held: [], waiting }));
 }
 
 interface Options {
