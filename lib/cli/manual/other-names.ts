@@ -80,7 +80,7 @@ const FORMER_NAMES: Names = {
     'data-checks#how-it-is-tested release-simulation the-simulation-of-releases',
   'swarm-yaml#groups': 'what-a-change-leads-to',
   'measurements#repairs': 'lab#measurements lab#ensembles',
-  'measurements#rollouts':
+  'benchmarks#rollouts':
     'rollout-steps#measurements on-real-docker-engines compared-with-infrakit-in-the-simulation ' +
     'from-zero-to-a-thousand-workers-in-the-simulation workers-that-follow-the-load-in-the-simulation',
   'benchmarks#apps-and-policies': 'sizes-of-the-policies',
