@@ -30,8 +30,8 @@ groups:
         - 10.42.1.10
         - 10.42.2.10
     # workloads: true # false: services run only on workers
-    instanceType: t4g.small
     # fallbackTypes: [t4g.medium, c6g.large] # launched only while EC2 has no t4g.small
+    instanceType: t4g.small
 
   # Workers run the services. They have no fixed addresses: a new worker replaces one that fails.
   workers:
