@@ -5,7 +5,6 @@ import type { Bundle } from '../../compose/bundle.ts';
 import type { PlannedDeployment } from '../../model/planned.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
-import { copyStack, secretCopiesOf } from './copies.ts';
 import { RecordedUseError, recordedUse, recordUse, type StoredSecretsUse } from './swarm-record.ts';
 import { valuesIn } from './variables.ts';
 
@@ -48,16 +47,6 @@ export async function recordSource(
     // The policy for deploying lacks this right. The Swarm's record is enough.
     if (!isUnauthorized(error)) throw error;
   });
-}
-
-/** Secrets from before `copyTo` have no copy yet, and a rescue needs those that the services get. */
-export async function copySource(deployment: DeployContext, { bundle, input }: PlannedDeployment): Promise<void> {
-  const stack = bundle.results.secrets?.stored?.of;
-  const copies = secretCopiesOf(deployment, input.cluster.spec);
-  if (stack === undefined || copies === undefined) return;
-  const { said, warnings } = await copyStack({ ...copies, stack });
-  for (const line of said) deployment.person.tell(line);
-  if (warnings.length > 0) deployment.person.tell({ kind: 'warnings', warnings });
 }
 
 /** Whether a build would get values of local files. It must then wait until the Swarm has confirmed that they count. */

@@ -1,0 +1,13 @@
+import type { PlannedDeployment } from '../../model/planned.ts';
+import type { DeployContext } from '../../model/tools.ts';
+import { copyStack, secretCopiesOf } from './copies.ts';
+
+/** Secrets from before `copyTo` have no copy yet, and a rescue needs those that the services get. */
+export async function copySource(deployment: DeployContext, { bundle, input }: PlannedDeployment): Promise<void> {
+  const stack = bundle.results.secrets?.stored?.of;
+  const copies = secretCopiesOf(deployment, input.cluster.spec);
+  if (stack === undefined || copies === undefined) return;
+  const { said, warnings } = await copyStack({ ...copies, stack });
+  for (const line of said) deployment.person.tell(line);
+  if (warnings.length > 0) deployment.person.tell({ kind: 'warnings', warnings });
+}
