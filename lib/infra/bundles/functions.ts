@@ -20,8 +20,6 @@ export function bundleFunctions(root: string, directory: string): void {
     outdir: directory,
     outExtension: { '.js': '.mjs' },
     target: 'node24',
-    // Handlebars does without this package, unless a template needs a source map.
-    external: ['source-map'],
     minify: true,
     sourcemap: true,
     sourcesContent: false,
