@@ -224,7 +224,7 @@ describe('everswarm doctor', () => {
     const skipped = runChecks(facts).filter(({ looked }) => !looked);
     assert.deepEqual(
       skipped.map(({ check }) => check),
-      ['network', 'ingress', 'data', 'alarms', 'declaration'],
+      ['network', 'ingress', 'data', 'alarms', 'declaration', 'versions'],
     );
     assert.match(skipped[3]?.said ?? '', /can't read them: AccessDenied: no/);
   });
