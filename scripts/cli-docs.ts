@@ -11,7 +11,7 @@ const FILE = new URL('../docs/reference/cli.md', import.meta.url);
 const COMMANDS = await allCommands();
 
 /** The AWS calls of commands. `test/docs/calls.long.test.ts` counts them. */
-export const CALLS = { status: 18, 'status --no-ask': 10, doctor: 42 } as const;
+export const CALLS = { status: 18, 'status --no-ask': 10, doctor: 43 } as const;
 
 /** The whole page, with a newline at the end. The details of a command and its operands are only in its help. */
 export function cliDocument(): string {

@@ -6,7 +6,8 @@ import { zoneOf } from '../../spec/settings/network.ts';
 import type { CommittedSpec, GroupSpec } from '../../spec/spec.ts';
 import { DeploymentError } from '../deployment-error.ts';
 import { errorCode, errorMessage, isAwsError, isThrottle, isTransient } from '../errors.ts';
-import { readOfferings, readTypeSizes } from './offerings.ts';
+import { readOfferings } from './offerings.ts';
+import { readTypeSizes } from './type-sizes.ts';
 
 type Placed = Pick<CommittedSpec, 'spec' | 'deployment'>;
 

@@ -1,5 +1,5 @@
 import { countElasticIps, readEc2Quota, readRunningTypes } from '../../../aws/account.ts';
-import { readTypeSizes } from '../../../aws/ec2/offerings.ts';
+import { readTypeSizes } from '../../../aws/ec2/type-sizes.ts';
 import { declaredLogicalIds, machineCount, mostMachines } from '../../../spec/groups/groups.ts';
 import type { AccountCheck, AccountVerdict } from './finding.ts';
 

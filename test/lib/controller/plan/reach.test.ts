@@ -25,6 +25,8 @@ describe('the clusters that the properties draw', () => {
     others.push('recordTrial');
     // `test/sim/stories/ebs-key.test.ts` has these.
     others.push('tryKey', 'endKeyTrial');
+    // `addresses/guards.test.ts` has this one.
+    others.push('guardAddress');
     const all = keysOf(ACTIONS).filter((kind) => !others.includes(kind));
     assert.deepEqual([...kindsIn(anyCluster, 4_000)].sort(), all.sort());
   });

@@ -17,6 +17,7 @@ const [template, ...withDomain] = [
 const withOneManager = templateOf({
   spec: declared(`cluster: demo
 network: { cidr: 10.42.0.0/16 }
+volumes: { backup: { lock: 5d } }
 groups: { managers: { flavor: swarm-manager, allocation: { logicalIds: [10.42.0.10] } } }`),
 });
 
