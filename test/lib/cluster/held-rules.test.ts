@@ -7,8 +7,8 @@ import { HELD_RULES } from '../../../lib/cluster/held-rules.ts';
 
 const LIB = fileURLToPath(new URL('../../../lib', import.meta.url));
 
-test('the planner uses every listed rule, so the runbook explains none that is gone', () => {
-  const sources = ['controller/plan', 'cluster'].flatMap((folder) =>
+test('the product uses every listed rule, so the runbook explains none that is gone', () => {
+  const sources = ['controller/plan', 'cluster', 'services/project/secrets'].flatMap((folder) =>
     readdirSync(join(LIB, folder), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts') && name !== 'held-rules.ts')
       .map((name) => readFileSync(join(LIB, folder, name), 'utf8')),
