@@ -50,7 +50,7 @@ export function assertNoProblems({ all }: Pick<ComposeProblems, 'all'>): void {
 
 export function throwProblems(all: readonly SpecProblem[]): never {
   const files = [...new Set(all.map(({ source }) => source ?? ''))];
-  const orderOf = ({ source = '', position }: SpecProblem) => [
+  const orderOf = ({ source, position }: SpecProblem) => [
     files.indexOf(source ?? ''),
     position?.line ?? 0,
     position?.column ?? 0,

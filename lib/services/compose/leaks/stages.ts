@@ -18,8 +18,10 @@ const MAX_PLACES = 100;
 export function reachesStage(moves: readonly StageCopy[], context: string | undefined, file: string): boolean {
   const known = new Map<readonly StageCopy[], readonly string[]>();
   const placesIn = (stage: readonly StageCopy[]): readonly string[] => {
-    const sourcesOf = (move: StageCopy) =>
-      move.stage ? placesIn(move.stage) : move.context === context ? [`/${file}`] : [];
+    const sourcesOf = (move: StageCopy): readonly string[] => {
+      if (move.stage) return placesIn(move.stage);
+      return move.context === context ? [`/${file}`] : [];
+    };
     const places = known.get(stage) ?? [
       ...new Set(stage.flatMap((move) => sourcesOf(move).flatMap((one) => moved(one, move)))),
     ];

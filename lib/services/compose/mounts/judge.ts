@@ -186,8 +186,8 @@ function judgeByEvidence(evidence: SourceEvidence): SourceVerdict {
   // container makes such files.
   if (survey.closed.length > 0 && isWritten && !content.some(isTracked)) return VOLUME;
   if (content.length === 0) {
-    const [only, ...others] = binds;
-    return isWritten && (others.length > 0 || !isOnlyRead(only?.target ?? '')) ? VOLUME : allFiles(evidence);
+    const mayGetData = binds.length > 1 || binds.some(({ target }) => !isOnlyRead(target));
+    return isWritten && mayGetData ? VOLUME : allFiles(evidence);
   }
   if (/^[./]+$/.test(source.name)) return judgeProject(evidence, isWritten);
   if (!isWritten) return judgeReadOnly(evidence, content);

@@ -34,7 +34,7 @@ export function sharedFolders(leftOut: readonly BindMount[], facts: MountFacts):
       const rest = pathBelow(outer.source.path, source.path);
       const target = `${outer.target}/${rest}`;
       if (!rest || outer.isReadOnly || others.some(({ service }) => service === outer.service)) return [];
-      const writes = facts.hasLine(outer.service, target) ? undefined : writtenByApp(others, target, facts);
+      const writes = facts.hasLine(outer.service, target) ? undefined : writtenByApp({ source, target }, others, facts);
       if (writes === undefined) return [];
       const running = facts.running.find(({ name }) => name === `${facts.stack}_${outer.service}`);
       const isApart =
@@ -50,11 +50,10 @@ const BACKUP = /backup|dump|restic|borg|rclone|kopia|duplica/i;
 
 /** Estimates whether an application writes to a folder of its sources that `others` mount. */
 function writtenByApp(
+  { source: { path, name }, target }: Pick<BindMount, 'source' | 'target'>,
   others: readonly BindMount[],
-  target: string,
   { surveys, answers, tree }: MountFacts,
 ): 'surely' | 'likely' | undefined {
-  const { path = '', name = '' } = others[0]?.source ?? {};
   const survey = surveys.get(path);
   const hasTracked = survey?.files.some((one) => one.git === 'tracked' && !isPlaceholder(one.path));
   const answer = answers.given.get(name)?.answer ?? 'volume';

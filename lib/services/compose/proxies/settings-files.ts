@@ -23,7 +23,8 @@ export const proxyFiles: Translation<ReadonlyMap<string, ProxyFiles>> = {
     const built = await readBuildEvidence(builds, [...(builds?.keys() ?? [])], files);
     const found = new Map<string, ProxyFiles>();
     for (const [name, { fields }] of servicesOfTree(tree)) {
-      const { context, image: own } = built.get(name) ?? {};
+      const evidence = built.get(name);
+      const own = evidence?.image;
       const image = own?.base ?? textOf(fields.get('image')) ?? '';
       const mounted = binds.filter(({ service }) => service === name);
       const configs = itemsOf(fields.get('configs')).map((one) => textOf(fieldAt(one, 'source') ?? one) ?? '');
@@ -31,7 +32,7 @@ export const proxyFiles: Translation<ReadonlyMap<string, ProxyFiles>> = {
       const paths = [
         ...mounted.map(({ source }) => source.path),
         ...typed('file').map((path) => locateMountSource(path, origin).path),
-        ...(own?.copies ?? []).map(({ from }) => posix.join(context ?? '', from)),
+        ...(evidence?.image?.copies.map(({ from }) => posix.join(evidence.context, from)) ?? []),
       ];
       const targets = [...mounted.map(({ target }) => target), ...(own?.moves ?? []).flatMap(({ to }) => to ?? [])];
       const isProxy =

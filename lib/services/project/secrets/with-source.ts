@@ -68,8 +68,9 @@ export async function withStoredSecrets(
     return laid.read(path);
   };
   const storedAt = (path: string): StoredFile | undefined => {
-    touched.add(laid.keyAt(path));
-    return newest.files.get(laid.keyAt(path) ?? '');
+    const key = laid.keyAt(path);
+    touched.add(key);
+    return key === undefined ? undefined : newest.files.get(key);
   };
   return {
     ...files,
