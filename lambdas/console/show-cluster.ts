@@ -1,5 +1,6 @@
 import { ObservationError } from '../../lib/aws/calls/observation-error.ts';
 import { errorCode, errorMessage, isAwsError, isUnavailable } from '../../lib/aws/errors.ts';
+import { awaitAtMost } from '../../lib/base/clock.ts';
 import { SECOND } from '../../lib/base/time.ts';
 import { type ButtonNotice, buildConsoleView } from '../../lib/operate/dashboard/console-view.ts';
 import { withLastReleases } from '../../lib/operate/dashboard/history.ts';
@@ -71,9 +72,7 @@ function describeProblem(error: unknown): { readonly message: string; readonly r
 
 /** Reads the cluster's situation with the machines' answers, or without them if the machines take too long. */
 async function readSituationInTime(operator: Operator): Promise<ClusterSituation> {
-  const asked = readSituation(operator, { ask: true });
-  // If this read fails after we have stopped waiting for it, the unhandled rejection must not end the process.
-  asked.catch(() => undefined);
-  const inTime = await Promise.race([asked, operator.clock.sleep(ANSWERS_MS)]);
+  const withAnswers = readSituation(operator, { ask: true });
+  const inTime = await awaitAtMost(withAnswers, { clock: operator.clock, timeout: ANSWERS_MS });
   return inTime ?? readSituation(operator, { ask: false });
 }

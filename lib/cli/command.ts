@@ -79,6 +79,14 @@ export interface TypedArguments {
   readonly options: Readonly<Record<string, unknown>>;
 }
 
+/**
+ * Returns the first operand of a command that requires one, such as `<volume>`. The empty default only satisfies the
+ * compiler, because the parser has already refused a command line without that operand.
+ */
+export function requiredOperand({ operands }: TypedArguments): string {
+  return operands[0] ?? '';
+}
+
 /** Validates the typed options against a schema. @throws CliError `usage` */
 export function parseOptions<T extends z.ZodType>({ options }: TypedArguments, schema: T): z.output<T> {
   const parsed = schema.safeParse(options);

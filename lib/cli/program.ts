@@ -90,7 +90,7 @@ function answerTypos(command: Command, name: string, options: readonly OptionDef
 
 /** Turns a summary into a sentence. */
 export function sentence(summary: string): string {
-  return `${summary[0]?.toUpperCase() ?? ''}${summary.slice(1)}.`;
+  return `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`;
 }
 
 function addDefinition(command: Command, definition: KnownCommand, columns: number): Command {

@@ -17,8 +17,7 @@ const BLOCK = /^(#+ |\s*(\||```|<!--|- |\d+\. )|$)/;
 export function renderMarkdown(markdown: string, options: Options): readonly string[] {
   const lines = markdown.split('\n');
   const out: string[] = [];
-  while (lines.length > 0) {
-    const line = lines.shift() ?? '';
+  for (let line = lines.shift(); line !== undefined; line = lines.shift()) {
     const more = (isMore: (next: string) => boolean): string[] => {
       const end = lines.findIndex((next) => !isMore(next));
       return lines.splice(0, end === -1 ? lines.length : end);

@@ -1,5 +1,5 @@
 import { errorCode, errorMessage, isAwsError } from '../../aws/errors.ts';
-import { type Clock, sleepUntilAborted } from '../../base/clock.ts';
+import { awaitAtMost, type Clock, sleepUntilAborted } from '../../base/clock.ts';
 import { type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
 import { CliError } from '../cli-error.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -84,13 +84,9 @@ async function endsWithin(
   clock: Clock,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const over = new AbortController();
   const ended = work.then(
     () => true,
     () => true,
   );
-  const late = sleepUntilAborted(clock, milliseconds, AbortSignal.any([signal, over.signal])).then(() => false);
-  const first = await Promise.race([ended, late]);
-  over.abort();
-  return first;
+  return (await awaitAtMost(ended, { clock, timeout: milliseconds, signal })) ?? false;
 }

@@ -7,7 +7,7 @@ import {
   readRolloutStatus,
   resumeRollout,
 } from '../../../operate/change/rollout.ts';
-import { type CommandDefinition, parseOptions } from '../../command.ts';
+import { type CommandDefinition, parseOptions, requiredOperand } from '../../command.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { confirm } from '../../terminal/confirm.ts';
@@ -42,7 +42,7 @@ export const pause: CommandDefinition = {
   changes: true,
   examples: [{ line: 'cluster rollout pause workers -r "errors since 14:00"', what: 'tell your colleagues why' }],
   async run(context, given) {
-    const [group = ''] = given.operands;
+    const group = requiredOperand(given);
     const { reason } = parseOptions(given, REASON);
     const { operator } = await context.connect();
     await confirm(context, `Pause the rollout of ${group}?`);
@@ -55,8 +55,8 @@ export const resume: CommandDefinition = {
   operands: [GROUP],
   changes: true,
   examples: [{ line: 'cluster rollout resume workers', what: 'continue where it was paused' }],
-  async run(context, { operands }) {
-    const [group = ''] = operands;
+  async run(context, given) {
+    const group = requiredOperand(given);
     const { operator } = await context.connect();
     await confirm(context, `Resume the rollout of ${group}?`);
     return printStatus(context, await resumeRollout(operator, group));
@@ -70,7 +70,7 @@ export const undo: CommandDefinition = {
   changes: true,
   examples: [{ line: 'cluster rollout undo workers', what: 'also works for a paused rollout' }],
   async run(context, given) {
-    const [group = ''] = given.operands;
+    const group = requiredOperand(given);
     const follow = parseOptions(given, FOLLOW);
     const connection = await context.connect();
     return applyProposal(context, connection, await proposeUndo(connection.operator, group, { ask: true }), follow);

@@ -33,8 +33,8 @@ export async function composeChanges(
   // of a running stack.
   const withReading = isNewProject && envReading ? withEnvReading(named ?? text, envReading) : undefined;
   const withSettings = withReading ?? named ?? text;
-  const notes =
-    named === undefined && project.services.length > 0 ? [`Add \`${stackLine(stack ?? '')}\` to ${path}.`] : [];
+  const mustNameByHand = stack !== undefined && named === undefined && project.services.length > 0;
+  const notes = mustNameByHand ? [`Add \`${stackLine(stack)}\` to ${path}.`] : [];
   const texts = new Map([[path, withSettings]]);
   if (hasCaddy) {
     const served = withCaddy(withSettings, address?.service);

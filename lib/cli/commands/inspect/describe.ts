@@ -1,5 +1,5 @@
 import { describeMachineOrGroup as describeOne } from '../../../operate/overview/describe.ts';
-import type { CommandDefinition } from '../../command.ts';
+import { type CommandDefinition, requiredOperand } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../terminal/output.ts';
 import { groupLines, machineLines } from '../../views/describe-view.ts';
@@ -13,8 +13,8 @@ export const describe: CommandDefinition = {
     { line: 'machine describe 10.42.0.10', what: 'a manager' },
     { line: 'machine describe workers', what: 'a group' },
   ],
-  async run(context, { operands }) {
-    const [name = ''] = operands;
+  async run(context, given) {
+    const name = requiredOperand(given);
     const { operator } = await context.connect();
     const found = await describeOne(operator, name);
     const { paint, terminal, world } = context;

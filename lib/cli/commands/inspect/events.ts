@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { EventRecord } from '../../../aws/store/store.ts';
-import { sleepUntilAborted } from '../../../base/clock.ts';
 import { SECOND, type Timestamp } from '../../../base/time.ts';
+import { pollUntil } from '../../../base/waiting.ts';
 import { type FoldedEvent, foldEvents } from '../../../operate/events/fold-events.ts';
 import { createNewEventReader } from '../../../operate/new-events.ts';
 import { CliError } from '../../cli-error.ts';
@@ -79,12 +79,14 @@ async function followEvents(
 ): Promise<void> {
   const signal = world.interruption();
   live.end('No events yet. Ctrl-C ends the wait.');
-  const fresh = createNewEventReader(store, shown.at(-1)?.at ?? world.clock.now());
-  const before = new Set(shown.map((event) => JSON.stringify(event)));
-  while (!signal.aborted) {
-    onEvents((await fresh()).filter((event) => !before.has(JSON.stringify(event))));
-    await sleepUntilAborted(world.clock, POLL_INTERVAL_MS, signal);
-  }
+  const readNewEvents = createNewEventReader(store, shown.at(-1)?.at ?? world.clock.now());
+  const printed = new Set(shown.map((event) => JSON.stringify(event)));
+  const reportNewEvents = async (): Promise<void> => {
+    const events = await readNewEvents();
+    onEvents(events.filter((event) => !printed.has(JSON.stringify(event))));
+  };
+  if (signal.aborted) return;
+  await pollUntil(reportNewEvents, { clock: world.clock, interval: POLL_INTERVAL_MS, signal });
 }
 
 /**

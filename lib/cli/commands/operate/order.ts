@@ -10,7 +10,7 @@ import {
   withdrawOrder,
 } from '../../../operate/machine-orders.ts';
 import { brokenServices } from '../../../operate/outage-progress.ts';
-import { type CommandDefinition, parseOptions, type TypedArguments } from '../../command.ts';
+import { type CommandDefinition, parseOptions, requiredOperand, type TypedArguments } from '../../command.ts';
 import type { ClusterConnection, CommandContext } from '../../command-context.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { confirm } from '../../terminal/confirm.ts';
@@ -90,7 +90,7 @@ export const drain: CommandDefinition = {
 };
 
 async function order(context: CommandContext, given: TypedArguments, verb: Verb): Promise<ExitCode> {
-  const [name = ''] = given.operands;
+  const name = requiredOperand(given);
   const { reason, undo, force } = parseOptions(given, OPTIONS);
   const connection = await context.connect();
   if (undo) return withdraw(context, connection, name, verb.what);

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
-import { sleepUntilAborted } from '../../../base/clock.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { counted } from '../../../base/text/words.ts';
 import { SECOND } from '../../../base/time.ts';
+import { pollUntil } from '../../../base/waiting.ts';
 import { OUTPUT_CUT } from '../../../services/swarm/manager.ts';
 import type { LogLine } from '../../../services/swarm/service-logs.ts';
 import { type ManagerSession, SessionError } from '../../../services/swarm/session.ts';
@@ -65,9 +65,10 @@ export async function keepPrinting(
     terminal.note(`Waiting for the Swarm: ${error.message}`);
     await session.reconnect();
   };
-  while (!signal.aborted) {
+  const printOnce = async (): Promise<void> => {
     await Promise.race([printNew(signal).catch(reconnect), interrupted]);
     live.end('No lines yet. Ctrl-C ends the wait.');
-    await sleepUntilAborted(world.clock, POLL_MS, signal);
-  }
+  };
+  if (signal.aborted) return;
+  await pollUntil(printOnce, { clock: world.clock, interval: POLL_MS, signal });
 }

@@ -97,7 +97,7 @@ export async function stackToChange(
   const read = await withSession((await connect()).operator, readServices);
   const own = await findProjectStacks(project, world, read);
   const counts = own.length === 0 || mayBeNew || project.isNamed;
-  const [only = '', ...others] = new Set([...own, ...(counts ? [project.stack] : [])]);
+  const [only = project.stack, ...others] = new Set([...own, ...(counts ? [project.stack] : [])]);
   if (others.length > 0) {
     throw new CliError(EXIT.usage, 'this project has several stacks', `Name one: ${[only, ...others].join(', ')}.`);
   }
@@ -110,7 +110,7 @@ export async function expandServiceName(world: CliWorld, read: ServicesRead, nam
   if (read.projects.has(name) || read.services.some((service) => service.name === name)) return name;
   const short = read.services.filter((service) => service.name === `${service.stack}_${name}`);
   const stacks = short.length > 1 ? await ownStacks(world, read) : [];
-  const [only, ...others] = short.filter(({ stack = '' }) => stacks.includes(stack));
+  const [only, ...others] = short.filter(({ stack }) => stack !== undefined && stacks.includes(stack));
   return only !== undefined && others.length === 0 ? only.name : name;
 }
 

@@ -67,7 +67,7 @@ async function showServices(context: CommandContext, name: string | undefined, i
   );
   const { services: all, runs, addressed, at } = read;
   const own = name === undefined && isOwn ? await ownStacks(context.world, read) : [];
-  const listed = own.length === 0 ? all : all.filter(({ stack = '' }) => own.includes(stack));
+  const listed = own.length === 0 ? all : all.filter(({ stack }) => stack !== undefined && own.includes(stack));
   const chosen = name === undefined ? listed : chooseServices(all, await expandServiceName(context.world, read, name));
   const [only] = chosen;
   const ingress = await readIngressOverview(operator, addressed);

@@ -86,7 +86,7 @@ function servicesFor(
   [name, wish]: readonly [string, RestartOrReplicas],
 ): readonly ServiceState[] {
   const isShort = (service: ServiceState) => service.name === `${service.stack}_${name}`;
-  const ofProject = services.filter((service) => isShort(service) && own.includes(service.stack ?? ''));
+  const ofProject = services.filter((service) => isShort(service) && own.some((stack) => stack === service.stack));
   const isFull = services.some((service) => service.name === name);
   if (ofProject.length === 1 && !isFull) return ofProject;
   const found = chooseServices(services, name);

@@ -1,5 +1,5 @@
 import { backUpVolume } from '../../../services/back-up-volume.ts';
-import { type CommandDefinition, parseOptions } from '../../command.ts';
+import { type CommandDefinition, parseOptions, requiredOperand } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { parseTimeout } from '../../option-values.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
@@ -20,7 +20,7 @@ export const backupCommand: CommandDefinition = {
   changes: true,
   examples: [{ line: 'volumes backup shop_data', what: 'take a backup before a risky change' }],
   async run(context, given) {
-    const volume = await resolveVolumeName(context, given.operands[0] ?? '');
+    const volume = await resolveVolumeName(context, requiredOperand(given));
     const options = parseOptions(given, FOLLOW);
     const timeout = parseTimeout(options.timeout);
     const { operator } = await context.connect();

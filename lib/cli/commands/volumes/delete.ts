@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { deleteVolume } from '../../../services/delete-volume.ts';
-import { type CommandDefinition, parseOptions } from '../../command.ts';
+import { type CommandDefinition, parseOptions, requiredOperand } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { parseTimeout } from '../../option-values.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
@@ -29,7 +29,7 @@ export const deleteCommand: CommandDefinition = {
     { line: 'volumes delete shop_data --disk vol-0a1b2c3d4e5f60718', what: 'delete the disk that a restore left' },
   ],
   async run(context, given) {
-    const volume = await resolveVolumeName(context, given.operands[0] ?? '');
+    const volume = await resolveVolumeName(context, requiredOperand(given));
     const options = parseOptions(given, OPTIONS);
     const timeout = parseTimeout(options.timeout);
     const { operator } = await context.connect();

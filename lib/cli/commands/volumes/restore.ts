@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { restoreVolume } from '../../../services/restore-volume.ts';
 import { CliError } from '../../cli-error.ts';
-import { type CommandDefinition, parseOptions } from '../../command.ts';
+import { type CommandDefinition, parseOptions, requiredOperand } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { parseTimeout } from '../../option-values.ts';
 import { resolveVolumeName } from '../services/project.ts';
@@ -33,7 +33,7 @@ export const restoreCommand: CommandDefinition = {
     { line: 'volumes restore shop_data --from demo/shop_data', what: 'take the newest backup of the cluster demo' },
   ],
   async run(context, given) {
-    const volume = await resolveVolumeName(context, given.operands[0] ?? '');
+    const volume = await resolveVolumeName(context, requiredOperand(given));
     const { backup, disk, from: typed, to, undo, wait, timeout } = parseOptions(given, OPTIONS);
     const from = typed === undefined ? undefined : await resolveVolumeName(context, typed);
     if (disk !== undefined && (backup ?? from) !== undefined) {
