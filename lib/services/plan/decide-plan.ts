@@ -147,8 +147,13 @@ interface Decisions {
 function decide(context: RuleContext, facts: GatheredFacts, writes: readonly DockerWrite[]): Decisions {
   const { source, answer } = facts;
   const { intent, stack, before } = context;
-  const ids = servicesWritten(answer).map(({ id }) => id);
-  const adjusted = new Map(applyRules(SERVICE_RULES, context).map((service, index) => [ids[index] ?? '', service]));
+  const services = applyRules(SERVICE_RULES, context);
+  const adjusted = new Map<string, AdjustedService>();
+  // The rules return one service for each request, in the order of the requests.
+  for (const [index, { id }] of servicesWritten(answer).entries()) {
+    const service = services[index];
+    if (service !== undefined) adjusted.set(id, service);
+  }
   const removals = context.pruned.map((Spec) => {
     const name = shortName(nameOf({ Spec }), stack);
     return { name, ...judgeRemoval(name, Spec, context) };

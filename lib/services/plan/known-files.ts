@@ -29,8 +29,8 @@ export async function withoutKnownFiles(
   let { tree } = bundle;
   const cargo = new Map(bundle.cargo);
   for (const { section, key, entry, own } of files) {
-    const name = textOf(fieldAt(entry, 'name')) ?? '';
-    if (!known[section].includes(name)) continue;
+    const name = textOf(fieldAt(entry, 'name'));
+    if (name === undefined || !known[section].includes(name)) continue;
     const external = { name: textTree(name, entry.place), external: textTree('true', entry.place, true) };
     tree = withPath(tree, [section, key], fieldsTree(Object.entries(external), entry.place));
     cargo.delete(own);

@@ -69,7 +69,8 @@ export function findPrivateKind(service: ServiceFacts): string | undefined {
 
 /** Whether a service has web pages that are only for the operators. */
 export function isOperatorTool(service: ServiceFacts): boolean {
-  return [METRICS, ADMINISTRATION].includes(findPrivateKind(service) ?? '');
+  const kind = findPrivateKind(service);
+  return kind === METRICS || kind === ADMINISTRATION;
 }
 
 export const FRONT_END_NAMES = oneOf('web-(app|server|site|ui)? front-(end)? client www site ui store-front');

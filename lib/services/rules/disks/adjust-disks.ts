@@ -188,7 +188,8 @@ function noteUnsharedVolume(volume: string, { placed, services }: VolumeDecision
   const users = findServicesMounting(services.written, volume);
   const mounts = users.flatMap((user) => volumeMountOf(user, volume) ?? []);
   const isLocal = mounts.every(({ kind, isExternal }) => kind === 'local' && !isExternal);
-  const hasNoDisk = ['local', 'untouched'].includes(placed.get(volume)?.kind ?? '');
+  const placement = placed.get(volume);
+  const hasNoDisk = placement?.kind === 'local' || placement?.kind === 'untouched';
   if (users.length < 2 || !isLocal || !hasNoDisk || isTemplate(volume)) return [];
   const names = shortList(users.map(({ short }) => short));
   return [`${volume} has no disk, so ${names} see each other's files only while they run on the same machine`];

@@ -73,6 +73,6 @@ export function whyNoHome(
     };
   }
   const found = `no machine that can have its disk meets ${[...new Set(unmet)].join(' and ')}`;
-  const isOneMachine = unmet.some((one) => /^\s*node\.(id|hostname)\s*==/.test(one ?? ''));
+  const isOneMachine = unmet.some((one) => one !== undefined && /^\s*node\.(id|hostname)\s*==/.test(one));
   return { found, remedy: isOneMachine ? 'remove that constraint' : `add ${group} that meets it to swarm.yaml` };
 }

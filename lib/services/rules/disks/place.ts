@@ -39,7 +39,10 @@ export function placeVolumes(services: SwarmServices, facts: VolumeFacts): Reado
   for (const [volume, kind] of kinds) {
     if (kind.kind !== 'new' && kind.kind !== 'found') placed.set(volume, kind);
   }
-  const onDisk = (volume: string): boolean => ['disk', 'found', 'new'].includes(kinds.get(volume)?.kind ?? '');
+  const onDisk = (volume: string): boolean => {
+    const kind = kinds.get(volume)?.kind;
+    return kind === 'disk' || kind === 'found' || kind === 'new';
+  };
   const ties = all.map((service) => listTiedVolumes(service).filter(onDisk));
   for (const volume of own) {
     if (placed.has(volume)) continue;

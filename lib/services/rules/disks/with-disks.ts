@@ -36,7 +36,10 @@ export function withDisks(
   lockPort: number | undefined,
 ): OverriddenSpec {
   const volumes = wishes.map(({ volume }) => volume);
-  const own = constraintsOf(given).filter((one) => !volumes.includes(followedVolume(one) ?? ''));
+  const own = constraintsOf(given).filter((constraint) => {
+    const volume = followedVolume(constraint);
+    return volume === undefined || !volumes.includes(volume);
+  });
   const constraints = [...own, ...volumes.toSorted().map(diskConstraint)];
   let spec = mapVolumeMounts(given, (mount, volume) => (volumes.includes(volume) ? asDisk(mount, volume) : mount));
   spec = withValue(spec, CONSTRAINTS, constraints);

@@ -56,10 +56,9 @@ function signsAt(target: string, volume: string, { spec, image, tasks }: Databas
     (text.match(/[\w./-]+/g) ?? []).some(
       (word) => `/${word}`.includes(`/${posix.basename(target)}/`) && evidentData(word) === 'database',
     );
-  const named = [
-    ...variables.flatMap(({ name, value }) => (namesOne(value) ? [`the variable ${name}`] : [])),
-    ...([...(Command ?? []), ...(Args ?? [])].some(namesOne) ? ['the command'] : []),
-  ];
+  const named = variables.filter(({ value }) => namesOne(value)).map(({ name }) => `the variable ${name}`);
+  const commandWords = [...(Command ?? []), ...(Args ?? [])];
+  if (commandWords.some(namesOne)) named.push('the command');
   return [
     ...(server === undefined ? [] : [{ words: `${server} keeps its data there`, isServer: true }]),
     ...tasks
