@@ -120,8 +120,10 @@ export function buildConsoleView(
 }
 
 function describeVerdict({ services }: ClusterOverview): ConsoleView['verdict'] {
-  const { tone, text = '' } = verdictOnServices(services) ?? {};
-  return tone && { tone, sign: SIGNS[tone], text: text.charAt(0).toUpperCase() + text.slice(1) };
+  const verdict = verdictOnServices(services);
+  if (verdict === undefined) return undefined;
+  const { tone, text } = verdict;
+  return { tone, sign: SIGNS[tone], text: text.charAt(0).toUpperCase() + text.slice(1) };
 }
 
 function serviceFacts(overview: ClusterOverview): ConsoleView['facts'] {

@@ -236,7 +236,7 @@ function singleLine(event: EventRecord, same: readonly EventRecord[] = []): Fold
 
 function workLine({ topic, first, steps, hasSuccessor }: Work, isOver: boolean): FoldedEvent {
   const last = steps.findLast(isChange) ?? first;
-  const isDone = isOver || LAST_STEPS.has(last.name) || LAST_STEPS.has(steps.at(-1)?.name ?? '');
+  const isDone = isOver || LAST_STEPS.has(last.name) || LAST_STEPS.has((steps.at(-1) ?? first).name);
   const line = { at: steps.at(-1)?.at ?? first.at, since: first.at, tone: isDone ? 'good' : 'busy', steps } as const;
   if (isVolumeSubject(topic)) {
     const words = findPurpose(steps) ?? { doing: 'preparing %', done: 'updated %' };

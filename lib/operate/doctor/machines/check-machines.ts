@@ -51,13 +51,17 @@ export function checkQuorum({ overview: { quorum, groups, findings: diagnosis } 
 
 const nameOf = ({ logicalId, instanceId }: MachineOverview): string => logicalId ?? instanceId ?? '?';
 
+function hasInstance(machine: MachineOverview): machine is MachineOverview & { readonly instanceId: string } {
+  return machine.instanceId !== undefined;
+}
+
 /** Reports the machines that have had enough time to boot, but don't answer commands from Systems Manager. */
 function silenceFindings({ overview, cluster, silent }: DoctorFacts): readonly Finding[] {
   const unanswered = overview.groups
     .flatMap(({ machines }) => machines)
+    .filter(hasInstance)
     .filter(
-      ({ instanceId = '', launchedAt = cluster.now }) =>
-        silent.has(instanceId) && cluster.now - launchedAt > LIMITS.boot,
+      ({ instanceId, launchedAt = cluster.now }) => silent.has(instanceId) && cluster.now - launchedAt > LIMITS.boot,
     );
   // A machine that doesn't answer commands may still work in the Swarm, and `everswarm status` then calls it healthy.
   // So such machines get only a warning, and the others an error.
@@ -65,9 +69,11 @@ function silenceFindings({ overview, cluster, silent }: DoctorFacts): readonly F
     ([isWorking, machines]): Finding[] => {
       const [first] = machines;
       if (first === undefined) return [];
-      const names = `${shortList(machines.map(({ instanceId = '' }) => instanceId))} (${silent.get(first.instanceId ?? '')})`;
+      const names = `${shortList(machines.map(({ instanceId }) => instanceId))} (${silent.get(first.instanceId)})`;
       const isWholeGroup = overview.groups.some(
-        (group) => group.machines.length > 1 && group.machines.every((one) => machines.includes(one)),
+        (group) =>
+          group.machines.length > 1 &&
+          group.machines.every((machine) => hasInstance(machine) && machines.includes(machine)),
       );
       const severity = isWorking ? 'warning' : 'error';
       const common = { check: 'machines', severity, what: describeSilence(isWorking, names) } as const;

@@ -28,7 +28,7 @@ export function checkDisks(facts: DoctorFacts): CheckResult {
   const addressed = overview.groups
     .flatMap(({ machines }) => machines)
     .filter(({ logicalId }) => logicalId !== undefined);
-  const lost = addressed.filter(({ volumeId }) => volumeId === undefined).map(({ logicalId = '' }) => logicalId);
+  const lost = addressed.filter(({ volumeId }) => volumeId === undefined).flatMap(({ logicalId }) => logicalId ?? []);
   if (lost.length > 0) {
     add(
       'error',

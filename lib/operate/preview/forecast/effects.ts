@@ -47,7 +47,7 @@ const EFFECTS: { readonly [K in Exclude<ActionKind, RecordActionKind | DiskActio
     const restored = snapshotId !== undefined && { snapshotId, mark: 'restoring' as const };
     cluster.volumes = [...cluster.volumes, { ...fresh, ...restored }];
     const former = cluster.volumes.find(({ logicalId }) => logicalId === action.logicalId);
-    const nodeId = model.disks.get(former?.id ?? '');
+    const nodeId = former && model.disks.get(former.id);
     // A simulated volume that is restored from a snapshot gets the Swarm node of the manager's former volume, because a
     // backup contains the node's state.
     if (snapshotId !== undefined && nodeId !== undefined) model.disks.set(fresh.id, nodeId);
@@ -64,7 +64,7 @@ const EFFECTS: { readonly [K in Exclude<ActionKind, RecordActionKind | DiskActio
     for (const id of instanceIds) {
       const machine = machineOf(model, id);
       machine.settings = hash;
-      changeModelNode(model, machine.nodeId ?? '', (node) => ({ ...node, settings: hash }));
+      changeModelNode(model, machine.nodeId, (node) => ({ ...node, settings: hash }));
     }
   },
   stopEngine(model, { instanceId, nodeId }) {
@@ -161,17 +161,17 @@ export function applyToModel(model: ClusterModel, action: Action, recorded = tru
 function writeRecord({ cluster: { records, now } }: ClusterModel, action: RecordAction): void {
   const write = buildRecordWrite(action, { records, now });
   if ('ok' in write) throw new Error(write.message);
-  const { change: changeModelNode } = write;
-  if (changeModelNode === undefined) return;
-  if ('put' in changeModelNode) putRecord(records, changeModelNode.put, changeModelNode.record);
-  else removeRecord(records, changeModelNode.remove, changeModelNode.id);
+  const { change } = write;
+  if (change === undefined) return;
+  if ('put' in change) putRecord(records, change.put, change.record);
+  else removeRecord(records, change.remove, change.id);
 }
 
 function restart(model: ClusterModel, { instanceId, suspicion }: ActionOf<'rebootMachine' | 'restartEngine'>): void {
   putRecord(model.cluster.records, 'suspicions', suspicion);
   const machine = machineOf(model, instanceId);
   machine.engine = 'active';
-  changeModelNode(model, machine.nodeId ?? '', asReady);
+  changeModelNode(model, machine.nodeId, asReady);
   electModelLeader(model);
 }
 
@@ -179,8 +179,8 @@ function changeAll(model: ClusterModel, nodeIds: readonly string[], how: (node: 
   for (const id of nodeIds) changeModelNode(model, id, how);
 }
 
-function changeVolume({ cluster }: ClusterModel, id: string, changeModelNode: Partial<EbsVolumeSeen>): void {
-  cluster.volumes = cluster.volumes.map((one) => (one.id === id ? { ...one, ...changeModelNode } : one));
+function changeVolume({ cluster }: ClusterModel, id: string, fields: Partial<EbsVolumeSeen>): void {
+  cluster.volumes = cluster.volumes.map((one) => (one.id === id ? { ...one, ...fields } : one));
 }
 
 function machineOf({ machines }: ClusterModel, id: string): ModelMachine {
@@ -192,7 +192,7 @@ function machineOf({ machines }: ClusterModel, id: string): ModelMachine {
 function terminate(model: ClusterModel, ids: readonly string[]): void {
   const { cluster, machines } = model;
   for (const id of ids) {
-    changeModelNode(model, machines.get(id)?.nodeId ?? '', asDown);
+    changeModelNode(model, machines.get(id)?.nodeId, asDown);
     machines.delete(id);
   }
   cluster.instances = cluster.instances.map((one) =>

@@ -133,7 +133,8 @@ function boot(model: ClusterModel, instance: InstanceSeen, machine: ModelMachine
   if (instance.logicalId !== undefined && volume === undefined) return;
   // A simulated machine comes back as an existing Swarm node only if it has the volume of its own fixed IP address
   // (logical ID), because a real machine mounts no other volume.
-  const nodeId = volume?.logicalId === instance.logicalId ? model.disks.get(volume?.id ?? '') : undefined;
+  const hasOwnVolume = volume !== undefined && volume.logicalId === instance.logicalId;
+  const nodeId = hasOwnVolume ? model.disks.get(volume.id) : undefined;
   if (nodeId === undefined) {
     machine.engine = 'blank';
     return;
@@ -155,7 +156,11 @@ export function asDown(node: SwarmNode): SwarmNode {
   return { ...node, state: 'down', tasks: 0, raft };
 }
 
-export function changeModelNode(model: ClusterModel, nodeId: string, how: (node: SwarmNode) => SwarmNode): void {
+export function changeModelNode(
+  model: ClusterModel,
+  nodeId: string | undefined,
+  how: (node: SwarmNode) => SwarmNode,
+): void {
   const index = model.nodes.findIndex(({ id }) => id === nodeId);
   const node = model.nodes[index];
   if (node !== undefined) model.nodes = model.nodes.with(index, { ...how(node), version: node.version + 1 });

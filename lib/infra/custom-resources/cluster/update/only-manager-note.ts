@@ -17,8 +17,9 @@ export async function onlyManagerNote(
   { spec, images }: CommittedSpec,
   store: Pick<Store, 'load'>,
 ): Promise<string | undefined> {
-  const [name = '', group] = Object.entries(spec.groups).find(([, one]) => isOnlyManager(one)) ?? [];
-  if (group === undefined) return undefined;
+  const managerEntry = Object.entries(spec.groups).find(([, group]) => isOnlyManager(group));
+  if (managerEntry === undefined) return undefined;
+  const [name, group] = managerEntry;
   const [logicalId = ''] = sortedLogicalIdsOf(group);
   const image = ownEntry(images, name);
   const { records } = await store.load();
