@@ -50,10 +50,11 @@ export async function collectOutcomes(
       : pollEach(ssm, commandId, [...open]);
   const intervals = order.isUrgent ? [firstUrgentPoll(quickest), ...URGENT_POLL_MILLISECONDS] : POLL_MILLISECONDS;
 
+  const isOwnCommand = instanceIds.some((id) => getsOwnCommand(order, id));
   const pauseBefore = (poll: number): Milliseconds => {
     const interval = intervals[Math.min(poll, intervals.length - 1)] ?? SECOND;
     const isRegular = clock.monotonic() < regularDeadline;
-    const deadline = isRegular ? regularDeadline : started + chooseLimitSeconds(options, instanceIds[0]) * SECOND;
+    const deadline = isRegular ? regularDeadline : started + chooseLimitSeconds(options, isOwnCommand) * SECOND;
     return Math.max(0, Math.min(interval, deadline - clock.monotonic()));
   };
   const record = (id: string, outcome: CommandOutcome): void => {
@@ -78,14 +79,19 @@ export async function collectOutcomes(
   }
 }
 
+/** Whether a machine gets an SSM command of its own, so that it never waits for other machines. */
+function getsOwnCommand({ alone }: TimedCommand, instanceId: string): boolean {
+  return alone?.has(instanceId) === true;
+}
+
 /** How many seconds to wait for a machine's running script. The limit is longer if most other machines are late too. */
-function chooseLimitSeconds({ order, punctual, clock, started }: CollectOptions, id = ''): number {
-  const { instanceIds, alone, waitSeconds, majoritySeconds = waitSeconds } = order;
+function chooseLimitSeconds({ order, punctual, clock, started }: CollectOptions, hasOwnCommand: boolean): number {
+  const { instanceIds, waitSeconds, majoritySeconds = waitSeconds } = order;
   if (clock.monotonic() < started + waitSeconds * SECOND) return waitSeconds;
-  const peers = instanceIds.filter((one) => alone?.has(one) === alone?.has(id));
-  const late = peers.filter((one) => !punctual.has(one)).length;
+  const peers = instanceIds.filter((id) => getsOwnCommand(order, id) === hasOwnCommand);
+  const late = peers.filter((id) => !punctual.has(id)).length;
   // A single slow worker doesn't extend the time limit, so that it can't delay the controller (Safety 17).
-  return late * 2 >= peers.length && (late > 1 || alone?.has(id)) ? majoritySeconds : waitSeconds;
+  return late * 2 >= peers.length && (late > 1 || hasOwnCommand) ? majoritySeconds : waitSeconds;
 }
 
 /** The pause before an urgent command is first polled: 250 ms less than the quickest command so far, within limits. */
@@ -101,7 +107,9 @@ function decideOutcome(options: CollectOptions, id: string, seen: InvocationPoll
   if (signal?.aborted) {
     return { kind: 'timeout', reason: 'the controller has something more urgent to do than to wait' };
   }
-  const limit = seen.kind === 'waiting' ? Math.min(deliverySeconds, waitSeconds) : chooseLimitSeconds(options, id);
+  const hasOwnCommand = getsOwnCommand(order, id);
+  const limit =
+    seen.kind === 'waiting' ? Math.min(deliverySeconds, waitSeconds) : chooseLimitSeconds(options, hasOwnCommand);
   if (clock.monotonic() < started + limit * SECOND) return undefined;
   switch (seen.kind) {
     case 'waiting':

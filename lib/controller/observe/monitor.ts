@@ -31,7 +31,8 @@ function machinesToMonitor(cluster: Cluster): readonly string[] {
   const warned = new Set(activeWarnings(records.watch?.warnings).map(({ instanceId }) => instanceId));
   // A node with an unknown number of tasks is included, because in a large Swarm the leader doesn't count tasks.
   const ids = swarm.nodes.flatMap(({ id, state, tasks }) => {
-    const instance = instancesById.get(swarm.machines.get(id) ?? '');
+    const instanceId = swarm.machines.get(id);
+    const instance = instanceId === undefined ? undefined : instancesById.get(instanceId);
     const isReachable = instance !== undefined && isLive(instance) && !instance.untagged && state === 'ready';
     return isReachable && (tasks !== 0 || warned.has(instance.id)) ? [instance.id] : [];
   });

@@ -42,6 +42,18 @@ const MAX_ATTEMPTS = 8;
 
 const readInventory: ItemReader<InventoryRecord> = (key, item) => parseItem(INVENTORY_RECORD, key, item);
 
+/** The methods of `Store` that use the table's partition with the cluster's events. */
+export type EventMethods =
+  | 'log'
+  | 'putRevised'
+  | 'putWatch'
+  | 'events'
+  | 'stackEvents'
+  | 'inventory'
+  | 'putInventory'
+  | 'unsent'
+  | 'removeUnsent';
+
 type WriteRequest = NonNullable<BatchWriteCommandInput['RequestItems']>[string][number];
 
 /**
@@ -53,18 +65,7 @@ export function createEventMethods(
   table: DynamoTable,
   newId: () => string,
   state: DynamoWrites,
-): Pick<
-  Store,
-  | 'log'
-  | 'putRevised'
-  | 'putWatch'
-  | 'events'
-  | 'stackEvents'
-  | 'inventory'
-  | 'putInventory'
-  | 'unsent'
-  | 'removeUnsent'
-> {
+): Pick<Store, EventMethods> {
   let serial = 0;
 
   async function write(requests: readonly WriteRequest[]): Promise<void> {

@@ -16,6 +16,9 @@ export const LEASE_LENGTH = 30 * SECOND;
 /** How much the clocks of two machines may differ. An expired lease is taken over only after this extra time. */
 export const LEASE_SKEW = 5 * SECOND;
 
+/** The methods of `Store` that use the DynamoDB item with the controller's lock (lease). */
+export type LeaseMethods = 'wake' | 'acquire' | 'renew' | 'release';
+
 /** DynamoDB conditions on the item with the controller's lock (lease). */
 const CLAUSE = {
   isFree: 'attribute_not_exists(#owner)',
@@ -45,7 +48,7 @@ export function holdsLease(table: DynamoTable, lease: Lease) {
  * counter `wanted`, and then tries to take the lock. The holder can release it only after seeing the newest `wanted`,
  * so that no wake-up is lost.
  */
-export function createLeaseMethods(table: DynamoTable): Pick<Store, 'wake' | 'acquire' | 'renew' | 'release'> {
+export function createLeaseMethods(table: DynamoTable): Pick<Store, LeaseMethods> {
   const key = leaseKey(table);
   const update = { TableName: table.table, Key: key };
   const denied = { ReturnValuesOnConditionCheckFailure: 'ALL_OLD' } as const;

@@ -19,25 +19,12 @@ import { idOfKey, kindOfKey, readRecordItem, recordAttributes, recordKey, record
 import { storableStatus } from '../status-size.ts';
 import { SpecConflictError, type Store, type StoredState } from '../store.ts';
 import { createDecisionMethods } from './decisions.ts';
+import type { EventMethods } from './events.ts';
+import type { LeaseMethods } from './lease.ts';
 import type { DynamoTable } from './table.ts';
 import { dynamoWrites } from './writes.ts';
 
-type StateMethods = Exclude<
-  keyof Store,
-  | 'wake'
-  | 'acquire'
-  | 'renew'
-  | 'release'
-  | 'log'
-  | 'putRevised'
-  | 'putWatch'
-  | 'events'
-  | 'stackEvents'
-  | 'inventory'
-  | 'putInventory'
-  | 'unsent'
-  | 'removeUnsent'
->;
+type StateMethods = Exclude<keyof Store, LeaseMethods | EventMethods>;
 
 /** Reads and writes the cluster's settings, the controller's records and operators' requests in DynamoDB. */
 export function createStateMethods(table: DynamoTable, cluster: string): Pick<Store, StateMethods> {

@@ -55,16 +55,16 @@ export function listRules(client: ElasticLoadBalancingV2Client, ListenerArn: str
 export async function separateOwnRules(rules: readonly ListedRule[], servicesOf: ServicesOf): Promise<ListenerRules> {
   const services = await servicesOf(rules.flatMap(({ arn, mayBeOwn }) => (mayBeOwn ? [arn] : [])));
   const sorted = rules.map(({ mayBeOwn: _, ...rule }) => rule).sort((a, b) => a.priority - b.priority);
-  const tagOf = ({ arn }: RuleSeen) => services.get(arn) ?? '';
   return {
-    own: sorted.flatMap(({ targetGroupArn, ...rule }) =>
-      targetGroupArn !== undefined && services.has(rule.arn) && !isGuardId(tagOf(rule))
-        ? [{ ...rule, targetGroupArn }]
-        : [],
-    ),
-    guards: sorted.flatMap(({ spareGroupArn: _, ...rule }) =>
-      isGuardId(tagOf(rule)) ? [{ ...rule, id: tagOf(rule) }] : [],
-    ),
+    own: sorted.flatMap(({ targetGroupArn, ...rule }) => {
+      const id = services.get(rule.arn);
+      const isServiceRule = id !== undefined && !isGuardId(id);
+      return isServiceRule && targetGroupArn !== undefined ? [{ ...rule, targetGroupArn }] : [];
+    }),
+    guards: sorted.flatMap(({ spareGroupArn: _, ...rule }) => {
+      const id = services.get(rule.arn);
+      return id !== undefined && isGuardId(id) ? [{ ...rule, id }] : [];
+    }),
     foreignPriorities: sorted.flatMap(({ arn, priority }) => (services.has(arn) ? [] : [priority])),
   };
 }
