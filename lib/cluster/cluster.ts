@@ -233,6 +233,12 @@ export class Cluster implements PlanInput {
     return this.allManagers.filter(({ declared }) => declared);
   }
 
+  /** The EC2 instance that a Swarm node is or was on. `undefined` if that is unknown, as it is without a quorum. */
+  instanceOfNode(nodeId: string): InstanceSeen | undefined {
+    const instanceId = this.swarm.kind === 'quorum' ? this.swarm.machines.get(nodeId) : undefined;
+    return instanceId === undefined ? undefined : this.instancesById.get(instanceId);
+  }
+
   /** The instance IDs of the healthy machines among `machines`. */
   get healthy(): ReadonlySet<string> {
     this.#healthy ??= new Set(
@@ -272,7 +278,10 @@ export function hasQuorum(cluster: Cluster): cluster is ClusterWithQuorum {
 
 function nodesByMachine(swarm: SwarmView): ReadonlyMap<string, readonly SwarmNode[]> {
   if (swarm.kind !== 'quorum') return new Map();
-  const { machines } = swarm;
-  const owned = swarm.nodes.filter(({ id }) => machines.has(id));
-  return Map.groupBy(owned, ({ id }) => machines.get(id) ?? '');
+  const nodes = new Map<string, readonly SwarmNode[]>();
+  for (const node of swarm.nodes) {
+    const instanceId = swarm.machines.get(node.id);
+    if (instanceId !== undefined) nodes.set(instanceId, [...(nodes.get(instanceId) ?? []), node]);
+  }
+  return nodes;
 }

@@ -190,7 +190,9 @@ export const findSilentManagers: FindingSource = (facts) => {
   const { cluster } = facts;
   if (cluster.quorum.kind !== 'unknown') return [];
   const managers = listManagers(cluster);
-  const silent = managers.filter(({ instance }) => cluster.answerOf(instance?.id ?? '')?.kind !== 'answered');
+  const silent = managers.filter(
+    ({ instance }) => instance === undefined || cluster.answerOf(instance.id)?.kind !== 'answered',
+  );
   const named = silent.length > 0 ? silent : managers;
   const who = named.length === 1 ? `The manager ${namesOf(named)} hasn't` : `The managers ${namesOf(named)} haven't`;
   const duration = facts.silentSince === undefined ? '' : ` for ${formatAge(cluster.now - facts.silentSince)}`;

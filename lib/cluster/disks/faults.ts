@@ -24,7 +24,7 @@ export function openRemountOf(disk: Disk): DiskRemount | undefined {
 
 /** True if EC2 reports that one of the machine's EBS volumes completes no I/O. EC2 doesn't say which volume. */
 export function hasImpairedEbs({ observation }: Cluster, instanceId: string | undefined): boolean {
-  return observation.statusChecks?.get(instanceId ?? '')?.isEbsImpaired === true;
+  return instanceId !== undefined && observation.statusChecks?.get(instanceId)?.isEbsImpaired === true;
 }
 
 /** What a machine has reported about the space on its own disks in the controller's current check. */

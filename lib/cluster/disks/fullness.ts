@@ -68,7 +68,8 @@ export interface FullManagerDisk {
 
 /** Finds the almost full disks of the managers that have answered the controller's current check. */
 export function findFullDisksOfManagers(cluster: Cluster): readonly FullManagerDisk[] {
-  return cluster.instances.filter(isLive).flatMap(({ id: instanceId, logicalId = '' }) => {
+  return cluster.instances.filter(isLive).flatMap(({ id: instanceId, logicalId }) => {
+    if (logicalId === undefined) return [];
     const answer = cluster.answerOf(instanceId);
     if (answer?.kind !== 'answered' || !cluster.managerIds.declared.has(logicalId)) return [];
     return findFullDisks(answer.probe)

@@ -24,7 +24,7 @@ export function findTroubledMachineDisks(cluster: Cluster): readonly MachineDisk
     ...findFullDisksOfManagers(cluster).map(({ instanceId }) => instanceId),
     ...findFullWorkers(cluster, (id) => reportedSpace(cluster, id)),
   ];
-  const troubled = cluster.instances.filter(isLive).flatMap(({ id: instanceId, logicalId = '' }) => {
+  const troubled = cluster.instances.filter(isLive).flatMap(({ id: instanceId, logicalId }) => {
     const space = reportedSpace(cluster, instanceId);
     const known =
       space === undefined
@@ -35,7 +35,7 @@ export function findTroubledMachineDisks(cluster: Cluster): readonly MachineDisk
             inodeShortage: describeMachineInodeShortage(space),
           };
     if (known.full === 0 && known.inodeShortage === undefined && known.agentFailsSince === undefined) return [];
-    return [{ ...known, isManager: cluster.managerIds.declared.has(logicalId) }];
+    return [{ ...known, isManager: logicalId !== undefined && cluster.managerIds.declared.has(logicalId) }];
   });
   return troubled.toSorted((a, b) => Number(b.isManager) - Number(a.isManager));
 }

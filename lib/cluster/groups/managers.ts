@@ -58,6 +58,9 @@ export function collectManagerIds({ groups, formerIds, records }: Cluster): Mana
   const ofManagers = groups.filter(({ spec }) => spec.flavor === 'swarm-manager');
   const names = new Set(ofManagers.map(({ name }) => name));
   const declared = new Set(ofManagers.flatMap(({ spec }) => sortedLogicalIdsOf(spec)));
-  const dropped = formerIds.filter((id) => names.has(records.launches.get(slotOfLogicalId(id))?.group ?? ''));
+  const dropped = formerIds.filter((id) => {
+    const launch = records.launches.get(slotOfLogicalId(id));
+    return launch !== undefined && names.has(launch.group);
+  });
   return { declared, all: new Set([...declared, ...dropped]) };
 }

@@ -10,10 +10,9 @@ import type { NetworkSeen } from '../seen/observation.ts';
  */
 export function machinesWithTasks(cluster: Cluster): readonly string[] {
   if (!hasQuorum(cluster)) return [];
-  const { swarm, instancesById } = cluster;
   const wereFull = new Set(cluster.input.lastKnown?.machineDisks?.map(({ instanceId }) => instanceId));
-  const ids = swarm.nodes.flatMap(({ id, state, tasks }) => {
-    const instance = instancesById.get(swarm.machines.get(id) ?? '');
+  const ids = cluster.swarm.nodes.flatMap(({ id, state, tasks }) => {
+    const instance = cluster.instanceOfNode(id);
     if (instance === undefined || !isLive(instance) || state !== 'ready') return [];
     // An unknown number of tasks doesn't count as zero, because the leader of a large Swarm doesn't count tasks.
     return tasks !== 0 || wereFull.has(instance.id) ? [instance.id] : [];

@@ -54,7 +54,8 @@ export function classifyDisruption(cluster: Cluster, disruption: Disruption): Di
   const group = cluster.groups.find(({ name }) => name === instance.group);
   const ordered = findOrderedCause(cluster, disruption);
   if (ordered !== undefined) return ordered;
-  if (group === undefined || cluster.formerIds.includes(instance.logicalId ?? '')) return 'declared-removal';
+  const hasUndeclaredAddress = instance.logicalId !== undefined && cluster.formerIds.includes(instance.logicalId);
+  if (group === undefined || hasUndeclaredAddress) return 'declared-removal';
   if (kind === 'restart') return 'controller';
   if (kind === 'drain')
     return isFreeOfWorkloads(cluster.committed.spec, group.spec) ? 'declared-removal' : 'controller';

@@ -93,10 +93,10 @@ export function losesOwnDisk({ instance, kind }: Disruption): boolean {
 }
 
 function createScene(cluster: Cluster, disruption: Disruption): Scene {
-  const { swarm, observation, instancesById } = cluster;
+  const { observation } = cluster;
   const ownNodes = new Set(cluster.nodesOn(disruption.instance.id).map(({ id }) => id));
   const stays = (nodeId: string) => {
-    const instance = swarm.kind === 'quorum' ? instancesById.get(swarm.machines.get(nodeId) ?? '') : undefined;
+    const instance = cluster.instanceOfNode(nodeId);
     const leaves =
       instance !== undefined && (isBeingRemoved(cluster, instance) || disruption.alongWith?.has(instance.id));
     return !ownNodes.has(nodeId) && !leaves;

@@ -28,7 +28,7 @@ export function needsRepair(cluster: Cluster, { id }: InstanceSeen): boolean {
 
 /** Finds the machine of a worker's node. Returns `undefined` for a manager, whose answers the controller trusts. */
 export function findWorkerOfNode(cluster: Cluster, nodeId: string): InstanceSeen | undefined {
-  const instance = findMachineOfNode(cluster, nodeId);
+  const instance = cluster.instanceOfNode(nodeId);
   const group = cluster.groups.find(({ name }) => name === instance?.group);
   return group?.spec.flavor === 'swarm-manager' ? undefined : instance;
 }
@@ -63,7 +63,7 @@ function findAttribute(repair: Repair, worker: InstanceSeen, key: string): strin
 }
 
 function readAttributeOfRepaired({ cluster, instance, workloads }: Repair, key: string): string | undefined {
-  return workloads.nodes?.find(({ id }) => findMachineOfNode(cluster, id) === instance)?.attributes[key];
+  return workloads.nodes?.find(({ id }) => cluster.instanceOfNode(id) === instance)?.attributes[key];
 }
 
 /**
@@ -73,7 +73,7 @@ function readAttributeOfRepaired({ cluster, instance, workloads }: Repair, key: 
  */
 function estimateRoom({ cluster, workloads }: Repair, node: NodeRoomSeen, worker: InstanceSeen): ResourcesSeen {
   const hasSameType = ({ id }: NodeRoomSeen) => {
-    const other = findMachineOfNode(cluster, id);
+    const other = cluster.instanceOfNode(id);
     return other !== undefined && other !== worker && other.instanceType === worker.instanceType;
   };
   const witnesses = workloads.nodes?.filter(hasSameType) ?? [];
@@ -88,8 +88,4 @@ function estimateRoom({ cluster, workloads }: Repair, node: NodeRoomSeen, worker
 function sumReserved({ services }: WorkloadsSeen, nodeId: string, resource: keyof ResourcesSeen): number {
   const countTasks = (runsOn: readonly string[]) => runsOn.filter((id) => id === nodeId).length;
   return services.reduce((sum, { runsOn, reserved }) => sum + countTasks(runsOn) * reserved[resource], 0);
-}
-
-function findMachineOfNode({ swarm, instancesById }: Cluster, nodeId: string): InstanceSeen | undefined {
-  return swarm.kind === 'quorum' ? instancesById.get(swarm.machines.get(nodeId) ?? '') : undefined;
 }

@@ -150,7 +150,10 @@ export function createRouteFinder(
   const all = balancer?.seen === true ? balancer.value.routes : [];
   const inUse = all.filter(({ isSpare, rule }) => isSpare !== true && rule !== undefined);
   const routes = new Map(inUse.map((route) => [route.serviceId, route]));
-  return (service) => routes.get(ids.get(service) ?? '');
+  return (service) => {
+    const serviceId = ids.get(service);
+    return serviceId === undefined ? undefined : routes.get(serviceId);
+  };
 }
 
 /** Returns a function that says whether a service's URL lacks a healthy target, or `undefined` if that is unknown. */

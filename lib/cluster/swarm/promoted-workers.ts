@@ -18,7 +18,7 @@ export function findPromotedWorkers(cluster: ClusterWithQuorum): readonly Promot
   // A node outside this cluster can advertise the IP address of one of our machines to the Raft group.
   const strangerIds = new Set(findStrangers(cluster)?.map(({ id }) => id));
   return nodes.flatMap((node) => {
-    const instance = cluster.instancesById.get(cluster.swarm.machines.get(node.id) ?? '');
+    const instance = cluster.instanceOfNode(node.id);
     if (instance === undefined || !isLive(instance) || strangerIds.has(node.id)) return [];
     const isManager = declaredGroup(cluster.committed.spec, instance.group ?? '')?.flavor === 'swarm-manager';
     return isManager ? [] : [{ instance, node }];

@@ -39,5 +39,7 @@ function isAway(cluster: Cluster, view: QuorumView, node: SwarmNode): boolean {
 function machineOfVoter(cluster: Cluster, view: QuorumView, node: SwarmNode): InstanceSeen | undefined | 'unknown' {
   const logicalId = [...cluster.managerIds.all].find((id) => isMemberOf(node, id));
   if (logicalId !== undefined) return cluster.instances.find((one) => one.logicalId === logicalId && isLive(one));
-  return cluster.instancesById.get(view.machines.get(node.id) ?? '') ?? 'unknown';
+  const instanceId = view.machines.get(node.id);
+  if (instanceId === undefined) return 'unknown';
+  return cluster.instancesById.get(instanceId) ?? 'unknown';
 }

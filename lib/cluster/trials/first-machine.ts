@@ -17,7 +17,7 @@ export function preferredForTrial(cluster: Cluster, group: Group, machines: read
   const unhealthyBefore = group.trial.record?.baseline?.unhealthyManagers ?? [];
   const withoutDisks = preferring(machines, ({ logicalId }) => !hasDisks(cluster, logicalId));
   // A manager that failed the load balancer's checks before can't show that visitors get through the new AMI.
-  return preferring(withoutDisks, ({ logicalId = '' }) => !unhealthyBefore.includes(logicalId));
+  return preferring(withoutDisks, ({ logicalId }) => logicalId === undefined || !unhealthyBefore.includes(logicalId));
 }
 
 /**
