@@ -33,7 +33,8 @@ export async function warnOfKeptFiles(session: ManagerSession, { stack, changes 
     const { project, volume } = STEP_FOLDERS;
     const [first = ''] = kept;
     const file = kept.length === 1 && /^[\w./-]+$/.test(first) ? first : 'FILE';
-    const isRemoved = !listConfigAndSecretPaths(spec).some((one) => kept.includes(pathBelow(project, one) ?? ''));
+    const projectFiles = listConfigAndSecretPaths(spec).flatMap((path) => pathBelow(project, path) ?? []);
+    const isRemoved = !projectFiles.some((path) => kept.includes(path));
     const command = isRemoved ? `rm ${volume}/${file}` : `cp -p ${project}/${file} ${volume}/${file}`;
     warnings.push(
       `a service has changed ${shortList(kept)} in ${folder}, so your version was not copied there. ` +

@@ -283,7 +283,10 @@ function taskSeen(machine: string, seen: ContainerSeen | undefined, volumes: rea
   if (seen === undefined || volumes.length === 0) return { machine, container: seen };
   const named = new Map(volumes.map(({ target, volume }) => [normalizeMountPath(target), volume]));
   const deepestFirst = Object.keys(seen.unnamed).toSorted((a, b) => b.length - a.length);
-  const volumeOf = (file: string) => named.get(deepestFirst.find((path) => pathBelow(path, file) !== undefined) ?? '');
+  const volumeOf = (file: string) => {
+    const mountPath = deepestFirst.find((path) => pathBelow(path, file) !== undefined);
+    return mountPath === undefined ? undefined : named.get(mountPath);
+  };
   const written = Object.values(seen.unnamed).flatMap((all) => all.flatMap((one) => (one.isDatabase ? one.file : [])));
   // A file that is older than the container is reported among the image's files.
   const older = seen.image.files.filter((file) => evidentData(file) === 'database');

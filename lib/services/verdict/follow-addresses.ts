@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { denialIn } from '../../aws/errors.ts';
-import { sleepUntilAborted } from '../../base/clock.ts';
 import { MINUTE, type Milliseconds, SECOND, type Timestamp } from '../../base/time.ts';
+import { pollUntil } from '../../base/waiting.ts';
 import { assignServiceAddresses } from '../../cluster/addresses/addresses.ts';
 import { routesByService } from '../../cluster/addresses/last-address.ts';
 import type { ServiceAddress } from '../../cluster/addresses/service-address.ts';
@@ -112,9 +112,10 @@ export async function followAddresses(
   const decide = createDecider(world, options);
   const lastReasons = new Map<string, string>();
   let last: readonly FollowedAddress[] | undefined;
-  for (;;) {
+  const interruptedOutcome = (): AddressOutcome => ({ kind: 'interrupted', addresses: last ?? [] });
+  const checkOutcome = async (): Promise<AddressOutcome | undefined> => {
     const looks = await lookUnlessInterrupted();
-    if (looks === undefined) return { kind: 'interrupted', addresses: last ?? [] };
+    if (looks === undefined) return interruptedOutcome();
     const addresses = looks.map(({ address }) => address);
     // Wakes the controller once if a URL is not set up yet, because the controller's last run may have missed a service
     // that was just being created.
@@ -122,9 +123,9 @@ export async function followAddresses(
     last = addresses;
     tellNewReasons(world, addresses, lastReasons);
     const kind = await decide(looks);
-    if (kind !== undefined) return { kind, addresses };
-    await sleepUntilAborted(clock, pause, signal);
-  }
+    return kind === undefined ? undefined : { kind, addresses };
+  };
+  return (await pollUntil(checkOutcome, { clock, interval: pause, signal })) ?? interruptedOutcome();
 }
 
 /** Creates a function that decides after each check how the waiting ends. It returns `undefined` to keep waiting. */

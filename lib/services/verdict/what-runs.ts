@@ -1,5 +1,5 @@
-import { sleepUntilAborted } from '../../base/clock.ts';
 import type { Timestamp } from '../../base/time.ts';
+import { pollUntil } from '../../base/waiting.ts';
 import { shortName } from '../docker/service-spec.ts';
 import { readStack, STACK_POLL_MS, type StackOutcome } from '../follow/follow-stack.ts';
 import { isRolledBack, judgeServiceProgress } from '../follow/progress.ts';
@@ -27,11 +27,11 @@ export async function tellWhatRuns(
   const signal = person.interruption();
   let { services } = outcome;
   const announced = new Set<string>();
-  while (!signal.aborted) {
+  const checkRollbacks = async (): Promise<'over' | undefined> => {
     const read = await readStack(session, stack);
     services = read?.services ?? services;
     const returning = services.filter((service) => read !== undefined && isReturning(service, since, read.at));
-    if (returning.length === 0 || isOverdue(time, clock.monotonic())) break;
+    if (returning.length === 0 || isOverdue(time, clock.monotonic())) return 'over';
     if (announced.size === 0) person.tell({ kind: 'progress', text: '', state: 'over' });
     for (const { name } of returning) {
       const subject = shortName(name, stack);
@@ -39,8 +39,9 @@ export async function tellWhatRuns(
         person.tell({ kind: 'progress', text: `${subject}: waiting for the previous version`, subject });
       announced.add(name);
     }
-    await sleepUntilAborted(clock, STACK_POLL_MS, signal);
-  }
+    return undefined;
+  };
+  if (!signal.aborted) await pollUntil(checkRollbacks, { clock, interval: STACK_POLL_MS, signal });
   if (services.length > 0) person.tell({ kind: 'whatRuns', stack, services, held, rolledBack });
   return services;
 }

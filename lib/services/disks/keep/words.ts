@@ -64,7 +64,8 @@ function describeCopyOut({ folders, fresh }: KeepPlan): readonly string[] {
  */
 function warnAboutTasks(plan: KeepPlan): readonly string[] {
   const { folders, seen } = plan;
-  const containers = (seen?.get(folders?.service ?? '') ?? []).flatMap(({ container }) => container ?? []);
+  const tasks = folders === undefined ? undefined : seen?.get(folders.service);
+  const containers = (tasks ?? []).flatMap(({ container }) => container ?? []);
   const withCode = [...(folders?.volumes.keys() ?? [])].filter((path) =>
     containers.some(({ folder, image }) => folder === path || hasCodeAt(image, path)),
   );

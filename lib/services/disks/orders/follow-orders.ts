@@ -99,9 +99,10 @@ function createProgressReporter({ person, clock }: CommandTools, { store }: Oper
   const newEvents = createNewEventReader(store, orderedAt);
   const shown = new Set<string>();
   const tell = (subject: string, text: string | undefined, state: VolumeNews['state']) => {
-    if (text === undefined || shown.has(`${subject} ${text}`)) return;
+    const volume = volumes.get(subject);
+    if (volume === undefined || text === undefined || shown.has(`${subject} ${text}`)) return;
     shown.add(`${subject} ${text}`);
-    person.tell({ kind: 'volumeNews', volume: volumes.get(subject) ?? '', text, state });
+    person.tell({ kind: 'volumeNews', volume, text, state });
   };
   const tellFailures = async () => {
     for (const { kind, subject, reason } of (await newEvents()).filter(isOurs)) {
@@ -127,7 +128,10 @@ function createProgressReporter({ person, clock }: CommandTools, { store }: Oper
     const isUnknown = status?.held.some(({ rule, subject }) => rule === 'silent' && homes.includes(subject)) === true;
     // The controller may postpone its work on a disk for hours while a snapshot or a copy finishes. That ends by
     // itself, so the command keeps waiting.
-    const isPassing = (subject: string) => disks?.get(volumes.get(subject) ?? '')?.obstacle?.isPassing === true;
+    const isPassing = (subject: string) => {
+      const volume = volumes.get(subject);
+      return volume !== undefined && disks?.get(volume)?.obstacle?.isPassing === true;
+    };
     return {
       isHeld: held.some((hold) => !isPassing(hold.subject) && !isOnlySlow(hold, waits)),
       isBusy: held.length + waits.length > 0 || isUnknown,

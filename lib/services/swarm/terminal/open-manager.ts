@@ -1,4 +1,5 @@
 import { errorMessage } from '../../../aws/errors.ts';
+import { awaitAtMost } from '../../../base/clock.ts';
 import { SECOND } from '../../../base/time.ts';
 import { Cluster } from '../../../cluster/cluster.ts';
 import { OperateError, refuseWithoutSwarm } from '../../../operate/errors.ts';
@@ -18,21 +19,17 @@ const NEXT_MANAGER_MS = 4 * SECOND;
  * @throws OperateError `CommandRefused`, `NoWorkingManager`
  */
 export async function openManager(operator: Operator, except: ReadonlySet<string>): Promise<MachineTerminal> {
+  const { clock } = operator;
   const opening: Promise<MachineTerminal>[] = [];
-  const decided = new AbortController();
-  try {
-    for (const id of await managersToAsk(operator)) {
-      if (except.has(id)) continue;
-      opening.push(openTerminal(operator, id));
-      const timeout = operator.clock.sleep(NEXT_MANAGER_MS, decided.signal).catch(() => undefined);
-      const first = await Promise.race([takeFirstOpened([...opening]), timeout]);
-      if (first !== undefined) return first;
-    }
-    const first = await takeFirstOpened(opening);
-    if (first !== undefined) return first;
-  } finally {
-    decided.abort();
+  for (const id of await managersToAsk(operator)) {
+    if (except.has(id)) continue;
+    opening.push(openTerminal(operator, id));
+    const terminal = await awaitAtMost(takeFirstOpened([...opening]), { clock, timeout: NEXT_MANAGER_MS });
+    if (terminal !== undefined) return terminal;
   }
+  const lateTerminal = await takeFirstOpened(opening);
+  if (lateTerminal !== undefined) return lateTerminal;
+
   const results = await Promise.allSettled(opening);
   const reasons = results.flatMap((result) => (result.status === 'rejected' ? [errorMessage(result.reason)] : []));
   const reason = reasons.join('; ') || 'no machine of a manager is running';
