@@ -62,12 +62,12 @@ export function combineOutcomes({ succeeded, refusals, left }: BatchOutcomes): A
 
 /** Names each error code once, with an example and the number of machines that have it. */
 function summariseRefusals(refusals: readonly Refusal[]): string {
-  const byCode = new Map<string, Refusal[]>();
-  for (const refusal of refusals) byCode.set(refusal.code, [...(byCode.get(refusal.code) ?? []), refusal]);
+  const byCode = new Map<string, { readonly example: string; readonly count: number }>();
+  for (const { code, message } of refusals) {
+    const { example, count } = byCode.get(code) ?? { example: message.slice(0, 200), count: 0 };
+    byCode.set(code, { example, count: count + 1 });
+  }
   return [...byCode]
-    .map(([code, same]) => {
-      const example = same[0]?.message.slice(0, 200) ?? '';
-      return same.length === 1 ? example : `${same.length} × ${code}, e.g. ${example}`;
-    })
+    .map(([code, { example, count }]) => (count === 1 ? example : `${count} × ${code}, e.g. ${example}`))
     .join('; ');
 }

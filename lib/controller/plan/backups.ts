@@ -26,7 +26,7 @@ export function planBackups(cluster: Cluster, draft: Draft): void {
   );
   const targets = new Map([...findTargetsOfStateVolumes(cluster), ...findTargetsOfDisks(cluster, disks)]);
   for (const { record } of cluster.disks) {
-    if (isUnmountable(record, cluster.now)) targets.delete(record.diskId ?? '');
+    if (record.diskId !== undefined && isUnmountable(record, cluster.now)) targets.delete(record.diskId);
   }
   for (const volume of [...cluster.volumes, ...disks].filter(isVolumePresent))
     tagForBackups(draft, volume, targets.get(volume.id));

@@ -7,8 +7,9 @@ import {
 import { counted } from '../../../base/text/words.ts';
 import { type GuardRule, NO_SERVICE } from '../../../cluster/addresses/guards.ts';
 import { KEY_PAGE } from '../../../cluster/addresses/key-page.ts';
-import type { ActionOf, RuleChange } from '../../plan/action.ts';
+import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, outdatedOutcome, succeededOutcome } from '../../plan/action-outcome.ts';
+import type { RuleChange } from '../../plan/addresses/actions.ts';
 import type { ActContext } from '../context.ts';
 import { failWithoutBalancer, ignoreMissingBalancerResource, withRemedies } from './refusals.ts';
 import { buildForwardAction, toRuleConditions } from './rules.ts';

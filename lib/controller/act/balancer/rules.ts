@@ -23,8 +23,9 @@ import {
   separateOwnRules,
 } from '../../observe/balancer/rules.ts';
 import { servicesByArn } from '../../observe/balancer/tags.ts';
-import type { ActionOf, FormerRule } from '../../plan/action.ts';
+import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, outdatedOutcome, succeededOutcome } from '../../plan/action-outcome.ts';
+import type { FormerRule } from '../../plan/addresses/actions.ts';
 import type { ActContext } from '../context.ts';
 import { ignoreMissingBalancerResource, isInvalidRule, withRemedies } from './refusals.ts';
 import { buildBalancerTags } from './target-groups.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { _InstanceType, RunInstancesCommandInput, VolumeType } from '@aws-sdk/client-ec2';
+import type { _InstanceType, BlockDeviceMapping, RunInstancesCommandInput, VolumeType } from '@aws-sdk/client-ec2';
 import { renderBoot } from '../../../aws/boot/boot.ts';
 import { encodeUserData } from '../../../aws/boot/user-data.ts';
 import { EverswarmError } from '../../../base/errors.ts';
@@ -115,24 +115,7 @@ export function runInstancesInput(request: LaunchRequest): RunInstancesCommandIn
     MinCount: request.placement.kind === 'interface' ? request.count : 1,
     MaxCount: request.count,
     ...placement(request.placement),
-    ...(rootVolume !== undefined && {
-      BlockDeviceMappings: [
-        {
-          DeviceName: rootVolume.deviceName,
-          Ebs: {
-            ...(rootVolume.sizeGiB !== undefined && { VolumeSize: rootVolume.sizeGiB }),
-            // Always set the type, because without one EC2 has used `standard`, regardless of the AMI
-            // (saltstack/salt#30687).
-            VolumeType: rootVolume.type as VolumeType,
-            ...provisionedIops(rootVolume),
-            // Encryption at launch also works for unencrypted AMIs (EBS User Guide, "Encryption scenarios").
-            Encrypted: true,
-            ...(rootVolume.keyArn !== undefined && { KmsKeyId: rootVolume.keyArn }),
-            DeleteOnTermination: true,
-          },
-        },
-      ],
-    }),
+    ...(rootVolume !== undefined && { BlockDeviceMappings: [toBlockDeviceMapping(rootVolume)] }),
     TagSpecifications: [
       {
         ResourceType: 'instance',
@@ -142,6 +125,23 @@ export function runInstancesInput(request: LaunchRequest): RunInstancesCommandIn
           .map(([Key, Value]) => ({ Key, Value })),
       },
     ],
+  };
+}
+
+function toBlockDeviceMapping(rootVolume: NonNullable<LaunchRequest['rootVolume']>): BlockDeviceMapping {
+  return {
+    DeviceName: rootVolume.deviceName,
+    Ebs: {
+      ...(rootVolume.sizeGiB !== undefined && { VolumeSize: rootVolume.sizeGiB }),
+      // Always set the type, because without one EC2 has used `standard`, regardless of the AMI
+      // (saltstack/salt#30687).
+      VolumeType: rootVolume.type as VolumeType,
+      ...provisionedIops(rootVolume),
+      // Encryption at launch also works for unencrypted AMIs (EBS User Guide, "Encryption scenarios").
+      Encrypted: true,
+      ...(rootVolume.keyArn !== undefined && { KmsKeyId: rootVolume.keyArn }),
+      DeleteOnTermination: true,
+    },
   };
 }
 

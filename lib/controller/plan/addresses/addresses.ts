@@ -9,8 +9,9 @@ import type { ServiceAddress } from '../../../cluster/addresses/service-address.
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { BalancerSeen, RouteSeen } from '../../../cluster/seen/balancer-seen.ts';
 import { until } from '../../../cluster/waits/wait-kinds.ts';
-import type { ActionOf, FormerRule, RulePriority } from '../action.ts';
+import type { ActionOf } from '../action.ts';
 import type { Draft } from '../draft.ts';
+import type { FormerRule, RulePriority } from './actions.ts';
 import { type GuardFacts, keptGuards, planGuards } from './guards.ts';
 import { MAX_CHANGES_PER_PASS, pickInTurn } from './in-turn.ts';
 import { assignRulePriorities, isMoreExact } from './rule-order.ts';

@@ -18,8 +18,8 @@ import {
 import type { ServiceAddress } from '../../../cluster/addresses/service-address.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { BalancerSeen, GuardSeen, RouteSeen, RuleSeen } from '../../../cluster/seen/balancer-seen.ts';
-import type { RuleChange } from '../action.ts';
 import type { Draft } from '../draft.ts';
+import type { RuleChange } from './actions.ts';
 import { MAX_CHANGES_PER_PASS, pickInTurn } from './in-turn.ts';
 
 export interface GuardFacts {

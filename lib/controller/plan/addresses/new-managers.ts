@@ -34,7 +34,7 @@ export function delayUntilTargetsHealthy(cluster: Cluster, plan: Plan): Plan {
   if (whyTargetsUnknown(cluster) === undefined && waits.every(({ since }) => cluster.now - since >= LIMITS.balancer))
     return all;
   const machines = next.flatMap(({ machine, logicalId }) =>
-    cluster.nodesAt(logicalId).map(({ id }) => [id, machine?.instance.id ?? ''] as const),
+    machine === undefined ? [] : cluster.nodesAt(logicalId).map(({ id }) => [id, machine.instance.id] as const),
   );
   return { ...all, actions: withoutDrains(plan.actions, new Map(machines)) };
 }

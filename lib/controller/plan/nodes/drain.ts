@@ -35,7 +35,7 @@ export function drainBeforeLeaving(
   // Start-first services need extra time, because their tasks start on other machines first (`successorsFirst`).
   const mayMove = swarm.services?.services.some(({ startsFirst }) => startsFirst) ?? volunteer !== undefined;
   if (now - since >= (mayMove ? LIMITS.successor : 0) + LIMITS.drain + (node.stopGrace ?? 0)) {
-    const operation = records.operations.get(volunteer ?? '');
+    const operation = volunteer === undefined ? undefined : records.operations.get(volunteer);
     if (operation === undefined || node.availability === 'drain') return true;
     // The drain was postponed beyond its time limit and hasn't begun, so the time for the node's tasks to end starts
     // again.

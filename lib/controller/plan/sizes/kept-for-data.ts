@@ -14,7 +14,8 @@ interface Unneeded {
 }
 
 export function hasLocalData(cluster: Cluster, instanceId: string | undefined): boolean {
-  const instance = cluster.instancesById.get(instanceId ?? '');
+  if (instanceId === undefined) return false;
+  const instance = cluster.instancesById.get(instanceId);
   return instance !== undefined && findLocalDataOn(cluster, [instance]).length > 0;
 }
 

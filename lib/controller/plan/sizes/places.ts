@@ -52,8 +52,9 @@ export function listPackingMachines(cluster: ClusterWithQuorum, loads: LoadsSeen
   return cluster.machines
     .flatMap((machine) => {
       const node = cluster.nodesOf(machine).find(takesTasks);
-      const all = resources.get(node?.id ?? '');
-      if (node === undefined || all === undefined) return [];
+      if (node === undefined) return [];
+      const all = resources.get(node.id);
+      if (all === undefined) return [];
       const held = new Map<string, number>();
       let free = all;
       for (const { service, count } of byNode.get(node.id) ?? []) {

@@ -50,7 +50,8 @@ export function collectTaskFigures(service: FollowingService, { machines, usage 
   const maxCpus = Math.min(service.limit || Infinity, MAX_TIMES_RESERVED * service.reserved);
   const warm = service.tasks.filter(isWarm);
   const measured = warm.flatMap(({ slot, nodeId = '', age }) => {
-    const machine = machines.get(nodeId) ?? '';
+    const machine = machines.get(nodeId);
+    if (machine === undefined) return [];
     const { tasks = [], seconds = 0 } = usage.get(machine) ?? {};
     // One replica number (Swarm's slot) may have two containers, because the previous task's container may still be
     // stopping.
