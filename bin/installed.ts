@@ -1,6 +1,7 @@
 #!/usr/bin/env node
-// The command line of the installed package, where `main` is a bundle.
-// An older Node.js can't read the program, so this file doesn't import it, and needs only Node.js 12.
+// The entry point of the `everswarm` command in the installed npm package. It checks the version of Node.js, and then
+// runs the bundle `main.js`. This file doesn't import the bundle, because an old Node.js would fail with a syntax error
+// before the check. For the same reason, this file must work with Node.js 12.
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -18,6 +19,6 @@ if (Number.parseInt(node, 10) < MIN_MAJOR_VERSION) {
   );
   process.exitCode = 1;
 } else {
-  const compiled = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'everswarm');
-  void runBundle(fileURLToPath(new URL('main.js', import.meta.url)), compiled);
+  const cacheFolder = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'everswarm');
+  void runBundle(fileURLToPath(new URL('main.js', import.meta.url)), cacheFolder);
 }

@@ -1,4 +1,5 @@
-// Runs the bundle of the command line. docs/decisions/0044-the-command-line-keeps-its-compiled-code.md has the reasons.
+// Runs the bundled JavaScript of the `everswarm` command, and caches V8's compiled code on disk, so that later commands
+// start faster. docs/decisions/0044-the-command-line-keeps-its-compiled-code.md has the reasons.
 import { closeSync, fstatSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -27,43 +28,51 @@ interface Cache {
 }
 
 /**
- * Runs a bundle that `bundleCommandLine` has built, until its command ends.
- * @param folder where the compiled code is cached. If the folder can't be used, the command is only slower.
+ * Runs the single JavaScript file that `bundleCommandLine` has built, and resolves when the user's command has ended.
+ * @param folder where V8's compiled code is cached. If the folder can't be used, the command still works, but starts
+ * more slowly.
  */
 export async function runBundle(file: string, folder: string): Promise<void> {
   const source = readFileSync(file);
   const cache = locateCache(file, source, folder);
   const cachedData = cache && readCode(cache);
   const script = new Script(source.toString(), { filename: file, ...(cachedData && { cachedData }) });
-  const known = script.cachedDataRejected === false ? (cachedData?.length ?? 0) : 0;
+  const cachedBytes = script.cachedDataRejected === false ? (cachedData?.length ?? 0) : 0;
   process.once('exit', () => {
-    if (cache === undefined || (known > 0 && performance.now() < LONG_COMMAND_MS)) return;
+    if (cache === undefined || (cachedBytes > 0 && performance.now() < LONG_COMMAND_MS)) return;
     const code = script.createCachedData();
-    if (code.length > known * WORTHWHILE_GROWTH) writeCode(cache, code);
+    if (code.length > cachedBytes * WORTHWHILE_GROWTH) writeCode(cache, code);
   });
   await script.runInThisContext()(createRequire(file), pathToFileURL(file).href);
 }
 
-/** Finds the cache file of a bundle. Returns `undefined` before Node.js 20.15, which has no `crc32`. */
+/**
+ * Chooses the file that caches V8's compiled code for a bundle. Returns `undefined`, which switches the cache off,
+ * before Node.js 20.15, because the checksum needs `zlib.crc32`.
+ */
 function locateCache(file: string, source: Buffer, folder: string): Cache | undefined {
   const { crc32 }: Partial<typeof zlib> = zlib;
   if (crc32 === undefined) return undefined;
-  // The cache file's name ignores the build, so that a newer build of the same package or clone overwrites the old
+  // The cache file is named after the user, the Node.js version, the processor and the place of the installation. The
+  // name leaves out the bundle's own folder, so that a newer build of the same package or clone overwrites the old
   // cache.
   const name = [process.getuid?.(), process.version, process.arch, crc32(dirname(dirname(file)))].join('-');
-  const ofSource = crc32(source);
-  return { path: join(folder, name), checksum: (code) => Buffer.from(Uint32Array.of(crc32(code, ofSource)).buffer) };
+  const sourceChecksum = crc32(source);
+  return {
+    path: join(folder, name),
+    checksum: (code) => Buffer.from(Uint32Array.of(crc32(code, sourceChecksum)).buffer),
+  };
 }
 
 /**
  * Reads the cached code if its checksum is right. V8 checks only the source's length, and may crash on damaged code.
  */
 function readCode({ path, checksum }: Cache): Buffer | undefined {
-  return ifPossible(() => {
-    const kept = readIfPrivate(path);
-    if (kept === undefined) return undefined;
-    const code = kept.subarray(Uint32Array.BYTES_PER_ELEMENT);
-    return checksum(code).equals(kept.subarray(0, Uint32Array.BYTES_PER_ELEMENT)) ? code : undefined;
+  return tryFileOperation(() => {
+    const content = readIfPrivate(path);
+    if (content === undefined) return undefined;
+    const code = content.subarray(Uint32Array.BYTES_PER_ELEMENT);
+    return checksum(code).equals(content.subarray(0, Uint32Array.BYTES_PER_ELEMENT)) ? code : undefined;
   });
 }
 
@@ -85,23 +94,24 @@ function readIfPrivate(path: string): Buffer | undefined {
 }
 
 function writeCode({ path, checksum }: Cache, code: Buffer): void {
-  const draft = `${path}.${process.pid}`;
-  ifPossible(() => {
+  const temporaryPath = `${path}.${process.pid}`;
+  tryFileOperation(() => {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     try {
-      // `wx` follows no link that somebody has put into a shared folder.
-      writeFileSync(draft, Buffer.concat([checksum(code), code]), { mode: 0o600, flag: 'wx' });
-      renameSync(draft, path);
+      // The flag `wx` fails if the path exists, so the write can't follow a symbolic link that another user has put
+      // into a shared cache folder.
+      writeFileSync(temporaryPath, Buffer.concat([checksum(code), code]), { mode: 0o600, flag: 'wx' });
+      renameSync(temporaryPath, path);
     } finally {
-      rmSync(draft, { force: true });
+      rmSync(temporaryPath, { force: true });
     }
   });
 }
 
 /** Runs a file operation. Returns `undefined` if the file system refuses, e.g. because it is full or read-only. */
-function ifPossible<T>(use: () => T): T | undefined {
+function tryFileOperation<T>(operation: () => T): T | undefined {
   try {
-    return use();
+    return operation();
   } catch (error) {
     if (error instanceof Error && 'syscall' in error) return undefined;
     throw error;

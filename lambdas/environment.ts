@@ -47,22 +47,25 @@ export interface ReconcileEnvironment {
 }
 
 export interface WakeEnvironment extends ReconcileEnvironment {
-  /** Name or ARN of the reconciler function. */
+  /** The name or ARN of the controller's Lambda function, which checks and repairs the cluster. */
   readonly reconcileFunction: string;
 }
 
-/** What a function needs to answer CloudFormation. */
+/** The settings that the Lambda function of a custom resource needs to send its response to CloudFormation. */
 export interface StackEnvironment {
-  /** ARN of the stack that the function belongs to. */
+  /** The ARN of the CloudFormation stack that contains this Lambda function. */
   readonly stackId: string;
   /** The partition's domain, e.g. `amazonaws.com`. */
   readonly urlSuffix: string;
-  /** The value of the SDK's variable `AWS_ENDPOINT_URL`, which replaces AWS's endpoints, e.g. in the lab. */
+  /**
+   * The URL in `AWS_ENDPOINT_URL`, to which the SDK sends all calls instead of to AWS. The lab sets it to its emulated
+   * Region.
+   */
   readonly endpoint: string | undefined;
 }
 
 export interface DeploymentEnvironment extends WakeEnvironment, StackEnvironment {
-  /** The `textHash` of the cluster's settings (`swarm.yaml`) as the CloudFormation stack declares them. */
+  /** The SHA-256 hash (`textHash`) of the settings from `swarm.yaml` that the CloudFormation template contains. */
   readonly specHash: string;
   readonly reconcileLogGroup: string;
 }
@@ -76,19 +79,29 @@ export interface NotifyEnvironment extends ReconcileEnvironment, NotifySpec {
   readonly region: string;
   /** The ARN of an SNS topic in this account and Region, without the topic's name. */
   readonly topicPrefix: string;
-  /** ARN of the stack's own topic for alarms. */
+  /** The ARN of the SNS topic that the CloudFormation stack has created for the cluster's CloudWatch alarms. */
   readonly alarmTopic: string | undefined;
-  /** True if `AWS_ENDPOINT_URL` replaces AWS's endpoints, as it does in the lab. */
+  /**
+   * Whether the function runs against an emulated AWS, as in the lab, which sets `AWS_ENDPOINT_URL`. A chat's webhook
+   * may then be `http://127.0.0.1` instead of an HTTPS URL.
+   */
   readonly isLab: boolean;
 }
 
-/** Reads the environment of the reconciler function. @throws EnvironmentError */
+/**
+ * Reads the environment variables of the controller's Lambda function, which checks and repairs the cluster.
+ * @throws EnvironmentError
+ */
 export function reconcileEnvironment(variables: Variables = process.env): ReconcileEnvironment {
   const { EVERSWARM_CLUSTER, EVERSWARM_TABLE } = parse(RECONCILE, variables);
   return { cluster: EVERSWARM_CLUSTER, table: EVERSWARM_TABLE };
 }
 
-/** Reads the environment of a function that wakes the reconciler. @throws EnvironmentError */
+/**
+ * Reads the environment variables of a Lambda function that invokes the controller's function, so that the controller
+ * acts on a change at once.
+ * @throws EnvironmentError
+ */
 export function wakeEnvironment(variables: Variables = process.env): WakeEnvironment {
   const { EVERSWARM_RECONCILE_FUNCTION, ...rest } = parse(WAKE, variables);
   return { ...reconcileEnvironment(rest), reconcileFunction: EVERSWARM_RECONCILE_FUNCTION };
@@ -118,14 +131,14 @@ export function consoleEnvironment(variables: Variables = process.env): ConsoleE
 
 /** Reads the environment of the function that sends notifications. @throws EnvironmentError */
 export function notifyEnvironment(variables: Variables = process.env): NotifyEnvironment {
-  const read = parse(NOTIFY, variables);
+  const parsed = parse(NOTIFY, variables);
   return {
     ...reconcileEnvironment(variables),
-    ...read.EVERSWARM_NOTIFY,
-    region: read.AWS_REGION,
-    topicPrefix: read.EVERSWARM_TOPIC_PREFIX,
-    alarmTopic: read.EVERSWARM_ALARM_TOPIC,
-    isLab: read.AWS_ENDPOINT_URL !== undefined,
+    ...parsed.EVERSWARM_NOTIFY,
+    region: parsed.AWS_REGION,
+    topicPrefix: parsed.EVERSWARM_TOPIC_PREFIX,
+    alarmTopic: parsed.EVERSWARM_ALARM_TOPIC,
+    isLab: parsed.AWS_ENDPOINT_URL !== undefined,
   };
 }
 

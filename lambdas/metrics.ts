@@ -8,7 +8,8 @@ import { METRIC_DIMENSION, METRIC_NAMESPACE, type Measurement, unitOf } from '..
  */
 export function createMetrics(cluster: string): (measurements: readonly Measurement[]) => void {
   const metrics = new Metrics({ namespace: METRIC_NAMESPACE });
-  // Removes Powertools' own dimension `service`: with a second dimension it would be another metric.
+  // Powertools adds the dimension `service` by default. It is removed, because CloudWatch treats a metric with another
+  // set of dimensions as a different metric, which the alarms and graphs would not see.
   metrics.clearDefaultDimensions();
   metrics.setDefaultDimensions({ [METRIC_DIMENSION]: cluster });
   return (measurements) => {

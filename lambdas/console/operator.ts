@@ -9,8 +9,9 @@ import type { WakeEnvironment } from '../environment.ts';
 const THROTTLING_TIMEOUT = 8 * SECOND;
 
 /**
- * Creates the `Operator`, through which the dashboard reads and changes the cluster. Lambda does not say who pressed a
- * button, so the event log gets the request id. CloudTrail's data event with the same id names the caller.
+ * Creates the `Operator`, the object with the AWS clients through which the dashboard reads and changes the cluster.
+ * Lambda does not say who pressed a button, so the event log records Lambda's request ID instead of a user's name.
+ * CloudTrail's data event with the same ID names the caller.
  */
 export function createConsoleOperator(
   requestId: string,

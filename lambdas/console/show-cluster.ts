@@ -34,9 +34,11 @@ export interface Showing {
 export async function showCluster({ operator, viewer, endpoint, notice }: Showing): Promise<string> {
   try {
     const [situation, events] = await Promise.all([readSituationInTime(operator), operator.store.events(MAX_EVENTS)]);
-    const listed = await withServices(operator, situation);
-    const log = withLastReleases(events, listed.stacks ?? []);
-    return renderConsole(buildConsoleView(buildClusterOverview(listed), log, { viewer, endpoint, notice }));
+    const situationWithServices = await withServices(operator, situation);
+    const log = withLastReleases(events, situationWithServices.stacks ?? []);
+    return renderConsole(
+      buildConsoleView(buildClusterOverview(situationWithServices), log, { viewer, endpoint, notice }),
+    );
   } catch (error) {
     const isShown = error instanceof OperateError || isUnavailable(unwrapCause(error)) || notice !== undefined;
     if (!isShown) throw error;
@@ -70,7 +72,10 @@ function describeProblem(error: unknown): { readonly message: string; readonly r
   return { message, remedy: 'Refresh the widget in a minute.' };
 }
 
-/** Reads the cluster's situation with the machines' answers, or without them if the machines take too long. */
+/**
+ * Reads the cluster's state from AWS, and also asks the machines for their own state. If the machines take too long to
+ * answer, it reads the state again without asking them.
+ */
 async function readSituationInTime(operator: Operator): Promise<ClusterSituation> {
   const withAnswers = readSituation(operator, { ask: true });
   const inTime = await awaitAtMost(withAnswers, { clock: operator.clock, timeout: ANSWERS_MS });

@@ -25,8 +25,8 @@ const TIME_TO_ANSWER = MINUTE;
 
 function makeTools(environment: DeploymentEnvironment, context: Context): RequestTools {
   const { cluster, table, reconcileFunction, stackId: id, specHash } = environment;
-  const end = systemClock.monotonic() + context.getRemainingTimeInMillis() - TIME_TO_ANSWER;
-  const retries = { clock: systemClock, giveUpAt: () => end };
+  const retryDeadline = systemClock.monotonic() + context.getRemainingTimeInMillis() - TIME_TO_ANSWER;
+  const retries = { clock: systemClock, giveUpAt: () => retryDeadline };
   const { ec2, ec2In, ssm, balancer, lambda, dynamo } = outwaitThrottling(createAwsClients(), retries);
   const store = createDynamoStore({ client: dynamo, table, cluster, clock: systemClock });
   const stack = createOwnStack({ id, specHash });

@@ -4,7 +4,10 @@ import { createCloudFormationClient } from '../../lib/infra/custom-resources/clo
 import { handleDomainRequest } from '../../lib/infra/custom-resources/domain/handle-domain.ts';
 import { customResourceHandler } from '../custom-resource.ts';
 
-/** The custom resources that check a domain before a deployment uses it, and find a priority for its redirect. */
+/**
+ * Serves two CloudFormation custom resources. One checks a domain's Route 53 zone or certificate before `cdk deploy`
+ * uses it. The other finds a priority for each load balancer rule that redirects a domain.
+ */
 export const handler = customResourceHandler('domain', (request) =>
   handleDomainRequest({
     ...request,

@@ -30,7 +30,10 @@ import { measureFailedPass, measurePass } from '../../lib/controller/telemetry/m
 import { passLine } from '../../lib/controller/telemetry/pass-line.ts';
 import { ProblemLog } from '../../lib/controller/telemetry/problem-log.ts';
 
-/** The AWS clients, clock and logger of one process of the reconciler function. The simulation passes its own. */
+/**
+ * What the controller's Lambda function uses from outside: AWS clients, the DynamoDB table, the clock and the logger.
+ * All invocations in one process share these objects. The simulation tests pass fakes.
+ */
 export interface Surroundings extends Pick<AwsClients, 'ec2' | 'ec2In' | 'ssm' | 'balancer'> {
   readonly cluster: string;
   readonly clock: Clock;
@@ -41,14 +44,17 @@ export interface Surroundings extends Pick<AwsClients, 'ec2' | 'ec2In' | 'ssm' |
   measure(measurements: readonly Measurement[]): void;
 }
 
-/** The values that differ between invocations of the reconciler function. */
-interface Wake {
+/** The IDs of one invocation of the controller's Lambda function. */
+interface InvocationIds {
   /** The name under which this invocation takes the lock in DynamoDB (the lease) that lets only one invocation act. */
   readonly owner: string;
   readonly correlationId: string;
 }
 
-/** Creates what runs in the background of the repair loop: the check of services, cron jobs and autoscaling. */
+/**
+ * Factories for the work that the controller does in the background while it repairs machines: checking the health of
+ * services, starting cron jobs, and autoscaling replicas.
+ */
 const WORKERS = {
   watch: (options: ServiceWatchOptions) => new ServiceWatch(options),
   jobs: (options: JobChoreOptions) => new JobChore(options),
@@ -56,14 +62,15 @@ const WORKERS = {
 };
 
 /**
- * Creates the dependencies that all invocations of a process share, and returns a function that adds those of one
- * invocation.
- * @param create creates the background work. The simulation passes its own, to watch that work and plant bugs in it
+ * Wires the controller together. It creates the objects that all invocations in one Lambda process share, and returns a
+ * function that builds the complete dependencies for a single invocation.
+ * @param create the factories for the background work. The simulation tests pass their own, so that they can watch that
+ * work and plant bugs in it
  */
 export function assembleReconciler(
   surroundings: Surroundings,
   create = WORKERS,
-): (wake: Wake) => ReconcileDependencies {
+): (invocation: InvocationIds) => ReconcileDependencies {
   const { cluster, clock, store, ec2, ec2In, ssm, balancer, eventBridge, throttles, logger, measure } = surroundings;
   const runner = createCommandRunner({ ssm, clock, cluster });
   const loads = new LoadsReader({ runner, ec2 });
@@ -74,14 +81,14 @@ export function assembleReconciler(
     put: (events) => putEvents(eventBridge, events),
     onError: (error) => logger.warn('event not sent', { code: errorCode(error), reason: errorMessage(error) }),
   });
-  return (wake) => {
+  return (invocation) => {
     const pace = createLaunchRateLimiter(clock);
     const slots = new CommandSlots();
     const problems = new ProblemLog();
     const access = new BalancerAccess({ client: balancer, clock, cluster, memory });
-    const parts = { store, clock, runner, correlationId: wake.correlationId };
+    const parts = { store, clock, runner, correlationId: invocation.correlationId };
     return {
-      ...wake,
+      ...invocation,
       cluster,
       clock,
       store,
@@ -89,7 +96,7 @@ export function assembleReconciler(
       watch: create.watch({
         store,
         clock,
-        correlationId: wake.correlationId,
+        correlationId: invocation.correlationId,
         list: (via, signal, sites) => listServices(runner, via, signal, sites),
         tryStarts: (instanceIds, signal) => tryStarts(runner, instanceIds, signal),
         askMonitors: (seen, signal) => askMonitors(runner, seen, signal),

@@ -15,7 +15,7 @@ import { assembleReconciler, type Surroundings } from './assemble.ts';
 
 const logger = new Logger({ serviceName: 'everswarm-reconcile' });
 
-function surroundings(): Surroundings {
+function createSurroundings(): Surroundings {
   const { cluster, table } = reconcileEnvironment();
   const clock = systemClock;
   const clients = createAwsClients();
@@ -31,7 +31,7 @@ function surroundings(): Surroundings {
   };
 }
 
-let assembled: ReturnType<typeof assembleReconciler> | undefined;
+let createDependencies: ReturnType<typeof assembleReconciler> | undefined;
 
 /**
  * Checks and repairs the cluster until nothing is left to do. The event only wakes the function: nothing in it is read
@@ -44,8 +44,8 @@ export const handler = middy()
     const { awsRequestId } = context;
     const correlationId = chooseCorrelationId(event, awsRequestId);
     logger.appendKeys({ correlation_id: correlationId });
-    assembled ??= assembleReconciler(surroundings());
-    const deps = assembled({ owner: `reconcile/${awsRequestId}`, correlationId });
+    createDependencies ??= assembleReconciler(createSurroundings());
+    const deps = createDependencies({ owner: `reconcile/${awsRequestId}`, correlationId });
     const convergence = await reconcile(deps, () => context.getRemainingTimeInMillis());
     logger.info('convergence', { ...convergence });
     return convergence;

@@ -12,9 +12,12 @@ import { instanceTypes } from '../environment.ts';
  */
 const TIME_TO_ANSWER = 30 * SECOND;
 
-/** The custom resource that chooses the availability zones of the cluster's own subnets, once. */
+/**
+ * The CloudFormation custom resource that chooses the availability zones for the subnets that the stack creates. It
+ * chooses them only once.
+ */
 export const handler = customResourceHandler('zones', (request, context) => {
-  const end = systemClock.monotonic() + context.getRemainingTimeInMillis() - TIME_TO_ANSWER;
-  const { ec2 } = outwaitThrottling(createAwsClients(), { clock: systemClock, giveUpAt: () => end });
+  const retryDeadline = systemClock.monotonic() + context.getRemainingTimeInMillis() - TIME_TO_ANSWER;
+  const { ec2 } = outwaitThrottling(createAwsClients(), { clock: systemClock, giveUpAt: () => retryDeadline });
   return handleZonesRequest({ ...request, ec2, instanceTypes: instanceTypes() });
 });

@@ -52,7 +52,10 @@ export interface CliWorld {
   readonly commitOf?: (folder: string) => Promise<string | undefined>;
   /** The variables of the environment. */
   readonly variables: Readonly<Record<string, string | undefined>>;
-  /** Reads standard input to its end. Returns nothing if the input is a terminal, unless `isWanted` is set. */
+  /**
+   * Reads standard input to its end. If standard input is a terminal, it returns no bytes instead of waiting for the
+   * user to type, unless `isWanted` is set.
+   */
   readInput(isWanted?: boolean): Promise<Uint8Array>;
   /** Hands this process's standard streams to a command in a container. See `terminal/own-streams.ts`. */
   ownStreams(mayHaveTerminal: boolean): OwnStreams;
@@ -79,7 +82,9 @@ export interface CliWorld {
   connect(place: ClusterLocation, timeouts?: ManagerTimeouts): Promise<ClusterConnection>;
 }
 
-/** What a running command works with. */
+/**
+ * What every command's `run` function receives: the terminal, the global options, and the connection to the cluster.
+ */
 export interface CommandContext {
   readonly world: CliWorld;
   readonly terminal: MaskedTerminal;
@@ -88,14 +93,20 @@ export interface CommandContext {
    */
   readonly mask: Mask;
   readonly live: LiveProgress;
-  /** True in a terminal without `--verbose`. Then only results and problems stay on the screen. */
+  /**
+   * Whether the command shows its progress in one line that overwrites itself, so that only results and problems stay
+   * on the screen. It is true in a terminal, unless the user has passed `--verbose`.
+   */
   readonly isBrief: boolean;
   readonly format: OutputFormat;
   /** Colours results, if standard output may have colours. */
   readonly paint: Paint;
   /** True with `--yes`: the command makes its changes without asking first. */
   readonly yes: boolean;
-  /** The cluster that the options or the project name. If they name none, EVERSWARM_CLUSTER may do so. */
+  /**
+   * Returns the cluster's name, Region and AWS profile from the options, or the name from the project in this
+   * directory. The name can be `undefined`, and the variable EVERSWARM_CLUSTER may then provide it.
+   */
   place(): Promise<ClusterLocation>;
   connect(): Promise<ClusterConnection>;
   /** Sets the lines that are printed after the command's error. Only the first call counts. */

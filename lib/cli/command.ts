@@ -3,7 +3,7 @@ import { CliError } from './cli-error.ts';
 import type { CommandContext } from './command-context.ts';
 import { EXIT } from './exit-codes.ts';
 
-/** What the list of commands in the help shows. */
+/** A command's name and summary, as the help lists them. They are available without loading the command's code. */
 export interface CommandTitle {
   /** The command's full name, such as `status` or `cluster rollout pause`. */
   readonly name: string;
@@ -23,7 +23,10 @@ export interface CommandEntry extends CommandTitle {
   load(): Promise<CommandDefinition>;
 }
 
-/** A command, with its definition if that is loaded. */
+/**
+ * An entry of the list of commands. It also has the command's operands and options if the command's code has been
+ * loaded.
+ */
 export type KnownCommand = CommandEntry & Partial<CommandDefinition>;
 
 /** One command. The parser, the help, the completion scripts and docs/reference/cli.md are generated from it. */
@@ -41,11 +44,13 @@ export interface CommandDefinition {
    */
   readonly failure?: number;
   /** Runs the command, and resolves with the exit code. @throws CliError, OperateError, AWS's errors */
-  run(context: CommandContext, given: TypedArguments): Promise<number>;
+  run(context: CommandContext, args: TypedArguments): Promise<number>;
 }
 
 export interface Operand {
-  /** `<group>` is required, `[version]` is optional, `<x...>` can be repeated. */
+  /**
+   * The operand in Commander's syntax: `<group>` is required, `[version]` is optional, and `<x...>` can be repeated.
+   */
   readonly syntax: string;
   readonly what: string;
   readonly choices?: readonly string[];
@@ -67,12 +72,12 @@ export interface OptionDefinition {
 }
 
 export interface CommandExample {
-  /** What is typed after `everswarm`. */
+  /** The example's command line, without the leading `everswarm`. */
   readonly line: string;
   readonly what: string;
 }
 
-/** The arguments as typed, not validated yet. */
+/** A command's operands and options as the user has typed them, before they are validated. */
 export interface TypedArguments {
   readonly operands: readonly string[];
   /** The options by their long name in camel case. A value is a string or a boolean. */

@@ -14,7 +14,10 @@ import { formatSpecError, SpecError } from '../spec/error.ts';
 import { CliError } from './cli-error.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
 
-/** The remedy if AWS_ENDPOINT_URL can't be reached, or is not a URL. */
+/**
+ * The advice that follows the error if the environment variable AWS_ENDPOINT_URL, which redirects all calls to AWS, is
+ * not a URL or can't be reached.
+ */
 export const OTHER_ENDPOINT =
   'To use AWS, unset AWS_ENDPOINT_URL. For the lab, run `eval "$(npm run -s lab -- env)"` again.';
 

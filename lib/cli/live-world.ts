@@ -20,13 +20,16 @@ export function withLiveLine(world: CliWorld, live: LiveLine): CliWorld {
       build: (call, ...rest) =>
         call.show === undefined ? live.aside(() => docker.build(call, ...rest)) : docker.build(call, ...rest),
     },
-    connect: (...given) => live.connecting(() => world.connect(...given)),
+    connect: (...args) => live.connecting(() => world.connect(...args)),
     openAccount: (place) => live.connecting(() => world.openAccount(place)),
     openRegion: (place) => live.connecting(() => world.openRegion(place)),
   };
 }
 
-/** Keeps the live progress line until the command in the container reads the keyboard or writes output. */
+/**
+ * Wraps the streams of `exec` and `run`, so that the progress line at the bottom of the terminal disappears as soon as
+ * the command in the container reads the keyboard or writes output.
+ */
 function endLiveLineOnUse(streams: OwnStreams, live: LiveLine): OwnStreams {
   async function* read(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
     if (streams.isTerminal) live.end();

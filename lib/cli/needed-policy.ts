@@ -3,7 +3,10 @@ import { askForPolicy, type PolicyPlace, policyName } from '../base/team-policie
 /** The commands for which the cluster's IAM policy `view` is enough. */
 const FOR_VIEWERS = ['status', 'doctor', 'cluster events', 'volumes'];
 
-/** The commands for which the cluster's IAM policy `deploy` is enough. */
+/**
+ * The commands that a user may run with only the IAM policy `deploy`, which the cluster creates for people and CI jobs
+ * that deploy apps.
+ */
 const FOR_DEPLOYERS = [
   ...['deploy', 'ps', 'services', 'logs', 'restart', 'remove', 'releases', 'exec', 'run', 'forward', 'docker'],
   ...['jobs', 'scale', 'rollback', 'secrets list', 'secrets export'],
@@ -26,8 +29,10 @@ export function describeNeededPolicy(command: string): string {
   }
   if (FOR_VIEWERS.includes(command)) return askForPolicy('view');
   if (!FOR_DEPLOYERS.includes(command)) return askForPolicy('operate');
-  const beyond = USES_THAT_NEED_OPERATE[command];
-  return askForPolicy('deploy') + (beyond === undefined ? '' : ` ${beyond}, you need ${policyName('operate')}.`);
+  const operateUse = USES_THAT_NEED_OPERATE[command];
+  return (
+    askForPolicy('deploy') + (operateUse === undefined ? '' : ` ${operateUse}, you need ${policyName('operate')}.`)
+  );
 }
 
 /**

@@ -18,7 +18,11 @@ export function parseTimeout(text: string): Milliseconds {
   throw new CliError(EXIT.usage, `--timeout is ${text}`, 'Use a time such as 90s, 30m or 2h.');
 }
 
-/** What `--no-wait` and `--timeout` mean for a change of a stack. @param usual the command's default time */
-export function parseWaitOptions(wait: boolean, timeout: string | undefined, usual: string): WaitOptions {
-  return { waits: wait, timeout: parseTimeout(timeout ?? usual), isStrict: timeout !== undefined };
+/**
+ * Converts `--no-wait` and `--timeout` into the settings for how long `deploy` and similar commands wait for a stack's
+ * services.
+ * @param defaultTimeout the timeout if the user has not passed `--timeout`, such as `10m`
+ */
+export function parseWaitOptions(wait: boolean, timeout: string | undefined, defaultTimeout: string): WaitOptions {
+  return { waits: wait, timeout: parseTimeout(timeout ?? defaultTimeout), isStrict: timeout !== undefined };
 }

@@ -2,7 +2,7 @@ import { GROUPS } from './cluster-commands.ts';
 import type { KnownCommand, OptionDefinition } from './command.ts';
 import { lastWord, subcommandsOf } from './commands.ts';
 
-/** A command line, and the command that it names. */
+/** The arguments that the user has typed, prepared for the parser, and the Everswarm command that they name. */
 export interface OwnWords {
   readonly definition: KnownCommand | undefined;
   /**
@@ -14,21 +14,24 @@ export interface OwnWords {
 
 /** Expands short forms to full names: `plan` becomes `cluster plan`, and `help deploy` becomes `deploy --help`. */
 export function withFullName(words: readonly string[], globalOptions: readonly OptionDefinition[]): readonly string[] {
-  const first = nextOperand(words, 0, globalOptions);
+  const first = findNextOperand(words, 0, globalOptions);
   const word = words[first];
   if (word === 'help') return withFullName([...words.toSpliced(first, 1), '--help'], globalOptions);
   const group = ['', ...GROUPS].find((name) => subcommandsOf(name).some((title) => lastWord(title) === word));
   return group ? words.toSpliced(first, 0, group) : words;
 }
 
-/** The longest command that the words name, the index of its last word, and the operand after it. */
+/**
+ * Finds the command that the typed words name, including subcommands, such as `cluster rollout pause`. Returns the
+ * command's name, the index of its last word, and the operand that follows it.
+ */
 export function findTypedCommand(words: readonly string[], globalOptions: readonly OptionDefinition[]) {
-  let found = { name: '', last: -1 };
+  let command = { name: '', last: -1 };
   for (;;) {
-    const at = nextOperand(words, found.last + 1, globalOptions);
-    const title = subcommandsOf(found.name).find((one) => lastWord(one) === words[at]);
-    if (title === undefined) return { ...found, next: words[at] };
-    found = { name: title.name, last: at };
+    const at = findNextOperand(words, command.last + 1, globalOptions);
+    const title = subcommandsOf(command.name).find((candidate) => lastWord(candidate) === words[at]);
+    if (title === undefined) return { ...command, next: words[at] };
+    command = { name: title.name, last: at };
   }
 }
 
@@ -42,18 +45,18 @@ export function separateWords(
   globalOptions: readonly OptionDefinition[],
 ): OwnWords {
   const { name, last } = findTypedCommand(words, globalOptions);
-  const definition = definitions.find((one) => one.name === name);
+  const definition = definitions.find((candidate) => candidate.name === name);
   const before = definition?.operands?.findIndex(({ isCommand = false }) => isCommand) ?? -1;
   if (definition === undefined || before === -1) return { definition, words };
   const options = [...globalOptions, ...(definition.options ?? [])];
   let at = last;
-  for (let count = 0; count <= before; count++) at = nextOperand(words, at + 1, options);
+  for (let count = 0; count <= before; count++) at = findNextOperand(words, at + 1, options);
   const isSeparate = at >= words.length || words.slice(0, at).includes('--');
   return { definition, words: isSeparate ? words : [...words.slice(0, at), '--', ...words.slice(at)] };
 }
 
 /** The index of the next word that is neither an option nor an option's value. After `--`, every word is an operand. */
-function nextOperand(words: readonly string[], from: number, options: readonly OptionDefinition[]): number {
+function findNextOperand(words: readonly string[], from: number, options: readonly OptionDefinition[]): number {
   let at = from;
   if (words.slice(0, from).includes('--')) return at;
   while (at < words.length && words[at]?.startsWith('-') && words[at] !== '-') {

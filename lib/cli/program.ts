@@ -7,7 +7,7 @@ import { hintForCommand, suggestOption } from './typos.ts';
 
 export const PROGRAM = 'everswarm';
 
-/** The options of every command. */
+/** The options that every `everswarm` command accepts, before or after the command's name. */
 export const GLOBAL_OPTIONS = [
   {
     flags: '-c, --cluster <name>',
@@ -20,7 +20,7 @@ export const GLOBAL_OPTIONS = [
 
 export const YES_OPTION = { flags: '-y, --yes', what: 'make the change without asking' } as const;
 
-/** Called with the command that the user typed. */
+/** The callback that the parser calls with the command that the user has typed, so that the caller can run it. */
 export type OnCommandChosen = (definition: KnownCommand, command: Command) => Promise<void>;
 
 /** Builds the commander program. Its `parseAsync` calls `chosen` with the parsed command. */
@@ -34,18 +34,18 @@ export function createProgram(
     .version(version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print this help')
     .configureOutput({
-      writeOut: (text) => eachLine(text, terminal.out),
-      writeErr: (text) => eachLine(text, terminal.note),
+      writeOut: (text) => writeLines(text, terminal.out),
+      writeErr: (text) => writeLines(text, terminal.note),
       getOutHelpWidth: () => Math.min(columns, 100),
       getErrHelpWidth: () => Math.min(columns, 100),
     })
     .configureHelp({ showGlobalOptions: true, subcommandTerm: (command) => command.name() })
     .exitOverride();
-  for (const option of GLOBAL_OPTIONS) program.addOption(optionFrom(option));
+  for (const option of GLOBAL_OPTIONS) program.addOption(createOption(option));
   const parents = new Map([['', program]]);
   for (const title of TITLES) {
     const { name, summary } = title;
-    const definition = definitions.find((one) => one.name === name);
+    const definition = definitions.find((candidate) => candidate.name === name);
     const command = (parents.get(name.split(' ').slice(0, -1).join(' ')) ?? program)
       .command(lastWord(title))
       .summary(summary)
@@ -53,16 +53,19 @@ export function createProgram(
       .helpCommand(false)
       .showHelpAfterError(`See: ${PROGRAM} ${name} --help`);
     parents.set(name, command);
-    if (definition === undefined) answerTypos(command, name, []);
+    if (definition === undefined) configureTypoHints(command, name, []);
     else addDefinition(command, definition, columns).action(() => chosen(definition, command));
   }
-  // The top-level command is configured last, because its subcommands would otherwise inherit these settings.
-  answerTypos(program, '', []);
-  return program.configureHelp({ formatHelp: () => overview(columns) }).showHelpAfterError(`See: ${PROGRAM} --help`);
+  // The hints for typos and the custom help are set on the top-level command only now, after its subcommands exist,
+  // because Commander would otherwise copy these settings to each subcommand.
+  configureTypoHints(program, '', []);
+  return program
+    .configureHelp({ formatHelp: () => formatMainHelp(columns) })
+    .showHelpAfterError(`See: ${PROGRAM} --help`);
 }
 
 /** The help of the program. It fits a terminal of 80 columns and 24 lines. */
-function overview(columns: number): string {
+function formatMainHelp(columns: number): string {
   const top = subcommandsOf('');
   const items = top.flatMap(({ name, summary, isRare }) => (isRare ? [] : [{ lead: name, text: summary }]));
   const rare = top.flatMap(({ name, isRare }) => (isRare ? [name] : []));
@@ -76,7 +79,7 @@ function overview(columns: number): string {
 }
 
 /** Replaces Commander's suggestions for typos, because those would also suggest destructive commands. */
-function answerTypos(command: Command, name: string, options: readonly OptionDefinition[]): void {
+function configureTypoHints(command: Command, name: string, options: readonly OptionDefinition[]): void {
   command.showSuggestionAfterError(false).configureOutput({
     outputError(text, write) {
       const [, kind, word = ''] = /^error: unknown (command|option) '(.*)'/.exec(text) ?? [];
@@ -88,34 +91,34 @@ function answerTypos(command: Command, name: string, options: readonly OptionDef
   });
 }
 
-/** Turns a summary into a sentence. */
+/** Turns a command's summary into a sentence for the help, with a capital letter and a full stop. */
 export function sentence(summary: string): string {
   return `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`;
 }
 
 function addDefinition(command: Command, definition: KnownCommand, columns: number): Command {
   const { name, operands = [], options = [], changes, examples = [] } = definition;
-  const own = changes ? [...options, YES_OPTION] : options;
+  const allOptions = changes ? [...options, YES_OPTION] : options;
   for (const { syntax, what, choices } of operands) {
     const argument = command.createArgument(syntax, what);
     command.addArgument(choices === undefined ? argument : argument.choices([...choices]));
   }
-  for (const option of own) command.addOption(optionFrom(option));
-  answerTypos(command, name, own);
-  return command.addHelpText('after', () => exampleHelp(examples, columns));
+  for (const option of allOptions) command.addOption(createOption(option));
+  configureTypoHints(command, name, allOptions);
+  return command.addHelpText('after', () => formatExamples(examples, columns));
 }
 
-function optionFrom({ flags, what, choices, repeatable = false, isHabit = false }: OptionDefinition): Option {
+function createOption({ flags, what, choices, repeatable = false, isHabit = false }: OptionDefinition): Option {
   const option = new Option(flags, what).hideHelp(isHabit);
   if (repeatable) return option.argParser((value, before: readonly string[] | undefined) => [...(before ?? []), value]);
   return choices === undefined ? option : option.choices([...choices]);
 }
 
-function exampleHelp(examples: readonly CommandExample[], columns: number): string {
+function formatExamples(examples: readonly CommandExample[], columns: number): string {
   const items = examples.map(({ line, what }) => ({ lead: `${PROGRAM} ${line}`, text: what }));
   return ['', 'Examples:', ...wrapList(items, columns)].join('\n');
 }
 
-function eachLine(text: string, write: (line: string) => void): void {
+function writeLines(text: string, write: (line: string) => void): void {
   for (const line of text.replace(/\n$/, '').split('\n')) write(line);
 }

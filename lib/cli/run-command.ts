@@ -40,10 +40,10 @@ export async function runCommand(
   const notifyWaiting = (reason: string) => note(world, mask.hide(`Waiting for the Swarm: ${reason}`));
   using timeouts = new ManagerTimeouts(world.clock, findTimeout(command, typed), notifyWaiting);
   let place: PolicyPlace = {};
-  const connect = async (wanted: ClusterLocation): Promise<ClusterConnection> => {
+  const connect = async (location: ClusterLocation): Promise<ClusterConnection> => {
     const { EVERSWARM_CLUSTER, AWS_REGION } = world.variables;
-    place = { cluster: wanted.cluster ?? EVERSWARM_CLUSTER, region: wanted.region ?? AWS_REGION };
-    const connection = await world.connect(wanted, timeouts);
+    place = { cluster: location.cluster ?? EVERSWARM_CLUSTER, region: location.region ?? AWS_REGION };
+    const connection = await world.connect(location, timeouts);
     place = { cluster: connection.operator.cluster, region: connection.region };
     return { ...connection, operator: { ...connection.operator, timeouts } };
   };
@@ -70,10 +70,10 @@ function findTimeout({ options = [] }: CommandDefinition, typed: TypedArguments)
 
 function createContext(
   { live, ...world }: LiveWorld,
-  given: TypedArguments,
+  args: TypedArguments,
   mask: Mask,
 ): Omit<CommandContext, 'endWith'> {
-  const { output, yes, verbose, ...place } = parseOptions(given, GLOBALS);
+  const { output, yes, verbose, ...place } = parseOptions(args, GLOBALS);
   let connection: Promise<ClusterConnection> | undefined;
   return {
     world,
@@ -86,14 +86,15 @@ function createContext(
       aside: (work) => live.aside(work),
       end: (ifBlank) => live.end(ifBlank),
     },
-    // Output that goes into a pipe, as with `deploy | tee`, is a log, so it stays complete.
+    // The short output is only for a person at a terminal. If the text goes into a pipe, as with `deploy | tee`, it is
+    // probably kept as a log, so it stays complete.
     isBrief: live.isOn && !verbose && (world.terminal.columns !== undefined || output !== 'table'),
     format: output,
     paint: painter(world.terminal.color && output === 'table'),
     yes,
     place: () => locateCluster(world, place),
     connect() {
-      connection ??= locateCluster(world, place).then((found) => world.connect(found));
+      connection ??= locateCluster(world, place).then((location) => world.connect(location));
       return connection;
     },
   };
@@ -114,8 +115,8 @@ async function locateCluster(
 function withHiddenValues(error: unknown, { hide, isEmpty }: Mask): unknown {
   if (isEmpty || !(error instanceof Error)) return error;
   if (!(error instanceof SpecError)) return Object.assign(error, { stack: error.stack && hide(error.stack) });
-  const problems = error.problems.map((one) =>
-    typeof one.value === 'string' ? { ...one, value: hide(one.value) } : one,
+  const problems = error.problems.map((problem) =>
+    typeof problem.value === 'string' ? { ...problem, value: hide(problem.value) } : problem,
   );
   return new SpecError(problems, error.source);
 }

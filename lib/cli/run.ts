@@ -21,17 +21,17 @@ import { textOnly } from './terminal/terminal.ts';
  * bugs.
  * @param typed the arguments after the program's name
  */
-export async function runCli(given: CliWorld, typed: readonly string[]): Promise<number> {
-  const live = new LiveLine(given.terminal, given.clock);
+export async function runCli(rawWorld: CliWorld, typed: readonly string[]): Promise<number> {
+  const live = new LiveLine(rawWorld.terminal, rawWorld.clock);
   try {
-    return await parseAndRun(withLiveLine(given, live), live, typed);
+    return await parseAndRun(withLiveLine(rawWorld, live), live, typed);
   } finally {
     live.end();
   }
 }
 
-async function parseAndRun(given: CliWorld, live: LiveProgress, typed: readonly string[]): Promise<number> {
-  const world = { ...given, terminal: textOnly(given.terminal) };
+async function parseAndRun(rawWorld: CliWorld, live: LiveProgress, typed: readonly string[]): Promise<number> {
+  const world = { ...rawWorld, terminal: textOnly(rawWorld.terminal) };
   let exit: number = EXIT.done;
   const words = withFullName(typed, GLOBAL_OPTIONS);
   const commands = await loadCommandsNamedIn(words);
@@ -41,8 +41,8 @@ async function parseAndRun(given: CliWorld, live: LiveProgress, typed: readonly 
     terminal: world.terminal,
     async chosen({ name, load }, command) {
       const { runCommand } = await import('./run-command.ts');
-      const given = { operands: command.args, options: command.optsWithGlobals() };
-      exit = await runCommand({ ...world, live }, { ...(await load()), name }, given);
+      const args = { operands: command.args, options: command.optsWithGlobals() };
+      exit = await runCommand({ ...world, live }, { ...(await load()), name }, args);
     },
   });
   try {

@@ -4,7 +4,7 @@ import type { OptionDefinition } from './command.ts';
 import { lastWord, subcommandsOf } from './commands.ts';
 
 /** Commands that users of `docker compose` type, with the command that does the same here. */
-const HABITS: ReadonlyMap<string, string> = new Map([
+const COMPOSE_EQUIVALENTS: ReadonlyMap<string, string> = new Map([
   ['build', 'deploy'],
   ['ls', 'ps'],
   ['stats', 'top'],
@@ -32,25 +32,25 @@ const COMPOSE_HINTS: ReadonlyMap<string, string> = new Map([
  */
 export function hintForCommand(word: string, parent: string): string | undefined {
   const composeHint = parent === '' ? COMPOSE_HINTS.get(word) : undefined;
-  const meant = meantCommand(word, parent);
-  return composeHint ?? (meant && `Did you mean ${meant}?`);
+  const suggestion = suggestCommand(word, parent);
+  return composeHint ?? (suggestion && `Did you mean ${suggestion}?`);
 }
 
 /**
  * The command that an unknown word probably stands for. Destructive commands are never suggested.
  * @param parent the command that was typed before the unknown word
  */
-function meantCommand(word: string, parent: string): string | undefined {
+function suggestCommand(word: string, parent: string): string | undefined {
   const isGroup = parent === '' || GROUPS.some((group) => group === parent);
   const known = (isGroup ? [parent, '', ...GROUPS] : [parent]).flatMap(subcommandsOf);
-  const meant = (parent === '' ? HABITS.get(word) : undefined) ?? suggest(word, known.map(lastWord));
-  const title = known.find((one) => lastWord(one) === meant);
+  const suggestion = (parent === '' ? COMPOSE_EQUIVALENTS.get(word) : undefined) ?? suggest(word, known.map(lastWord));
+  const title = known.find((candidate) => lastWord(candidate) === suggestion);
   return title?.destroys ? undefined : title?.name;
 }
 
 /** The option that an unknown option probably stands for. Destructive options are never suggested. */
 export function suggestOption(word: string, options: readonly OptionDefinition[]): string | undefined {
   const byName = new Map(options.map((option) => [/--([a-z-]+)/.exec(option.flags)?.[1] ?? '', option]));
-  const meant = suggest(/^--([^=]+)/.exec(word)?.[1] ?? '', [...byName.keys(), 'help']);
-  return meant === undefined || byName.get(meant)?.destroys ? undefined : `--${meant}`;
+  const suggestion = suggest(/^--([^=]+)/.exec(word)?.[1] ?? '', [...byName.keys(), 'help']);
+  return suggestion === undefined || byName.get(suggestion)?.destroys ? undefined : `--${suggestion}`;
 }

@@ -13,7 +13,7 @@ export const completion: CommandDefinition = {
   ],
   async run({ terminal }, { operands }) {
     const commands = await loadAllCommands();
-    const script = (operands[0] === 'zsh' ? zshScript : bashScript)(listCompletionPoints(commands), commands);
+    const script = (operands[0] === 'zsh' ? buildZshScript : buildBashScript)(listCompletionPoints(commands), commands);
     for (const line of script.trimEnd().split('\n')) terminal.out(line);
     return EXIT.done;
   },
@@ -35,7 +35,9 @@ function listCompletionPoints(commands: readonly KnownCommand[]): readonly Compl
   const after = (name: string): readonly Candidate[] =>
     subcommandsOf(name).map((title) => ({ word: lastWord(title), what: title.summary }));
   const first = [...after(''), { word: 'help', what: 'print the help of a command' }];
-  const families = TITLES.flatMap((title) => ('load' in title ? [] : [{ words: title.name, next: after(title.name) }]));
+  const parentCommands = TITLES.flatMap((title) =>
+    'load' in title ? [] : [{ words: title.name, next: after(title.name) }],
+  );
   const last = commands.map(({ name, operands = [], options = [], changes = false }) => ({
     words: name,
     next: [
@@ -49,20 +51,20 @@ function listCompletionPoints(commands: readonly KnownCommand[]): readonly Compl
       { word: '--help', what: 'print this help' },
     ],
   }));
-  const places = [...families, ...last];
-  const withoutGroup = places.flatMap(({ words, next }) => {
+  const points = [...parentCommands, ...last];
+  const withoutGroup = points.flatMap(({ words, next }) => {
     const short = words.slice(words.indexOf(' ') + 1);
     return short !== words && withFullName(short.split(' '), []).join(' ') === words ? [{ words: short, next }] : [];
   });
-  return [{ words: '', next: first }, ...places, ...withoutGroup];
+  return [{ words: '', next: first }, ...points, ...withoutGroup];
 }
 
 function toCandidate({ flags, what }: OptionDefinition): Candidate {
-  return { word: longName(flags), what };
+  return { word: extractLongName(flags), what };
 }
 
 /** Turns `-f, --file <path>` into `--file`. */
-function longName(flags: string): string {
+function extractLongName(flags: string): string {
   return /--[a-z-]+/.exec(flags)?.[0] ?? flags;
 }
 
@@ -73,12 +75,13 @@ interface OptionWithValue {
   readonly isFile: boolean;
 }
 
-/** The options that take a value. */
-function valuedOptions(commands: readonly KnownCommand[]): readonly OptionWithValue[] {
+/** Lists the options of all commands that take a value, so that the shell can complete that value. */
+function listOptionsWithValue(commands: readonly KnownCommand[]): readonly OptionWithValue[] {
   const all: readonly OptionDefinition[] = [...GLOBAL_OPTIONS, ...commands.flatMap(({ options = [] }) => options)];
   const namesOf = ({ flags }: OptionDefinition) => flags.match(/-{1,2}[a-z][a-z-]*/g) ?? [];
   const valued = all.filter(({ flags }) => /[<[]/.test(flags));
-  // Several commands may define the same option with different help texts, so the options are deduplicated by name.
+  // Keeps one definition for each option's name, because several commands may define the same option with different
+  // help texts.
   const byNames = new Map(valued.map((option) => [namesOf(option).join(' '), option]));
   return [...byNames.values()].map((option) => ({
     names: namesOf(option),
@@ -87,15 +90,15 @@ function valuedOptions(commands: readonly KnownCommand[]): readonly OptionWithVa
   }));
 }
 
-function bashScript(places: readonly CompletionPoint[], commands: readonly KnownCommand[]): string {
-  const values = valuedOptions(commands);
+function buildBashScript(points: readonly CompletionPoint[], commands: readonly KnownCommand[]): string {
+  const values = listOptionsWithValue(commands);
   const valueCases = values.map(({ names, choices, isFile }) => {
     const reply = isFile
       ? 'COMPREPLY=($(compgen -f -- "$current"))'
       : `COMPREPLY=($(compgen -W '${choices.join(' ')}' -- "$current"))`;
     return `    ${names.join(' | ')}) ${reply}; return ;;`;
   });
-  const cases = places.map(
+  const cases = points.map(
     ({ words, next }) => `    '${words}') candidates='${next.map(({ word }) => word).join(' ')}' ;;`,
   );
   // The Bash of macOS has no mapfile, which ShellCheck asks for (SC2207).
@@ -112,7 +115,7 @@ ${valueCases.join('\n')}
     case "$word" in
       ${values.flatMap(({ names }) => names).join(' | ')}) skip=1 ;;
       -*) ;;
-      *) case "$words" in '' | ${familyWords(places)}) words="\${words:+$words }$word" ;; esac ;;
+      *) case "$words" in '' | ${buildParentCommandPattern(points)}) words="\${words:+$words }$word" ;; esac ;;
     esac
   done
   case "$words" in
@@ -124,15 +127,15 @@ complete -F _${PROGRAM} ${PROGRAM}
 `;
 }
 
-function zshScript(places: readonly CompletionPoint[], commands: readonly KnownCommand[]): string {
-  const values = valuedOptions(commands);
+function buildZshScript(points: readonly CompletionPoint[], commands: readonly KnownCommand[]): string {
+  const values = listOptionsWithValue(commands);
   const valueCases = values.map(({ names, choices, isFile }) => {
     const withoutFile = choices.length === 0 ? '_message value' : `compadd -- ${choices.join(' ')}`;
     const reply = isFile ? '_files' : withoutFile;
     return `    ${names.join(' | ')}) ${reply}; return ;;`;
   });
-  const cases = places.map(({ words, next }) => {
-    const entries = next.map(({ word, what }) => `      '${word.replaceAll(':', '\\:')}:${zshText(what)}'`);
+  const cases = points.map(({ words, next }) => {
+    const entries = next.map(({ word, what }) => `      '${word.replaceAll(':', '\\:')}:${escapeForZsh(what)}'`);
     return `    '${words}') candidates=(\n${entries.join('\n')}\n    ) ;;`;
   });
   return `#compdef ${PROGRAM}
@@ -151,7 +154,7 @@ ${valueCases.join('\n')}
       -*) ;;
       *)
         case "$words_so_far" in
-          '' | ${familyWords(places)}) words_so_far="\${words_so_far:+$words_so_far }$word" ;;
+          '' | ${buildParentCommandPattern(points)}) words_so_far="\${words_so_far:+$words_so_far }$word" ;;
         esac ;;
     esac
   done
@@ -164,12 +167,14 @@ if [[ "\${funcstack[1]}" == _${PROGRAM} ]]; then _${PROGRAM} "$@"; else compdef 
 `;
 }
 
-/** The commands that have subcommands, as a shell pattern. */
-function familyWords(places: readonly CompletionPoint[]): string {
-  const families = places.filter(({ words }) => places.some((other) => other.words.startsWith(`${words} `)));
-  return families.map(({ words }) => `'${words}'`).join(' | ');
+/**
+ * Builds a pattern for the shell's `case` that matches the commands with subcommands, such as `'cluster' | 'machine'`.
+ */
+function buildParentCommandPattern(points: readonly CompletionPoint[]): string {
+  const parentCommands = points.filter(({ words }) => points.some((other) => other.words.startsWith(`${words} `)));
+  return parentCommands.map(({ words }) => `'${words}'`).join(' | ');
 }
 
-function zshText(text: string): string {
+function escapeForZsh(text: string): string {
   return text.replaceAll('\\', '\\\\').replaceAll(':', '\\:').replaceAll("'", '’');
 }

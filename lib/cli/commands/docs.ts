@@ -59,16 +59,17 @@ async function showOrSearch(context: CommandContext, first: string, rest: readon
     if (!(error instanceof CliError)) throw error;
     const matches = searchManual([first, ...rest]);
     if (matches.length > 0) return listMatches(context, matches);
-    // If the first word names a page, the error is kept, because it suggests a section of that page.
+    // No section has all the words, so this looks for sections with some of them. That is skipped if the first word
+    // names a page, because the original error is more useful then: it suggests a section of that page.
     const nearest = readPage(first) === undefined ? searchManual([first, ...rest], 'some') : [];
     if (nearest.length === 0) throw error;
     return listMatches(context, nearest, ['No section has all of these words. These have some:', '']);
   }
-  await show(context, topic);
+  await showTopic(context, topic);
 }
 
 function listMatches(context: CommandContext, matches: readonly SearchMatch[], lead: readonly string[] = []): void {
-  const linesOf = ({ command, excerpt }: SearchMatch): readonly string[] => [
+  const formatEntry = ({ command, excerpt }: SearchMatch): readonly string[] => [
     context.paint('strong', command),
     ...wrapAfterLead('  ', excerpt, pageWidth(context)),
   ];
@@ -76,7 +77,7 @@ function listMatches(context: CommandContext, matches: readonly SearchMatch[], l
   const hint = more > 0 ? ['', `… and ${more} more. Add a word, or list all with \`-o yaml\`.`] : [];
   print(context, {
     data: { matches },
-    lines: () => [...lead, ...matches.slice(0, MAX_MATCHES).flatMap(linesOf), ...hint],
+    lines: () => [...lead, ...matches.slice(0, MAX_MATCHES).flatMap(formatEntry), ...hint],
   });
 }
 
@@ -91,16 +92,16 @@ function listPages(context: CommandContext): void {
     folder,
   }));
   const width = Math.max(...pages.map(({ name }) => name.length));
-  const linesOf = ([listed, heading]: (typeof LISTED_FOLDERS)[number]): readonly string[] => {
+  const formatEntry = ([listed, heading]: (typeof LISTED_FOLDERS)[number]): readonly string[] => {
     const items = pages
       .filter(({ folder }) => folder === listed)
       .map(({ name, title }) => ({ lead: `everswarm docs ${name.padEnd(width)}`, text: title }));
     return ['', context.paint('strong', heading), ...wrapList(items, context.terminal.columns, '')];
   };
-  print(context, { data: pages, lines: () => LISTED_FOLDERS.flatMap(linesOf).slice(1) });
+  print(context, { data: pages, lines: () => LISTED_FOLDERS.flatMap(formatEntry).slice(1) });
 }
 
-async function show(context: CommandContext, { page, section }: ManualTopic): Promise<void> {
+async function showTopic(context: CommandContext, { page, section }: ManualTopic): Promise<void> {
   const { terminal, paint, world } = context;
   const columns = pageWidth(context);
   const lines = (): readonly string[] => {

@@ -7,7 +7,10 @@ import { changeAt, composeData, type NewAddress } from './compose-file.ts';
 import { scalar } from './spec-file.ts';
 import { insertYaml } from './yaml-insert.ts';
 
-/* HTTPS without a load balancer, as in examples/one-machine. That example says why Caddy needs each field. */
+/*
+ * The name of the Compose service that runs the web server Caddy, which gives a cluster with one machine HTTPS without
+ * a load balancer. examples/one-machine has the same service, and says why Caddy needs each field.
+ */
 
 export const CADDY = 'caddy';
 const VOLUME = 'certificates';
@@ -45,26 +48,26 @@ export function whyNoCaddy(services: readonly ServiceFacts[]): string | undefine
 }
 
 /** The YAML to add for Caddy, as pairs of a path in the Compose file and a field to add there. */
-function fieldsFor(behind: ServiceFacts | undefined): readonly (readonly [readonly string[], string])[] {
-  const given = behind?.tree.fields.get('networks');
-  const networks = [...fieldsOf(given && asFields(given)).keys()].map(scalar);
-  const [own, check, deploy] = [
+function listCaddyFields(behind: ServiceFacts | undefined): readonly (readonly [readonly string[], string])[] {
+  const networksField = behind?.tree.fields.get('networks');
+  const networks = [...fieldsOf(networksField && asFields(networksField)).keys()].map(scalar);
+  const [servicePath, healthcheckPath, deployPath] = [
     ['services', CADDY],
     ['services', CADDY, 'healthcheck'],
     ['services', CADDY, 'deploy'],
   ];
   const port = (number: number) => `{ target: ${number}, published: ${number}, mode: host }`;
   return [
-    [own, 'image: caddy:2'],
-    [own, `profiles: [${EVERSWARM_PROFILE}] # \`everswarm deploy\` starts it, and \`docker compose\` doesn't`],
-    [own, `ports: [${port(80)}, ${port(443)}]`],
-    [own, `volumes: ["./caddy:/etc/caddy:ro", "${VOLUME}:/data"]`],
-    ...(networks.length === 0 ? [] : [[own, `networks: [${networks.join(', ')}]`] as const]),
-    [check, 'test: wget -q -O /dev/null http://127.0.0.1:2019/metrics'],
-    [check, 'interval: 2s'],
-    [check, 'start_period: 1m'],
-    [deploy, 'labels: { everswarm.release: caddy validate --config /etc/caddy/Caddyfile }'],
-    [deploy, 'update_config: { failure_action: rollback }'],
+    [servicePath, 'image: caddy:2'],
+    [servicePath, `profiles: [${EVERSWARM_PROFILE}] # \`everswarm deploy\` starts it, and \`docker compose\` doesn't`],
+    [servicePath, `ports: [${port(80)}, ${port(443)}]`],
+    [servicePath, `volumes: ["./caddy:/etc/caddy:ro", "${VOLUME}:/data"]`],
+    ...(networks.length === 0 ? [] : [[servicePath, `networks: [${networks.join(', ')}]`] as const]),
+    [healthcheckPath, 'test: wget -q -O /dev/null http://127.0.0.1:2019/metrics'],
+    [healthcheckPath, 'interval: 2s'],
+    [healthcheckPath, 'start_period: 1m'],
+    [deployPath, 'labels: { everswarm.release: caddy validate --config /etc/caddy/Caddyfile }'],
+    [deployPath, 'update_config: { failure_action: rollback }'],
     [['volumes', VOLUME], 'labels: { everswarm.size: 1G }'],
   ];
 }
@@ -78,7 +81,7 @@ export function withCaddy(text: string, behind?: ServiceFacts): string | undefin
   let changed: string | undefined = text;
   let expected = composeData(text);
   if (Object.hasOwn(Object(Object(expected).volumes), VOLUME)) return undefined;
-  for (const [path, field] of fieldsFor(behind)) {
+  for (const [path, field] of listCaddyFields(behind)) {
     changed &&= insertYaml(changed, path, { field });
     expected = changeAt(expected, path, (before) => ({ ...Object(before), ...Object(composeData(field)) }));
   }

@@ -14,9 +14,13 @@ const SETTINGS = z.object({
   context: z.object({ spec: z.string().default('swarm.yaml') }).prefault({}),
 });
 
-/** A project's `cdk.json`. @param home the folder with `node_modules`: empty, or with a final slash */
-export function cdkSettings(home: string): string {
-  const settings = { app: `node ${home}${APP}`, versionReporting: false, context: { 'cli-telemetry': false } };
+/**
+ * Returns the text of a new `cdk.json` that runs Everswarm's CDK app.
+ * @param packageFolder the folder that contains `node_modules`, relative to the project. It is empty, or ends with a
+ * slash
+ */
+export function cdkSettings(packageFolder: string): string {
+  const settings = { app: `node ${packageFolder}${APP}`, versionReporting: false, context: { 'cli-telemetry': false } };
   return `${JSON.stringify(settings, undefined, 2)}\n`;
 }
 
@@ -39,10 +43,10 @@ export function withEbsKey(text: string, key: string | undefined): string {
   const settings = readJson(text);
   if (key === undefined || settings === undefined || text.includes(key)) return text;
   const context = isObject(settings['context']) ? settings['context'] : {};
-  const former = String(context['ebsKeys'] ?? '')
+  const previousKeys = String(context['ebsKeys'] ?? '')
     .split(',')
     .filter(Boolean);
-  return jsonLike(text, { ...settings, context: { ...context, ebsKeys: [...former, key] } });
+  return jsonLike(text, { ...settings, context: { ...context, ebsKeys: [...previousKeys, key] } });
 }
 
 /** Reads a `cdk.json` that runs Everswarm's app; `undefined` for that of another app. */

@@ -57,10 +57,13 @@ function withFirstField(text: string, field: string): string | undefined {
 }
 
 interface Edit {
-  /** The path of the addition, relative to the service. */
+  /** The keys that lead from the service to the place of the new YAML, such as `deploy` and `labels`. */
   readonly path: readonly string[];
   readonly addition: YamlAddition;
-  /** Applies the addition to the parsed data, to check that the edited text means what was intended. */
+  /**
+   * Makes the same change to the parsed value at `path`. The edited file is parsed again and compared with this result,
+   * to check that the inserted text has changed nothing else.
+   */
   add(before: unknown): unknown;
 }
 
@@ -75,13 +78,14 @@ const START_FIRST: Edit = {
  * Otherwise `deploy` chooses the update order, because it knows which services have disks.
  */
 function canStartFirst({ tree, ports, isBuiltWithoutVolume }: ServiceFacts): boolean {
-  // With `start-first`, a `VOLUME` in the Dockerfile would get no disk.
+  // Only an image that the project builds without a `VOLUME` is known to be safe, because such a volume would get no
+  // disk in a service with `order: start-first`.
   if (!isBuiltWithoutVolume) return false;
   const obstacles = ['volumes', 'volumes_from', 'network_mode', 'mem_reservation', 'deploy'];
   return !obstacles.some((field) => tree.fields.has(field)) && ports.every(({ reach }) => reach !== 'local');
 }
 
-function editsFor({ service, host, port, hasCaddy }: NewAddress): readonly Edit[] {
+function listAddressEdits({ service, host, port, hasCaddy }: NewAddress): readonly Edit[] {
   const label = (name: string, value: string): Edit => ({
     path: ['deploy', 'labels'],
     addition: { field: `${name}: ${scalar(value)}`, item: JSON.stringify(`${name}=${value}`) },
@@ -95,7 +99,8 @@ function editsFor({ service, host, port, hasCaddy }: NewAddress): readonly Edit[
     add: (before) => [...(Array.isArray(before) ? before : []), `${port}`],
   };
   const isPublished = [...service.published, ...service.loopback].includes(port);
-  const hasOthers = service.hasOtherPorts || [...service.published, ...service.inner].some((one) => one !== port);
+  const hasOthers =
+    service.hasOtherPorts || [...service.published, ...service.inner].some((otherPort) => otherPort !== port);
   return [
     ...(isPortReachable(service, port) ? [] : [expose]),
     label(ADDRESS_LABELS.host, host),
@@ -111,7 +116,7 @@ export function withAddress(text: string, address: NewAddress): string | undefin
   const { name } = address.service;
   let changed: string | undefined = text;
   let expected = composeData(text);
-  for (const { path, addition, add } of editsFor(address)) {
+  for (const { path, addition, add } of listAddressEdits(address)) {
     changed &&= insertYaml(changed, ['services', name, ...path], addition);
     expected = changeAt(expected, ['services', name, ...path], add);
   }
@@ -129,7 +134,9 @@ export function linesToAdd({
   hasCaddy = false,
 }: Pick<NewAddress, 'host'> & Partial<NewAddress>): readonly string[] {
   const edits =
-    service && port ? editsFor({ service, host, port, hasCaddy }).filter((one) => one !== START_FIRST) : undefined;
+    service && port
+      ? listAddressEdits({ service, host, port, hasCaddy }).filter((edit) => edit !== START_FIRST)
+      : undefined;
   const labels = edits?.flatMap(({ addition }) => addition.field ?? []) ?? [
     `${ADDRESS_LABELS.host}: ${scalar(host)}`,
     `${ADDRESS_LABELS.port}: "<port>"`,
@@ -146,13 +153,13 @@ export function linesToAdd({
 
 /** Parses a Compose file into plain data, without its layout. Returns `undefined` if `deploy` can't read the file. */
 export function composeData(text: string): unknown {
-  const dataOf = (tree: Tree): unknown => {
+  const toPlainData = (tree: Tree): unknown => {
     if (tree.kind === 'text') return isNothing(tree) ? null : tree.text;
-    if (tree.kind === 'list') return tree.items.map(dataOf);
-    return Object.fromEntries([...tree.fields].map(([name, value]) => [name, dataOf(value)]));
+    if (tree.kind === 'list') return tree.items.map(toPlainData);
+    return Object.fromEntries([...tree.fields].map(([name, value]) => [name, toPlainData(value)]));
   };
   try {
-    return dataOf(readCompose(text, ''));
+    return toPlainData(readCompose(text, ''));
   } catch (error) {
     if (error instanceof SpecError) return undefined;
     throw error;

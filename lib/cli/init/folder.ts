@@ -4,7 +4,10 @@ import { InitError } from './init-error.ts';
 import { COPY_NAME, type PackageCopy } from './own-package.ts';
 import { OWN_FOLDER, type ReadText } from './project-files.ts';
 
-/** The folder of a project. Its functions throw InitError. */
+/**
+ * Reads and writes files in the folder of the project that `everswarm init` sets up. A failed read or write throws
+ * InitError.
+ */
 export interface ProjectFolder {
   /** The absolute path of the folder. */
   readonly path: string;
@@ -15,8 +18,8 @@ export interface ProjectFolder {
   keep(copy: PackageCopy): void;
 }
 
-export function openProjectFolder(given: string): ProjectFolder {
-  const root = resolve(given);
+export function openProjectFolder(folderPath: string): ProjectFolder {
+  const root = resolve(folderPath);
   const write: ProjectFolder['write'] = (path, content) =>
     attempt('write', path, () => {
       mkdirSync(dirname(resolve(root, path)), { recursive: true });

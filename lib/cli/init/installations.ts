@@ -21,8 +21,8 @@ export function planInstallations(
   const root = { home: '', command: `${manager} install`, isNpm: manager === 'npm' };
   if (home === '') return [root];
   const lacksCdk = folder.read('package.json')?.includes('"aws-cdk"') === true && !folder.has('node_modules/aws-cdk');
-  const own = { home, command: `npm install --prefix ${home.slice(0, -1)}`, isNpm: true };
-  return changed.includes('package.json') || lacksCdk ? [own, root] : [own];
+  const everswarmFolder = { home, command: `npm install --prefix ${home.slice(0, -1)}`, isNpm: true };
+  return changed.includes('package.json') || lacksCdk ? [everswarmFolder, root] : [everswarmFolder];
 }
 
 const LOCKS = {
@@ -35,7 +35,10 @@ const LOCKS = {
 
 function detectPackageManager(folder: ProjectFolder): string {
   const declared = /^(npm|pnpm|yarn|bun)@/.exec(`${readJson(folder.read('package.json') ?? '')?.['packageManager']}`);
-  // The two parent folders are searched too, because a package in a workspace has its lock file further up.
-  const found = ['', '../', '../../'].flatMap((up) => Object.entries(LOCKS).filter(([file]) => folder.has(up + file)));
-  return declared?.[1] ?? found[0]?.[1] ?? 'npm';
+  // Looks for a lock file, whose name tells which package manager the project uses. The two parent folders are searched
+  // too, because a package in a monorepo has its lock file further up.
+  const lockFiles = ['', '../', '../../'].flatMap((up) =>
+    Object.entries(LOCKS).filter(([file]) => folder.has(up + file)),
+  );
+  return declared?.[1] ?? lockFiles[0]?.[1] ?? 'npm';
 }

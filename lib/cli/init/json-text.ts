@@ -12,8 +12,11 @@ export function readJson(text: string): Record<string, unknown> | undefined {
   }
 }
 
-/** Formats JSON with the indentation and the line ends of `former`, as npm does. */
-export function jsonLike(former: string, value: unknown): string {
-  const indent = /^[ \t]+(?=")/m.exec(former)?.[0] ?? '  ';
-  return `${JSON.stringify(value, undefined, indent)}\n`.replaceAll('\n', lineEndOf(former));
+/**
+ * Formats a value as JSON with the indentation and line ends of the file's previous text, as npm does when it edits a
+ * `package.json`.
+ */
+export function jsonLike(previousText: string, value: unknown): string {
+  const indent = /^[ \t]+(?=")/m.exec(previousText)?.[0] ?? '  ';
+  return `${JSON.stringify(value, undefined, indent)}\n`.replaceAll('\n', lineEndOf(previousText));
 }

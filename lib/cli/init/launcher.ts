@@ -2,18 +2,19 @@
 export const APP_FLAG = '--cdk-app';
 
 /**
- * The text of a project's `.everswarm/run.mjs`. It exists because no single npm command fits all projects: the packages
+ * Returns the text of `.everswarm/run.mjs`, a script in the user's project that installs the project's version of
+ * Everswarm if needed, and runs it. The script exists because no single npm command fits all projects: their packages
  * are either in the project's folder or in `.everswarm`.
- * @param home the folder with the packages, relative to `run.mjs`
+ * @param packageFolder the folder with the packages, relative to `run.mjs`
  */
-export function launcher(home: '.' | '..'): string {
+export function launcher(packageFolder: '.' | '..'): string {
   return `// Runs this project's version of Everswarm, and installs it if needed: node .everswarm/run.mjs deploy
 // cdk.json starts its app through this file, so that the CDK works in a fresh clone.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 
-const at = (path) => new URL('${home}/' + path, import.meta.url);
+const at = (path) => new URL('${packageFolder}/' + path, import.meta.url);
 const read = (path) => (existsSync(at(path)) ? JSON.parse(readFileSync(at(path), 'utf8').trim()) : {});
 const [wanted, installed] = ['package-lock.json', 'node_modules/.package-lock.json'].map(
   (path) => read(path).packages?.['node_modules/everswarm']?.resolved,

@@ -15,14 +15,15 @@ export function withLines(text: string, lines: readonly string[]): string {
 
 /** The lines of `after` that `before` lacks. Lines must not have changed their order. */
 export function addedLines(before: string, after: string): readonly string[] {
-  const old = splitTextLines(before);
-  const all = splitTextLines(after);
-  const kept = new Set(all);
-  // Only the old lines that still exist are matched with the new text. Changed or removed lines have no partner there.
-  const partners = old.filter((line) => kept.has(line));
+  const oldLines = splitTextLines(before);
+  const newLines = splitTextLines(after);
+  const newLineSet = new Set(newLines);
+  // The old lines that are still in the new text, in their order. The loop below skips them as it meets them. Changed
+  // or removed lines are left out here, because the loop would wait for them forever.
+  const survivingLines = oldLines.filter((line) => newLineSet.has(line));
   let next = 0;
-  return all.filter((line) => {
-    if (line !== partners[next]) return line.trim() !== '';
+  return newLines.filter((line) => {
+    if (line !== survivingLines[next]) return line.trim() !== '';
     next += 1;
     return false;
   });

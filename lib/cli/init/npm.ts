@@ -16,8 +16,10 @@ const INHERITED = /^npm_config_(loglevel|prefix|local_prefix|global|workspaces?)
 export async function runNpm(line: string, cwd: string, variables: ProcessVariables): Promise<void> {
   const env = Object.fromEntries(Object.entries(variables).filter(([name]) => !INHERITED.test(name)));
   const child = spawn(`npm ${line} --loglevel=error`, { cwd, env, shell: true, stdio: ['ignore', 'ignore', 'pipe'] });
-  const [said, [code]] = await Promise.all([text(child.stderr), once(child, 'close')]);
+  const [errorOutput, [code]] = await Promise.all([text(child.stderr), once(child, 'close')]);
   if (code === 0) return;
-  const message = [`npm ${line.split(' ', 1)} failed in ${cwd}:`, ...said.trim().split('\n').slice(-15)].join('\n');
+  const message = [`npm ${line.split(' ', 1)} failed in ${cwd}:`, ...errorOutput.trim().split('\n').slice(-15)].join(
+    '\n',
+  );
   throw new InitError(message, 'Fix that, and run `everswarm init` again. It keeps what it has written.');
 }

@@ -14,7 +14,10 @@ import { OWN_FOLDER, type ProjectPackages } from './project-files.ts';
  * never asks its registry for the name `everswarm`, which we don't own there.
  */
 export interface PackageCopy {
-  /** The copy's path in the project. The name has a hash of the content, so that npm notices an update. */
+  /**
+   * The path of the packed Everswarm (a `.tgz` file), relative to the project. The file's name contains a hash of its
+   * content, so that npm notices an update.
+   */
   readonly path: string;
   readonly content: Uint8Array;
 }
@@ -71,21 +74,23 @@ const BLOCK = 512;
  * Source of the format: POSIX, `pax`, "ustar Interchange Format".
  */
 function createTar(root: string): Buffer {
-  const entries = filesBelow(root, '').flatMap((path) => {
+  const entries = listFilesRecursively(root, '').flatMap((path) => {
     const content = readFileSync(join(root, path));
-    return [header(`package/${path}`, content.length), content, Buffer.alloc(-content.length & (BLOCK - 1))];
+    return [createTarHeader(`package/${path}`, content.length), content, Buffer.alloc(-content.length & (BLOCK - 1))];
   });
   return Buffer.concat([...entries, Buffer.alloc(2 * BLOCK)]);
 }
 
-function filesBelow(root: string, folder: string): readonly string[] {
+function listFilesRecursively(root: string, folder: string): readonly string[] {
   return readdirSync(join(root, folder), { withFileTypes: true })
     .filter(({ name }) => name !== 'node_modules')
-    .flatMap((entry) => (entry.isDirectory() ? filesBelow(root, `${folder}${entry.name}/`) : folder + entry.name))
+    .flatMap((entry) =>
+      entry.isDirectory() ? listFilesRecursively(root, `${folder}${entry.name}/`) : folder + entry.name,
+    )
     .sort();
 }
 
-function header(path: string, size: number): Buffer {
+function createTarHeader(path: string, size: number): Buffer {
   const block = Buffer.alloc(BLOCK);
   const octal = (value: number, at: number, width: number) => block.write(value.toString(8).padStart(width, '0'), at);
   const slash = path.lastIndexOf('/');

@@ -23,7 +23,10 @@ export interface ProjectFileChange {
 export const OWN_FOLDER = '.everswarm/';
 
 export interface ProjectLayout {
-  /** The folder with `package.json` and `node_modules`: empty, or `OWN_FOLDER`. */
+  /**
+   * The folder in which Everswarm is installed, with its `package.json` and `node_modules`. It is empty for the
+   * project's own folder, and otherwise `.everswarm/`.
+   */
   readonly home: string;
   readonly specFile: string;
   /** Where `package.json` gets Everswarm from; `undefined` if it doesn't name it yet. */
@@ -44,13 +47,13 @@ export function detectProjectLayout(read: ReadText): ProjectLayout {
       'Add the construct to that app (`everswarm docs construct`), or use a new folder: everswarm init swarm',
     );
   }
-  const own = read('package.json');
+  const manifestText = read('package.json');
   const isApartBySettings = settings?.isExtended
     ? read(`${OWN_FOLDER}package.json`) !== undefined
     : settings?.app.includes(`${OWN_FOLDER}node_modules/`);
-  const isApart = isApartBySettings ?? (own !== undefined && sourceIn(own) === undefined);
+  const isApart = isApartBySettings ?? (manifestText !== undefined && findEverswarmSource(manifestText) === undefined);
   const home = isApart ? OWN_FOLDER : '';
-  const named = sourceIn(read(`${home}package.json`) ?? '');
+  const named = findEverswarmSource(read(`${home}package.json`) ?? '');
   // A plain version number doesn't count as a source, because npm would then ask its registry for the name `everswarm`,
   // which we don't own there.
   const source = named !== undefined && /[/:]|\.tgz$/.test(named) ? named : undefined;
@@ -59,7 +62,7 @@ export function detectProjectLayout(read: ReadText): ProjectLayout {
 
 const SECTIONS = ['dependencies', 'devDependencies'] as const;
 
-function sourceIn(text: string): string | undefined {
+function findEverswarmSource(text: string): string | undefined {
   const manifest = readJson(text);
   const sources = SECTIONS.map((name) => manifest?.[name]).map((all) => isObject(all) && all['everswarm']);
   return sources.find((source) => typeof source === 'string');
@@ -90,7 +93,11 @@ export interface ProjectPackages {
   readonly versions: Readonly<Record<string, string>>;
 }
 
-/** The files that the CDK needs. @throws InitError */
+/**
+ * Plans the changes to the files that `npx cdk deploy` needs in a project: `cdk.json`, `.everswarm/run.mjs`, each
+ * `package.json`, and `.npmrc` if Everswarm is installed from Git.
+ * @throws InitError
+ */
 export function cdkFiles(
   read: ReadText,
   { home }: ProjectLayout,
@@ -101,21 +108,23 @@ export function cdkFiles(
     return { path, before, after: edit(before ?? '') };
   };
   const { 'aws-cdk': cdk = '', ...libraries } = packages.versions;
-  const own = { ...libraries, everswarm: packages.source };
+  const dependencies = { ...libraries, everswarm: packages.source };
   // `aws-cdk` always goes into the project's top-level `package.json`, because `npx cdk` looks for it only there.
-  const manifests = home === '' ? { '': { ...own, 'aws-cdk': cdk } } : { [home]: own, '': { 'aws-cdk': cdk } };
-  const isUpdate = sourceIn(read(`${home}package.json`) ?? '') !== packages.source;
-  const starter = change(`${OWN_FOLDER}run.mjs`, (text) =>
+  const manifests =
+    home === '' ? { '': { ...dependencies, 'aws-cdk': cdk } } : { [home]: dependencies, '': { 'aws-cdk': cdk } };
+  const isUpdate = findEverswarmSource(read(`${home}package.json`) ?? '') !== packages.source;
+  const launcherChange = change(`${OWN_FOLDER}run.mjs`, (text) =>
     text === '' || isUpdate ? launcher(home === '' ? '..' : '.') : text,
   );
-  // `cdk.json` uses `.everswarm/run.mjs` only if that file can start a CDK app, which the file of version 0.2.0 can't.
-  const launched = (text: string) => (starter.after.includes(APP_FLAG) ? withLauncher(text) : text);
+  // Makes `cdk.json` start the CDK app through `.everswarm/run.mjs`, but only if the project's `run.mjs` supports that.
+  // The `run.mjs` that Everswarm 0.2.0 wrote does not.
+  const launched = (text: string) => (launcherChange.after.includes(APP_FLAG) ? withLauncher(text) : text);
   return [
     change('cdk.json', (text) => launched(withEbsKey(text || cdkSettings(home), ebsKey))),
-    starter,
-    ...Object.entries(manifests).map(([folder, wanted]) => {
+    launcherChange,
+    ...Object.entries(manifests).map(([folder, versions]) => {
       const path = `${folder}package.json`;
-      return change(path, (text) => withPackages(text || '{ "private": true }', path, wanted, isUpdate));
+      return change(path, (text) => withPackages(text || '{ "private": true }', path, versions, isUpdate));
     }),
     ...(isGitAddress(packages.source) ? [change(`${home}.npmrc`, withGitAllowed)] : []),
   ];
@@ -127,17 +136,21 @@ export function cdkFiles(
  */
 export function ignoreFiles(read: ReadText, secrets: IgnoreLines): readonly ProjectFileChange[] {
   const inImages = ['node_modules', 'cdk.out', OWN_FOLDER.slice(0, -1)];
-  const usual = new Map([
-    ['.gitignore', ['node_modules', 'cdk.out', ...exceptionFor(read('.gitignore') ?? '')]],
+  const standardPaths = new Map([
+    ['.gitignore', ['node_modules', 'cdk.out', ...listPackedFileException(read('.gitignore') ?? '')]],
     ['.dockerignore', inImages],
   ]);
   // If `Dockerfile.dockerignore` exists, Docker reads it instead of `.dockerignore`.
-  if (read('Dockerfile.dockerignore') !== undefined) usual.set('Dockerfile.dockerignore', inImages);
-  return [...new Set([...usual.keys(), ...secrets.keys()])].map((path) => {
+  if (read('Dockerfile.dockerignore') !== undefined) standardPaths.set('Dockerfile.dockerignore', inImages);
+  return [...new Set([...standardPaths.keys(), ...secrets.keys()])].map((path) => {
     const before = read(path);
     const isCovered = createIgnoreMatcher(splitTextLines(before ?? ''));
-    const open = (secrets.get(path) ?? []).filter((line) => !isCovered(line));
-    return { path, before, after: withIgnoredPaths(before ?? '', [...(usual.get(path) ?? []), ...open]) };
+    const uncoveredSecrets = (secrets.get(path) ?? []).filter((line) => !isCovered(line));
+    return {
+      path,
+      before,
+      after: withIgnoredPaths(before ?? '', [...(standardPaths.get(path) ?? []), ...uncoveredSecrets]),
+    };
   });
 }
 
@@ -163,13 +176,16 @@ export function droppedNotes(
   });
 }
 
-/** Adds packages to a `package.json`. @param isUpdate whether packages that it has already get the wanted versions */
-function withPackages(text: string, path: string, wanted: ProjectPackages['versions'], isUpdate: boolean): string {
+/**
+ * Adds packages to the text of a `package.json`, as `devDependencies`.
+ * @param isUpdate whether a package that the file already lists is changed to the version in `versions`
+ */
+function withPackages(text: string, path: string, versions: ProjectPackages['versions'], isUpdate: boolean): string {
   const manifest = readJson(text);
   if (manifest === undefined) throw new InitError(`${path} is not a JSON object`, 'Fix it, and run this again.');
   const section = (name: string) => (isObject(manifest[name]) ? manifest[name] : {});
-  const has = (name: string) => SECTIONS.find((one) => Object.hasOwn(section(one), name));
-  const changes = Object.entries(wanted).filter(([name, version]) => {
+  const has = (name: string) => SECTIONS.find((sectionName) => Object.hasOwn(section(sectionName), name));
+  const changes = Object.entries(versions).filter(([name, version]) => {
     const place = has(name);
     return place === undefined || (isUpdate && section(place)[name] !== version);
   });
@@ -188,16 +204,19 @@ function withGitAllowed(text: string): string {
   return /^\s*allow-git\s*=/m.test(text) ? text : withLines(text, ['allow-git=root']);
 }
 
-/** Adds an exception if `.gitignore` ignores `*.tgz`, because colleagues need the project's copy of Everswarm. */
-function exceptionFor(gitignore: string): readonly string[] {
+/**
+ * Returns the line for `.gitignore` that keeps the project's packed Everswarm in Git, if the file ignores `*.tgz`.
+ * Colleagues need that packed file to install the same version.
+ */
+function listPackedFileException(gitignore: string): readonly string[] {
   return /^\*\.tgz\s*$/m.test(gitignore) ? [`!${OWN_FOLDER}*.tgz`] : [];
 }
 
 function withIgnoredPaths(text: string, paths: readonly string[]): string {
-  const there = splitTextLines(text).map((line) => line.trim().replace(/^(\*\*)?\/|\/$/g, ''));
+  const existingPatterns = splitTextLines(text).map((line) => line.trim().replace(/^(\*\*)?\/|\/$/g, ''));
   // A path is not added if the file has an exception for it, such as `!.env`, because that is the user's decision.
   return withLines(
     text,
-    paths.filter((path) => !there.includes(path) && !there.includes(`!${path}`)),
+    paths.filter((path) => !existingPatterns.includes(path) && !existingPatterns.includes(`!${path}`)),
   );
 }

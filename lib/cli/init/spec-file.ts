@@ -14,7 +14,10 @@ export type DomainProof = { readonly zone: string } | { readonly certificate: st
 
 export interface SpecChoices {
   readonly name: string;
-  /** The load balancer's settings, or `undefined` for none. Without `proof`, the load balancer serves only HTTP. */
+  /**
+   * The load balancer's settings, or `undefined` for a cluster without one. `proof` is the domain's Route 53 zone or
+   * certificate, and without it the load balancer serves only HTTP.
+   */
   readonly ingress?: {
     readonly domain?: string | undefined;
     readonly proof?: DomainProof | undefined;
@@ -27,7 +30,10 @@ export interface SpecChoices {
   readonly flavor?: string;
   readonly email?: string | undefined;
   readonly processor: Processor;
-  /** The instance types to launch if EC2 has none of the main type. @default none */
+  /**
+   * The instance types to launch if EC2 has no capacity for the usual instance type of `processor`.
+   * @default none
+   */
   readonly fallbackTypes?: readonly string[];
   /** The number of machines: one, or at least three. The first three are managers. */
   readonly machines: number;
@@ -41,7 +47,7 @@ const OUTAGE = `    update: { outage: window } # a new machine may stop the serv
 export function specFile(choices: SpecChoices, prices?: OwnPrices): string {
   const { name, ingress, flavor, email, machines } = choices;
   const types = typeLines(choices, prices);
-  const advice = machines === 1 ? growth(flavor !== undefined) : '';
+  const advice = machines === 1 ? formatGrowthAdvice(flavor !== undefined) : '';
   const workers = machines - MANAGERS.length;
   return [
     '# After a change, run `npx cdk deploy`. `everswarm docs swarm-yaml` explains all fields.',
@@ -73,22 +79,29 @@ function typeLines({ processor, fallbackTypes = [] }: SpecChoices, prices?: OwnP
   return [line, `    fallbackTypes: [${fallbackTypes.join(', ')}] # only if EC2 has no ${first}: ${cost}`];
 }
 
-/** A YAML comment on how to survive a machine's failure. With Caddy, that also takes a load balancer. */
-function growth(hasCaddy: boolean): string {
+/**
+ * Returns the comment in the `swarm.yaml` of a one-machine cluster that tells the user which managers to add to survive
+ * a machine's failure. A cluster with Caddy also needs a load balancer (`ingress`) for that.
+ */
+function formatGrowthAdvice(hasCaddy: boolean): string {
   return ` # to survive a failure, add ${hasCaddy ? '`ingress`, ' : ''}${MANAGERS.slice(1).join(' and ')}`;
 }
 
 function ingressLines({ domain, proof, apex }: NonNullable<SpecChoices['ingress']>): readonly string[] {
-  const own = apex ? ', apex: true' : '';
+  const apexField = apex ? ', apex: true' : '';
   if (domain === undefined || proof === undefined) {
-    const later = `{ domain: ${domain ?? 'example.com'}, zone: <its ID in Route 53>${own} }`;
+    const later = `{ domain: ${domain ?? 'example.com'}, zone: <its ID in Route 53>${apexField} }`;
     return [`ingress: {} # HTTP only; for HTTPS: ${later}`];
   }
-  const rest = 'zone' in proof ? `zone: ${proof.zone}${own}` : `certificate: ${JSON.stringify(proof.certificate)}`;
+  const rest =
+    'zone' in proof ? `zone: ${proof.zone}${apexField}` : `certificate: ${JSON.stringify(proof.certificate)}`;
   return [`ingress: { domain: ${domain}, ${rest} }`];
 }
 
-/** Quotes a text if YAML would take it for something else, also inside brackets. */
+/**
+ * Formats a string as a YAML value that is also valid inside `[…]` or `{…}`. The string is quoted if YAML would
+ * otherwise read it as something else, such as a number or a boolean.
+ */
 export function scalar(text: string): string {
   const isPlain = /^\w[\w.@+-]*$/.test(text) && stringify(text, { version: '1.1' }) === `${text}\n`;
   return isPlain && stringify(text) === `${text}\n` ? text : JSON.stringify(text);
@@ -96,11 +109,15 @@ export function scalar(text: string): string {
 
 const SCHEMA_LINE = /^# *yaml-language-server: *\$schema=(.*)$/m;
 
-/** Adds the line that tells editors where the schema is. An existing line stays, unless it is this repository's own. */
-export function withSchemaLine(text: string, home: string): string {
-  const line = `# yaml-language-server: $schema=./${home}node_modules/everswarm/swarm.schema.json`;
-  const [, mark = '', rest = ''] = /^(\ufeff?)(.*)$/s.exec(text) ?? [];
+/**
+ * Adds a first line to `swarm.yaml` that tells editors where its JSON schema is, for completion and validation. An
+ * existing schema line stays, unless it was copied from Everswarm's own repository, whose path doesn't exist in a
+ * project.
+ */
+export function withSchemaLine(text: string, packageFolder: string): string {
+  const line = `# yaml-language-server: $schema=./${packageFolder}node_modules/everswarm/swarm.schema.json`;
+  const [, byteOrderMark = '', rest = ''] = /^(\ufeff?)(.*)$/s.exec(text) ?? [];
   const named = SCHEMA_LINE.exec(rest)?.[1];
-  if (named === undefined) return mark + line + lineEndOf(text) + rest;
-  return named === './swarm.schema.json' ? mark + rest.replace(SCHEMA_LINE, () => line) : text;
+  if (named === undefined) return byteOrderMark + line + lineEndOf(text) + rest;
+  return named === './swarm.schema.json' ? byteOrderMark + rest.replace(SCHEMA_LINE, () => line) : text;
 }

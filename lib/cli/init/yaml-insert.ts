@@ -38,7 +38,10 @@ function isEmptyValue(node: unknown): boolean {
   return isScalar(node) && node.source === '' && node.type === 'PLAIN';
 }
 
-/** Creates the missing keys of a path in a mapping, with the addition below them. `step` is the file's indentation. */
+/**
+ * Appends the missing keys in `path` to a YAML mapping, each nested in the one before, and puts the new entry below the
+ * last key. `step` is the number of spaces by which the file indents each level.
+ */
 function appendPath(
   text: string,
   mapping: YAMLMap,
@@ -70,9 +73,9 @@ function flowText([name, ...rest]: readonly string[], addition: YamlAddition): s
 function append(text: string, collection: YAMLMap | YAMLSeq, lines: readonly string[]): string {
   const start = startOf(collection);
   if (!collection.flow)
-    return insertLines(text, endOfLine(text, endOf(text, collection)), columnOf(text, start), lines);
+    return insertLines(text, endOfLine(text, findNodeEnd(text, collection)), columnOf(text, start), lines);
   const isEmpty = collection.items.length === 0;
-  const at = isEmpty ? start + 1 : endOfLast(text, collection);
+  const at = isEmpty ? start + 1 : findLastItemEnd(text, collection);
   return `${text.slice(0, at)}${isEmpty ? '' : ', '}${lines.join()}${text.slice(at)}`;
 }
 
@@ -83,15 +86,15 @@ function insertLines(text: string, at: number, column: number, lines: readonly s
 }
 
 /** The offset at which a node's last value ends. Later comments are left out, as they mostly belong to what follows. */
-function endOf(text: string, node: unknown): number {
-  if ((isMap(node) || isSeq(node)) && !node.flow) return endOfLast(text, node);
+function findNodeEnd(text: string, node: unknown): number {
+  if ((isMap(node) || isSeq(node)) && !node.flow) return findLastItemEnd(text, node);
   return isNode(node) ? text.slice(0, node.range?.[1]).trimEnd().length : 0;
 }
 
-function endOfLast(text: string, collection: YAMLMap | YAMLSeq): number {
-  if (isSeq(collection)) return endOf(text, collection.items.at(-1));
+function findLastItemEnd(text: string, collection: YAMLMap | YAMLSeq): number {
+  if (isSeq(collection)) return findNodeEnd(text, collection.items.at(-1));
   const last = collection.items.at(-1);
-  return endOf(text, last?.value ?? last?.key);
+  return findNodeEnd(text, last?.value ?? last?.key);
 }
 
 const startOf = (node: unknown): number => (isNode(node) ? (node.range?.[0] ?? 0) : 0);

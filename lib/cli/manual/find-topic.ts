@@ -26,28 +26,33 @@ export function findTopic(first: string, second?: string): ManualTopic {
   const name = path.replace(/^(\.?[/\\])?(docs[/\\])?([a-z]+[/\\])?/, '').replace(/\.md$/, '');
   const anchor = (second ?? linked)?.toLowerCase();
   if (anchor === undefined) return findWord(name);
-  const page = readPage(name) ?? otherName(name)?.page;
+  const page = readPage(name) ?? resolveAlias(name)?.page;
   // The two words are also tried with a hyphen between them, because people type `roll back` for `roll-back`.
-  const found =
-    otherName(`${name}#${anchor}`) ??
-    otherName(`${name}-${anchor}`) ??
-    (page && (sectionNear(page, anchor) ?? otherName(anchor))) ??
+  const match =
+    resolveAlias(`${name}#${anchor}`) ??
+    resolveAlias(`${name}-${anchor}`) ??
+    (page && (findSectionNearPage(page, anchor) ?? resolveAlias(anchor))) ??
     lookUpTopic(`${name}-${anchor}`);
-  if (found !== undefined) return found;
-  if (page === undefined) throw unknown('no page', name, suggest(name, pageNames()), 'everswarm docs');
-  const meant = suggest(
+  if (match !== undefined) return match;
+  if (page === undefined) throw createNotFoundError('no page', name, suggest(name, pageNames()), 'everswarm docs');
+  const suggestion = suggest(
     anchor,
-    page.sections.map((one) => one.anchor),
+    page.sections.map((candidate) => candidate.anchor),
   );
-  throw unknown(`no section of ${name}`, anchor, meant && `${page.name} ${meant}`, `everswarm docs ${page.name}`);
+  throw createNotFoundError(
+    `no section of ${name}`,
+    anchor,
+    suggestion && `${page.name} ${suggestion}`,
+    `everswarm docs ${page.name}`,
+  );
 }
 
 function findWord(name: string): ManualTopic {
-  const found = lookUpTopic(name);
-  if (found !== undefined) return found;
-  const anchors = readPage(RUNBOOK)?.sections.map((one) => one.anchor) ?? [];
+  const match = lookUpTopic(name);
+  if (match !== undefined) return match;
+  const anchors = readPage(RUNBOOK)?.sections.map((candidate) => candidate.anchor) ?? [];
   const words = [...OTHER_NAMES.keys()].filter((word) => !word.includes('#'));
-  throw unknown(
+  throw createNotFoundError(
     'no page and no section',
     name,
     suggest(name, [...pageNames(), ...anchors, ...words]),
@@ -55,31 +60,35 @@ function findWord(name: string): ManualTopic {
   );
 }
 
-/** Looks a name up as a page, then as a section of the runbook, then in `OTHER_NAMES`, and last as any section. */
+/**
+ * Finds the part of the manual that a single word names. It tries the names of pages first, then the sections of the
+ * runbook, then the aliases in `OTHER_NAMES`, and last the sections of all pages.
+ */
 function lookUpTopic(name: string): ManualTopic | undefined {
   const page = readPage(name);
   if (page !== undefined) return { page, section: page.sections[0] };
-  return firstSection([RUNBOOK], name) ?? otherName(name) ?? firstSection(pageNames(), name);
+  return findFirstSection([RUNBOOK], name) ?? resolveAlias(name) ?? findFirstSection(pageNames(), name);
 }
 
 /** Finds a section in a page, also by its last words (`plan` finds `cluster-plan`), or else in any other page. */
-function sectionNear(page: ManualPage, anchor: string): ManualTopic | undefined {
-  const section = sectionIn(page, anchor) ?? page.sections.find((one) => one.anchor.endsWith(`-${anchor}`));
-  return section === undefined ? firstSection(pageNames(), anchor) : { page, section };
+function findSectionNearPage(page: ManualPage, anchor: string): ManualTopic | undefined {
+  const section =
+    findSectionInPage(page, anchor) ?? page.sections.find((candidate) => candidate.anchor.endsWith(`-${anchor}`));
+  return section === undefined ? findFirstSection(pageNames(), anchor) : { page, section };
 }
 
-function firstSection(names: readonly string[], anchor: string): ManualTopic | undefined {
+function findFirstSection(names: readonly string[], anchor: string): ManualTopic | undefined {
   for (const name of names) {
     const page = readPage(name);
-    const section = page && sectionIn(page, anchor);
+    const section = page && findSectionInPage(page, anchor);
     if (page !== undefined && section !== undefined) return { page, section };
   }
   return undefined;
 }
 
-function otherName(word: string): ManualTopic | undefined {
+function resolveAlias(word: string): ManualTopic | undefined {
   const [name = '', anchor] = OTHER_NAMES.get(word)?.split('#') ?? [];
-  if (anchor !== undefined) return firstSection([name], anchor);
+  if (anchor !== undefined) return findFirstSection([name], anchor);
   const page = readPage(name);
   return page && { page, section: page.sections[0] };
 }
@@ -94,12 +103,15 @@ export function topicWords(page: string, anchor: string | undefined): string {
   return page === RUNBOOK && !pageNames().includes(anchor) ? anchor : `${page} ${anchor}`;
 }
 
-function sectionIn({ sections }: ManualPage, name: string): ManualSection | undefined {
+function findSectionInPage({ sections }: ManualPage, name: string): ManualSection | undefined {
   const anchors = [name, `held-${name}`, `event-${name}`];
-  return anchors.map((anchor) => sections.find((one) => one.anchor === anchor)).find((found) => found !== undefined);
+  return anchors
+    .map((anchor) => sections.find((candidate) => candidate.anchor === anchor))
+    .find((match) => match !== undefined);
 }
 
-function unknown(what: string, name: string, meant: string | undefined, list: string): CliError {
-  const remedy = meant === undefined ? `\`${list}\` shows what there is.` : `Did you mean \`everswarm docs ${meant}\`?`;
+function createNotFoundError(what: string, name: string, suggestion: string | undefined, list: string): CliError {
+  const remedy =
+    suggestion === undefined ? `\`${list}\` shows what there is.` : `Did you mean \`everswarm docs ${suggestion}\`?`;
   return new CliError(EXIT.usage, `there is ${what} with the name "${name}"`, remedy);
 }

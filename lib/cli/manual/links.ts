@@ -16,20 +16,21 @@ export function findManualLinks(
   { text }: ManualSection,
   parts: ReadonlySet<string>,
 ): readonly ManualLink[] {
-  const found = new Map<string, ManualLink>();
+  const linksByTarget = new Map<string, ManualLink>();
   for (const [, name = '', href = ''] of text.matchAll(/(?<!!)\[([^[\]]+)\]\(([^)]+)\)/g)) {
-    const target = targetOf(page, href, parts);
-    if (target !== undefined && !found.has(target)) found.set(target, { text: name.replaceAll('\n', ' '), target });
+    const target = resolveLinkTarget(page, href, parts);
+    if (target !== undefined && !linksByTarget.has(target))
+      linksByTarget.set(target, { text: name.replaceAll('\n', ' '), target });
   }
-  return [...found.values()];
+  return [...linksByTarget.values()];
 }
 
-function targetOf(page: PageFile, href: string, parts: ReadonlySet<string>): string | undefined {
+function resolveLinkTarget(page: PageFile, href: string, parts: ReadonlySet<string>): string | undefined {
   if (/^https?:/.test(href)) return href;
   const [path = '', anchor] = href.split('#', 2);
   if (path === '' && anchor !== undefined && parts.has(anchor)) return undefined;
   const file = path === '' ? page.file : resolve(dirname(page.file), path);
-  const linked = pageFiles().find((one) => one.file === file);
+  const linked = pageFiles().find((candidate) => candidate.file === file);
   if (linked !== undefined) return `everswarm docs ${topicWords(linked.name, anchor)}`;
   // A link to a source file is left out if the file doesn't exist, as in the published package.
   return existsSync(file) ? relative(process.cwd(), file) : undefined;

@@ -69,12 +69,12 @@ function listPages(): readonly PageFile[] {
     readdirSync(path)
       .filter((name) => name.endsWith('.md') && name !== TABLE_OF_CONTENTS)
       .map((name) => ({ name: basename(name, '.md'), file: join(path, name) }));
-  const onTop = pagesIn(MANUAL);
+  const topLevelPages = pagesIn(MANUAL);
   const rank = (name: string) => (FIRST.includes(name) ? FIRST.indexOf(name) : FIRST.length);
   return FOLDERS.flatMap((folder) =>
     [
       ...pagesIn(join(MANUAL, folder)),
-      ...onTop.filter(({ name }) => folder === (FOR_DEVELOPERS.has(name) ? 'dev' : 'reference')),
+      ...topLevelPages.filter(({ name }) => folder === (FOR_DEVELOPERS.has(name) ? 'dev' : 'reference')),
     ]
       .toSorted((a, b) => rank(a.name) - rank(b.name) || a.name.localeCompare(b.name, 'en'))
       .map((page) => ({ ...page, folder })),
@@ -83,13 +83,15 @@ function listPages(): readonly PageFile[] {
 
 /** Reads a page of the manual, or returns `undefined` if no page has this name. */
 export function readPage(name: string): ManualPage | undefined {
-  const found = pageFiles().find((page) => page.name === name);
-  return found && { ...found, sections: splitIntoSections(withUnixLineEnds(readFileSync(found.file, 'utf8'))) };
+  const pageFile = pageFiles().find((page) => page.name === name);
+  return (
+    pageFile && { ...pageFile, sections: splitIntoSections(withUnixLineEnds(readFileSync(pageFile.file, 'utf8'))) }
+  );
 }
 
 export function splitIntoSections(markdown: string): ManualPage['sections'] {
   const lines = markdown.split('\n');
-  const headings = [...headingsIn(lines)];
+  const headings = [...findHeadings(lines)];
   const [first, ...rest] = headings.map(({ line, level, title }, index) => {
     const next = headings.find((other) => other.line > line && other.level <= level);
     const text = lines.slice(line, next?.line).join('\n').trimEnd();
@@ -103,7 +105,7 @@ export function splitIntoSections(markdown: string): ManualPage['sections'] {
   return [first ?? { anchor: '', title: '', text: markdown, ownText: markdown }, ...rest];
 }
 
-function* headingsIn(lines: readonly string[]): Iterable<{ line: number; level: number; title: string }> {
+function* findHeadings(lines: readonly string[]): Iterable<{ line: number; level: number; title: string }> {
   let isCode = false;
   for (const [line, text] of lines.entries()) {
     if (/^\s*```/.test(text)) isCode = !isCode;

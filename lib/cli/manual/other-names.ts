@@ -1,7 +1,7 @@
 /** Maps a page of the manual, or `page#section`, to its aliases for `everswarm docs`, separated by spaces. */
 type Names = Readonly<Record<string, string>>;
 
-/** What people type when they don't know the name of the page. */
+/** Everyday words that people type after `everswarm docs`, such as `cron`, by the page or section that they open. */
 const EVERYDAY_WORDS: Names = {
   'getting-started': 'start tutorial quickstart',
   'how-it-works': 'overview introduction diagram',
@@ -159,7 +159,7 @@ const FORMER_NAMES: Names = {
   'updates#services-that-were-deployed-earlier': 'services#services-from-before-a-field-worked',
 };
 
-/** From each word to the page or `page#section` that it opens. */
+/** Maps each alias that `everswarm docs` accepts to the page, or the `page#section`, that it opens. */
 export const OTHER_NAMES: ReadonlyMap<string, string> = new Map(
   [...Object.entries(EVERYDAY_WORDS), ...Object.entries(FORMER_NAMES)].flatMap(([target, words]) =>
     words.split(' ').map((word) => [word, target] as const),

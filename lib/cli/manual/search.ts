@@ -13,9 +13,15 @@ export interface SearchMatch {
   readonly excerpt: string;
 }
 
-/** A section with fewer sentences ranks as if it had this many, so that tiny sections don't always win. */
-const FEW_PARTS = 10;
-/** The end of a sentence, or the beginning of a paragraph, an item or a row. */
+/**
+ * The smallest number of sentences by which a section's count of search hits is divided for its rank. Without this
+ * minimum, a tiny section with a single hit would always win.
+ */
+const MIN_SENTENCES_FOR_RANK = 10;
+/**
+ * Matches the places where the search splits Markdown into excerpts: the end of a sentence, or the beginning of a
+ * paragraph, a list item or a table row.
+ */
 const BREAK = /(?<=\D[.?](?:\*\*)?)\s+|\n\s*(?:\n|- |\d+\. |(?=\|))/;
 /** The words of a question that say nothing about its topic. */
 const FILLER = /^(an?|can|do|does|how|i|is|my|our|the|to|we)$/i;
@@ -30,43 +36,54 @@ const ENDING = /(?<=[a-z]{4})(ing|ed|es|e|s)$/i;
  * @param needs whether a section must have each word, or only some
  */
 export function searchManual(typed: readonly string[], needs: 'each' | 'some' = 'each'): readonly SearchMatch[] {
-  const words = stemsOf(typed);
+  const words = extractWordStems(typed);
   if (words.length === 0) return [];
   const patterns = words.map((word) => new RegExp(`(?<![a-z\\d])${word.replaceAll(/\W/g, '\\$&')}`, 'gi'));
   const countsIn = (text: string) => patterns.map((pattern) => text.match(pattern)?.length ?? 0);
-  const sum = (counts: readonly number[]) => counts.reduce((all, one) => all + one, 0);
-  const kindsIn = (text: string) => countsIn(text).filter((count) => count > 0).length;
+  const sum = (counts: readonly number[]) => counts.reduce((all, count) => all + count, 0);
+  const countDistinctWords = (text: string) => countsIn(text).filter((count) => count > 0).length;
 
-  const found = pageFiles()
+  const ranked = pageFiles()
     .flatMap(({ name }) => readPage(name) ?? [])
-    .flatMap((page) => page.sections.map((section) => ({ page, section, parts: partsOf(section) })))
-    .map((one) => ({ ...one, kinds: kindsIn([one.section.title, ...one.parts].join(' ')) }))
+    .flatMap((page) => page.sections.map((section) => ({ page, section, parts: splitIntoExcerpts(section) })))
+    .map((candidate) => ({
+      ...candidate,
+      kinds: countDistinctWords([candidate.section.title, ...candidate.parts].join(' ')),
+    }))
     .filter(({ kinds }) => kinds >= (needs === 'each' ? words.length : 1))
     .map(({ page, section, parts, kinds }) => ({
       kinds,
       isForDevelopers: page.folder === 'dev',
-      score: sum(countsIn(section.title)) + sum(countsIn(parts.join(' '))) / Math.max(parts.length, FEW_PARTS),
-      match: matchOf(page, section, parts.toSorted((a, b) => kindsIn(b) - kindsIn(a))[0] ?? ''),
+      score:
+        sum(countsIn(section.title)) + sum(countsIn(parts.join(' '))) / Math.max(parts.length, MIN_SENTENCES_FOR_RANK),
+      match: createMatch(
+        page,
+        section,
+        parts.toSorted((a, b) => countDistinctWords(b) - countDistinctWords(a))[0] ?? '',
+      ),
     }));
-  return found
+  return ranked
     .toSorted((a, b) => Number(a.isForDevelopers) - Number(b.isForDevelopers) || b.kinds - a.kinds || b.score - a.score)
     .map(({ match }) => match);
 }
 
-function stemsOf(typed: readonly string[]): readonly string[] {
-  const words = typed.flatMap((one) => one.split(/[\s?]+/)).filter((word) => word !== '');
+function extractWordStems(typed: readonly string[]): readonly string[] {
+  const words = typed.flatMap((argument) => argument.split(/[\s?]+/)).filter((word) => word !== '');
   const topics = words.filter((word) => !FILLER.test(word));
   return (topics.length > 0 ? topics : words).map((word) => word.replace(ENDING, ''));
 }
 
-function matchOf(page: ManualPage, section: ManualSection, excerpt: string): SearchMatch {
+function createMatch(page: ManualPage, section: ManualSection, excerpt: string): SearchMatch {
   const { anchor, title } = section;
   const command = `everswarm docs ${topicWords(page.name, section === page.sections[0] ? undefined : anchor)}`;
   return { page: page.name, section: anchor, title, command, excerpt };
 }
 
-/** The sentences, rows and lines of code before the first subsection, as a terminal shows them. */
-function partsOf({ ownText }: ManualSection): readonly string[] {
+/**
+ * Splits a section's text, without its subsections, into the pieces that a search result can quote: sentences, table
+ * rows and lines of code. Markdown syntax is removed, as it is in a terminal.
+ */
+function splitIntoExcerpts({ ownText }: ManualSection): readonly string[] {
   return ownText
     .replaceAll(/<!--.*?-->|^\[[^\]]+\]: \S+$|^\|[-:| ]+$/gm, '')
     .split(/^\s*```.*$/m)

@@ -5,26 +5,29 @@ import type { GitFacts, LocalEntry } from '../../services/compose/local-files.ts
 import { shortHash } from '../../services/compose/mounts/paths.ts';
 import { nameOfGitRemote, type OriginMarks } from '../../services/compose/read/origin.ts';
 
-/** What Git knows about a file or folder. `undefined` without Git, and if Git ignores the whole project. */
+/**
+ * Asks Git which files at a local path it tracks, and which it ignores. Returns `undefined` if Git is missing, if the
+ * path is in no repository, or if the repository ignores the whole project.
+ */
 export async function askGit({ kind, realPath }: LocalEntry, project: string): Promise<GitFacts | undefined> {
-  const [cwd, own] = kind === 'folder' ? [realPath, ''] : [dirname(realPath), basename(realPath)];
-  const [listed, above] = await Promise.all([
-    git(cwd, ['--literal-pathspecs', 'ls-files', '-z', '--stage', '--', own || '.']),
-    git(project, ['check-ignore', '-z', '--stdin'], ['./any-project']),
+  const [cwd, fileName] = kind === 'folder' ? [realPath, ''] : [dirname(realPath), basename(realPath)];
+  const [listed, projectIgnoreMatch] = await Promise.all([
+    listWithGit(cwd, ['--literal-pathspecs', 'ls-files', '-z', '--stage', '--', fileName || '.']),
+    listWithGit(project, ['check-ignore', '-z', '--stdin'], ['./any-project']),
   ]);
   const tracked = new Map(
     listed?.map((line) => {
-      const path = own === '' ? line.slice(line.indexOf('\t') + 1) : '';
+      const path = fileName === '' ? line.slice(line.indexOf('\t') + 1) : '';
       return [path, line.startsWith('100755') ? 'executable' : 'plain'] as const;
     }),
   );
-  if (listed === undefined || (above !== undefined && tracked.size === 0)) return undefined;
+  if (listed === undefined || (projectIgnoreMatch !== undefined && tracked.size === 0)) return undefined;
   return {
     tracked,
     async ignored(paths) {
-      const asked = paths.map((path) => `./${path || own}`);
-      const found = new Set(await git(cwd, ['check-ignore', '-z', '--stdin'], asked));
-      return new Set(paths.filter((_, index) => found.has(asked[index] ?? '')));
+      const relativePaths = paths.map((path) => `./${path || fileName}`);
+      const ignoredPaths = new Set(await listWithGit(cwd, ['check-ignore', '-z', '--stdin'], relativePaths));
+      return new Set(paths.filter((_, index) => ignoredPaths.has(relativePaths[index] ?? '')));
     },
   };
 }
@@ -34,7 +37,7 @@ export async function askGit({ kind, realPath }: LocalEntry, project: string): P
  * remote is contacted.
  */
 export async function readOriginMarks(folder: string): Promise<OriginMarks> {
-  const lines = async (...words: string[]) => (await run(folder, words))?.split('\n').filter(Boolean) ?? [];
+  const lines = async (...words: string[]) => (await runGit(folder, words))?.split('\n').filter(Boolean) ?? [];
   const [[isShallow, path = ''], remotes, roots, ignored] = await Promise.all([
     lines('rev-parse', '--is-shallow-repository', '--show-prefix'),
     lines('config', '--get-regexp', '^remote\\..*\\.url$'),
@@ -56,27 +59,28 @@ export async function readOriginMarks(folder: string): Promise<OriginMarks> {
 /** The commit of the project in this folder, with `+` if a file that Git knows has changed since. */
 export async function readProjectCommit(folder: string): Promise<string | undefined> {
   const [commit, changed, ignored] = await Promise.all([
-    run(folder, ['rev-parse', '--verify', '--quiet', '--short=7', 'HEAD']),
-    run(folder, ['--no-optional-locks', 'status', '--porcelain', '--untracked-files=no']),
-    run(folder, ['check-ignore', './any-project']),
+    runGit(folder, ['rev-parse', '--verify', '--quiet', '--short=7', 'HEAD']),
+    runGit(folder, ['--no-optional-locks', 'status', '--porcelain', '--untracked-files=no']),
+    runGit(folder, ['check-ignore', './any-project']),
   ]);
   return commit === undefined || ignored !== undefined ? undefined : `${commit.trim()}${changed ? '+' : ''}`;
 }
 
 /** Runs Git with `-z`, and returns the items of its output. Returns `undefined` if Git fails silently or is missing. */
-async function git(
+async function listWithGit(
   cwd: string,
   words: readonly string[],
   input: readonly string[] = [],
 ): Promise<string[] | undefined> {
-  return (await run(cwd, words, input))?.split('\0').slice(0, -1);
+  return (await runGit(cwd, words, input))?.split('\0').slice(0, -1);
 }
 
-function run(cwd: string, words: readonly string[], input: readonly string[] = []): Promise<string | undefined> {
+function runGit(cwd: string, words: readonly string[], input: readonly string[] = []): Promise<string | undefined> {
   return new Promise((resolve) => {
-    // The file monitor is switched off, because a repository's own settings could name any program for it.
-    const all = ['-c', 'core.fsmonitor=false', ...words];
-    const child = execFile('git', all, { cwd, maxBuffer: 1 << 28 }, (error, output) =>
+    // Git's setting `core.fsmonitor` is switched off, because a repository's own configuration could name any program
+    // there, and Git would run that program.
+    const args = ['-c', 'core.fsmonitor=false', ...words];
+    const child = execFile('git', args, { cwd, maxBuffer: 1 << 28 }, (error, output) =>
       resolve(error !== null && output === '' ? undefined : output),
     );
     // Git may exit before it reads its input. The exit code reports that, so the pipe's error is ignored.

@@ -29,14 +29,14 @@ export async function connectToCluster(
   checkEndpoint();
   const throttling = { clock: systemClock, giveUpAt: () => systemClock.monotonic() + THROTTLING_TIMEOUT };
   const aws = outwaitThrottling(createAwsClients({ region, profile }), throttling);
-  const named = cluster ?? process.env['EVERSWARM_CLUSTER'];
-  const where = await readRegion(() => aws.ssm.config.region());
-  const entry = await locateCluster(aws.ssm, named === '' ? undefined : named);
+  const clusterName = cluster ?? process.env['EVERSWARM_CLUSTER'];
+  const resolvedRegion = await readRegion(() => aws.ssm.config.region());
+  const entry = await locateCluster(aws.ssm, clusterName === '' ? undefined : clusterName);
   const operator = createOperator({ entry, by: whoAmI(), aws, clock: systemClock });
   return {
     operator,
     containers: createContainerRunner({ ...operator, timeouts }),
-    region: where,
+    region: resolvedRegion,
     credentials: await aws.ssm.config.credentials(),
     alarms: createAlarmReader({ region, profile }, entry.cluster),
     restoreTable: (began) => restoreTable({ ...entry, dynamo: aws.dynamo, clock: systemClock }, began),

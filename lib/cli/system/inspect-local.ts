@@ -11,13 +11,13 @@ import { askGit } from './ask-git.ts';
  */
 export async function inspectLocal(path: string): Promise<LocalEntry | undefined> {
   try {
-    const found = statSync(path);
-    const kind = kindOf(found);
-    const names = namesIn(path, kind);
+    const stats = statSync(path);
+    const kind = kindOf(stats);
+    const names = listFolder(path, kind);
     const entry = {
       kind,
-      mode: found.mode & 0o777,
-      bytes: found.size,
+      mode: stats.mode & 0o777,
+      bytes: stats.size,
       realPath: realpathSync.native(path),
       names,
     } as const;
@@ -32,13 +32,13 @@ export async function inspectLocal(path: string): Promise<LocalEntry | undefined
   }
 }
 
-function kindOf(found: { isFile(): boolean; isDirectory(): boolean }): LocalEntry['kind'] {
-  if (found.isFile()) return 'file';
-  return found.isDirectory() ? 'folder' : 'other';
+function kindOf(stats: { isFile(): boolean; isDirectory(): boolean }): LocalEntry['kind'] {
+  if (stats.isFile()) return 'file';
+  return stats.isDirectory() ? 'folder' : 'other';
 }
 
 /** Lists a folder. Returns `undefined` if the user may not read the path, as is common for a database's files. */
-function namesIn(path: string, kind: LocalEntry['kind']): readonly string[] | undefined {
+function listFolder(path: string, kind: LocalEntry['kind']): readonly string[] | undefined {
   try {
     if (kind === 'file') accessSync(path, constants.R_OK);
     return kind === 'folder' ? readdirSync(path).sort(compareText) : [];

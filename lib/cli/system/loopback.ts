@@ -23,7 +23,10 @@ export function readPortPair(text: string): PortPair {
 
 export interface ListeningPort extends PortPair, Disposable {}
 
-/** Listens where only programs of this computer can connect. @throws CliError */
+/**
+ * Opens a TCP port on the loopback addresses 127.0.0.1 and ::1, so that only programs on this computer can connect.
+ * @throws CliError if the port is in use, or the user may not open it
+ */
 export async function listenOnLoopback(pair: PortPair, accept: (socket: Socket) => void): Promise<ListeningPort> {
   const servers: Server[] = [];
   const close = (): void => {
@@ -48,7 +51,7 @@ export async function listenOnLoopback(pair: PortPair, accept: (socket: Socket) 
     close();
     const why = REFUSALS[codeOf(error) ?? ''];
     if (why === undefined) throw error;
-    const remedy = `Choose another port here, as in ${otherPort(pair.local)}:${pair.remote}, or any free one: :${pair.remote}`;
+    const remedy = `Choose another port here, as in ${suggestOtherPort(pair.local)}:${pair.remote}, or any free one: :${pair.remote}`;
     throw new CliError(EXIT.usage, `port ${pair.local} of this computer ${why}`, remedy);
   }
 }
@@ -62,6 +65,6 @@ function codeOf(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error ? String(error.code) : undefined;
 }
 
-function otherPort(port: number): number {
+function suggestOtherPort(port: number): number {
   return port + (port < 50_000 ? 10_000 : -10_000);
 }

@@ -9,13 +9,17 @@ import { type Account, createAccount } from '../init/account/account.ts';
 
 const DNS = { timeout: 2_000, tries: 2 };
 
-/** Opens the AWS account for the checks of `init`. If it can't be read, returns the reason as a clause. */
+/**
+ * Creates the AWS clients with which `everswarm init` checks the user's account. Without a Region or credentials, it
+ * returns the reason instead, as text that can follow "because".
+ */
 export async function openAccount(
   place: Omit<ClusterLocation, 'cluster'>,
   variables: NodeJS.ProcessEnv,
 ): Promise<Account | string> {
   const { AWS_REGION, AWS_PROFILE, AWS_CONFIG_FILE = join(homedir(), '.aws', 'config') } = variables;
-  // Without any AWS setting, this gives up at once, because the SDK would otherwise wait for EC2's metadata service.
+  // If no option, variable or config file could provide a Region, this returns at once. The SDK would otherwise ask
+  // EC2's instance metadata service, and wait for that request to time out.
   if (!(place.region || place.profile || AWS_REGION || AWS_PROFILE || existsSync(AWS_CONFIG_FILE))) return NO_REGION;
   const clients = createAccountClients(place);
   const [region, credentials] = await Promise.allSettled([

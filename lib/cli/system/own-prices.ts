@@ -17,18 +17,18 @@ export const PRICE_OPTION = {
  * The user's own prices from EVERSWARM_PRICES and from `--price`, which overrides the variable. @throws CliError
  * `usage`
  */
-export function ownPrices({ variables }: CliWorld, given: readonly string[] = []): OwnPrices {
+export function ownPrices({ variables }: CliWorld, priceOptions: readonly string[] = []): OwnPrices {
   const declared = (variables[VARIABLE] ?? '').split(/[\s,]+/).filter((word) => word !== '');
   return new Map([
-    ...declared.map((word) => priceIn(word, VARIABLE)),
-    ...given.map((word) => priceIn(word, '--price')),
+    ...declared.map((word) => parsePrice(word, VARIABLE)),
+    ...priceOptions.map((word) => parsePrice(word, '--price')),
   ]);
 }
 
-function priceIn(word: string, place: string): readonly [name: string, dollars: number] {
+function parsePrice(word: string, source: string): readonly [name: string, dollars: number] {
   const [, name = '', dollars = ''] = /^([^=]+)=(\d+(?:\.\d+)?|\.\d+)$/.exec(word) ?? [];
   if (dollars !== '' && (INSTANCE_TYPE.test(name) || Object.hasOwn(UNIT_PRICES, name))) return [name, Number(dollars)];
   const names = Object.keys(UNIT_PRICES).join(', ');
   const remedy = `Use an instance type or one of ${names}, and dollars: t4g.small=0.0192.`;
-  throw new CliError(EXIT.usage, `${place} has ${word}`, remedy);
+  throw new CliError(EXIT.usage, `${source} has ${word}`, remedy);
 }

@@ -38,13 +38,17 @@ export function systemDocker(environment: Variables): LocalDocker {
       // An aborted build gets SIGKILL, because on a terminal `docker` ignores a SIGINT that the terminal has not sent.
       // Killing `docker` also ends buildx.
       const kill = (): void => void child?.kill('SIGKILL');
-      const own = await mkdtemp(join(tmpdir(), 'everswarm-docker-'));
+      const temporaryFolder = await mkdtemp(join(tmpdir(), 'everswarm-docker-'));
       try {
-        const env = { ...environment, ...variables, ...(await writeDockerSettings(own, login, environment)) };
-        const metadata = join(own, 'metadata.json');
-        const all = ['buildx', 'build', `--metadata-file=${metadata}`, ...words];
+        const env = {
+          ...environment,
+          ...variables,
+          ...(await writeDockerSettings(temporaryFolder, login, environment)),
+        };
+        const metadata = join(temporaryFolder, 'metadata.json');
+        const args = ['buildx', 'build', `--metadata-file=${metadata}`, ...words];
         if (stop?.aborted) return { kind: 'interrupted' };
-        child = startBuild(program, all, { cwd: folder, env, show });
+        child = startBuild(program, args, { cwd: folder, env, show });
         for (const signal of SIGNALS) process.on(signal, interrupt);
         stop?.addEventListener('abort', kill);
         // A write error is ignored: Docker can fail before it reads the Dockerfile from its input, and its exit code
@@ -55,7 +59,7 @@ export function systemDocker(environment: Variables): LocalDocker {
         if (code !== 0) return { kind: 'failed' };
         return { kind: 'done', metadata: Buffer.from((await readIfPresent(metadata)) ?? []).toString() };
       } finally {
-        await rm(own, { recursive: true, force: true });
+        await rm(temporaryFolder, { recursive: true, force: true });
         for (const signal of SIGNALS) process.off(signal, interrupt);
         stop?.removeEventListener('abort', kill);
       }
@@ -82,7 +86,7 @@ function startBuild(
 type ShowLine = (line: string) => void;
 
 function passLines(child: ChildProcess, show: (line: string) => void): void {
-  for (const input of [child.stdout, child.stderr].filter((one) => one !== null)) {
+  for (const input of [child.stdout, child.stderr].filter((stream) => stream !== null)) {
     createInterface({ input }).on('line', show);
     // The pipe is closed here if Docker was killed, because its plugin buildx may otherwise keep the pipe open.
     child.once('exit', () => child.killed && input.destroy());
@@ -117,8 +121,8 @@ async function writeDockerSettings(
   { host, auth }: RegistryLogin,
   environment: Variables,
 ): Promise<Variables> {
-  const usual = resolve(environment['DOCKER_CONFIG'] || join(homedir(), '.docker'));
-  const settings = await readSettings(join(usual, 'config.json'));
+  const userConfigFolder = resolve(environment['DOCKER_CONFIG'] || join(homedir(), '.docker'));
+  const settings = await readSettings(join(userConfigFolder, 'config.json'));
   const auths = { ...settings.auths, [host]: { auth } };
   // An empty credential helper makes Docker take the login from `config.json` even if the user has a keychain. Source:
   // github.com/docker/cli, `GetCredentialsStore`
@@ -126,13 +130,14 @@ async function writeDockerSettings(
   await writeFile(join(folder, 'config.json'), JSON.stringify({ ...settings, auths, credHelpers }), { mode: 0o600 });
   for (const name of FOLDERS) {
     // The link is a junction, because Windows lets every user create those.
-    if (await inspectLocal(join(usual, name))) await symlink(join(usual, name), join(folder, name), 'junction');
+    if (await inspectLocal(join(userConfigFolder, name)))
+      await symlink(join(userConfigFolder, name), join(folder, name), 'junction');
   }
   const usesTls = environment['DOCKER_TLS_VERIFY'] || environment['DOCKER_TLS'];
   return {
     DOCKER_CONFIG: folder,
-    BUILDX_CONFIG: environment['BUILDX_CONFIG'] || join(usual, 'buildx'),
-    ...(usesTls && { DOCKER_CERT_PATH: environment['DOCKER_CERT_PATH'] || usual }),
+    BUILDX_CONFIG: environment['BUILDX_CONFIG'] || join(userConfigFolder, 'buildx'),
+    ...(usesTls && { DOCKER_CERT_PATH: environment['DOCKER_CERT_PATH'] || userConfigFolder }),
   };
 }
 

@@ -32,8 +32,8 @@ export function systemWorld(version: string): CliWorld {
     ownStreams,
     execute,
     docker: {
-      ask: async (...given) => (await docker()).ask(...given),
-      build: async (...given) => (await docker()).build(...given),
+      ask: async (...args) => (await docker()).ask(...args),
+      build: async (...args) => (await docker()).build(...args),
     },
     page,
     interruption(exitAfter = SECOND) {
@@ -49,11 +49,11 @@ export function systemWorld(version: string): CliWorld {
       process.stdout.once('error', interrupt);
       return controller.signal;
     },
-    requestPage: async (wanted) => (await import('./web.ts')).requestPage(wanted),
+    requestPage: async (servicePage) => (await import('./web.ts')).requestPage(servicePage),
     findHost: async (host) => (await import('./web.ts')).findHost(host),
     openAccount: async (place) => (await import('./open-account.ts')).openAccount(place, process.env),
     openRegion: async (place) => (await import('./open-region.ts')).openRegion(place),
-    connect: async (...given) => (await import('./connect.ts')).connectToCluster(...given),
+    connect: async (...args) => (await import('./connect.ts')).connectToCluster(...args),
   };
 }
 
@@ -102,7 +102,7 @@ function systemTerminal(): Terminal {
     out: (line) => void stdout.write(`${line}\n`),
     note: (line) => void stderr.write(`${line}\n`),
     write: (text) => void stdout.write(text),
-    status: isWatched(stderr) ? statusLine(stderr) : undefined,
+    status: isWatched(stderr) ? createStatusLine(stderr) : undefined,
     // Some terminals report a size of 0, e.g. under `script`. Their size is unknown, too.
     get columns() {
       return stdout.columns || undefined;
@@ -143,7 +143,7 @@ const ERASE = '\r\u001b[K';
 /** Escape codes that switch line wrapping off and on. A line that the terminal has wrapped could not be erased. */
 const [NO_WRAP, WRAP] = ['\u001b[?7l', '\u001b[?7h'];
 
-function statusLine(stream: WriteStream): Terminal['status'] {
+function createStatusLine(stream: WriteStream): Terminal['status'] {
   let isDrawn = false;
   const draw = (line: string | undefined): void => {
     stream.write((isDrawn ? ERASE : '') + (line === undefined ? '' : NO_WRAP + line + WRAP));

@@ -55,8 +55,8 @@ export async function requestPage(
 function isLoop({ host, path }: ServicePage, { statusCode = 0, headers }: IncomingMessage): boolean {
   const { location, 'set-cookie': cookies } = headers;
   if (statusCode < 300 || statusCode > 399 || location === undefined || cookies !== undefined) return false;
-  const asked = `https://${host}${path}`;
-  return URL.canParse(location, asked) && new URL(location, asked).href === new URL(asked).href;
+  const requestedUrl = `https://${host}${path}`;
+  return URL.canParse(location, requestedUrl) && new URL(location, requestedUrl).href === new URL(requestedUrl).href;
 }
 
 /** The IP addresses to which a name leads. @returns none without a record; `undefined` if no DNS server answers */
@@ -98,12 +98,12 @@ const PROBLEMS: Readonly<Record<string, CertificateProblem>> = {
 function findCertificateProblem(error: unknown): CertificateProblem | undefined {
   if (!(error instanceof Error && 'code' in error)) return undefined;
   if (error.code === 'ERR_TLS_CERT_ALTNAME_INVALID')
-    return { refused: `the certificate is only for ${namesIn(error)}` };
+    return { refused: `the certificate is only for ${readCertificateNames(error)}` };
   return PROBLEMS[String(error.code)];
 }
 
 /** The host names of the certificate that Node.js attaches to a TLS error. */
-function namesIn(error: object): string {
+function readCertificateNames(error: object): string {
   const names = 'cert' in error && (error.cert as PeerCertificate).subjectaltname;
   return names ? printableLine(names.replaceAll('DNS:', '')) : 'other names';
 }

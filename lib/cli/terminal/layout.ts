@@ -18,12 +18,12 @@ export function fitTable(
   expendable: readonly number[],
   indent = '',
 ): string[] {
-  const gone = new Set<number>();
+  const droppedColumns = new Set<number>();
   for (const next of [...expendable, undefined]) {
-    const kept = (row: readonly string[]): readonly string[] => row.filter((_, column) => !gone.has(column));
+    const kept = (row: readonly string[]): readonly string[] => row.filter((_, column) => !droppedColumns.has(column));
     const lines = table(kept(header), rows.map(kept), indent);
     if (columns === undefined || next === undefined || lines.every((line) => widthOf(line) <= columns)) return lines;
-    gone.add(next);
+    droppedColumns.add(next);
   }
   return [];
 }
@@ -56,7 +56,7 @@ export function wrapAfterLead(lead: string, text: string, columns: number | unde
   const room = Math.max(MIN_TEXT, columns - indent);
   const lines: string[] = [];
   let line = '';
-  for (const word of wordsOf(text)) {
+  for (const word of splitIntoWords(text)) {
     if (line !== '' && widthOf(line) + 1 + widthOf(word) > room) {
       lines.push(line);
       line = word;
@@ -65,7 +65,9 @@ export function wrapAfterLead(lead: string, text: string, columns: number | unde
     }
   }
   lines.push(line);
-  return lines.map((each, index) => (index === 0 ? lead + each : ' '.repeat(indent) + each).trimEnd());
+  return lines.map((wrappedLine, index) =>
+    (index === 0 ? lead + wrappedLine : ' '.repeat(indent) + wrappedLine).trimEnd(),
+  );
 }
 
 /**
@@ -74,7 +76,7 @@ export function wrapAfterLead(lead: string, text: string, columns: number | unde
  */
 const MOVE_OR_WORD = /(?<=^| )(?:`everswarm volumes move \S+ \d[^`]*`)?[^ ]*/g;
 
-function wordsOf(text: string): readonly string[] {
+function splitIntoWords(text: string): readonly string[] {
   return text.match(MOVE_OR_WORD) ?? [];
 }
 
@@ -84,8 +86,8 @@ export function wrapList(
   columns: number | undefined,
   indent = '  ',
 ): string[] {
-  const most = columns === undefined ? Number.POSITIVE_INFINITY : columns - indent.length - 2 - MIN_TEXT;
-  const width = Math.max(0, ...items.map(({ lead }) => widthOf(lead)).filter((own) => own <= most));
+  const maxLeadWidth = columns === undefined ? Number.POSITIVE_INFINITY : columns - indent.length - 2 - MIN_TEXT;
+  const width = Math.max(0, ...items.map(({ lead }) => widthOf(lead)).filter((leadWidth) => leadWidth <= maxLeadWidth));
   return items.flatMap(({ lead, text }) =>
     wrapAfterLead(`${indent}${lead}${' '.repeat(Math.max(0, width - widthOf(lead)))}  `, text, columns),
   );

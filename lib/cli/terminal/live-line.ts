@@ -45,7 +45,7 @@ export class LiveLine implements LiveProgress {
   #step: { readonly text: string; readonly since: number; isPrinted?: true } | undefined;
   #drawn: string | undefined;
   #isBlank = true;
-  #guests = 0;
+  #activeSuspensions = 0;
   #logins = 0;
 
   constructor(terminal: Terminal, clock: Clock) {
@@ -55,7 +55,10 @@ export class LiveLine implements LiveProgress {
     if (this.isOn) void this.#tick();
   }
 
-  /** The terminal for all other output. It erases the live line before it writes. */
+  /**
+   * The terminal that commands must use for all their other output. It erases the progress line before each write, so
+   * that the two don't get mixed.
+   */
   get terminal(): Terminal {
     const terminal = this.#terminal;
     const output = withOutput(terminal, {
@@ -63,11 +66,11 @@ export class LiveLine implements LiveProgress {
         // If the output is a pipe, the progress line ends, because the pipe's reader, such as `less`, now uses the
         // terminal.
         if (terminal.columns === undefined) this.end();
-        this.#makeRoom();
+        this.#eraseLine();
         terminal.out(line);
       },
       note: (line) => {
-        this.#makeRoom();
+        this.#eraseLine();
         terminal.note(line);
       },
       ask: async (question, isSecret) => {
@@ -94,12 +97,12 @@ export class LiveLine implements LiveProgress {
   }
 
   async aside<T>(work: () => Promise<T>): Promise<T> {
-    this.#makeRoom();
-    this.#guests += 1;
+    this.#eraseLine();
+    this.#activeSuspensions += 1;
     try {
       return await work();
     } finally {
-      this.#guests -= 1;
+      this.#activeSuspensions -= 1;
       this.#printedAt = this.#clock.monotonic();
     }
   }
@@ -120,11 +123,11 @@ export class LiveLine implements LiveProgress {
 
   end(ifBlank?: string): void {
     if (ifBlank !== undefined && this.isOn && this.#isBlank) this.terminal.note(ifBlank);
-    this.#makeRoom();
+    this.#eraseLine();
     this.#ended.abort();
   }
 
-  #makeRoom(): void {
+  #eraseLine(): void {
     this.#isBlank = false;
     this.#draw(undefined);
     this.#printedAt = this.#clock.monotonic();
@@ -141,7 +144,7 @@ export class LiveLine implements LiveProgress {
       await sleepUntilAborted(this.#clock, TICK_MS, signal);
       if (signal.aborted) return;
       const quietTime = this.#step === undefined ? QUIET_MS : 0;
-      if (this.#guests === 0 && this.#clock.monotonic() - this.#printedAt >= quietTime) this.#show();
+      if (this.#activeSuspensions === 0 && this.#clock.monotonic() - this.#printedAt >= quietTime) this.#show();
     }
   }
 
@@ -150,12 +153,17 @@ export class LiveLine implements LiveProgress {
     const paint = painter(noteColor);
     const step = this.#step;
     const text = terminalLine(step?.text ?? 'working', false);
-    const cut = truncateLine(text, Math.max(1, noteColumns - MARGIN));
-    if (step !== undefined && cut !== text && !step.isPrinted && this.#clock.monotonic() - step.since >= STUCK_MS) {
+    const truncated = truncateLine(text, Math.max(1, noteColumns - MARGIN));
+    if (
+      step !== undefined &&
+      truncated !== text &&
+      !step.isPrinted &&
+      this.#clock.monotonic() - step.since >= STUCK_MS
+    ) {
       step.isPrinted = true;
       for (const line of wrapAfterLead('', text, noteColumns)) this.terminal.note(line);
     }
     const clock = paint('faint', stopwatch(this.elapsed()));
-    this.#draw(`${paint('busy', '·')} ${this.#logins > 0 ? 'connecting to AWS ' : `${cut}  ${clock}`}`);
+    this.#draw(`${paint('busy', '·')} ${this.#logins > 0 ? 'connecting to AWS ' : `${truncated}  ${clock}`}`);
   }
 }

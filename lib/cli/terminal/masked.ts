@@ -11,31 +11,31 @@ export interface MaskedTerminal extends Terminal {
  * @param format JSON and YAML are not masked here. `print` masks their values, so that their syntax stays valid
  */
 export function masked(terminal: Terminal, mask: Mask, format: OutputFormat): MaskedTerminal {
-  let isHolding = false;
-  let held: { readonly to: 'out' | 'note'; readonly lines: string[] } | undefined;
+  let isBuffering = false;
+  let buffered: { readonly to: 'out' | 'note'; readonly lines: string[] } | undefined;
   const flush = (): void => {
-    if (held === undefined) return;
-    const { to, lines } = held;
-    held = undefined;
+    if (buffered === undefined) return;
+    const { to, lines } = buffered;
+    buffered = undefined;
     // The lines are joined with NUL, so that a line break inside a line doesn't split it afterwards.
     const text = lines.map((line) => line.replaceAll('\0', '\ufffd')).join('\0');
     for (const line of mask.hide(text).split('\0')) terminal[to](line);
   };
   const writer = (to: 'out' | 'note') => (line: string) => {
-    if (held?.to !== to) flush();
+    if (buffered?.to !== to) flush();
     if (mask.isEmpty || (to === 'out' && format !== 'table')) return terminal[to](line);
-    held ??= { to, lines: [] };
-    held.lines.push(line);
-    if (!isHolding) flush();
+    buffered ??= { to, lines: [] };
+    buffered.lines.push(line);
+    if (!isBuffering) flush();
   };
   const ask: Terminal['ask'] = (question, isSecret) => terminal.ask(mask.hide(question), isSecret);
   return Object.assign(withOutput(terminal, { out: writer('out'), note: writer('note'), ask }), {
     together<T>(print: () => T): T {
-      isHolding = true;
+      isBuffering = true;
       try {
         return print();
       } finally {
-        isHolding = false;
+        isBuffering = false;
         flush();
       }
     },

@@ -19,25 +19,29 @@ export function print(
   for (const line of formatResult(format, () => plainData(data, mask?.hide), lines)) terminal.out(line);
 }
 
-interface Reader {
+interface OutputTarget {
   readonly terminal: Terminal;
   readonly mask?: Mask;
 }
 
 /** Prints the messages that only inform with `info:`, and then those that ask the user to do something with `note:`. */
-export function printNotes(reader: Reader, notes: readonly Note[]): void {
-  const info = painter(reader.terminal.noteColor)('faint', 'info:');
-  for (const note of notes) if (isRemark(note)) printAfter(reader, info, note.text);
-  for (const note of notes) if (!isRemark(note)) printAfter(reader, 'note:', note);
+export function printNotes(target: OutputTarget, notes: readonly Note[]): void {
+  const info = painter(target.terminal.noteColor)('faint', 'info:');
+  for (const note of notes) if (isRemark(note)) printWithLabel(target, info, note.text);
+  for (const note of notes) if (!isRemark(note)) printWithLabel(target, 'note:', note);
 }
 
-/** Prints warnings, which are about a risk. */
-export function printWarnings(reader: Reader, warnings: readonly string[]): void {
-  for (const warning of warnings) printAfter(reader, painter(reader.terminal.noteColor)('busy', 'warning:'), warning);
+/**
+ * Prints each message to standard error after the label `warning:`. Use it for risks, and `printNotes` for other
+ * advice.
+ */
+export function printWarnings(target: OutputTarget, warnings: readonly string[]): void {
+  for (const warning of warnings)
+    printWithLabel(target, painter(target.terminal.noteColor)('busy', 'warning:'), warning);
 }
 
 /** Prints a text after a label. Only its first line is wrapped, because further lines are meant to be copied. */
-function printAfter({ terminal, mask }: Reader, label: string, text: string): void {
+function printWithLabel({ terminal, mask }: OutputTarget, label: string, text: string): void {
   const [first = '', ...further] = (mask?.hide(text) ?? text).split('\n');
   for (const line of wrapAfterLead(`${label} `, first, terminal.noteColumns)) terminal.note(line);
   for (const line of further) terminal.note(`  ${line}`);
@@ -67,6 +71,6 @@ export function printScope(
 }
 
 /** Writes a wrapped line of progress. */
-export function note({ terminal }: Reader, text: string): void {
+export function note({ terminal }: OutputTarget, text: string): void {
   for (const line of wrapAfterLead('', text, terminal.noteColumns)) terminal.note(line);
 }

@@ -18,9 +18,9 @@ const TIME_KEYS: ReadonlySet<string> = new Set([
 /** Converts a result for `-o json` and `-o yaml`: plain values only, times as ISO 8601. */
 export function plainData(value: unknown, hide = (text: string) => text): unknown {
   return JSON.parse(
-    JSON.stringify(value, (key, own: unknown) => {
-      if (typeof own === 'string') return hide(own);
-      return typeof own === 'number' && TIME_KEYS.has(key) ? new Date(own).toISOString() : own;
+    JSON.stringify(value, (key, fieldValue: unknown) => {
+      if (typeof fieldValue === 'string') return hide(fieldValue);
+      return typeof fieldValue === 'number' && TIME_KEYS.has(key) ? new Date(fieldValue).toISOString() : fieldValue;
     }) ?? 'null',
   );
 }

@@ -25,11 +25,14 @@ export interface Terminal {
   readonly color: boolean;
   /** Whether standard error may have colours. */
   readonly noteColor: boolean;
-  /** Writes raw text to standard output. Only `screen.ts` uses it. */
+  /**
+   * Writes text to standard output as it is, with its escape codes and without a line break. Only the full-screen view
+   * of `--watch` (`screen.ts`) uses it.
+   */
   write(text: string): void;
   /**
-   * Draws or erases the progress line at the end of standard error, for `live-line.ts`. It is missing if standard error
-   * goes to a log.
+   * Draws the self-overwriting progress line on standard error, or erases it if `line` is `undefined`. `live-line.ts`
+   * calls it. The function is missing if standard error goes to a log instead of a person's terminal.
    */
   readonly status?: ((line: string | undefined) => void) | undefined;
   /** Whether the user can answer questions. If it is `false`, `ask` will get no answer. */
@@ -57,7 +60,7 @@ export function withOutput(terminal: Terminal, output: Pick<Terminal, 'out' | 'n
   return {
     ...output,
     write: (text) => terminal.write(text),
-    // Getters, because the size of the window can change at any time.
+    // The sizes are getters instead of copies, because the user can resize the terminal's window at any time.
     get columns() {
       return terminal.columns;
     },

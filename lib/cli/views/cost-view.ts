@@ -23,7 +23,10 @@ const COST_HEADER = ['ITEM', 'NUMBER', 'EACH', 'A MONTH'];
 const EXPENDABLE = [2, 1];
 
 export interface CostRow {
-  /** Whether the row is a sum, such as that of a group or the total. */
+  /**
+   * Whether this row of the cost table adds up other rows, as that of a group of machines or the total does. Such a row
+   * is printed in bold.
+   */
   readonly isSum: boolean;
   readonly cells: readonly string[];
 }
@@ -72,38 +75,40 @@ export function costRows(estimate: CostEstimate): readonly CostRow[] {
 export function costLines(
   spec: ClusterSpec,
   estimate: CostEstimate,
-  own: OwnPrices,
-  look: CostLook,
+  customPrices: OwnPrices,
+  viewOptions: CostLook,
 ): readonly string[] {
-  const { paint, columns } = look;
+  const { paint, columns } = viewOptions;
   const rows = costRows(estimate).map(({ isSum, cells: [what = '', ...amounts] }) =>
     isSum ? [what, ...amounts].map((cell) => paint('strong', cell)) : [`  ${what}`, ...amounts],
   );
-  const [names = [], ...cells] = alignedRight([COST_HEADER.with(0, '  ITEM'), ...rows]);
+  const [names = [], ...cells] = alignRight([COST_HEADER.with(0, '  ITEM'), ...rows]);
   const [header = '', ...lines] = fitTable(names, cells, columns, EXPENDABLE);
   const amount = estimate.atMost === undefined ? '' : ` to ${formatDollars(estimate.atMost)}`;
-  const title = `${formatDollars(estimate.month)}${amount} a month, ${priceWords(own)}`;
+  const title = `${formatDollars(estimate.month)}${amount} a month, ${describePriceSource(customPrices)}`;
   return [
     ...wrapAfterLead(`${paint('strong', spec.cluster)}: `, title, columns),
     '',
     paint('faint', header),
     ...lines,
     '',
-    ...[...estimateNotes(estimate), ...backupNotes(spec, own)].flatMap((note) => wrapAfterLead('', note, columns)),
+    ...[...estimateNotes(estimate), ...backupNotes(spec, customPrices)].flatMap((note) =>
+      wrapAfterLead('', note, columns),
+    ),
   ];
 }
 
 /** Aligns all columns but the first at their right end. */
-function alignedRight(rows: readonly (readonly string[])[]): readonly (readonly string[])[] {
+function alignRight(rows: readonly (readonly string[])[]): readonly (readonly string[])[] {
   const widths = COST_HEADER.map((_, column) => Math.max(...rows.map((row) => widthOf(row[column] ?? ''))));
   return rows.map((row) =>
     row.map((cell, column) => (column === 0 ? cell : ' '.repeat((widths[column] ?? 0) - widthOf(cell)) + cell)),
   );
 }
 
-function priceWords(own: OwnPrices): string {
+function describePriceSource(customPrices: OwnPrices): string {
   const list = `with AWS's list prices of ${PRICE_LIST.date} in ${PRICE_LIST.region}`;
-  return own.size === 0 ? list : `${list}, and your own for ${[...own.keys()].join(', ')}`;
+  return customPrices.size === 0 ? list : `${list}, and your own for ${[...customPrices.keys()].join(', ')}`;
 }
 
 /** The note about the price of requests, which the estimate for the load balancer leaves out. */
@@ -148,15 +153,15 @@ export const BACKUP_ASSUMPTIONS =
 
 const SAMPLE_BACKUPS = `The backups of a ${SAMPLE_DISK.sizeGiB} GiB disk`;
 
-function sampleBackupPrice(spec: ClusterSpec, own: OwnPrices): string {
-  return formatDollars(diskPrice(SAMPLE_DISK, diskBackupOf(spec), own).backups);
+function sampleBackupPrice(spec: ClusterSpec, customPrices: OwnPrices): string {
+  return formatDollars(diskPrice(SAMPLE_DISK, diskBackupOf(spec), customPrices).backups);
 }
 
-function backupNotes(spec: ClusterSpec, own: OwnPrices): readonly string[] {
+function backupNotes(spec: ClusterSpec, customPrices: OwnPrices): readonly string[] {
   const backup = diskBackupOf(spec);
   if (backup === undefined) return [];
   return [
-    `${SAMPLE_BACKUPS} cost about ${sampleBackupPrice(spec, own)} a month. ${BACKUP_ASSUMPTIONS}`,
+    `${SAMPLE_BACKUPS} cost about ${sampleBackupPrice(spec, customPrices)} a month. ${BACKUP_ASSUMPTIONS}`,
     backup.copyTo &&
       `The copy of a stack's stored secrets in ${backup.copyTo} adds ${formatDollars(STORAGE_PRICES.secret)} a month.`,
     lockRisk(spec),
@@ -171,27 +176,35 @@ export interface ChangedSpec {
 /** Says how a change of the spec affects the costs, or why that is unknown. Empty if the costs stay the same. */
 export function costChangeLines(
   { before, after }: ChangedSpec,
-  { own, region, columns }: { readonly own: OwnPrices; readonly region: string; readonly columns: number | undefined },
+  {
+    own: customPrices,
+    region,
+    columns,
+  }: { readonly own: OwnPrices; readonly region: string; readonly columns: number | undefined },
 ): readonly string[] {
-  return [costChange(before.spec, after.spec, own, region), backupChange(before.spec, after.spec, own)]
+  return [
+    describeCostChange(before.spec, after.spec, customPrices, region),
+    describeBackupCostChange(before.spec, after.spec, customPrices),
+  ]
     .filter((text) => text !== '')
     .flatMap((text) => wrapAfterLead('', text, columns));
 }
 
-function backupChange(from: ClusterSpec, to: ClusterSpec, own: OwnPrices): string {
-  const [before, after] = [sampleBackupPrice(from, own), sampleBackupPrice(to, own)];
+function describeBackupCostChange(from: ClusterSpec, to: ClusterSpec, customPrices: OwnPrices): string {
+  const [before, after] = [sampleBackupPrice(from, customPrices), sampleBackupPrice(to, customPrices)];
   return before === after ? '' : `${SAMPLE_BACKUPS} cost about ${after} a month instead of ${before}.`;
 }
 
-function costChange(from: ClusterSpec, to: ClusterSpec, own: OwnPrices, region: string): string {
+function describeCostChange(from: ClusterSpec, to: ClusterSpec, customPrices: OwnPrices, region: string): string {
   try {
-    const difference = costDifference(from, to, own);
+    const difference = costDifference(from, to, customPrices);
     if (difference === undefined) return '';
     const { before, after, atMost } = difference;
     const most = atMost === undefined ? '' : `, and up to ${formatDollars(atMost)} with the most machines`;
     const direction = after > before ? 'more' : 'less';
     const amount = after === before ? 'as much' : `${formatDollars(Math.abs(after - before))} ${direction}`;
-    const elsewhere = region === PRICE_LIST.region || own.size > 0 ? '' : `, at the prices of ${PRICE_LIST.region}`;
+    const elsewhere =
+      region === PRICE_LIST.region || customPrices.size > 0 ? '' : `, at the prices of ${PRICE_LIST.region}`;
     const all = after === before ? formatDollars(after) : `${formatDollars(after)} instead of ${formatDollars(before)}`;
     return `Costs ${amount} a month: ${all}${most}${elsewhere}.`;
   } catch (error) {

@@ -20,9 +20,9 @@ interface Fact {
 
 export function machineLines(
   { machine, probe, silent, configHash, launch, suspicion, operation, missingVolume, events }: MachineDescription,
-  look: DescribeLook,
+  viewOptions: DescribeLook,
 ): readonly string[] {
-  const { paint, columns, now } = look;
+  const { paint, columns, now } = viewOptions;
   const { logicalId, instanceId, node, upToDate, volumeId, order } = machine;
   const { word, tone } = summariseMachineState(machine);
   const facts: readonly (Fact | undefined)[] = [
@@ -32,9 +32,9 @@ export function machineLines(
       'config',
       configHash === undefined ? undefined : `${configHash}, ${upToDate === false ? 'outdated' : 'current'}`,
     ),
-    fact('node', node === undefined ? undefined : nodeWords(node)),
+    fact('node', node === undefined ? undefined : describeNode(node)),
     ...(probe === undefined ? [fact('engine', silent)] : probeFacts(probe, now)),
-    fact('launch', launch === undefined ? undefined : launchWords(launch)),
+    fact('launch', launch === undefined ? undefined : describeLaunch(launch)),
     fact(
       'symptom',
       suspicion === undefined ? undefined : `${suspicion.symptom} for ${formatAge(now - suspicion.since)}`,
@@ -55,14 +55,17 @@ export function machineLines(
     ...machine.notes.flatMap((note) => noteLines('  └ ', note, paint, columns)),
     '',
     ...wrapList(
-      facts.filter((one) => one !== undefined),
+      facts.filter((row) => row !== undefined),
       columns,
     ),
-    ...eventSection(events, look),
+    ...eventSection(events, viewOptions),
   ];
 }
 
-/** Where a machine runs, and since when. */
+/**
+ * The rows of `machine describe` that say where a machine runs and since when: its group, IP address, EC2 instance,
+ * availability zone and age.
+ */
 function placementFacts(machine: MachineDescription['machine'], now: Timestamp): readonly (Fact | undefined)[] {
   const { group, logicalId, instanceId, zone, address, launchedAt } = machine;
   const addressKind = logicalId === undefined ? '' : ', logical ID';
@@ -75,12 +78,15 @@ function placementFacts(machine: MachineDescription['machine'], now: Timestamp):
   ];
 }
 
-/** What a machine has reported about itself. */
+/**
+ * The rows of `machine describe` that come from the machine itself, such as the state of its Docker Engine, the result
+ * of its boot script, and its free disk space.
+ */
 function probeFacts(probe: NonNullable<MachineDescription['probe']>, now: Timestamp): readonly (Fact | undefined)[] {
   const { missingPackages, unsentLogs, freeBytes, certificateEnds } = probe;
   return [
-    fact('engine', engineWords(probe)),
-    fact('boot', bootWords(probe)),
+    fact('engine', describeEngine(probe)),
+    fact('boot', describeBoot(probe)),
     fact('missing', missingPackages),
     fact('unsent logs', unsentLogs),
     fact('free', freeBytes === undefined ? undefined : `${(freeBytes / 2 ** 30).toFixed(1)} GiB`),
@@ -88,8 +94,11 @@ function probeFacts(probe: NonNullable<MachineDescription['probe']>, now: Timest
   ];
 }
 
-export function groupLines({ seen, spec, image, events }: GroupDescription, look: DescribeLook): readonly string[] {
-  const { paint, columns, now } = look;
+export function groupLines(
+  { seen, spec, image, events }: GroupDescription,
+  viewOptions: DescribeLook,
+): readonly string[] {
+  const { paint, columns, now } = viewOptions;
   const { update, volume, labels, engine, sysctls, initCommands } = spec;
   const amount = (limit: typeof update.maxSurge): string =>
     limit.kind === 'count' ? String(limit.count) : `${limit.percent}%`;
@@ -103,8 +112,8 @@ export function groupLines({ seen, spec, image, events }: GroupDescription, look
     fact('image', image.imageId),
     fact('volume', `${volume.sizeGiB} GiB, ${volume.type}`),
     fact('labels', labelled.length === 0 ? undefined : labelled.join(', ')),
-    fact('engine', namesIn(engine)),
-    fact('sysctls', namesIn(sysctls)),
+    fact('engine', joinKeys(engine)),
+    fact('sysctls', joinKeys(sysctls)),
     fact('at boot', initCommands.length === 0 ? undefined : `${initCommands.length} commands`),
     fact('update', `${policy}, healthySeconds ${update.healthySeconds}`),
     fact('on failure', update.onFailure),
@@ -116,7 +125,7 @@ export function groupLines({ seen, spec, image, events }: GroupDescription, look
     paint('strong', seen.name),
     '',
     ...wrapList(
-      facts.filter((one) => one !== undefined),
+      facts.filter((row) => row !== undefined),
       columns,
     ),
     '',
@@ -125,11 +134,11 @@ export function groupLines({ seen, spec, image, events }: GroupDescription, look
       lines[index] ?? '',
       ...notes.flatMap((note) => noteLines('    └ ', note, paint, columns)),
     ]),
-    ...eventSection(events, look),
+    ...eventSection(events, viewOptions),
   ];
 }
 
-function namesIn(settings: object): string | undefined {
+function joinKeys(settings: object): string | undefined {
   const names = Object.keys(settings);
   return names.length === 0 ? undefined : names.join(', ');
 }
@@ -138,7 +147,7 @@ function fact(lead: string, text: string | undefined): Fact | undefined {
   return text === undefined ? undefined : { lead, text };
 }
 
-function nodeWords({
+function describeNode({
   id,
   role,
   leader,
@@ -150,18 +159,18 @@ function nodeWords({
   return `${id}, ${leader ? 'leader' : role}, ${state}, ${availability}${running}`;
 }
 
-function engineWords({ engine, raftState }: NonNullable<MachineDescription['probe']>): string {
+function describeEngine({ engine, raftState }: NonNullable<MachineDescription['probe']>): string {
   if (engine.state === 'down') return `down; Raft state on its volume: ${raftState}`;
   const error = engine.error === undefined ? '' : `: ${engine.error}`;
   return `Docker ${engine.version}, in the Swarm: ${engine.localState}${error}`;
 }
 
-function bootWords({ boot, uptimeSeconds }: NonNullable<MachineDescription['probe']>): string {
+function describeBoot({ boot, uptimeSeconds }: NonNullable<MachineDescription['probe']>): string {
   const state = boot.state === 'failed' ? `failed: ${boot.reason}` : boot.state;
   return `${state}, up for ${formatAge(uptimeSeconds * SECOND)}`;
 }
 
-function launchWords({
+function describeLaunch({
   slot,
   generation,
   state,
@@ -172,9 +181,9 @@ function launchWords({
   return `${state}, generation ${generation} of ${slot}${failed}${lastError === undefined ? '' : `: ${lastError}`}`;
 }
 
-function eventSection(events: readonly EventRecord[], look: DescribeLook): readonly string[] {
+function eventSection(events: readonly EventRecord[], viewOptions: DescribeLook): readonly string[] {
   if (events.length === 0) return [];
-  const columns = look.columns === undefined ? undefined : look.columns - 2;
-  const lines = events.toReversed().flatMap((event) => eventLines(event, { ...look, columns }));
-  return ['', look.paint('strong', 'Events'), ...lines.map((line) => `  ${line}`)];
+  const columns = viewOptions.columns === undefined ? undefined : viewOptions.columns - 2;
+  const lines = events.toReversed().flatMap((event) => eventLines(event, { ...viewOptions, columns }));
+  return ['', viewOptions.paint('strong', 'Events'), ...lines.map((line) => `  ${line}`)];
 }

@@ -21,7 +21,7 @@ const KINDS: Readonly<Record<EventRecord['kind'], { readonly word: string; reado
   error: { word: 'error', tone: 'bad' },
 };
 
-interface Look {
+interface ViewOptions {
   readonly paint: Paint;
   readonly columns: number | undefined;
   readonly now: Timestamp;
@@ -39,7 +39,7 @@ const MARKS: Readonly<Record<EventTone, readonly [sign: string, tone: TextTone]>
  * Formats related events, such as the steps of one repair, as one line. A problem is red as a whole; other lines have a
  * coloured sign.
  */
-export function foldedLines(event: FoldedEvent, { paint, columns, now }: Look): readonly string[] {
+export function foldedLines(event: FoldedEvent, { paint, columns, now }: ViewOptions): readonly string[] {
   const { at, since, reason, steps } = event;
   const [sign, tone] = MARKS[event.tone];
   const lead = `${paint('faint', clockTime(at, now))}  ${paint(tone, sign)} `;
@@ -56,20 +56,20 @@ export function foldedLines(event: FoldedEvent, { paint, columns, now }: Look): 
 }
 
 /** Formats a single event, as the event log has stored it. */
-export function eventLines(event: EventRecord, { paint, columns, now }: Look): readonly string[] {
+export function eventLines(event: EventRecord, { paint, columns, now }: ViewOptions): readonly string[] {
   const { at, kind, name, subject, reason } = event;
   const { word } = KINDS[kind];
   const tone = eventToneOf(event) === 'bad' ? 'bad' : KINDS[kind].tone;
   const lead = `${paint('faint', clockTime(at, now))}  ${paint(tone, word.padEnd(9))}  `;
   const what = kind === 'whole' || kind === 'not-whole' ? subject : `${name} ${subject}`;
-  // A colon at the end of the reason is removed. It is left there if the action had no result to append.
+  // An event's reason is stored with a trailing colon if its action had no result to append, so that colon is removed.
   return wrapAfterLead(lead, `${what}: ${reason.replace(/:\s*$/, '')}`, columns);
 }
 
-const TROUBLE: ReadonlySet<EventRecord['kind']> = new Set(['action-failed', 'held', 'warning', 'error']);
+const PROBLEM_KINDS: ReadonlySet<EventRecord['kind']> = new Set(['action-failed', 'held', 'warning', 'error']);
 
 /** Formats an event while a command waits: one line, cut at the screen's edge. Problems are printed in full. */
-export function progressLines(event: EventRecord, { columns, ...look }: Look): readonly string[] {
-  if (columns === undefined || TROUBLE.has(event.kind)) return eventLines(event, { ...look, columns });
-  return eventLines(event, { ...look, columns: undefined }).map((line) => truncateLine(line, columns));
+export function progressLines(event: EventRecord, { columns, ...viewOptions }: ViewOptions): readonly string[] {
+  if (columns === undefined || PROBLEM_KINDS.has(event.kind)) return eventLines(event, { ...viewOptions, columns });
+  return eventLines(event, { ...viewOptions, columns: undefined }).map((line) => truncateLine(line, columns));
 }

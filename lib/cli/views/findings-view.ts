@@ -18,7 +18,10 @@ const MARKS: Readonly<Record<ClusterFinding['severity'], { readonly mark: string
   note: { mark: '…', tone: 'faint' },
 };
 
-/** The causes of the cluster's trouble, each with its effect and its next step. Empty if nothing is wrong. */
+/**
+ * Formats the list of problems at the top of `everswarm status`. Each entry names a cause, its effect, and what the
+ * user should do next. Returns no lines if nothing is wrong.
+ */
 export function findingLines(
   findings: readonly ClusterFinding[],
   { paint, columns, all }: FindingsLook,

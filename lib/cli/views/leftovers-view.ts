@@ -37,11 +37,11 @@ export function leftoverList(
     unread,
     copiedTo,
   }: ClusterLeftovers & { readonly cluster: string; readonly region: string },
-  own: OwnPrices,
+  customPrices: OwnPrices,
 ) {
   const leftovers = found
     .map(({ kind, id, what, bytes, billed, stays, lockedUntil, copiedFrom }) => {
-      const { month } = costItem(what, 1, priceOfStored(billed, own));
+      const { month } = costItem(what, 1, priceOfStored(billed, customPrices));
       return { kind, id, what, bytes, month, stays, lockedUntil, copiedFrom };
     })
     .sort((a, b) => RANK[a.kind] - RANK[b.kind] || compareText(a.what, b.what) || compareText(a.id, b.id));
@@ -50,11 +50,12 @@ export function leftoverList(
 
 export function leftoverLines(list: LeftoverList, found: readonly Leftover[], columns: number | undefined): string[] {
   const { cluster, region, leftovers, month, copiedTo } = list;
-  const say = (text: string, lead = '') => wrapAfterLead(lead, text, columns);
+  const wrapText = (text: string, lead = '') => wrapAfterLead(lead, text, columns);
   const elsewhere = copiedTo.map(
     (other) => `To list its copies in ${other}: everswarm cluster leftovers --cluster ${cluster} --region ${other}`,
   );
-  if (leftovers.length === 0) return [...say(`Found nothing of a cluster "${cluster}" in ${region}.`), ...elsewhere];
+  if (leftovers.length === 0)
+    return [...wrapText(`Found nothing of a cluster "${cluster}" in ${region}.`), ...elsewhere];
   const folded = foldHourly(leftovers, found);
   // The name goes into the last column, where the long names of log groups push no other column away.
   const rows = folded.map(({ kind, id, what, bytes, month }) => [
@@ -63,18 +64,18 @@ export function leftoverLines(list: LeftoverList, found: readonly Leftover[], co
     bytes === undefined ? '' : size(bytes),
     what === '' ? id : `${id}  ${what}`,
   ]);
-  const staying = folded.flatMap(({ kind, id, stays }) => (stays ? say(`${kind} ${id}: ${stays}`, '  ') : []));
+  const staying = folded.flatMap(({ kind, id, stays }) => (stays ? wrapText(`${kind} ${id}: ${stays}`, '  ') : []));
   const lastLock = Math.max(0, ...leftovers.map(({ lockedUntil = 0 }) => lockedUntil));
   const source = region === PRICE_LIST.region ? '' : ` at the prices of ${PRICE_LIST.region}`;
   const price = `about ${formatDollars(month)} a month${source}`;
   return [
     ...table(['KIND', 'A MONTH', 'SIZE', 'WHAT'], rows),
     '',
-    ...say(`The cluster "${cluster}" has left ${counted(leftovers.length, 'thing')} in ${region}, for ${price}.`),
+    ...wrapText(`The cluster "${cluster}" has left ${counted(leftovers.length, 'thing')} in ${region}, for ${price}.`),
     ...(staying.length === 0 ? [] : ["This command doesn't delete these:", ...staying]),
     ...(lastLock === 0
       ? []
-      : say(`The last lock ends at ${momentInWords(lastLock)}. Locked backups cost money at least until then.`)),
+      : wrapText(`The last lock ends at ${momentInWords(lastLock)}. Locked backups cost money at least until then.`)),
     ...elsewhere,
   ];
 }
@@ -82,7 +83,9 @@ export function leftoverLines(list: LeftoverList, found: readonly Leftover[], co
 /** Folds the hourly backups of one volume and one day into a single row. */
 function foldHourly(leftovers: LeftoverList['leftovers'], found: readonly Leftover[]): LeftoverList['leftovers'] {
   const hourlyIds = new Set(found.filter(({ isHourlyBackup }) => isHourlyBackup).map(({ id }) => id));
-  const groups = Map.groupBy(leftovers, (one) => (hourlyIds.has(one.id) ? `${one.what} ${one.stays}` : one));
+  const groups = Map.groupBy(leftovers, (leftover) =>
+    hourlyIds.has(leftover.id) ? `${leftover.what} ${leftover.stays}` : leftover,
+  );
   return [...groups.values()].flatMap((alike) => {
     const [first, ...others] = alike;
     if (first === undefined || others.length === 0) return alike;

@@ -31,18 +31,20 @@ interface Item {
 }
 
 /**
- * Formats the plan for a change of the cluster: the changed fields, all steps, what the controller does next, and what
- * it refuses, followed by an empty line.
- * @param look `first` is what the user must do to apply the change, as the start of a sentence
+ * Formats the preview of a change to `swarm.yaml`: the changed fields, the machines that are launched or replaced, what
+ * the controller does next, and what it refuses. An empty line follows.
+ * @param viewOptions its `first` begins the advice for a change that needs an outage, as in "Apply this change, then
+ * run …"
  */
 export function previewLines(
   preview: ChangePreview,
-  look: PreviewLook & { readonly first?: string },
+  viewOptions: PreviewLook & { readonly first?: string },
 ): readonly string[] {
-  const { paint, columns } = look;
+  const { paint, columns } = viewOptions;
   const { changes, steps, next, waiting, outage, layout = [], warnings = [] } = preview;
-  // Actions that are postponed (held) or refused because replacing the only manager means an outage are left out here.
-  // The section "Needs a new machine" explains them.
+  // The only manager can't be replaced without an outage, so the controller postpones or refuses that replacement.
+  // Those entries are left out of the sections "Held" and "Refused", because the section "Needs a new machine" explains
+  // them.
   const held = preview.held.filter(({ rule }) => outage === undefined || !AWAITS_CONSENT.includes(rule));
   const refused = preview.refused
     .filter(({ code }) => code !== 'needs-deploy')
@@ -72,9 +74,9 @@ export function previewLines(
       'Waiting for',
       waiting.map(({ what, subject }) => ({ lead: subject, text: what })),
     ),
-    ...dataLines({ ...preview, pauses: pauses?.length ? pauses : undefined }, look),
-    ...(outage === undefined ? [] : outageLines(outage, look)),
-    ...warnings.flatMap((warning) => warningLines(warning, look)),
+    ...dataLines({ ...preview, pauses: pauses?.length ? pauses : undefined }, viewOptions),
+    ...(outage === undefined ? [] : outageLines(outage, viewOptions)),
+    ...warnings.flatMap((warning) => warningLines(warning, viewOptions)),
     ...(refused.length === 0 ? [] : ['', paint('bad', 'Refused')]),
     ...refused.flatMap(({ what, why, remedy }) => [
       ...wrapAfterLead('  ', `${what}: ${why}.`, columns),
@@ -107,7 +109,11 @@ function outageLines(
     first === undefined ? `Run ${command}.` : `${first}, then run ${command}.`,
     ...(window === undefined ? [] : [`Without that command, the controller replaces it in the window, ${window}.`]),
   ];
-  return ['', paint('busy', 'Needs a new machine'), ...sentences.flatMap((one) => wrapAfterLead('  ', one, columns))];
+  return [
+    '',
+    paint('busy', 'Needs a new machine'),
+    ...sentences.flatMap((sentence) => wrapAfterLead('  ', sentence, columns)),
+  ];
 }
 
 /** Formats the AMIs that change, with their names and ages. Returns no lines if no AMI changes. */
@@ -129,7 +135,7 @@ function stepItem({ what, subject, count, reason }: PreviewStep, paint: Paint): 
   return { lead: `${paint(tone, word.padEnd(11))}  ${subject}${many}`, text: reason };
 }
 
-/** Whether `apply` refuses the change because it needs `cdk deploy`. */
+/** Whether only `npx cdk deploy` can make this change to `swarm.yaml`, so that `everswarm cluster apply` refuses it. */
 export function needsDeployment({ refused }: ChangePreview): boolean {
   return refused.some(({ code }) => code === 'needs-deploy');
 }

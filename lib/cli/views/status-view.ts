@@ -30,27 +30,27 @@ export interface StatusLook {
  */
 const MAX_MACHINES = 20;
 
-export function statusLines(overview: ClusterOverview, look: StatusLook): readonly string[] {
-  const { paint, columns } = look;
-  const timed = { ...look, now: overview.at };
+export function statusLines(overview: ClusterOverview, viewOptions: StatusLook): readonly string[] {
+  const { paint, columns } = viewOptions;
+  const timed = { ...viewOptions, now: overview.at };
   const services = [...appLines(overview.apps, timed), ...serviceStatusLines(overview.services, timed)];
-  const cluster = [...clusterLines(overview, look), ''];
-  // The services are listed before the cluster, unless the Swarm has no quorum or the controller is not active, which
-  // may explain why services fail.
-  const isCalm = overview.quorum.state === 'quorum' && overview.mode === 'active';
-  const findings = findingLines(overview.findings, look);
+  const cluster = [...clusterLines(overview, viewOptions), ''];
+  // Whether the lines about services come before those about the cluster. They do, unless the Swarm has no quorum or
+  // the controller is not active, because that may be the reason why services fail, and should be read first.
+  const showsServicesFirst = overview.quorum.state === 'quorum' && overview.mode === 'active';
+  const findings = findingLines(overview.findings, viewOptions);
   const gap = findings.length === 0 ? [''] : [];
-  const both = isCalm ? [...gap, ...services, '', ...cluster] : [...cluster, ...services, ''];
+  const both = showsServicesFirst ? [...gap, ...services, '', ...cluster] : [...cluster, ...services, ''];
   return [
-    ...titleLines(overview, look),
+    ...titleLines(overview, viewOptions),
     ...findings,
     ...(services.length === 0 ? cluster : both),
-    ...machineLines(overview, look),
-    ...publicLines(overview, look),
-    ...ingressLines(overview, look),
+    ...machineLines(overview, viewOptions),
+    ...publicLines(overview, viewOptions),
+    ...ingressLines(overview, viewOptions),
     ...volumeStatusLines(overview, { paint, columns, now: overview.at }),
-    ...overview.unplaced.flatMap((one) =>
-      coloured(paint, 'busy', wrapAfterLead(`${one.service}: `, unplacedInWords(one), columns)),
+    ...overview.unplaced.flatMap((entry) =>
+      coloured(paint, 'busy', wrapAfterLead(`${entry.service}: `, unplacedInWords(entry), columns)),
     ),
     ...section(
       'Other',
@@ -80,13 +80,13 @@ function clusterLines(overview: ClusterOverview, { paint, columns }: StatusLook)
   const { quorum } = overview;
   const leads = quorum.leader === undefined ? '' : `; ${quorum.leader} leads`;
   return [
-    ...coloured(paint, quorumTone(overview), wrapAfterLead('', `${quorum.words}${leads}`, columns)),
-    ...strangerBanners(overview).flatMap((text) => coloured(paint, 'bad', wrapAfterLead('', text, columns))),
+    ...coloured(paint, chooseQuorumTone(overview), wrapAfterLead('', `${quorum.words}${leads}`, columns)),
+    ...describeUnknownNodes(overview).flatMap((text) => coloured(paint, 'bad', wrapAfterLead('', text, columns))),
     ...modeBanners(overview).flatMap((text) => coloured(paint, 'busy', wrapAfterLead('', text, columns))),
   ];
 }
 
-function quorumTone({ quorum, asked }: ClusterOverview): TextTone {
+function chooseQuorumTone({ quorum, asked }: ClusterOverview): TextTone {
   if (quorum.state === 'absent' || (quorum.state === 'unknown' && !asked)) return 'faint';
   if (quorum.state === 'electing' || quorum.state === 'unknown') return 'busy';
   if (quorum.state !== 'quorum') return 'bad';
@@ -94,12 +94,14 @@ function quorumTone({ quorum, asked }: ClusterOverview): TextTone {
 }
 
 /** The most unknown Swarm nodes to name. `-o json` lists all of them. */
-const MAX_STRANGERS = 5;
+const MAX_UNKNOWN_NODES = 5;
 
-function strangerBanners({ strangers }: ClusterOverview): readonly string[] {
-  const named = strangers.slice(0, MAX_STRANGERS).map(({ id, what }) => `Stranger in the Swarm: ${what}, node ${id}.`);
+function describeUnknownNodes({ strangers }: ClusterOverview): readonly string[] {
+  const named = strangers
+    .slice(0, MAX_UNKNOWN_NODES)
+    .map(({ id, what }) => `Stranger in the Swarm: ${what}, node ${id}.`);
   if (strangers.length === 0) return [];
-  const more = strangers.length > MAX_STRANGERS ? [`And ${strangers.length - MAX_STRANGERS} more.`] : [];
+  const more = strangers.length > MAX_UNKNOWN_NODES ? [`And ${strangers.length - MAX_UNKNOWN_NODES} more.`] : [];
   return [...named, ...more, 'The controller joins only its own machines. See `everswarm docs strangers`.'];
 }
 
@@ -118,14 +120,14 @@ function modeBanners({ at, recovery, mode, lastPass }: ClusterOverview): readonl
   return banners;
 }
 
-function machineLines({ groups, others, at }: ClusterOverview, look: StatusLook): readonly string[] {
-  const { paint, columns } = look;
+function machineLines({ groups, others, at }: ClusterOverview, viewOptions: StatusLook): readonly string[] {
+  const { paint, columns } = viewOptions;
   const blocks = [
     ...groups.map((group) => ({
-      title: groupTitle(group, look, at),
+      title: groupTitle(group, viewOptions, at),
       notes: group.notes,
       size: group.size && describeGroupSize(group.size, at),
-      ...chooseMachinesToShow(group.machines, look.all),
+      ...chooseMachinesToShow(group.machines, viewOptions.all),
     })),
     ...(others.length === 0
       ? []
@@ -134,7 +136,7 @@ function machineLines({ groups, others, at }: ClusterOverview, look: StatusLook)
             title: [paint('busy', 'not declared')],
             notes: [],
             size: undefined,
-            ...chooseMachinesToShow(others, look.all),
+            ...chooseMachinesToShow(others, viewOptions.all),
           },
         ]),
   ];
@@ -144,16 +146,16 @@ function machineLines({ groups, others, at }: ClusterOverview, look: StatusLook)
   );
   const out = [header];
   let next = 0;
-  for (const { title, notes: own, size, shown, left } of blocks) {
+  for (const { title, notes: groupNotes, size, shown, left } of blocks) {
     out.push(...title);
     if (size !== undefined) out.push(...coloured(paint, 'faint', wrapAfterLead('  └ ', size, columns)));
-    out.push(...own.flatMap((note) => noteLines('  └ ', note, paint, columns)));
+    out.push(...groupNotes.flatMap((note) => noteLines('  └ ', note, paint, columns)));
     for (const { notes } of shown) {
       out.push(lines[next] ?? '');
       next += 1;
       for (const note of notes) out.push(...noteLines('    └ ', note, paint, columns));
     }
-    if (left.length > 0) out.push(paint('faint', `  ${leftWords(left)} (--all shows them)`));
+    if (left.length > 0) out.push(paint('faint', `  ${describeHiddenMachines(left)} (--all shows them)`));
   }
   return out;
 }
@@ -163,13 +165,17 @@ function publicLines({ publicAddresses }: ClusterOverview, { paint, columns }: S
   return wrapAfterLead(`${paint('strong', 'public address')}  `, publicAddresses.join(', '), columns);
 }
 
-/** The load balancer's lines. They name only URLs that don't answer, and labels that can't work. */
+/**
+ * Formats the part about the load balancer in `everswarm status`: a summary, and a line for each service whose URL
+ * doesn't answer or whose labels can't work.
+ */
 function ingressLines({ ingress, elsewhere }: ClusterOverview, { paint, columns }: StatusLook): readonly string[] {
   if (ingress === undefined) return [];
   const { balancer, addresses = [], problems } = ingress;
   const isSeen = balancer === undefined ? addresses.length > 0 : balancer.unseen === undefined;
   const silent = isSeen ? addresses.filter((address) => !isAnswering(address)) : [];
-  // A service for which the controller has planned an action is left out here, because the section "Other" names it.
+  // Whether the controller has an action planned for the service. Such a service gets no line below the load balancer,
+  // because the section "Other" at the end of the status already names it.
   const isPlanned = ({ service }: AddressOverview): boolean => elsewhere.some(({ subject }) => subject === service);
   const place = isSeen && balancer ? ` at ${balancer.name}` : '';
   const tone = isSeen && silent.length === 0 ? 'plain' : 'busy';
@@ -177,7 +183,7 @@ function ingressLines({ ingress, elsewhere }: ClusterOverview, { paint, columns 
     ...wrapAfterLead(`${paint('strong', 'ingress')}  `, `${paint(tone, answersInWords(ingress))}${place}`, columns),
     ...[
       ...silent
-        .filter((one) => !isPlanned(one))
+        .filter((entry) => !isPlanned(entry))
         .map(({ service, reason = 'does not answer' }) => `${service}: ${reason}`),
       ...problems.map((problem) => `${problem.service}: ${describeAddressProblem(problem)}`),
     ].flatMap((text) => coloured(paint, 'busy', wrapAfterLead('  └ ', text, columns))),
@@ -191,7 +197,7 @@ function chooseMachinesToShow(machines: readonly MachineOverview[], all: boolean
   return { shown, left: machines.filter((machine) => !shown.includes(machine)) };
 }
 
-function leftWords(left: readonly MachineOverview[]): string {
+function describeHiddenMachines(left: readonly MachineOverview[]): string {
   const ready = left.filter(({ condition }) => condition === 'healthy').length;
   return `… and ${left.length} more, ${ready === left.length ? 'all' : ready} ready`;
 }
@@ -204,14 +210,14 @@ function groupTitle(
   const count = healthy > declared ? `${healthy} ready, ${declared} declared` : `${healthy} of ${declared} ready`;
   const unknown = machines.filter(({ condition }) => condition === 'unknown').length;
   const rest = unknown === 0 ? '' : `, ${unknown} unknown`;
-  const roll = rolloutWords(rollout);
+  const roll = describeRollout(rollout);
   const tone = healthy === declared ? 'plain' : 'busy';
   const state = lastKnown ? unknownBut(`${lastKnown.healthy} of ${declared} ready`, now - lastKnown.at) : count + rest;
   const words = `${paint(tone, state)}${roll === '' ? '' : `, ${paint('busy', roll)}`}`;
   return wrapAfterLead(`${paint('strong', name)}  `, words, columns);
 }
 
-function rolloutWords({ phase, outdated, pause }: GroupOverview['rollout']): string {
+function describeRollout({ phase, outdated, pause }: GroupOverview['rollout']): string {
   const left = `${counted(outdated, 'machine')} to replace`;
   if (phase === 'paused') return `rollout paused by ${pause?.by ?? 'the controller'}, ${left}`;
   return phase === 'progressing' && outdated > 0 ? left : '';

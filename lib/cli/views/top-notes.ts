@@ -19,16 +19,16 @@ export function topNotes({ services = [], machines }: UsageOverview): readonly T
 }
 
 function limitNotes(services: readonly ServiceUsage[]): readonly TopNote[] {
-  const near = (key: 'cpus' | 'memoryBytes') =>
+  const findNearLimit = (key: 'cpus' | 'memoryBytes') =>
     services.flatMap(({ name, tasks }) => {
       const task = tasks.find(({ used, limit }) => (used?.[key] ?? 0) >= NEAR_LIMIT * (limit[key] ?? Number.NaN));
       return task === undefined ? [] : [{ name, task }];
     });
-  const full = near('memoryBytes').map(
+  const full = findNearLimit('memoryBytes').map(
     ({ name, task: { used, limit } }) =>
       `${name} (${composeSize(used?.memoryBytes ?? 0)} of ${composeSize(limit.memoryBytes ?? 0)})`,
   );
-  const slowed = near('cpus').map(({ name }) => name);
+  const slowed = findNearLimit('cpus').map(({ name }) => name);
   const notes: TopNote[] = [];
   if (full.length > 0) {
     notes.push({ tone: 'bad', text: `Near the memory limit, where a task is killed: ${shortList(full)}.` });
@@ -46,27 +46,27 @@ function silenceNotes(machines: readonly MachineUsage[]): readonly TopNote[] {
   const silent = machines.filter(({ noAnswer }) => noAnswer !== undefined);
   return [...Map.groupBy(silent, ({ noAnswer }) => noAnswer)]
     .slice(0, MAX_REASONS)
-    .map(([reason, some]) => ({ tone: 'busy', text: `No answer from ${namesOf(some)}: ${reason}` }));
+    .map(([reason, affected]) => ({ tone: 'busy', text: `No answer from ${listMachineNames(affected)}: ${reason}` }));
 }
 
 function creditNotes(machines: readonly MachineUsage[]): readonly TopNote[] {
   const busy = machines.filter(({ surcharge }) => surcharge !== undefined);
-  return [...Map.groupBy(busy, ({ instanceType }) => instanceType)].flatMap(([type, some]): TopNote[] => {
-    const { baseline, price, instead } = some[0]?.surcharge ?? {};
+  return [...Map.groupBy(busy, ({ instanceType }) => instanceType)].flatMap(([type, affected]): TopNote[] => {
+    const { baseline, price, instead } = affected[0]?.surcharge ?? {};
     if (price === undefined || instead === undefined) return [];
-    const credits = some.reduce((sum, { surcharge }) => sum + (surcharge?.credits ?? 0), 0) / some.length;
-    const [verb, who] = some.length === 1 ? ['uses', 'it'] : ['use', 'each'];
+    const credits = affected.reduce((sum, { surcharge }) => sum + (surcharge?.credits ?? 0), 0) / affected.length;
+    const [verb, who] = affected.length === 1 ? ['uses', 'it'] : ['use', 'each'];
     const other = `${instead.instanceType} needs no credits and costs ${formatDollars(instead.price)}`;
     const advice =
       instead.price < price + credits ? `Choose ${other.replace(' ', ': it ')}.` : `That is still cheaper: ${other}.`;
     const text =
-      `${namesOf(some)} ${verb} more than the ${baseline} % of CPU that the price of a ${type} includes. ` +
+      `${listMachineNames(affected)} ${verb} more than the ${baseline} % of CPU that the price of a ${type} includes. ` +
       `If that lasts, ${who} costs ${formatDollars(price + credits)} a month instead of ${formatDollars(price)} ` +
       `(prices of ${PRICE_LIST.region}). ${advice}`;
     return [{ tone: 'busy', text }];
   });
 }
 
-function namesOf(machines: readonly MachineUsage[]): string {
+function listMachineNames(machines: readonly MachineUsage[]): string {
   return shortList(machines.map(({ address, instanceId }) => address ?? instanceId));
 }

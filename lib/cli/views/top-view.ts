@@ -12,46 +12,54 @@ export interface TopLook {
   /** The most lines to print. If the tables need more, they show only their busiest rows. @default no limit */
   readonly rows: number | undefined;
   readonly region: string;
-  /** The stack or service that the person asked for. */
+  /**
+   * The name of the stack or service that the user has typed after `everswarm top`, or `undefined` for all services.
+   */
   readonly name: string | undefined;
 }
 
 /** The lines above each table's rows: an empty line, and two lines of titles. */
 const TABLE_HEAD = 3;
-/** The rows that a table keeps even on a small screen. */
+/**
+ * How many rows each table of `everswarm top` keeps on a small screen. The warnings below the tables are cut instead.
+ */
 const MIN_ROWS = 3;
 
-export function topLines(usage: UsageOverview, look: TopLook): readonly string[] {
-  const { paint, columns, rows = Number.POSITIVE_INFINITY } = look;
-  const head = headLines(usage, look);
+export function topLines(usage: UsageOverview, viewOptions: TopLook): readonly string[] {
+  const { paint, columns, rows = Number.POSITIVE_INFINITY } = viewOptions;
+  const head = headLines(usage, viewOptions);
   const notes = topNotes(usage).flatMap(({ tone, text }) => coloured(paint, tone, wrapAfterLead('! ', text, columns)));
-  const services = serviceTable(usage.services ?? [], look.name);
+  const services = serviceTable(usage.services ?? [], viewOptions.name);
   const tableCount = [services.rows, usage.machines].filter(({ length }) => length > 0).length;
   const free = rows - head.length - tableCount * TABLE_HEAD;
   const needed = Math.min(MIN_ROWS, services.rows.length) + Math.min(MIN_ROWS, usage.machines.length);
   const foot = notes.length === 0 ? [] : ['', ...notes].slice(0, Math.max(0, free - needed));
   const room = free - foot.length;
   const forMachines = Math.min(usage.machines.length, Math.max(Math.floor(room / 2), room - services.rows.length));
-  const machines = machineTable(forMachines < usage.machines.length ? byLoad(usage.machines) : usage.machines);
+  const machines = machineTable(forMachines < usage.machines.length ? sortByLoad(usage.machines) : usage.machines);
   const shown = [
     { table: services, most: room - forMachines },
     { table: machines, most: forMachines },
   ].filter(({ table }) => table.rows.length > 0);
   const lines = usageTables(
     shown.map(({ table }) => table),
-    look,
+    viewOptions,
   );
   const tables = shown.flatMap(({ table, most }, index) => {
-    const own = lines[index] ?? [];
-    if (table.rows.length <= most) return ['', ...own];
+    const tableLines = lines[index] ?? [];
+    if (table.rows.length <= most) return ['', ...tableLines];
     const kept = Math.max(1, most - 1);
-    return ['', ...own.slice(0, TABLE_HEAD - 1 + kept), paint('faint', `… and ${table.rows.length - kept} more`)];
+    return [
+      '',
+      ...tableLines.slice(0, TABLE_HEAD - 1 + kept),
+      paint('faint', `… and ${table.rows.length - kept} more`),
+    ];
   });
   return [...head, ...tables, ...foot];
 }
 
-function headLines({ cluster, services, unlisted, machines }: UsageOverview, look: TopLook): readonly string[] {
-  const { paint, columns, region } = look;
+function headLines({ cluster, services, unlisted, machines }: UsageOverview, viewOptions: TopLook): readonly string[] {
+  const { paint, columns, region } = viewOptions;
   const silent = machines.filter(({ noAnswer }) => noAnswer !== undefined).length;
   const counts = [
     ...(services === undefined ? [] : [counted(services.length, 'service')]),
@@ -68,11 +76,14 @@ function headLines({ cluster, services, unlisted, machines }: UsageOverview, loo
   ];
 }
 
-/** The table of services for `everswarm top`. If the user has named a single service, its tasks are listed below it. */
+/**
+ * Builds the table of services for `everswarm top`. If the user has named a single service, each of its tasks gets a
+ * row below the service's row.
+ */
 function serviceTable(services: readonly ServiceUsage[], name: string | undefined): UsageTable {
   const [only] = services;
-  const isOne = name !== undefined && only !== undefined && services.length === 1 && only.stack !== name;
-  const tasks = (isOne ? only.tasks : []).map(
+  const isSingleService = name !== undefined && only !== undefined && services.length === 1 && only.stack !== name;
+  const tasks = (isSingleService ? only.tasks : []).map(
     ({ slot, machine, used, reserved, limit }): UsageRow => ({
       name: `  ${slot === undefined ? '' : `${slot} `}on ${machine}`,
       about: [],
@@ -112,7 +123,7 @@ function machineTable(machines: readonly MachineUsage[]): UsageTable {
  * Sorts machines by their use of CPU or memory, the fullest first. Machines that don't answer come last, because a
  * warning below the table names them anyway.
  */
-function byLoad(machines: readonly MachineUsage[]): readonly MachineUsage[] {
+function sortByLoad(machines: readonly MachineUsage[]): readonly MachineUsage[] {
   const load = ({ used, total }: MachineUsage) =>
     used && total ? Math.max(used.cpus / total.cpus, used.memoryBytes / total.memoryBytes) : 0;
   return machines.toSorted((a, b) => load(b) - load(a));

@@ -20,8 +20,8 @@ export const apply: CommandDefinition = {
     { line: 'cluster apply -f prod.yaml --yes', what: 'apply another file without a question' },
     { line: 'cluster apply --no-wait', what: 'return as soon as the spec is stored' },
   ],
-  async run(context, given) {
-    const { ask, file, ...follow } = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const { ask, file, ...follow } = parseOptions(args, OPTIONS);
     const declared = await readProposedSpecFile(context, file);
     const connection = await context.connect();
     return applyProposal(context, connection, await proposeSpec(connection.operator, declared, { ask }), follow);

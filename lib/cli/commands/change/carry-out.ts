@@ -43,19 +43,19 @@ export async function applyProposal(
 ): Promise<ExitCode> {
   const { terminal, paint, format } = context;
   const { before, changed, preview, unchecked, images = [] } = proposal;
-  const limit = parseTimeout(timeout);
+  const timeoutMs = parseTimeout(timeout);
   if (!changed) {
     const data = { changed, version: before.version, preview };
-    const said = `No change: ${operator.cluster} already has this spec (version ${before.version}).`;
-    print(context, { data, lines: () => [said] });
+    const message = `No change: ${operator.cluster} already has this spec (version ${before.version}).`;
+    print(context, { data, lines: () => [message] });
     return EXIT.done;
   }
   if (format === 'table') {
     const title = `${paint('strong', operator.cluster)} in ${region}: version ${before.version} → ${before.version + 1}`;
     const lines = previewLines(preview, { paint, columns: terminal.columns, first: 'Apply this change' });
-    const newer = imageLines(images, { now: operator.clock.now(), paint, columns: terminal.columns });
+    const amiLines = imageLines(images, { now: operator.clock.now(), paint, columns: terminal.columns });
     const cost = costChangeLines(proposal, { own: ownPrices(context.world), region, columns: terminal.columns });
-    for (const line of [title, '', ...newer, ...lines, `${summarisePreview(preview)}.`, ...cost]) terminal.out(line);
+    for (const line of [title, '', ...amiLines, ...lines, `${summarisePreview(preview)}.`, ...cost]) terminal.out(line);
   }
   assertCommittable(proposal);
   if (unchecked !== undefined) terminal.note(`note: ${unchecked}`);
@@ -66,7 +66,8 @@ export async function applyProposal(
   await confirm(context, `Apply this change to ${operator.cluster}?`);
   const committed = await commitProposal(operator, proposal);
   terminal.note(`Version ${committed.version} is in force.`);
-  const followed = wait && pause === undefined ? await followChange(context, operator, committed, limit) : undefined;
+  const followed =
+    wait && pause === undefined ? await followChange(context, operator, committed, timeoutMs) : undefined;
   print(context, {
     data: {
       changed,
@@ -88,8 +89,8 @@ async function followChange(
 ): Promise<{ readonly whole: boolean; readonly exit: ExitCode }> {
   const paint = painter(terminal.noteColor);
   const onEvent = (event: EventRecord): void => {
-    const look = { paint, columns: terminal.noteColumns, now: world.clock.now() };
-    for (const line of progressLines(event, look)) terminal.note(line);
+    const viewOptions = { paint, columns: terminal.noteColumns, now: world.clock.now() };
+    for (const line of progressLines(event, viewOptions)) terminal.note(line);
   };
   const signal = world.interruption();
   const followed = await waitUntilWhole(operator, committed, { clock: world.clock, timeout, onEvent, signal });

@@ -37,26 +37,26 @@ export const cost: CommandDefinition = {
     { line: 'cluster cost --disk 10G --disk 100G', what: 'count two volumes of services' },
     { line: 'cluster cost -o json', what: 'print the amounts for a program' },
   ],
-  async run(context, given) {
-    const { file, price, disk } = parseOptions(given, OPTIONS);
-    const own = ownPrices(context.world, price);
+  async run(context, args) {
+    const { file, price, disk } = parseOptions(args, OPTIONS);
+    const customPrices = ownPrices(context.world, price);
     const sizes = disk.map((text) => parseDiskSize('--disk', text));
     const spec = await readSpecFile(context, file);
-    const estimate = estimateOrRefuse(spec, own, sizes);
+    const estimate = estimateOrRefuse(spec, customPrices, sizes);
     const { cluster } = spec;
     const { paint, terminal } = context;
     print(context, {
-      data: { cluster, currency: 'USD', prices: { ...PRICE_LIST, own: Object.fromEntries(own) }, ...estimate },
-      lines: () => costLines(spec, estimate, own, { paint, columns: terminal.columns }),
+      data: { cluster, currency: 'USD', prices: { ...PRICE_LIST, own: Object.fromEntries(customPrices) }, ...estimate },
+      lines: () => costLines(spec, estimate, customPrices, { paint, columns: terminal.columns }),
     });
     return EXIT.done;
   },
 };
 
 /** Estimates what the cluster costs a month. @throws CliError `usage` for an instance type without a price */
-function estimateOrRefuse(spec: ClusterSpec, own: OwnPrices, diskSizes: readonly number[]): CostEstimate {
+function estimateOrRefuse(spec: ClusterSpec, customPrices: OwnPrices, diskSizes: readonly number[]): CostEstimate {
   try {
-    return estimateCost(spec, own, diskSizes);
+    return estimateCost(spec, customPrices, diskSizes);
   } catch (error) {
     if (!(error instanceof UnknownPriceError)) throw error;
     const remedy = `Add what it costs an hour: --price ${error.instanceType}=<dollars>`;

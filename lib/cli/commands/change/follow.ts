@@ -15,8 +15,9 @@ export interface WaitResult {
 }
 
 /**
- * Waits until the controller reports that all machines of the newly stored spec exist and are healthy, and reports each
- * event until then. It reads only the DynamoDB table. Ctrl-C stops the waiting, and not the controller.
+ * Waits until the controller reports that all machines of a newly stored version of `swarm.yaml` exist and are healthy,
+ * and passes each of the controller's events to `onEvent` until then. It reads only the DynamoDB table. Ctrl-C stops
+ * the waiting, but the controller continues.
  */
 export async function waitUntilWhole(
   { store }: Pick<Operator, 'store'>,
@@ -30,10 +31,10 @@ export async function waitUntilWhole(
 ): Promise<WaitResult> {
   const { clock, timeout, onEvent, signal } = options;
   const began = clock.monotonic();
-  const newEvents = createNewEventReader(store, committed.committedAt);
+  const readNewEvents = createNewEventReader(store, committed.committedAt);
   for (;;) {
     const status = await store.status();
-    for (const event of await newEvents()) onEvent(event);
+    for (const event of await readNewEvents()) onEvent(event);
     const milliseconds = clock.monotonic() - began;
     const isCurrent =
       status !== undefined && status.specVersion >= committed.version && status.at >= committed.committedAt;
@@ -45,8 +46,9 @@ export async function waitUntilWhole(
 }
 
 /**
- * If nothing is left but to replace the only manager, which needs the consent of the user or the weekly window because
- * it causes an outage, returns the reason for the wait. That wait can take days.
+ * Returns why the controller is waiting, if its only remaining work is to replace the cluster's only manager. That
+ * causes an outage, so the controller waits until the user agrees or the weekly maintenance window begins, which can
+ * take days. Returns `undefined` in every other case.
  */
 export function awaitedConsent({ held, waiting }: ClusterStatus): string | undefined {
   return waiting.length === 0 && held.every(({ rule }) => AWAITS_CONSENT.includes(rule)) ? held[0]?.reason : undefined;

@@ -15,8 +15,8 @@ import { FILE_OPTION, readProposedSpecFile } from './read-spec-file.ts';
 
 const OPTIONS = z.object({ ask: z.boolean(), file: z.string().optional() });
 /**
- * `cluster plan` exits with 1 if a change is refused with one of these codes: the change removes the machine of a disk
- * (`home`), makes a boot script too long, or needs a newer controller.
+ * The codes of the refusals that make `cluster plan` exit with 1. They mean that the change would remove the machine
+ * that holds a volume's disk (`home`), make a boot script too long, or need a newer controller.
  */
 const FAILING_REFUSALS = ['home', 'boot-script', 'old-controller'];
 
@@ -31,8 +31,8 @@ export const planCommand: CommandDefinition = {
     { line: 'cluster plan', what: 'show what is left to do' },
     { line: 'cluster plan -f swarm.yaml', what: 'show what this file would change' },
   ],
-  async run(context, given) {
-    const { ask, file } = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const { ask, file } = parseOptions(args, OPTIONS);
     const declared = file === undefined ? undefined : await readProposedSpecFile(context, file);
     const { operator, region } = await context.connect();
     const proposal =
@@ -48,8 +48,8 @@ export const planCommand: CommandDefinition = {
         const isIdle = [preview.steps, preview.next, preview.held, preview.waiting].every(({ length }) => length === 0);
         const refreshes = refreshLines(preview, { paint, columns: terminal.columns });
         if (isIdle && !changed && preview.refused.length === 0) {
-          const said = `${title}. Nothing to do: the cluster matches ${file ?? 'its spec'}.`;
-          return [...wrapAfterLead('', said, terminal.columns), ...refreshes];
+          const message = `${title}. Nothing to do: the cluster matches ${file ?? 'its spec'}.`;
+          return [...wrapAfterLead('', message, terminal.columns), ...refreshes];
         }
         const plannedFor = changed ? ` → ${before.version + 1}, from ${file}` : ', what is left to do';
         return [

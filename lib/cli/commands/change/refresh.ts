@@ -15,10 +15,10 @@ export const refresh: CommandDefinition = {
     { line: 'machine refresh', what: 'get the newest images for all groups' },
     { line: 'machine refresh workers --yes', what: 'get the newest image for the workers, without a question' },
   ],
-  async run(context, given) {
-    const follow = parseOptions(given, FOLLOW);
+  async run(context, args) {
+    const follow = parseOptions(args, FOLLOW);
     const connection = await context.connect();
-    const proposal = await proposeRefresh(connection.operator, given.operands[0], { ask: true });
+    const proposal = await proposeRefresh(connection.operator, args.operands[0], { ask: true });
     for (const name of proposal.leftOut) {
       const remedy = `run \`everswarm machine refresh ${name}\`, and then \`everswarm machine replace\` for its machine`;
       context.terminal.note(

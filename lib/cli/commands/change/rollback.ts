@@ -58,19 +58,19 @@ export const rollback: CommandDefinition = {
     { line: 'rollback shop --to 7', what: 'return the stack shop to its release 7' },
     { line: 'rollback shop --restore shop_data', what: 'return its code and the data of shop_data together' },
   ],
-  async run(context, given) {
-    const options = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const options = parseOptions(args, OPTIONS);
     if (options.backup.length > 0 && options.restore.length === 0) {
       throw new CliError(EXIT.usage, '--backup is only for --restore', 'Name its volume with --restore.');
     }
-    const [typed] = given.operands;
+    const [typed] = args.operands;
     const target = typed ?? (await stackToChange(context));
     const meansVersion = typed !== undefined && !options.stack && /^\d+$/.test(typed);
     if (STACK_NAME.test(target) && !meansVersion) return await runStackRollback(context, target, options);
 
     parseVersion(target);
     refuseStackOptions(options);
-    return await rollbackSpec.run(context, given);
+    return await rollbackSpec.run(context, args);
   },
 };
 
@@ -80,8 +80,8 @@ export const rollbackSpec: CommandDefinition = {
   options: FOLLOW_OPTIONS,
   changes: true,
   examples: [{ line: 'cluster rollback 4', what: 'return to version 4 of the spec' }],
-  async run(context, given) {
-    const [version, follow] = [parseVersion(given.operands[0] ?? ''), parseOptions(given, FOLLOW)];
+  async run(context, args) {
+    const [version, follow] = [parseVersion(args.operands[0] ?? ''), parseOptions(args, FOLLOW)];
     const connection = await context.connect();
     printScope(
       context,

@@ -26,8 +26,8 @@ export const status: CommandDefinition = {
   async run(context, { operands }) {
     const { operator } = await context.connect();
     const [group] = operands;
-    const found = await readRolloutStatus(operator, group === undefined ? undefined : [group]);
-    print(context, { data: found, lines: () => found.flatMap((one) => rolloutLines(context, one)) });
+    const rollouts = await readRolloutStatus(operator, group === undefined ? undefined : [group]);
+    print(context, { data: rollouts, lines: () => rollouts.flatMap((rollout) => rolloutLines(context, rollout)) });
     return EXIT.done;
   },
 };
@@ -41,9 +41,9 @@ export const pause: CommandDefinition = {
   options: [REASON_OPTION],
   changes: true,
   examples: [{ line: 'cluster rollout pause workers -r "errors since 14:00"', what: 'tell your colleagues why' }],
-  async run(context, given) {
-    const group = requiredOperand(given);
-    const { reason } = parseOptions(given, REASON);
+  async run(context, args) {
+    const group = requiredOperand(args);
+    const { reason } = parseOptions(args, REASON);
     const { operator } = await context.connect();
     await confirm(context, `Pause the rollout of ${group}?`);
     return printStatus(context, await pauseRollout(operator, group, reason));
@@ -55,8 +55,8 @@ export const resume: CommandDefinition = {
   operands: [GROUP],
   changes: true,
   examples: [{ line: 'cluster rollout resume workers', what: 'continue where it was paused' }],
-  async run(context, given) {
-    const group = requiredOperand(given);
+  async run(context, args) {
+    const group = requiredOperand(args);
     const { operator } = await context.connect();
     await confirm(context, `Resume the rollout of ${group}?`);
     return printStatus(context, await resumeRollout(operator, group));
@@ -69,9 +69,9 @@ export const undo: CommandDefinition = {
   options: FOLLOW_OPTIONS,
   changes: true,
   examples: [{ line: 'cluster rollout undo workers', what: 'also works for a paused rollout' }],
-  async run(context, given) {
-    const group = requiredOperand(given);
-    const follow = parseOptions(given, FOLLOW);
+  async run(context, args) {
+    const group = requiredOperand(args);
+    const follow = parseOptions(args, FOLLOW);
     const connection = await context.connect();
     return applyProposal(context, connection, await proposeUndo(connection.operator, group, { ask: true }), follow);
   },

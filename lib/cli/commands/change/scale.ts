@@ -33,26 +33,26 @@ export const scale: CommandDefinition = {
     { line: 'scale web=3', what: "run three replicas of the service web of this directory's project" },
     { line: 'scale shop_worker=0 -y', what: 'stop a service, without a question' },
   ],
-  async run(context, given) {
-    const numbers = parseSizes(given);
+  async run(context, args) {
+    const numbers = parseSizes(args);
     const { committed } = await loadSpecAndRecords((await context.connect()).operator);
     const groups = [...numbers.keys()].filter((name) => Object.hasOwn(committed.spec.groups, name));
-    if (groups.length === numbers.size) return await changeGroups(context, given);
+    if (groups.length === numbers.size) return await changeGroups(context, args);
     if (groups.length > 0) {
       const others = [...numbers.keys()].filter((name) => !groups.includes(name)).join(', ');
-      const found = `${groups.join(', ')} names machines, and ${others} does not`;
-      throw new OperateError('UnknownGroup', found, 'Scale groups and services in separate commands.');
+      const message = `${groups.join(', ')} names machines, and ${others} does not`;
+      throw new OperateError('UnknownGroup', message, 'Scale groups and services in separate commands.');
     }
-    return await changeServices(context, given, numbers).catch((error: unknown) => {
+    return await changeServices(context, args, numbers).catch((error: unknown) => {
       if (!(error instanceof OperateError) || !['UnknownService', 'NoSwarm'].includes(error.code)) throw error;
       const names = Object.keys(committed.spec.groups).sort();
-      const [meant] = [...numbers.keys()].flatMap((name) => suggest(name, names) ?? []);
-      const remedy = meant
-        ? `Did you mean ${meant}?`
+      const [suggestion] = [...numbers.keys()].flatMap((name) => suggest(name, names) ?? []);
+      const remedy = suggestion
+        ? `Did you mean ${suggestion}?`
         : `${error.remedy} The groups of machines are: ${names.join(', ')}.`;
-      const found =
+      const message =
         error instanceof UnknownServiceError ? `there is no service or group "${error.given}"` : error.message;
-      throw new OperateError(error.code, found, remedy);
+      throw new OperateError(error.code, message, remedy);
     });
   },
 };
@@ -72,8 +72,8 @@ export const scaleGroups: CommandDefinition = {
   run: changeGroups,
 };
 
-async function changeGroups(context: CommandContext, given: TypedArguments): Promise<ExitCode> {
-  const [follow, sizes] = [parseOptions(given, FOLLOW), parseSizes(given)];
+async function changeGroups(context: CommandContext, args: TypedArguments): Promise<ExitCode> {
+  const [follow, sizes] = [parseOptions(args, FOLLOW), parseSizes(args)];
   const connection = await context.connect();
   const proposal = await proposeScale(connection.operator, sizes, { ask: true });
   printWarnings(

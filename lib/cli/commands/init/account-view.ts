@@ -2,7 +2,10 @@ import { type AccountFinding, BOOTSTRAP } from '../../init/account/finding.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import type { Paint, TextTone } from '../../terminal/style.ts';
 
-/** The result of the account check. A string says why the account can't be read, and `undefined` means `--no-check`. */
+/**
+ * What `init` has found out about the user's AWS account: the results of its checks in one Region. It is a string with
+ * the reason if the account can't be read, and `undefined` if the user passed `--no-check`.
+ */
 export type CheckedAccount =
   | { readonly region: string; readonly findings: readonly AccountFinding[] }
   | string

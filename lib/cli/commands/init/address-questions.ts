@@ -28,7 +28,7 @@ export function declaredHosts(services: readonly ServiceFacts[]): readonly strin
 
 export function askDomain(
   ask: AskQuestion,
-  given: InitOptions,
+  options: InitOptions,
   services: readonly ServiceFacts[],
 ): Promise<string | undefined> {
   const declared = declaredHosts(services).map((host) => parseDomain(host.replace(/^\*\./, '')));
@@ -36,7 +36,7 @@ export function askDomain(
   const isEnough = others.every((host) => isCoveredByCertificate(host, [`${first}`, `*.${first}`]));
   return ask({
     flag: '--domain',
-    given: given.domain,
+    flagValue: options.domain,
     label: 'Domain',
     text: 'Which domain will people open?',
     hint: "For example shop.example.com. With none, they use the load balancer's own name, over HTTP.",
@@ -56,37 +56,37 @@ export interface HttpsPrices {
 
 export async function askZoneOrCertificate(
   ask: AskQuestion,
-  { given, zoneOf, whyNoCaddy }: Pick<InterviewContext, 'given' | 'zoneOf' | 'whyNoCaddy'>,
+  { options, zoneOf, whyNoCaddy }: Pick<InterviewContext, 'options' | 'zoneOf' | 'whyNoCaddy'>,
   { domain, prices }: { readonly domain: string | undefined; readonly prices: HttpsPrices },
 ): Promise<DomainProof | typeof CADDY | undefined> {
-  const flag = given.certificate === undefined ? '--zone' : '--certificate';
-  if (given.zone !== undefined && given.certificate !== undefined) {
+  const flag = options.certificate === undefined ? '--zone' : '--certificate';
+  if (options.zone !== undefined && options.certificate !== undefined) {
     const remedy = 'Use --zone if the DNS of the domain is in Route 53, or --certificate if it is elsewhere.';
     throw new CliError(EXIT.usage, '--zone creates a certificate, so it excludes --certificate', remedy);
   }
-  const typed = given.zone ?? given.certificate;
+  const typed = options.zone ?? options.certificate;
   if (domain === undefined) {
     if (typed === undefined) return undefined;
     throw new CliError(EXIT.usage, `${flag} is for a domain`, 'Add --domain, such as --domain shop.example.com.');
   }
-  const found = typed === undefined ? await zoneOf(domain) : undefined;
-  const caddyObstacle = (given.machines ?? '1') === '1' ? whyNoCaddy : 'Caddy is for one machine';
+  const zoneInAccount = typed === undefined ? await zoneOf(domain) : undefined;
+  const caddyObstacle = (options.machines ?? '1') === '1' ? whyNoCaddy : 'Caddy is for one machine';
   const caddy = `anywhere, and Caddy gets the certificate: one machine without a load balancer, ${prices.caddy}`;
   return await ask<DomainProof | typeof CADDY | undefined>({
     flag,
-    given: typed,
+    flagValue: typed,
     label: 'Zone or certificate',
     text: `Where is the DNS of ${domain}?`,
     hint: `${caddyObstacle === undefined ? `Except with ${CADDY}, a` : 'A'} load balancer serves the domain: ${prices.balancer}.`,
     choices: [
-      found === undefined
+      zoneInAccount === undefined
         ? { lead: 'Z0123…', text: 'in Route 53, in this zone: aws route53 list-hosted-zones' }
-        : { lead: found, text: 'in Route 53, in this zone of your account' },
+        : { lead: zoneInAccount, text: 'in Route 53, in this zone of your account' },
       { lead: 'arn:aws:acm:…', text: 'elsewhere, and this is its certificate: everswarm docs addresses' },
       ...(caddyObstacle === undefined ? [{ lead: CADDY, text: caddy }] : []),
       { lead: LATER, text: 'HTTP only, until you write one of them into swarm.yaml' },
     ],
-    fallback: found ?? LATER,
+    fallback: zoneInAccount ?? LATER,
     read(answer) {
       const zone = INGRESS_FIELDS.zone.safeParse(answer).data;
       if (zone !== undefined) return { zone };
@@ -115,25 +115,25 @@ export interface AddressOffer {
  */
 export async function askPublicService(
   ask: AskQuestion,
-  setting: InterviewContext,
+  interview: InterviewContext,
   offer: AddressOffer,
 ): Promise<Pick<InitAnswers, 'address' | 'notes'>> {
   const {
-    given,
+    options,
     compose: { services, deployed, choice },
-  } = setting;
+  } = interview;
   const { domain, hint } = offer;
   const none = { address: undefined, notes: [] };
-  if (given.service === undefined && (services.length === 0 || declaredHosts(services).length > 0)) return none;
-  const host = chooseHost(given.host, offer);
+  if (options.service === undefined && (services.length === 0 || declaredHosts(services).length > 0)) return none;
+  const host = chooseHost(options.host, offer);
   const service = await ask({
     flag: '--service',
-    given: given.service,
+    flagValue: options.service,
     label: 'Service',
     text: `Which service answers at ${host === EVERY_HOST ? (domain ?? 'the load balancer') : host}?`,
     hint: [choice.doubt && `There is no default: ${choice.doubt}.`, hint].filter(Boolean).join(' ') || undefined,
     choices: [
-      ...services.map((one) => ({ lead: one.name, text: describeService(one) })),
+      ...services.map((candidate) => ({ lead: candidate.name, text: describeService(candidate) })),
       { lead: NONE, text: 'no address' },
     ],
     fallback: choice.doubt === undefined ? choice.service.name : NONE,
@@ -143,20 +143,20 @@ export async function askPublicService(
       return new RefusedAnswer(`one of ${[...services.map(({ name }) => name), NONE].join(', ')}`);
     },
   });
-  if (service === undefined && given.service === undefined && choice.doubt !== undefined) {
-    return { ...none, notes: adviceInDoubt(setting, { ...offer, host }) };
+  if (service === undefined && options.service === undefined && choice.doubt !== undefined) {
+    return { ...none, notes: explainHowToPublish(interview, { ...offer, host }) };
   }
   if (service === undefined || service.host !== undefined) return none;
-  const port = await askPort(ask, setting, service);
+  const port = await askPort(ask, interview, service);
   return { address: { service, host, port }, notes: warnOfProxyRoutes(service, deployed) };
 }
 
-function askPort(ask: AskQuestion, { given, compose }: InterviewContext, service: ServiceFacts): Promise<number> {
+function askPort(ask: AskQuestion, { options, compose }: InterviewContext, service: ServiceFacts): Promise<number> {
   const ports = [...service.published, ...service.inner];
   const proposed = service.name === compose.choice.service?.name ? compose.choice.port : undefined;
   return ask<number>({
     flag: '--port',
-    given: given.port ?? (ports.length === 1 ? ports.join() : undefined),
+    flagValue: options.port ?? (ports.length === 1 ? ports.join() : undefined),
     label: 'Port',
     text: `At which port does ${service.name} speak HTTP, inside its container?`,
     fallback: `${proposed ?? findWebPorts(service)[0] ?? ports[0] ?? 80}`,
@@ -169,17 +169,21 @@ function askPort(ask: AskQuestion, { given, compose }: InterviewContext, service
 
 /** Says what the project's own proxy no longer does once the load balancer reaches a service directly. */
 function warnOfProxyRoutes(service: ServiceFacts, deployed: readonly ServiceFacts[]): readonly string[] {
-  const guards = [...new Set(service.routes.flatMap((route) => route.guards))];
-  const notes = guards.map((guard) => `The address of ${service.name} bypasses the proxy, and so ${guard}.`);
-  const left = deployed.filter((one) => one.name !== service.name && one.routes.length > 0).map(({ name }) => name);
-  if (left.length > 0) {
-    notes.push(`The routes to ${shortList(left)} get no address: \`everswarm docs addresses\`.`);
+  const protections = [...new Set(service.routes.flatMap((route) => route.guards))];
+  const notes = protections.map(
+    (protection) => `The address of ${service.name} bypasses the proxy, and so ${protection}.`,
+  );
+  const routedServices = deployed
+    .filter((candidate) => candidate.name !== service.name && candidate.routes.length > 0)
+    .map(({ name }) => name);
+  if (routedServices.length > 0) {
+    notes.push(`The routes to ${shortList(routedServices)} get no address: \`everswarm docs addresses\`.`);
   }
   return notes;
 }
 
 /** Explains how to give a service a URL by hand, because `init` can't tell which service should be public. */
-function adviceInDoubt(
+function explainHowToPublish(
   { compose, root }: InterviewContext,
   { host, hasIngress }: AddressOffer & { host: string },
 ): readonly string[] {
@@ -195,13 +199,13 @@ function adviceInDoubt(
   ];
 }
 
-function chooseHost(given: string | undefined, { domain, host }: AddressOffer): string {
-  if (given === undefined) return host ?? EVERY_HOST;
-  const name = parseDomain(given);
+function chooseHost(typedHost: string | undefined, { domain, host }: AddressOffer): string {
+  if (typedHost === undefined) return host ?? EVERY_HOST;
+  const name = parseDomain(typedHost);
   if (typeof name === 'string' && (domain === undefined || isCoveredByCertificate(name, [domain, `*.${domain}`])))
     return name;
   const remedy = `Use a name such as www.${domain ?? 'example.com'}. A certificate covers one level below the domain.`;
-  throw new CliError(EXIT.usage, `--host is "${given}"`, remedy);
+  throw new CliError(EXIT.usage, `--host is "${typedHost}"`, remedy);
 }
 
 function describeService({ image, isBuilt, published, inner }: ServiceFacts): string {

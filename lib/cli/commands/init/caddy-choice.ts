@@ -18,9 +18,9 @@ function caddyPaths({ compose, specFile }: ProjectPaths): readonly [string, stri
 }
 
 /** Why `init` can't add Caddy to this project, as a clause. Returns `undefined` if Caddy can be added. */
-export function obstacleToCaddy(places: ProjectPaths): string | undefined {
-  const { folder, compose } = places;
-  const taken = caddyPaths(places).find(folder.has);
+export function obstacleToCaddy(paths: ProjectPaths): string | undefined {
+  const { folder, compose } = paths;
+  const taken = caddyPaths(paths).find(folder.has);
   const fits = withCaddy(compose.text) !== undefined;
   return (
     whyNoCaddy(compose.services) ??
@@ -33,10 +33,10 @@ export function obstacleToCaddy(places: ProjectPaths): string | undefined {
  * The files that Caddy needs: a Caddyfile beside the Compose file, and a machine configuration (flavor) beside
  * `swarm.yaml` that opens Caddy's ports.
  */
-export function caddyFiles(places: ProjectPaths, address: NewAddress): readonly ProjectFileChange[] {
-  const [own, flavor] = caddyPaths(places);
+export function caddyFiles(paths: ProjectPaths, address: NewAddress): readonly ProjectFileChange[] {
+  const [caddyfilePath, flavor] = caddyPaths(paths);
   return [
-    { path: own, before: undefined, after: caddyfile(address) },
+    { path: caddyfilePath, before: undefined, after: caddyfile(address) },
     { path: flavor, before: undefined, after: FLAVOR_TEXT },
   ];
 }

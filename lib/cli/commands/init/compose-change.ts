@@ -42,7 +42,7 @@ export async function composeChanges(
     texts.set(path, served);
   }
   if (address !== undefined) notes.push(...(await addAddress(texts, address, { project, folder })));
-  return { changes: [...texts].map(([one, after]) => ({ path: one, before: folder.read(one), after })), notes };
+  return { changes: [...texts].map(([file, after]) => ({ path: file, before: folder.read(file), after })), notes };
 }
 
 /**
@@ -56,9 +56,9 @@ async function addAddress(
 ): Promise<readonly string[]> {
   const { name } = address.service;
   const file = declaringFileOf(address.service, folder.path);
-  // A file outside the project's folder is left alone, because other projects may include it too.
-  const isForeign = file !== project.path && (file.startsWith('..') || isAbsolute(file));
-  const labelled = isForeign ? undefined : withAddress(texts.get(file) ?? folder.read(file) ?? '', address);
+  // `init` doesn't edit a Compose file outside the project's folder, because other projects may include that file too.
+  const isOutsideProject = file !== project.path && (file.startsWith('..') || isAbsolute(file));
+  const labelled = isOutsideProject ? undefined : withAddress(texts.get(file) ?? folder.read(file) ?? '', address);
   if (
     labelled !== undefined &&
     (await reachesOnlyChosenService(project, new Map([...texts, [file, labelled]]), address))
@@ -66,11 +66,14 @@ async function addAddress(
     texts.set(file, labelled);
     return [];
   }
-  const why = isForeign ? `${file} is outside this folder` : `In ${file}, ${name} shares fields with others`;
+  const why = isOutsideProject ? `${file} is outside this folder` : `In ${file}, ${name} shares fields with others`;
   return [[`${why}. So add this yourself, for ${name} alone:`, ...linesToAdd(address)].join('\n')];
 }
 
-/** Whether the changed files give the URL to the chosen service alone, and not also to a worker that extends it. */
+/**
+ * Checks that the edited Compose files give the URL only to the chosen service, and that its port can be reached.
+ * Another service, such as a worker, could inherit the new labels through `extends`.
+ */
 async function reachesOnlyChosenService(
   project: ComposeProject,
   texts: Map<string, string>,

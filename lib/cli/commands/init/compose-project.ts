@@ -14,9 +14,12 @@ import { inspectLocal } from '../../system/inspect-local.ts';
 import { findComposeFiles, USUAL_FILES } from '../stacks/find-compose-files.ts';
 import type { InitOptions } from './options.ts';
 
-/** The user's Compose project as `init` has read it, from the files that `-f` and similar options have chosen. */
+/**
+ * The user's Compose project as `everswarm init` has read it: its services, and the file that `init` may edit. The
+ * options `-f`, `--compose-profile` and `--env-file` choose what is read.
+ */
 export interface ComposeProject extends SurveyedProject {
-  /** The first Compose file, in the project's folder. */
+  /** The path of the first Compose file, relative to the project's folder. */
   readonly path: string;
   /** The text of the first Compose file, or a starter text if the project has none yet. */
   readonly text: string;
@@ -25,7 +28,11 @@ export interface ComposeProject extends SurveyedProject {
 }
 
 /** Finds and reads the project's Compose files. @throws InitError, CliError */
-export async function openProject(world: CliWorld, folder: ProjectFolder, given: InitOptions): Promise<ComposeProject> {
+export async function openProject(
+  world: CliWorld,
+  folder: ProjectFolder,
+  options: InitOptions,
+): Promise<ComposeProject> {
   const inFolder = (path: string): string => resolve(folder.path, path);
   const readWith = (texts: TextsByPath) => async (path: string) => {
     const name = relative(folder.path, inFolder(path));
@@ -35,19 +42,19 @@ export async function openProject(world: CliWorld, folder: ProjectFolder, given:
       throw new InitError(`can't read ${name}: ${errorMessage(error)}`, 'Check the path and its permissions.');
     });
   };
-  const [environment, envFiles] = [world.variables, given.envFile.map(inFolder)];
+  const [environment, envFiles] = [world.variables, options.envFile.map(inFolder)];
   const local = { environment, envFiles, read: readWith(new Map()), inspect: world.inspect ?? inspectLocal };
-  const [named, ...further] = given.file;
-  const found =
+  const [named, ...further] = options.file;
+  const composeFiles =
     named === undefined
-      ? await findComposeFiles(local, folder.path).catch(unlessMissing)
+      ? await findComposeFiles(local, folder.path).catch(ignoreMissingComposeFile)
       : { paths: [named, ...further] as const, notes: [] };
-  const missing = found?.paths.find((one) => !folder.has(one));
+  const missing = composeFiles?.paths.find((value) => !folder.has(value));
   if (missing !== undefined) {
     const remedy = `Name a Compose file, or leave out -f to get a new ${USUAL_FILES[0]}.`;
     throw new InitError(`there is no file ${missing}`, remedy);
   }
-  const [first, ...others] = found?.paths ?? [USUAL_FILES[0]];
+  const [first, ...others] = composeFiles?.paths ?? [USUAL_FILES[0]];
   const path = relative(folder.path, inFolder(first));
   const text = folder.read(path) ?? firstComposeFile(folder.read('Dockerfile'));
   const paths = [inFolder(first), ...others.map(inFolder)] as const;
@@ -55,24 +62,24 @@ export async function openProject(world: CliWorld, folder: ProjectFolder, given:
     ...local,
     root: folder.path,
     paths,
-    profiles: given.composeProfile,
+    profiles: options.composeProfile,
     readWith: (texts) => readWith(new Map([[path, text], ...texts])),
   });
-  const isUsual = others.length === 0 && path === USUAL_FILES.find(folder.has);
+  const isDefaultFile = others.length === 0 && path === USUAL_FILES.find(folder.has);
   return {
     ...project,
     path,
     text,
     options: [
-      ...(isUsual ? [] : given.file).flatMap((one) => ['-f', one]),
-      ...given.composeProfile.flatMap((one) => ['--compose-profile', one]),
-      ...given.envFile.flatMap((one) => ['--env-file', one]),
+      ...(isDefaultFile ? [] : options.file).flatMap((value) => ['-f', value]),
+      ...options.composeProfile.flatMap((value) => ['--compose-profile', value]),
+      ...options.envFile.flatMap((value) => ['--env-file', value]),
     ],
-    notes: [...project.notes, ...(found?.notes ?? []).map((note) => `${note}.`)],
+    notes: [...project.notes, ...(composeFiles?.notes ?? []).map((note) => `${note}.`)],
   };
 }
 
-function unlessMissing(error: unknown): undefined {
+function ignoreMissingComposeFile(error: unknown): undefined {
   if (!(error instanceof CliError)) throw error;
   return undefined;
 }

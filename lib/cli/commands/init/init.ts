@@ -70,69 +70,82 @@ export const init: CommandDefinition = {
   },
 };
 
-async function setUp(context: CommandContext, named: string | undefined, given: InitOptions): Promise<InitOutcome> {
-  refuseCredentials(given.package ?? '');
-  const folder = openProjectFolder(named ?? '.');
+async function setUp(
+  context: CommandContext,
+  typedFolder: string | undefined,
+  options: InitOptions,
+): Promise<InitOutcome> {
+  refuseCredentials(options.package ?? '');
+  const folder = openProjectFolder(typedFolder ?? '.');
   const layout = detectProjectLayout(folder.read);
   const { specFile, home } = layout;
-  const compose = await openProject(context.world, folder, given);
+  const compose = await openProject(context.world, folder, options);
   const prices = ownPrices(context.world);
-  const opened = await openAccountIfWanted(context, given);
+  const opened = await openAccountIfWanted(context, options);
   const awsAccount = typeof opened === 'object' ? opened : undefined;
   const zoneOf = async (domain: string) => await awsAccount?.zoneOf(domain);
   const offeringsOf = async (types: readonly string[]) => await awsAccount?.offeringsOf(types);
-  const beside = dirname(resolve(folder.path, compose.path));
-  const places = { folder, compose, specFile };
-  const whyNoCaddy = obstacleToCaddy(places);
-  const setting = { given, zoneOf, offeringsOf, compose, folder: beside, root: folder.path, prices, whyNoCaddy };
+  const composeFolder = dirname(resolve(folder.path, compose.path));
+  const paths = { folder, compose, specFile };
+  const whyNoCaddy = obstacleToCaddy(paths);
+  const interview = {
+    options,
+    zoneOf,
+    offeringsOf,
+    compose,
+    folder: composeFolder,
+    root: folder.path,
+    prices,
+    whyNoCaddy,
+  };
   const existingSpec = folder.read(specFile);
   const ask = createInterviewer(context);
   const answers =
     existingSpec === undefined
-      ? await askAll(ask, setting)
-      : await askRest(ask, setting, await readSpecFile(context, resolve(folder.path, specFile)));
+      ? await askAll(ask, interview)
+      : await askRest(ask, interview, await readSpecFile(context, resolve(folder.path, specFile)));
   const { spec, address, hasCaddy } = answers;
   const account = await checkAccount(opened, answers);
   const findings = listFindings(account);
-  const ebsKey = findings.find((one) => one.ebsKey)?.ebsKey;
+  const ebsKey = findings.find((finding) => finding.ebsKey)?.ebsKey;
   const hasCluster = findings.some(({ check }) => check === EXISTING_CLUSTER);
   const isNewProject = existingSpec === undefined && layout.source === undefined && !hasCluster;
 
-  const { source, copy } = await choosePackageSource(context, folder, layout, given);
+  const { source, copy } = await choosePackageSource(context, folder, layout, options);
   const labelled = await composeChanges(compose, folder, { ...answers, isNewProject });
-  const wanted: readonly ProjectFileChange[] = [
+  const proposedChanges: readonly ProjectFileChange[] = [
     { path: specFile, before: existingSpec, after: withSchemaLine(answers.text ?? existingSpec ?? '', home) },
     ...labelled.changes,
-    ...(hasCaddy && address ? caddyFiles(places, address) : []),
+    ...(hasCaddy && address ? caddyFiles(paths, address) : []),
     ...cdkFiles(folder.read, layout, { source, versions: cdkVersions(), ebsKey }),
     ...ignoreFiles(folder.read, compose.secretLines),
   ].filter(({ before, after }) => before !== after);
 
-  const agreed = await confirmFileChanges(context, wanted);
-  const skipped = wanted.filter((change) => !agreed.includes(change)).map(({ path }) => path);
+  const agreed = await confirmFileChanges(context, proposedChanges);
+  const skipped = proposedChanges.filter((change) => !agreed.includes(change)).map(({ path }) => path);
   for (const { path, after } of agreed) folder.write(path, after);
   const hasPackages = !skipped.includes(`${home}package.json`);
   if (copy !== undefined && hasPackages) folder.keep(copy);
   const written = agreed.map(({ path }) => path);
   const installations = hasPackages ? planInstallations(folder, layout, written) : [];
-  const automatic = installations.filter(({ isNpm }) => isNpm && given.install);
+  const automatic = installations.filter(({ isNpm }) => isNpm && options.install);
   await install(context, folder, automatic);
 
-  const pathsOf = (isNew: boolean) =>
-    agreed.filter((one) => isNew === (one.before === undefined)).map(({ path }) => path);
+  const listAgreedPaths = (isNew: boolean) =>
+    agreed.filter((change) => isNew === (change.before === undefined)).map(({ path }) => path);
   const services = await compose.servicesWith(new Map(agreed.map(({ path, after }) => [path, after])));
-  const isBuilt = services.some((one) => one.isBuilt);
+  const isBuilt = services.some((service) => service.isBuilt);
   const dropped = isBuilt ? droppedNotes(agreed, compose.secretLines, folder.has) : [];
-  const ignoredOptions = noteIgnoredOptions(given, specFile, existingSpec);
+  const ignoredOptions = noteIgnoredOptions(options, specFile, existingSpec);
   const isCopyNew = copy !== undefined && hasPackages && source !== layout.source;
   return {
-    ...{ spec, account, prices, skipped, folder: named },
-    created: [...pathsOf(true), ...(isCopyNew ? [copy.path] : [])],
-    changed: pathsOf(false),
+    ...{ spec, account, prices, skipped, folder: typedFolder },
+    created: [...listAgreedPaths(true), ...(isCopyNew ? [copy.path] : [])],
+    changed: listAgreedPaths(false),
     notes: [...ignoredOptions, ...compose.notes, ...answers.notes, ...labelled.notes, ...dropped],
     ...findPublicHost(answers, services, skipped.includes(compose.path)),
     composeOptions: compose.options,
-    installs: installations.filter((one) => !automatic.includes(one)).map(({ command }) => command),
+    installs: installations.filter((installation) => !automatic.includes(installation)).map(({ command }) => command),
   };
 }
 
@@ -171,35 +184,48 @@ function findPublicHost(
   };
 }
 
-/** Names the options that have no effect, because the spec file exists already. */
-function noteIgnoredOptions(given: InitOptions, specFile: string, existingSpec: string | undefined): readonly string[] {
+/**
+ * Returns a note that names the typed options that have no effect, such as `--machines`. They only apply to a new
+ * `swarm.yaml`, and the project has that file already.
+ */
+function noteIgnoredOptions(
+  options: InitOptions,
+  specFile: string,
+  existingSpec: string | undefined,
+): readonly string[] {
   if (existingSpec === undefined) return [];
-  const flags = SPEC_OPTIONS.filter((name) => given[name] !== undefined).map((name) => `--${name}`);
+  const flags = SPEC_OPTIONS.filter((name) => options[name] !== undefined).map((name) => `--${name}`);
   return flags.length === 0 ? [] : [`${specFile} exists, and counts instead of ${flags.join(', ')}. Edit it.`];
 }
 
-/** Chooses where `package.json` gets Everswarm from. The present source stays, unless an option asks for another. */
+/**
+ * Chooses the source of the dependency `everswarm` in the project's `package.json`: a Git URL or a packed file. An
+ * existing source stays, unless `--package` or `--update` asks for another one, or its packed file is missing.
+ */
 async function choosePackageSource(
   { world, terminal }: CommandContext,
   folder: ProjectFolder,
   { home, source }: ProjectLayout,
-  given: InitOptions,
+  options: InitOptions,
 ): Promise<{ readonly source: string; readonly copy?: PackageCopy }> {
-  if (given.package !== undefined && isGitAddress(given.package)) return { source: given.package };
-  const isLost = source?.startsWith('file:') === true && !folder.has(resolve(folder.path, home, source.slice(5)));
-  if (given.package === undefined && !given.update && source !== undefined && !isLost) return { source };
-  if (given.package === undefined && isClone()) terminal.note('Building the package of this clone');
-  const copy = given.package === undefined ? await packRunningVersion(world.variables) : readPackedCopy(given.package);
+  if (options.package !== undefined && isGitAddress(options.package)) return { source: options.package };
+  const isPackedFileMissing =
+    source?.startsWith('file:') === true && !folder.has(resolve(folder.path, home, source.slice(5)));
+  if (options.package === undefined && !options.update && source !== undefined && !isPackedFileMissing)
+    return { source };
+  if (options.package === undefined && isClone()) terminal.note('Building the package of this clone');
+  const copy =
+    options.package === undefined ? await packRunningVersion(world.variables) : readPackedCopy(options.package);
   return { source: `file:${copy.path.slice(home.length)}`, copy };
 }
 
 async function install(
   { world, terminal }: CommandContext,
   folder: ProjectFolder,
-  all: readonly Installation[],
+  installations: readonly Installation[],
 ): Promise<void> {
-  if (all.length > 0) terminal.note('');
-  for (const { home, command } of all) {
+  if (installations.length > 0) terminal.note('');
+  for (const { home, command } of installations) {
     terminal.note(`Running ${command}`);
     await runNpm('install --include=dev --no-audit --no-fund', join(folder.path, home), world.variables);
   }

@@ -17,9 +17,12 @@ export class RefusedAnswer {
 }
 
 export interface InitQuestion<T> {
-  /** The option that answers the question. `given` is its value, if the user typed the option. */
+  /**
+   * The option that answers this question on the command line, such as `--domain`. If the user has typed that option,
+   * its value is in `flagValue`.
+   */
   readonly flag: string;
-  readonly given: string | undefined;
+  readonly flagValue: string | undefined;
   readonly label: string;
   readonly text: string;
   readonly hint?: string | undefined;
@@ -32,7 +35,8 @@ export interface InitQuestion<T> {
 export type AskQuestion = <T>(question: InitQuestion<T>) => Promise<T>;
 
 /**
- * Creates the function that asks what no option has answered. With `--yes` or without a terminal, it takes defaults.
+ * Creates the function through which `init` asks its questions. A question is skipped if the user has answered it with
+ * an option. With `--yes` or without a terminal, the other questions get their default answers.
  */
 export function createInterviewer({ terminal, yes }: Pick<CommandContext, 'terminal' | 'yes'>): AskQuestion {
   const paint = painter(terminal.noteColor);
@@ -58,14 +62,14 @@ export function createInterviewer({ terminal, yes }: Pick<CommandContext, 'termi
   }
 
   return async (question) => {
-    if (!mayAsk || question.given !== undefined) return readOptionOrDefault(question);
+    if (!mayAsk || question.flagValue !== undefined) return readOptionOrDefault(question);
     printQuestion(question);
     return await askUntilAccepted(question);
   };
 }
 
-function readOptionOrDefault<T>({ flag, given, fallback, read }: InitQuestion<T>): T {
-  const answer = read(given?.trim() ?? fallback);
+function readOptionOrDefault<T>({ flag, flagValue, fallback, read }: InitQuestion<T>): T {
+  const answer = read(flagValue?.trim() ?? fallback);
   if (!(answer instanceof RefusedAnswer)) return answer;
-  throw new CliError(EXIT.usage, `${flag} is "${given ?? fallback}"`, `Use ${answer.remedy}.`);
+  throw new CliError(EXIT.usage, `${flag} is "${flagValue ?? fallback}"`, `Use ${answer.remedy}.`);
 }

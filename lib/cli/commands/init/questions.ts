@@ -24,14 +24,17 @@ const OUTAGE_NOTE =
   'minutes then. To decide each time yourself, remove `outage: window` from swarm.yaml.';
 
 export interface InterviewContext {
-  readonly given: InitOptions;
+  readonly options: InitOptions;
   readonly compose: ComposeProject;
   /** The folder of the Compose file. */
   readonly folder: string;
   /** The folder that `init` prepares. */
   readonly root: string;
   readonly prices: OwnPrices;
-  /** Why the project can't get Caddy, as a clause. It is `undefined` if Caddy can be added. */
+  /**
+   * Why `init` can't add the web server Caddy to this project for HTTPS, as text that can follow "because". It is
+   * `undefined` if Caddy can be added.
+   */
   readonly whyNoCaddy: string | undefined;
   /** Finds the domain's zone in Route 53. */
   zoneOf(domain: string): Promise<string | undefined>;
@@ -45,7 +48,7 @@ export interface InitAnswers {
   readonly address: NewAddress | undefined;
   /** Whether Caddy serves the URL, in the place of a load balancer. @default false */
   readonly hasCaddy?: boolean;
-  /** The stack's name, if the Compose file names none. */
+  /** The stack's name that `init` adds to the Compose file. It is `undefined` if the file has a name already. */
   readonly stack: string | undefined;
   /** The domain that the user chose, if it has neither a Route 53 zone nor a certificate yet, and so no HTTPS. */
   readonly openDomain?: string;
@@ -54,22 +57,28 @@ export interface InitAnswers {
 
 export const monthly = (dollars: number): string => `$${Math.round(dollars).toLocaleString('en-US')} a month`;
 
-/** The questions for a project without a `swarm.yaml`. */
-export async function askAll(ask: AskQuestion, setting: InterviewContext): Promise<InitAnswers> {
-  const { given, compose, prices } = setting;
+/**
+ * Asks all questions of `init`, for a project that has no `swarm.yaml` yet, and builds that file's text from the
+ * answers.
+ */
+export async function askAll(ask: AskQuestion, interview: InterviewContext): Promise<InitAnswers> {
+  const { options, compose, prices } = interview;
   const { services } = compose;
-  const name = await askClusterName(ask, setting);
+  const name = await askClusterName(ask, interview);
   const cost = (choices: Partial<SpecChoices>) =>
-    estimateCost(parseSpec(specFile({ name, processor: usualProcessor(setting), machines: 1, ...choices })), prices);
+    estimateCost(
+      parseSpec(specFile({ name, processor: chooseDefaultProcessor(interview), machines: 1, ...choices })),
+      prices,
+    );
   const balancer = monthly(cost({ ingress: { apex: false } }).balancer.month);
-  const domain = await askDomain(ask, given, services);
-  const https = await askZoneOrCertificate(ask, setting, {
+  const domain = await askDomain(ask, options, services);
+  const https = await askZoneOrCertificate(ask, interview, {
     domain,
     prices: { balancer, caddy: monthly(cost({}).month) },
   });
   const hasCaddy = https === CADDY;
   const proof = https === CADDY ? undefined : https;
-  const { address, notes: advice } = await askPublicService(ask, setting, {
+  const { address, notes: advice } = await askPublicService(ask, interview, {
     domain,
     host: domain,
     hint: domain === undefined ? `An address needs a load balancer: ${balancer}.` : undefined,
@@ -81,21 +90,27 @@ export async function askAll(ask: AskQuestion, setting: InterviewContext): Promi
   const hosts = declaredHosts(services).concat(address?.host ?? []);
   const apex = domain !== undefined && hosts.includes(domain);
   const ingress = domain === undefined && hosts.length === 0 ? {} : { ingress: { domain, proof, apex } };
-  const email = await askEmail(ask, given);
-  const processor = await askProcessor(ask, setting, (one) => cost({ processor: one }).groups[0]?.month ?? 0);
+  const email = await askEmail(ask, options);
+  const processor = await askProcessor(
+    ask,
+    interview,
+    (architecture) => cost({ processor: architecture }).groups[0]?.month ?? 0,
+  );
   const price = (machines: number) => cost({ ...ingress, processor, machines }).month;
-  const machines = hasCaddy ? 1 : await askMachines(ask, given, price);
-  const fallbackTypes = chooseFallbackTypes(processor, await setting.offeringsOf(CANDIDATES[processor]));
+  const machines = hasCaddy ? 1 : await askMachines(ask, options, price);
+  const fallbackTypes = chooseFallbackTypes(processor, await interview.offeringsOf(CANDIDATES[processor]));
   const front = hasCaddy ? { flavor: FLAVOR } : ingress;
   const text = specFile({ name, ...front, email, processor, fallbackTypes, machines }, prices);
-  const isOpen = domain !== undefined && https === undefined;
+  const lacksHttps = domain !== undefined && https === undefined;
   const notes = [
-    ...(isOpen ? [`${domain} has no HTTPS yet. Write its zone into swarm.yaml: \`everswarm docs addresses\`.`] : []),
+    ...(lacksHttps
+      ? [`${domain} has no HTTPS yet. Write its zone into swarm.yaml: \`everswarm docs addresses\`.`]
+      : []),
     ...(machines === 1 ? [OUTAGE_NOTE] : []),
   ];
   const stack = await askStack(
     ask,
-    { ...setting, given: { ...given, stack: given.stack ?? stackName(setting, name) } },
+    { ...interview, options: { ...options, stack: options.stack ?? proposeStackName(interview, name) } },
     name,
   );
   return {
@@ -105,31 +120,38 @@ export async function askAll(ask: AskQuestion, setting: InterviewContext): Promi
     hasCaddy,
     stack,
     notes: [...notes, ...advice],
-    ...(isOpen && { openDomain: domain }),
+    ...(lacksHttps && { openDomain: domain }),
   };
 }
 
-/** Asks the few questions that are left if the project has a `swarm.yaml` already, for example in a fresh clone. */
-export async function askRest(ask: AskQuestion, setting: InterviewContext, spec: ClusterSpec): Promise<InitAnswers> {
-  const { given, compose } = setting;
-  const stack = await askStack(ask, setting, spec.cluster);
+/**
+ * Asks the questions of `init` for a project that has a `swarm.yaml` already, such as a fresh clone. Only two can be
+ * left: the stack's name, and which service gets a URL.
+ */
+export async function askRest(ask: AskQuestion, interview: InterviewContext, spec: ClusterSpec): Promise<InitAnswers> {
+  const { options, compose } = interview;
+  const stack = await askStack(ask, interview, spec.cluster);
   const answers = { spec, text: undefined, address: undefined, stack, notes: [] };
   if (spec.ingress === undefined) {
     const note =
       '--service has no effect, because a URL needs `ingress` in swarm.yaml. See `everswarm docs addresses`.';
-    return { ...answers, notes: (given.service ?? NONE) === NONE ? [] : [note] };
+    return { ...answers, notes: (options.service ?? NONE) === NONE ? [] : [note] };
   }
   const { domain, apex } = spec.ingress;
   const host = domain === undefined || apex === true ? domain : `${spec.cluster}.${domain}`;
-  // A service without a URL may be private on purpose, so it gets a URL only with `--service`.
-  if (given.service === undefined && compose.name !== undefined) return answers;
-  return { ...answers, ...(await askPublicService(ask, setting, { domain, host, hint: undefined, hasIngress: true })) };
+  // If the Compose file already names its stack, a service without a URL may be private on purpose. So `init` then
+  // gives a service a URL only if the user asks for that with `--service`.
+  if (options.service === undefined && compose.name !== undefined) return answers;
+  return {
+    ...answers,
+    ...(await askPublicService(ask, interview, { domain, host, hint: undefined, hasIngress: true })),
+  };
 }
 
-function askClusterName(ask: AskQuestion, { given, compose, folder }: InterviewContext): Promise<string> {
+function askClusterName(ask: AskQuestion, { options, compose, folder }: InterviewContext): Promise<string> {
   return ask<string>({
     flag: '--name',
-    given: given.name ?? given.cluster,
+    flagValue: options.name ?? options.cluster,
     label: 'Name',
     text: 'What is the name of the cluster?',
     fallback: toClusterName(compose.name?.includes('$') === false ? compose.name : basename(folder)),
@@ -144,32 +166,34 @@ function toClusterName(text: string): string {
 }
 
 /**
- * Proposes the stack's name. It prefers the name that `docker compose` would use, because under another name `deploy`
- * would not find a stack that is already running.
+ * Proposes a name for the Swarm stack, with the cluster's name as the last resort. It prefers the project name that
+ * `docker compose` would use, because under another name `everswarm deploy` would not find a stack that is already
+ * running.
  */
-function stackName({ compose: { usualName } }: InterviewContext, cluster: string): string {
-  return STACK.test(usualName) ? usualName : cluster;
+function proposeStackName({ compose: { usualName } }: InterviewContext, cluster: string): string {
+  return STACK_NAME_PATTERN.test(usualName) ? usualName : cluster;
 }
 
-const STACK = /^[a-z0-9][a-z0-9_-]{0,62}$/;
+const STACK_NAME_PATTERN = /^[a-z0-9][a-z0-9_-]{0,62}$/;
 
-async function askStack(ask: AskQuestion, setting: InterviewContext, cluster: string): Promise<string | undefined> {
-  if (setting.compose.name !== undefined) return undefined;
+async function askStack(ask: AskQuestion, interview: InterviewContext, cluster: string): Promise<string | undefined> {
+  if (interview.compose.name !== undefined) return undefined;
   return await ask({
     flag: '--stack',
-    given: setting.given.stack,
+    flagValue: interview.options.stack,
     label: 'Stack',
     text: 'What is the name of the stack?',
     hint: 'If it runs already, use the name that you gave to `everswarm deploy`.',
-    fallback: stackName(setting, cluster),
-    read: (answer) => (STACK.test(answer) ? answer : new RefusedAnswer('up to 63 lower-case letters, digits, - and _')),
+    fallback: proposeStackName(interview, cluster),
+    read: (answer) =>
+      STACK_NAME_PATTERN.test(answer) ? answer : new RefusedAnswer('up to 63 lower-case letters, digits, - and _'),
   });
 }
 
-function askEmail(ask: AskQuestion, given: InitOptions): Promise<string | undefined> {
+function askEmail(ask: AskQuestion, options: InitOptions): Promise<string | undefined> {
   return ask({
     flag: '--email',
-    given: given.email,
+    flagValue: options.email,
     label: 'E-mail address',
     text: 'Who hears of alarms, and of services that are down?',
     fallback: NONE,
@@ -180,39 +204,43 @@ function askEmail(ask: AskQuestion, given: InitOptions): Promise<string | undefi
   });
 }
 
-const OTHER_NAMES: Readonly<Record<Processor, RegExp>> = {
+const PROCESSOR_ALIASES: Readonly<Record<Processor, RegExp>> = {
   arm64: /^(arm|arm64|aarch64|graviton)$/i,
   amd64: /^(amd64|x86|x86[_-]64|x64|intel)$/i,
 };
 
 const ALL_PROCESSORS = ['arm64', 'amd64'] as const;
 const LOCAL_PROCESSOR: Processor = process.arch === 'arm64' ? 'arm64' : 'amd64';
-const parseProcessor = (answer = '') => ALL_PROCESSORS.find((one) => OTHER_NAMES[one].test(answer));
+const parseProcessor = (answer = '') =>
+  ALL_PROCESSORS.find((architecture) => PROCESSOR_ALIASES[architecture].test(answer));
 
-/** The processor that `--processor` names, or else the one that suits the project's images. */
-function usualProcessor({ given, compose: { deployed } }: InterviewContext): Processor {
+/**
+ * Chooses the default processor architecture of the machines. `--processor` wins. Otherwise it is `amd64` if a service
+ * needs that, this computer's architecture if the project builds images, and `arm64` in all other cases.
+ */
+function chooseDefaultProcessor({ options, compose: { deployed } }: InterviewContext): Processor {
   const fastest = deployed.some(({ isBuilt }) => isBuilt) ? LOCAL_PROCESSOR : 'arm64';
-  return parseProcessor(given.processor) ?? (deployed.some(({ needsAmd64 }) => needsAmd64) ? 'amd64' : fastest);
+  return parseProcessor(options.processor) ?? (deployed.some(({ needsAmd64 }) => needsAmd64) ? 'amd64' : fastest);
 }
 
 function askProcessor(
   ask: AskQuestion,
-  setting: InterviewContext,
-  price: (one: Processor) => number,
+  interview: InterviewContext,
+  price: (architecture: Processor) => number,
 ): Promise<Processor> {
-  const { given, compose } = setting;
+  const { options, compose } = interview;
   const hasBuilds = compose.deployed.some(({ isBuilt }) => isBuilt);
   return ask({
     flag: '--processor',
-    given: given.processor,
+    flagValue: options.processor,
     label: 'Processor',
     text: 'Which processor do the machines have?',
     hint: `All your images must exist for it.${hasBuilds ? ` This computer builds fastest for ${LOCAL_PROCESSOR}.` : ''}`,
-    choices: ALL_PROCESSORS.map((one) => ({
-      lead: one,
-      text: `${monthly(price(one))} for each machine (${PROCESSORS[one]})`,
+    choices: ALL_PROCESSORS.map((architecture) => ({
+      lead: architecture,
+      text: `${monthly(price(architecture))} for each machine (${PROCESSORS[architecture]})`,
     })),
-    fallback: usualProcessor(setting),
+    fallback: chooseDefaultProcessor(interview),
     read: (answer) => parseProcessor(answer) ?? new RefusedAnswer(ALL_PROCESSORS.join(' or ')),
   });
 }
@@ -220,10 +248,10 @@ function askProcessor(
 /** The most machines that `init` sets up. For a larger cluster, somebody should check the network and the quotas. */
 const MAX_MACHINES = 100;
 
-function askMachines(ask: AskQuestion, given: InitOptions, price: (machines: number) => number): Promise<number> {
+function askMachines(ask: AskQuestion, options: InitOptions, price: (machines: number) => number): Promise<number> {
   return ask({
     flag: '--machines',
-    given: given.machines,
+    flagValue: options.machines,
     label: 'Machines',
     text: 'How many machines?',
     hint: `The prices are for the whole cluster, in ${PRICE_LIST.region}.`,

@@ -22,13 +22,19 @@ export interface InitOutcome {
   readonly changed: readonly string[];
   /** The files that stay unchanged, because the user declined the change. */
   readonly skipped: readonly string[];
-  /** Notes for the user. The lines after a note's first line are for copying into a file. */
+  /**
+   * The notes that `init` prints at its end. If a note has several lines, only the first is prose. The other lines are
+   * text for the user to copy into a file, so they are not wrapped.
+   */
   readonly notes: readonly string[];
   /** The first public host name that a service has in the Compose file. */
   readonly host: string | undefined;
-  /** The service and URL that this run of `init` has made public. */
+  /**
+   * The service that this run of `init` has made public, with its host name and port. It is `undefined` if there is
+   * none.
+   */
   readonly address: NewAddress | undefined;
-  /** Caddy serves `host`, and there is no load balancer. */
+  /** Whether the web server Caddy serves `host` with HTTPS, in which case the cluster has no load balancer. */
   readonly hasCaddy: boolean;
   /** The project's folder as the user typed it, or `undefined` for the current directory. */
   readonly folder: string | undefined;
@@ -40,12 +46,15 @@ export interface InitOutcome {
 
 const NO_CI = 'off. `github` in swarm.yaml lets a branch deploy (`everswarm docs ci`)';
 
-/** What `init` has done, and the next commands. */
+/**
+ * Builds the final output of `everswarm init`: the files that it has written, the results of the AWS account checks,
+ * and the commands that the user should run next.
+ */
 export function describeInitOutcome({ paint, terminal }: CommandContext, outcome: InitOutcome): CommandResult {
   const { spec, account, created, changed, skipped, notes, address } = outcome;
   const { columns } = terminal;
   const month = estimateMonthlyCost(outcome);
-  const next = nextSteps(outcome, month);
+  const next = listNextSteps(outcome, month);
   const files = Object.entries({ Created: created, Changed: changed, Skipped: skipped })
     .filter(([, paths]) => paths.length > 0)
     .flatMap(([verb, paths]) => wrapAfterLead(`${verb}  `, paths.join(', '), columns));
@@ -65,8 +74,8 @@ export function describeInitOutcome({ paint, terminal }: CommandContext, outcome
     lines: () => [
       '',
       ...(files.length === 0 ? ['This folder is set up already. No file has changed.'] : files),
-      ...(address === undefined ? [] : wrapAfterLead('Public   ', addressInWords(address), columns)),
-      ...(created.length > 0 ? wrapAfterLead('Backups  ', backupsInWords(outcome), columns) : []),
+      ...(address === undefined ? [] : wrapAfterLead('Public   ', describeAddress(address), columns)),
+      ...(created.length > 0 ? wrapAfterLead('Backups  ', describeBackups(outcome), columns) : []),
       ...(spec.github === undefined && created.length > 0 ? wrapAfterLead('CI       ', NO_CI, columns) : []),
       ...notes.flatMap((note) => {
         const [text = '', ...lines] = note.split('\n');
@@ -80,11 +89,11 @@ export function describeInitOutcome({ paint, terminal }: CommandContext, outcome
   };
 }
 
-function addressInWords({ service, port, host }: NewAddress): string {
+function describeAddress({ service, port, host }: NewAddress): string {
   return `the service ${service.name} with its port ${port}, at ${host === EVERY_HOST ? "the load balancer's address" : host}`;
 }
 
-function backupsInWords({ spec, prices }: InitOutcome): string {
+function describeBackups({ spec, prices }: InitOutcome): string {
   const backup = diskBackupOf(spec);
   if (backup === undefined) return 'none';
   const { backups } = diskPrice(SAMPLE_DISK, backup, prices);
@@ -104,7 +113,7 @@ function estimateMonthlyCost({ spec, prices }: InitOutcome): number | undefined 
   }
 }
 
-function nextSteps(outcome: InitOutcome, month: number | undefined): readonly { command: string; what: string }[] {
+function listNextSteps(outcome: InitOutcome, month: number | undefined): readonly { command: string; what: string }[] {
   const { spec, folder, composeOptions, installs, host, hasCaddy } = outcome;
   const machines = Object.values(spec.groups).reduce(
     (sum, { allocation }) => sum + (allocation.kind === 'size' ? allocation.size : allocation.logicalIds.length),

@@ -29,7 +29,7 @@ export const backups: CommandDefinition = {
     print(context, {
       data: list,
       lines: () => [
-        ...(list.backups.length === 0 ? [] : backupTable(list, now, terminal.columns)),
+        ...(list.backups.length === 0 ? [] : formatBackupTable(list, now, terminal.columns)),
         ...wrapAfterLead('', `${paint('strong', String(list.backups.length))} ${summarise(list)}`, terminal.columns),
         ...(list.leftovers.length === 0 ? [] : wrapAfterLead('', LEFTOVERS, terminal.columns)),
         ...(list.ofDisks === 0 ? [] : wrapAfterLead('', ofDisks(list), terminal.columns)),
@@ -39,12 +39,12 @@ export const backups: CommandDefinition = {
   },
 };
 
-function backupTable(
-  { backups: found, leftovers }: BackupList,
+function formatBackupTable(
+  { backups: listedBackups, leftovers }: BackupList,
   now: number,
   columns: number | undefined,
 ): readonly string[] {
-  const rows = found.map(({ id, logicalId, group = '', takenAt, state, bytes }) => [
+  const rows = listedBackups.map(({ id, logicalId, group = '', takenAt, state, bytes }) => [
     id,
     logicalId,
     group,
@@ -59,13 +59,13 @@ function ofDisks({ ofDisks: count }: BackupList): string {
   return `The disks of services have ${counted(count, 'backup')} besides. \`everswarm volumes\` lists them.`;
 }
 
-function summarise({ backups: found, declared, price }: BackupList): string {
+function summarise({ backups: listedBackups, declared, price }: BackupList): string {
   const rules = Object.entries(declared).map(([name, { every, keep }]) => `${name} every ${every}, the last ${keep}`);
-  const what = found.length === 1 ? 'backup' : 'backups';
+  const what = listedBackups.length === 1 ? 'backup' : 'backups';
   const plan = rules.length === 0 ? 'swarm.yaml declares none.' : `Declared: ${rules.join('; ')}.`;
-  if (found.length === 0 || price === undefined) return `${what}. ${plan}`;
+  if (listedBackups.length === 0 || price === undefined) return `${what}. ${plan}`;
   const [least, most] = [formatDollars(price.least), formatDollars(price.most)];
   const range = least === most ? least : `${least} to ${most}`;
-  if (found.length === 1) return `${what}. ${plan} It costs ${range} a month.`;
+  if (listedBackups.length === 1) return `${what}. ${plan} It costs ${range} a month.`;
   return `${what}. ${plan} They cost ${range} a month, because AWS stores only what has changed between them.`;
 }

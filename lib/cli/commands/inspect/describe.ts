@@ -13,15 +13,16 @@ export const describe: CommandDefinition = {
     { line: 'machine describe 10.42.0.10', what: 'a manager' },
     { line: 'machine describe workers', what: 'a group' },
   ],
-  async run(context, given) {
-    const name = requiredOperand(given);
+  async run(context, args) {
+    const name = requiredOperand(args);
     const { operator } = await context.connect();
-    const found = await describeOne(operator, name);
+    const description = await describeOne(operator, name);
     const { paint, terminal, world } = context;
-    const look = { paint, columns: terminal.columns, now: world.clock.now() };
+    const viewOptions = { paint, columns: terminal.columns, now: world.clock.now() };
     print(context, {
-      data: found,
-      lines: () => (found.kind === 'machine' ? machineLines(found, look) : groupLines(found, look)),
+      data: description,
+      lines: () =>
+        description.kind === 'machine' ? machineLines(description, viewOptions) : groupLines(description, viewOptions),
     });
     return EXIT.done;
   },

@@ -35,8 +35,8 @@ export const doctor: CommandDefinition = {
     { line: 'doctor', what: 'check everything, and compare with swarm.yaml' },
     { line: 'doctor -o json', what: 'print the findings for a program' },
   ],
-  async run(context, given) {
-    const { file } = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const { file } = parseOptions(args, OPTIONS);
     const declared = await readSpecIfPresent(context, file);
     const { operator, alarms, region } = await context.connect();
     const seeCertificate = (ingress: IngressDeployment) =>
@@ -64,7 +64,10 @@ export const doctor: CommandDefinition = {
   },
 };
 
-/** Reads the given file, which must exist, or the default file if it exists. */
+/**
+ * Reads the `swarm.yaml` that `doctor` compares with the cluster. A file that the user has named with `--file` must
+ * exist. Without that option, it returns `undefined` if this directory has no `swarm.yaml`.
+ */
 async function readSpecIfPresent(context: CommandContext, file: string | undefined): Promise<ClusterSpec | undefined> {
   if (file === undefined && (await context.world.readFile(DEFAULT_FILE)) === undefined) return undefined;
   return readSpecFile(context, file ?? DEFAULT_FILE);

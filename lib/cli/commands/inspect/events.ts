@@ -21,7 +21,7 @@ const OPTIONS = z.object({
   all: z.boolean().default(false),
 });
 
-/** The largest `--limit`. */
+/** The most events that `cluster events` reads at once, which is also the largest allowed value of `--limit`. */
 const MAX_EVENTS = 1_000;
 const POLL_INTERVAL_MS = 1.5 * SECOND;
 const STEPS = '`everswarm cluster events --all` shows the steps.';
@@ -41,32 +41,34 @@ export const events: CommandDefinition = {
     { line: 'cluster events --since 1h', what: 'show the last hour' },
     { line: 'cluster events --follow', what: 'print events as they happen' },
   ],
-  async run(context, given) {
-    const { since, limit, follow, all } = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const { since, limit, follow, all } = parseOptions(args, OPTIONS);
     const number = parseLimit(limit, MAX_EVENTS);
     const from = parseSince(since, context.world.clock.now());
     const { store } = (await context.connect()).operator;
     const folds = context.format === 'table' && !all;
-    const found = (await store.events(folds ? MAX_EVENTS : number, from)).toReversed();
-    const folded = folds ? foldEvents(found.toReversed()).slice(0, number).toReversed() : [];
+    const records = (await store.events(folds ? MAX_EVENTS : number, from)).toReversed();
+    const folded = folds ? foldEvents(records.toReversed()).slice(0, number).toReversed() : [];
     const lines = folds
       ? folded.flatMap((event) => foldedLines(event, viewOptions(context)))
-      : found.flatMap((event) => eventLines(event, viewOptions(context)));
+      : records.flatMap((event) => eventLines(event, viewOptions(context)));
     if (!follow) {
       const none =
-        found.length === 0 ? 'No events.' : 'There are only routine steps of the controller. Add `--all` to see them.';
-      print(context, { data: found, lines: () => (lines.length === 0 ? [none] : lines) });
+        records.length === 0
+          ? 'No events.'
+          : 'There are only routine steps of the controller. Add `--all` to see them.';
+      print(context, { data: records, lines: () => (lines.length === 0 ? [none] : lines) });
       if (folded.some(({ steps }) => steps.length > 1)) context.terminal.note(context.paint('faint', STEPS));
       return EXIT.done;
     }
-    const printEach = (events: readonly EventRecord[]): void => {
+    const printEvents = (events: readonly EventRecord[]): void => {
       for (const event of events) printEvent(context, event);
     };
     if (folds) for (const line of lines) context.terminal.out(line);
-    else printEach(found);
+    else printEvents(records);
     await followEvents(context, store, {
-      shown: found,
-      onEvents: folds ? createNewsPrinter(context, found) : printEach,
+      shown: records,
+      onEvents: folds ? createFoldedEventPrinter(context, records) : printEvents,
     });
     return EXIT.done;
   },
@@ -94,15 +96,15 @@ async function followEvents(
  * for example when the repair is done.
  * @param shown the events that are printed already, oldest first
  */
-function createNewsPrinter(
+function createFoldedEventPrinter(
   context: CommandContext,
   shown: readonly EventRecord[],
-): (fresh: readonly EventRecord[]) => void {
+): (newEvents: readonly EventRecord[]) => void {
   const keyOf = ({ since, title, reason, times }: FoldedEvent): string => JSON.stringify([since, title, reason, times]);
   let log = shown.toReversed();
-  return (fresh) => {
+  return (newEvents) => {
     const printed = new Set(foldEvents(log).map(keyOf));
-    const longer = [...fresh.toReversed(), ...log];
+    const longer = [...newEvents.toReversed(), ...log];
     for (const event of foldEvents(longer).toReversed()) {
       if (!printed.has(keyOf(event)))
         for (const line of foldedLines(event, viewOptions(context))) context.terminal.out(line);

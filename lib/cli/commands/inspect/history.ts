@@ -11,7 +11,7 @@ import { print } from '../../terminal/output.ts';
 import { clockTime } from '../../terminal/times.ts';
 
 const OPTIONS = z.object({ limit: z.string().default('10') });
-/** The largest `--limit`. */
+/** The most versions of `swarm.yaml` that `cluster history` can list, and so the largest allowed value of `--limit`. */
 const MAX_VERSIONS = 200;
 
 export const history: CommandDefinition = {
@@ -20,14 +20,16 @@ export const history: CommandDefinition = {
     { line: 'cluster history', what: 'show the ten newest versions' },
     { line: 'cluster history -o yaml', what: 'print them for a program' },
   ],
-  async run(context, given) {
-    const limit = parseLimit(parseOptions(given, OPTIONS).limit, MAX_VERSIONS);
+  async run(context, args) {
+    const limit = parseLimit(parseOptions(args, OPTIONS).limit, MAX_VERSIONS);
     const { operator } = await context.connect();
     const { committed } = await loadSpecAndRecords(operator);
     // One more version is read than is printed, so that the oldest printed version can be compared with its
     // predecessor.
-    const found = await versions(operator.store, committed, limit + 1);
-    const entries = found.slice(0, limit).map((version, index) => toHistoryEntry(version, found[index + 1]));
+    const storedVersions = await versions(operator.store, committed, limit + 1);
+    const entries = storedVersions
+      .slice(0, limit)
+      .map((version, index) => toHistoryEntry(version, storedVersions[index + 1]));
     const { paint, terminal, world } = context;
     print(context, {
       data: entries,
@@ -35,8 +37,8 @@ export const history: CommandDefinition = {
         entries.flatMap(({ version, committedAt, committedBy, changes }) => {
           const when = clockTime(committedAt, world.clock.now());
           const title = `${paint('strong', `version ${version}`)}  ${when}  by ${committedBy}`;
-          const said = changes.map(({ path, from, to }) => `${path.replace(/^groups\./, '')} ${from} → ${to}`);
-          const what = version === 1 ? 'the first version' : said.join(', ') || 'no change';
+          const changeTexts = changes.map(({ path, from, to }) => `${path.replace(/^groups\./, '')} ${from} → ${to}`);
+          const what = version === 1 ? 'the first version' : changeTexts.join(', ') || 'no change';
           return [title, ...wrapAfterLead('  ', what, terminal.columns)];
         }),
     });

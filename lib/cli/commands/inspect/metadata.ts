@@ -25,22 +25,25 @@ export const metadata: CommandDefinition = {
     { line: 'cluster metadata group.members --on zookeeper', what: 'list the members of a group' },
     { line: 'cluster metadata self.number --on 10.42.1.10', what: 'print a value for one machine' },
   ],
-  async run(context, given) {
-    const { file, on } = parseOptions(given, OPTIONS);
-    const spec = file === undefined ? await deployed() : await readSpecFile(context, file);
-    const path = (given.operands[0] ?? '').split(/[./]/).filter((part) => part !== '');
+  async run(context, args) {
+    const { file, on } = parseOptions(args, OPTIONS);
+    const spec = file === undefined ? await readDeployedSpec() : await readSpecFile(context, file);
+    const path = (args.operands[0] ?? '').split(/[./]/).filter((part) => part !== '');
     const value = lookUp(buildTree(spec, on), path);
-    print(context, { data: value, lines: () => levelLines(value) });
+    print(context, { data: value, lines: () => formatTreeLevel(value) });
     return EXIT.done;
 
-    async function deployed(): Promise<ClusterSpec> {
+    async function readDeployedSpec(): Promise<ClusterSpec> {
       const { operator } = await context.connect();
       return (await loadSpecAndRecords(operator)).committed.spec;
     }
   },
 };
 
-/** The values that the templates of a machine can use. @param on a group, or a machine's IP address */
+/**
+ * Builds the tree of values that the templates in a machine's configuration can refer to, such as `group.members`.
+ * @param on the name of a group of machines, or a machine's IP address. The default is the first group
+ */
 function buildTree(spec: ClusterSpec, on = Object.keys(spec.groups)[0] ?? ''): object {
   const logicalIds = declaredLogicalIds(spec);
   const machine = logicalIds.find(({ logicalId, group }) => on === logicalId || on === group);
@@ -58,9 +61,11 @@ function lookUp(tree: unknown, path: readonly string[]): unknown {
   for (const [index, name] of path.entries()) {
     const names = typeof value === 'object' && value !== null ? Object.keys(value) : [];
     if (!names.includes(name)) {
-      const near = suggest(name, names);
+      const suggestion = suggest(name, names);
       const remedy =
-        near === undefined ? `Use one of: ${names.join(', ') || 'nothing; it is a value'}.` : `Did you mean ${near}?`;
+        suggestion === undefined
+          ? `Use one of: ${names.join(', ') || 'nothing; it is a value'}.`
+          : `Did you mean ${suggestion}?`;
       throw new CliError(EXIT.usage, `${path.slice(0, index + 1).join('.')} does not exist`, remedy);
     }
     value = (value as Record<string, unknown>)[name];
@@ -71,7 +76,7 @@ function lookUp(tree: unknown, path: readonly string[]): unknown {
 /**
  * Formats one level of the metadata tree like a directory listing: `name/` for a branch, and `name value` for a leaf.
  */
-function levelLines(value: unknown): readonly string[] {
+function formatTreeLevel(value: unknown): readonly string[] {
   if (typeof value !== 'object' || value === null) return [formatValue(value)];
   return Object.entries(value).map(([name, inner]) =>
     typeof inner === 'object' && inner !== null ? `${name}/` : `${name}  ${formatValue(inner)}`,

@@ -37,8 +37,8 @@ export const status: CommandDefinition = {
     { line: 'status --watch', what: 'watch a repair or a rollout' },
     { line: 'status -o json', what: 'print the state for a program' },
   ],
-  async run(context, given) {
-    const { ask, all, watch: isWatched } = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const { ask, all, watch: isWatched } = parseOptions(args, OPTIONS);
     const connection = await context.connect();
     if (isWatched) return exitCodeFor(await watch(context, connection, { ask, all }));
     const { operator, region } = connection;
@@ -61,7 +61,7 @@ const EVENT_LINES = 8;
 /** How many events `--watch` reads. That is more than it has lines for, because several events can share one line. */
 const EVENTS_TO_READ = 100;
 
-interface Picture {
+interface StatusWithEvents {
   readonly at: Timestamp;
   readonly overview: ClusterOverview;
   readonly events: readonly EventRecord[];
@@ -78,11 +78,12 @@ async function watch(
     pauseSeconds: 2,
     slowAfterSeconds: 1,
     instead: 'Use `everswarm cluster events --follow`, or run `everswarm status` in a loop.',
-    read: () => readPicture(operator, ask),
+    read: () => readStatusWithEvents(operator, ask),
     lines({ overview, events }, rows) {
       const now = world.clock.now();
       const status = statusLines(overview, { paint, columns: terminal.columns ?? 80, all, region });
-      // The screen cuts long lines, so each event takes one line.
+      // The newest events, oldest first. They are formatted without wrapping, and the screen truncates long lines, so
+      // each event takes exactly one line.
       const newest = foldEvents(events).slice(0, EVENT_LINES).toReversed();
       const lines = newest.flatMap((event) => foldedLines(event, { paint, columns: undefined, now }));
       const room = rows - status.length - 2;
@@ -92,7 +93,7 @@ async function watch(
   return last?.overview;
 }
 
-async function readPicture(operator: Operator, ask: boolean): Promise<Picture> {
+async function readStatusWithEvents(operator: Operator, ask: boolean): Promise<StatusWithEvents> {
   const [situation, events] = await Promise.all([
     readSituation(operator, { ask }),
     operator.store.events(EVENTS_TO_READ),

@@ -26,9 +26,9 @@ export const top: CommandDefinition = {
     { line: 'top shop_web', what: 'show each task of a service' },
     { line: 'top -o json', what: 'print the figures for a program' },
   ],
-  async run(context, given) {
-    const { watch } = parseOptions(given, OPTIONS);
-    const [typed] = given.operands;
+  async run(context, args) {
+    const { watch } = parseOptions(args, OPTIONS);
+    const [typed] = args.operands;
     const name = typed === undefined ? undefined : await resolveServiceName(context, typed);
     const { paint, terminal } = context;
     const { operator, region } = await context.connect();

@@ -43,13 +43,13 @@ export async function listOrDeleteImages(context: CommandContext, deletes: boole
   for (const line of lines) (context.format === 'table' ? terminal.out : terminal.note)(line);
   await confirm(context, `Delete ${counted(unused.length, 'image')} from ${repository} for good?`);
   const { deleted, failed } = await deleteAll(context, access, plan);
-  const spared = unused.length - deleted.length - failed.length;
-  const said = [
+  const keptCount = unused.length - deleted.length - failed.length;
+  const sentences = [
     `Deleted ${counted(deleted.length, 'image')}.`,
-    ...(spared > 0 ? [`Kept ${spared} that may be needed after all, according to a second check.`] : []),
+    ...(keptCount > 0 ? [`Kept ${keptCount} that may be needed after all, according to a second check.`] : []),
     ...(failed.length > 0 ? [`ECR kept ${failed.length}: fix the cause, and repeat the command.`] : []),
   ];
-  print(context, { data: { ...data, deleted, failed }, lines: () => [said.join(' ')] });
+  print(context, { data: { ...data, deleted, failed }, lines: () => [sentences.join(' ')] });
   return failed.length === 0 ? EXIT.done : EXIT.failed;
 }
 
@@ -86,17 +86,17 @@ const KEEP_REASONS: Readonly<Record<ImageKeepReason, string>> = {
   backup: 'stay: a backup of the Swarm may need them',
 };
 
-const dayOf = (at: number): string => new Date(at).toISOString().slice(0, 10);
+const formatDay = (at: number): string => new Date(at).toISOString().slice(0, 10);
 
 function planLines(plan: ImagePlan, { world, terminal }: CommandContext): string[] {
   const { repository, clusters, images, staying, unused, holding } = plan;
-  const say = (text: string) => wrapAfterLead('', text, terminal.columns);
-  const row = (some: readonly BuiltImage[], what: string) => {
-    const bytes = some.reduce((sum, image) => sum + image.bytes, 0);
+  const wrapText = (text: string) => wrapAfterLead('', text, terminal.columns);
+  const row = (builtImages: readonly BuiltImage[], what: string) => {
+    const bytes = builtImages.reduce((sum, image) => sum + image.bytes, 0);
     const month = priceOfStored([['images', bytes / GIB]], ownPrices(world));
-    return some.length === 0 ? [] : [[`${some.length}`, size(bytes), formatDollars(month), what]];
+    return builtImages.length === 0 ? [] : [[`${builtImages.length}`, size(bytes), formatDollars(month), what]];
   };
-  const days = unused.map(({ pushedAt }) => dayOf(pushedAt)).sort();
+  const days = unused.map(({ pushedAt }) => formatDay(pushedAt)).sort();
   const byReason = Map.groupBy(images, ({ digest }) => staying.get(digest));
   const rows = [
     ...IMAGE_KEEP_REASONS.flatMap((reason) => row(byReason.get(reason) ?? [], KEEP_REASONS[reason])),
@@ -105,14 +105,15 @@ function planLines(plan: ImagePlan, { world, terminal }: CommandContext): string
   const [oldest] = holding;
   const backups =
     oldest &&
-    `${counted(holding.length, 'backup')} may need images; the oldest is ${oldest.id} of ${dayOf(oldest.takenAt)}. ` +
+    `${counted(holding.length, 'backup')} may need images; ` +
+      `the oldest is ${oldest.id} of ${formatDay(oldest.takenAt)}. ` +
       'Each run notes the images in use, and later backups keep only these and newer ones. ' +
       "So repeat this when today's backups have expired: see `everswarm rescue backups`.";
   return [
     `${repository} has ${counted(images.length, 'image')}.`,
     ...table(['IMAGES', 'AT MOST', 'A MONTH', ''], rows, '  '),
-    ...(backups ? say(backups) : []),
-    ...say(
+    ...(backups ? wrapText(backups) : []),
+    ...wrapText(
       `Checked for ${clusters.join(', ')}. If anything else needs an image, such as a cluster in another Region, tag it.`,
     ),
   ];

@@ -38,9 +38,9 @@ export const leftovers: CommandDefinition = {
   run: listOrDelete,
 };
 
-async function listOrDelete(context: CommandContext, given: TypedArguments): Promise<ExitCode> {
+async function listOrDelete(context: CommandContext, args: TypedArguments): Promise<ExitCode> {
   const { world, terminal } = context;
-  const [{ delete: deletes, images }, own] = [parseOptions(given, OPTIONS), ownPrices(world)];
+  const [{ delete: deletes, images }, customPrices] = [parseOptions(args, OPTIONS), ownPrices(world)];
   if (images) return await listOrDeleteImages(context, deletes);
   const place = await context.place();
   const named = place.cluster ?? (world.variables['EVERSWARM_CLUSTER'] || undefined);
@@ -48,14 +48,14 @@ async function listOrDelete(context: CommandContext, given: TypedArguments): Pro
   const aws = await world.openRegion(place);
   const cluster = named ?? (await onlyRemovedCluster(aws));
   const { found, unread, copiedTo } = await findClusterLeftovers(aws, cluster);
-  const list = leftoverList({ cluster, region: aws.region, found, unread, copiedTo }, own);
+  const list = leftoverList({ cluster, region: aws.region, found, unread, copiedTo }, customPrices);
   const deletable = found.filter(({ remove }) => remove !== undefined);
   const exit = unread.length === 0 ? EXIT.done : EXIT.aws;
   const lines = leftoverLines(list, found, terminal.columns);
   const warn = () =>
     printWarnings(
       context,
-      unread.map((one) => `the list lacks ${one}\n${describeNeededPolicy('cluster leftovers')}`),
+      unread.map((unreadKind) => `the list lacks ${unreadKind}\n${describeNeededPolicy('cluster leftovers')}`),
     );
   if (!deletes || deletable.length === 0) {
     const command = `everswarm cluster leftovers --cluster ${cluster} --region ${aws.region} --delete`;

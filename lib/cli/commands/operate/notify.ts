@@ -42,8 +42,8 @@ async function sendOrExplain(operator: Operator): Promise<readonly TestResult[]>
     return await sendTestMessage(operator);
   } catch (error) {
     if (error instanceof FunctionFailedError) throw new CliError(EXIT.failed, error.message, RESTORE_STACK);
-    // Without `notify` in `swarm.yaml`, the call had to fail, because the CloudFormation stack then has neither the
-    // Lambda function that sends messages nor a permission to invoke it.
+    // Sending has failed. If `swarm.yaml` has no `notify`, that is the cause, and the user is told so: the
+    // CloudFormation stack then has neither the Lambda function that sends messages nor a permission to invoke it.
     if ((await store.load()).committed?.spec.notify === undefined) {
       throw new CliError(EXIT.failed, `the configuration of ${cluster} has no \`notify\``, DECLARE_NOTIFY);
     }

@@ -30,15 +30,18 @@ const FORCE_OPTION = {
 } as const;
 const OPTIONS = REASON.extend({ undo: z.boolean().default(false), force: z.boolean().default(false) });
 
-interface Verb {
+interface MachineRequestKind {
   readonly what: MachineOrder['what'];
   readonly propose: typeof proposeDrain;
   question(proposal: OrderProposal): string;
-  /** The message that is printed after the instance ID, once the request to drain or replace the machine is stored. */
+  /**
+   * The rest of the sentence that confirms a stored request to drain or replace a machine. It is printed after the
+   * instance ID, as in `i-0ed5… will be drained`.
+   */
   readonly ordered: string;
 }
 
-const REPLACE: Verb = {
+const REPLACE: MachineRequestKind = {
   what: 'replace',
   propose: proposeReplacement,
   question({ instanceId, machine, outage }) {
@@ -50,7 +53,7 @@ const REPLACE: Verb = {
   ordered: 'will be replaced as soon as the rollout rules allow. Follow it with `everswarm cluster events --follow`.',
 };
 
-const DRAIN: Verb = {
+const DRAIN: MachineRequestKind = {
   what: 'drain',
   propose: proposeDrain,
   question: ({ instanceId, machine }) => `Drain ${machine.logicalId ?? instanceId}? Its tasks move to other nodes.`,
@@ -71,7 +74,7 @@ export const replace: CommandDefinition = {
     { line: 'machine replace 10.42.1.10 -r "retirement notice"', what: 'replace a manager' },
     { line: 'machine replace i-0ed5', what: 'replace the machine whose id starts like this' },
   ],
-  run: (context, given) => order(context, given, REPLACE),
+  run: (context, args) => requestMachineChange(context, args, REPLACE),
 };
 
 export const drain: CommandDefinition = {
@@ -86,17 +89,21 @@ export const drain: CommandDefinition = {
     { line: 'machine drain 10.42.0.170', what: 'drain a node before you work on it' },
     { line: 'machine drain 10.42.0.170 --undo', what: 'let it take tasks again' },
   ],
-  run: (context, given) => order(context, given, DRAIN),
+  run: (context, args) => requestMachineChange(context, args, DRAIN),
 };
 
-async function order(context: CommandContext, given: TypedArguments, verb: Verb): Promise<ExitCode> {
-  const name = requiredOperand(given);
-  const { reason, undo, force } = parseOptions(given, OPTIONS);
+async function requestMachineChange(
+  context: CommandContext,
+  args: TypedArguments,
+  requestKind: MachineRequestKind,
+): Promise<ExitCode> {
+  const name = requiredOperand(args);
+  const { reason, undo, force } = parseOptions(args, OPTIONS);
   const connection = await context.connect();
-  if (undo) return withdraw(context, connection, name, verb.what);
+  if (undo) return withdraw(context, connection, name, requestKind.what);
   const { operator } = connection;
   const { terminal, paint } = context;
-  const proposal = await addImpact(operator, { ...(await verb.propose(operator, name)), isForced: force });
+  const proposal = await addImpact(operator, { ...(await requestKind.propose(operator, name)), isForced: force });
   const { outage } = proposal;
   if (outage?.isOtherProcessor === true) {
     const { refuseOtherProcessor } = await import('../../../services/build/other-processor.ts');
@@ -104,14 +111,15 @@ async function order(context: CommandContext, given: TypedArguments, verb: Verb)
   }
   printWarnings(context, [...proposal.warnings, ...(outage === undefined ? [] : [OUTAGE])]);
   printNotes(context, outage === undefined ? [] : outageNotes(outage));
-  await confirm(context, verb.question(proposal));
+  await confirm(context, requestKind.question(proposal));
   const isFollowed = outage !== undefined && terminal.columns !== undefined && context.format === 'table';
   const broken = isFollowed ? await brokenServices(operator, proposal.situation) : [];
-  const inForce = await giveOrder(operator, proposal, reason);
+  const storedRequest = await giveOrder(operator, proposal, reason);
   if (isFollowed) return followOutage(context, operator, { ...outage, instanceId: proposal.instanceId, broken });
   print(context, {
-    data: inForce,
-    lines: () => wrapAfterLead('', `${paint('strong', inForce.instanceId)} ${verb.ordered}`, terminal.columns),
+    data: storedRequest,
+    lines: () =>
+      wrapAfterLead('', `${paint('strong', storedRequest.instanceId)} ${requestKind.ordered}`, terminal.columns),
   });
   return EXIT.done;
 }
@@ -138,10 +146,12 @@ async function withdraw(
   what: MachineOrder['what'],
 ): Promise<ExitCode> {
   await confirm(context, `Withdraw the order to ${what} ${name}?`);
-  const was = await withdrawOrder(operator, name, what);
+  const withdrawn = await withdrawOrder(operator, name, what);
   print(context, {
-    data: was,
-    lines: () => [`Withdrew the order to ${what} ${was.instanceId}. ${was.by} had given it: ${was.reason}.`],
+    data: withdrawn,
+    lines: () => [
+      `Withdrew the order to ${what} ${withdrawn.instanceId}. ${withdrawn.by} had given it: ${withdrawn.reason}.`,
+    ],
   });
   return EXIT.done;
 }

@@ -12,8 +12,8 @@ export const pause: CommandDefinition = {
   options: [REASON_OPTION],
   changes: true,
   examples: [{ line: 'cluster pause -r "network maintenance until 15:00"', what: 'tell your colleagues why' }],
-  async run(context, given) {
-    const { reason } = parseOptions(given, REASON);
+  async run(context, args) {
+    const { reason } = parseOptions(args, REASON);
     const { operator } = await context.connect();
     await confirm(context, `Pause the controller of ${operator.cluster}? It repairs nothing until you resume it.`);
     const pause = await pauseController(operator, reason);

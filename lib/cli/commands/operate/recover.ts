@@ -38,12 +38,15 @@ export const recover: CommandDefinition = {
     { line: 'rescue recover --survivor 10.42.1.10', what: 'keep the state of this manager' },
     { line: 'rescue recover --undo', what: 'let the controller repair the old Swarm instead' },
   ],
-  async run(context, given) {
-    const { survivor, confirm, undo } = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const { survivor, confirm, undo } = parseOptions(args, OPTIONS);
     const { operator } = await context.connect();
     if (undo) {
-      const was = await withdrawRecovery(operator);
-      print(context, { data: was, lines: () => [`Withdrew the recovery from ${was.survivor}. No state was deleted.`] });
+      const withdrawn = await withdrawRecovery(operator);
+      print(context, {
+        data: withdrawn,
+        lines: () => [`Withdrew the recovery from ${withdrawn.survivor}. No state was deleted.`],
+      });
       return EXIT.done;
     }
     const proposal = await proposeRecovery(operator, survivor);
@@ -75,7 +78,7 @@ function recoveryPlanLines(
 ): readonly string[] {
   const { columns } = terminal;
   const now = world.clock.now();
-  const rows = candidates.map((one) => candidateRow(one, survivor, now));
+  const rows = candidates.map((candidate) => candidateRow(candidate, survivor, now));
   return [
     ...(cause === undefined ? [] : wrapAfterLead('', `${cause} This recovery issues new certificates.`, columns)),
     ...wrapAfterLead('', `The new Swarm starts from the state of ${survivor}.`, columns),

@@ -21,17 +21,21 @@ export const restoreTableCommand: CommandDefinition = {
       );
     });
     const { cluster } = operator;
-    const lost = deletedAt === undefined ? undefined : formatAge(world.clock.now() - deletedAt);
-    if (lost !== undefined) {
-      await logDecision(operator, { name: 'restore-table', subject: cluster, reason: `deleted ${lost} ago` });
+    const timeSinceDeletion = deletedAt === undefined ? undefined : formatAge(world.clock.now() - deletedAt);
+    if (timeSinceDeletion !== undefined) {
+      await logDecision(operator, {
+        name: 'restore-table',
+        subject: cluster,
+        reason: `deleted ${timeSinceDeletion} ago`,
+      });
     }
     await wakeController(operator);
-    const said =
-      lost === undefined
+    const message =
+      timeSinceDeletion === undefined
         ? 'The table exists, and its settings are right now.'
-        : `The table is back, as it was ${lost} ago. The controller works again.`;
-    const data = { cluster, restored: lost !== undefined };
-    print(context, { data, lines: () => [`${said} See \`everswarm status\`.`] });
+        : `The table is back, as it was ${timeSinceDeletion} ago. The controller works again.`;
+    const data = { cluster, restored: timeSinceDeletion !== undefined };
+    print(context, { data, lines: () => [`${message} See \`everswarm status\`.`] });
     return EXIT.done;
   },
 };

@@ -34,13 +34,16 @@ export const restore: CommandDefinition = {
     { line: 'rescue restore', what: 'propose the newest backup, and ask' },
     { line: 'rescue restore snap-0a1b2c3d4e5f60718', what: 'return to this one' },
   ],
-  async run(context, given) {
-    const [snapshotId] = given.operands;
-    const { confirm, undo } = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const [snapshotId] = args.operands;
+    const { confirm, undo } = parseOptions(args, OPTIONS);
     const { operator } = await context.connect();
     if (undo) {
-      const was = await withdrawRecovery(operator);
-      print(context, { data: was, lines: () => [`Withdrew the request of ${was.by}. The Swarm stays as it is.`] });
+      const withdrawn = await withdrawRecovery(operator);
+      print(context, {
+        data: withdrawn,
+        lines: () => [`Withdrew the request of ${withdrawn.by}. The Swarm stays as it is.`],
+      });
       return EXIT.done;
     }
     printScope(
@@ -71,7 +74,7 @@ function restorePlanLines({ paint, terminal, world }: CommandContext, proposal: 
   const { snapshots, joinAfresh, works, warnings } = proposal;
   const { columns } = terminal;
   const now = world.clock.now();
-  const takenAt = Math.min(...snapshots.map((one) => one.takenAt));
+  const takenAt = Math.min(...snapshots.map((snapshot) => snapshot.takenAt));
   const restored = snapshots.map(({ logicalId, id }) => `${logicalId} (${id})`).join(' and ');
   const steps = [
     `These managers get new EBS volumes from the backup: ${restored}.`,
@@ -115,10 +118,12 @@ function restorePlanLines({ paint, terminal, world }: CommandContext, proposal: 
 }
 
 function stackWarnings({ changedStacks, whyUnknown }: RestoreProposal): readonly string[] {
-  const found = changedStacks.map((one) => `${one.stack} has changed since the backup: it ${setbackInWords(one)}.`);
-  if (whyUnknown !== undefined) found.push(`Any stack may have been deployed since the backup: ${whyUnknown}.`);
+  const warnings = changedStacks.map(
+    (change) => `${change.stack} has changed since the backup: it ${setbackInWords(change)}.`,
+  );
+  if (whyUnknown !== undefined) warnings.push(`Any stack may have been deployed since the backup: ${whyUnknown}.`);
   const risk =
     'The old code of such a stack starts on newer data, or on a former disk. ' +
     'Deploy its current files again right after the restore.';
-  return found.length === 0 ? [] : [...found, risk];
+  return warnings.length === 0 ? [] : [...warnings, risk];
 }

@@ -25,17 +25,18 @@ export const shell: CommandDefinition = {
     { line: 'machine shell 10.42.0.10', what: 'open a shell on this manager' },
     { line: 'machine shell 10.42.0.10 sudo docker node ls', what: 'run one command' },
   ],
-  async run(context, given) {
-    const { print: isPrinted, profile } = parseOptions(given, OPTIONS);
-    const [name, ...command] = given.operands;
+  async run(context, args) {
+    const { print: isPrinted, profile } = parseOptions(args, OPTIONS);
+    const [name, ...command] = args.operands;
     const { operator, region } = await context.connect();
     const overview = buildClusterOverview(await readSituation(operator, { ask: false }));
-    const { instanceId, state, logicalId } = name === undefined ? anyManager(overview) : findMachine(overview, name);
+    const { instanceId, state, logicalId } =
+      name === undefined ? findRunningManager(overview) : findMachine(overview, name);
     if (instanceId === undefined || state !== 'running') {
-      const found = instanceId === undefined ? `${logicalId ?? name} has no machine` : `${instanceId} is ${state}`;
-      throw new CliError(EXIT.failed, `can't open a session: ${found}`, 'See `everswarm status`.');
+      const reason = instanceId === undefined ? `${logicalId ?? name} has no machine` : `${instanceId} is ${state}`;
+      throw new CliError(EXIT.failed, `can't open a session: ${reason}`, 'See `everswarm status`.');
     }
-    const words = sessionWords({ instanceId, region, profile, command });
+    const words = buildSessionCommand({ instanceId, region, profile, command });
     if (isPrinted) {
       print(context, { data: { command: words }, lines: () => [words.map(shellWord).join(' ')] });
       return EXIT.done;
@@ -45,7 +46,7 @@ export const shell: CommandDefinition = {
   },
 };
 
-function anyManager({ groups, cluster }: ClusterOverview): MachineOverview {
+function findRunningManager({ groups, cluster }: ClusterOverview): MachineOverview {
   const managers = groups.filter(({ flavor }) => flavor === 'swarm-manager').flatMap(({ machines }) => machines);
   const running = managers.find(({ state }) => state === 'running');
   if (running !== undefined) return running;
@@ -57,14 +58,14 @@ function anyManager({ groups, cluster }: ClusterOverview): MachineOverview {
  * shorthand syntax.
  * Source: https://docs.aws.amazon.com/systems-manager/latest/userguide/session-manager-working-with-sessions-start.html
  */
-function sessionWords(options: {
+function buildSessionCommand(options: {
   readonly instanceId: string;
   readonly region: string;
   readonly profile: string | undefined;
   readonly command: readonly string[];
 }): readonly string[] {
   const { instanceId, region, profile, command } = options;
-  const where = ['--region', region, ...(profile === undefined ? [] : ['--profile', profile])];
+  const locationArgs = ['--region', region, ...(profile === undefined ? [] : ['--profile', profile])];
   const what =
     command.length === 0
       ? []
@@ -74,7 +75,7 @@ function sessionWords(options: {
           '--parameters',
           JSON.stringify({ command: [command.map(shellWord).join(' ')] }),
         ];
-  return ['aws', 'ssm', 'start-session', ...where, '--target', instanceId, ...what];
+  return ['aws', 'ssm', 'start-session', ...locationArgs, '--target', instanceId, ...what];
 }
 
 function checkExitCode(code: number | undefined, words: readonly string[]): ExitCode {

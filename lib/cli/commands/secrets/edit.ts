@@ -16,9 +16,9 @@ export const edit: CommandDefinition = {
   changes: true,
   examples: [{ line: 'secrets edit shop', what: 'change several variables at once' }],
   async run(context, typed) {
-    const given = await withStack(context, typed);
+    const args = await withStack(context, typed);
     const { live, world, terminal } = context;
-    const outcome = await editSecretFile(await openSecretStore(context, given), given.operands[1], {
+    const outcome = await editSecretFile(await openSecretStore(context, args), args.operands[1], {
       edit: (key, content) => live.aside(() => editPrivately({ name: basename(key), content }, world.variables)),
       confirm: terminal.mayAsk ? (question) => confirm({ terminal, yes: false }, question) : undefined,
     });

@@ -30,9 +30,9 @@ export const importCommand: CommandDefinition = {
   ],
   async run(context, typed) {
     const { as } = parseOptions(typed, OPTIONS);
-    const given = await withStack(context, typed);
-    const store = await openSecretStore(context, given);
-    const names = given.operands.slice(1);
+    const args = await withStack(context, typed);
+    const store = await openSecretStore(context, args);
+    const names = args.operands.slice(1);
     const outcome = await importSecretFiles(store, { names, as, declinedOf: (keys) => askWhichToSkip(context, keys) });
     return printChange(context, outcome);
   },

@@ -13,8 +13,8 @@ export const list: CommandDefinition = {
   detail: ['It shows the names of files and variables, and never a value.'],
   operands: [STACK],
   examples: [{ line: 'secrets list shop', what: 'see what is stored, and who changed it' }],
-  async run(context, given) {
-    const store = await openSecretStore(context, await withStack(context, given, { onlyReads: true }));
+  async run(context, args) {
+    const store = await openSecretStore(context, await withStack(context, args, { onlyReads: true }));
     const { stack, record, newest } = store;
     const { files, versions } = await listSecrets(store);
     const isUsed = record?.isUsed ?? (newest !== undefined && !newest.hasLeft);
@@ -62,8 +62,8 @@ export const exportCommand: CommandDefinition = {
     if (context.terminal.columns !== undefined) {
       throw new CliError(EXIT.usage, 'this would show secrets on your screen', 'Add `> FILE`, or a pipe.');
     }
-    const given = await withStack(context, typed, { onlyReads: true });
-    const content = storedContent(await openSecretStore(context, given), given.operands[1]);
+    const args = await withStack(context, typed, { onlyReads: true });
+    const content = storedContent(await openSecretStore(context, args), args.operands[1]);
     using streams = context.world.ownStreams(false);
     await streams.write('output', Buffer.from(content));
     return EXIT.done;

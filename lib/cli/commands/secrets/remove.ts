@@ -22,15 +22,15 @@ export const remove: CommandDefinition = {
   ],
   async run(context, typed) {
     const { all, in: chosen } = parseOptions(typed, OPTIONS);
-    const given = all || typed.operands.length > 0 ? await withStack(context, typed, { needsName: !all }) : typed;
-    const names = [...new Set(given.operands.slice(1))];
+    const args = all || typed.operands.length > 0 ? await withStack(context, typed, { needsName: !all }) : typed;
+    const names = [...new Set(args.operands.slice(1))];
     if (all === names.length > 0)
       throw new CliError(
         EXIT.usage,
         'the command needs either names or --all, to know what to remove',
         'Name variables or files, as in `everswarm secrets remove shop password`, or add only --all.',
       );
-    const store = await openSecretStore(context, given);
+    const store = await openSecretStore(context, args);
     return printChange(context, await (all ? leaveStore(store) : removeSecrets(store, names, chosen)));
   },
 };
@@ -49,9 +49,9 @@ export const rollback: CommandDefinition = {
   options: [{ flags: '--to <version>', what: 'a number from `everswarm secrets list` [the one before the newest]' }],
   changes: true,
   examples: [{ line: 'secrets rollback shop', what: 'undo the last change' }],
-  async run(context, given) {
-    const { to } = parseOptions(given, TO);
-    const store = await openSecretStore(context, await withStack(context, given));
+  async run(context, args) {
+    const { to } = parseOptions(args, TO);
+    const store = await openSecretStore(context, await withStack(context, args));
     return printChange(context, await returnToVersion(store, to));
   },
 };

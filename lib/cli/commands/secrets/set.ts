@@ -21,7 +21,8 @@ export const set: CommandDefinition = {
     'Services get exactly this value, also with spaces, quotes, $ or several lines. It refuses a template of Swarm.',
     'For a secret with `file`, it replaces the content. Such a file with several lines keeps its last line end.',
   ],
-  // The operand accepts extra words so that `run` refuses them, because the parser's own error could quote a secret.
+  // The command takes one name, but the parser is told to accept several, and `run` then refuses the extra words. The
+  // parser's own error would quote those words, which may be a secret that the user has typed by mistake.
   operands: [STACK, { syntax: '[name...]', what: 'one variable, secret of the Compose file, or stored file' }],
   options: [IN_OPTION, ...COMPOSE_OPTIONS],
   changes: true,
@@ -32,14 +33,14 @@ export const set: CommandDefinition = {
   async run(context, typed) {
     const { operands } = typed;
     if (operands.length === 0 || operands.length > 2 || operands.at(-1)?.includes('=')) throw createOneNameError();
-    const given = await withStack(context, typed, { needsName: true });
-    const [stack, name] = given.operands;
+    const args = await withStack(context, typed, { needsName: true });
+    const [stack, name] = args.operands;
     if (name === undefined) {
       const remedy = 'Name both, as in `everswarm secrets set shop password`.';
       throw new CliError(EXIT.usage, `it is unclear whether ${stack} is the name of a stack or of a variable`, remedy);
     }
-    const store = await openSecretStore(context, given);
-    const secret = { name, chosen: parseOptions(given, IN).in, readValue: () => readValue(context, name) };
+    const store = await openSecretStore(context, args);
+    const secret = { name, chosen: parseOptions(args, IN).in, readValue: () => readValue(context, name) };
     return printChange(context, await setSecret(store, secret));
   },
 };

@@ -23,14 +23,14 @@ export const STACK = { syntax: '[stack]', what: 'e.g. shop [that of your project
  */
 export async function withStack(
   context: CommandContext,
-  given: TypedArguments,
+  args: TypedArguments,
   { needsName = false, onlyReads = false } = {},
 ): Promise<TypedArguments> {
-  const [first, ...others] = given.operands;
+  const [first, ...others] = args.operands;
   const isName = needsName ? others.length === 0 && /[^a-z\d-]/.test(first ?? '') : /^-$|[./\\]/.test(first ?? '');
-  if (first !== undefined && !isName) return given;
-  const isChosen = ['file', 'envFile'].some((option) => [given.options[option] ?? []].flat().length > 0);
-  const files = isChosen ? await composeFiles(context.world, { ...given, operands: [] }) : undefined;
+  if (first !== undefined && !isName) return args;
+  const isChosen = ['file', 'envFile'].some((option) => [args.options[option] ?? []].flat().length > 0);
+  const files = isChosen ? await composeFiles(context.world, { ...args, operands: [] }) : undefined;
   const stack = await stackToChange(context, { files, mayBeNew: true, onlyReads });
   if (first === stack)
     throw new CliError(
@@ -38,38 +38,43 @@ export async function withStack(
       `${stack} is the name of the stack, so the name of the secret is missing`,
       'Add the name of a variable or a file.',
     );
-  return { ...given, operands: [stack, ...given.operands] };
+  return { ...args, operands: [stack, ...args.operands] };
 }
 
-/** Opens the stored secrets of the stack that the first operand names. @throws OperateError, AWS's errors */
-export function openSecretStore(context: CommandContext, given: TypedArguments): Promise<OpenStore> {
+/**
+ * Opens a stack's secrets in Secrets Manager for an `everswarm secrets` command. The first operand must be the stack's
+ * name, which `withStack` ensures.
+ * @throws OperateError, AWS's errors
+ */
+export function openSecretStore(context: CommandContext, args: TypedArguments): Promise<OpenStore> {
   const tools: SecretsTools = {
     ...createCommandTools(context),
-    showChanges: changePrinter(context),
+    showChanges: createChangePrinter(context),
     async findProject() {
       const disk = localDisk(context.world);
       try {
-        return { disk, files: await composeFiles(context.world, given) };
+        return { disk, files: await composeFiles(context.world, args) };
       } catch (error) {
         if (error instanceof NoComposeFileError) return { disk };
         throw error;
       }
     },
   };
-  return openStackSecrets(tools, given.operands[0] ?? '');
+  return openStackSecrets(tools, args.operands[0] ?? '');
 }
 
 const SIGNS = { added: ['good', '+'], changed: ['busy', '~'], removed: ['bad', '-'] } as const;
 
-function changePrinter({ terminal, paint, format }: CommandContext): SecretsTools['showChanges'] {
+function createChangePrinter({ terminal, paint, format }: CommandContext): SecretsTools['showChanges'] {
   return (planned, files) => {
     const width = Math.max(0, ...planned.map(({ file }) => file.length));
     const show = format === 'table' ? terminal.out : terminal.note;
-    for (const one of planned) {
-      const [tone, sign] = SIGNS[one.verb];
-      const from = files.get(one.file)?.from;
-      const text = `${variablesInWords(one) || one.verb}${from === undefined || one.verb !== 'added' ? '' : `, from ${from}`}`;
-      for (const line of wrapAfterLead(`  ${paint(tone, sign)} ${one.file.padEnd(width)}  `, text, terminal.columns))
+    for (const change of planned) {
+      const [tone, sign] = SIGNS[change.verb];
+      const from = files.get(change.file)?.from;
+      const origin = from === undefined || change.verb !== 'added' ? '' : `, from ${from}`;
+      const text = `${variablesInWords(change) || change.verb}${origin}`;
+      for (const line of wrapAfterLead(`  ${paint(tone, sign)} ${change.file.padEnd(width)}  `, text, terminal.columns))
         show(line);
     }
   };

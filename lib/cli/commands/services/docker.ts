@@ -17,10 +17,10 @@ export const docker: CommandDefinition = {
     { line: 'docker service inspect shop_web', what: 'show all settings of a service' },
     { line: 'docker secret create token - < token.txt', what: 'the secret travels encrypted' },
   ],
-  async run(context, given) {
+  async run(context, args) {
     const { operator } = await context.connect();
     const input = await context.world.readInput();
-    const { exitCode, stdout, stderr, notes } = await passToDocker(operator, given.operands, input);
+    const { exitCode, stdout, stderr, notes } = await passToDocker(operator, args.operands, input);
     for (const line of splitLines(stderr)) context.terminal.note(line);
     print(context, { data: { exitCode, stdout, stderr }, lines: () => splitLines(stdout) });
     for (const note of notes) context.terminal.note(`note: ${note}`);
@@ -30,7 +30,7 @@ export const docker: CommandDefinition = {
       throw new CliError(EXIT.failed, `the command was stopped after ${MAX_DOCKER_SECONDS} s`, remedy);
     }
     if (exitCode === 0) return EXIT.done;
-    if (IN_CONTAINERS.has(given.operands[0] ?? '')) context.terminal.note(ONLY_THIS_MANAGER);
+    if (IN_CONTAINERS.has(args.operands[0] ?? '')) context.terminal.note(ONLY_THIS_MANAGER);
     return EXIT.failed;
   },
 };

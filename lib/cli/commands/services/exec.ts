@@ -31,9 +31,9 @@ export const exec: CommandDefinition = {
     { line: 'exec shop_db psql -U shop shop < shop.sql', what: 'send a file' },
   ],
   failure: OWN_FAILURE,
-  async run(context, given) {
-    const { tty, ...command } = parseContainerCommand(given, context.world);
-    const { index, task = index } = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const { tty, ...command } = parseContainerCommand(args, context.world);
+    const { index, task = index } = parseOptions(args, OPTIONS);
     const { containers } = await context.connect();
     const service = await resolveServiceName(context, command.service);
     return await withOwnStreams(context, tty, (streams) => containers.execute({ ...command, service, task }, streams));

@@ -26,9 +26,9 @@ export const forward: CommandDefinition = {
     { line: 'forward shop_db 15432:5432', what: 'use another port on this computer' },
     { line: 'forward shop_mail :8025 :1025', what: 'use any free ports' },
   ],
-  async run(context, given) {
-    const { task } = parseOptions(given, OPTIONS);
-    const [typed = '', ...words] = given.operands;
+  async run(context, args) {
+    const { task } = parseOptions(args, OPTIONS);
+    const [typed = '', ...words] = args.operands;
     const ports = words.map(readPortPair);
     const service = await resolveServiceName(context, typed);
     const { operator } = await context.connect();
@@ -73,7 +73,7 @@ export async function forwardPorts(context: CommandContext, { service, ports, op
       throw error;
     }
   };
-  const reach = (): Promise<Tunnel> => {
+  const getTunnel = (): Promise<Tunnel> => {
     current ??= connect();
     return current;
   };
@@ -82,7 +82,7 @@ export async function forwardPorts(context: CommandContext, { service, ports, op
     // anyway.
     socket.on('error', () => {});
     const refused = (reason: string): void => printOnce(`can't reach port ${port} of ${service}: ${reason}`);
-    reach().then(
+    getTunnel().then(
       (tunnel) => tunnel.pass(socket, port, refused),
       (error: unknown) => {
         refused(errorMessage(error));
@@ -93,7 +93,7 @@ export async function forwardPorts(context: CommandContext, { service, ports, op
   const listening: ListeningPort[] = [];
   try {
     for (const pair of ports) listening.push(await listenOnLoopback(pair, accept(pair.remote)));
-    await reach();
+    await getTunnel();
     print(context, {
       data: { service, ports: listening.map(({ local, remote }) => ({ address: '127.0.0.1', local, remote })) },
       lines: () => listening.map(({ local, remote }) => `127.0.0.1:${local} → ${service}:${remote}`),
@@ -102,7 +102,7 @@ export async function forwardPorts(context: CommandContext, { service, ports, op
     context.live.end();
     await stopped;
   } finally {
-    for (const one of listening) one[Symbol.dispose]();
+    for (const listener of listening) listener[Symbol.dispose]();
     const [last] = await Promise.allSettled([current]);
     if (last.status === 'fulfilled') last.value?.close();
   }

@@ -8,7 +8,10 @@ import type { CliWorld, CommandContext } from '../../command-context.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { OutputClosedError } from '../../terminal/own-streams.ts';
 
-/** The exit code if Everswarm could not run the command. `docker run` uses the same code. */
+/**
+ * The exit code of `exec` and `run` if Everswarm itself fails to run the user's command in the container. Otherwise
+ * they exit with that command's code. `docker run` uses 125 for the same purpose.
+ */
 export const OWN_FAILURE = 125;
 
 export const SERVICE_OPERAND: Operand = {
@@ -44,18 +47,18 @@ const OPTIONS = z.object({
 
 /** Reads the options and operands of `exec` and `run`. @throws CliError `usage` */
 export function parseContainerCommand(
-  given: TypedArguments,
+  args: TypedArguments,
   { variables }: Pick<CliWorld, 'variables'>,
 ): ContainerCommand & { readonly tty: boolean } {
-  const { env, user, workdir, tty } = parseOptions(given, OPTIONS);
-  const [service = '', ...command] = given.operands;
+  const { env, user, workdir, tty } = parseOptions(args, OPTIONS);
+  const [service = '', ...command] = args.operands;
   if (workdir !== '' && !workdir.startsWith('/')) {
     throw new CliError(EXIT.usage, `--workdir is ${workdir}`, 'Use a path in the container that begins with /.');
   }
   return {
     service,
     command,
-    env: env.flatMap((one) => resolveVariable(one, variables)),
+    env: env.flatMap((assignment) => resolveVariable(assignment, variables)),
     user,
     directory: workdir,
     tty,

@@ -13,14 +13,16 @@ export interface JobLogs {
   readonly job: string;
   /** The job's runs that the Swarm still has. */
   readonly runs: readonly ServiceState[];
-  /** How far back to read, from `--since`. */
+  /**
+   * How far into the past the job's logs are read, from the option `--since`. It is `undefined` without that option.
+   */
   readonly duration: Milliseconds | undefined;
   readonly limit: number;
   readonly follow: boolean;
 }
 
-/** How many older runs are read from CloudWatch without `--since`. */
-const KEPT_RUNS = 10;
+/** For how many older runs of a cron job the logs are read from CloudWatch, if the user has not passed `--since`. */
+const MAX_CLOUDWATCH_RUNS = 10;
 
 /** Prints what the runs of a job wrote. */
 export async function printJobLogs(
@@ -32,11 +34,18 @@ export async function printJobLogs(
   const { terminal, world } = context;
   const from = duration === undefined ? undefined : `${Math.round(duration / SECOND)}s`;
   const { lines: known, unread } = await readRunLogs(session, runs, { from, tail: limit });
-  const range = duration === undefined ? { from: 0, most: KEPT_RUNS } : { from: world.clock.now() - duration };
-  const kept = await readKeptLogs(operator, serviceLogs, { service: job, isJob: true, ...range, limit, known });
-  const lines = sortLogLines([...kept.lines, ...known]);
+  const range =
+    duration === undefined ? { from: 0, most: MAX_CLOUDWATCH_RUNS } : { from: world.clock.now() - duration };
+  const cloudWatchLogs = await readKeptLogs(operator, serviceLogs, {
+    service: job,
+    isJob: true,
+    ...range,
+    limit,
+    known,
+  });
+  const lines = sortLogLines([...cloudWatchLogs.lines, ...known]);
   print(context, { data: lines, lines: () => lines.map((line) => formatLogLine(line, context)) });
-  noteCuts(context, { lines, limit, cut: kept.isCut ? [job] : [] });
+  noteCuts(context, { lines, limit, cut: cloudWatchLogs.isCut ? [job] : [] });
   for (const [run, problem] of unread) terminal.note(`note: Docker can't read all lines of ${run}: ${problem}`);
   for (const { name, tasks } of runs) {
     const [{ state, error = '' } = {}] = tasks;
@@ -56,22 +65,27 @@ async function followRuns(
   { job, runs, known }: Pick<JobLogs, 'job' | 'runs'> & { readonly known: readonly LogLine[] },
 ): Promise<void> {
   const finished = new Set(runs.flatMap((run) => (isRunUnderWay(run) ? [] : [run.name])));
-  /** The lines last read for each run. Docker repeats the lines of the last timestamp, so they must be filtered out. */
-  const newest = new Map(runs.map(({ name }) => [name, known.filter(({ task }) => task.startsWith(`${name}.`))]));
+  /**
+   * The log lines of the latest read, by the name of the job's run. The next read starts at their last timestamp, and
+   * Docker returns the lines of that timestamp again, so these are remembered to avoid printing a line twice.
+   */
+  const lastLinesByRun = new Map(
+    runs.map(({ name }) => [name, known.filter(({ task }) => task.startsWith(`${name}.`))]),
+  );
   await keepPrinting(context, session, printNewLines);
 
   async function printNewLines(signal: AbortSignal): Promise<void> {
     // Each poll lists the services again, because the job may have started a new run, which is a service of its own.
     for (const run of runsOf(await readServices(session), job).filter(({ name }) => !finished.has(name))) {
-      const before = newest.get(run.name) ?? [];
+      const before = lastLinesByRun.get(run.name) ?? [];
       const { lines, unread } = await readRunLogs(session, [run], { from: before.at(-1)?.at });
       if (signal.aborted) return;
       printUnseenLines(context, lines, new Set(before.map(logLineKey)));
-      if (lines.length > 0) newest.set(run.name, [...lines]);
+      if (lines.length > 0) lastLinesByRun.set(run.name, [...lines]);
       const hasEnded = !isRunUnderWay(run) && unread.size === 0;
       if (hasEnded) {
         finished.add(run.name);
-        newest.delete(run.name);
+        lastLinesByRun.delete(run.name);
       }
     }
   }

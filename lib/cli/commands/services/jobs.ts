@@ -13,7 +13,7 @@ import { print } from '../../terminal/output.ts';
 import { jobLines, jobListLines } from '../../views/services/jobs-view.ts';
 import { expandServiceName } from './project.ts';
 
-const HOW = 'A service with the label everswarm.schedule is one: see `everswarm docs jobs`.';
+const HOW_TO_DECLARE_JOB = 'A service with the label everswarm.schedule is one: see `everswarm docs jobs`.';
 
 export const jobs: CommandDefinition = {
   detail: [
@@ -25,8 +25,8 @@ export const jobs: CommandDefinition = {
     { line: 'jobs', what: 'show all jobs, each with its last three runs' },
     { line: 'jobs shop_report', what: 'show the last ten runs of a job, and why they went wrong' },
   ],
-  async run(context, given) {
-    const [name] = given.operands;
+  async run(context, args) {
+    const [name] = args.operands;
     const { terminal, paint } = context;
     const { operator } = await context.connect();
     const read = await withSession(operator, readServices);
@@ -35,13 +35,17 @@ export const jobs: CommandDefinition = {
     const chosen =
       name === undefined ? all : chooseJobs(all, read.services, await expandServiceName(context.world, read, name));
     const [first, ...others] = chosen;
-    const look = { paint, columns: terminal.columns, now: read.at };
+    const viewOptions = { paint, columns: terminal.columns, now: read.at };
     const lines = (): readonly string[] => {
       if (first === undefined)
-        return wrapAfterLead('', `${name === undefined ? 'There are' : `${name} has`} no jobs. ${HOW}`, look.columns);
+        return wrapAfterLead(
+          '',
+          `${name === undefined ? 'There are' : `${name} has`} no jobs. ${HOW_TO_DECLARE_JOB}`,
+          viewOptions.columns,
+        );
       const isOne = name !== undefined && others.length === 0 && first.stack !== name;
       const recorded = records.jobs?.jobs.find((job) => job.name === first.name)?.runs ?? [];
-      return isOne ? jobLines(first, recorded, look) : jobListLines(chosen, look);
+      return isOne ? jobLines(first, recorded, viewOptions) : jobListLines(chosen, viewOptions);
     };
     print(context, { data: chosen.map((job) => jobData(job, read.at)), lines });
     for (const run of name === undefined ? runsWithoutJob(read).filter(isRunUnderWay) : []) {
@@ -57,7 +61,7 @@ export const jobs: CommandDefinition = {
 /** The jobs that a stack's or a job's name selects. @throws OperateError `UnknownService`, `WhichService` */
 function chooseJobs(all: readonly JobOverview[], services: readonly ServiceState[], name: string): JobOverview[] {
   const named = chooseServices(services, name);
-  const found = all.filter((job) => named.some((service) => service.name === job.name));
-  if (found.length > 0 || named[0]?.stack === name) return found;
-  throw new OperateError('UnknownService', `${named[0]?.name} is no job`, HOW);
+  const namedJobs = all.filter((job) => named.some((service) => service.name === job.name));
+  if (namedJobs.length > 0 || named[0]?.stack === name) return namedJobs;
+  throw new OperateError('UnknownService', `${named[0]?.name} is no job`, HOW_TO_DECLARE_JOB);
 }

@@ -9,7 +9,7 @@ import { type ManagerSession, SessionError } from '../../../services/swarm/sessi
 import type { CommandContext } from '../../command-context.ts';
 
 const POLL_MS = 2 * SECOND;
-/** The largest `--limit`. */
+/** The most log lines that `everswarm logs` shows for each task, and so the largest allowed value of `--limit`. */
 export const MAX_LINES = 10_000;
 const SEARCH = 'CloudWatch has all: see `everswarm docs logs search-logs`';
 
@@ -21,14 +21,17 @@ export function logLineKey({ at, task, text }: LogLine): string {
   return `${at} ${task} ${text}`;
 }
 
-/** Prints the lines whose keys are not in `seen`. */
+/**
+ * Prints the log lines that have not been printed yet.
+ * @param seen the `logLineKey` of each line that is printed already
+ */
 export function printUnseenLines(context: CommandContext, lines: readonly LogLine[], seen: ReadonlySet<string>): void {
   for (const line of lines) {
     if (!seen.has(logLineKey(line))) context.terminal.out(formatLogLine(line, context));
   }
 }
 
-interface Shown {
+interface PrintedLogs {
   readonly lines: readonly LogLine[];
   /** The most lines that were read for each task. */
   readonly limit: number;
@@ -37,12 +40,12 @@ interface Shown {
 }
 
 /** Tells the user which log lines may be missing, because of `--limit` or because older containers were left out. */
-export function noteCuts({ terminal }: Pick<CommandContext, 'terminal'>, { lines, limit, cut }: Shown): void {
-  const full = [...Map.groupBy(lines, ({ stream }) => stream).values()].filter(({ length }) => length >= limit);
-  if (full.length > 0) {
+export function noteCuts({ terminal }: Pick<CommandContext, 'terminal'>, { lines, limit, cut }: PrintedLogs): void {
+  const tasksAtLimit = [...Map.groupBy(lines, ({ stream }) => stream).values()].filter(({ length }) => length >= limit);
+  if (tasksAtLimit.length > 0) {
     const remedy = limit < MAX_LINES ? ` \`--limit ${MAX_LINES}\` shows more.` : '';
     terminal.note(
-      `note: ${counted(full.length, 'task')} may have more than the ${counted(limit, 'line')} shown.${remedy}`,
+      `note: ${counted(tasksAtLimit.length, 'task')} may have more than the ${counted(limit, 'line')} shown.${remedy}`,
     );
   }
   if (cut.length > 0) terminal.note(`note: the older containers of ${shortList(cut)} are left out. ${SEARCH}.`);
@@ -52,7 +55,10 @@ export function noteTooLong({ terminal }: Pick<CommandContext, 'terminal'>, serv
   terminal.note(`note: lines of ${service} are missing, because ${OUTPUT_CUT}.`);
 }
 
-/** Calls `printNew` again and again until Ctrl-C. After a lost manager, it connects to another one. */
+/**
+ * Runs `logs --follow`: calls `printNew` every two seconds until the user presses Ctrl-C. If the connection to the
+ * Swarm manager breaks, it connects to another manager and continues.
+ */
 export async function keepPrinting(
   { world, terminal, live }: CommandContext,
   session: ManagerSession,

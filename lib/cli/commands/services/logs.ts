@@ -59,14 +59,14 @@ export const logs: CommandDefinition = {
     { line: 'logs web --since 2d', what: 'include machines that are gone' },
     { line: 'logs web --follow', what: 'print lines as they come' },
   ],
-  async run(context, given) {
-    const { follow, since, limit: text, tail = text } = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const { follow, since, limit: text, tail = text } = parseOptions(args, OPTIONS);
     const limit = tail === 'all' ? MAX_LINES : parseLimit(tail, MAX_LINES);
     const duration = parseSince(since);
     const connection = await context.connect();
     return await withSession(connection.operator, async (session) => {
       const read = await readServices(session);
-      const chosen = await chooseLogSources(context, read, given.operands);
+      const chosen = await chooseLogSources(context, read, args.operands);
       const [first] = chosen;
       if (first?.jobLabels !== undefined && chosen.length === 1) {
         const runs = runsOf(read, first.name);
@@ -103,15 +103,15 @@ async function chooseLogSources(
   typed: readonly string[],
 ): Promise<readonly ServiceState[]> {
   const names = typed.length > 0 ? typed : [await ownStack(world, read)];
-  const full = await Promise.all(names.map((name) => expandServiceName(world, read, name)));
+  const fullNames = await Promise.all(names.map((name) => expandServiceName(world, read, name)));
   const named = (name: string) => read.runs.find((run) => run.name === name) ?? chooseServices(read.services, name);
-  return [...new Set(full.flatMap(named))];
+  return [...new Set(fullNames.flatMap(named))];
 }
 
 interface LogRequest {
   readonly chosen: readonly ServiceState[];
   readonly read: ServicesRead;
-  /** How far back to read, from `--since`. */
+  /** How far into the past the logs are read, from the option `--since`. It is `undefined` without that option. */
   readonly duration: Milliseconds | undefined;
   readonly limit: number;
 }
@@ -120,11 +120,12 @@ interface LogRequest {
 async function readFromDocker(context: CommandContext, session: ManagerSession, request: LogRequest) {
   const { chosen, read, duration, limit } = request;
   const from = duration === undefined ? undefined : `${Math.round(duration / SECOND)}s`;
-  // Docker waits for an unresponsive machine again for each service, so the reads get a timeout if there are several.
+  // If there are several services, each read gets a timeout. Otherwise one unresponsive machine would delay the command
+  // again for every service, because `docker service logs` waits for that machine each time.
   const range = { from, tail: limit, ...(chosen.length > 1 && { seconds: FOLLOW_SECONDS }) };
   const known = new Map<string, readonly LogLine[]>();
   const problems = new Set<string>();
-  for (const service of writersOf(chosen, read)) {
+  for (const service of expandJobsToRuns(chosen, read)) {
     const { lines, problem, isTooLong } = await readDockerServiceLogs(session, service, range);
     if (isTooLong) noteTooLong(context, service.name);
     known.set(service.name, lines);
@@ -133,21 +134,24 @@ async function readFromDocker(context: CommandContext, session: ManagerSession, 
   return { known, problems };
 }
 
-/** With `--since`, adds the lines that only CloudWatch still has. `cut` names the services that have even more. */
+/**
+ * Adds the log lines that Docker no longer has, such as those of terminated machines, from CloudWatch. It does so only
+ * with `--since`. In the result, `cut` names the services of which CloudWatch has more containers than were read.
+ */
 async function addFromCloudWatch(
   { world }: CommandContext,
   { operator, serviceLogs }: ClusterConnection,
-  { chosen, duration, limit, known }: LogRequest & Pick<Followed, 'known'>,
+  { chosen, duration, limit, known }: LogRequest & Pick<FollowedLogs, 'known'>,
 ) {
   const lines = [...known.values()].flat();
   const cut: string[] = [];
   if (duration === undefined) return { lines, cut };
   for (const { name, jobLabels } of chosen) {
-    const asked = { service: name, ...(jobLabels && { isJob: true }), from: world.clock.now() - duration };
-    const kept = await readKeptLogs(operator, serviceLogs, { ...asked, limit, known: lines });
-    // A spread into `push` would overflow the stack.
-    for (const line of kept.lines) lines.push(line);
-    if (kept.isCut) cut.push(name);
+    const query = { service: name, ...(jobLabels && { isJob: true }), from: world.clock.now() - duration };
+    const cloudWatchLogs = await readKeptLogs(operator, serviceLogs, { ...query, limit, known: lines });
+    // The lines are added one by one, because `push(...lines)` would overflow the call stack with very many lines.
+    for (const line of cloudWatchLogs.lines) lines.push(line);
+    if (cloudWatchLogs.isCut) cut.push(name);
   }
   return { lines, cut };
 }
@@ -155,19 +159,19 @@ async function addFromCloudWatch(
 /**
  * The Swarm services whose logs must be read. A scheduled job is replaced by its runs, which are services of their own.
  */
-function writersOf(chosen: readonly ServiceState[], read: ServicesRead): readonly ServiceState[] {
+function expandJobsToRuns(chosen: readonly ServiceState[], read: ServicesRead): readonly ServiceState[] {
   const hasStarted = ({ tasks }: ServiceState) => tasks.some(({ container }) => container !== undefined);
   return chosen.flatMap(({ name, jobLabels }) =>
     jobLabels === undefined
-      ? [...read.services, ...read.runs].filter((one) => one.name === name)
+      ? [...read.services, ...read.runs].filter((candidate) => candidate.name === name)
       : runsOf(read, name).filter(hasStarted),
   );
 }
 
-interface Followed {
+interface FollowedLogs {
   readonly chosen: readonly ServiceState[];
   readonly read: ServicesRead;
-  /** The lines that are printed already, by service. */
+  /** The log lines from Docker that were printed before `--follow` began to poll, by the name of their service. */
   readonly known: ReadonlyMap<string, readonly LogLine[]>;
 }
 
@@ -175,7 +179,7 @@ interface Followed {
  * Prints new lines until Ctrl-C. Docker repeats the lines of the timestamp in `from`, so printed lines are remembered.
  * If a manager is lost, the next manager returns the lines that are missing.
  */
-async function followLogs(context: CommandContext, session: ManagerSession, followed: Followed): Promise<void> {
+async function followLogs(context: CommandContext, session: ManagerSession, followed: FollowedLogs): Promise<void> {
   const { chosen, known } = followed;
   const positions = new Map<string, LogPosition>(
     [...known].map(([name, lines]) => [
@@ -183,7 +187,8 @@ async function followLogs(context: CommandContext, session: ManagerSession, foll
       { from: lines.at(-1)?.at ?? '10s', seen: new Set(lines.map(logLineKey)) },
     ]),
   );
-  const hasEnded = (one: ServiceState) => chosen.length > 1 && one.runOf !== undefined && !isRunUnderWay(one);
+  const hasEnded = (candidate: ServiceState) =>
+    chosen.length > 1 && candidate.runOf !== undefined && !isRunUnderWay(candidate);
   const ended = new Set(followed.read.runs.filter(hasEnded).map(({ name }) => name));
   let { read } = followed;
 
@@ -195,20 +200,23 @@ async function followLogs(context: CommandContext, session: ManagerSession, foll
     if (signal.aborted) return false;
     if (isTooLong) noteTooLong(context, service.name);
     printUnseenLines(context, lines, position.seen);
-    positions.set(service.name, advance(position, lines, isCut));
+    positions.set(service.name, advanceLogPosition(position, lines, isCut));
     if (hasEnded(service) && !isCut) ended.add(service.name);
-    // The read can fail because a new version of the service has a terminal, which changes the format of its logs.
+    // After a read that failed for another reason than a timeout, the list of services must be read again. A new
+    // version of the service may have a terminal (`tty`), which changes the format of its logs.
     return problem !== undefined && !isCut;
   }
 
   await keepPrinting(context, session, async (signal) => {
-    // A job can start a new run at any time.
+    // Whether the list of services must be read again. With a cron job it always must, because the job can start a new
+    // run at any time, and each run is a new Swarm service.
     let isStale = chosen.some(({ jobLabels }) => jobLabels !== undefined);
-    for (const service of writersOf(chosen, read).filter(({ name }) => !ended.has(name))) {
+    for (const service of expandJobsToRuns(chosen, read).filter(({ name }) => !ended.has(name))) {
       if (await printNewLines(service, signal)) isStale = true;
       if (signal.aborted) return;
     }
-    if (isStale || writersOf(chosen, read).length < chosen.length) read = (await readStack(session, undefined)) ?? read;
+    if (isStale || expandJobsToRuns(chosen, read).length < chosen.length)
+      read = (await readStack(session, undefined)) ?? read;
   });
 }
 
@@ -219,10 +227,14 @@ interface LogPosition {
 }
 
 /**
- * Computes where the next read of the logs begins. After a read that timed out (`isCut`), the position stays, because
- * an unresponsive machine may still have older lines.
+ * Computes the timestamp at which the next read of a service's logs begins: that of the last line read. If the read has
+ * timed out (`isCut`), the timestamp stays the same, because an unresponsive machine may still have older lines.
  */
-function advance({ from, seen }: LogPosition, lines: readonly LogLine[], isCut: boolean | undefined): LogPosition {
+function advanceLogPosition(
+  { from, seen }: LogPosition,
+  lines: readonly LogLine[],
+  isCut: boolean | undefined,
+): LogPosition {
   const last = isCut ? undefined : lines.at(-1);
   const keys = [...(last === undefined ? seen : []), ...lines.map(logLineKey)];
   return { from: last?.at ?? from ?? '1h', seen: new Set(keys) };

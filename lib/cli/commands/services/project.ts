@@ -18,8 +18,11 @@ import { findComposeFiles } from '../stacks/find-compose-files.ts';
  * This file expands short names: in a project's folder, `web` is enough for `shop_web`. A full name is never changed.
  */
 
-/** Identifies the project in this directory. Returns `undefined` without readable Compose files; `deploy` says why. */
-async function projectHere(world: CliWorld, chosen?: Pick<ComposeFiles, 'paths' | 'envFiles'>) {
+/**
+ * Identifies the Compose project in this directory. Returns `undefined` if its Compose files are missing or can't be
+ * read. The error is not shown here, because `everswarm deploy` reports it.
+ */
+async function identifyCurrentProject(world: CliWorld, chosen?: Pick<ComposeFiles, 'paths' | 'envFiles'>) {
   const disk = localDisk(world);
   // Standard input is not read as a Compose file here, because it may be meant for a container.
   const local = { ...disk, read: async (path: string) => (path === STANDARD_INPUT ? undefined : disk.read(path)) };
@@ -37,7 +40,7 @@ async function projectHere(world: CliWorld, chosen?: Pick<ComposeFiles, 'paths' 
 
 /** The stacks that were deployed from this directory's project, and the one that `deploy` would change. */
 export async function ownStacks(world: CliWorld, read: ServicesRead): Promise<readonly string[]> {
-  return await findProjectStacks(await projectHere(world), world, read);
+  return await findProjectStacks(await identifyCurrentProject(world), world, read);
 }
 
 async function findProjectStacks(project: ProjectIdentity | undefined, world: CliWorld, read: ServicesRead) {
@@ -45,30 +48,37 @@ async function findProjectStacks(project: ProjectIdentity | undefined, world: Cl
   return findStacksOfProject({ stack: project?.stack, own }, read);
 }
 
-/** The stack that a command means if the user names none. @throws CliError `usage` */
+/**
+ * Returns the only stack that was deployed from the project in this directory, for a command in which the user has
+ * named no stack.
+ * @throws CliError `usage` if the project has no stack, or several
+ */
 export async function ownStack(world: CliWorld, read: ServicesRead): Promise<string> {
-  const own = await ownStacks(world, read);
-  const [only] = own;
-  if (only !== undefined && own.length === 1) return only;
-  const found = own.length > 1 ? 'several stacks come from this project' : 'no stack comes from this directory';
-  const stacks = (own.length > 1 ? own : [...read.projects.keys()]).join(', ') || 'none';
-  throw new CliError(EXIT.usage, found, `Name a service or a stack. The stacks are: ${stacks}.`);
+  const projectStacks = await ownStacks(world, read);
+  const [only] = projectStacks;
+  if (only !== undefined && projectStacks.length === 1) return only;
+  const message =
+    projectStacks.length > 1 ? 'several stacks come from this project' : 'no stack comes from this directory';
+  const stacks = (projectStacks.length > 1 ? projectStacks : [...read.projects.keys()]).join(', ') || 'none';
+  throw new CliError(EXIT.usage, message, `Name a service or a stack. The stacks are: ${stacks}.`);
 }
 
 /** Refuses to guess the stack if the Compose file and COMPOSE_PROJECT_NAME give it different names. */
-function refuseRivalName({ stack, rivalName }: ProjectIdentity): void {
+function refuseConflictingStackName({ stack, rivalName }: ProjectIdentity): void {
   if (rivalName === undefined) return;
-  const found = `the Compose file calls the stack ${stack}, but COMPOSE_PROJECT_NAME says ${rivalName}`;
-  throw new CliError(EXIT.usage, found, 'Name the stack that you mean, or the full name of its service.');
+  const message = `the Compose file calls the stack ${stack}, but COMPOSE_PROJECT_NAME says ${rivalName}`;
+  throw new CliError(EXIT.usage, message, 'Name the stack that you mean, or the full name of its service.');
 }
 
 /**
- * Refuses to change a stack whose name the user has not typed, if COMPOSE_PROJECT_NAME names another stack.
+ * Guards a command that changes `stack` although the user has not typed that name. It throws if the name comes from
+ * this directory's Compose file while COMPOSE_PROJECT_NAME says another name, because the user may mean the other
+ * stack.
  * @throws CliError `usage`
  */
 export async function assertStackIsMeant(world: CliWorld, stack: string): Promise<void> {
-  const project = await projectHere(world);
-  if (project?.stack === stack) refuseRivalName(project);
+  const project = await identifyCurrentProject(world);
+  if (project?.stack === stack) refuseConflictingStackName(project);
 }
 
 interface StackChoice {
@@ -76,32 +86,40 @@ interface StackChoice {
   readonly files?: ComposeFiles | undefined;
   /** Whether the command can run before the stack's first deployment. @default false */
   readonly mayBeNew?: boolean;
-  /** Whether the command only reads. The name in the file then wins over COMPOSE_PROJECT_NAME. @default false */
+  /**
+   * Whether the command changes nothing. If the Compose file and COMPOSE_PROJECT_NAME name different stacks, such a
+   * command uses the file's name instead of failing.
+   * @default false
+   */
   readonly onlyReads?: boolean;
 }
 
 /**
- * Chooses the stack for a command that changes a stack but names none. It is stricter than `ownStack`: the stack that
- * `deploy` would create is a candidate too, if the files name it or if the command can run before a deployment.
+ * Chooses the stack of this directory's project, for a command that changes a stack although the user has named none.
+ * It refuses to guess in more cases than `ownStack`: besides the deployed stacks, it counts the stack that `deploy`
+ * would create, if the Compose files name that stack or if the command can run before a first deployment.
  * @throws CliError `usage`
  */
 export async function stackToChange(
   { world, connect }: CommandContext,
   { files, mayBeNew = false, onlyReads = false }: StackChoice = {},
 ): Promise<string> {
-  const project = await projectHere(world, files);
+  const project = await identifyCurrentProject(world, files);
   if (project === undefined || !STACK_NAME.test(project.stack)) {
     throw new CliError(EXIT.usage, 'no Compose file here says which stack you mean', 'Name the stack, e.g. shop.');
   }
-  if (!onlyReads) refuseRivalName(project);
+  if (!onlyReads) refuseConflictingStackName(project);
   const read = await withSession((await connect()).operator, readServices);
-  const own = await findProjectStacks(project, world, read);
-  const counts = own.length === 0 || mayBeNew || project.isNamed;
-  const [only = project.stack, ...others] = new Set([...own, ...(counts ? [project.stack] : [])]);
+  const projectStacks = await findProjectStacks(project, world, read);
+  const includesNextDeployment = projectStacks.length === 0 || mayBeNew || project.isNamed;
+  const [only = project.stack, ...others] = new Set([
+    ...projectStacks,
+    ...(includesNextDeployment ? [project.stack] : []),
+  ]);
   if (others.length > 0) {
     throw new CliError(EXIT.usage, 'this project has several stacks', `Name one: ${[only, ...others].join(', ')}.`);
   }
-  if (own.length > 0 || !read.projects.has(only)) return only;
+  if (projectStacks.length > 0 || !read.projects.has(only)) return only;
   throw new CliError(EXIT.usage, `the stack ${only} came from another project`, 'Name the stack that you mean.');
 }
 
@@ -116,16 +134,17 @@ export async function expandServiceName(world: CliWorld, read: ServicesRead, nam
 
 /** Expands a service's short name, and asks the cluster only if the project's Compose files may have that service. */
 export async function resolveServiceName({ world, connect }: CommandContext, name: string): Promise<string> {
-  if (!(await projectHere(world))?.mayHave(name)) return name;
+  if (!(await identifyCurrentProject(world))?.mayHave(name)) return name;
   return await expandServiceName(world, await withSession((await connect()).operator, readServices), name);
 }
 
 /**
- * Expands the short name of a volume, or of a service's folder such as `web:/uploads`, with the project's stack name.
- * @throws OperateError `UnknownVolume` if several stacks come from the project
+ * Turns a short name that the user has typed into its full name by prepending the stack of this directory's project.
+ * For example, the volume `data` becomes `shop_data`, and the folder `web:/uploads` becomes `shop_web:/uploads`.
+ * @throws OperateError `UnknownVolume` if several stacks of the project have that name
  */
 export async function resolveVolumeName({ world, connect, terminal }: CommandContext, name: string): Promise<string> {
-  const project = await projectHere(world);
+  const project = await identifyCurrentProject(world);
   if (project === undefined || name.startsWith(`${project.stack}_`)) return name;
   const { operator } = await connect();
   const [short = '', ...path] = name.split(':');
@@ -138,14 +157,14 @@ export async function resolveVolumeName({ world, connect, terminal }: CommandCon
   // The project's stack is searched even if it has been removed, because a removed stack still has its volumes.
   const removed = read.projects.has(project.stack) ? [] : [project.stack];
   const stacks = [...(await ownStacks(world, read)), ...removed];
-  const found = stacks.flatMap((stack) => (has(`${stack}_${short}`) ? [`${stack}_${name}`] : []));
-  if (found.length > 1) {
+  const fullNames = stacks.flatMap((stack) => (has(`${stack}_${short}`) ? [`${stack}_${name}`] : []));
+  if (fullNames.length > 1) {
     throw new OperateError(
       'UnknownVolume',
       `several stacks of this project have ${name}`,
-      `Choose one: ${found.join(', ')}.`,
+      `Choose one: ${fullNames.join(', ')}.`,
     );
   }
-  if (found[0] !== undefined) terminal.note(`info: ${name} is ${found[0]}`);
-  return found[0] ?? name;
+  if (fullNames[0] !== undefined) terminal.note(`info: ${name} is ${fullNames[0]}`);
+  return fullNames[0] ?? name;
 }

@@ -32,9 +32,9 @@ export const run: CommandDefinition = {
     { line: 'run shop_report', what: 'try a job now' },
   ],
   failure: OWN_FAILURE,
-  async run(context, given) {
-    const { tty, ...own } = parseContainerCommand(given, context.world);
-    const typed = { ...own, service: await resolveServiceName(context, own.service) };
+  async run(context, args) {
+    const { tty, ...containerCommand } = parseContainerCommand(args, context.world);
+    const typed = { ...containerCommand, service: await resolveServiceName(context, containerCommand.service) };
     const { containers, operator } = await context.connect();
     const command = typed.command.length > 0 ? typed : { ...typed, ...(await readJobCommand(operator, typed.service)) };
     const waiting = (reason: string): void => context.terminal.note(`waiting: ${reason}`);

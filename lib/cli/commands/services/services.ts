@@ -58,26 +58,35 @@ export const ps: CommandDefinition = {
   run: (context, { operands: [name], options }) => showServices(context, name, options['all'] !== true),
 };
 
-/** Runs `services` and `ps`. @param isOwn whether to show only this project's stacks if no name is given */
-async function showServices(context: CommandContext, name: string | undefined, isOwn: boolean): Promise<number> {
+/**
+ * Runs `everswarm services` and `everswarm ps`: prints a table of services, or the tasks of a single service.
+ * @param isProjectOnly whether to show only the stacks of this directory's project if the user has typed no name
+ */
+async function showServices(
+  context: CommandContext,
+  name: string | undefined,
+  isProjectOnly: boolean,
+): Promise<number> {
   const { operator, containers } = await context.connect();
   const [read, releases] = await withSession(
     operator,
     async (session) => [await readServices(session), await listReleases(session)] as const,
   );
   const { services: all, runs, addressed, at } = read;
-  const own = name === undefined && isOwn ? await ownStacks(context.world, read) : [];
-  const listed = own.length === 0 ? all : all.filter(({ stack }) => stack !== undefined && own.includes(stack));
+  const projectStacks = name === undefined && isProjectOnly ? await ownStacks(context.world, read) : [];
+  const listed =
+    projectStacks.length === 0 ? all : all.filter(({ stack }) => stack !== undefined && projectStacks.includes(stack));
   const chosen = name === undefined ? listed : chooseServices(all, await expandServiceName(context.world, read, name));
   const [only] = chosen;
   const ingress = await readIngressOverview(operator, addressed);
   const names = new Set(chosen.map((service) => service.name));
-  const isOne = name !== undefined && only !== undefined && chosen.length === 1 && only.stack !== name;
+  const isSingleService = name !== undefined && only !== undefined && chosen.length === 1 && only.stack !== name;
   const reasons = await readScalingReasons(operator, chosen);
   const failing = await readFailingJobs(operator, chosen);
-  const killed = isOne ? await explainKilledTask(containers, only) : undefined;
+  const killed = isSingleService ? await explainKilledTask(containers, only) : undefined;
   const warnings = await readWarnings(operator, [...names]);
-  // If the machine has just explained why a task was killed, the controller's older warning about that is left out.
+  // If the task's machine has just told us why the task was killed (`killed`), the controller's stored warning about
+  // this service is left out, because it is older and about the same problem.
   const shownWarnings = warnings.filter(({ victims }) => killed === undefined || !victims.includes(only?.name ?? ''));
   const newest = (stack: string | undefined) => releases.find((release) => release.stack === stack);
   print(context, {
@@ -90,7 +99,7 @@ async function showServices(context: CommandContext, name: string | undefined, i
       ...warningData(warnings, service.name),
     })),
     lines: () => [
-      ...(isOne ? serviceLines(only, at, context) : listLines(chosen, { runs, failing }, context)),
+      ...(isSingleService ? serviceLines(only, at, context) : listLines(chosen, { runs, failing }, context)),
       ...failingLines(failing, context),
       ...stoppedLines(chosen, context),
       ...(killed === undefined ? [] : ['', ...wrapAfterLead('', killed, context.terminal.columns)]),
@@ -110,8 +119,8 @@ async function readFailingJobs(operator: Operator, services: readonly ServiceSta
   const jobs = names.size === 0 ? [] : ((await loadSpecAndRecords(operator)).records.jobs?.jobs ?? []);
   return new Map(
     jobs.flatMap((job) => {
-      const trouble = names.has(job.name) ? describeFailingJob(job) : undefined;
-      return trouble === undefined ? [] : [[job.name, trouble]];
+      const failure = names.has(job.name) ? describeFailingJob(job) : undefined;
+      return failure === undefined ? [] : [[job.name, failure]];
     }),
   );
 }
@@ -184,14 +193,16 @@ function serviceLines(service: ServiceState, now: number, { terminal, paint }: C
   const state = paint(running >= desired ? 'good' : 'bad', count);
   const current = tasks.filter(({ wanted, isOutdated }) => wanted || (runsOnce && !isOutdated));
   const former = tasks.filter(({ wanted, error }) => !wanted && error !== undefined).slice(0, MAX_FORMER_TASKS);
-  const row = ({ slot, state: is, address, changedAt, image: own }: TaskState): readonly string[] => [
+  const row = ({ slot, state: taskState, address, changedAt, image: taskImage }: TaskState): readonly string[] => [
     slot,
-    is,
+    taskState,
     address ?? '',
     formatAge(now - changedAt),
-    own === image ? '' : own,
+    taskImage === image ? '' : taskImage,
   ];
-  const waits = new Set(current.flatMap(({ state: is, error }) => (['new', 'pending'].includes(is) && error) || []));
+  const waits = new Set(
+    current.flatMap(({ state: taskState, error }) => (['new', 'pending'].includes(taskState) && error) || []),
+  );
   const header = ['TASK', 'STATE', 'MACHINE', 'SINCE', ''];
   return [
     `${paint('strong', name)}: ${state}, ${image}${ports.length === 0 ? '' : `, ports ${ports.join(', ')}`}`,

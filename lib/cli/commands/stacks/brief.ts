@@ -15,7 +15,7 @@ const BUILD_STEP = /^#\d+ (\[[^\]]*\d+\/\d+\] .*|(?:exporting|pushing) (?:to ima
 export class BriefProgress {
   readonly #context: CommandContext;
   /** The newest progress message about each service or other subject that is unfinished. The most recent comes last. */
-  readonly #open = new Map<string | undefined, ProgressMessage>();
+  readonly #unfinished = new Map<string | undefined, ProgressMessage>();
   #building = '';
   /**
    * The output so far of the running release step, such as a migration. It is printed only if the step is slow or
@@ -81,11 +81,11 @@ export class BriefProgress {
   /** Updates the progress line. It prefers a service that is being updated to a service that is still queued. */
   #follow(progress: ProgressMessage): void {
     const { subject, state } = progress;
-    this.#open.delete(undefined);
-    this.#open.delete(subject);
-    if (state !== 'over') this.#open.set(subject, progress);
-    const open = [...this.#open.values()];
-    const shown = open.findLast((one) => one.state !== 'queued') ?? open.at(-1);
+    this.#unfinished.delete(undefined);
+    this.#unfinished.delete(subject);
+    if (state !== 'over') this.#unfinished.set(subject, progress);
+    const open = [...this.#unfinished.values()];
+    const shown = open.findLast((message) => message.state !== 'queued') ?? open.at(-1);
     this.#context.live.step(shown?.text ?? 'checking the services');
   }
 }

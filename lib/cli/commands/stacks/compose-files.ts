@@ -14,7 +14,8 @@ export const COMPOSE_OPTIONS = [
     what: `a Compose file; several override each other [${USUAL_FILES[0]} or ${USUAL_FILES[3]}]`,
     repeatable: true,
   },
-  // The option is not called `--profile`, because that name chooses the AWS profile.
+  // Docker Compose calls this option `--profile`. It has another name here, because `--profile` chooses the AWS
+  // profile.
   {
     flags: '--compose-profile <name>',
     what: 'also take the services of this profile [COMPOSE_PROFILES]',
@@ -50,8 +51,8 @@ const NAMES = z.array(z.string().min(1)).default([]);
 const CHOICE = z.object({ file: NAMES, composeProfile: NAMES, envFile: NAMES, cluster: z.string().optional() });
 
 /** Finds the Compose files that the user chose. @throws CliError */
-export async function composeFiles(world: CliWorld, given: TypedArguments): Promise<ComposeFiles> {
-  const { file, composeProfile: profiles, envFile: envFiles, cluster } = parseOptions(given, CHOICE);
+export async function composeFiles(world: CliWorld, args: TypedArguments): Promise<ComposeFiles> {
+  const { file, composeProfile: profiles, envFile: envFiles, cluster } = parseOptions(args, CHOICE);
   if (cluster !== undefined && /\.ya?ml$/i.test(cluster)) {
     const remedy = `Use -f ${cluster}. Here, -c names the cluster.`;
     throw new CliError(EXIT.usage, `-c ${cluster} is a file, not a cluster`, remedy);
@@ -60,7 +61,7 @@ export async function composeFiles(world: CliWorld, given: TypedArguments): Prom
   const [first, ...others] = file;
   const { paths, notes } =
     first === undefined ? await findComposeFiles(local) : { paths: [first, ...others] as const, notes: [] };
-  return { ...local, paths, notes, profiles, marksOf: world.marksOf, stack: given.operands[0] };
+  return { ...local, paths, notes, profiles, marksOf: world.marksOf, stack: args.operands[0] };
 }
 
 /** Reads local files, and standard input as `-`. Each file is read only once, because it may be a pipe. */

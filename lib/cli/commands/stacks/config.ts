@@ -20,8 +20,8 @@ export const config: CommandDefinition = {
     { line: 'config shop', what: 'print what `everswarm deploy shop` would deploy' },
     { line: 'config shop -f compose.yaml -f compose.prod.yaml', what: 'print two files as one' },
   ],
-  async run(context, given) {
-    const files = await composeFiles(context.world, given);
+  async run(context, args) {
+    const files = await composeFiles(context.world, args);
     const text = await showConfig(createCommandTools(context).person, files);
     // The text is parsed as YAML 1.1, because Docker also reads 0440 as an octal number. The check for repeated keys is
     // off, because it takes quadratic time.

@@ -69,9 +69,9 @@ export const deploy: CommandDefinition = {
     { line: 'deploy shop --yes', what: 'deploy without a question' },
     { line: 'deploy shop --yes --rollback', what: 'deploy from CI, and undo this release if it fails' },
   ],
-  async run(context, given) {
+  async run(context, args) {
     const { dryRun, prune, skip, makePublic, rerun, build, wait, timeout, rollback, secretsOf } = parseOptions(
-      given,
+      args,
       OPTIONS,
     );
     if (rollback && !wait) {
@@ -81,8 +81,8 @@ export const deploy: CommandDefinition = {
         'Leave out --no-wait or --rollback.',
       );
     }
-    const times = parseWaitOptions(wait, timeout, '10m');
-    const files = await composeFiles(context.world, given);
+    const waitOptions = parseWaitOptions(wait, timeout, '10m');
+    const files = await composeFiles(context.world, args);
     const commit = await context.world.commitOf?.(dirname(files.paths[0]));
     const options = {
       files,
@@ -93,7 +93,7 @@ export const deploy: CommandDefinition = {
       publicHosts: makePublic,
       rerun,
       build,
-      ...times,
+      ...waitOptions,
       undoes: rollback,
       isDryRun: dryRun,
       commit,

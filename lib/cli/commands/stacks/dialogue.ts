@@ -29,7 +29,10 @@ const NEWS_TONES = { working: 'plain', held: 'busy', failed: 'bad' } as const;
 
 const createBriefProgress = (context: CommandContext) => (context.isBrief ? new BriefProgress(context) : undefined);
 
-/** Creates what the logic in `services/commands` needs: the cluster, and a way to talk to the user. */
+/**
+ * Creates the dependencies of the command logic in `lib/services/commands`, which knows no terminal: the connection to
+ * the cluster, the clock, the prices, and an object that shows messages and asks the user for confirmation.
+ */
 export function createCommandTools(context: CommandContext, brief = createBriefProgress(context)): CommandTools {
   const { world, connect } = context;
   const person: Dialogue = {
@@ -42,7 +45,10 @@ export function createCommandTools(context: CommandContext, brief = createBriefP
   return { person, clock: world.clock, connect, prices: () => ownPrices(world) };
 }
 
-/** Creates what a deployment needs: the tools of every command, and also this computer's Docker and files. */
+/**
+ * Creates the dependencies for deploying or rolling back a stack. They are those of `createCommandTools`, plus this
+ * computer's Docker, files and environment variables.
+ */
 export function createDeployTools(context: CommandContext): DeployTools {
   const { world, mask } = context;
   const { variables, requestPage } = world;
@@ -56,7 +62,7 @@ export function createDeployTools(context: CommandContext): DeployTools {
     ...tools,
     person: { ...tools.person, confirm: confirmRelease },
     mask,
-    docker: maskedDocker(context, brief),
+    docker: createMaskedDocker(context, brief),
     variables,
     requestPage,
     inspect: world.inspect ?? inspectLocal,
@@ -65,22 +71,22 @@ export function createDeployTools(context: CommandContext): DeployTools {
 }
 
 /**
- * Wraps the local Docker, so that a build's output shows no secret. With `--verbose`, Docker draws its own progress on
- * a terminal, unless the build gets a secret.
+ * Wraps this computer's Docker, so that secrets are hidden in the output of an image build. With `--verbose` in a
+ * terminal, Docker writes its own progress display directly and unmasked, unless the build is given a secret.
  */
-function maskedDocker(
+function createMaskedDocker(
   { world: { docker, variables }, terminal, mask }: CommandContext,
   brief?: BriefProgress,
 ): LocalDocker {
-  const getsSecret = ({ words, input, variables: own }: BuildCall): boolean => {
+  const getsSecret = ({ words, input, variables: buildVariables }: BuildCall): boolean => {
     const inherited = words.map((word) => variables[word.replace('--build-arg=', '')]);
-    const text = [...words, input, ...Object.values(own), ...inherited].join('\n');
+    const text = [...words, input, ...Object.values(buildVariables), ...inherited].join('\n');
     return text.includes('--secret=') || mask.hide(text) !== text;
   };
   return {
     ask: (words) => docker.ask(words),
     build(call, ...rest) {
-      if (brief !== undefined) return brief.build(call, (own) => docker.build(own, ...rest));
+      if (brief !== undefined) return brief.build(call, (briefCall) => docker.build(briefCall, ...rest));
       const isMasked = !mask.isEmpty && (terminal.noteColumns === undefined || getsSecret(call));
       return docker.build(isMasked ? { ...call, show: terminal.note } : call, ...rest);
     },
@@ -89,13 +95,13 @@ function maskedDocker(
 
 function show(context: CommandContext, message: string | DialogueMessage): void {
   const { terminal, paint, world } = context;
-  const look = { columns: terminal.noteColumns, now: world.clock.now() };
+  const viewOptions = { columns: terminal.noteColumns, now: world.clock.now() };
   if (typeof message === 'string') terminal.note(message);
   else if (message.kind === 'plan') showPlan(context, message);
   else if (message.kind === 'volumePlan')
     showBeforeQuestion(context, volumePlanLines(message.plan, paint, terminal.columns));
-  else if (message.kind === 'failureReport') context.endWith(failureReportLines(message.report, look));
-  else if (message.kind === 'unchanged') context.endWith(unchangedLines(look));
+  else if (message.kind === 'failureReport') context.endWith(failureReportLines(message.report, viewOptions));
+  else if (message.kind === 'unchanged') context.endWith(unchangedLines(viewOptions));
   else if (message.kind === 'notes') printNotes(context, message.notes);
   else if (message.kind === 'warnings') printWarnings(context, message.warnings);
   else for (const line of messageLines(context, message)) terminal.note(line);
@@ -143,7 +149,10 @@ function messageLines(
   }
 }
 
-/** Prints a plan that a question is about. With `-o json` it goes to standard error, so that the user still sees it. */
+/**
+ * Prints the planned changes that the user is about to confirm. With `-o json` or `-o yaml` they go to standard error,
+ * so that the user still sees them while standard output holds only the result.
+ */
 function showBeforeQuestion({ terminal, format }: CommandContext, lines: readonly string[]): void {
   for (const line of lines) format === 'table' ? terminal.out(line) : terminal.note(line);
 }
@@ -159,12 +168,12 @@ function showPlan(context: CommandContext, shown: ShownPlan): void {
   const place = isBrief && cluster === plan.stack ? '' : ` on ${cluster}`;
   const title = `${paint('strong', plan.stack)}${place} in ${region}${former}`;
   if (format === 'table') {
-    const look = { paint, columns: terminal.columns, now, isBrief, hide: context.mask.hide };
-    for (const line of stackPlanLines(plan, title, look)) terminal.out(line);
+    const viewOptions = { paint, columns: terminal.columns, now, isBrief, hide: context.mask.hide };
+    for (const line of stackPlanLines(plan, title, viewOptions)) terminal.out(line);
   }
   showBeforeQuestion(context, dataReturnLines(shown.data, { paint, columns: terminal.columns, now }));
-  const isNews = (note: Note): boolean => !(isBrief && shown.hasOldRemarks && isRemark(note));
-  printNotes(context, stackPlanNotes(plan).filter(isNews));
+  const isWorthShowing = (note: Note): boolean => !(isBrief && shown.hasOldRemarks && isRemark(note));
+  printNotes(context, stackPlanNotes(plan).filter(isWorthShowing));
   printWarnings(context, [
     ...plan.warnings,
     ...(stops === undefined ? [] : [`${stops} is under way; this stops its command`]),

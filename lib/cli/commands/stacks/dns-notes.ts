@@ -22,13 +22,13 @@ export async function noteHosts(
   ingress: PlannedIngress,
 ): Promise<void> {
   const { dnsName, redirects = [] } = ingress.deployment;
-  const own = addresses.flatMap(({ urls }) => urls);
-  const leading = redirects.filter(({ to }) => own.some((url) => hostNameIn(url) === to));
-  const urls = [...own, ...leading.map(({ from }) => `https://${from}/`)];
+  const serviceUrls = addresses.flatMap(({ urls }) => urls);
+  const relevantRedirects = redirects.filter(({ to }) => serviceUrls.some((url) => hostNameIn(url) === to));
+  const urls = [...serviceUrls, ...relevantRedirects.map(({ from }) => `https://${from}/`)];
   const { missing, astray } = await resolveHosts(urls, dnsName, (host) => world.findHost(host));
-  const general = own.find((url) => hostNameIn(url).startsWith('*'));
+  const wildcardUrl = serviceUrls.find((url) => hostNameIn(url).startsWith('*'));
   const notes = [
-    ...(general === undefined ? [] : [`Any name can replace the *, such as ${makeExampleUrl(general)}`]),
+    ...(wildcardUrl === undefined ? [] : [`Any name can replace the *, such as ${makeExampleUrl(wildcardUrl)}`]),
     ...astray.flatMap((host) => wrongRecordNotes(host, ingress)),
     ...missingNotes(missing, ingress),
   ];
@@ -42,7 +42,7 @@ export async function noteHosts(
  * Says how to add `apex: true` to `swarm.yaml`, which creates a DNS record for the bare domain. Returns `undefined`
  * unless the name is such a domain in Route 53 and lacks that setting.
  */
-function apexRemedy(name: string, { spec }: PlannedIngress): string | undefined {
+function suggestApexSetting(name: string, { spec }: PlannedIngress): string | undefined {
   const { domain, apex = false } = domainFor(name, spec) ?? {};
   if (name !== domain || apex) return undefined;
   const place = domain === spec.domain ? 'under `ingress`' : `beside ${domain}`;
@@ -51,9 +51,11 @@ function apexRemedy(name: string, { spec }: PlannedIngress): string | undefined 
 
 function wrongRecordNotes({ name, leadsTo = [] }: DnsHost, ingress: PlannedIngress): readonly Note[] {
   const { domain, zone } = domainFor(name, ingress.spec) ?? {};
-  const found = `${name} leads to ${shortList(leadsTo)}, not to the load balancer. If no proxy of yours is there,`;
-  if (zone === undefined) return [`${found} change the record:`, { copy: formatDnsRecord(name, ingress) }];
-  return [`${found} delete the record of that name. ${apexRemedy(name, ingress) ?? `Then *.${domain} applies.`}`];
+  const problem = `${name} leads to ${shortList(leadsTo)}, not to the load balancer. If no proxy of yours is there,`;
+  if (zone === undefined) return [`${problem} change the record:`, { copy: formatDnsRecord(name, ingress) }];
+  return [
+    `${problem} delete the record of that name. ${suggestApexSetting(name, ingress) ?? `Then *.${domain} applies.`}`,
+  ];
 }
 
 /** Says how to create the missing DNS records, and how to try the service until then. */
@@ -89,10 +91,10 @@ function recordsToCreate(names: readonly string[], ingress: PlannedIngress): rea
  * https://docs.aws.amazon.com/Route53/latest/DeveloperGuide/SOA-NSrecords.html
  */
 function managedZoneNotes(all: readonly string[], ingress: PlannedIngress): readonly Note[] {
-  const names = all.filter((name) => apexRemedy(name, ingress) === undefined);
+  const names = all.filter((name) => suggestApexSetting(name, ingress) === undefined);
   const bare = all.filter((name) => !names.includes(name));
   return [
-    ...bare.map((name) => `There is no DNS record for ${name}. ${apexRemedy(name, ingress)}`),
+    ...bare.map((name) => `There is no DNS record for ${name}. ${suggestApexSetting(name, ingress)}`),
     ...(names.length === 0
       ? []
       : [

@@ -51,21 +51,21 @@ function endLines(outcome: DeployOutcome, { live, paint }: CommandContext) {
       ? []
       : [`Release ${release} has begun after ${time}. See \`everswarm ps ${plan.stack}\`.`];
   }
-  const present = plan.before.kept[0]?.about?.number;
+  const currentRelease = plan.before.kept[0]?.about?.number;
   const proven = addresses.some(({ answers, isChecked }) => answers && isChecked) ? 'is live' : 'runs';
-  // `restart` and `scale` only say "is done", because they check just the services that they change, not the whole
-  // stack.
+  // After `deploy` and `rollback`, the last line says that the release "is live" or "runs". After `restart` and `scale`
+  // it only says "is done", because those commands check just the services that they change, and not the whole stack.
   const state = plan.isReturn && until === undefined ? 'is done' : proven;
   const result =
     release === undefined
-      ? `${present === undefined ? plan.stack : `Release ${present}`} is unchanged, checked in ${time}`
+      ? `${currentRelease === undefined ? plan.stack : `Release ${currentRelease}`} is unchanged, checked in ${time}`
       : `Release ${release} ${state} after ${time}`;
   const answering = addresses.filter(({ answers }) => answers);
   const [url, ...others] = answering.flatMap(({ urls }) => urls);
   const line = `${paint('good', '✓')} ${result}`;
   if (url === undefined) return [`${line}.`];
   if (others.length === 0) return [`${line}: ${paint('strong', url)}`];
-  return [`${line}:`, ...urlLines(answering, paint).map((one) => `  ${one}`)];
+  return [`${line}:`, ...urlLines(answering, paint).map((urlLine) => `  ${urlLine}`)];
 }
 
 /** The result for `-o json`. It contains no values of variables. */
@@ -80,20 +80,22 @@ function outcomeData(outcome: DeployOutcome, context: CommandContext): object {
     ...timetableData(timetable),
   }));
   const needs = [...(order?.needs ?? [])];
-  const ofFiles = {
+  const deployData = {
     releaseSteps: releaseSteps(plan).map(({ service, line }) => ({
       service,
       command: splitShownCommand(context.mask.hide(line)),
     })),
     snapshots: plan.snapshots?.volumes.map((volume) => ({ volume, id: outcome.snapshotIds?.get(volume) ?? null })),
-    order: needs.flatMap(([service, own]) => own.map(({ service: after, until }) => ({ service, after, until }))),
+    order: needs.flatMap(([service, dependencies]) =>
+      dependencies.map(({ service: after, until }) => ({ service, after, until })),
+    ),
   };
   return {
     stack,
     changes: changes.map(({ kind, verb, name, differences, lines }) => ({ kind, verb, name, differences, lines })),
     orphans,
     ...(jobs.length > 0 && { jobs }),
-    ...(isReturn ? { until, restored: outcome.restored } : ofFiles),
+    ...(isReturn ? { until, restored: outcome.restored } : deployData),
     ...(outcome.kind !== 'written' && { services, addresses: outcome.addresses, failures, held }),
     release,
     rollback: undone && { ...outcomeData(undone, context), succeeded: undone.kind === 'running' },

@@ -13,21 +13,22 @@ export const releases: CommandDefinition = {
   ],
   operands: [{ syntax: '[stack]', what: 'e.g. shop [all stacks]' }],
   examples: [{ line: 'releases shop', what: 'find the number for `everswarm rollback shop --to`' }],
-  async run(context, given) {
-    const [stack] = given.operands;
+  async run(context, args) {
+    const [stack] = args.operands;
     const { operator } = await context.connect();
     const all = await withSession(operator, async (session) => {
-      const found = await listReleases(session, stack);
-      if (stack === undefined || found.length > 0) return found;
+      const listedReleases = await listReleases(session, stack);
+      if (stack === undefined || listedReleases.length > 0) return listedReleases;
       const { services } = await readServices(session);
       if (!services.some((service) => service.stack === stack)) throw unknownStack(stack, services);
-      return found;
+      return listedReleases;
     });
-    const stacks = [...Map.groupBy(all, (release) => release.stack)].flatMap(([name, own]) => {
-      const ways = own.filter(({ canReturn }) => canReturn);
-      const good = ways.find(({ version }) => version === 'served') ?? ways[0];
-      const back = good === undefined ? [] : [`  To return to one: everswarm rollback ${name} --to ${good.number}`];
-      return ['', context.paint('strong', name), ...releaseLines(own, context), ...back];
+    const stacks = [...Map.groupBy(all, (release) => release.stack)].flatMap(([name, stackReleases]) => {
+      const rollbackTargets = stackReleases.filter(({ canReturn }) => canReturn);
+      const bestTarget = rollbackTargets.find(({ version }) => version === 'served') ?? rollbackTargets[0];
+      const rollbackHint =
+        bestTarget === undefined ? [] : [`  To return to one: everswarm rollback ${name} --to ${bestTarget.number}`];
+      return ['', context.paint('strong', name), ...releaseLines(stackReleases, context), ...rollbackHint];
     });
     const none = `${stack ?? 'The Swarm'} has no releases. \`everswarm deploy\` records one when it changes a stack.`;
     print(context, { data: all, lines: () => (all.length === 0 ? [none] : stacks.slice(1)) });

@@ -30,12 +30,12 @@ export const remove: CommandDefinition = {
   ],
   changes: true,
   examples: [{ line: 'remove shop', what: 'stop all services of this stack' }],
-  async run(context, given) {
-    if (context.yes && given.operands.length === 0) {
+  async run(context, args) {
+    if (context.yes && args.operands.length === 0) {
       throw new CliError(EXIT.usage, '--yes needs the name of the stack', 'Name it: `everswarm remove shop --yes`.');
     }
-    const stack = given.operands[0] ?? (await stackToChange(context));
-    const { ifRunning, deleteDisposable } = parseOptions(given, OPTIONS);
+    const stack = args.operands[0] ?? (await stackToChange(context));
+    const { ifRunning, deleteDisposable } = parseOptions(args, OPTIONS);
     const { operator } = await context.connect();
     if (ifRunning && (await isSwarmHalted(operator))) return reportHalted(context, stack);
     const { services, runs, disks, deletedVolumes } = await removeStack(createCommandTools(context), {

@@ -40,75 +40,95 @@ export const restart: CommandDefinition = {
     { line: 'restart web', what: "restart the service web of this directory's project" },
     { line: 'restart shop --yes', what: 'restart all services of a stack, without a question' },
   ],
-  run: (context, given) => changeServices(context, given, new Map(given.operands.map((name) => [name, 'restart']))),
+  run: (context, args) => changeServices(context, args, new Map(args.operands.map((name) => [name, 'restart']))),
 };
 
-/** Runs `restart` or `scale`. @param asked the change for each typed name; if empty, the project's stack restarts */
+/**
+ * Runs `everswarm restart`, or `everswarm scale` for services, and prints the outcome.
+ * @param requested for each service or stack that the user has typed, either `restart` or the new number of replicas.
+ * If it is empty, the stack of this directory's project is restarted
+ */
 export async function changeServices(
   context: CommandContext,
-  given: TypedArguments,
-  asked: ReadonlyMap<string, RestartOrReplicas>,
+  args: TypedArguments,
+  requested: ReadonlyMap<string, RestartOrReplicas>,
 ): Promise<ExitCode> {
-  return await printOutcome(context, await change(context, given, asked));
+  return await printOutcome(context, await applyServiceChanges(context, args, requested));
 }
 
-async function change(context: CommandContext, given: TypedArguments, asked: ReadonlyMap<string, RestartOrReplicas>) {
-  const { wait, timeout, skip } = parseOptions(given, OPTIONS);
-  const times = parseWaitOptions(wait, timeout, '10m');
+async function applyServiceChanges(
+  context: CommandContext,
+  args: TypedArguments,
+  requested: ReadonlyMap<string, RestartOrReplicas>,
+) {
+  const { wait, timeout, skip } = parseOptions(args, OPTIONS);
+  const waitOptions = parseWaitOptions(wait, timeout, '10m');
   await using deployment = await openDeployment(createDeployTools(context));
   const read = await readServices(deployment.session);
-  const own = await ownStacks(context.world, read);
-  const whole = asked.size === 0 ? await ownStack(context.world, read) : undefined;
+  const projectStacks = await ownStacks(context.world, read);
+  const stackToRestart = requested.size === 0 ? await ownStack(context.world, read) : undefined;
   const chosen = [
-    ...read.services.flatMap((service) => (whole && service.stack === whole ? [[service, 'restart'] as const] : [])),
-    ...[...asked].flatMap(([name, wish]) => servicesFor(read, own, [name, wish]).map((one) => [one, wish] as const)),
+    ...read.services.flatMap((service) =>
+      stackToRestart && service.stack === stackToRestart ? [[service, 'restart'] as const] : [],
+    ),
+    ...[...requested].flatMap(([name, requestedChange]) =>
+      findNamedServices(read, projectStacks, [name, requestedChange]).map((match) => [match, requestedChange] as const),
+    ),
   ];
   const wishes = new Map<string, RestartOrReplicas>();
-  for (const [{ name }, wish] of chosen) {
-    if ((wishes.get(name) ?? wish) !== wish) throw new CliError(EXIT.usage, `${name} has two numbers`, 'Name it once.');
-    wishes.set(name, wish);
+  for (const [{ name }, requestedChange] of chosen) {
+    if ((wishes.get(name) ?? requestedChange) !== requestedChange)
+      throw new CliError(EXIT.usage, `${name} has two numbers`, 'Name it once.');
+    wishes.set(name, requestedChange);
   }
   const stack = findCommonStack(chosen.map(([service]) => service));
-  const namesStack = [...asked.keys()].some((name) => name === stack || wishes.has(name));
+  const namesStack = [...requested.keys()].some((name) => name === stack || wishes.has(name));
   if (!namesStack) await assertStackIsMeant(context.world, stack);
-  const isWholeStack = whole !== undefined || (asked.get(stack) === 'restart' && wishes.size > asked.size);
+  const isWholeStack =
+    stackToRestart !== undefined || (requested.get(stack) === 'restart' && wishes.size > requested.size);
   await maskStored(deployment, stack);
-  return await restartOrScale(deployment, { stack, wishes, isWholeStack, skip, ...times });
+  return await restartOrScale(deployment, { stack, wishes, isWholeStack, skip, ...waitOptions });
 }
 
 /**
  * Finds the services that a typed name means. In a project's folder, a short name never means the service of another
  * project.
  */
-function servicesFor(
+function findNamedServices(
   { services }: ServicesRead,
-  own: readonly string[],
-  [name, wish]: readonly [string, RestartOrReplicas],
+  projectStacks: readonly string[],
+  [name, requestedChange]: readonly [string, RestartOrReplicas],
 ): readonly ServiceState[] {
   const isShort = (service: ServiceState) => service.name === `${service.stack}_${name}`;
-  const ofProject = services.filter((service) => isShort(service) && own.some((stack) => stack === service.stack));
+  const ofProject = services.filter(
+    (service) => isShort(service) && projectStacks.some((stack) => stack === service.stack),
+  );
   const isFull = services.some((service) => service.name === name);
   if (ofProject.length === 1 && !isFull) return ofProject;
-  const found = chooseServices(services, name);
-  const [first] = found;
-  if (first === undefined || isFull) return found;
+  const matches = chooseServices(services, name);
+  const [first] = matches;
+  if (first === undefined || isFull) return matches;
   if (first.stack === name) {
-    if (wish === 'restart') return found;
+    if (requestedChange === 'restart') return matches;
     throw new CliError(
       EXIT.usage,
       `${name} is a stack`,
-      `Name a service, e.g. \`everswarm scale ${first.name}=${wish}\`.`,
+      `Name a service, e.g. \`everswarm scale ${first.name}=${requestedChange}\`.`,
     );
   }
-  if (own.length === 0) return found;
+  if (projectStacks.length === 0) return matches;
   const remedy = `For the one of another project, use its full name: ${first.name}.`;
-  throw new CliError(EXIT.usage, `${own.join(', ')} has no service "${name}"`, remedy);
+  throw new CliError(EXIT.usage, `${projectStacks.join(', ')} has no service "${name}"`, remedy);
 }
 
 function findCommonStack(services: readonly ServiceState[]): string {
-  const loose = services.find(({ stack }) => stack === undefined);
-  if (loose !== undefined) {
-    throw new CliError(EXIT.failed, `${loose.name} belongs to no stack`, 'Use `everswarm docker service update`.');
+  const withoutStack = services.find(({ stack }) => stack === undefined);
+  if (withoutStack !== undefined) {
+    throw new CliError(
+      EXIT.failed,
+      `${withoutStack.name} belongs to no stack`,
+      'Use `everswarm docker service update`.',
+    );
   }
   const [stack = '', ...others] = new Set(services.map((service) => service.stack));
   if (others.length === 0) return stack;

@@ -19,9 +19,9 @@ export const backupCommand: CommandDefinition = {
   options: [{ flags: '--no-wait', what: "don't wait until the backup is complete" }, TIMEOUT_OPTION],
   changes: true,
   examples: [{ line: 'volumes backup shop_data', what: 'take a backup before a risky change' }],
-  async run(context, given) {
-    const volume = await resolveVolumeName(context, requiredOperand(given));
-    const options = parseOptions(given, FOLLOW);
+  async run(context, args) {
+    const volume = await resolveVolumeName(context, requiredOperand(args));
+    const options = parseOptions(args, FOLLOW);
     const timeout = parseTimeout(options.timeout);
     const { operator } = await context.connect();
     const waiting = { waits: options.wait, timeout };

@@ -28,9 +28,9 @@ export const deleteCommand: CommandDefinition = {
     { line: 'volumes delete shop_data', what: 'delete the volume' },
     { line: 'volumes delete shop_data --disk vol-0a1b2c3d4e5f60718', what: 'delete the disk that a restore left' },
   ],
-  async run(context, given) {
-    const volume = await resolveVolumeName(context, requiredOperand(given));
-    const options = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const volume = await resolveVolumeName(context, requiredOperand(args));
+    const options = parseOptions(args, OPTIONS);
     const timeout = parseTimeout(options.timeout);
     const { operator } = await context.connect();
     if (options.undo) return undoOrders(context, operator, { volume, command: 'delete' });
@@ -44,15 +44,17 @@ export const deleteCommand: CommandDefinition = {
     if (outcome.end !== 'done') return ORDER_EXITS[outcome.end];
     const { deletion, lastSnapshots } = outcome;
     const deleted = deletion.disks.map(({ id }) => id);
-    const last = lastSnapshots.at(-1);
-    const back =
-      last === undefined ? '' : ` \`everswarm volumes restore ${volume} --backup ${last}\` brings its data back.`;
+    const lastSnapshot = lastSnapshots.at(-1);
+    const restoreHint =
+      lastSnapshot === undefined
+        ? ''
+        : ` \`everswarm volumes restore ${volume} --backup ${lastSnapshot}\` brings its data back.`;
     print(context, {
       data: { cluster: operator.cluster, volume, deleted, lastSnapshots },
       lines: () =>
         wrapAfterLead(
           '',
-          `Deleted ${deletion.isWhole ? volume : deleted.join(', ')}.${back}`,
+          `Deleted ${deletion.isWhole ? volume : deleted.join(', ')}.${restoreHint}`,
           context.terminal.columns,
         ),
     });

@@ -47,14 +47,14 @@ export const keepCommand: CommandDefinition = {
     { line: 'volumes keep shop_data --from 10.42.0.10 --size 50G', what: 'choose one of several copies' },
     { line: 'volumes keep shop_web:/app/uploads', what: 'move this folder of the running task to a disk' },
   ],
-  async run(context, given) {
-    const { size, undo, wait, timeout, ...chosen } = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const { size, undo, wait, timeout, ...chosen } = parseOptions(args, OPTIONS);
     if (chosen.empty && chosen.from !== undefined) {
       throw new CliError(EXIT.usage, '--from and --empty contradict each other', 'Use one of them.');
     }
     const sizeGiB = size === undefined ? undefined : parseDiskSize('--size', size);
     const operands: string[] = [];
-    for (const typed of given.operands) operands.push(await resolveVolumeName(context, typed));
+    for (const typed of args.operands) operands.push(await resolveVolumeName(context, typed));
     const named = operands.join(' and ');
     const verb = operands.length === 1 ? 'has a disk' : 'have disks';
     if (undo && (operands.length > 1 || named.includes(':'))) {
@@ -64,10 +64,10 @@ export const keepCommand: CommandDefinition = {
         'Use the name that `everswarm volumes` lists.',
       );
     }
-    const limit = parseTimeout(timeout);
+    const timeoutMs = parseTimeout(timeout);
     const { operator } = await context.connect();
     if (undo) return await withdraw(context, operator, named);
-    const options = { ...chosen, operands, sizeGiB, waits: wait, timeout: limit };
+    const options = { ...chosen, operands, sizeGiB, waits: wait, timeout: timeoutMs };
     const { end, home, services, orders, milliseconds } = await keepVolume(createCommandTools(context), options);
     const results: Partial<Record<typeof end, string>> = {
       needless: `${named} ${verb} already, at ${home}.`,
@@ -91,10 +91,10 @@ async function withdraw(context: CommandContext, operator: Operator, volume: str
   const orders = ordersToWithdraw((await loadSpecAndRecords(operator)).records, volume, 'keep');
   const again = `\`everswarm volumes keep ${volume}\``;
   note(context, `The machines keep their copies. The services stay stopped until you run ${again} again.`);
-  await confirm(context, `Withdraw the order about ${orders.map((one) => one.volume).join(', ')}?`);
+  await confirm(context, `Withdraw the order about ${orders.map((order) => order.volume).join(', ')}?`);
   const withdrawn = await withdrawDiskOrders(operator, orders);
   const isAll = withdrawn.length === orders.length;
-  const said = isAll ? 'Withdrew the order.' : 'Too late: the order is no longer open.';
-  print(context, { data: { cluster: operator.cluster, withdrawn }, lines: () => [said] });
+  const message = isAll ? 'Withdrew the order.' : 'Too late: the order is no longer open.';
+  print(context, { data: { cluster: operator.cluster, withdrawn }, lines: () => [message] });
   return isAll ? EXIT.done : EXIT.failed;
 }

@@ -22,22 +22,22 @@ export const listCommand: CommandDefinition = {
     { line: 'volumes', what: 'list all volumes' },
     { line: 'volumes shop_data', what: 'show the volume data of the stack shop' },
   ],
-  async run(context, given) {
-    const { all } = parseOptions(given, OPTIONS);
-    const [typed] = given.operands;
+  async run(context, args) {
+    const { all } = parseOptions(args, OPTIONS);
+    const [typed] = args.operands;
     const volume = typed === undefined ? undefined : await resolveVolumeName(context, typed);
     const { paint, terminal, world } = context;
-    const own = ownPrices(world);
+    const customPrices = ownPrices(world);
     const { operator } = await context.connect();
     const situation = await readDiskSituation(operator);
     if (volume !== undefined && localVolume(situation.cluster, volume) === undefined)
       refuseUnknownVolume(situation, volume);
     const backups = await readDiskBackups(operator.aws, situation.cluster.committed.spec, situation.snapshots);
-    const list = listVolumes({ ...situation, ...backups }, own, volume);
-    const look = { paint, columns: terminal.columns, now: situation.cluster.now, all };
+    const list = listVolumes({ ...situation, ...backups }, customPrices, volume);
+    const viewOptions = { paint, columns: terminal.columns, now: situation.cluster.now, all };
     print(context, {
       data: list,
-      lines: () => (volume === undefined ? volumeListLines : volumeDetailLines)(list, look),
+      lines: () => (volume === undefined ? volumeListLines : volumeDetailLines)(list, viewOptions),
     });
     return EXIT.done;
   },

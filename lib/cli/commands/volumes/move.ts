@@ -30,10 +30,10 @@ export const moveCommand: CommandDefinition = {
     { line: 'volumes move shop_data 10.42.1.10', what: 'move it with all its data' },
     { line: 'volumes move shop_data 10.42.1.10 --from-backup', what: 'run it elsewhere while its zone is down' },
   ],
-  async run(context, given) {
-    const [typed = '', to] = given.operands;
+  async run(context, args) {
+    const [typed = '', to] = args.operands;
     const volume = await resolveVolumeName(context, typed);
-    const { fromBackup, undo, wait, timeout } = parseOptions(given, OPTIONS);
+    const { fromBackup, undo, wait, timeout } = parseOptions(args, OPTIONS);
     if (undo) return undoOrders(context, (await context.connect()).operator, { volume, command: 'move' });
     if (to === undefined) {
       const remedy = `Name a logical ID from \`everswarm status\`, e.g. \`everswarm volumes move ${volume} 10.42.1.10\`.`;

@@ -62,15 +62,15 @@ export async function undoOrders(
   for (const order of orders) note(context, `${order.volume}: ${order.by} asked to ${describeDiskOrder(order)}.`);
   await confirm(context, orders.length === 1 ? 'Withdraw this order?' : 'Withdraw these orders?');
   const withdrawn = await withdrawDiskOrders(operator, orders);
-  const isWithdrawn = (name: string) => withdrawn.some((one) => one.volume === name);
-  const said = orders.map(({ volume: name }) =>
+  const isWithdrawn = (name: string) => withdrawn.some((withdrawnOrder) => withdrawnOrder.volume === name);
+  const messages = orders.map(({ volume: name }) =>
     isWithdrawn(name)
       ? `Withdrew the order. ${name} continues with the data that it has.`
       : `Too late: the controller has carried out the order about ${name} already.`,
   );
   print(context, {
     data: { cluster: operator.cluster, withdrawn },
-    lines: () => said.flatMap((text) => wrapAfterLead('', text, context.terminal.columns)),
+    lines: () => messages.flatMap((text) => wrapAfterLead('', text, context.terminal.columns)),
   });
   return withdrawn.length === orders.length ? EXIT.done : EXIT.failed;
 }

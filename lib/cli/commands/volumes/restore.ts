@@ -32,9 +32,9 @@ export const restoreCommand: CommandDefinition = {
     { line: 'volumes restore shop-staging_data --from shop_data', what: "give staging a copy of production's data" },
     { line: 'volumes restore shop_data --from demo/shop_data', what: 'take the newest backup of the cluster demo' },
   ],
-  async run(context, given) {
-    const volume = await resolveVolumeName(context, requiredOperand(given));
-    const { backup, disk, from: typed, to, undo, wait, timeout } = parseOptions(given, OPTIONS);
+  async run(context, args) {
+    const volume = await resolveVolumeName(context, requiredOperand(args));
+    const { backup, disk, from: typed, to, undo, wait, timeout } = parseOptions(args, OPTIONS);
     const from = typed === undefined ? undefined : await resolveVolumeName(context, typed);
     if (disk !== undefined && (backup ?? from) !== undefined) {
       const other = backup === undefined ? '--from' : '--backup';

@@ -26,8 +26,9 @@ export interface Account {
   /** Lists `<type> <zone>` for each zone that offers one of the instance types, or `undefined` if AWS doesn't say. */
   offeringsOf(types: readonly string[]): Promise<ReadonlySet<string> | undefined>;
   /**
-   * Finds what would make `cdk deploy` fail.
-   * @param openDomain a domain that is not in the spec yet, because it has no Route 53 zone
+   * Checks the account for anything that would make `cdk deploy` fail, such as a missing bootstrap or a low quota.
+   * @param openDomain a domain that the user has chosen, but that is not in `swarm.yaml` yet, because it has no Route
+   * 53 zone
    */
   check(spec: ClusterSpec, openDomain?: string): Promise<readonly AccountFinding[]>;
 }
@@ -79,7 +80,8 @@ interface CheckOutcome {
 async function checkAccount(spec: ClusterSpec, tools: AccountTools): Promise<readonly AccountFinding[]> {
   const forbidden = new Set<string>();
   const recordFailure = (error: unknown): AccountVerdict => {
-    // A deployment doesn't read the quotas, so it is no problem if an organisation forbids only that.
+    // Remembers the calls that a service control policy forbids, because they would also stop `cdk deploy`. Calls to
+    // Service Quotas don't count, because only this check reads the quotas, and a deployment does not.
     if (isForbiddenByOrganisation(error) && !findDeniedAction(error).startsWith('servicequotas:'))
       forbidden.add(findDeniedAction(error));
     return explainUnchecked(error);
@@ -117,7 +119,7 @@ async function checkAccount(spec: ClusterSpec, tools: AccountTools): Promise<rea
 const PROJECT_REGIONS = ['us-east-2', 'eu-north-1', 'ap-southeast-2'];
 
 function forbiddenRegion(action: string, region: string): AccountFinding {
-  const others = PROJECT_REGIONS.filter((one) => one !== region);
+  const others = PROJECT_REGIONS.filter((allowedRegion) => allowedRegion !== region);
   const text =
     `a service control policy forbids ${action} in ${region}. Set AWS_REGION to a Region that your account allows, ` +
     "and run `everswarm init` again. A project of AWS's new sign-up has only one, which AWS Settings shows: " +

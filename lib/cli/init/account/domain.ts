@@ -18,22 +18,22 @@ export const checkDomain: AccountCheck = async ({ ingress }, tools) => {
         text: `a certificate for ${(await checkCertificate({ domain, certificate, stackId }, tools)).join(', ')}`,
       };
     }
-    if (zone === undefined) return await withoutZone(domain, tools);
+    if (zone === undefined) return await adviseOnMissingZone(domain, tools);
     await checkZone({ domain, zone, records: dnsRecordNames(domain, ingress.apex === true) }, tools);
     await checkAuthority(domain, tools.resolveCaa);
     return { state: 'ok', text: `${domain} is in the zone ${zone}` };
   } catch (error) {
     if (!(error instanceof UnusableDomainError)) throw error;
-    const shows =
+    const listCommand =
       zone === undefined
         ? `aws acm list-certificates --region ${tools.region}`
         : `aws route53 list-hosted-zones --query "HostedZones[].[Id,Name]"`;
     const { problem: text, namesCommand } = error;
-    return namesCommand ? { state: 'problem', text } : { state: 'problem', text, command: shows };
+    return namesCommand ? { state: 'problem', text } : { state: 'problem', text, command: listCommand };
   }
 };
 
-async function withoutZone(domain: string, tools: AccountTools): Promise<AccountVerdict> {
+async function adviseOnMissingZone(domain: string, tools: AccountTools): Promise<AccountVerdict> {
   const [nearest] = await readPublicZones(tools, domain);
   if (nearest !== undefined) {
     return {

@@ -21,10 +21,14 @@ export interface AccountFinding extends AccountVerdict {
   readonly check: string;
 }
 
-/** One check of the account. @returns `undefined` if the check doesn't apply to the spec @throws AWS's errors */
+/**
+ * One of the checks that `everswarm init` runs against the user's AWS account, such as that of the vCPU quota.
+ * @returns `undefined` if the check doesn't apply to the cluster in `swarm.yaml`
+ * @throws AWS's errors
+ */
 export type AccountCheck = (spec: ClusterSpec, tools: AccountTools) => Promise<AccountVerdict | undefined>;
 
-/** The name of the check whether `cdk bootstrap` has run. */
+/** The name of the account check that finds out whether `cdk bootstrap` has been run in the Region. */
 export const BOOTSTRAP = 'bootstrap';
 
 /** The name of the check that reports that the Region already has a cluster with the chosen name. */

@@ -18,7 +18,10 @@ interface QuotaNeed {
   readonly used: number;
   /** How much of the quota the first deployment needs. */
   readonly needed: number;
-  /** How much of the quota the cluster needs at its largest size, during a rollout. */
+  /**
+   * How much of the quota the cluster needs at its peak: with each group at its maximum size, plus the extra machines
+   * that run while old machines are replaced.
+   */
   readonly most: number;
 }
 

@@ -21,16 +21,18 @@ export const checkInstanceTypes: AccountCheck = async ({ groups, network }, { ec
   for (const group of Object.values(groups)) {
     const { instanceType: type, allocation } = group;
     const ids = allocation.kind === 'size' ? undefined : allocation.logicalIds;
-    const own = zones.filter((_, index) => ids?.some((id) => zoneOf(network, id) === index) ?? true);
-    const useless = fallbackTypesOf(group).find((one) => own.every((zone) => !offered.has(`${one} ${zone}`)));
-    if (useless !== undefined) {
-      const text = `${useless} is not offered in ${own.join(', ')}. Replace it in the fallbackTypes of swarm.yaml`;
+    const groupZones = zones.filter((_, index) => ids?.some((id) => zoneOf(network, id) === index) ?? true);
+    const unofferedFallback = fallbackTypesOf(group).find((fallbackType) =>
+      groupZones.every((zone) => !offered.has(`${fallbackType} ${zone}`)),
+    );
+    if (unofferedFallback !== undefined) {
+      const text = `${unofferedFallback} is not offered in ${groupZones.join(', ')}. Replace it in the fallbackTypes of swarm.yaml`;
       return { state: 'problem', text };
     }
-    const missing = own.filter((zone) => !offered.has(`${type} ${zone}`));
+    const missing = groupZones.filter((zone) => !offered.has(`${type} ${zone}`));
     // A group that declares a `size` instead of fixed IP addresses needs the instance type in only one of its zones,
     // because its machines launch wherever they can.
-    if (missing.length === 0 || (ids === undefined && missing.length < own.length)) continue;
+    if (missing.length === 0 || (ids === undefined && missing.length < groupZones.length)) continue;
     return {
       state: 'problem',
       text: `${type} is not offered in ${missing.join(', ')}. Write one of these into swarm.yaml as instanceType:`,

@@ -21,7 +21,10 @@ export function privateNotes(addresses: readonly AddressOverview[]): readonly st
   });
 }
 
-/** The URLs of these services and their problems, after an empty line. Empty if no service asks for a URL. */
+/**
+ * Formats the table of URLs that `everswarm ps` prints for the given services, with the health of each URL and any
+ * problems. It begins with an empty line. Returns no lines if none of the services asks for a URL.
+ */
 export function ingressLines(
   ingress: IngressOverview | undefined,
   services: ReadonlySet<string>,
@@ -30,7 +33,13 @@ export function ingressLines(
   const isChosen = ({ service }: { readonly service: string }): boolean => services.has(service);
   const addresses = ingress?.addresses?.filter(isChosen) ?? [];
   const rows = addresses
-    .flatMap((address) => address.urls.map((url) => [url, address.service, paint(toneOf(address), healthOf(address))]))
+    .flatMap((address) =>
+      address.urls.map((url) => [
+        url,
+        address.service,
+        paint(chooseHealthTone(address), describeTargetHealth(address)),
+      ]),
+    )
     .sort(([a = ''], [b = '']) => compareText(a, b));
   const [header, ...lines] = rows.length === 0 ? [] : fitTable(['ADDRESS', 'SERVICE', 'HEALTHY'], rows, columns, [1]);
   const notes = [
@@ -38,7 +47,7 @@ export function ingressLines(
     ...addresses.flatMap(({ service, reason }) => (reason === undefined ? [] : [`${service}: ${reason}`])),
     ...(ingress?.problems ?? [])
       .filter(isChosen)
-      .map((one) => `${one.service}: ${describeAddressProblem(one)}. Use ${one.remedy}.`),
+      .map((problem) => `${problem.service}: ${describeAddressProblem(problem)}. Use ${problem.remedy}.`),
   ];
   return [
     ...(header === undefined ? [] : ['', header, ...lines]),
@@ -48,11 +57,11 @@ export function ingressLines(
 }
 
 /** How many of the load balancer's targets are healthy, such as `3 of 3`. */
-function healthOf({ state, targets }: AddressOverview): string {
+function describeTargetHealth({ state, targets }: AddressOverview): string {
   return targets === undefined ? state : `${targets.healthy} of ${targets.all}`;
 }
 
-function toneOf({ targets }: AddressOverview): TextTone {
+function chooseHealthTone({ targets }: AddressOverview): TextTone {
   if (targets === undefined) return 'busy';
   if (targets.healthy === 0) return 'bad';
   return targets.healthy < targets.all ? 'busy' : 'good';

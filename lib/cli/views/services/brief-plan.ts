@@ -1,4 +1,7 @@
-/* Words for the short plan in a terminal. `--verbose`, a log and `-o json` have the whole plan. */
+/*
+ * This file formats the short version of a deployment's plan, which `everswarm deploy` shows in a terminal. The whole
+ * plan is shown with `--verbose`, in a log, and with `-o json`.
+ */
 
 import { isRemark, joinNotes, noteText } from '../../../base/text/remarks.ts';
 import { imageOf } from '../../../services/docker/service-spec.ts';
@@ -17,7 +20,11 @@ export function differenceInWords({ what, from, to }: SpecDifference): string {
   return to === undefined ? `${what} changed` : `${what} ${to}`;
 }
 
-/** One line about a new or changed service. @param hide masks secrets in an image's name before it is shortened */
+/**
+ * Sums up a new or changed service in one line of a deployment's short plan, such as `your build, runs once`.
+ * @param hide masks secrets in an image's name. That must happen before the name is shortened, or they would no longer
+ * match
+ */
 export function summariseServiceChange(
   change: StackChange,
   { stack, remarks }: StackPlan,
@@ -25,33 +32,33 @@ export function summariseServiceChange(
 ): string {
   const { verb, name, spec = {}, differences, lines } = change;
   const isBuilt = (image: string): boolean => isBuiltFor(image, `${stack}_${name}`);
-  const nameOf = (image: string): string =>
+  const describeImage = (image: string): string =>
     isBuilt(image) ? 'your build' : withoutDigest(hide(image)).replace(REGISTRY, '');
   const runsOnceLines = joinNotes({ notes: lines, remarks }).filter(
     (line) => isRemark(line) && line.kind === 'runsOnce',
   );
-  if (verb === 'add') return [nameOf(imageOf(spec)), ...runsOnceLines.map(noteText)].join(', ');
-  const imageChange = ({ from = '', to = '', digestChange }: SpecDifference): string => {
-    if (digestChange !== undefined && !isBuilt(from)) return `${nameOf(from)} → ${to}`;
+  if (verb === 'add') return [describeImage(imageOf(spec)), ...runsOnceLines.map(noteText)].join(', ');
+  const describeImageChange = ({ from = '', to = '', digestChange }: SpecDifference): string => {
+    if (digestChange !== undefined && !isBuilt(from)) return `${describeImage(from)} → ${to}`;
     if (digestChange !== undefined) return digestChange === 'newerBuild' ? 'new build' : to;
     const hasMoved = REGISTRY.exec(from)?.[0] !== REGISTRY.exec(to)?.[0] && !isBuilt(from) && !isBuilt(to);
-    return hasMoved ? `${from} → ${to}` : `${nameOf(from)} → ${nameOf(to)}`;
+    return hasMoved ? `${from} → ${to}` : `${describeImage(from)} → ${describeImage(to)}`;
   };
-  const parts = differences.map((one) => {
-    if (one.kind === 'image') return imageChange(one);
-    return one.kind === 'tasks' && runsOnce(spec) ? 'runs again' : differenceInWords(one);
+  const parts = differences.map((difference) => {
+    if (difference.kind === 'image') return describeImageChange(difference);
+    return difference.kind === 'tasks' && runsOnce(spec) ? 'runs again' : differenceInWords(difference);
   });
   return parts.join(', ');
 }
 
 /**
- * The plan's extra lines about a service that the short plan keeps. It leaves out lines that only inform, and in a
- * routine change also the lines about mounted files.
+ * Selects the lines that a deployment's short plan shows below a service. It leaves out the lines that only inform and
+ * ask nothing of the user. For a routine change (`isRoutineChange`), it also leaves out the lines about mounted files.
  */
 export function newLines(change: StackChange, { remarks }: StackPlan): readonly string[] {
-  const old = isRoutineChange(change) ? (change.fileLines ?? []) : [];
+  const routineFileLines = isRoutineChange(change) ? (change.fileLines ?? []) : [];
   const lines = joinNotes({ notes: change.lines, remarks });
-  return lines.flatMap((line) => (isRemark(line) || old.includes(line) ? [] : [line]));
+  return lines.flatMap((line) => (isRemark(line) || routineFileLines.includes(line) ? [] : [line]));
 }
 
 /** Matches the registry in an image's name. As for Docker, the first part is a registry if it has a dot or a port. */

@@ -3,14 +3,14 @@ import { pausedInWords } from '../../../operate/preview/data-warnings.ts';
 import { wrapAfterLead, wrapList } from '../../terminal/layout.ts';
 import type { PreviewLook } from '../preview-view.ts';
 
-/** The most volumes to name. `-o json` lists all. */
+/** The most volumes that the section "Local data at risk" names. `-o json` lists all of them. */
 const MAX_NAMED = 10;
 
 /** What a change does to volumes: which services pause, and which lose local data. Each block follows an empty line. */
 export function dataLines({ pauses, atRisk }: ChangePreview, { paint, columns }: PreviewLook): readonly string[] {
   const lines: string[] = [];
   if (pauses !== undefined) {
-    const items = pauses.map((one) => ({ lead: one.home, text: pausedInWords(one) }));
+    const items = pauses.map((pause) => ({ lead: pause.home, text: pausedInWords(pause) }));
     lines.push(
       '',
       paint('strong', "Services that pause while their disk's machine is replaced"),
@@ -34,11 +34,11 @@ export function dataLines({ pauses, atRisk }: ChangePreview, { paint, columns }:
  */
 export function refreshLines({ refreshes }: ChangePreview, { paint, columns }: PreviewLook): readonly string[] {
   if (refreshes === undefined) return [];
-  const items = refreshes.map((one) => ({ lead: one.group, text: refreshInWords(one) }));
+  const items = refreshes.map((refresh) => ({ lead: refresh.group, text: describeRefresh(refresh) }));
   return ['', paint('strong', "The controller's next refresh"), ...wrapList(items, columns)];
 }
 
-function refreshInWords({ due, window, pauses, hold }: NextRefresh): string {
+function describeRefresh({ due, window, pauses, hold }: NextRefresh): string {
   const from = `Due on ${new Date(due).toISOString().slice(0, 10)}`;
   if (hold !== undefined) return `${from}, but held: ${hold.reason}. ${hold.remedy}`;
   const when = window === undefined ? from : `${from}, then in the window ${window}`;

@@ -8,10 +8,17 @@ interface ReportLook {
   readonly now: Timestamp;
 }
 
-/** The last lines of a failed command. People often read only these, at the end of a long log of their CI. */
-export function failureReportLines(report: FailureReport, look: ReportLook): readonly string[] {
+/**
+ * Formats the summary at the end of a failed deployment: what was changed, which services are down, and what to run
+ * next. It must make sense alone, because people often read only the end of a long CI log.
+ */
+export function failureReportLines(report: FailureReport, viewOptions: ReportLook): readonly string[] {
   const state = [...describeRelease(report), ...describeUndo(report), ...describeOutage(report.down)].join(' ');
-  return ['', ...wrapAfterLead('', state, look.columns), ...report.nextSteps.flatMap((step) => stepLines(step, look))];
+  return [
+    '',
+    ...wrapAfterLead('', state, viewOptions.columns),
+    ...report.nextSteps.flatMap((step) => stepLines(step, viewOptions)),
+  ];
 }
 
 /** The last lines of a command that has failed before it changed anything. */
@@ -22,8 +29,11 @@ export function unchangedLines({ columns }: ReportLook): readonly string[] {
 const conjunction = new Intl.ListFormat('en-GB');
 const list = (names: readonly string[]): string => conjunction.format(names);
 
-/** A sentence about some names, or none if there are no names. */
-function about(names: readonly string[], sentence: (listed: string) => string): readonly string[] {
+/**
+ * Joins names into a list such as `web and worker`, and returns the text that `sentence` builds from it. Returns no
+ * text if there are no names.
+ */
+function describeIfAny(names: readonly string[], sentence: (listed: string) => string): readonly string[] {
   return names.length === 0 ? [] : [sentence(list(names))];
 }
 
@@ -32,10 +42,10 @@ function describeRelease({ writes, unwritten, rolledBackBySwarm, undo }: Failure
   const isPartial = changes.length > 0 && undo === undefined;
   return [
     ...(changes.length === 0 ? ['No service was changed.'] : changes),
-    ...about(isPartial ? unwritten : [], (names) => `It did not change ${names}.`),
-    ...about(writes.migrations, (names) => `It started ${names}, whose changes to the data stay.`),
-    ...about(writes.restored, (names) => `It ordered the restore of ${names}.`),
-    ...about(rolledBackBySwarm, (names) => `Swarm rolled ${names} back.`),
+    ...describeIfAny(isPartial ? unwritten : [], (names) => `It did not change ${names}.`),
+    ...describeIfAny(writes.migrations, (names) => `It started ${names}, whose changes to the data stay.`),
+    ...describeIfAny(writes.restored, (names) => `It ordered the restore of ${names}.`),
+    ...describeIfAny(rolledBackBySwarm, (names) => `Swarm rolled ${names} back.`),
   ];
 }
 
@@ -45,14 +55,14 @@ function describeWrites(
   { changed, created, stopped, removed, unconfirmed }: WriteSummary,
   [changeVerb, createVerb]: readonly [string, string],
 ): readonly string[] {
-  const deeds = [
-    ...about(changed, (names) => `${changeVerb} ${names}`),
-    ...about(created, (names) => `${createVerb} ${names}`),
-    ...about(stopped, (names) => `stopped ${names}`),
-    ...about(removed, (names) => `removed ${names}`),
-    ...about(unconfirmed, (names) => `may have changed ${names}, but got no answer from the Swarm`),
+  const actions = [
+    ...describeIfAny(changed, (names) => `${changeVerb} ${names}`),
+    ...describeIfAny(created, (names) => `${createVerb} ${names}`),
+    ...describeIfAny(stopped, (names) => `stopped ${names}`),
+    ...describeIfAny(removed, (names) => `removed ${names}`),
+    ...describeIfAny(unconfirmed, (names) => `may have changed ${names}, but got no answer from the Swarm`),
   ];
-  return deeds.length === 0 ? [] : [`${subject} ${deeds.join('; it ')}.`];
+  return actions.length === 0 ? [] : [`${subject} ${actions.join('; it ')}.`];
 }
 
 function describeUndo({ undo }: FailureReport): readonly string[] {
@@ -66,12 +76,15 @@ function describeResult({ result }: UndoReport): readonly string[] {
     result.hasIdleService
       ? 'The services are as they were before this command.'
       : 'The previous deployment runs again.',
-    ...about(result.held, (names) => `The rollback left ${names} alone, so as not to interrupt work on the data.`),
+    ...describeIfAny(
+      result.held,
+      (names) => `The rollback left ${names} alone, so as not to interrupt work on the data.`,
+    ),
   ];
 }
 
 function describeOutage(down: readonly string[]): readonly string[] {
-  return about(down, (names) => `Now ${names} ${down.length === 1 ? 'is' : 'are'} down.`);
+  return describeIfAny(down, (names) => `Now ${names} ${down.length === 1 ? 'is' : 'are'} down.`);
 }
 
 const STEP_LEADS = {

@@ -24,55 +24,64 @@ const HEADER = ['DUE', 'RESULT', 'EXIT', 'TOOK'];
 /** How many runs of each job the list shows. */
 const MAX_RUNS_IN_LIST = 3;
 
-interface Look extends PreviewLook {
+interface ViewOptions extends PreviewLook {
   readonly now: Timestamp;
 }
 
-/** Several jobs, each with its next time and its last runs. */
-export function jobListLines(jobs: readonly JobOverview[], look: Look): readonly string[] {
+/**
+ * Formats the table of `everswarm jobs`: each cron job with its schedule, the time of its next run, and its latest
+ * runs.
+ */
+export function jobListLines(jobs: readonly JobOverview[], viewOptions: ViewOptions): readonly string[] {
   const rows = jobs.flatMap((job, index) => {
     const { expression = '', timezone = '' } = job.timetable?.schedule ?? {};
-    const own = runRows({ ...job, runs: job.runs.slice(0, MAX_RUNS_IN_LIST) }, look);
+    const jobRows = runRows({ ...job, runs: job.runs.slice(0, MAX_RUNS_IN_LIST) }, viewOptions);
     const leads = [
-      [look.paint('strong', job.name), expression],
+      [viewOptions.paint('strong', job.name), expression],
       ['', timezone],
     ];
-    const lines = own.map((row, at) => [...(leads[at] ?? ['', '']), ...row]);
+    const lines = jobRows.map((row, at) => [...(leads[at] ?? ['', '']), ...row]);
     return index === 0 ? lines : [[], ...lines];
   });
-  const failed = jobs.find((job) => hasOutput(lastTrouble(job))) ?? jobs.find(lastTrouble);
+  const failed = jobs.find((job) => hasOutput(findLastFailedRun(job))) ?? jobs.find(findLastFailedRun);
   return [
-    ...fitTable(['JOB', 'SCHEDULE', ...HEADER], rows, look.columns, [5, 1]),
-    ...jobs.flatMap(({ name, problem }) => (problem === undefined ? [] : problemLines(name, problem, look))),
-    ...(failed === undefined ? [] : ['', ...wrapAfterLead('', adviceFor(failed), look.columns)]),
+    ...fitTable(['JOB', 'SCHEDULE', ...HEADER], rows, viewOptions.columns, [5, 1]),
+    ...jobs.flatMap(({ name, problem }) => (problem === undefined ? [] : problemLines(name, problem, viewOptions))),
+    ...(failed === undefined ? [] : ['', ...wrapAfterLead('', adviseOnFailedJob(failed), viewOptions.columns)]),
   ];
 }
 
 /**
- * One job, with all runs that the controller remembers, and why they went wrong.
+ * Formats the details of one cron job for `everswarm jobs NAME`: all runs that the controller remembers, and why any of
+ * them went wrong.
  * @param recorded the job's runs as the controller has stored them
  */
-export function jobLines(job: JobOverview, recorded: readonly RunRecord[], look: Look): readonly string[] {
+export function jobLines(
+  job: JobOverview,
+  recorded: readonly RunRecord[],
+  viewOptions: ViewOptions,
+): readonly string[] {
   const { name, timetable, problem, runs } = job;
   const reasons = runs.flatMap((run) => {
     const { due, why } = run;
     if (why === undefined || isExplainedByExitCode(run, recorded)) return [];
-    return [{ lead: dueInWords(due, zoneOf(job)), text: why }];
+    return [{ lead: dueInWords(due, timeZoneOf(job)), text: why }];
   });
-  const about = timetable === undefined ? 'a job' : describeJobSchedule(timetable.schedule);
+  const schedule = timetable === undefined ? 'a job' : describeJobSchedule(timetable.schedule);
   return [
-    ...wrapAfterLead(`${look.paint('strong', name)}: `, about, look.columns),
+    ...wrapAfterLead(`${viewOptions.paint('strong', name)}: `, schedule, viewOptions.columns),
     '',
-    ...table(HEADER, runRows(job, look), '  '),
-    ...(reasons.length === 0 ? [] : ['', 'Why', ...wrapList(reasons, look.columns)]),
-    ...(problem === undefined ? [] : problemLines('It', problem, look)),
+    ...table(HEADER, runRows(job, viewOptions), '  '),
+    ...(reasons.length === 0 ? [] : ['', 'Why', ...wrapList(reasons, viewOptions.columns)]),
+    ...(problem === undefined ? [] : problemLines('It', problem, viewOptions)),
     ...(runs.some(hasOutput) ? ['', `See the output with \`everswarm logs ${name}\`.`] : []),
   ];
 }
 
 /**
- * Whether a failed run needs no explanation beyond its exit code. It needs one if it was killed, or if Docker's own
- * reason why the container didn't start has replaced the reason that the controller recorded.
+ * Whether the exit code in the table says enough about a cron job's failed run, so that the section "Why" can leave the
+ * run out. It doesn't if the run was killed, or if the run's reason is not the one that the controller stored, because
+ * it is then Docker's own explanation of why the container didn't start.
  */
 function isExplainedByExitCode(
   { due, outcome, why, exitCode = 0 }: RunRecord,
@@ -82,14 +91,14 @@ function isExplainedByExitCode(
   return outcome === 'failed' && exitCode !== 0 && exitCode !== KILLED && hasRecordedReason;
 }
 
-function runRows(job: JobOverview, look: Look): readonly (readonly string[])[] {
+function runRows(job: JobOverview, viewOptions: ViewOptions): readonly (readonly string[])[] {
   const { timetable, problem, dueNow, runs } = job;
-  const { paint, now } = look;
+  const { paint, now } = viewOptions;
   const [next] = problem === undefined ? (timetable?.next ?? []) : [];
-  const when = (at: number): string => dueInWords(at, zoneOf(job));
+  const when = (at: number): string => dueInWords(at, timeZoneOf(job));
   const past = [
     ...(dueNow === undefined ? [] : [[when(dueNow), paint('busy', 'due')]]),
-    ...runs.map((run) => [when(run.due), ...resultCells(run, look)]),
+    ...runs.map((run) => [when(run.due), ...resultCells(run, viewOptions)]),
   ];
   return [
     next === undefined ? [paint('bad', 'no next run')] : [when(next), `next, in ${formatAge(next - now)}`],
@@ -97,7 +106,7 @@ function runRows(job: JobOverview, look: Look): readonly (readonly string[])[] {
   ];
 }
 
-function resultCells(run: RunRecord, { paint, now }: Look): readonly string[] {
+function resultCells(run: RunRecord, { paint, now }: ViewOptions): readonly string[] {
   const { outcome, count = 1, exitCode, stoppedAt } = run;
   const [tone, word] = OUTCOMES[outcome];
   const length = runDurationOf(run, now);
@@ -106,16 +115,16 @@ function resultCells(run: RunRecord, { paint, now }: Look): readonly string[] {
   return [paint(tone, result), `${exitCode ?? ''}`, length === undefined ? '' : lengthInWords(length)];
 }
 
-function zoneOf({ timetable }: JobOverview): string {
+function timeZoneOf({ timetable }: JobOverview): string {
   return timetable?.schedule.timezone ?? 'UTC';
 }
 
-function problemLines(who: string, problem: string, { columns }: Look): readonly string[] {
+function problemLines(who: string, problem: string, { columns }: ViewOptions): readonly string[] {
   return ['', ...wrapAfterLead('', `${who} doesn't run: ${problem}`, columns)];
 }
 
 /** A job's most recent finished run if that run went wrong, and otherwise `undefined`. */
-function lastTrouble({ runs }: JobOverview): RunRecord | undefined {
+function findLastFailedRun({ runs }: JobOverview): RunRecord | undefined {
   const last = runs.find((run) => !isRunOpen(run));
   return last?.outcome === 'succeeded' ? undefined : last;
 }
@@ -124,11 +133,11 @@ function hasOutput(run: RunRecord | undefined): boolean {
   return run !== undefined && (run.exitCode !== undefined || run.outcome === 'running');
 }
 
-function adviceFor(job: JobOverview): string {
-  return `To see what went wrong, run \`everswarm ${hasOutput(lastTrouble(job)) ? 'logs' : 'jobs'} ${job.name}\`.`;
+function adviseOnFailedJob(job: JobOverview): string {
+  return `To see what went wrong, run \`everswarm ${hasOutput(findLastFailedRun(job)) ? 'logs' : 'jobs'} ${job.name}\`.`;
 }
 
-/** What the plan of a deployment says about a job. */
+/** Formats the lines that a deployment's plan shows for a cron job: its schedule, and the times of its next runs. */
 export function timetableLines({ schedule, next }: JobTimetable): readonly string[] {
   const times = next.map((at, index) => `${index === 0 ? 'next' : 'then'} ${dueInWords(at, schedule.timezone)}`);
   return [`runs at ${describeJobSchedule(schedule)}`, ...times];

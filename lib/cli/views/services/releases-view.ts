@@ -18,12 +18,15 @@ const TONES: Readonly<Record<ListedRelease['state'], TextTone>> = {
 const VERDICTS = { served: 'its version served', failed: 'its version failed', unknown: 'not seen serving' } as const;
 
 /** Says whether a release's version served requests, unless the release's state already implies that. */
-function verdictOf({ state, version }: ListedRelease): readonly string[] {
+function describeWhetherServed({ state, version }: ListedRelease): readonly string[] {
   const isEvident = state === 'succeeded' || state === 'under way' || state === version;
   return version === undefined || isEvident ? [] : [VERDICTS[version]];
 }
 
-/** The releases of one stack, each with its changes below it. */
+/**
+ * Formats one stack's releases for `everswarm releases`. Each has a line with its number, result, time and author, and
+ * below that line what it changed.
+ */
 export function releaseLines(releases: readonly ListedRelease[], context: CommandContext): readonly string[] {
   const { paint, terminal, world } = context;
   const width = Math.max(...releases.map(({ state }) => state.length));
@@ -34,7 +37,7 @@ export function releaseLines(releases: readonly ListedRelease[], context: Comman
     const lead = `  ${paint('strong', `${number}`.padStart(digits))}  ${paint(TONES[state], state.padEnd(width))}  `;
     const what = changes?.length === 0 ? ['no change'] : (changes ?? []);
     const target = returnedTo === undefined ? [] : [`rollback to release ${returnedTo}`];
-    const text = [...verdictOf(release), ...target, ...what].join('; ');
+    const text = [...describeWhetherServed(release), ...target, ...what].join('; ');
     return [
       ...wrapAfterLead(
         lead,

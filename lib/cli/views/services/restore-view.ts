@@ -11,58 +11,61 @@ import { wrapAfterLead, wrapList } from '../../terminal/layout.ts';
 import { clockTime } from '../../terminal/times.ts';
 import type { PreviewLook } from '../preview-view.ts';
 
-type Look = PreviewLook & { readonly now: Timestamp };
+type ViewOptions = PreviewLook & { readonly now: Timestamp };
 
-/** What a rollback does with the data, and what that loses. */
-export function dataReturnLines(data: DataReturn | undefined, look: Look): readonly string[] {
+/**
+ * Formats the part of the plan of `rollback --restore` that is about volumes: to which snapshot each volume returns,
+ * which writes are lost, and which services stop or are removed for that.
+ */
+export function dataReturnLines(data: DataReturn | undefined, viewOptions: ViewOptions): readonly string[] {
   if (data === undefined) return [];
   const { stack, stopped, removed, volumes } = data;
-  const names = (some: readonly string[]) => some.map((name) => shortName(name, stack)).join(', ');
-  const around = [
+  const names = (services: readonly string[]) => services.map((name) => shortName(name, stack)).join(', ');
+  const serviceNotes = [
     ...(stopped.length === 0 ? [] : [`These services stop first, until the data has returned: ${names(stopped)}.`]),
     ...(removed.length === 0
       ? []
       : [`These services are removed, so the next deployment runs them again: ${names(removed)}.`]),
   ];
   return [
-    ...volumes.flatMap((one) => [...volumeLines(one, look), '']),
-    ...(isRestoreDue(data) && around.length > 0
-      ? [...around.flatMap((text) => wrapAfterLead('', text, look.columns)), '']
+    ...volumes.flatMap((restore) => [...volumeLines(restore, viewOptions), '']),
+    ...(isRestoreDue(data) && serviceNotes.length > 0
+      ? [...serviceNotes.flatMap((text) => wrapAfterLead('', text, viewOptions.columns)), '']
       : []),
   ];
 }
 
-function volumeLines(one: VolumeReturn, { paint, columns, now }: Look): readonly string[] {
-  const { volume, snapshot } = one;
+function volumeLines(restore: VolumeReturn, { paint, columns, now }: ViewOptions): readonly string[] {
+  const { volume, snapshot } = restore;
   const { id, takenAt, release, state } = snapshot;
-  const which = `${id}, from before release ${release?.number}`;
-  if (one.stage === 'done') {
+  const snapshotLabel = `${id}, from before release ${release?.number}`;
+  if (restore.stage === 'done') {
     const again = `To repeat that, run \`everswarm volumes restore ${volume} --backup ${id}\`.`;
     return wrapAfterLead(
       '',
-      `${volume} has returned to ${which}. The data that was written since then stays. ${again}`,
+      `${volume} has returned to ${snapshotLabel}. The data that was written since then stays. ${again}`,
       columns,
     );
   }
   const steps = [
     ...(state === 'pending' ? ['AWS must first complete the snapshot. No service stops before that.'] : []),
-    ...(one.stage === 'new' ? one.steps : ['The controller has this order already. The newer disk stays.']),
+    ...(restore.stage === 'new' ? restore.steps : ['The controller has this order already. The newer disk stays.']),
   ];
   const warnings = [
     `${volume} loses all writes since ${clockTime(takenAt, now)}, which was ${formatAge(now - takenAt)} ago.`,
-    ...(one.stage === 'new' ? one.warnings : []),
+    ...(restore.stage === 'new' ? restore.warnings : []),
   ];
   const items = [
     ...steps.map((text) => ({ lead: '-', text })),
     ...warnings.map((text) => ({ lead: paint('bad', '!'), text })),
   ];
-  const others = (one.stage === 'new' ? one.others : []).map(
+  const others = (restore.stage === 'new' ? restore.others : []).map(
     (other) =>
       `    --backup ${other.id}  before release ${other.release?.number}, ` +
       `${clockTime(other.takenAt, now)} (${formatAge(now - other.takenAt)} ago)`,
   );
   const choice = others.length === 0 ? [] : ['  To return to another snapshot, add to the command:', ...others];
-  return [`${paint('strong', volume)} returns to ${which}`, ...wrapList(items, columns), ...choice];
+  return [`${paint('strong', volume)} returns to ${snapshotLabel}`, ...wrapList(items, columns), ...choice];
 }
 
 /** Suggests the `rollback --restore` commands that roll back a stack's code together with the data of its volumes. */

@@ -14,7 +14,7 @@ import type { ServiceOverview, ServicesOverview } from '../../../operate/service
 import { wrapAfterLead, wrapList } from '../../terminal/layout.ts';
 import type { Paint, TextTone } from '../../terminal/style.ts';
 
-interface Look {
+interface ViewOptions {
   readonly paint: Paint;
   readonly columns: number | undefined;
   readonly all: boolean;
@@ -25,7 +25,7 @@ interface Look {
 const MAX_NAMED = 6;
 
 /** Formats each stack for `status`: its URLs, and below them its release and its last backup. */
-export function appLines(apps: readonly AppOverview[], { paint, columns, all, now }: Look): readonly string[] {
+export function appLines(apps: readonly AppOverview[], { paint, columns, all, now }: ViewOptions): readonly string[] {
   const named = all || apps.length <= MAX_NAMED / 2 + 1 ? apps : apps.slice(0, MAX_NAMED / 2);
   const width = Math.max('services'.length, ...named.map((app) => nameOfApp(app, apps).length));
   const lines = named.flatMap((app) => {
@@ -39,19 +39,23 @@ export function appLines(apps: readonly AppOverview[], { paint, columns, all, no
       .filter((text) => text !== '')
       .flatMap((text, row) => wrapAfterLead(row === 0 ? lead : ' '.repeat(width + 2), text, columns));
   });
-  const left = apps.length - named.length;
-  return left === 0 ? lines : [...lines, paint('faint', `… and ${left} more stacks (--all shows them)`)];
+  const hiddenCount = apps.length - named.length;
+  return hiddenCount === 0 ? lines : [...lines, paint('faint', `… and ${hiddenCount} more stacks (--all shows them)`)];
 }
 
 /**
  * Formats the services for `status`: a summary line, then each service that has a problem or is changing, the worst
  * first. Empty if there are no services.
  */
-export function serviceStatusLines(services: ServicesOverview, look: Look): readonly string[] {
-  return [...newsLines(services, look), ...deploymentLines(services, look), ...restoredLines(services, look)];
+export function serviceStatusLines(services: ServicesOverview, viewOptions: ViewOptions): readonly string[] {
+  return [
+    ...newsLines(services, viewOptions),
+    ...deploymentLines(services, viewOptions),
+    ...restoredLines(services, viewOptions),
+  ];
 }
 
-function restoredLines({ restoredStacks = [] }: ServicesOverview, { paint, columns }: Look): readonly string[] {
+function restoredLines({ restoredStacks = [] }: ServicesOverview, { paint, columns }: ViewOptions): readonly string[] {
   if (restoredStacks.length === 0) return [];
   const items = restoredStacks.map(({ stack, why, next }) => ({
     lead: paint('bad', `✗ ${stack}`),
@@ -60,13 +64,13 @@ function restoredLines({ restoredStacks = [] }: ServicesOverview, { paint, colum
   return [`${paint('strong', 'stacks')}    ${items.length} outdated`, ...wrapList(items, columns)];
 }
 
-function deploymentLines({ failedDeployments = [] }: ServicesOverview, look: Look): readonly string[] {
-  const { paint, columns, all, now } = look;
+function deploymentLines({ failedDeployments = [] }: ServicesOverview, viewOptions: ViewOptions): readonly string[] {
+  const { paint, columns, all, now } = viewOptions;
   const [newest] = failedDeployments;
   if (newest === undefined) return [];
   const items = failedDeployments
     .slice(0, all ? undefined : MAX_NAMED)
-    .map((one) => ({ lead: paint('bad', `✗ ${one.stack}`), text: deploymentInWords(one, now) }));
+    .map((deployment) => ({ lead: paint('bad', `✗ ${deployment.stack}`), text: deploymentInWords(deployment, now) }));
   return [
     `${paint('strong', 'deployments')}  ${failedDeployments.length} failed`,
     ...wrapList(items, columns),
@@ -74,7 +78,7 @@ function deploymentLines({ failedDeployments = [] }: ServicesOverview, look: Loo
   ];
 }
 
-function newsLines(services: ServicesOverview, { paint, columns, all, now }: Look): readonly string[] {
+function newsLines(services: ServicesOverview, { paint, columns, all, now }: ViewOptions): readonly string[] {
   const summary = servicesInWords(services, now);
   if (summary === undefined) return [];
   const news = services.list.flatMap((service) => {
@@ -83,10 +87,10 @@ function newsLines(services: ServicesOverview, { paint, columns, all, now }: Loo
   });
   const named = all || news.length <= MAX_NAMED + 1 ? news : news.slice(0, MAX_NAMED);
   const items = named.map(({ service, text }) => {
-    const { mark, tone } = markOf(service);
+    const { mark, tone } = chooseMark(service);
     return { lead: paint(tone, `${mark} ${service.name}`), text };
   });
-  const left = news.length - named.length;
+  const hiddenCount = news.length - named.length;
   const unexplained = named.filter(({ service }) => service.explainedBy === undefined);
   const commands = [...new Set(unexplained.flatMap(({ service }) => service.next ?? []))].map(
     (command) => `\`${command}\``,
@@ -94,12 +98,12 @@ function newsLines(services: ServicesOverview, { paint, columns, all, now }: Loo
   return [
     ...wrapAfterLead(`${paint('strong', 'services')}  `, summary, columns),
     ...wrapList(items, columns),
-    ...(left === 0 ? [] : [paint('faint', `  … and ${left} more (--all shows them)`)]),
+    ...(hiddenCount === 0 ? [] : [paint('faint', `  … and ${hiddenCount} more (--all shows them)`)]),
     ...(commands.length === 0 ? [] : wrapAfterLead('  → ', `Run ${commands.join(' and ')}.`, columns)),
   ];
 }
 
-function markOf(service: ServiceOverview): { readonly mark: string; readonly tone: TextTone } {
+function chooseMark(service: ServiceOverview): { readonly mark: string; readonly tone: TextTone } {
   if (!isInTrouble(service)) return { mark: '…', tone: 'busy' };
   return { mark: '✗', tone: service.isWatched ? 'bad' : 'busy' };
 }

@@ -20,39 +20,45 @@ const VERBS: Readonly<Record<StackChange['verb'], { readonly sign: string; reado
   remove: { sign: '-', tone: 'bad' },
 };
 
-/** What a deployment would change, for people. */
+/**
+ * Formats the plan that a deployment shows before it asks for confirmation: each service or other object that it would
+ * add, change or remove.
+ */
 export function stackPlanLines(
   plan: StackPlan,
   title: string,
-  look: PreviewLook & { readonly now: number; readonly isBrief: boolean; hide(text: string): string },
+  viewOptions: PreviewLook & { readonly now: number; readonly isBrief: boolean; hide(text: string): string },
 ): readonly string[] {
   const { unchanged } = plan;
-  // Configs that carry mounted files are left out, because the lines of their service say what happens to the file.
-  const own = plan.changes.filter(({ spec }) => spec?.Labels?.[FILE_LABEL] === undefined);
-  const news = look.isBrief ? own.filter((change) => !isUsualNetwork(change)) : own;
-  const changes = [news, own].find((some) => some.length > 0) ?? plan.changes;
+  // Files that a service mounts are shipped as Swarm configs. Those configs are left out of the plan, because the lines
+  // about the service already say what happens to each file.
+  const withoutFileConfigs = plan.changes.filter(({ spec }) => spec?.Labels?.[FILE_LABEL] === undefined);
+  const notableChanges = viewOptions.isBrief
+    ? withoutFileConfigs.filter((change) => !isUsualNetwork(change))
+    : withoutFileConfigs;
+  const changes = [notableChanges, withoutFileConfigs].find((candidates) => candidates.length > 0) ?? plan.changes;
   if (changes.length === 0) return [`${title}: nothing to change`];
-  const jobs = listPlannedJobs(plan, look.now);
+  const jobs = listPlannedJobs(plan, viewOptions.now);
   const names = changes.map((change) => changeLabelOf(change));
   const width = Math.max(...names.map((name) => name.length));
   const lines = changes.flatMap((change, index) => {
     const { sign, tone } = VERBS[change.verb];
-    const lead = `  ${look.paint(tone, sign)} ${(names[index] ?? '').padEnd(width)}  `;
+    const lead = `  ${viewOptions.paint(tone, sign)} ${(names[index] ?? '').padEnd(width)}  `;
     const below = ' '.repeat(width + 6);
     const step = plan.isReturn ? undefined : releaseStepOf(change);
     const job = change.kind === 'service' ? jobs.get(change.name) : undefined;
-    const isShort = look.isBrief && change.kind === 'service' && change.verb !== 'remove';
+    const isShort = viewOptions.isBrief && change.kind === 'service' && change.verb !== 'remove';
     const texts = [
-      ...(isShort ? [summariseServiceChange(change, plan, look.hide)] : textsOf(change, plan)),
+      ...(isShort ? [summariseServiceChange(change, plan, viewOptions.hide)] : describeChange(change, plan)),
       ...(job === undefined ? [] : timetableLines(job)),
       ...(isShort ? newLines(change, plan) : change.lines),
       ...(step === undefined ? [] : [`first runs ${step.line}`]),
       ...[step && stepPassage(step, plan).way].filter((way) => way !== undefined),
     ];
-    return texts.flatMap((text, at) => wrapAfterLead(at === 0 ? lead : below, text, look.columns));
+    return texts.flatMap((text, at) => wrapAfterLead(at === 0 ? lead : below, text, viewOptions.columns));
   });
-  if (look.isBrief) return ['', title, ...lines, ...snapshotLines(plan, look), ''];
-  const snapshots = plan.snapshots === undefined ? [] : ['', ...snapshotLines(plan, look)];
+  if (viewOptions.isBrief) return ['', title, ...lines, ...snapshotLines(plan, viewOptions), ''];
+  const snapshots = plan.snapshots === undefined ? [] : ['', ...snapshotLines(plan, viewOptions)];
   const rest = unchanged.length === 0 ? [] : ['', `  unchanged: ${unchanged.join(', ')}`];
   return [title, '', ...lines, ...rest, ...snapshots, ''];
 }
@@ -65,10 +71,10 @@ function snapshotLines({ snapshots }: StackPlan, { columns }: PreviewLook): read
 }
 
 function wasJob(name: string, { before, stack }: StackPlan): boolean {
-  return before.services.some((one) => shortName(nameOf(one), stack) === name && isScheduled(one.Spec));
+  return before.services.some((service) => shortName(nameOf(service), stack) === name && isScheduled(service.Spec));
 }
 
-function textsOf({ kind, verb, name, spec, differences }: StackChange, plan: StackPlan): readonly string[] {
+function describeChange({ kind, verb, name, spec, differences }: StackChange, plan: StackPlan): readonly string[] {
   if (verb === 'remove')
     return [wasJob(name, plan) ? 'is removed; a run that has begun continues' : 'stops, and is removed'];
   if (verb === 'change') return differences.map(differenceInWords);
@@ -76,7 +82,10 @@ function textsOf({ kind, verb, name, spec, differences }: StackChange, plan: Sta
   return [`new: ${withoutDigest(imageOf(spec))}`];
 }
 
-/** What a person should know before the deployment, one sentence each. */
+/**
+ * Returns the notes that are printed below a deployment's plan, one sentence each. For example, they name running
+ * services that are no longer in the Compose files.
+ */
 export function stackPlanNotes(plan: StackPlan): readonly Note[] {
   const { orphans } = plan;
   const unspread = plan.isReturn ? [] : unspreadServices(plan);

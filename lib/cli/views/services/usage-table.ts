@@ -8,7 +8,7 @@ export interface UsageRow {
   readonly about: readonly string[];
   /** The CPU and memory in use, or the reason why there are no figures. */
   readonly used: ResourceAmounts | 'no answer' | 'no task';
-  /** True if `used` lacks the figures of some tasks. */
+  /** Whether some of the service's tasks have reported no figures, so that the real usage may be higher than `used`. */
   readonly isPartial?: boolean;
   readonly reserved: DeclaredAmounts | undefined;
   /** The most CPU and memory that can be used: the limit of a service or task, or the total of a machine. */
@@ -23,7 +23,7 @@ export interface UsageTable {
   readonly rows: readonly UsageRow[];
 }
 
-interface Look {
+interface ViewOptions {
   readonly paint: Paint;
   readonly columns: number | undefined;
 }
@@ -39,20 +39,23 @@ const FIGURES = WIDTHS.reduce((sum, width) => sum + GAP.length + width, 0);
 const SHORTEST_NAME = 12;
 
 /** Formats tables whose figures are in the same columns. Each has two lines of titles, and one line for each row. */
-export function usageTables(tables: readonly UsageTable[], { paint, columns }: Look): readonly (readonly string[])[] {
+export function usageTables(
+  tables: readonly UsageTable[],
+  { paint, columns }: ViewOptions,
+): readonly (readonly string[])[] {
   const room = Math.max(SHORTEST_NAME, (columns ?? Number.POSITIVE_INFINITY) - 2 * FIGURES - 1);
-  const lefts = tables.map((table) => leftLines(table, room));
-  const width = Math.max(...lefts.flat().map(widthOf));
+  const labelColumns = tables.map((table) => formatLabelColumns(table, room));
+  const width = Math.max(...labelColumns.flat().map(widthOf));
   const hasBars = columns !== undefined && width + 2 * (BAR + GAP.length) <= room;
   const half = FIGURES + (hasBars ? BAR + GAP.length : 0);
   const join = (left: string, cpu: string, memory: string) =>
     `${padEnd(left, width)}${padEnd(cpu, half)} ${memory}`.trimEnd();
   return tables.map(({ most, rows }, index) => {
-    const [title = '', ...names] = lefts[index] ?? [];
+    const [title = '', ...names] = labelColumns[index] ?? [];
     const titles = cells(['USED', 'RESERVED', most]);
     const figures = (row: UsageRow, key: keyof ResourceAmounts) => figureCells(row, key, { paint, hasBars });
     return [
-      paint('faint', join('', heading('CPUs'), heading('Memory'))),
+      paint('faint', join('', formatHeading('CPUs'), formatHeading('Memory'))),
       paint('faint', join(title, titles, titles)),
       ...rows.map((row, at) => join(names[at] ?? '', figures(row, 'cpus'), figures(row, 'memoryBytes'))),
     ];
@@ -60,22 +63,27 @@ export function usageTables(tables: readonly UsageTable[], { paint, columns }: L
 }
 
 /** Formats "CPUs" or "Memory" as a heading, with a horizontal line that spans its three columns. */
-function heading(title: string): string {
+function formatHeading(title: string): string {
   const rule = FIGURES - 2 * GAP.length - title.length - 2;
   return `${GAP}${GAP}${'─'.repeat(Math.floor(rule / 2))} ${title} ${'─'.repeat(Math.ceil(rule / 2))}`;
 }
 
-/** The columns before the figures. If they don't fit, the last columns are dropped, and then names are shortened. */
-function leftLines({ titles, rows }: UsageTable, room: number): readonly string[] {
+/**
+ * Formats the left part of each line of a table in `everswarm top`: the name, and the columns before the CPU and memory
+ * figures. If that part is wider than `room`, its last columns are dropped, and then the names are shortened.
+ */
+function formatLabelColumns({ titles, rows }: UsageTable, room: number): readonly string[] {
   const all = [titles, ...rows.map(({ name, about }) => [name, ...about])];
   const widths = titles.map((_, column) => all.reduce((most, row) => Math.max(most, row[column]?.length ?? 0), 0));
   while (widths.length > 1 && widths.reduce((sum, width) => sum + GAP.length + width) > room) widths.pop();
   widths[0] = Math.min(widths[0] ?? 0, room);
-  return all.map((row) => widths.map((width, column) => shortened(row[column] ?? '', width).padEnd(width)).join(GAP));
+  return all.map((row) =>
+    widths.map((width, column) => shortenInMiddle(row[column] ?? '', width).padEnd(width)).join(GAP),
+  );
 }
 
 /** Shortens a name in its middle, because the names in one stack differ at their end. */
-function shortened(name: string, width: number): string {
+function shortenInMiddle(name: string, width: number): string {
   if (name.length <= width) return name;
   const start = Math.floor((width - 1) / 3);
   return `${name.slice(0, start)}…${name.slice(start + 1 - width)}`;
@@ -88,21 +96,21 @@ function figureCells(
 ): string {
   if (used === 'no task') return cells(WIDTHS.map(() => paint('faint', '-')));
   if (used === 'no answer') return key === 'cpus' ? `${GAP}${GAP}${paint('busy', used)}` : '';
-  const format = key === 'cpus' ? cpusInWords : composeSize;
+  const format = key === 'cpus' ? formatCpus : composeSize;
   const optional = (amount: number | undefined) => (amount ? format(amount) : paint('faint', '-'));
-  const [own, full] = [used[key], most?.[key]];
-  const tone = toneOf(own, reserved?.[key], full);
+  const [usedAmount, maximum] = [used[key], most?.[key]];
+  const tone = chooseUsageTone(usedAmount, reserved?.[key], maximum);
   const figures = cells([
-    paint(tone, `${isPartial ? '≥' : ''}${format(own)}`),
+    paint(tone, `${isPartial ? '≥' : ''}${format(usedAmount)}`),
     optional(reserved?.[key]),
     optional(most?.[key]),
   ]);
-  if (!hasBars || !full) return figures;
-  const filled = Math.min(BAR, Math.round((BAR * own) / full));
+  if (!hasBars || !maximum) return figures;
+  const filled = Math.min(BAR, Math.round((BAR * usedAmount) / maximum));
   return `${figures}${GAP}${paint(tone, '■'.repeat(filled))}${paint('faint', '·'.repeat(BAR - filled))}`;
 }
 
-function toneOf(used: number, reserved: number | undefined, most: number | undefined): TextTone {
+function chooseUsageTone(used: number, reserved: number | undefined, most: number | undefined): TextTone {
   if (most !== undefined && used >= NEAR_LIMIT * most) return 'bad';
   return reserved && used > reserved ? 'busy' : 'plain';
 }
@@ -115,7 +123,7 @@ function padEnd(text: string, width: number): string {
   return text + ' '.repeat(Math.max(0, width - widthOf(text)));
 }
 
-function cpusInWords(cpus: number): string {
+function formatCpus(cpus: number): string {
   return cpus.toFixed(cpus < 99.995 ? 2 : 0);
 }
 

@@ -5,46 +5,51 @@ import { clockTime } from '../../terminal/times.ts';
 import { section, type VolumesLook } from './volume-section.ts';
 
 /** The most hourly backups to list, because more would push the daily backups off the screen. */
-const NAMED_HOURLY = 3;
+const MAX_HOURLY_SHOWN = 3;
 
-/** The backups of one volume. */
+/**
+ * Formats the table of a volume's backups for `everswarm volumes NAME`. Older hourly backups are shown only with
+ * `--all`.
+ */
 export function backupLines(
   { backups, volumes }: VolumeList,
-  look: VolumesLook & { readonly all: boolean },
+  viewOptions: VolumesLook & { readonly all: boolean },
 ): readonly string[] {
-  const hidden = look.all ? [] : backups.filter(({ kind }) => kind === 'hourly').slice(NAMED_HOURLY);
+  const hidden = viewOptions.all ? [] : backups.filter(({ kind }) => kind === 'hourly').slice(MAX_HOURLY_SHOWN);
   const more = hidden.length === 0 ? '' : `--all shows ${counted(hidden.length, 'older hourly backup')}. `;
-  return section(look, {
+  return section(viewOptions, {
     title: 'Backups',
     header: ['BACKUP', 'TAKEN', 'AGE', 'SIZE', 'OF DISK', ''],
     rows: backups
       .filter((backup) => !hidden.includes(backup))
       .map((backup) => [
         backup.id,
-        clockTime(backup.takenAt, look.now),
-        formatAge(look.now - backup.takenAt),
+        clockTime(backup.takenAt, viewOptions.now),
+        formatAge(viewOptions.now - backup.takenAt),
         backupSizeInWords(backup),
-        diskOf(backup, volumes[0]?.diskId),
-        [occasionOf(backup), backup.isSuspect && 'may be damaged', lockOf(backup)].filter(Boolean).join(', '),
+        describeSourceDisk(backup, volumes[0]?.diskId),
+        [describeBackupReason(backup), backup.isSuspect && 'may be damaged', describeLock(backup)]
+          .filter(Boolean)
+          .join(', '),
       ]),
     expendable: [3, 1, 4],
     advice: `${more}\`everswarm volumes restore ${backups[0]?.volume} --backup BACKUP\` returns to one.`,
   });
 }
 
-function diskOf({ kind, takenIn, volumeId = '-' }: ListedBackup, presentId: string | undefined): string {
+function describeSourceDisk({ kind, takenIn, volumeId = '-' }: ListedBackup, presentId: string | undefined): string {
   if (kind === 'copy') return `one in ${takenIn}`;
   return volumeId === presentId ? 'the present one' : volumeId;
 }
 
-function occasionOf({ release, isRetired, isOfFailedDisk, kind }: ListedBackup): string {
+function describeBackupReason({ release, isRetired, isOfFailedDisk, kind }: ListedBackup): string {
   if (release !== undefined) return `before release ${release.number} of ${release.stack}`;
   if (isOfFailedDisk) return 'of the failed disk';
   if (isRetired) return 'deleted';
   return kind === 'hourly' || kind === 'copy' ? kind : '';
 }
 
-function lockOf({ lockedUntil, canBeUnlocked }: ListedBackup): string {
+function describeLock({ lockedUntil, canBeUnlocked }: ListedBackup): string {
   if (lockedUntil === undefined) return '';
   return `${canBeUnlocked ? 'removable lock' : 'locked'} until ${dateInWords(lockedUntil)}`;
 }

@@ -45,16 +45,24 @@ const WHY: Readonly<Record<SpareDisk['why'], string>> = {
   unrecorded: 'not on record',
 };
 
-/** The lines about volumes in `status`. Empty if the cluster has no disks. */
-export function volumeStatusLines({ volumes, spareDisks }: ClusterOverview, look: VolumesLook): readonly string[] {
-  const { paint } = look;
+/**
+ * Formats the part about volumes in `everswarm status`: a summary, and a line for each problem or pending change.
+ * Returns no lines if the cluster has no EBS disks for volumes.
+ */
+export function volumeStatusLines(
+  { volumes, spareDisks }: ClusterOverview,
+  viewOptions: VolumesLook,
+): readonly string[] {
+  const { paint } = viewOptions;
   if (volumes.length === 0 && spareDisks.length === 0) return [];
-  const tone = volumes.every((one) => isVolumeReady(one) || one.state === 'unknown') ? 'plain' : 'busy';
+  const tone = volumes.every((listedVolume) => isVolumeReady(listedVolume) || listedVolume.state === 'unknown')
+    ? 'plain'
+    : 'busy';
   const unused = unusedInWords(volumes, spareDisks);
   return [
-    `${paint('strong', 'volumes')}  ${paint(tone, volumes.length === 0 ? 'none' : volumesInWords(volumes, look.now))}`,
-    ...volumes.flatMap((one) => volumeNewsLines(one, `  └ ${one.name}: `, look)),
-    ...[...protectionsInWords(volumes, look.now), unused].flatMap((text) => asideLines(text, look)),
+    `${paint('strong', 'volumes')}  ${paint(tone, volumes.length === 0 ? 'none' : volumesInWords(volumes, viewOptions.now))}`,
+    ...volumes.flatMap((listedVolume) => volumeNewsLines(listedVolume, `  └ ${listedVolume.name}: `, viewOptions)),
+    ...[...protectionsInWords(volumes, viewOptions.now), unused].flatMap((text) => asideLines(text, viewOptions)),
   ];
 }
 
@@ -62,7 +70,10 @@ function asideLines(text: string | undefined, { paint, columns }: VolumesLook): 
   return text === undefined ? [] : coloured(paint, 'faint', wrapAfterLead('  └ ', text, columns));
 }
 
-/** What a volume waits for, and what is wrong with it. */
+/**
+ * Formats the lines below a volume that say what is going on with it: a pending request such as a move, what the
+ * controller is doing or waiting for, and problems such as a full disk or an overdue backup.
+ */
 function volumeNewsLines(
   volume: VolumeOverview,
   lead: string,
@@ -70,93 +81,99 @@ function volumeNewsLines(
 ): readonly string[] {
   const { order, notes } = volume;
   const ordered = order && `${order.by} asked ${formatAge(now - order.at)} ago to ${describeDiskOrder(order)}`;
-  const troubles = [fullInWords(volume), overdueInWords(volume, now)].filter((text) => text !== undefined);
+  const problems = [fullInWords(volume), overdueInWords(volume, now)].filter((text) => text !== undefined);
   return [
     ...(ordered === undefined ? [] : wrapAfterLead(lead, ordered, columns)),
     ...mostImportantNotes(notes).flatMap((note) => noteLines(lead, note, paint, columns)),
-    ...troubles.flatMap((text) => coloured(paint, 'bad', wrapAfterLead(lead, text, columns))),
+    ...problems.flatMap((text) => coloured(paint, 'bad', wrapAfterLead(lead, text, columns))),
     ...volume.backupTroubles.flatMap(({ what }) => coloured(paint, 'bad', wrapAfterLead('  └ ', what, columns))),
   ];
 }
 
-function detailLines(volume: VolumeOverview, look: VolumesLook): readonly string[] {
-  const known = lastKnownInWords(volume, look.now);
+function detailLines(volume: VolumeOverview, viewOptions: VolumesLook): readonly string[] {
+  const known = lastKnownInWords(volume, viewOptions.now);
   return [
-    ...(known === undefined ? [] : wrapAfterLead('  └ ', known, look.columns)),
-    ...volumeNewsLines(volume, '  └ ', look),
+    ...(known === undefined ? [] : wrapAfterLead('  └ ', known, viewOptions.columns)),
+    ...volumeNewsLines(volume, '  └ ', viewOptions),
   ];
 }
 
 /**
- * Keeps only the most important kind of the controller's notes about a volume, because the kinds repeat each other:
- * postponed (held) actions come first, then waits, then running actions.
+ * Selects the controller's notes about a volume that are worth showing. Notes of different kinds would repeat each
+ * other, so only one kind is kept: postponed actions (`held`) if there are any, or else what the controller waits for,
+ * or else what it is doing.
  */
 function mostImportantNotes(notes: readonly PlanNote[]): readonly PlanNote[] {
   const kinds = (['held', 'waiting', 'doing'] as const).map((kind) => notes.filter((note) => note.kind === kind));
-  return kinds.find((some) => some.length > 0) ?? [];
+  return kinds.find((notesOfKind) => notesOfKind.length > 0) ?? [];
 }
 
-export function volumeListLines(list: VolumeList, look: VolumesLook): readonly string[] {
+export function volumeListLines(list: VolumeList, viewOptions: VolumesLook): readonly string[] {
   const { volumes, onlyBackups, spareDisks, backups } = list;
   const isEmpty = volumes.length + spareDisks.length + backups.length === 0;
   const none = 'No volume has a disk. `everswarm deploy` gives each named volume one.';
-  return paragraphs([
-    isEmpty ? wrapAfterLead('', none, look.columns) : volumeTable(volumes, look),
-    localLines(list, look),
-    spareLines(list, look),
-    section(look, {
+  return joinParagraphs([
+    isEmpty ? wrapAfterLead('', none, viewOptions.columns) : volumeTable(volumes, viewOptions),
+    localLines(list, viewOptions),
+    spareLines(list, viewOptions),
+    section(viewOptions, {
       title: 'Only backups are left',
       header: ['VOLUME', 'BACKUPS', 'NEWEST', ''],
       rows: onlyBackups.map(({ name, count, newestBackup, isDeleted }) => [
         name,
         String(count),
-        ageOf(newestBackup, look),
+        formatBackupAge(newestBackup, viewOptions),
         isDeleted ? 'deleted' : 'not restored',
       ]),
       expendable: [1],
       advice: '`everswarm volumes restore NAME` brings one back.',
     }),
-    unknownLines(list, look),
-    isEmpty ? [] : priceLines(list, look),
+    unknownLines(list, viewOptions),
+    isEmpty ? [] : priceLines(list, viewOptions),
   ]);
 }
 
-function volumeTable(volumes: readonly ListedVolume[], look: VolumesLook): readonly string[] {
+function volumeTable(volumes: readonly ListedVolume[], viewOptions: VolumesLook): readonly string[] {
   if (volumes.length === 0) return [];
-  const { paint, columns } = look;
-  const rows = volumes.map((one) => [
-    one.name,
-    paint(TONES[one.state], one.state),
-    one.home,
-    `${one.sizeGiB} GiB`,
-    one.use === undefined ? '-' : paint(one.isAlmostFull ? 'bad' : 'plain', `${one.use.percent} %`),
-    paint(one.isBackupOverdue ? 'bad' : 'plain', ageOf(one.newestBackup, look)),
-    formatDollars(one.price),
-    one.services === undefined ? 'unknown' : shortList(one.services) || '-',
+  const { paint, columns } = viewOptions;
+  const rows = volumes.map((listedVolume) => [
+    listedVolume.name,
+    paint(TONES[listedVolume.state], listedVolume.state),
+    listedVolume.home,
+    `${listedVolume.sizeGiB} GiB`,
+    listedVolume.use === undefined
+      ? '-'
+      : paint(listedVolume.isAlmostFull ? 'bad' : 'plain', `${listedVolume.use.percent} %`),
+    paint(listedVolume.isBackupOverdue ? 'bad' : 'plain', formatBackupAge(listedVolume.newestBackup, viewOptions)),
+    formatDollars(listedVolume.price),
+    listedVolume.services === undefined ? 'unknown' : shortList(listedVolume.services) || '-',
   ]);
   const header = ['VOLUME', 'STATE', 'HOME', 'SIZE', 'USE', 'BACKUP', 'A MONTH', 'SERVICES'];
   const [head = '', ...lines] = fitTable(header, rows, columns, [7, 6, 3, 5, 4, 2]);
   return [
     paint('faint', head),
-    ...volumes.flatMap((one, index) => [
+    ...volumes.flatMap((listedVolume, index) => [
       lines[index] ?? '',
-      ...detailLines(one, look),
-      ...asideLines(protectionInWords(one.protection, look.now), look),
+      ...detailLines(listedVolume, viewOptions),
+      ...asideLines(protectionInWords(listedVolume.protection, viewOptions.now), viewOptions),
     ]),
   ];
 }
 
-/** One volume, with all its disks and backups. */
-export function volumeDetailLines(list: VolumeList, look: VolumesLook & { readonly all: boolean }): readonly string[] {
+/** Formats the output of `everswarm volumes NAME`: the volume's state, all its disks and backups, and their price. */
+export function volumeDetailLines(
+  list: VolumeList,
+  viewOptions: VolumesLook & { readonly all: boolean },
+): readonly string[] {
   const { backups, volumes } = list;
   const hasCosts = volumes.length + list.spareDisks.length + backups.length > 0;
-  return paragraphs([
-    ...volumes.map((one) => factLines(one, look)),
-    localLines(list, look),
-    spareLines(list, look),
-    backupLines(list, look),
-    unknownLines(list, look),
-    hasCosts ? priceLines(list, look) : [],
+  return joinParagraphs([
+    ...volumes.map((listedVolume) => factLines(listedVolume, viewOptions)),
+    localLines(list, viewOptions),
+    spareLines(list, viewOptions),
+    backupLines(list, viewOptions),
+    unknownLines(list, viewOptions),
+    hasCosts ? priceLines(list, viewOptions) : [],
   ]);
 }
 
@@ -164,12 +181,13 @@ function unknownLines({ unknown }: VolumeList, { paint, columns }: VolumesLook):
   return unknown.flatMap((text) => wrapAfterLead(paint('busy', 'warning: '), text, columns));
 }
 
-function factLines(volume: ListedVolume, look: VolumesLook): readonly string[] {
+function factLines(volume: ListedVolume, viewOptions: VolumesLook): readonly string[] {
   const { name, state, home, zone, diskId, sizeGiB, use, services, protection } = volume;
-  const { paint, columns } = look;
+  const { paint, columns } = viewOptions;
   const unit = volume.filesLeft === undefined ? '%' : '% of its inodes';
   const used =
     use && `${use.percent} ${unit}: ${bytesInWords(use.usedBytes)} used, ${bytesInWords(use.freeBytes)} left`;
+  const backupAge = formatBackupAge(volume.newestBackup, viewOptions);
   const facts = [
     { lead: 'home', text: zone === undefined ? home : `${home} in ${zone}` },
     { lead: 'disk', text: diskId === undefined ? 'none yet' : `${diskId}, ${sizeGiB} GiB` },
@@ -177,20 +195,20 @@ function factLines(volume: ListedVolume, look: VolumesLook): readonly string[] {
     { lead: 'services', text: services === undefined ? 'unknown' : services.join(', ') || 'none' },
     {
       lead: 'backup',
-      text: `${ageOf(volume.newestBackup, look)}; ${lockInWords(protection)}; ${copyInWords(protection, look.now)}`,
+      text: `${backupAge}; ${lockInWords(protection)}; ${copyInWords(protection, viewOptions.now)}`,
     },
   ];
   return [
     `${paint('strong', name)}: ${paint(TONES[state], state)}`,
-    ...detailLines(volume, look),
+    ...detailLines(volume, viewOptions),
     ...wrapList(facts, columns),
   ];
 }
 
-function localLines({ local }: VolumeList, look: VolumesLook): readonly string[] {
+function localLines({ local }: VolumeList, viewOptions: VolumesLook): readonly string[] {
   const unknown = "The managers can't list all volumes now, so local ones may be missing here.";
   return [
-    ...section(look, {
+    ...section(viewOptions, {
       title: 'Local volumes: their data ends with their machine',
       tone: 'busy',
       header: ['VOLUME', 'MACHINES', 'SERVICES'],
@@ -202,12 +220,12 @@ function localLines({ local }: VolumeList, look: VolumesLook): readonly string[]
       expendable: [2],
       advice: adviseOnLocalData(local.volumes),
     }),
-    ...(local.isComplete ? [] : coloured(look.paint, 'busy', wrapAfterLead('', unknown, look.columns))),
+    ...(local.isComplete ? [] : coloured(viewOptions.paint, 'busy', wrapAfterLead('', unknown, viewOptions.columns))),
   ];
 }
 
-function spareLines({ spareDisks }: VolumeList, look: VolumesLook): readonly string[] {
-  return section(look, {
+function spareLines({ spareDisks }: VolumeList, viewOptions: VolumesLook): readonly string[] {
+  return section(viewOptions, {
     title: 'Disks that no volume uses',
     header: ['VOLUME', 'DISK', 'ZONE', 'SIZE', 'A MONTH', ''],
     rows: spareDisks.map(({ volume, id, zone, sizeGiB, price, why }) => [
@@ -244,10 +262,10 @@ function priceLines(
   return wrapAfterLead('', `${formatDollars(price.disks)} a month for disks${stored}. ${plan}${expiry}`, columns);
 }
 
-function ageOf(backup: DiskSnapshot | undefined, { now }: VolumesLook): string {
+function formatBackupAge(backup: DiskSnapshot | undefined, { now }: VolumesLook): string {
   return backup === undefined ? 'none' : `${formatAge(now - backup.takenAt)} ago`;
 }
 
-function paragraphs(all: readonly (readonly string[])[]): readonly string[] {
+function joinParagraphs(all: readonly (readonly string[])[]): readonly string[] {
   return all.filter((lines) => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
 }
