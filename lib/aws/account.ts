@@ -11,9 +11,9 @@ export interface AccountClients extends DomainClients, Pick<AwsClients, 'ec2' | 
   readonly quotas: ServiceQuotasClient;
 }
 
-export function createAccountClients(given: AwsOptions): AccountClients {
-  const options = { ...CALL_LIMITS, ...clientOptions(given) };
-  const { ec2, ssm } = createAwsClients(given);
+export function createAccountClients(awsOptions: AwsOptions): AccountClients {
+  const options = { ...CALL_LIMITS, ...clientOptions(awsOptions) };
+  const { ec2, ssm } = createAwsClients(awsOptions);
   const quotas = new ServiceQuotasClient(options);
   return { ec2, ssm, quotas, acm: new ACMClient(options), route53: new Route53Client(options) };
 }
@@ -38,7 +38,9 @@ export async function readRunningTypes({ ec2: client }: AccountClients): Promise
   const Filters = [{ Name: 'instance-state-name', Values: ['pending', 'running'] }];
   const types: string[] = [];
   for await (const { Reservations = [] } of paginateDescribeInstances({ client, pageSize: 1000 }, { Filters })) {
-    const onDemand = Reservations.flatMap(({ Instances = [] }) => Instances).filter((one) => !one.InstanceLifecycle);
+    const onDemand = Reservations.flatMap(({ Instances = [] }) => Instances).filter(
+      (instance) => !instance.InstanceLifecycle,
+    );
     types.push(...onDemand.flatMap(({ InstanceType }) => InstanceType ?? []));
   }
   return types;

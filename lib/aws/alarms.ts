@@ -5,7 +5,10 @@ import { type AwsOptions, clientOptions } from './clients.ts';
 
 /** An alarm of a cluster that is in the state ALARM. */
 export interface FiringAlarm {
-  /** The alarm's name without the prefix of the cluster. The runbook has a heading for it. */
+  /**
+   * The alarm's name without the prefix `everswarm-<cluster>-`, such as `quorum-lost`. `docs/runbook.md` has a heading
+   * with this name.
+   */
   readonly key: string;
   readonly why: string | undefined;
   /** When the alarm went off. */
@@ -15,9 +18,9 @@ export interface FiringAlarm {
 /**
  * Creates a reader of firing alarms. It is not in `createAwsClients`, so that Lambda bundles need no CloudWatch client.
  */
-export function createAlarmReader(given: AwsOptions, cluster: string): () => Promise<readonly FiringAlarm[]> {
+export function createAlarmReader(awsOptions: AwsOptions, cluster: string): () => Promise<readonly FiringAlarm[]> {
   return async () => {
-    const client = new CloudWatchClient({ maxAttempts: 3, ...clientOptions(given) });
+    const client = new CloudWatchClient({ maxAttempts: 3, ...clientOptions(awsOptions) });
     const prefix = alarmName(cluster, '*').slice(0, -1);
     const firing: FiringAlarm[] = [];
     try {

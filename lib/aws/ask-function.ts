@@ -18,7 +18,8 @@ const FAILURE = z.object({ errorMessage: z.string() }).catch({ errorMessage: 'no
 /** Invokes a function and waits for its answer. @throws FunctionFailedError, AWS's errors */
 export async function askFunction(lambda: LambdaClient, name: string, question: object): Promise<unknown> {
   const command = new InvokeCommand({ FunctionName: name, Payload: Buffer.from(JSON.stringify(question)) });
-  // With the client's usual limit, a cold start could count as a failure.
+  // Wait longer than the client's usual timeout, because otherwise a cold start of the function could count as a
+  // failure.
   const { Payload, FunctionError } = await lambda.send(command, { requestTimeout: 30 * SECOND });
   const answer: unknown = JSON.parse(Payload?.transformToString() || 'null');
   if (FunctionError !== undefined) throw new FunctionFailedError(name, FAILURE.parse(answer).errorMessage);

@@ -38,8 +38,8 @@ export function clientOptions({ region, profile }: AwsOptions): { region?: strin
 }
 
 /** Creates the SDK clients. Region, credentials and endpoint come from the environment. */
-export function createAwsClients(given: AwsOptions = {}): AwsClients {
-  const options = { ...CALL_LIMITS, ...clientOptions(given) };
+export function createAwsClients(awsOptions: AwsOptions = {}): AwsClients {
+  const options = { ...CALL_LIMITS, ...clientOptions(awsOptions) };
   const ec2 = new EC2Client(options);
   // All EC2 clients share their credentials, so that a profile with MFA asks for its code only once.
   const { credentials } = ec2.config;

@@ -15,7 +15,7 @@ export type DeploymentErrorCode =
   | 'UnusableProvider'
   /** The account may not use the Region to which a new `copyTo` setting would copy the backups. */
   | 'UnusableCopyRegion'
-  /** The subnets are not where the stack declares them. */
+  /** The cluster's subnets in AWS don't match what the CloudFormation stack declares about them. */
   | 'UnusableSubnets'
   /** An instance type is missing in a zone that needs it. */
   | 'UnusableInstanceType'
@@ -27,7 +27,7 @@ export type DeploymentErrorCode =
   | 'NotWhole'
   /** Another run of the controller kept the cluster's lock (lease) for too long. */
   | 'LeaseTaken'
-  /** Instances were still there when the time was up. */
+  /** Some of the cluster's EC2 instances had not terminated when the time was up. */
   | 'InstancesLeft'
   /** Target groups of the load balancer were still in use when the time was up. */
   | 'AddressesLeft'

@@ -47,27 +47,28 @@ const CONFIGURATION = z.object({ os: z.string(), architecture: z.string(), confi
 const DOWNLOAD_MS = 15 * SECOND;
 
 /** Creates an ECR client. It is not in `createAwsClients`, so that the Lambda functions don't bundle it. */
-export function createEcrClient(given: AwsOptions): ECRClient {
-  return new ECRClient({ ...CALL_LIMITS, ...clientOptions(given) });
+export function createEcrClient(awsOptions: AwsOptions): ECRClient {
+  return new ECRClient({ ...CALL_LIMITS, ...clientOptions(awsOptions) });
 }
 
 export function openImageRepository(client: ECRClient, uri: string, cluster: string): ImageRepository {
   const host = uri.slice(0, uri.indexOf('/'));
   const repositoryName = uri.slice(host.length + 1);
 
-  async function manifestOf(id: ImageIdentifier): Promise<string | undefined> {
+  async function readManifest(id: ImageIdentifier): Promise<string | undefined> {
     const { images } = await client.send(new BatchGetImageCommand({ repositoryName, imageIds: [id] }));
     return images?.[0]?.imageManifest;
   }
 
-  async function contentOf(imageDigest: string): Promise<string | undefined> {
-    const text = await manifestOf({ imageDigest });
+  async function describeContent(imageDigest: string): Promise<string | undefined> {
+    const text = await readManifest({ imageDigest });
     if (text === undefined) return undefined;
     const { manifests, config } = MANIFEST.parse(JSON.parse(text));
     if (config === undefined) {
-      // An index lists attestations like images, with the platform `unknown`.
+      // This manifest is an index of images for several platforms. Skip its attestations, which it lists like images
+      // with the platform `unknown`.
       const images = manifests.filter(({ platform }) => platform?.os !== 'unknown');
-      const contents = await Promise.all(images.map(({ digest }) => contentOf(digest)));
+      const contents = await Promise.all(images.map(({ digest }) => describeContent(digest)));
       return images.length === 0 || contents.includes(undefined) ? undefined : contents.sort().join('\n');
     }
     const request = new GetDownloadUrlForLayerCommand({ repositoryName, layerDigest: config.digest });
@@ -87,8 +88,8 @@ export function openImageRepository(client: ECRClient, uri: string, cluster: str
       const { authorizationData } = await client.send(new GetAuthorizationTokenCommand({}));
       return { host, auth: authorizationData?.[0]?.authorizationToken ?? '' };
     },
-    has: async (imageTag) => (await manifestOf({ imageTag })) !== undefined,
-    contentOf,
+    has: async (imageTag) => (await readManifest({ imageTag })) !== undefined,
+    contentOf: describeContent,
   };
 }
 

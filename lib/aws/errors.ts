@@ -109,7 +109,7 @@ function isUnreadable(error: Error): boolean {
 /** The stable code of an error: AWS's own, the socket's, or e.g. `HTTP 503` if the answer has none. */
 export function errorCode(error: unknown): string {
   if (!(error instanceof Error)) return 'UnknownError';
-  const systemCode = property(error, 'code');
+  const systemCode = readProperty(error, 'code');
   if (typeof systemCode === 'string' && CONNECTION.has(systemCode)) return systemCode;
   return isUnreadable(error) ? `HTTP ${httpStatus(error)}` : error.name;
 }
@@ -201,8 +201,11 @@ export function isForbiddenByOrganisation(error: unknown): boolean {
 }
 
 /**
- * Whom AWS has denied a call in another Region. A Region that the account has not enabled answers `AuthFailure` or
- * `OptInRequired`. Source: github.com/rackerlabs/ebs_snapper/pull/91. Expired credentials say nothing about the Region.
+ * Tells from the error of a call in another Region whether AWS denies that Region to the whole `account`, or the call
+ * only to this `caller`. Returns `undefined` for other errors, such as expired credentials, which say nothing about the
+ * Region.
+ * A Region that the account has not enabled answers `AuthFailure` or `OptInRequired`. Source:
+ * github.com/rackerlabs/ebs_snapper/pull/91.
  */
 export function deniedInRegion(error: unknown): 'account' | 'caller' | undefined {
   const code = errorCode(error);
@@ -232,16 +235,16 @@ export function isInvalidDocument(error: unknown): boolean {
 export function isAwsError(error: unknown): error is Error {
   if (!(error instanceof Error)) return false;
   const code = errorCode(error);
-  return CONNECTION.has(code) || TRANSIENT.has(code) || property(error, '$metadata') !== undefined;
+  return CONNECTION.has(code) || TRANSIENT.has(code) || readProperty(error, '$metadata') !== undefined;
 }
 
 function httpStatus(error: unknown): number | undefined {
-  const metadata = property(error, '$metadata');
-  const status = property(metadata, 'httpStatusCode');
+  const metadata = readProperty(error, '$metadata');
+  const status = readProperty(metadata, 'httpStatusCode');
   return typeof status === 'number' ? status : undefined;
 }
 
-function property(value: unknown, name: string): unknown {
+function readProperty(value: unknown, name: string): unknown {
   return typeof value === 'object' && value !== null && name in value ? Reflect.get(value, name) : undefined;
 }
 

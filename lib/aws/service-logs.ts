@@ -39,15 +39,18 @@ export interface ServiceLogs {
 
 export type ServiceLogReader = (request: ServiceLogRequest) => Promise<ServiceLogs>;
 
-/** The default limit of containers, because a service that crashes has a new container every few seconds. */
+/**
+ * How many containers' logs are read by default. A limit is needed, because a service that crashes has a new container,
+ * and so a new log stream, every few seconds.
+ */
 const MAX_STREAMS = 100;
 /** How outdated the time of a stream's last line can be. CloudWatch typically updates it within an hour. */
 const LAST_EVENT_LAG = HOUR;
 
 /** Creates a reader of services' logs. It is not in `createAwsClients`, so that Lambda bundles need no Logs client. */
-export function createServiceLogReader(given: AwsOptions): ServiceLogReader {
+export function createServiceLogReader(awsOptions: AwsOptions): ServiceLogReader {
   return async (request) => {
-    const client = new CloudWatchLogsClient({ maxAttempts: 5, ...clientOptions(given) });
+    const client = new CloudWatchLogsClient({ maxAttempts: 5, ...clientOptions(awsOptions) });
     try {
       return await readCloudWatchLogs(client, request);
     } finally {
@@ -66,9 +69,9 @@ export async function readCloudWatchLogs(
 ): Promise<ServiceLogs> {
   const { logGroup: logGroupName, from, limit, isJob, most = MAX_STREAMS } = request;
   const lines: ServiceLogLine[] = [];
-  const names = await (isJob ? streamsOfRuns : streamsOfTasks)(client, request, most + 1);
+  const names = await (isJob ? listJobRunStreams : listTaskStreams)(client, request, most + 1);
   for (const name of names.slice(0, most)) {
-    lines.push(...(await newestLines(client, { logGroupName, name, from, limit })));
+    lines.push(...(await readNewestLines(client, { logGroupName, name, from, limit })));
   }
   return { lines, isCut: names.length > most };
 }
@@ -78,7 +81,7 @@ export async function readCloudWatchLogs(
  * that the service ever had, or the streams of all services by time, to which jobs may add thousands a day. So this
  * reads a page of each list in turn, until one list has the answer.
  */
-async function streamsOfTasks(
+async function listTaskStreams(
   client: CloudWatchLogsClient,
   { logGroup: logGroupName, service, from, except }: ServiceLogRequest,
   most: number,
@@ -98,7 +101,7 @@ async function streamsOfTasks(
     for (const { isByTime, pages, found } of lists) {
       const { logStreams = [], nextToken } = (await pages.next()).value ?? {};
       const recent = logStreams.filter(isRecent).map((stream) => [stream.logStreamName ?? '', lastOf(stream)] as const);
-      for (const [name, last] of recent.filter(([one]) => isWanted(one))) found.set(name, last);
+      for (const [name, last] of recent.filter(([streamName]) => isWanted(streamName))) found.set(name, last);
       const hasNewest = isByTime && (found.size >= most || !logStreams.every(isRecent));
       if (!hasNewest && nextToken !== undefined) continue;
       const newestFirst = [...found].sort(([, a], [, b]) => b - a);
@@ -108,25 +111,27 @@ async function streamsOfTasks(
 }
 
 /** Lists the newest log streams of a job's runs. A run's name ends with its time, so the order by name is by age. */
-async function streamsOfRuns(
+async function listJobRunStreams(
   client: CloudWatchLogsClient,
   { logGroup: logGroupName, service, from, except }: ServiceLogRequest,
   most: number,
 ): Promise<readonly string[]> {
   const names: string[] = [];
-  // A run's name ends with its date. The `2` begins the year, and so skips services such as `shop_report-mailer`.
+  // A log stream of a job's run is named after the job and the run's date. The `2` in the prefix is the first digit of
+  // the year, which keeps out the streams of services such as `shop_report-mailer`.
   const request = { logGroupName, logStreamNamePrefix: `${runPrefix(service)}2`, descending: true };
   for await (const page of paginateDescribeLogStreams({ client }, request)) {
     for (const { logStreamName: name = '', lastEventTimestamp: last = Number.MAX_VALUE } of page.logStreams ?? []) {
       if (dueOfRun(service, name.replace(/\..*/s, '')) === undefined || except.has(name)) continue;
-      // Runs don't overlap, so all further streams are older than this one.
+      // Stop at the first log stream that is too old, or when there are enough. A job's runs don't overlap, so all
+      // further streams are even older.
       if (last < from - LAST_EVENT_LAG || names.push(name) === most) return names;
     }
   }
   return names;
 }
 
-async function newestLines(
+async function readNewestLines(
   client: CloudWatchLogsClient,
   stream: { readonly logGroupName: string; readonly name: string; readonly from: number; readonly limit: number },
 ): Promise<readonly ServiceLogLine[]> {

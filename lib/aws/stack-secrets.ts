@@ -17,10 +17,13 @@ export type SecretsRecord = z.output<typeof RECORD>;
 
 /** The secret of each stack in Secrets Manager, and its record in the table. All methods throw AWS's errors. */
 export interface SecretStore extends SecretVersions {
-  /** Reads a stack's record. It calls only the table, and not Secrets Manager. */
+  /**
+   * Reads whether a stack uses stored secrets, and the number of their last version. It calls only DynamoDB, and not
+   * Secrets Manager.
+   */
   record(stack: string): Promise<SecretsRecord | undefined>;
   putRecord(stack: string, record: SecretsRecord): Promise<void>;
-  /** The stacks that have a record. Calls only the table. */
+  /** Lists the stacks that use or have used stored secrets. It calls only DynamoDB, and not Secrets Manager. */
   stacks(): Promise<readonly string[]>;
   /**
    * The copies of the secrets in another Region. A copy has the name and the versions of its original, so a cluster in
@@ -48,31 +51,33 @@ export interface SecretStoreParts {
 /** Loads the Secrets Manager SDK on demand, so that a deployment without stored secrets doesn't wait for it. */
 const sdk = () => import('@aws-sdk/client-secrets-manager');
 
-export function createSecretsClientFactory(given: AwsOptions): SecretStoreParts['client'] {
+export function createSecretsClientFactory(awsOptions: AwsOptions): SecretStoreParts['client'] {
   const clients = new Map<string | undefined, SecretsManagerClient>();
-  return async (region = given.region) => {
+  return async (region = awsOptions.region) => {
     const { SecretsManagerClient: Client } = await sdk();
-    const client = clients.get(region) ?? new Client({ ...CALL_LIMITS, ...clientOptions({ ...given, region }) });
+    const client = clients.get(region) ?? new Client({ ...CALL_LIMITS, ...clientOptions({ ...awsOptions, region }) });
     clients.set(region, client);
     return client;
   };
 }
 
 /**
- * The ID of a secret's version, which must have at least 32 characters. `PutSecretValue` has no condition, but it never
- * changes an existing version. So only one writer can get each version number.
+ * Turns a version number into the ID of a secret's version in Secrets Manager, which must have at least 32 characters.
+ * Only one writer can get each number, because `PutSecretValue`, which takes no condition, never changes an existing
+ * version.
  */
-const idOf = (version: number): string => `everswarm-version-${String(version).padStart(14, '0')}`;
+const formatVersionId = (version: number): string => `everswarm-version-${String(version).padStart(14, '0')}`;
 
 export function createSecretStore(parts: SecretStoreParts): SecretStore {
   const { cluster, table, dynamo } = parts;
   const keyOf = (stack: string) => ({ pk: clusterKey(cluster), sk: secretsKey(stack) });
   return {
-    ...versionsIn(parts),
-    copiesIn: (region) => versionsIn(parts, region),
+    ...createSecretVersions(parts),
+    copiesIn: (region) => createSecretVersions(parts, region),
     async record(stack) {
       const { Item } = await dynamo.send(new GetCommand({ TableName: table, Key: keyOf(stack), ConsistentRead: true }));
-      // An unreadable record counts as used. Otherwise a deployment would fall back to the local files.
+      // If the DynamoDB item is unreadable, assume that the stack uses stored secrets. Otherwise a deployment would
+      // fall back to the local files.
       return Item && (RECORD.safeParse(Item).data ?? { isUsed: true, version: 0 });
     },
     async putRecord(stack, record) {
@@ -96,10 +101,13 @@ export function createSecretStore(parts: SecretStoreParts): SecretStore {
 }
 
 /** Reads and writes the stacks' secrets in the cluster's Region, or their copies if `region` is given. */
-function versionsIn({ cluster, client }: SecretStoreParts, region?: string): SecretVersions {
+function createSecretVersions({ cluster, client }: SecretStoreParts, region?: string): SecretVersions {
   async function add(stack: string, version: number, SecretString: string): Promise<void> {
     const [{ CreateSecretCommand, PutSecretValueCommand }, manager] = await Promise.all([sdk(), client(region)]);
-    const [name, value] = [stackSecretName(cluster, stack), { SecretString, ClientRequestToken: idOf(version) }];
+    const [name, value] = [
+      stackSecretName(cluster, stack),
+      { SecretString, ClientRequestToken: formatVersionId(version) },
+    ];
     try {
       await manager.send(new PutSecretValueCommand({ SecretId: name, ...value }));
     } catch (error) {
@@ -114,9 +122,12 @@ function versionsIn({ cluster, client }: SecretStoreParts, region?: string): Sec
   return {
     async read(stack, version) {
       const [{ GetSecretValueCommand }, manager] = await Promise.all([sdk(), client(region)]);
-      const wanted = { SecretId: stackSecretName(cluster, stack), VersionId: version ? idOf(version) : undefined };
+      const request = {
+        SecretId: stackSecretName(cluster, stack),
+        VersionId: version ? formatVersionId(version) : undefined,
+      };
       try {
-        return (await manager.send(new GetSecretValueCommand(wanted))).SecretString ?? '';
+        return (await manager.send(new GetSecretValueCommand(request))).SecretString ?? '';
       } catch (error) {
         if (isNotFound(error)) return undefined;
         throw error;

@@ -1,5 +1,6 @@
 /**
- * The codes with which EC2 says that it has no room for now, in an error or in the state reason of an instance.
+ * The codes with which EC2 says that it has no capacity for one instance type at the moment. They appear in an error,
+ * or in the state reason of an instance. The codes in `FOR_ALL_TYPES` say the same about all instance types.
  * Sources: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html and API_StateReason.html there.
  */
 const FOR_ONE_TYPE: ReadonlySet<string> = new Set([

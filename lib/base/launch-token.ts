@@ -27,12 +27,18 @@ export function readLaunchToken(token: string | undefined): LaunchedAs | undefin
   return { generation: Number(generation), configHash, logicalId: logicalId === '' ? undefined : logicalId };
 }
 
-/** The client token of an instance that only tests the KMS key for EBS. Both arguments must be hex digits. */
+/**
+ * Builds the client token for an instance that the controller launches only to test whether the KMS key for EBS works.
+ * `subject` identifies what is tested, and `digest` makes the token unique. Both must be hex digits.
+ */
 export function keyTrialToken(subject: string, digest: string): string {
   return `key_${subject}_${digest}`.slice(0, MAX_TOKEN_LENGTH);
 }
 
-/** Reads the subject from a token that `keyTrialToken` made. Returns `undefined` for any other token. */
+/**
+ * If a client token belongs to an instance that only tests the KMS key for EBS, returns the `subject` that was passed
+ * to `keyTrialToken`. Returns `undefined` for any other token.
+ */
 export function readKeyTrialToken(token = ''): string | undefined {
   return /^key_([0-9a-f]+)_[0-9a-f]+$/.exec(token)?.[1];
 }

@@ -53,9 +53,9 @@ export const METRIC = {
   failedPasses: 'FailedPasses',
   /** How many actions the controller has started, including failed ones. */
   actions: 'Actions',
-  /** Failed actions. Count. */
+  /** How many of the controller's actions have failed. */
   failedActions: 'FailedActions',
-  /** Launches that EC2 refused, or whose machines terminated before they were ready. Count. */
+  /** How many launches EC2 has refused, plus how many machines have terminated before they were ready. */
   failedLaunches: 'FailedLaunches',
   /**
    * For how many places (a fixed IP address, or a group in one zone) launches have failed so often that the controller
@@ -67,7 +67,7 @@ export const METRIC = {
    * check.
    */
   failedRollouts: 'FailedRollouts',
-  /** Calls that AWS throttled, including those that the SDK retried by itself. Count. */
+  /** How many calls AWS has throttled, including those that the SDK retried by itself. */
   throttles: 'Throttles',
   /** How often a deployment refused a new `swarm.yaml`. */
   refusedSpecs: 'RefusedSpecs',

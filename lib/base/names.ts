@@ -125,7 +125,7 @@ export const JOB_LABELS = {
   schedule: 'everswarm.schedule',
   /** The label with the schedule's time zone, such as `Europe/Berlin`. */
   timezone: 'everswarm.timezone',
-  /** The time limit of a run. */
+  /** The label that limits how long one run of the job may take. */
   timeout: 'everswarm.timeout',
 } as const;
 
@@ -144,8 +144,9 @@ export const REPLICA_LABELS = {
 } as const;
 
 /**
- * `deploy` sets this label on an autoscaled service if several tasks may use its disks, so that it can scale on the
- * disks' machine. A manager reports the label because its name begins like `REPLICA_LABELS.range`.
+ * The label that lets an autoscaled service add replicas on the machine that has its disks. `everswarm deploy` sets it
+ * if several tasks may use those disks at once. The label's name begins like `REPLICA_LABELS.range`, so that a manager
+ * reports it together with that label.
  */
 export const SCALES_AT_HOME_LABEL = 'everswarm.replicas.at-home';
 
@@ -206,9 +207,12 @@ export const ADDRESS_LABELS = {
   host: 'everswarm.host',
   /** The label that limits a service to the requests below a path. */
   path: 'everswarm.path',
-  /** The container's port, if the service publishes several. */
+  /**
+   * The label that says which of the container's ports gets the load balancer's requests, if the service publishes
+   * several.
+   */
   port: 'everswarm.port',
-  /** The path of the health check. */
+  /** The label with the URL path that the load balancer requests to check the service's health. */
   health: 'everswarm.health',
   /** `https` if the container's port speaks TLS. */
   protocol: 'everswarm.protocol',
@@ -217,7 +221,10 @@ export type AddressLabel = keyof typeof ADDRESS_LABELS;
 
 /** Labels for a URL that only some visitors may use (docs/apps/private.md). */
 export const PRIVATE_LABELS = {
-  /** Takes the place of `everswarm.host`, so that older versions of Everswarm don't publish the service to everyone. */
+  /**
+   * The label with the host names of a private service. It is used instead of `everswarm.host`, so that older versions
+   * of Everswarm, which know no private URLs, don't publish the service to everyone.
+   */
   privateHost: 'everswarm.private-host',
   /** Admits requests that have this secret in a cookie. */
   key: 'everswarm.key',

@@ -6,9 +6,9 @@ export function notifyFunctionName(cluster: string): string {
 }
 
 /**
- * The name of the SNS topic for one e-mail address. Each address has its own topic, because CloudFormation doesn't know
- * a subscription that was requested again. Only deleting the topic stops the mails to an address that has left the
- * spec.
+ * The name of the SNS topic for one e-mail address. Each address has its own topic, so that deleting the topic stops
+ * the mails when the address is removed from `swarm.yaml`. Deleting only the subscription would not be enough, because
+ * CloudFormation doesn't know a subscription that was requested again later.
  */
 export function mailTopicName(cluster: string, address: string): string {
   return `everswarm-${cluster}-mail-${textHash(address).slice(0, 12)}`;

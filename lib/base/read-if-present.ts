@@ -8,8 +8,8 @@ import { sep } from 'node:path';
 export async function readIfPresent(path: string, folder?: string): Promise<Uint8Array | undefined> {
   try {
     if (folder === undefined) return await readFile(path);
-    const [place, root] = await Promise.all([realpath(path), realpath(folder)]);
-    return place.startsWith(root + sep) ? await readFile(place) : undefined;
+    const [realPath, root] = await Promise.all([realpath(path), realpath(folder)]);
+    return realPath.startsWith(root + sep) ? await readFile(realPath) : undefined;
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
     throw error;

@@ -23,7 +23,7 @@ export function renderTemplate(name: string, values: object): string {
   if (template === undefined) {
     const options = { strict: true, noEscape: kind === 'shell' };
     const source = readTemplate(name);
-    template = environment().compile(kind === 'shell' ? withoutComments(source) : source, options);
+    template = getHandlebars().compile(kind === 'shell' ? withoutComments(source) : source, options);
     compiled.set(name, template);
   }
   try {
@@ -44,7 +44,7 @@ export class TemplateError extends EverswarmError {
 const compiled = new Map<string, HandlebarsTemplateDelegate>();
 let shared: typeof Handlebars | undefined;
 
-function environment(): typeof Handlebars {
+function getHandlebars(): typeof Handlebars {
   if (shared !== undefined) return shared;
   const handlebars = Handlebars.create();
   handlebars.registerHelper('quote', (value: unknown) => {
@@ -60,12 +60,12 @@ function environment(): typeof Handlebars {
     if (typeof name !== 'string') throw new TypeError(`{{param}} takes the name of a parameter, not ${typeof name}`);
     return `{{ ${name} }}`;
   });
-  handlebars.registerHelper('program', program);
+  handlebars.registerHelper('program', readProgram);
   // Handlebars passes its options as the last argument.
   handlebars.registerHelper('python', (...words: unknown[]) =>
     pythonProgram(words.slice(0, -1).map(String), readTemplate),
   );
-  for (const file of readdirSync(join(directory(), 'partials'))) {
+  for (const file of readdirSync(join(findTemplatesFolder(), 'partials'))) {
     if (!file.endsWith('.hbs')) continue;
     handlebars.registerPartial(basename(file, '.sh.hbs'), withoutComments(readTemplate(join('partials', file))));
   }
@@ -75,7 +75,7 @@ function environment(): typeof Handlebars {
 
 const DOCSTRING = /^ *""".*?"""\n/gms;
 
-function program(name: unknown): string {
+function readProgram(name: unknown): string {
   if (typeof name !== 'string') throw new TypeError(`{{program}} takes the name of a file, not ${typeof name}`);
   return withoutComments(readTemplate(`programs/${name}`))
     .trimEnd()
@@ -88,13 +88,13 @@ function withoutComments(source: string): string {
 }
 
 function readTemplate(name: string): string {
-  const path = join(directory(), name);
-  if (!existsSync(path)) throw new TemplateError(name, `not found in ${directory()}`);
+  const path = join(findTemplatesFolder(), name);
+  if (!existsSync(path)) throw new TemplateError(name, `not found in ${findTemplatesFolder()}`);
   return withUnixLineEnds(readFileSync(path, 'utf8'));
 }
 
 /** Finds `templates/`: next to a function's bundle, above the command line's bundle, or at the package's root. */
-function directory(): string {
+function findTemplatesFolder(): string {
   const candidates = ['./templates/', '../templates/', '../../templates/'].map((path) =>
     fileURLToPath(new URL(path, import.meta.url)),
   );

@@ -20,9 +20,9 @@ export interface Pacing {
    * @default false
    */
   readonly endsBeforeDeadline?: boolean;
-  /** @default no limit */
+  /** The maximum number of attempts, including the first. @default no limit */
   readonly maxAttempts?: number;
-  /** Ends a pause at once, and prevents further attempts. */
+  /** When this signal aborts, the pause between two attempts ends at once, and no further attempt is made. */
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -43,7 +43,8 @@ export function findBootProblem(
     }
     return undefined;
   } catch (error) {
-    // Every error counts as a problem, because the same error would make the real launch fail.
+    // Any error in rendering the boot script is returned as a problem, because the same error would make a real launch
+    // fail.
     return error instanceof Error ? error.message : String(error);
   }
 }

@@ -39,35 +39,37 @@ export interface BootOptions {
  * Renders the user data of a machine from `templates/boot.sh.hbs`. The same input always gives the same text.
  * @throws BootScriptError
  */
-export function renderBoot(order: BootOptions, paths: MachinePaths = MACHINE_PATHS): string {
-  const { spec } = order.committed;
-  const group = declaredGroup(spec, order.group);
+export function renderBoot(options: BootOptions, paths: MachinePaths = MACHINE_PATHS): string {
+  const { spec } = options.committed;
+  const group = declaredGroup(spec, options.group);
   if (group === undefined) {
     const known = Object.keys(spec.groups).join(', ');
-    throw new BootScriptError(`group "${order.group}" is not in the spec. Its groups are ${known}.`);
+    throw new BootScriptError(`group "${options.group}" is not in the spec. Its groups are ${known}.`);
   }
-  const logicalId = order.logicalId ?? '';
-  const volumeId = order.volumeId ?? '';
-  const { reserved = [] } = order;
-  const software = group.flavors.length === 0 ? undefined : renderFlavors(spec, order.group, order.logicalId);
+  const logicalId = options.logicalId ?? '';
+  const volumeId = options.volumeId ?? '';
+  const { reserved = [] } = options;
+  const software = group.flavors.length === 0 ? undefined : renderFlavors(spec, options.group, options.logicalId);
   const setup = (software?.setup ?? []).map(
     (_, index) => `bash ${shellQuote(`${paths.state}/software/setup-${`${index + 1}`.padStart(2, '0')}`)}`,
   );
   const commands = [...setup, ...group.initCommands];
-  // A CloudFormation stack from before this setting has no log group. Its machines must boot anyway.
-  const logGroup = group.logs === 'cloudwatch' ? (order.committed.deployment.logGroup ?? '') : '';
+  // The CloudWatch log group for the containers' logs, or an empty text if there is none. A CloudFormation stack that
+  // was deployed before the setting `logs` existed has no log group, and its machines must boot anyway.
+  const logGroup = group.logs === 'cloudwatch' ? (options.committed.deployment.logGroup ?? '') : '';
   const text = renderTemplate('boot.sh.hbs', {
-    // The header is for people and simulated machines that read the user data.
+    // The header describes the machine as JSON in the boot script, for people and for simulated machines that read the
+    // user data.
     header: JSON.stringify({
       cluster: spec.cluster,
-      group: order.group,
+      group: options.group,
       flavor: group.flavor,
       docker: group.ami.docker,
       labels: group.labels,
       settings: settingsHash(group),
-      logicalId: order.logicalId ?? null,
-      volumeId: order.volumeId ?? null,
-      volumeHistory: order.volumeHistory,
+      logicalId: options.logicalId ?? null,
+      volumeId: options.volumeId ?? null,
+      volumeHistory: options.volumeHistory,
       reserved: reserved.length === 0 ? undefined : reserved,
       servesRoles: group.servesRoles,
     }),
@@ -76,24 +78,24 @@ export function renderBoot(order: BootOptions, paths: MachinePaths = MACHINE_PAT
     joins: group.flavor !== 'vanilla',
     registries: registriesParameterName(spec.cluster),
     volumeId,
-    volumeHistory: order.volumeHistory ?? 'new',
+    volumeHistory: options.volumeHistory ?? 'new',
     reserved: reserved.join(' '),
     logGroup,
     rolePath: group.servesRoles ? serviceRolePath(spec.cluster) : '',
     needsPython: logGroup !== '' || group.servesRoles === true,
-    daemonJson: JSON.stringify(engineSettings(group, logicalId), undefined, 2),
+    daemonJson: JSON.stringify(buildEngineSettings(group, logicalId), undefined, 2),
     ownUlimits: group.engine['default-ulimits'] !== undefined,
-    proxies: proxyEnvironment(group, spec.network.cidr),
+    proxies: formatProxyEnvironment(group, spec.network.cidr),
     sysctls: Object.entries(group.sysctls)
       .map(([name, value]) => `${name}=${value}`)
       .join('\n'),
-    software: software && { ...software, packed: packed(software) },
+    software: software && { ...software, packed: packSoftware(software) },
     initCommands: commands.map((command, index) => ({ number: index + 1, total: commands.length, command })),
   });
   const size = encodeUserData(text).length;
   if (size > USER_DATA_LIMIT) {
     throw new BootScriptError(
-      `the compressed boot script of group "${order.group}" has ${size} bytes, but EC2 accepts only ` +
+      `the compressed boot script of group "${options.group}" has ${size} bytes, but EC2 accepts only ` +
         `${USER_DATA_LIMIT}. Shorten its flavors or \`initCommands\`: download files in a command, and check their hash.`,
     );
   }
@@ -118,13 +120,13 @@ export class BootScriptError extends EverswarmError {
  *   `containerd-snapshotter` turns that off (https://docs.docker.com/engine/storage/containerd/). Older engines accept
  *   any feature.
  */
-function engineSettings(group: GroupSpec, logicalId: string): Record<string, unknown> {
+function buildEngineSettings(group: GroupSpec, logicalId: string): Record<string, unknown> {
   const labels = Object.entries(group.labels).map(([name, value]) => `${name}=${value}`);
   labels.push(`${SETTINGS_LABEL}=${settingsHash(group)}`);
   if (logicalId !== '') labels.push(`${LOGICAL_ID_LABEL}=${logicalId}`);
   if (group.servesRoles) labels.push(`${SERVES_ROLES_LABEL}=true`);
-  // The labels come first, one a line, because `engine-settings` changes them without a JSON parser (see
-  // templates/partials/engine-labels).
+  // In the result, `labels` must be the first key, with one label on each line, because the SSM document
+  // `engine-settings` changes the labels without a JSON parser (see templates/partials/engine-labels).
   const { proxies: _, ...engine } = group.engine;
   const driver = engine['log-driver'] ?? 'json-file';
   const rotation = driver === 'json-file' ? { 'max-size': '10m', 'max-file': '3' } : {};
@@ -142,7 +144,7 @@ function engineSettings(group: GroupSpec, logicalId: string): Record<string, unk
  * Formats the engine's proxies as a line for systemd, because Docker 20.10 doesn't accept them in `daemon.json`. Other
  * machines and the instance metadata are always reached directly.
  */
-function proxyEnvironment({ engine: { proxies } }: GroupSpec, vpc: string): string {
+function formatProxyEnvironment({ engine: { proxies } }: GroupSpec, vpc: string): string {
   if (proxies === undefined) return '';
   const direct = ['localhost', '127.0.0.1', '169.254.169.254', vpc];
   const variables = {
@@ -150,11 +152,11 @@ function proxyEnvironment({ engine: { proxies } }: GroupSpec, vpc: string): stri
     HTTPS_PROXY: proxies['https-proxy'],
     NO_PROXY: [proxies['no-proxy'], ...direct].filter(Boolean).join(','),
   };
-  const given = Object.entries(variables).filter(([, value]) => value !== undefined);
-  return `Environment=${given.map(([name, value]) => `"${name}=${value?.replaceAll('%', '%%')}"`).join(' ')}`;
+  const definedVariables = Object.entries(variables).filter(([, value]) => value !== undefined);
+  return `Environment=${definedVariables.map(([name, value]) => `"${name}=${value?.replaceAll('%', '%%')}"`).join(' ')}`;
 }
 
 /** Packs a machine's flavor files and commands into the form that `templates/programs/software.py` reads. */
-function packed({ files, setup, start, health }: FlavorSoftware): string {
+function packSoftware({ files, setup, start, health }: FlavorSoftware): string {
   return gzipSync(JSON.stringify({ files, setup, start, health }), { level: 9 }).toString('base64');
 }

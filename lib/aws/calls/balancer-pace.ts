@@ -30,14 +30,18 @@ export class BalancerPace {
     this.#all = new TokenBucket(MAX_BURST, perSecond);
   }
 
-  /** Waits until these calls are within the limits, and counts them. Returns at once when the signal aborts. */
+  /**
+   * Waits until the load balancer's rate limits allow the given calls, and then deducts the calls from those limits.
+   * Returns at once when the signal aborts.
+   */
   async turn({ reads = 0, registrations = 0, changes = 0 }: BalancerCalls, signal?: AbortSignal): Promise<void> {
     const draws = [
       { bucket: this.#all, count: reads + registrations + changes },
       { bucket: this.#registrations, count: registrations },
       { bucket: this.#changes, count: changes },
     ].filter(({ count }) => count > 0);
-    // Count the calls only after the wait. Counted earlier, the next caller's requests could follow too soon.
+    // Take the tokens only after the wait. If they were taken before it, the next caller's requests could follow these
+    // calls too soon.
     while (signal?.aborted !== true) {
       const now = this.#clock.monotonic();
       const wait = Math.max(0, ...draws.map(({ bucket, count }) => bucket.waitFor(count, now)));
@@ -49,7 +53,10 @@ export class BalancerPace {
     }
   }
 
-  /** Counts one read if it can be made at once and still leaves `reserve` calls for others. Returns whether it can. */
+  /**
+   * Deducts one read from the load balancer's rate limit, if that needs no wait and still leaves `reserve` calls for
+   * others. Returns true if the caller may make the read.
+   */
   takeSpare(reserve: number): boolean {
     const isFree = this.#all.waitFor(reserve + 1, this.#clock.monotonic()) === 0;
     if (isFree) this.#all.take(1);

@@ -40,7 +40,7 @@ export function createLaunchRateLimiter(clock: Clock): LaunchRateLimiter {
       const now = clock.monotonic();
       const wait = Math.max(requests.waitFor(1, now), instances.waitFor(count, now));
       if (wait > MAX_WAIT) return wait;
-      // Count the request before the wait, so that later requests wait longer.
+      // Take the tokens before sleeping, so that other launches which arrive meanwhile wait behind this one.
       requests.take(1);
       instances.take(count);
       if (wait > 0) await clock.sleep(wait);

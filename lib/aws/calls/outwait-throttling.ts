@@ -7,7 +7,7 @@ import { isThrottle } from '../errors.ts';
 /** How long the caller of AWS can wait. */
 export interface ThrottlingDeadline {
   readonly clock: Clock;
-  /** Until when a call that begins now may be repeated, milliseconds on the monotonic clock. */
+  /** Returns the deadline for retrying a throttled call that begins now, as a time of `clock.monotonic()`. */
   giveUpAt(): number;
 }
 

@@ -4,7 +4,10 @@ import { retry } from '../../base/waiting.ts';
 import { errorCode } from '../errors.ts';
 
 const PAUSE = 2 * SECOND;
-/** How long to retry: several times as long as DynamoDB is known to refuse, yet within a Lambda function's timeout. */
+/**
+ * How long to retry a change of a table that DynamoDB refuses. This is several times as long as such refusals are known
+ * to last, but shorter than the Lambda function's timeout.
+ */
 const TIMEOUT = MINUTE;
 
 /**

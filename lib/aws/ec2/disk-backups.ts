@@ -34,21 +34,26 @@ export async function readDiskBackups(
 }
 
 /**
- * Adds their locks to the backups. Locks can outlast the spec's `lock`, but without that setting the caller may lack
- * the right to read them, so a failure then doesn't count.
+ * Adds to each backup until when its EBS snapshot is locked. Locks are read even if `swarm.yaml` doesn't set `lock`,
+ * because they can outlast that setting. In that case a failed read is ignored, because the caller may lack the right
+ * to read locks.
  */
-export async function withLocks(ec2: EC2Client, found: RegionBackups, spec: ClusterSpec): Promise<RegionBackups> {
-  if (found.backups === undefined || found.backups.length === 0) return found;
+export async function withLocks(
+  ec2: EC2Client,
+  regionBackups: RegionBackups,
+  spec: ClusterSpec,
+): Promise<RegionBackups> {
+  if (regionBackups.backups === undefined || regionBackups.backups.length === 0) return regionBackups;
   try {
     const locks = await readLocks(ec2);
-    const backups = found.backups.map((backup): DiskBackup => {
+    const backups = regionBackups.backups.map((backup): DiskBackup => {
       const lock = locks.get(backup.id);
       if (lock === undefined) return backup;
       return { ...backup, lockedUntil: lock.until, ...(!lock.isCompliance && { canBeUnlocked: true }) };
     });
-    return { ...found, backups };
+    return { ...regionBackups, backups };
   } catch (error) {
     const unknown = describeAwsError(error);
-    return diskBackupOf(spec)?.lock === undefined ? found : { ...found, unknown };
+    return diskBackupOf(spec)?.lock === undefined ? regionBackups : { ...regionBackups, unknown };
   }
 }

@@ -83,16 +83,23 @@ interface VolumeToRestore extends FaultHistory {
  * - The snapshot of a release or of a failed disk never counts, nor does one that was taken while its disk had a fault.
  * - A snapshot from the last minute before the controller saw the fault counts only if there is no other.
  */
-export function backupToRestore(snapshots: readonly DiskSnapshot[], wanted: VolumeToRestore): DiskSnapshot | undefined {
-  const { sound = [], doubtful = [] } = Object.groupBy(snapshots, (snapshot) => judgeSnapshot(snapshot, wanted));
-  return chooseBackup(sound, wanted) ?? chooseBackup(doubtful, wanted);
+export function backupToRestore(
+  snapshots: readonly DiskSnapshot[],
+  volumeToRestore: VolumeToRestore,
+): DiskSnapshot | undefined {
+  const { sound = [], doubtful = [] } = Object.groupBy(snapshots, (snapshot) =>
+    judgeSnapshot(snapshot, volumeToRestore),
+  );
+  return chooseBackup(sound, volumeToRestore) ?? chooseBackup(doubtful, volumeToRestore);
 }
 
 function chooseBackup(
   snapshots: readonly DiskSnapshot[],
   { volume, diskId, source }: VolumeToRestore,
 ): DiskSnapshot | undefined {
-  const backups = snapshots.filter((one) => one.volume === volume && !one.release && !one.isOfFailedDisk);
+  const backups = snapshots.filter(
+    (candidate) => candidate.volume === volume && !candidate.release && !candidate.isOfFailedDisk,
+  );
   const complete = backups.filter(({ state }) => state === 'completed');
   const current = complete.filter(({ isRetired }) => !isRetired);
   if (diskId === undefined) return current[0] ?? complete[0];
@@ -101,11 +108,11 @@ function chooseBackup(
 
 /** The snapshots of all disks of the cluster, or of one volume's, the newest first. @throws AWS's errors */
 export async function readDiskSnapshots(ec2: EC2Client, cluster: string, volume?: string): Promise<DiskSnapshot[]> {
-  const found = await describeSnapshots(ec2, [
+  const described = await describeSnapshots(ec2, [
     { Name: `tag:${TAG.cluster}`, Values: [cluster] },
     volume === undefined ? { Name: 'tag-key', Values: [TAG.volume] } : { Name: `tag:${TAG.volume}`, Values: [volume] },
   ]);
-  return diskSnapshotsAmong(found, cluster);
+  return toDiskSnapshots(described, cluster);
 }
 
 /**
@@ -113,13 +120,13 @@ export async function readDiskSnapshots(ec2: EC2Client, cluster: string, volume?
  * @throws AWS's errors
  */
 export async function readAllSnapshots(ec2: EC2Client, cluster: string) {
-  const found = await describeSnapshots(ec2, [{ Name: `tag:${TAG.cluster}`, Values: [cluster] }]);
-  const ofLogicalIds = found.flatMap(snapshotSeen).sort((a, b) => b.takenAt - a.takenAt);
-  return { ofLogicalIds, ofDisks: diskSnapshotsAmong(found, cluster) };
+  const described = await describeSnapshots(ec2, [{ Name: `tag:${TAG.cluster}`, Values: [cluster] }]);
+  const ofLogicalIds = described.flatMap(snapshotSeen).sort((a, b) => b.takenAt - a.takenAt);
+  return { ofLogicalIds, ofDisks: toDiskSnapshots(described, cluster) };
 }
 
-function diskSnapshotsAmong(found: readonly Snapshot[], cluster: string): DiskSnapshot[] {
-  return found
+function toDiskSnapshots(described: readonly Snapshot[], cluster: string): DiskSnapshot[] {
+  return described
     .flatMap((snapshot) => {
       const facts = snapshotFacts(snapshot);
       const name = tagOf(snapshot.Tags, TAG.volume);

@@ -10,8 +10,8 @@ import { errorCode, errorMessage, isAwsError, isNotFound, isUnauthorized } from 
 export class ImageError extends SelfExplainingError {
   readonly code: 'UnusableImage' | 'UnknownImage';
   /** @param cause AWS's error, if the request failed */
-  constructor(group: string, found: string, remedy: string, cause?: unknown) {
-    super(`group "${group}": ${found}. ${remedy}.`, { cause });
+  constructor(group: string, problem: string, remedy: string, cause?: unknown) {
+    super(`group "${group}": ${problem}. ${remedy}.`, { cause });
     this.name = 'ImageError';
     this.code = cause === undefined ? 'UnusableImage' : 'UnknownImage';
   }
@@ -35,10 +35,10 @@ export async function newestImage(
 }
 
 /**
- * Checks that machines of the group can start from an image that was pinned earlier.
- * @param replaceable whether a newer image may take its place
- * @returns false if the image is gone and replaceable
- * @throws ImageError for an image with which every launch would fail
+ * Checks that a group's machines can still be launched from the AMI that was chosen (pinned) for the group earlier.
+ * @param replaceable whether the group may use a newer AMI instead
+ * @returns false if the AMI is gone and may be replaced, otherwise true
+ * @throws ImageError for an AMI with which every launch would fail
  */
 export async function checkPin(
   name: string,
@@ -85,19 +85,19 @@ function checkRootVolume(
   }
   const architecture = architectureOf(group.instanceType);
   if (image.Architecture !== undefined && image.Architecture !== architecture) {
-    const found = `image ${imageId} is for ${image.Architecture}, but ${group.instanceType} is ${architecture}`;
-    throw new ImageError(name, found, 'Change `ami` or `instanceType`');
+    const problem = `image ${imageId} is for ${image.Architecture}, but ${group.instanceType} is ${architecture}`;
+    throw new ImageError(name, problem, 'Change `ami` or `instanceType`');
   }
   if (rootDeviceName === undefined) {
     throw new ImageError(name, `image ${imageId} has no root device`, 'Name an image whose root volume is on EBS');
   }
   const root = image.BlockDeviceMappings?.find((mapping) => mapping.DeviceName === rootDeviceName);
-  const least = root?.Ebs?.VolumeSize;
-  if (group.allocation.kind === 'size' && least !== undefined && group.volume.sizeGiB < least) {
-    const found = `image ${imageId} needs a root volume of ${least} GiB, but \`volume.sizeGiB\` is ${group.volume.sizeGiB}`;
-    throw new ImageError(name, found, `Use at least ${least} GiB`);
+  const minSizeGiB = root?.Ebs?.VolumeSize;
+  if (group.allocation.kind === 'size' && minSizeGiB !== undefined && group.volume.sizeGiB < minSizeGiB) {
+    const problem = `image ${imageId} needs a root volume of ${minSizeGiB} GiB, but \`volume.sizeGiB\` is ${group.volume.sizeGiB}`;
+    throw new ImageError(name, problem, `Use at least ${minSizeGiB} GiB`);
   }
-  return { rootDeviceName, ...(least !== undefined && { rootSizeGiB: least }) };
+  return { rootDeviceName, ...(minSizeGiB !== undefined && { rootSizeGiB: minSizeGiB }) };
 }
 
 function isAvailable({ State: state }: Image): boolean {
@@ -110,9 +110,9 @@ async function readOrRefuse<T>(group: string, what: string, read: () => Promise<
   } catch (error) {
     if (isNotFound(error)) return undefined;
     if (!isAwsError(error)) throw error;
-    const found = `could not find out whether ${what} can be used: ${errorCode(error)}: ${errorMessage(error)}`;
+    const problem = `could not find out whether ${what} can be used: ${errorCode(error)}: ${errorMessage(error)}`;
     const remedy = isUnauthorized(error) ? 'Allow the caller to read it, then try again' : 'Try again in a minute';
-    throw new ImageError(group, `${found}. Nothing was changed`, remedy, error);
+    throw new ImageError(group, `${problem}. Nothing was changed`, remedy, error);
   }
 }
 
@@ -129,10 +129,10 @@ export interface AmiSeen {
 
 /** Reads AMIs by their IDs. Each gets its own request, because EC2 refuses a request in which one ID is unknown. */
 export function describeAmis(ids: readonly string[], ec2: EC2Client): Promise<readonly AmiSeen[]> {
-  return Promise.all([...new Set(ids)].map((id) => seeImage(id, ec2)));
+  return Promise.all([...new Set(ids)].map((id) => readAmi(id, ec2)));
 }
 
-async function seeImage(id: string, ec2: EC2Client): Promise<AmiSeen> {
+async function readAmi(id: string, ec2: EC2Client): Promise<AmiSeen> {
   let image: Image | undefined;
   try {
     image = await describeImage(id, ec2);

@@ -4,7 +4,7 @@ import type { VolumeMark } from '../../cluster/seen/observation.ts';
 import { requireField } from '../calls/aws-fields.ts';
 
 export interface DiskImport {
-  /** The cluster and the volume that get the disk. */
+  /** The name of the cluster that gets the new EBS disk. `volume` names the Docker volume that the disk is for. */
   readonly cluster: string;
   readonly volume: string;
   readonly zone: string;
@@ -18,8 +18,8 @@ export interface DiskImport {
  * @returns the id of the disk, which has the tag `restoring` until the controller uses it for a requested restore
  * @throws AWS's errors
  */
-export async function importDisk(ec2: EC2Client, wanted: DiskImport): Promise<string> {
-  const { cluster, volume, zone, snapshotId, keyArn } = wanted;
+export async function importDisk(ec2: EC2Client, diskImport: DiskImport): Promise<string> {
+  const { cluster, volume, zone, snapshotId, keyArn } = diskImport;
   const tags = { [TAG.cluster]: cluster, [TAG.volume]: volume, [TAG.mark]: 'restoring' satisfies VolumeMark };
   const Tags = Object.entries({ ...tags, Name: volume }).map(([Key, Value]) => ({ Key, Value }));
   const { VolumeId } = await ec2.send(

@@ -9,7 +9,7 @@ import { errorCode, errorMessage, isAwsError, isThrottle, isTransient } from '..
 import { readOfferings } from './offerings.ts';
 import { readTypeSizes } from './type-sizes.ts';
 
-type Placed = Pick<CommittedSpec, 'spec' | 'deployment'>;
+type SpecWithDeployment = Pick<CommittedSpec, 'spec' | 'deployment'>;
 
 /** An instance type that the group `name` needs: in all of `zones` if `all` is true, otherwise in at least one. */
 interface TypeNeed {
@@ -31,30 +31,30 @@ interface TypeNeed {
  * @throws DeploymentError `UnusableInstanceType`, `UnknownInstanceType`
  */
 export async function refuseMissingTypes(
-  before: Placed | undefined,
-  after: Placed,
+  before: SpecWithDeployment | undefined,
+  after: SpecWithDeployment,
   { ec2 }: { readonly ec2: EC2Client },
 ): Promise<void> {
   const present = before === undefined ? [] : listNeededTypes(before);
-  const needs = listNeededTypes(after).filter((need) => !present.some((one) => isDeepStrictEqual(one, need)));
+  const needs = listNeededTypes(after).filter((need) => !present.some((other) => isDeepStrictEqual(other, need)));
   if (needs.length === 0) return;
   const types = [...new Set(needs.map(({ type }) => type))];
   const optional = before === undefined;
-  const offered = await ifKnown(`which zones have ${types.join(', ')}`, optional, readOfferings(ec2, types));
+  const offered = await awaitEc2Answer(`which zones have ${types.join(', ')}`, optional, readOfferings(ec2, types));
   if (offered === undefined) return;
   const problems = needs.flatMap((need) => (isFallback(need) ? [] : (describeMissing(need, offered) ?? [])));
   if (problems.length > 0) {
     const remedy = 'Declare another instanceType, or choose other zones before the first deployment (-c zones=…)';
     throw new DeploymentError('UnusableInstanceType', `${problems.join('; ')}. ${remedy}.`);
   }
-  // EC2 refuses to describe a type that its Region lacks.
+  // Compare the memory only of types that are offered, because EC2 refuses to describe a type that its Region lacks.
   const available = needs.filter((need) => describeMissing(need, offered) === undefined);
   for (const need of available) await refuseLessMemory(need, optional, ec2);
 }
 
 /** Warns of each fallback type that none of its group's zones offers. If EC2 doesn't say, there is no warning. */
 export async function findMissingFallbackTypes(
-  placed: Placed,
+  placed: SpecWithDeployment,
   { ec2 }: { readonly ec2: EC2Client },
 ): Promise<readonly MissingFallbackType[]> {
   const types = new Set(
@@ -78,7 +78,10 @@ export interface MissingFallbackType {
 }
 
 /** Lists the fallback types that no zone of their group offers. @param offered `<type> <zone>` for each offer */
-export function missingFallbackTypes(placed: Placed, offered: ReadonlySet<string>): readonly MissingFallbackType[] {
+export function missingFallbackTypes(
+  placed: SpecWithDeployment,
+  offered: ReadonlySet<string>,
+): readonly MissingFallbackType[] {
   const remedy = 'Replace it in `fallbackTypes` by a type that this Region offers.';
   return listNeededTypes(placed)
     .filter(isFallback)
@@ -101,7 +104,7 @@ function describeMissing({ name, type, zones, all }: TypeNeed, offered: Readonly
   return isEnough ? undefined : `group "${name}": ${type} is not available in ${missing.join(', ')}`;
 }
 
-function listNeededTypes(placed: Placed): readonly TypeNeed[] {
+function listNeededTypes(placed: SpecWithDeployment): readonly TypeNeed[] {
   return Object.entries(placed.spec.groups).flatMap(([name, group]) => {
     const shared = { name, first: group.instanceType, zones: groupZonesOf(group, placed) };
     return [
@@ -112,21 +115,27 @@ function listNeededTypes(placed: Placed): readonly TypeNeed[] {
 }
 
 /**
- * Refuses a fallback type with less memory than the group's `instanceType`. It asks EC2 only about types whose names
- * don't show their memory, because the spec's validation has compared the others.
+ * Refuses a fallback type with less memory than the group's `instanceType`. It asks EC2 only if a type's name doesn't
+ * show its memory, because the validation of `swarm.yaml` has already compared all other types.
  * @throws DeploymentError
  */
 async function refuseLessMemory({ name, type, first }: TypeNeed, optional: boolean, ec2: EC2Client): Promise<void> {
   const types = [type, first];
-  if (type === first || types.every((one) => memoryByName(one) !== undefined)) return;
-  const sizes = await ifKnown(`how much memory ${type} has`, optional, readTypeSizes(ec2, types));
-  const [memory, least] = types.map((one) => sizes?.get(one)?.memoryGiB);
-  if (memory === undefined || least === undefined || memory >= least) return;
-  const found = `group "${name}": ${type} in fallbackTypes has only ${memory} GiB of memory`;
-  throw new DeploymentError('UnusableInstanceType', `${found}. Use a type with at least the ${least} GiB of ${first}.`);
+  if (type === first || types.every((instanceType) => memoryByName(instanceType) !== undefined)) return;
+  const sizes = await awaitEc2Answer(`how much memory ${type} has`, optional, readTypeSizes(ec2, types));
+  const [memory, requiredMemory] = types.map((instanceType) => sizes?.get(instanceType)?.memoryGiB);
+  if (memory === undefined || requiredMemory === undefined || memory >= requiredMemory) return;
+  const problem = `group "${name}": ${type} in fallbackTypes has only ${memory} GiB of memory`;
+  throw new DeploymentError(
+    'UnusableInstanceType',
+    `${problem}. Use a type with at least the ${requiredMemory} GiB of ${first}.`,
+  );
 }
 
-export function groupZonesOf({ allocation }: GroupSpec, { spec, deployment: { subnets } }: Placed): readonly string[] {
+export function groupZonesOf(
+  { allocation }: GroupSpec,
+  { spec, deployment: { subnets } }: SpecWithDeployment,
+): readonly string[] {
   const zones = subnets.map(({ zone }) => zone);
   if (allocation.kind === 'size') return zones;
   const used = new Set(allocation.logicalIds.map((logicalId) => zoneOf(spec.network, logicalId)));
@@ -136,15 +145,15 @@ export function groupZonesOf({ allocation }: GroupSpec, { spec, deployment: { su
 /**
  * Awaits an answer of EC2. A transient failure gives `undefined` if the answer is `optional`. @throws DeploymentError
  */
-async function ifKnown<T>(question: string, optional: boolean, answer: Promise<T>): Promise<T | undefined> {
+async function awaitEc2Answer<T>(question: string, optional: boolean, answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;
   } catch (error) {
     if (optional && (isThrottle(error) || isTransient(error))) return undefined;
     if (!isAwsError(error)) throw error;
-    const found = `could not find out ${question}`;
+    const problem = `could not find out ${question}`;
     const why = `${errorCode(error)}: ${errorMessage(error)}`;
-    const message = `${found}: ${why}. Nothing was changed. Try again in a minute.`;
+    const message = `${problem}: ${why}. Nothing was changed. Try again in a minute.`;
     throw new DeploymentError('UnknownInstanceType', message, { cause: error });
   }
 }

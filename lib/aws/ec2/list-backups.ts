@@ -6,12 +6,20 @@ import type { DiskBackup, RegionBackups } from '../../cluster/disks/backups.ts';
 import { deniedInRegion, errorCode, errorMessage, isAwsError } from '../errors.ts';
 import { type DiskSnapshot, isCurrentBackup, readDiskSnapshots } from './disk-snapshots.ts';
 
-/** The backups among the snapshots of a Region, without their locks. */
+/**
+ * Selects the snapshots of a Region that are backups of existing volumes, and classifies each as daily, hourly, a copy
+ * or other. The result doesn't say which snapshots are locked.
+ */
 export function backupsIn(region: string, snapshots: readonly DiskSnapshot[]): RegionBackups {
-  return { region, backups: snapshots.filter(isCurrentBackup).map((one) => ({ ...one, kind: kindOf(one, region) })) };
+  return {
+    region,
+    backups: snapshots
+      .filter(isCurrentBackup)
+      .map((snapshot) => ({ ...snapshot, kind: classifyBackup(snapshot, region) })),
+  };
 }
 
-function kindOf({ takenIn, schedule }: DiskSnapshot, region: string): DiskBackup['kind'] {
+function classifyBackup({ takenIn, schedule }: DiskSnapshot, region: string): DiskBackup['kind'] {
   if (takenIn !== undefined && takenIn !== region) return 'copy';
   if (schedule?.endsWith(`/${BACKUP_SCHEDULES.daily}`)) return 'daily';
   return schedule?.endsWith(`/${BACKUP_SCHEDULES.hourly}`) ? 'hourly' : 'other';

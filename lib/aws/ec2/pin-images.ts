@@ -21,8 +21,9 @@ export function pinImages(
 }
 
 /**
- * The pinned AMIs of the groups whose `ami` has not changed. They stay, because an unrelated change must not start a
- * rollout only because the publisher has a new AMI.
+ * Selects the AMIs that were chosen (pinned) earlier for the groups whose `ami` setting has not changed. These groups
+ * keep their AMI, because an unrelated change of `swarm.yaml` must not replace machines only because the publisher has
+ * released a newer AMI.
  */
 export function keptPins(spec: Pinned['spec'], before: Pinned | undefined): Pinned['images'] {
   const kept = Object.entries(before?.images ?? {}).filter(([name]) =>
@@ -32,9 +33,9 @@ export function keptPins(spec: Pinned['spec'], before: Pinned | undefined): Pinn
 }
 
 /**
- * Checks each pinned AMI from which the change would launch machines, because a machine must not be terminated for a
- * successor that can't start. An AMI that is gone is replaced by the newest one, if the group's `update.refresh` allows
- * that. A group without a pinned AMI gets the newest one.
+ * Returns the AMI for each group under a new `swarm.yaml`. If machines would be launched from an AMI that was chosen
+ * (pinned) earlier, it checks that AMI, because a machine must not be terminated for a successor that can't start.
+ * A group gets the newest AMI if it has none yet, or if its AMI is gone and its `update.refresh` allows that.
  * @throws ImageError
  */
 export async function confirmImages(
@@ -46,15 +47,18 @@ export async function confirmImages(
   const pins = Object.entries(spec.groups).map(async ([name, group]): Promise<[string, PinnedImage]> => {
     const pin = images[name];
     if (pin === undefined) return [name, await newestImage(name, group, clients, now)];
-    if (!launches(name, { group, pin }, before)) return [name, pin];
-    const isThere = await checkPin(name, group, pin.imageId, clients.ec2, refreshTime(group.update) !== undefined);
-    return [name, isThere ? pin : await newestImage(name, group, clients, now)];
+    if (!wouldLaunchMachines(name, { group, pin }, before)) return [name, pin];
+    const isAvailable = await checkPin(name, group, pin.imageId, clients.ec2, refreshTime(group.update) !== undefined);
+    return [name, isAvailable ? pin : await newestImage(name, group, clients, now)];
   });
   return Object.fromEntries(await Promise.all(pins));
 }
 
-/** Whether the change launches machines of the group: additional ones, or others in place of the present ones. */
-function launches(
+/**
+ * Whether the new `swarm.yaml` makes the controller launch machines for the group: additional machines, or replacements
+ * with a changed configuration.
+ */
+function wouldLaunchMachines(
   name: string,
   { group, pin }: { readonly group: GroupSpec; readonly pin: PinnedImage },
   before: Pinned | undefined,
@@ -77,8 +81,9 @@ interface PinnedGroup {
 }
 
 /**
- * Records the newest AMI as the one that a group updates to. If the group runs tasks and its previous AMI is still
- * available, that AMI is recorded too, so that the controller can test the new one and go back (Safety 40).
+ * Builds the stored description of a group's AMI for an automatic update to the newest AMI. If the group runs tasks and
+ * its previous AMI is still available, the result names that AMI too, so that the controller can test the new AMI and
+ * go back to the previous one (Safety 40).
  */
 export async function refreshedPin(
   { spec, pinned, goodHash }: PinnedGroup,

@@ -21,11 +21,11 @@ export interface SnapshotSeen {
 
 /** All snapshots with the cluster's tag, the newest first. @throws AWS's errors */
 export async function readSnapshots(ec2: EC2Client, cluster: string): Promise<readonly SnapshotSeen[]> {
-  const found = await describeSnapshots(ec2, [
+  const snapshots = await describeSnapshots(ec2, [
     { Name: `tag:${TAG.cluster}`, Values: [cluster] },
     { Name: 'tag-key', Values: [TAG.logicalId] },
   ]);
-  return found.flatMap(snapshotSeen).sort((a, b) => b.takenAt - a.takenAt);
+  return snapshots.flatMap(snapshotSeen).sort((a, b) => b.takenAt - a.takenAt);
 }
 
 /**
@@ -41,17 +41,17 @@ export async function readUntaggedAfter(
   const timeOf = ({ StartTime }: Snapshot) => StartTime?.getTime() ?? 0;
   const isTagged = ({ Tags = [] }: Snapshot) => Tags.some(({ Key }) => Key === TAG.logicalId);
   return (await describeSnapshots(ec2, [{ Name: 'volume-id', Values: [volumeId] }]))
-    .filter((one) => one.State === 'completed' && timeOf(one) > takenAt && !isTagged(one))
+    .filter((snapshot) => snapshot.State === 'completed' && timeOf(snapshot) > takenAt && !isTagged(snapshot))
     .sort((a, b) => timeOf(b) - timeOf(a))[0]?.SnapshotId;
 }
 
 export async function describeSnapshots(client: EC2Client, Filters: Filter[]): Promise<readonly Snapshot[]> {
-  const found: Snapshot[] = [];
+  const snapshots: Snapshot[] = [];
   // Ask only for our own snapshots, because those that others share with this account can have the same tags.
   for await (const page of paginateDescribeSnapshots({ client, pageSize: 1000 }, { OwnerIds: ['self'], Filters })) {
-    found.push(...(page.Snapshots ?? []));
+    snapshots.push(...(page.Snapshots ?? []));
   }
-  return found;
+  return snapshots;
 }
 
 export function snapshotSeen(snapshot: Snapshot): readonly SnapshotSeen[] {

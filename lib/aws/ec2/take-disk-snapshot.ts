@@ -5,7 +5,10 @@ import { TAG } from '../../base/names.ts';
 import type { VolumeMark } from '../../cluster/seen/observation.ts';
 import { FAILED_DISK_MARK, releaseDescription, type SnapshotRelease } from './disk-snapshots.ts';
 
-/** Why a snapshot is taken. `last` is the final snapshot of a deleted disk. Only a `release` snapshot expires. */
+/**
+ * Why a snapshot of a disk is taken: a person wants a `backup`, the disk is about to be deleted (`last`), the disk has
+ * failed (`failure`), or `everswarm deploy` is about to make a `release`. Only a `release` snapshot expires.
+ */
 export type SnapshotPurpose =
   | { readonly kind: 'backup' | 'last' | 'failure' }
   | ({ readonly kind: 'release' } & SnapshotRelease);
@@ -30,14 +33,14 @@ export async function takeDiskSnapshot(
   ec2: EC2Client,
   source: SnapshotSource,
   purpose: SnapshotPurpose,
-  trial: DryRunOption = {},
+  dryRun: DryRunOption = {},
 ): Promise<string | undefined> {
   const { cluster, volume, id } = source;
   const { Description, tags } = describePurpose(source, purpose);
-  const all = { [TAG.cluster]: cluster, [TAG.volume]: volume, Name: `${cluster}/${volume}`, ...tags };
-  const Tags = Object.entries(all).map(([Key, Value]) => ({ Key, Value }));
+  const allTags = { [TAG.cluster]: cluster, [TAG.volume]: volume, Name: `${cluster}/${volume}`, ...tags };
+  const Tags = Object.entries(allTags).map(([Key, Value]) => ({ Key, Value }));
   const TagSpecifications = [{ ResourceType: 'snapshot' as const, Tags }];
-  const input = { VolumeId: id, Description, TagSpecifications, ...trial };
+  const input = { VolumeId: id, Description, TagSpecifications, ...dryRun };
   return (await ec2.send(new CreateSnapshotCommand(input))).SnapshotId;
 }
 

@@ -42,26 +42,26 @@ const INDEX = z.object({ manifests: z.array(z.object({ digest: z.string() })) })
 
 export function openBuiltImages({ ecr: client }: RegionAccess, cluster: string) {
   const repositoryName = repositoryOf(cluster);
-  const idsOf = (digests: readonly string[]) => digests.map((imageDigest) => ({ imageDigest }));
+  const toImageIds = (digests: readonly string[]) => digests.map((imageDigest) => ({ imageDigest }));
   return {
     name: repositoryName,
 
     /** Lists all images, or at most one batch of images by their digests. @throws IncompleteEcrAnswerError */
     async list(digests?: readonly string[]): Promise<readonly BuiltImage[]> {
       const pages = digests
-        ? paginateDescribeImages({ client }, { repositoryName, imageIds: idsOf(digests) })
+        ? paginateDescribeImages({ client }, { repositoryName, imageIds: toImageIds(digests) })
         : paginateDescribeImages({ client, pageSize: 1000 }, { repositoryName });
-      return (await collectPages(pages, ({ imageDetails }) => imageDetails)).map(imageOf);
+      return (await collectPages(pages, ({ imageDetails }) => imageDetails)).map(toBuiltImage);
     },
 
     /** Reads the digests of the images that each index lists. @throws IncompleteEcrAnswerError */
     async partsOf(indexes: readonly string[]): Promise<ReadonlyMap<string, readonly string[]>> {
       const parts = new Map<string | undefined, readonly string[]>();
       for (let at = 0; at < indexes.length; at += MAX_IMAGES_PER_CALL) {
-        const imageIds = idsOf(indexes.slice(at, at + MAX_IMAGES_PER_CALL));
+        const imageIds = toImageIds(indexes.slice(at, at + MAX_IMAGES_PER_CALL));
         const { images = [] } = await client.send(new BatchGetImageCommand({ repositoryName, imageIds }));
         for (const { imageId, imageManifest = '' } of images) {
-          const digests = manifestsIn(imageManifest)?.map(({ digest }) => digest);
+          const digests = parseIndexManifests(imageManifest)?.map(({ digest }) => digest);
           if (digests !== undefined) parts.set(imageId?.imageDigest, digests);
         }
       }
@@ -81,15 +81,17 @@ export function openBuiltImages({ ecr: client }: RegionAccess, cluster: string) 
 
     /** Deletes at most one batch of images. @returns the reason for each image that ECR has kept, by digest */
     async remove(digests: readonly string[]): Promise<ReadonlyMap<string, string>> {
-      const request = new BatchDeleteImageCommand({ repositoryName, imageIds: idsOf(digests) });
+      const request = new BatchDeleteImageCommand({ repositoryName, imageIds: toImageIds(digests) });
       const { failures = [] } = await client.send(request);
       const refused = failures.filter(({ failureCode }) => failureCode !== 'ImageNotFound');
-      return new Map(refused.map((one) => [one.imageId?.imageDigest ?? '', one.failureReason ?? 'no reason']));
+      return new Map(
+        refused.map((failure) => [failure.imageId?.imageDigest ?? '', failure.failureReason ?? 'no reason']),
+      );
     },
   };
 }
 
-function imageOf(detail: ImageDetail): BuiltImage {
+function toBuiltImage(detail: ImageDetail): BuiltImage {
   const digest = detail.imageDigest ?? throwIncomplete('the digest of an image');
   const pushedAt = detail.imagePushedAt?.getTime() ?? throwIncomplete(`the time of ${digest}`);
   const isIndex = /index|list/.test(detail.imageManifestMediaType ?? throwIncomplete(`the type of ${digest}`));
@@ -104,7 +106,7 @@ function imageOf(detail: ImageDetail): BuiltImage {
   };
 }
 
-function manifestsIn(text: string) {
+function parseIndexManifests(text: string) {
   try {
     return INDEX.safeParse(JSON.parse(text)).data?.manifests;
   } catch (error) {

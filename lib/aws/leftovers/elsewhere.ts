@@ -19,16 +19,16 @@ import { collectPages, copySourceRegionOf, type Leftover, type RegionAccess } fr
  * Matches the suffix that the CDK gives our log groups' names. This filter only saves requests: a log group belongs to
  * the cluster if it has the cluster's tag.
  */
-const GENERATED = /Logs[0-9A-F]{8}-\w+$/;
+const CDK_LOG_GROUP_SUFFIX = /Logs[0-9A-F]{8}-\w+$/;
 
 export async function findLeftoverLogGroups({ logs }: RegionAccess, cluster: string): Promise<Leftover[]> {
-  const found: Leftover[] = [];
+  const leftovers: Leftover[] = [];
   for (const group of await collectPages(
     paginateDescribeLogGroups({ client: logs }, {}),
     ({ logGroups }) => logGroups,
   )) {
     const { logGroupName: id = '', logGroupArn: resourceArn, storedBytes: bytes = 0 } = group;
-    if (!GENERATED.test(id)) continue;
+    if (!CDK_LOG_GROUP_SUFFIX.test(id)) continue;
     try {
       const { tags } = await logs.send(new ListTagsForResourceCommand({ resourceArn }));
       if (tags?.[TAG.cluster] !== cluster) continue;
@@ -37,9 +37,9 @@ export async function findLeftoverLogGroups({ logs }: RegionAccess, cluster: str
       throw error;
     }
     const remove = () => logs.send(new DeleteLogGroupCommand({ logGroupName: id }));
-    found.push({ kind: 'log group', id, what: '', bytes, billed: [['storedLogs', bytes / GIB]], remove });
+    leftovers.push({ kind: 'log group', id, what: '', bytes, billed: [['storedLogs', bytes / GIB]], remove });
   }
-  return found;
+  return leftovers;
 }
 
 export async function findLeftoverRepository({ ecr: client }: RegionAccess, cluster: string): Promise<Leftover[]> {
@@ -49,8 +49,8 @@ export async function findLeftoverRepository({ ecr: client }: RegionAccess, clus
       paginateDescribeImages({ client }, { repositoryName }),
       (page) => page.imageDetails,
     );
-    // The sum is too high, because ECR charges a shared layer once. Indexes are skipped, as they repeat an image's
-    // size.
+    // Add up the sizes of the repository's images, without the multi-platform indexes, which repeat their images'
+    // sizes. The sum can be too high, because ECR charges only once for a layer that several images share.
     const single = images.filter(({ imageManifestMediaType = '' }) => !/index|list/.test(imageManifestMediaType));
     const bytes = single.reduce((sum, { imageSizeInBytes = 0 }) => sum + imageSizeInBytes, 0);
     const remove = () => client.send(new DeleteRepositoryCommand({ repositoryName, force: true }));
@@ -72,7 +72,8 @@ export async function findLeftoverSecrets(aws: RegionAccess, cluster: string): P
   const pages = paginateListSecrets({ client }, { Filters: [{ Key: 'name', Values }] });
   return (await collectPages(pages, ({ SecretList }) => SecretList)).flatMap(
     ({ ARN: SecretId, Name: id = '', Tags }) => {
-      // Match the whole name, because people keep their own secrets beside ours, such as the URL of a chat.
+      // A secret belongs to the cluster only if its whole name is one that Everswarm gives to a stack's or a role's
+      // secret. People keep their own secrets under the same prefix, such as the URL of a chat.
       const owner = id.split('/').at(-2) ?? '';
       const kind = kinds.find(({ nameOf }) => nameOf(cluster, owner) === id);
       // Delete without a recovery window, during which a new cluster of this name could not create the secret.
@@ -91,19 +92,23 @@ export async function findLeftoverDnsRecords(
   _cluster: string,
   { created }: StackHistory,
 ): Promise<Leftover[]> {
-  const found = new Map<string, Leftover>();
-  for (const { DomainName, HostedZoneId } of created.flatMap((one) => one.DomainValidationOptions ?? [])) {
-    for (const { Name: id = '', ResourceRecords: [target] = [] } of await recordsFrom(aws, HostedZoneId, DomainName)) {
+  const leftovers = new Map<string, Leftover>();
+  for (const { DomainName, HostedZoneId } of created.flatMap((resource) => resource.DomainValidationOptions ?? [])) {
+    for (const { Name: id = '', ResourceRecords: [target] = [] } of await readDnsRecords(
+      aws,
+      HostedZoneId,
+      DomainName,
+    )) {
       if (id.replace(/^_\w+\./, '') !== `${DomainName}.` || !target?.Value?.includes('.acm-validations.')) continue;
       const stays = 'other certificates for the domain may need it';
-      found.set(id, { kind: 'DNS record', id, what: 'for the certificate', billed: [], stays });
+      leftovers.set(id, { kind: 'DNS record', id, what: 'for the certificate', billed: [], stays });
     }
   }
-  return [...found.values()];
+  return [...leftovers.values()];
 }
 
 /** Reads a domain's DNS records. One page is enough: Route 53 lists a name before its subdomains, and `_` first. */
-async function recordsFrom({ route53 }: RegionAccess, zone: string, domain: string): Promise<ResourceRecordSet[]> {
+async function readDnsRecords({ route53 }: RegionAccess, zone: string, domain: string): Promise<ResourceRecordSet[]> {
   try {
     const request = new ListResourceRecordSetsCommand({ HostedZoneId: zone, StartRecordName: domain });
     return (await route53.send(request)).ResourceRecordSets ?? [];

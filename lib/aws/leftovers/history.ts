@@ -60,19 +60,21 @@ export async function readStackHistory(
     if (status !== GONE && entry !== undefined && entry.ResourceStatus !== GONE) {
       return { standing: { name, status }, created };
     }
-    created.push(...newestFirst.flatMap(createdBy).filter(({ Tags }) => tagOf(Tags, TAG.cluster) === cluster));
+    created.push(
+      ...newestFirst.flatMap(readCreatedResource).filter(({ Tags }) => tagOf(Tags, TAG.cluster) === cluster),
+    );
   }
   return { standing: undefined, created };
 }
 
 export function createdResourceIds({ created }: StackHistory, type: string): readonly string[] {
-  return created.filter((one) => one.type === type).map(({ id }) => id);
+  return created.filter((resource) => resource.type === type).map(({ id }) => id);
 }
 
 /** Lists every Region to which the cluster was ever set to copy its backups (`copyTo`). */
 export function copyRegionsOf({ created }: StackHistory): readonly string[] {
   const schedules = created.flatMap(({ PolicyDetails }) => PolicyDetails?.Schedules ?? []);
-  return [...new Set(schedules.flatMap((one) => one.CrossRegionCopyRules).map(({ Target }) => Target))];
+  return [...new Set(schedules.flatMap((schedule) => schedule.CrossRegionCopyRules).map(({ Target }) => Target))];
 }
 
 /** The clusters whose own stack was deleted, and not created again. @throws AWS's errors */
@@ -88,10 +90,16 @@ function listStacks({ cloudformation: client }: RegionAccess): Promise<StackSumm
   return collectPages(paginateListStacks({ client }, {}), ({ StackSummaries }) => StackSummaries);
 }
 
-function createdBy({ ResourceType: type, PhysicalResourceId: id, ResourceStatus, ResourceProperties }: StackEvent) {
-  // Updates of a backup policy count too, because a policy often gets its rule for copies later.
-  const isNews = ResourceStatus === 'CREATE_COMPLETE' || (type === POLICY && ResourceStatus === 'UPDATE_COMPLETE');
-  if (type === undefined || id === undefined || !isNews) return [];
+function readCreatedResource({
+  ResourceType: type,
+  PhysicalResourceId: id,
+  ResourceStatus,
+  ResourceProperties,
+}: StackEvent) {
+  // Use the events in which CloudFormation created a resource. For a backup policy, use its updates too, because a
+  // policy often gets its rule for copies to another Region later.
+  const isRelevant = ResourceStatus === 'CREATE_COMPLETE' || (type === POLICY && ResourceStatus === 'UPDATE_COMPLETE');
+  if (type === undefined || id === undefined || !isRelevant) return [];
   try {
     const { data } = PROPERTIES.safeParse(JSON.parse(ResourceProperties ?? '{}'));
     return data === undefined ? [] : [{ type, id, ...data }];

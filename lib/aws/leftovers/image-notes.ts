@@ -10,11 +10,17 @@ const NOTES = z.object({
    * held the Swarm's state then.
    */
   checks: z.array(z.object({ at: z.number(), volumes: z.array(z.string()) })),
-  /** By the start of a digest: when the image was first pushed, and the last check that found it in use. */
+  /**
+   * Two times for each built image: when it was first pushed, and when a check last found it in use. The key is the
+   * beginning of the image's digest.
+   */
   used: z.record(z.string(), z.tuple([z.number(), z.number()])),
 });
 
-/** Which images were in use when. Times are milliseconds since the epoch. */
+/**
+ * The DynamoDB record of when each image that `everswarm deploy` has built was last in use, from which Everswarm
+ * decides which images may be deleted. Times are milliseconds since the epoch.
+ */
 export type ImageNotes = z.output<typeof NOTES>;
 
 const keyOf = (cluster: string) => ({ pk: clusterKey(cluster), sk: SK.images });

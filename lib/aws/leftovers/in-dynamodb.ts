@@ -20,15 +20,15 @@ export async function findLeftoverTables(
   cluster: string,
   history: StackHistory,
 ): Promise<Leftover[]> {
-  const found: Leftover[] = [];
-  for (const name of await tableNames(aws)) found.push(...(await ownTable(aws, cluster, name)));
-  const names = new Set([...found.map(({ id }) => id), ...createdResourceIds(history, 'AWS::DynamoDB::Table')]);
-  for (const name of names) found.push(...(await listTableBackups(aws.dynamo, name, 'ALL')).map(leftBackup));
-  return found;
+  const leftovers: Leftover[] = [];
+  for (const name of await listCandidateTables(aws)) leftovers.push(...(await describeTableIfOwn(aws, cluster, name)));
+  const names = new Set([...leftovers.map(({ id }) => id), ...createdResourceIds(history, 'AWS::DynamoDB::Table')]);
+  for (const name of names) leftovers.push(...(await listTableBackups(aws.dynamo, name, 'ALL')).map(toLeftoverBackup));
+  return leftovers;
 }
 
 /** Lists the tables that may be a cluster's. The filter by name only saves requests: the cluster's tag decides. */
-async function tableNames({ dynamo }: RegionAccess): Promise<string[]> {
+async function listCandidateTables({ dynamo }: RegionAccess): Promise<string[]> {
   const names: string[] = [];
   let from: string | undefined;
   do {
@@ -39,7 +39,7 @@ async function tableNames({ dynamo }: RegionAccess): Promise<string[]> {
   return names.filter((name) => name.includes('StoreTable'));
 }
 
-async function ownTable(aws: RegionAccess, cluster: string, TableName: string): Promise<Leftover[]> {
+async function describeTableIfOwn(aws: RegionAccess, cluster: string, TableName: string): Promise<Leftover[]> {
   try {
     const { Table = {} } = await aws.dynamo.send(new DescribeTableCommand({ TableName }));
     if (Table.TableStatus === 'DELETING') return [];
@@ -56,8 +56,11 @@ async function ownTable(aws: RegionAccess, cluster: string, TableName: string): 
   }
 }
 
-/** DynamoDB's own backup of a deleted table is free, and only DynamoDB can delete it. */
-function leftBackup(backup: BackupSummary): Leftover {
+/**
+ * Describes a table's backup as a leftover, which is never deleted here. DynamoDB's own backup of a deleted table is
+ * free, and only DynamoDB can delete it.
+ */
+function toLeftoverBackup(backup: BackupSummary): Leftover {
   const { BackupName: id = '', BackupSizeBytes: bytes, BackupExpiryDateTime: end } = backup;
   const common = { kind: 'table backup', id, what: 'specs and events', bytes } as const;
   return backup.BackupType === 'SYSTEM'

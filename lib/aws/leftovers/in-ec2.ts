@@ -21,7 +21,10 @@ import { isAwsError } from '../errors.ts';
 import { createdResourceIds, type StackHistory } from './history.ts';
 import { collectPages, copySourceRegionOf, type Leftover, type LeftoverFate, type RegionAccess } from './leftover.ts';
 
-/* All functions here throw AWS's errors. */
+/*
+ * Finds what a removed cluster has left in EC2: EBS volumes, snapshots and Elastic IPs. All functions here throw AWS's
+ * errors.
+ */
 
 /** The maximum number of values in one filter of EC2. */
 const MAX_FILTER_VALUES = 200;
@@ -36,11 +39,11 @@ export async function findLeftoverVolumes(aws: RegionAccess, cluster: string): P
   return (await describeVolumes(aws, clusterFilter(cluster))).map((volume) => {
     const { VolumeId: id = '', Size = 0, VolumeType = 'gp3', Iops = 0 } = volume;
     const user = attachmentOf(volume);
-    const fate: LeftoverFate =
+    const removal: LeftoverFate =
       user === undefined ? { remove: () => deleteDisk(aws.ec2, id) } : { stays: `${user.InstanceId} uses it` };
     const kind = tagOf(volume.Tags, TAG.volume) === undefined ? 'volume' : 'disk';
     const billed = volumeBilled(VolumeType, Size, Iops);
-    return { kind, id, what: contentOf(volume) ?? '', bytes: Size * GIB, billed, ...fate };
+    return { kind, id, what: describeContent(volume) ?? '', bytes: Size * GIB, billed, ...removal };
   });
 }
 
@@ -56,31 +59,46 @@ export async function findLeftoverSnapshots(
   const tagged = await describeSnapshots(aws.ec2, clusterFilter(cluster));
   const present = await describeVolumes(aws, clusterFilter(cluster));
   const spared = new Set(present.flatMap((volume) => (attachmentOf(volume) ? [volume.VolumeId] : [])));
-  const all = [...(await untaggedSnapshots(aws, { cluster, history, tagged, present })), ...tagged];
-  const locks = await locksIfKnown(aws);
-  const series = Map.groupBy(all, (snapshot) => seriesOf(aws, snapshot));
+  const all = [...(await findUntaggedSnapshots(aws, { cluster, history, tagged, present })), ...tagged];
+  const locks = await tryReadLocks(aws);
+  const series = Map.groupBy(all, (snapshot) => computeSeriesKey(aws, snapshot));
   return all.map((snapshot) => {
     const { SnapshotId: id = '', VolumeId, VolumeSize = 0, StartTime } = snapshot;
-    const relatives = series.get(seriesOf(aws, snapshot)) ?? [];
+    const relatives = series.get(computeSeriesKey(aws, snapshot)) ?? [];
     const copiedFrom = copySourceRegionOf(aws, snapshot.Tags);
-    const purpose = copiedFrom === undefined ? purposeOf(snapshot) : `copy from ${copiedFrom}`;
+    const purpose = copiedFrom === undefined ? describePurpose(snapshot) : `copy from ${copiedFrom}`;
     const isHourlyBackup = purpose === HOURLY_BACKUP;
-    const content = relatives.map(contentOf).find(Boolean) ?? createdContent(history, VolumeId) ?? VolumeId;
+    const content =
+      relatives.map(describeContent).find(Boolean) ?? describeContentFromHistory(history, VolumeId) ?? VolumeId;
     const bytes = snapshot.FullSnapshotSizeInBytes ?? VolumeSize * GIB;
-    // Snapshots of one volume share their blocks, and AWS doesn't say how many.
+    // Snapshots of one volume share their unchanged blocks, and AWS doesn't say how many. So the estimate of the cost
+    // counts one snapshot in full, and only an assumed share of each of the others.
     const changed = isHourlyBackup ? CHANGED_PER_HOUR : CHANGED_BETWEEN_BACKUPS;
     const billed: BilledUnits[] = [['snapshot', (bytes / GIB) * (relatives[0] === snapshot ? 1 : changed)]];
     const what = `${content}, ${StartTime?.toISOString().slice(0, 10)}, ${purpose}${locks ? '' : ', lock unknown'}`;
     const lock = locks?.get(id);
-    const fate = spared.has(VolumeId) ? { stays: `its volume ${VolumeId} is in use` } : decideFate(aws, snapshot, lock);
-    return { kind: 'snapshot', id, what, bytes, billed, lockedUntil: lock?.until, copiedFrom, isHourlyBackup, ...fate };
+    const removal = spared.has(VolumeId)
+      ? { stays: `its volume ${VolumeId} is in use` }
+      : decideRemoval(aws, snapshot, lock);
+    return {
+      kind: 'snapshot',
+      id,
+      what,
+      bytes,
+      billed,
+      lockedUntil: lock?.until,
+      copiedFrom,
+      isHourlyBackup,
+      ...removal,
+    };
   });
 }
 
 /**
- * Reads the snapshots' locks if AWS allows it. An unknown lock is no risk, as AWS refuses to delete a locked snapshot.
+ * Reads which EBS snapshots are locked, or returns `undefined` if AWS refuses or fails. Not knowing the locks is no
+ * risk, because AWS refuses to delete a locked snapshot.
  */
-async function locksIfKnown({ ec2 }: RegionAccess) {
+async function tryReadLocks({ ec2 }: RegionAccess) {
   try {
     return await readLocks(ec2);
   } catch (error) {
@@ -90,13 +108,13 @@ async function locksIfKnown({ ec2 }: RegionAccess) {
 }
 
 /** A key that is equal for snapshots that share their blocks. */
-function seriesOf(aws: RegionAccess, snapshot: Snapshot): string | undefined {
+function computeSeriesKey(aws: RegionAccess, snapshot: Snapshot): string | undefined {
   const origin = copySourceRegionOf(aws, snapshot.Tags);
-  if (origin !== undefined) return `${origin} ${contentOf(snapshot)}`;
+  if (origin !== undefined) return `${origin} ${describeContent(snapshot)}`;
   return snapshot.VolumeId === VOLUME_ID_OF_COPIES ? snapshot.SnapshotId : snapshot.VolumeId;
 }
 
-function decideFate(aws: RegionAccess, { SnapshotId, VolumeId, Tags }: Snapshot, lock?: SnapshotLock): LeftoverFate {
+function decideRemoval(aws: RegionAccess, { SnapshotId, VolumeId, Tags }: Snapshot, lock?: SnapshotLock): LeftoverFate {
   if (lock !== undefined) return { stays: `it is locked until ${momentInWords(lock.until)}` };
   if (tagOf(Tags, 'aws:backup:source-resource') !== undefined) return { stays: 'only AWS Backup can delete it' };
   const hasUnknownOrigin = VolumeId === VOLUME_ID_OF_COPIES && copySourceRegionOf(aws, Tags) === undefined;
@@ -108,7 +126,7 @@ function decideFate(aws: RegionAccess, { SnapshotId, VolumeId, Tags }: Snapshot,
  * The snapshots of the cluster's volumes that no cluster has tagged, such as CloudFormation's last ones. A tag on a
  * snapshot doesn't make its volume the cluster's: people set it to bring in the data of another cluster or machine.
  */
-async function untaggedSnapshots(
+async function findUntaggedSnapshots(
   aws: RegionAccess,
   {
     cluster,
@@ -121,27 +139,29 @@ async function untaggedSnapshots(
   const idOf = ({ VolumeId = '' }: Snapshot | Volume) => VolumeId;
   const proven = new Set([...createdResourceIds(history, 'AWS::EC2::Volume'), ...present.map(idOf)]);
   const likely = tagged
-    .filter((one) => purposeOf(one) !== OTHER && copySourceRegionOf(aws, one.Tags) === undefined)
+    .filter((resource) => describePurpose(resource) !== OTHER && copySourceRegionOf(aws, resource.Tags) === undefined)
     .map(idOf);
   const ids = [...new Set([...proven, ...likely])].filter((id) => id !== VOLUME_ID_OF_COPIES);
-  const found: Snapshot[] = [];
+  const untagged: Snapshot[] = [];
   for (const Values of splitIntoBatches(ids, MAX_FILTER_VALUES)) {
     const filters = [{ Name: 'volume-id', Values }];
     const [volumes, snapshots] = await Promise.all([
       describeVolumes(aws, filters),
       describeSnapshots(aws.ec2, filters),
     ]);
-    const claimed = snapshots.filter((one) => (ownerOf(one) ?? cluster) !== cluster && !proven.has(idOf(one)));
-    const foreign = new Set([...volumes.filter((one) => ownerOf(one) !== cluster), ...claimed].map(idOf));
-    found.push(...snapshots.filter((one) => ownerOf(one) === undefined && !foreign.has(idOf(one))));
+    const claimed = snapshots.filter(
+      (resource) => (ownerOf(resource) ?? cluster) !== cluster && !proven.has(idOf(resource)),
+    );
+    const foreign = new Set([...volumes.filter((resource) => ownerOf(resource) !== cluster), ...claimed].map(idOf));
+    untagged.push(...snapshots.filter((resource) => ownerOf(resource) === undefined && !foreign.has(idOf(resource))));
   }
-  return found;
+  return untagged;
 }
 
 const OTHER = 'tagged';
 const HOURLY_BACKUP = 'hourly backup';
 
-function purposeOf({ Tags }: Snapshot): string {
+function describePurpose({ Tags }: Snapshot): string {
   if (tagOf(Tags, TAG.cluster) === undefined) return 'no tag';
   if (tagOf(Tags, TAG.release) !== undefined) return 'release';
   if (tagOf(Tags, 'aws:dlm:lifecycle-schedule-name') === BACKUP_SCHEDULES.hourly) return HOURLY_BACKUP;
@@ -149,24 +169,24 @@ function purposeOf({ Tags }: Snapshot): string {
   return [BY_SCHEDULE, TAG.madeBy].some((key) => tagOf(Tags, key) !== undefined) ? 'backup' : OTHER;
 }
 
-function contentOf({ Tags }: Pick<Volume, 'Tags'>): string | undefined {
+function describeContent({ Tags }: Pick<Volume, 'Tags'>): string | undefined {
   const logicalId = tagOf(Tags, TAG.logicalId);
   return logicalId === undefined ? tagOf(Tags, TAG.volume) : `${tagOf(Tags, TAG.group) ?? 'machine'} ${logicalId}`;
 }
 
-function createdContent({ created }: StackHistory, volumeId: string | undefined): string | undefined {
-  return contentOf(created.find(({ id }) => id === volumeId) ?? {});
+function describeContentFromHistory({ created }: StackHistory, volumeId: string | undefined): string | undefined {
+  return describeContent(created.find(({ id }) => id === volumeId) ?? {});
 }
 
 /** Finds the cluster's Elastic IPs. They are left only if somebody told CloudFormation to skip them. */
 export async function findLeftoverElasticIps({ ec2 }: RegionAccess, cluster: string): Promise<Leftover[]> {
   const { Addresses = [] } = await ec2.send(new DescribeAddressesCommand({ Filters: clusterFilter(cluster) }));
   return Addresses.map(({ AllocationId: id = '', PublicIp: what = '', NetworkInterfaceId: user }) => {
-    const fate: LeftoverFate =
+    const removal: LeftoverFate =
       user === undefined
         ? { remove: () => ec2.send(new ReleaseAddressCommand({ AllocationId: id })) }
         : { stays: `${user} uses it` };
-    return { kind: 'address', id, what, billed: [['ipv4', HOURS_A_MONTH]], ...fate };
+    return { kind: 'address', id, what, billed: [['ipv4', HOURS_A_MONTH]], ...removal };
   });
 }
 

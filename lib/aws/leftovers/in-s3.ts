@@ -23,38 +23,43 @@ export async function findLeftoverBuckets(
 ): Promise<Leftover[]> {
   const pages = paginateListBuckets({ client: aws.s3, pageSize: 1000 }, { BucketRegion: aws.region });
   const created = createdResourceIds(history, 'AWS::S3::Bucket');
-  const found = await mapInBatches(await collectPages(pages, ({ Buckets }) => Buckets), 10, async ({ Name = '' }) => {
-    try {
-      const { TagSet } = await aws.s3.send(new GetBucketTaggingCommand({ Bucket: Name }));
-      if (tagOf(TagSet, TAG.cluster) !== cluster) return [];
-    } catch (error) {
-      // The policy of somebody else's bucket may keep everybody out.
-      const isForeign = isUnauthorized(error) && !created.includes(Name);
-      if (isForeign || ['NoSuchTagSet', 'NoSuchBucket'].includes(errorCode(error))) return [];
-      throw error;
-    }
-    return [await leftBucket(aws, Name)];
-  });
-  return found.flat();
+  const leftovers = await mapInBatches(
+    await collectPages(pages, ({ Buckets }) => Buckets),
+    10,
+    async ({ Name = '' }) => {
+      try {
+        const { TagSet } = await aws.s3.send(new GetBucketTaggingCommand({ Bucket: Name }));
+        if (tagOf(TagSet, TAG.cluster) !== cluster) return [];
+      } catch (error) {
+        // A bucket whose tags may not be read counts as somebody else's, because its policy may keep everybody out. The
+        // error matters only if the cluster's stack has created the bucket.
+        const isForeign = isUnauthorized(error) && !created.includes(Name);
+        if (isForeign || ['NoSuchTagSet', 'NoSuchBucket'].includes(errorCode(error))) return [];
+        throw error;
+      }
+      return [await measureLeftoverBucket(aws, Name)];
+    },
+  );
+  return leftovers.flat();
 }
 
-async function leftBucket({ s3 }: RegionAccess, Bucket: string): Promise<Leftover> {
-  let [files, bytes, isCut] = [0, 0, true];
+async function measureLeftoverBucket({ s3 }: RegionAccess, Bucket: string): Promise<Leftover> {
+  let [files, bytes, isTruncated] = [0, 0, true];
   let from = {};
   try {
-    for (let pages = 0; isCut && pages < MAX_PAGES; pages += 1) {
+    for (let pages = 0; isTruncated && pages < MAX_PAGES; pages += 1) {
       const page = await s3.send(new ListObjectVersionsCommand({ Bucket, ...from }));
       for (const { Size = 0, IsLatest } of page.Versions ?? []) {
         if (IsLatest) files += 1;
         bytes += Size;
       }
-      isCut = page.IsTruncated === true;
+      isTruncated = page.IsTruncated === true;
       from = { KeyMarker: page.NextKeyMarker, VersionIdMarker: page.NextVersionIdMarker };
     }
   } catch (error) {
     if (!isUnauthorized(error)) throw error;
   }
-  const what = isCut ? `size and price of only ${counted(files, 'file')}` : counted(files, 'file');
+  const what = isTruncated ? `size and price of only ${counted(files, 'file')}` : counted(files, 'file');
   const stays = 'empty it in S3, then delete it there';
   return { kind: 'bucket', id: Bucket, what, bytes, billed: [['bucket', bytes / GIB]], stays };
 }

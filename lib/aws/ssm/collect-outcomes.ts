@@ -28,7 +28,10 @@ export interface CollectOptions {
 const POLL_MILLISECONDS = [500, 250, 500, 750, 1000] as const;
 /** The pauses after an urgent command's first poll. They are short for the second in which most such commands end. */
 const URGENT_POLL_MILLISECONDS = [125, 125, 125, 125, 125, 125, 125, 125, 250, 500, 500, 1000] as const;
-/** Up to this many instances are polled one by one, which returns their whole output. More are listed together. */
+/**
+ * If an SSM command went to at most this many instances, each instance's result is polled with its own call, which
+ * returns the whole output. For more instances, one call lists their results together.
+ */
 export const ONE_BY_ONE = 10;
 
 /**
@@ -48,7 +51,9 @@ export async function collectOutcomes(
     instanceIds.length > ONE_BY_ONE
       ? pollList(ssm, commandId, [...open], order.document)
       : pollEach(ssm, commandId, [...open]);
-  const intervals = order.isUrgent ? [firstUrgentPoll(quickest), ...URGENT_POLL_MILLISECONDS] : POLL_MILLISECONDS;
+  const intervals = order.isUrgent
+    ? [chooseFirstUrgentPause(quickest), ...URGENT_POLL_MILLISECONDS]
+    : POLL_MILLISECONDS;
 
   const isOwnCommand = instanceIds.some((id) => getsOwnCommand(order, id));
   const pauseBefore = (poll: number): Milliseconds => {
@@ -90,12 +95,16 @@ function chooseLimitSeconds({ order, punctual, clock, started }: CollectOptions,
   if (clock.monotonic() < started + waitSeconds * SECOND) return waitSeconds;
   const peers = instanceIds.filter((id) => getsOwnCommand(order, id) === hasOwnCommand);
   const late = peers.filter((id) => !punctual.has(id)).length;
-  // A single slow worker doesn't extend the time limit, so that it can't delay the controller (Safety 17).
+  // The longer time limit applies only if at least half of these machines are late. A single late worker never extends
+  // it, so that the worker can't delay the controller (Safety 17).
   return late * 2 >= peers.length && (late > 1 || hasOwnCommand) ? majoritySeconds : waitSeconds;
 }
 
-/** The pause before an urgent command is first polled: 250 ms less than the quickest command so far, within limits. */
-function firstUrgentPoll({ milliseconds = POLL_MILLISECONDS[0] }: CollectOptions['quickest']): number {
+/**
+ * Chooses how long to wait before the first poll for the result of an SSM command that a person waits for: 250 ms less
+ * than the quickest command so far has taken, but between 125 and 750 ms.
+ */
+function chooseFirstUrgentPause({ milliseconds = POLL_MILLISECONDS[0] }: CollectOptions['quickest']): number {
   return Math.max(125, Math.min(750, milliseconds - 250));
 }
 

@@ -43,9 +43,10 @@ export function readInvocationOutcome(invocation: GetCommandInvocationResult): C
       return undefined;
     case 'Success':
     case 'Failed':
-      return ended(invocation, details);
+      return readEndedInvocation(invocation, details);
     case 'TimedOut':
-      // The agent also reports a timeout for the exit code 137, which a shell has after its command was killed.
+      // `TimedOut` doesn't always mean that the script ran too long. The SSM agent also reports it for the exit code
+      // 137, which a shell has after its command was killed.
       return details === 'DeliveryTimedOut'
         ? { kind: 'offline', reason: 'its SSM agent did not take the command within the delivery time' }
         : { kind: 'timeout', reason: 'the script was stopped at its execution time limit, or killed' };
@@ -62,7 +63,7 @@ export function readInvocationOutcome(invocation: GetCommandInvocationResult): C
   }
 }
 
-function ended(invocation: GetCommandInvocationResult, details: string): CommandOutcome {
+function readEndedInvocation(invocation: GetCommandInvocationResult, details: string): CommandOutcome {
   if (details === 'Undeliverable' || details === 'DeliveryTimedOut') {
     return { kind: 'offline', reason: `Systems Manager could not deliver the command (${details})` };
   }
@@ -74,12 +75,14 @@ function ended(invocation: GetCommandInvocationResult, details: string): Command
     const reason = `the script was killed while it ran (signal: ${printableLine(signal)}), for example for lack of memory`;
     return { kind: 'failed', code: SCRIPT_KILLED, reason };
   }
-  // Without a signal, -1 means that the script was never started, for example because the agent had no room for it.
+  // If no signal has killed the script, the exit code -1 means that it was never started, for example because the SSM
+  // agent had no room for it.
   if (exitCode < 0) {
     const reason = `the script was not started: ${printableLine(rawStderr) || 'no reason given'}`;
     return { kind: 'failed', code: details === '' ? 'NotStarted' : details, reason };
   }
-  // The SSM agent appends a line to the output of every failed script. So without any output, the agent itself failed.
+  // A failure without any output means that the SSM agent itself has failed, because the agent appends a line to the
+  // output of every script that fails.
   if (Status === 'Failed' && exitCode <= 1 && stdout === '' && rawStderr === '') {
     const reason = 'its SSM agent could not run the script, usually because the root disk is full or read-only';
     return { kind: 'failed', code: AGENT_FAILED, reason };

@@ -19,10 +19,9 @@ export type DocumentPin = Required<
 export interface DocumentPins {
   of(key: DocumentKey): DocumentPin;
   /**
-   * Call it after Systems Manager refused a command with `InvalidDocument`. If the SSM document has the expected
-   * content and AWS only computes another hash for it, `of` returns AWS's hash from now on.
-   *
-   * @throws DocumentError if it is not the deployed one, or AWS's error if the check fails
+   * Checks an SSM document's content after Systems Manager has refused a command with `InvalidDocument`. If the content
+   * is as expected and AWS only computes another hash for it, the method `of` returns AWS's hash from now on.
+   * @throws DocumentError if the document is missing or has other content, or AWS's error if the check fails
    */
   correct(key: DocumentKey): Promise<void>;
 }
@@ -37,28 +36,34 @@ export class DocumentError extends EverswarmError {
   }
 }
 
-/** The document version to run. CloudFormation never updates a document, and others' new versions don't change it. */
+/**
+ * The version of each SSM document that commands run. Version 1 is always the deployed one, because CloudFormation
+ * never updates a document, and a version that somebody else adds doesn't change it.
+ */
 const VERSION = '1';
 
 export function createDocumentPins(ssm: SSMClient, documentOf: (key: DocumentKey) => ClusterDocument): DocumentPins {
-  /** Systems Manager's hashes of our documents, where they differ from ours. */
-  const learned = new Map<DocumentKey, string>();
+  /**
+   * The hashes that Systems Manager has computed for the cluster's SSM documents, in the cases where they differ from
+   * the hashes that Everswarm computes for the same content.
+   */
+  const awsHashes = new Map<DocumentKey, string>();
   /** The running checks of SSM documents' content. Commands that are refused at the same time share one check. */
   const checks = new Map<DocumentKey, Promise<void>>();
-  const learn = async (key: DocumentKey): Promise<void> => {
+  const verifyAndStoreHash = async (key: DocumentKey): Promise<void> => {
     const { name, content } = documentOf(key);
-    const found = await readDocument(ssm, name);
-    if (found === undefined) {
+    const deployed = await readDocument(ssm, name);
+    if (deployed === undefined) {
       throw new DocumentError(
         'DocumentMissing',
         `The SSM document ${name} does not exist: someone deleted it, or another version of Everswarm is deployed.`,
       );
     }
-    const { hash } = found;
-    if (hash === undefined || !isSame(found.content, content)) {
+    const { hash } = deployed;
+    if (hash === undefined || !isSameJson(deployed.content, content)) {
       throw new DocumentError('DocumentChanged', `Someone replaced the SSM document ${name}, so it was not run.`);
     }
-    learned.set(key, hash);
+    awsHashes.set(key, hash);
   };
   return {
     of(key) {
@@ -66,12 +71,12 @@ export function createDocumentPins(ssm: SSMClient, documentOf: (key: DocumentKey
       return {
         DocumentName: name,
         DocumentVersion: VERSION,
-        DocumentHash: learned.get(key) ?? hash,
+        DocumentHash: awsHashes.get(key) ?? hash,
         DocumentHashType: 'Sha256',
       };
     },
     correct(key) {
-      const check = checks.get(key) ?? learn(key).finally(() => checks.delete(key));
+      const check = checks.get(key) ?? verifyAndStoreHash(key).finally(() => checks.delete(key));
       checks.set(key, check);
       return check;
     },
@@ -104,7 +109,7 @@ function identity(document: DocumentDescription | undefined): readonly unknown[]
 }
 
 /** Compares documents as the agent reads them: white space in JSON does not matter. */
-function isSame(content: string, deployed: string): boolean {
+function isSameJson(content: string, deployed: string): boolean {
   try {
     return isDeepStrictEqual(JSON.parse(content), JSON.parse(deployed));
   } catch (error) {

@@ -20,12 +20,12 @@ export async function findMissingStackParts(
     (await hasTemplate(id, ec2)) ? [] : [`the launch template ${id} of ${group}`],
   );
   const [deployed, ...missingTemplates] = await Promise.all([deployedDocuments(ssm), ...templates]);
-  // Compare the SSM documents' names without their hashes, because an older controller has documents of its own
-  // version.
-  const own = new Set([...deployed].map(withoutHash));
+  // Compare the SSM documents' names without the hash at their end. The cluster may have been deployed by an older
+  // version of Everswarm, whose documents have other content, and so other hashes.
+  const deployedNames = new Set([...deployed].map(withoutHash));
   const documents = REPAIR_DOCUMENTS.flatMap((key) => {
     const { name } = clusterDocument(cluster, key);
-    return own.has(withoutHash(name)) ? [] : [`the SSM document ${name}`];
+    return deployedNames.has(withoutHash(name)) ? [] : [`the SSM document ${name}`];
   });
   return [...missingTemplates.flat(), ...documents];
 }

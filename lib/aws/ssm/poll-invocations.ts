@@ -25,14 +25,18 @@ type UnfinishedInvocation =
 const NOT_LISTED: InvocationPoll = { kind: 'unknown', reason: 'it does not list the command' };
 
 /**
- * Error codes that, right after SendCommand, only mean that the invocation is not listed yet. Our documents have one
- * step, so no request can name a wrong plugin. Source: github.com/grapl-security/grapl/pull/902.
+ * Error codes that, right after SendCommand, only mean that Systems Manager doesn't list the command for the machine
+ * yet. `InvalidPluginName` can't mean anything else, because Everswarm's documents have a single step (plugin). Source:
+ * github.com/grapl-security/grapl/pull/902.
  */
 const TOO_EARLY: ReadonlySet<string> = new Set(['InvocationDoesNotExist', 'InvalidPluginName']);
 
 /** ListCommandInvocations returns at most 50 invocations a page (MaxResults). */
 const INVOCATIONS_PER_PAGE = 50;
-/** Documents whose whole output is needed. A list shows only the first 2,500 characters. */
+/**
+ * The SSM documents whose output must be read with a separate call for each machine, because it is needed in full.
+ * ListCommandInvocations shows only the first 2,500 characters.
+ */
 const WHOLE_OUTPUT: ReadonlySet<DocumentKey> = new Set<DocumentKey>([
   'probe',
   'prove',
@@ -52,9 +56,9 @@ const WHOLE_OUTPUT: ReadonlySet<DocumentKey> = new Set<DocumentKey>([
 ]);
 
 /**
- * A list has only one output for each machine. The agent puts this title between standard output and standard error, and
- * ends an output that it cut to 2,500 characters like this (`TruncateOutput` in aws/amazon-ssm-agent,
- * agent/framework/processor/executer/iohandler).
+ * ListCommandInvocations has one text for a machine's standard output and standard error. The SSM agent puts
+ * `ERROR_TITLE` between the two, and appends `ERROR_CUT` if it has cut the text to 2,500 characters (`TruncateOutput`
+ * in aws/amazon-ssm-agent, agent/framework/processor/executer/iohandler).
  */
 const ERROR_TITLE = '\n----------ERROR-------\n';
 const ERROR_CUT = '---Error truncated----';
@@ -78,13 +82,13 @@ export async function pollList(
   instanceIds: readonly string[],
   document: DocumentKey,
 ): Promise<Map<string, InvocationPoll>> {
-  const wanted = new Set(instanceIds);
+  const requestedIds = new Set(instanceIds);
   const polls = new Map<string, InvocationPoll>();
-  const orElse = (rest: InvocationPoll) => new Map(instanceIds.map((id) => [id, polls.get(id) ?? rest]));
+  const fillMissingWith = (rest: InvocationPoll) => new Map(instanceIds.map((id) => [id, polls.get(id) ?? rest]));
   const incomplete: string[] = [];
   const record = (invocation: CommandInvocation): void => {
     const id = invocation.InstanceId;
-    if (id === undefined || !wanted.has(id)) return;
+    if (id === undefined || !requestedIds.has(id)) return;
     const poll = readListed(invocation);
     const outcome = poll.kind === 'ended' ? poll.outcome : undefined;
     const needsOwnCall =
@@ -98,7 +102,7 @@ export async function pollList(
       const page = await ssm.send(
         new ListCommandInvocationsCommand({
           CommandId: commandId,
-          // Without the details, the list has no exit codes.
+          // Ask for the details, because ListCommandInvocations returns no exit codes without them.
           Details: true,
           MaxResults: INVOCATIONS_PER_PAGE,
           NextToken: token,
@@ -108,13 +112,14 @@ export async function pollList(
       token = page.NextToken;
     } while (token !== undefined && token !== '');
   } catch (error) {
-    return orElse(afterError('ListCommandInvocations', error));
+    return fillMissingWith(toPollAfterError('ListCommandInvocations', error));
   }
-  return new Map([...orElse(NOT_LISTED), ...(await pollEach(ssm, commandId, incomplete))]);
+  return new Map([...fillMissingWith(NOT_LISTED), ...(await pollEach(ssm, commandId, incomplete))]);
 }
 
 function readListed({ Status, StatusDetails, CommandPlugins }: CommandInvocation): InvocationPoll {
-  // Our documents have one step, so there is one plugin; none before the agent answers.
+  // Systems Manager lists one result (plugin) for each step of a document, and Everswarm's documents have one step.
+  // There is no result before the SSM agent has answered.
   const plugin = CommandPlugins?.[0];
   const [stdout = '', stderr = ''] = (plugin?.Output ?? '').split(ERROR_TITLE, 2);
   return readInvocation({
@@ -132,7 +137,10 @@ function readInvocation(invocation: GetCommandInvocationResult): InvocationPoll 
   return { kind: invocation.Status === 'Pending' || invocation.Status === 'Delayed' ? 'waiting' : 'inProgress' };
 }
 
-/** Whether the command has ended, but the list lacks its result. */
+/**
+ * Whether a command seems to have failed on a machine only because its entry in ListCommandInvocations has no exit code
+ * and no output yet.
+ */
 function lacksDetails(outcome: CommandOutcome | undefined, { CommandPlugins }: CommandInvocation): boolean {
   return outcome?.kind === 'failed' && CommandPlugins?.[0] === undefined;
 }
@@ -142,8 +150,9 @@ function needsWholeOutput(outcome: CommandOutcome | undefined, document: Documen
 }
 
 /**
- * Whether the list doesn't show why a command failed. The reason is at the end of standard error, which the list may have
- * cut off. If the agent itself failed, the list has the agent's words in place of the script's output.
+ * Whether a command has failed, and its entry in ListCommandInvocations doesn't show why. The reason is at the end of
+ * standard error, which that call may have cut off. If the SSM agent itself failed, the entry has the agent's words in
+ * place of the script's output.
  */
 function hidesReason({ Status, CommandPlugins }: CommandInvocation): boolean {
   const output = CommandPlugins?.[0]?.Output;
@@ -157,11 +166,11 @@ async function pollOne(ssm: SSMClient, commandId: string, instanceId: string): P
       await ssm.send(new GetCommandInvocationCommand({ CommandId: commandId, InstanceId: instanceId })),
     );
   } catch (error) {
-    return afterError('GetCommandInvocation', error);
+    return toPollAfterError('GetCommandInvocation', error);
   }
 }
 
-function afterError(call: string, error: unknown): InvocationPoll {
+function toPollAfterError(call: string, error: unknown): InvocationPoll {
   const code = errorCode(error);
   if (TOO_EARLY.has(code)) return NOT_LISTED;
   if (isUnavailable(error)) return { kind: 'unknown', reason: `${call} failed with ${code}` };

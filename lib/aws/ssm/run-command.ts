@@ -34,13 +34,15 @@ export interface CommandRequest {
    * @default `waitSeconds`
    */
   readonly majoritySeconds?: number | undefined;
-  /** A person waits for the result, so it is polled more often at first. @default false */
+  /** True if a person waits for the command's result, which is then polled more often at first. @default false */
   readonly isUrgent?: boolean | undefined;
   /** When this signal aborts, commands that have not ended get the outcome `timeout`. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A request with its time limits. */
+/**
+ * A request for an SSM command in which both time limits are set, either by the caller or from the document's defaults.
+ */
 export interface TimedCommand extends CommandRequest {
   readonly deliverySeconds: number;
   readonly waitSeconds: number;
@@ -110,8 +112,9 @@ function groupIntoCommands({ instanceIds, alone }: CommandRequest): readonly (re
 }
 
 /**
- * Runs the command on these machines. Those that it doesn't reach in time may be queued behind a dead one, so they get a
- * second command, in reverse order. A machine that gets both changes nothing twice (`lib/controller/act/script.ts`).
+ * Runs an SSM command on these machines. Machines that the command doesn't reach in time may be queued behind a dead
+ * machine, so they get a second command, in reverse order. A machine that receives both commands makes the change only
+ * once (`lib/controller/act/script.ts`).
  */
 async function runOn(sending: Sending, instanceIds: readonly string[]): Promise<void> {
   const { order } = sending;
@@ -119,9 +122,10 @@ async function runOn(sending: Sending, instanceIds: readonly string[]): Promise<
   const collect = (sent: SentCommand) =>
     collectOutcomes(sending, sent, (undelivered) => {
       if (sent.instanceIds.length === 1 || order.deliverySeconds >= order.waitSeconds) return;
-      const patient = { ...sending, order: { ...order, deliverySeconds: order.waitSeconds } };
-      const second = runOn(patient, undelivered.toReversed());
-      // The second command is awaited only at the end. Until then, its error must not count as unhandled.
+      const withLongerDelivery = { ...sending, order: { ...order, deliverySeconds: order.waitSeconds } };
+      const second = runOn(withLongerDelivery, undelivered.toReversed());
+      // The repeated command is awaited only at the end of this function. The empty handler keeps Node.js from treating
+      // an earlier error as an unhandled rejection.
       second.catch(() => undefined);
       repeats.push(second);
     });
@@ -139,18 +143,21 @@ async function send(sending: Sending, instanceIds: readonly string[]): Promise<S
   try {
     return [await sendPinned(sending, instanceIds)];
   } catch (error) {
-    if (isThrottle(error) && (await pauseInTime(sending))) return await send(sending, instanceIds);
+    if (isThrottle(error) && (await pauseIfTimeRemains(sending))) return await send(sending, instanceIds);
     if (errorCode(error) === 'InvalidInstanceId') return await sendToOnline(sending, instanceIds);
-    const isOwn = error instanceof DocumentError;
-    if (!isOwn && !isAwsError(error) && !(error instanceof IncompleteAnswerError)) throw error;
-    const reason = isOwn ? error.message : `SendCommand: ${errorMessage(error)}`;
+    const isDocumentError = error instanceof DocumentError;
+    if (!isDocumentError && !isAwsError(error) && !(error instanceof IncompleteAnswerError)) throw error;
+    const reason = isDocumentError ? error.message : `SendCommand: ${errorMessage(error)}`;
     for (const id of instanceIds) sending.outcomes.set(id, { kind: 'failed', code: errorCode(error), reason });
     return [];
   }
 }
 
-/** Pauses before another attempt. @returns false if the command would then be too late */
-async function pauseInTime({ clock, order, started }: Sending): Promise<boolean> {
+/**
+ * Pauses before SendCommand is tried again after throttling.
+ * @returns false if there is no time for another attempt within the command's time limits, or if its signal aborts
+ */
+async function pauseIfTimeRemains({ clock, order, started }: Sending): Promise<boolean> {
   const deadline = started + Math.min(order.deliverySeconds, order.waitSeconds) * SECOND;
   if (clock.monotonic() + THROTTLED_PAUSE_MILLISECONDS >= deadline) return false;
   return await clock.sleep(THROTTLED_PAUSE_MILLISECONDS, order.signal).then(

@@ -16,27 +16,27 @@ const NOT_DEPLOYED: ReadonlySet<string> = new Set(['DocumentMissing', 'AccessDen
  */
 export function runnerForEitherVersion(options: Parameters<typeof createCommandRunner>[0]): CommandRunner {
   const { cluster } = options;
-  const own = createCommandRunner(options);
+  const currentRunner = createCommandRunner(options);
   /**
    * For each SSM document, the runner that last succeeded with an older version of it. It is remembered because a
    * session sends many commands, and each refused version costs two calls.
    */
-  const found = new Map<DocumentKey, CommandRunner>();
+  const olderRunners = new Map<DocumentKey, CommandRunner>();
   return {
     async run(request) {
-      const known = await found.get(request.document)?.run(request);
-      if (known !== undefined && !isNotDeployed(known)) return known;
-      found.delete(request.document);
-      const outcomes = await own.run(request);
+      const rememberedOutcomes = await olderRunners.get(request.document)?.run(request);
+      if (rememberedOutcomes !== undefined && !isNotDeployed(rememberedOutcomes)) return rememberedOutcomes;
+      olderRunners.delete(request.document);
+      const outcomes = await currentRunner.run(request);
       if (!isNotDeployed(outcomes)) return outcomes;
       const { name } = clusterDocument(cluster, request.document);
       for (const released of releasedDocuments(cluster, request.document)) {
         if (released.name === name) continue;
         const runner = createCommandRunner({ ...options, documentOf: () => released });
-        const others = await runner.run(request);
-        if (isNotDeployed(others)) continue;
-        found.set(request.document, runner);
-        return others;
+        const olderOutcomes = await runner.run(request);
+        if (isNotDeployed(olderOutcomes)) continue;
+        olderRunners.set(request.document, runner);
+        return olderOutcomes;
       }
       return outcomes;
     },

@@ -82,17 +82,19 @@ export function cancellations(error: unknown): readonly string[] {
  */
 export function readItemFromError(error: unknown): Readonly<Record<string, unknown>> | undefined {
   const item: unknown = error instanceof Error ? Reflect.get(error, 'Item') : undefined;
-  return typeof item === 'object' && item !== null ? plainMap(item) : undefined;
+  return typeof item === 'object' && item !== null ? unmarshallMap(item) : undefined;
 }
 
-function plainMap(attributes: object): Readonly<Record<string, unknown>> {
-  return Object.fromEntries(Object.entries(attributes).map(([name, attribute]) => [name, plain(attribute)]));
+function unmarshallMap(attributes: object): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(
+    Object.entries(attributes).map(([name, attribute]) => [name, unmarshallAttribute(attribute)]),
+  );
 }
 
-function plain(attribute: unknown): unknown {
+function unmarshallAttribute(attribute: unknown): unknown {
   if (typeof attribute !== 'object' || attribute === null) return attribute;
   const map: unknown = Reflect.get(attribute, 'M');
-  if (typeof map === 'object' && map !== null) return plainMap(map);
+  if (typeof map === 'object' && map !== null) return unmarshallMap(map);
   const number: unknown = Reflect.get(attribute, 'N');
   return typeof number === 'string' ? Number(number) : Reflect.get(attribute, 'S');
 }

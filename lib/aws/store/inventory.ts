@@ -1,6 +1,7 @@
 /**
- * What the table remembers about a stack, so that a later plan can be checked against it after the stack's services
- * are gone. The command line writes this record, and the controller never reads it.
+ * The DynamoDB record of a stack's services and of how they use their disks (the inventory). `everswarm deploy` checks
+ * a later deployment against it, even after the stack's services are gone. The command line writes this record, and the
+ * controller never reads it.
  */
 
 import * as z from 'zod';
@@ -38,13 +39,14 @@ const DATABASE_ON_DISK = z.object({
   server: text,
   /** The data folder, as a path from the top of the disk. */
   folder: text,
-  /** The major version of the data. @default it is unknown */
+  /** The major version of the database server whose format the files have. @default it is unknown */
   version: text.optional(),
   /**
-   * True if a person has agreed that the database server leaves this data for another folder or disk. @default false
+   * True if a person has agreed that the database server stops using these files, and uses another folder or disk
+   * instead. @default false
    */
   isAbandoned: z.boolean().optional(),
-  /** A hash of the image that opened the data last. @default it is unknown */
+  /** A hash of the Docker image whose database server has opened these files last. @default it is unknown */
   image: z.string().optional(),
 });
 
@@ -56,13 +58,19 @@ const REMEMBERED_DISK = z.object({
   uses: z.array(DISK_USE),
   /** The databases whose files are on the disk. @default it is unknown whether the disk has a database */
   databases: z.array(DATABASE_ON_DISK).optional(),
-  /** The ID of the restored disk that `databases` describes. @default no restore has replaced the disk */
+  /**
+   * If the disk was restored from a backup: the ID of the EBS volume that the restore created, and whose contents the
+   * field `databases` describes. @default no restore has replaced the disk
+   */
   restoredDisk: z.string().optional(),
 });
 
 export type InventoryRecord = Stored<typeof INVENTORY_RECORD>;
 export const INVENTORY_RECORD = z.object({
-  /** The services that the stack had last. `DiskUse` explains the fields. */
+  /**
+   * The services of the stack's last deployment. `program` is a hash of a service's command and of the folder from
+   * which its image is built, as in `DiskUse`.
+   */
   services: z.array(z.object({ name: text, program: z.string().optional() })),
   disks: z.array(REMEMBERED_DISK),
   /** Whether the stack's `env_file`s were read literally, or as `docker compose` parses them. @default it is unknown */

@@ -46,7 +46,8 @@ const DEPLOYMENT = {
   resource: z.string().optional(),
   publicAddresses: z.array(z.string()).optional(),
   ingress: INGRESS_DEPLOYMENT.optional(),
-  // `satisfies` makes the compiler ask for every field, because a missing one would be lost without an error.
+  // `satisfies` makes the compiler demand a schema for every field of `Deployment`. A field without a schema would
+  // silently be dropped when the item is read.
 } satisfies Record<keyof Deployment, z.ZodType>;
 
 const PIN = z.object({
@@ -84,9 +85,9 @@ export const readLease = (key: ItemKey, item: TableItem): LeaseItem => parseItem
 /** Reads from a rollout's DynamoDB item how often operators have paused or resumed the rollout. */
 export const readDecisions = (key: ItemKey, item: TableItem): number => parseItem(DECISIONS, key, item).decisions;
 export const readStatus = (key: ItemKey, item: TableItem): ClusterStatus => parseItem(STATUS, key, item);
-export const readEvent = (key: ItemKey, item: TableItem): EventRecord => parseItem(EVENT, key, withLater(item));
+export const readEvent = (key: ItemKey, item: TableItem): EventRecord => parseItem(EVENT, key, mergeLaterFields(item));
 export const readNotice = (key: ItemKey, item: TableItem): LoggedNotice =>
-  parseItem(EVENT.required({ notice: true }), key, withLater(item));
+  parseItem(EVENT.required({ notice: true }), key, mergeLaterFields(item));
 
 export function readCommitted(key: ItemKey, item: TableItem): CommittedSpec {
   const { spec, notify, access, images: pins, ...rest } = parseItem(COMMITTED, key, item);
@@ -112,9 +113,10 @@ export function readSpecRemains(key: ItemKey, item: TableItem): Omit<UnreadableS
 }
 
 /**
- * Converts a committed spec to its item. The spec is one attribute of JSON text, which people can read and which avoids
- * DynamoDB's limits on depth and numbers. `notify` and the roles are separate attributes, because a failed update can
- * bring back an older controller that refuses a text with them.
+ * Converts a version of the cluster's settings (`swarm.yaml`) to its DynamoDB item. The settings are one attribute of
+ * JSON text, which people can read and which avoids DynamoDB's limits on depth and numbers.
+ * `notify` and the roles are separate attributes, because a failed update can bring back an older controller, which
+ * would refuse settings that contain them.
  */
 export function writeCommitted(committed: CommittedSpec): TableItem {
   const { notify, ...spec } = committed.spec;
@@ -122,8 +124,9 @@ export function writeCommitted(committed: CommittedSpec): TableItem {
 }
 
 /**
- * Converts an event to its item. Older versions refuse the whole log if one event has a kind or a notice that they
- * don't know. So an event about services is stored as a warning, and `readEvent` takes the rest from `later`.
+ * Converts an event to its DynamoDB item. Older versions of Everswarm refuse the whole log if one event has a kind or a
+ * notification that they don't know. So an event about services is stored with the kind `warning`. Its real kind and
+ * its notification go into the attribute `later`, from which `readEvent` restores them.
  */
 export function writeEvent(event: EventRecord): TableItem {
   if (event.kind !== 'service') return storable(event);
@@ -131,13 +134,14 @@ export function writeEvent(event: EventRecord): TableItem {
   return storable({ ...known, kind: 'warning', later: { kind, ...(notice && { notice }) } });
 }
 
-function withLater(item: TableItem): TableItem {
+function mergeLaterFields(item: TableItem): TableItem {
   return { ...item, ...Object(item['later']) };
 }
 
 /**
- * Removes all attributes that are `undefined` or null, which both mean absent, in writes and in reads. Earlier versions
- * stored null, and all versions can read an absent attribute.
+ * Returns a copy of an object without the fields that are `undefined` or null, at any depth. It is applied to DynamoDB
+ * items before they are written and after they are read, because both values mean "absent". Earlier versions of
+ * Everswarm stored null, and all versions can read an absent attribute.
  */
 export function storable(value: object): TableItem {
   const present = Object.entries(value).filter(([, part]) => part !== undefined && part !== null);
@@ -153,8 +157,8 @@ function storablePart(part: unknown): unknown {
 export function parseItem<T extends z.ZodType>(schema: T, key: ItemKey, item: TableItem): z.output<T> {
   const result = z.safeParse(schema, storable(item));
   if (result.success) return result.data;
-  const found = result.error.issues.slice(0, 3).map((issue) => `${issue.path.join('.')}: ${issue.message}`);
-  throw new GarbledItemError(key, printableLine(found.join('; ')));
+  const problems = result.error.issues.slice(0, 3).map((issue) => `${issue.path.join('.')}: ${issue.message}`);
+  throw new GarbledItemError(key, printableLine(problems.join('; ')));
 }
 
 export type ItemReader<T> = (key: ItemKey, item: TableItem) => T;

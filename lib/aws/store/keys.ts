@@ -3,19 +3,21 @@ import type { Timestamp } from '../../base/time.ts';
 import type { EventRecord } from './store.ts';
 
 /**
- * Keys of the table (`pk`, `sk`, both text). All items of a cluster share a partition, so that one query reads its state;
- * only its events (`EVENT#`, `STACK#`, `UNSENT#`, `INVENTORY#`) and its messages (`deliveries.ts`) have their own. Items
- * that are read together share a prefix. Numbers in keys are padded, so that text order is their numeric order.
+ * The sort keys (`sk`) of the items in the cluster's DynamoDB table. Like the partition key (`pk`), they are text.
+ *
+ * All items of a cluster share a partition, so that one query reads its state. Only its events (`EVENT#`, `STACK#`,
+ * `UNSENT#`, `INVENTORY#`) and its sent notifications (`deliveries.ts`) have partitions of their own. Items that are read
+ * together share a prefix. Numbers in keys are padded, so that their order as text is their numeric order.
  *
  * | sk                                 | holds                                                             |
  * | ---------------------------------- | ----------------------------------------------------------------- |
- * | `LEASE`                            | owner, fence, leaseUntil, wanted, done                            |
- * | `STATE#SPEC`                       | the newest spec                                                   |
- * | other `STATE#…`                    | the records: see `record-kinds.ts`                                |
- * | `SPEC#<version>`                   | every version of the spec                                         |
+ * | `LEASE`                            | the controller's lock: owner, fence, leaseUntil, wanted, done     |
+ * | `STATE#SPEC`                       | the newest version of `swarm.yaml`                                |
+ * | other `STATE#…`                    | the controller's records: see `record-kinds.ts`                   |
+ * | `SPEC#<version>`                   | every version of `swarm.yaml`                                     |
  * | `SECRETS#<stack>`                  | that a stack uses stored secrets: see `../stack-secrets.ts`       |
  * | `IMAGES`                           | which built images were in use: `../leftovers/image-notes.ts`     |
- * | `STATUS`                           | the result of the last pass                                       |
+ * | `STATUS`                           | the cluster's status after the controller's last check            |
  * | `UNSENT#<hash>`                    | an event that EventBridge has not got yet; also with `expiresAt`  |
  * | `UNSENT-SERVICE#<hash>`            | the same about services; former controllers don't read it         |
  * | `STACK#<stack>`                    | the newest event about a stack's deployment or removal            |
@@ -86,7 +88,7 @@ export function inventoryKey(stack: string): string {
 }
 
 export function versionKey(version: number): string {
-  return `${PREFIX.version}${padded(version, 9)}`;
+  return `${PREFIX.version}${padWithZeros(version, 9)}`;
 }
 
 /**
@@ -95,7 +97,7 @@ export function versionKey(version: number): string {
  * @param id makes the keys of two writers differ
  */
 export function eventKey(event: EventRecord, serial: number, id: string): string {
-  return `${eventsFrom(event.at)}#${padded(event.fence ?? 0, 12)}#${padded(serial, 9)}#${id}`;
+  return `${eventsFrom(event.at)}#${padWithZeros(event.fence ?? 0, 12)}#${padWithZeros(serial, 9)}#${id}`;
 }
 
 /**
@@ -110,7 +112,7 @@ export function unsentKey(id: string): string {
 
 /** The lowest key of all events at or after a time. */
 export function eventsFrom(at: Timestamp): string {
-  return `${PREFIX.event}${padded(Math.max(0, Math.floor(at)), 15)}`;
+  return `${PREFIX.event}${padWithZeros(Math.max(0, Math.floor(at)), 15)}`;
 }
 
 /** Reads the time from an event's sort key. Returns 0 if the key has no time. */
@@ -121,6 +123,6 @@ export function timeOfEventKey(sk: string): Timestamp {
 /** Higher than every event's key, because `~` sorts after all digits. */
 export const AFTER_ALL_EVENTS = `${PREFIX.event}~`;
 
-function padded(value: number, digits: number): string {
+function padWithZeros(value: number, digits: number): string {
   return String(value).padStart(digits, '0');
 }

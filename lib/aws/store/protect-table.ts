@@ -29,7 +29,9 @@ export async function protectTable(
     const { Table } = await dynamo.send(new DescribeTableCommand({ TableName }));
     if (Table?.TableStatus !== 'ACTIVE') return undefined;
     if ((Table.DeletionProtectionEnabled ?? false) === DeletionProtectionEnabled) return true;
-    await request(clock, () => dynamo.send(new UpdateTableCommand({ TableName, DeletionProtectionEnabled })));
+    await requestTableChange(clock, () =>
+      dynamo.send(new UpdateTableCommand({ TableName, DeletionProtectionEnabled })),
+    );
     return undefined;
   };
   try {
@@ -42,9 +44,10 @@ export async function protectTable(
 }
 
 /** Sends a change of the table. If another change has just begun, it returns quietly, and the caller checks again. */
-async function request(clock: Clock, send: () => Promise<unknown>): Promise<void> {
+async function requestTableChange(clock: Clock, send: () => Promise<unknown>): Promise<void> {
   try {
-    // DynamoDB allows one change of the protection in 15 s. A rollback can come sooner.
+    // Retry while DynamoDB throttles the change. It allows only one change of a table's deletion protection in 15 s,
+    // and a rollback of CloudFormation can ask for the next one sooner.
     await untilAccepted(clock, 'ThrottlingException', send);
   } catch (error) {
     if (errorCode(error) !== 'ResourceInUseException') throw error;

@@ -33,7 +33,7 @@ interface StoredKind<R> {
   readonly words: string;
   /** The schema of the item. Its result is `undefined` if an operator has withdrawn the record. */
   readonly schema: z.ZodType<R | undefined>;
-  /** Returns what the item holds. @default the record's fields */
+  /** Converts a record to the attributes of its DynamoDB item. @default the attributes are the record's fields */
   attributes?(record: R): object;
 }
 

@@ -3,9 +3,9 @@ import { takeWithinBytes } from '../../cluster/stored.ts';
 import type { ClusterStatus } from './store.ts';
 
 /**
- * Limits for the lists of a stored status, in bytes of JSON. DynamoDB refuses items above 400 KB, which would fail
- * every run of the controller. Postponed (held) actions for a thousand machines, with different reasons, come close to
- * that.
+ * How many bytes of JSON the list of postponed (held) actions may take in the cluster's stored status. The constants
+ * below limit the other lists. DynamoDB refuses items above 400 KB, which would fail every run of the controller, and
+ * postponed actions with different reasons for a thousand machines come close to that.
  * Source: https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/ServiceQuotas.html (item size)
  */
 const HELD_BYTES = 120_000;
@@ -13,16 +13,25 @@ const FINDINGS_BYTES = 20_000;
 const FAILURES_BYTES = 20_000;
 const UNLOGGED_BYTES = 20_000;
 const WAITING_BYTES = 80_000;
-/** The limit for the list of machines, which fits about 2,400. The loss of a machine beyond it is not reported. */
+/**
+ * How many bytes of the stored status the instance IDs of the working machines may take. About 2,400 IDs fit. If a
+ * machine whose ID doesn't fit is lost, no event reports that.
+ */
 const MACHINES_BYTES = 50_000;
 const LOST_BYTES = 20_000;
 const UNPLACED_BYTES = 20_000;
-/** The limit for the last known states of services' disks, which fits about 120 disks. */
+/** How many bytes of the stored status the last known states of services' disks may take. About 120 disks fit. */
 const KNOWN_BYTES = 20_000;
-/** The limit for machines with full disks, which fits about 200. A single entry is enough to keep the alarm on. */
+/**
+ * How many bytes of the stored status the list of machines with full disks may take. About 200 machines fit, and a
+ * single one keeps the alarm on.
+ */
 const MACHINE_DISKS_BYTES = 10_000;
 
-/** The status with its lists cut to the limits. Keeps their first entries. */
+/**
+ * Shortens the lists in the cluster's status, so that the status fits into one DynamoDB item. Each list keeps its first
+ * entries.
+ */
 export function storableStatus(status: ClusterStatus): ClusterStatus {
   const { held, waiting, machines, loads, unlogged, failures, known, findings } = status;
   return {
@@ -31,7 +40,7 @@ export function storableStatus(status: ClusterStatus): ClusterStatus {
     waiting: takeWithinBytes(waiting, WAITING_BYTES),
     ...(findings && { findings: takeWithinBytes(findings, FINDINGS_BYTES) }),
     ...(failures && { failures: takeWithinBytes(failures, FAILURES_BYTES) }),
-    ...(known && { known: storableKnown(known) }),
+    ...(known && { known: truncateLastKnown(known) }),
     ...(unlogged && { unlogged: takeWithinBytes(unlogged, UNLOGGED_BYTES) }),
     ...(machines === undefined
       ? {}
@@ -51,7 +60,7 @@ export function storableStatus(status: ClusterStatus): ClusterStatus {
   };
 }
 
-function storableKnown(known: LastKnown): LastKnown {
+function truncateLastKnown(known: LastKnown): LastKnown {
   const { disks, machineDisks } = known;
   return {
     ...known,

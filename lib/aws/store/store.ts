@@ -32,8 +32,9 @@ import type { CommittedSpec } from '../../spec/spec.ts';
 import type { InventoryRecord } from './inventory.ts';
 
 /**
- * The lock that lets only one run of the controller act. The number `fence` grows each time the lock is taken, and
- * every later write checks it.
+ * The expiring lock in DynamoDB that lets only one run of the controller act. `fence` is a number that grows each time
+ * the lock is taken. Each write that needs the lock checks this number, so that a run which has lost the lock can't
+ * write.
  */
 export interface Lease {
   readonly owner: string;
@@ -96,7 +97,10 @@ export const EVENT_KINDS = [
 /** Cleans the text of events. They are kept for 30 days, and older versions stored them uncleaned. */
 const cleanText = z.string().transform(printableLine);
 
-/** `EventNotice` has its own declaration, because its fields are among the package's public types. */
+/**
+ * The schema of the notification that an event sends to EventBridge. The type `EventNotice` is declared separately and
+ * not derived from this schema, because its fields are among the package's public types.
+ */
 const NOTICE: z.ZodType<EventNotice> = z.object({
   type: z.enum(SWARM_EVENT),
   id: z.string(),
@@ -127,14 +131,17 @@ const STACK_MOUNTS = z.record(z.string(), z.record(z.string(), z.string()));
 /** What a restore of the Swarm does to a stack that has changed since the backup (decision 50). */
 export type StackSetback = Stored<typeof STACK_SETBACK>;
 const STACK_SETBACK = z.object({
-  /** The release in the backup. @default there is none, or the event log doesn't know it */
+  /**
+   * The release that the stack ran when the backup was taken, and to which the restore returns it. @default the backup
+   * has no release of the stack, or the event log doesn't know it
+   */
   returnsTo: z.object({ number: count, commit: cleanText.optional(), at: time.optional() }).optional(),
   /** The disks of the stack's last release. @default an earlier version of Everswarm made that release */
   mounts: STACK_MOUNTS.optional(),
   wasRemoved: z.boolean(),
   /**
-   * The snapshots that the Swarm is restored from. The restore is done once a manager has an EBS volume that was made
-   * from one of them and isn't in `formerVolumes`.
+   * The IDs of the EBS snapshots that the Swarm is restored from. The restore is done once a manager has an EBS volume
+   * that was made from one of these snapshots, and that isn't among the earlier volumes in `formerVolumes`.
    */
   snapshots: z.array(z.string()),
   formerVolumes: z.array(z.string()),
@@ -183,7 +190,10 @@ const HELD_NOTED = z.object({
   reason: z.string(),
   /** When the controller first postponed the action, in milliseconds since the epoch. */
   since: time.optional(),
-  /** Set if this entry postpones nothing, and only reports that a disk has waited too long. Names the kind of wait. */
+  /**
+   * The kind of wait, if this entry is no postponed action but only reports that the controller has waited too long for
+   * a volume's disk. Absent in all other entries.
+   */
   waitKind: z.string().optional(),
 });
 
@@ -217,7 +227,10 @@ export const STATUS = z.object({
   strangers: STRANGERS_NOTED.optional(),
   /** The machines that are in service or lost; `undefined` only in statuses of older versions. */
   machines: MACHINES_NOTED.optional(),
-  /** What was last known about the cluster, for times when it can't be observed. @default nothing is known */
+  /**
+   * The last known state of the managers, the groups and the disks. It stands in for the current state while the
+   * machines don't answer. @default nothing is known
+   */
   known: LAST_KNOWN.optional(),
   /** The problems that the controller has found, for alert mails. @default none, or the status of an older version */
   findings: z.array(STORED_FINDING).optional(),
@@ -225,13 +238,19 @@ export const STATUS = z.object({
   silentSince: time.optional(),
   /** For how many milliseconds of the current incident (since `notWholeSince`) the quorum was unknown. @default 0 */
   silentFor: count.optional(),
-  /** What the controller has noted about the load of scaling groups; `undefined` if all groups have fixed sizes. */
+  /**
+   * What the controller last found out about the load of the groups of machines that grow and shrink automatically,
+   * such as tasks that fit on no machine. `undefined` if all groups have fixed sizes.
+   */
   loads: LOADS_NOTED.optional(),
   /** Events for EventBridge that could not be written to the event log yet. @default none */
   unlogged: z.array(EVENT).optional(),
   /** Actions whose last attempt has failed. @default none */
   failures: z.array(ACTION_FAILURE).optional(),
-  /** The controller's side tasks that ran slowly, each with the time until which repairs go first. @default none */
+  /**
+   * The controller's background work that was slow, each with the time until which it is skipped during repairs.
+   * @default none
+   */
   slow: z.array(z.object({ work: z.string(), until: time })).optional(),
 });
 
@@ -253,10 +272,11 @@ export interface StoredState {
  */
 type SharedKind = 'rollouts' | 'orders' | 'diskOrders' | 'recovery' | 'pause' | 'retry';
 /**
- * The kinds of records that are written without the controller's lock, on condition that their revision is the next.
+ * The kinds of DynamoDB records that are written without the controller's lock. Each has a revision number instead, and
+ * a write succeeds only if it raises the stored number by one.
  */
 export type RevisedKind = 'watch' | 'scaling' | 'jobs';
-/** Records that are replaced, but never removed. */
+/** The kinds of the controller's DynamoDB records that are only ever overwritten, and never deleted. */
 type LastingKind =
   | 'launches'
   | 'genesis'
@@ -270,9 +290,9 @@ type LastingKind =
   | 'backupCheck'
   | RevisedKind;
 
-/** The kinds that `put` writes. */
+/** The kinds of DynamoDB records that only the controller writes, under its lock, with `Store.put`. */
 export type PutKind = Exclude<RecordKind, SharedKind | RevisedKind>;
-/** The kinds that `remove` deletes. */
+/** The kinds of DynamoDB records that the controller may delete with `Store.remove`. */
 export type RemovedKind = Exclude<RecordKind, LastingKind>;
 
 /** One DynamoDB table with a cluster's settings and their history, and the controller's lock, records and events. */
@@ -285,13 +305,19 @@ export interface Store {
   release(lease: Lease, seen: number): Promise<LeaseRelease>;
 
   /**
-   * Reads the newest spec (`undefined` before the first commit) and the records in one strongly consistent read. Look at
-   * `records.unreadable` before you take a record for absent.
-   * @throws GarbledItemError only for the spec. With `onUnreadableSpec`, `committed` is `undefined` instead
+   * Reads the newest stored `swarm.yaml` (`committed`, which is `undefined` if none is stored yet) and the controller's
+   * records in one strongly consistent read. A record that seems absent may only be invalid, so check
+   * `records.unreadable`.
+   * @throws GarbledItemError if the stored `swarm.yaml` is invalid. If `onUnreadableSpec` is given, it is called
+   * instead, and `committed` is `undefined`
    */
   load(onUnreadableSpec?: (spec: UnreadableSpec) => void): Promise<StoredState>;
   version(version: number): Promise<CommittedSpec | undefined>;
-  /** Stores version `based + 1` if `based` is still the newest version (0 for none). @throws SpecConflictError */
+  /**
+   * Stores the cluster's settings as version `based + 1`, if `based` is still the newest stored version. `based` is 0
+   * for the first version.
+   * @throws SpecConflictError if somebody else has stored a newer version
+   */
   commit(based: number, next: Omit<CommittedSpec, 'version'>): Promise<CommittedSpec>;
 
   /** Replaces the record with the same id. @throws LeaseLostError */
@@ -333,7 +359,12 @@ export interface Store {
    * @returns the request in force
    */
   setRecovery(recovery: Recovery | undefined): Promise<Recovery | undefined>;
-  /** Records that a recovery begins. @returns false if it is no longer in force @throws LeaseLostError */
+  /**
+   * Records that the controller begins the recovery of the Swarm that an operator has requested. From then on, the
+   * request can't be withdrawn.
+   * @returns false if the operator has withdrawn or replaced the request meanwhile
+   * @throws LeaseLostError
+   */
   beginRecovery(lease: Lease, recovery: Recovery): Promise<boolean>;
 
   /**
@@ -348,15 +379,19 @@ export interface Store {
    */
   log(events: readonly EventRecord[]): Promise<void>;
   /**
-   * Stores the record and logs its events in one transaction. It doesn't need the controller's lock.
-   * @returns false if the stored record is not the revision before this one
+   * Stores a record that has a revision number, and adds the given events to the log in the same transaction. It
+   * doesn't need the controller's lock.
+   * @returns false, with nothing written, if the stored record's revision is not `record.revision - 1`
    */
   putRevised<K extends RevisedKind>(
     kind: K,
     record: RecordOf<K> & { readonly revision: number },
     events: readonly EventRecord[],
   ): Promise<boolean>;
-  /** Stores the record of the services in trouble and logs its events, as `putRevised` does. */
+  /**
+   * Stores the record of which services are down or in other trouble, and adds the given events to the log. It is
+   * `putRevised` for the kind `watch`.
+   */
   putWatch(record: WatchRecord & { readonly revision: number }, events: readonly EventRecord[]): Promise<boolean>;
   /** Lists the events that EventBridge has not got yet, oldest first. An event is given up after a day. */
   unsent(): Promise<readonly LoggedNotice[]>;

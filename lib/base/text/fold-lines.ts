@@ -35,7 +35,7 @@ function findRepeatedBlock(keys: readonly string[], start: number) {
     let end = start + size;
     while (end < keys.length && keys[end] === keys[end - size]) end++;
     const repeats = Math.floor((end - start) / size) - 1;
-    // The count takes a line, too, so folding a single line would save nothing.
+    // Fold only if at least two lines disappear, because the note that counts the repetitions takes a line itself.
     if (size * repeats > 1) return { size, repeats };
   }
   return { size: 1, repeats: 0 };

@@ -20,11 +20,17 @@ interface Letters {
   readonly at: readonly number[];
 }
 
-/** A run of this many letters and digits doesn't match a secret by chance. */
+/**
+ * How many letters and digits in a row a text must share with a secret to count as a match. So many don't match by
+ * chance.
+ */
 const MIN_MATCH = 12;
 /** A secret with at least this many characters is also hidden inside a word. A shorter one must be a whole word. */
 const MIN_LENGTH_INSIDE_WORDS = 8;
-/** The number of a secret's first characters that are looked for before the `…` of a text that was cut. */
+/**
+ * If a text was cut with `…`, it may end in the beginning of a secret. This is how many of the secret's first
+ * characters are searched for before the `…`.
+ */
 const BEFORE_CUT = 4;
 const LETTER = /[\p{L}\p{N}]/u;
 
@@ -35,7 +41,10 @@ const LETTER = /[\p{L}\p{N}]/u;
 export class Mask {
   readonly #entries = new Map<string, Entry>();
   readonly #short: Entry[] = [];
-  /** For each run of `MIN_MATCH` letters, the secrets that contain the run, and at which of their letters it begins. */
+  /**
+   * An index for finding secrets in a text. Its keys are sequences of `MIN_MATCH` letters and digits. Each key maps to
+   * the secrets that contain the sequence, and to its position among each secret's letters and digits.
+   */
   readonly #index = new Map<string, Map<Entry, number>>();
   readonly #names = new Set<string>();
 
@@ -70,7 +79,7 @@ export class Mask {
 
   readonly hide = (text: string): string => {
     if (this.isEmpty) return text;
-    const spans = [...this.#longIn(text), ...this.#shortIn(text), ...this.#cutIn(text)]
+    const spans = [...this.#findLongSecrets(text), ...this.#findShortSecrets(text), ...this.#findTruncatedSecrets(text)]
       .filter(({ start, end }) => !this.#isSpared(text.slice(start, end)))
       .sort((a, b) => a.start - b.start || b.end - a.end);
     let result = '';
@@ -89,7 +98,7 @@ export class Mask {
   }
 
   /** Finds long secrets, and long parts of secrets, by their letters and digits. */
-  *#longIn(text: string): Generator<Span> {
+  *#findLongSecrets(text: string): Generator<Span> {
     const { all, at } = extractLetters(text);
     for (const match of this.#matchLetters(all)) {
       const { entry, from, length, isWhole } = match;
@@ -114,37 +123,40 @@ export class Mask {
     }
   }
 
-  /** Finds the secrets that are too short to be compared by their letters. They must occur exactly. */
-  *#shortIn(text: string): Generator<Span> {
-    for (const { text: own, shown } of this.#short) {
-      for (let start = text.indexOf(own); start >= 0; start = text.indexOf(own, start + own.length)) {
-        const end = start + own.length;
+  /**
+   * Finds the exact occurrences in a text of the secrets that have fewer than `MIN_MATCH` letters and digits. They are
+   * too short to be compared without their punctuation.
+   */
+  *#findShortSecrets(text: string): Generator<Span> {
+    for (const { text: secret, shown } of this.#short) {
+      for (let start = text.indexOf(secret); start >= 0; start = text.indexOf(secret, start + secret.length)) {
+        const end = start + secret.length;
         const isWholeWord = !LETTER.test(text.charAt(start - 1) + text.charAt(end));
-        if (own.length >= MIN_LENGTH_INSIDE_WORDS || isWholeWord) yield { start, end, shown };
+        if (secret.length >= MIN_LENGTH_INSIDE_WORDS || isWholeWord) yield { start, end, shown };
       }
     }
   }
 
   /** Finds the beginning of a secret at the end of a text that was cut with `…`. */
-  *#cutIn(text: string): Generator<Span> {
+  *#findTruncatedSecrets(text: string): Generator<Span> {
     for (const { index: end } of text.matchAll(/…/g)) {
-      for (const { text: own } of [...this.#entries.values()].filter(({ hasParts }) => hasParts)) {
-        const start = text.lastIndexOf(own.slice(0, BEFORE_CUT), end - 1);
-        if (start >= 0 && own.startsWith(text.slice(start, end))) yield { start, end, shown: HIDDEN };
+      for (const { text: secret } of [...this.#entries.values()].filter(({ hasParts }) => hasParts)) {
+        const start = text.lastIndexOf(secret.slice(0, BEFORE_CUT), end - 1);
+        if (start >= 0 && secret.startsWith(text.slice(start, end))) yield { start, end, shown: HIDDEN };
       }
     }
   }
 }
 
-/** A run of letters and digits that a text shares with a secret. All numbers count only letters and digits. */
+/** A sequence of letters and digits that a text shares with a secret. All numbers count only letters and digits. */
 interface LetterMatch {
   readonly entry: Entry;
-  /** Where the run begins in the text. */
+  /** Where the match begins in the searched text, counting only letters and digits. */
   readonly from: number;
-  /** Where the run begins in the secret. */
+  /** Where the match begins in the secret, counting only letters and digits. */
   readonly first: number;
   readonly length: number;
-  /** Whether the run is the whole secret. */
+  /** True if the text has all letters and digits of the secret, and not only a part of them. */
   readonly isWhole: boolean;
 }
 
@@ -156,7 +168,10 @@ function extendMatch(letters: string, { entry, from, first }: Omit<LetterMatch, 
   return { entry, from, first, length, isWhole: length === secret.length };
 }
 
-/** Widens a span over the characters at both ends that the secret has too, such as a final `==`. */
+/**
+ * Extends the part of a text that will be hidden, at both ends, for as long as the text has the same characters as the
+ * secret. This hides the secret's punctuation too, such as a final `==`.
+ */
 function includePunctuation(text: string, span: Omit<Span, 'shown'>, match: LetterMatch): Omit<Span, 'shown'> {
   const { entry, first, length } = match;
   const { at } = entry.letters;

@@ -1,6 +1,9 @@
 import { stripVTControlCharacters } from 'node:util';
 
-/** The characters that a joiner may follow: emoji, and the letters and marks of scripts such as Arabic. */
+/**
+ * Matches the characters after which Unicode's zero-width joiner or non-joiner is legitimate: emoji, and the letters
+ * and marks of scripts such as Arabic.
+ */
 const JOINS = /[\p{Extended_Pictographic}\p{Emoji_Modifier}\p{Lo}\p{M}]/u.source;
 /**
  * Unicode's category "other" (control, direction, private, unassigned, half a character), and its line separators. A joiner
@@ -9,7 +12,9 @@ const JOINS = /[\p{Extended_Pictographic}\p{Emoji_Modifier}\p{Lo}\p{M}]/u.source
 const UNPRINTABLE = new RegExp(`(?!(?<=${JOINS})[\\u200c\\u200d])[\\p{C}\\p{Zl}\\p{Zp}]`, 'gu');
 const LINES = /(?:\r\n?|\n)/;
 
-/** Most text matches this fast check and needs no change. */
+/**
+ * Matches a text of only printable ASCII characters. Most texts are like that, so this quick check saves cleaning them.
+ */
 const PLAIN = /^[ -~]*$/;
 
 /**

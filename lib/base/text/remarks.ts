@@ -1,11 +1,13 @@
 /*
- * A note usually asks the reader to do something, and is a plain string. A remark is a note, or a line of a plan, that
- * only informs. A terminal prints it faintly or leaves it out. Only its kind marks it as a remark, never its words, so a
- * new note can't be hidden by mistake.
+ * The kinds of remarks. Commands print notes for the user. A note that asks the reader to do something is a plain
+ * string. A note, or a line of a deployment's plan, that only informs is a remark, which a terminal prints faintly or
+ * leaves out.
+ * Only its kind marks a text as a remark, never its words, so that a new note can't be hidden by mistake.
  */
 
 export type RemarkKind =
-  // Lines of a plan that say how Everswarm always works. The short plan in a terminal leaves them out.
+  // The following kinds are lines in the plan of `everswarm deploy` that only say how Everswarm always works. The short
+  // form of the plan in a terminal leaves them out.
   | 'builtFrom'
   | 'waitsForDependency'
   | 'startsNewTaskFirst'
@@ -13,9 +15,11 @@ export type RemarkKind =
   | 'longStartPeriod'
   | 'keepsHostName'
   | 'earlyHealthChecks'
-  // A line which says that a service runs only once. The short plan shows it in the first line of that service.
+  // The line in the plan of `everswarm deploy` which says that a service runs only once. The short form of the plan
+  // shows this in the service's first line.
   | 'runsOnce'
-  // Notes on how the cluster differs from this computer, and on what a command leaves alone.
+  // The following kinds are notes on how an app behaves differently in the cluster than on the user's computer, and on
+  // what a command leaves unchanged.
   | 'fieldLeftOut'
   | 'mountIsInImage'
   | 'mountIsReadOnly'
@@ -36,7 +40,10 @@ export interface Remark {
 
 export type Note = string | Remark;
 
-/** Notes for the user, as the texts that `-o json` prints, and beside them the kinds of the notes that only inform. */
+/**
+ * A command's notes for the user, in the form that `-o json` prints: `notes` has all their texts, and `remarks` repeats
+ * the notes that only inform, with their kinds.
+ */
 export interface SplitNotes {
   readonly notes: readonly string[];
   /** The notes that only inform and ask for no action, with their kinds. @default there is no such note */
@@ -60,7 +67,10 @@ export function splitNotes(notes: readonly Note[]): SplitNotes {
   return { notes: notes.map(noteText), ...(remarks.length > 0 && { remarks }) };
 }
 
-/** Splits the lines that a plan shows below a service into their texts and the remarks among them. */
+/**
+ * Does what `splitNotes` does, for the lines that the plan of `everswarm deploy` shows below a service: `lines` has all
+ * their texts, and `remarks` repeats the lines that only inform, with their kinds.
+ */
 export function splitLines(
   lines: readonly Note[],
 ): { readonly lines: readonly string[] } & Pick<SplitNotes, 'remarks'> {
@@ -70,5 +80,5 @@ export function splitLines(
 
 /** Reverses `splitNotes`: gives each text its kind back, if it had one. */
 export function joinNotes({ notes, remarks = [] }: SplitNotes): readonly Note[] {
-  return notes.map((text) => remarks.find((one) => one.text === text) ?? text);
+  return notes.map((text) => remarks.find((candidate) => candidate.text === text) ?? text);
 }

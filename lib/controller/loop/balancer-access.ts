@@ -58,7 +58,10 @@ export class BalancerAccess {
   }
 }
 
-/** The calls that an action usually makes, and the known target groups that it changes. */
+/**
+ * Estimates how many calls to the load balancer's API an action makes, and lists the ARNs of the existing target groups
+ * that the action changes. Returns `undefined` if the action doesn't use the load balancer.
+ */
 function estimateBalancerUse(
   action: Action,
 ): { readonly calls: BalancerCalls; readonly groups: readonly string[] } | undefined {
@@ -80,7 +83,7 @@ function estimateBalancerUse(
     case 'deregisterManager':
       return {
         calls: { registrations: action.targets.length },
-        groups: action.targets.map((one) => one.targetGroupArn),
+        groups: action.targets.map((target) => target.targetGroupArn),
       };
     default:
       return undefined;

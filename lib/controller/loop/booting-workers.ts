@@ -26,13 +26,17 @@ export function listBootingWorkers(cluster: Cluster, { actions, isPressing, askC
   const hasOtherWork = actions.some((action) => action.kind !== 'removeNodes' && !isBookkeeping(action));
   if (!agentsOnline.seen || hasOtherWork || isPressing || askCanWait) return [];
   return listWorkers(cluster)
-    .filter((one) => isLive(one) && cluster.now - one.launchedAt < LIMITS.engine && !agentsOnline.value.has(one.id))
+    .filter(
+      (instance) =>
+        isLive(instance) && cluster.now - instance.launchedAt < LIMITS.engine && !agentsOnline.value.has(instance.id),
+    )
     .map(({ id }) => id);
 }
 
 /**
- * Waits briefly until the SSM agent of one of the booting workers is online.
- * @returns what the observation lacks for the workers to join
+ * Polls AWS for a few seconds, until the SSM agent of one of the booting workers is online.
+ * @returns the newer facts about instances and SSM agents with which the planner can join those workers to the Swarm.
+ * The result is empty if no agent came online
  */
 export async function awaitAgents(
   deps: PassDependencies,
@@ -42,31 +46,35 @@ export async function awaitAgents(
   const { clock } = deps;
   const deadline = clock.monotonic() + AGENT_POLLING.timeout;
   while (!signal.aborted && clock.monotonic() < deadline) {
-    // A failed read is ignored here, because the next pass reads again and reports the failure.
+    // A failed read of AWS is ignored here, because the next round of the repair loop reads again and reports the
+    // failure.
     const reading = deps.observe().catch(() => undefined);
     const seen = await awaitAtMost(reading, { clock, timeout: deadline - clock.monotonic(), signal });
     if (seen?.agentsOnline.seen !== true) break;
     const agents = seen.agentsOnline.value;
     const online = booting.filter((id) => agents.has(id));
-    if (online.length > 0) return pickWorkerNews(cluster, seen, online);
+    if (online.length > 0) return mergeWorkerUpdates(cluster, seen, online);
     await clock.sleep(AGENT_POLLING.interval);
   }
   return {};
 }
 
 /**
- * Takes only the new workers and the terminated workers from a newer read of AWS, because the planner relies on all
- * other facts from AWS being older than the managers' reports.
+ * Updates the controller's list of instances and SSM agents from a newer read of AWS, but only for workers whose agent
+ * has come online or that have finished terminating. Everything else stays as it was, because the planner relies on
+ * those facts being older than the managers' reports.
  */
-function pickWorkerNews(cluster: Cluster, seen: Observation, online: readonly string[]): Partial<Observation> {
+function mergeWorkerUpdates(cluster: Cluster, seen: Observation, online: readonly string[]): Partial<Observation> {
   const { instances, agentsOnline } = cluster.input.observation;
-  const ending = new Set(listWorkers(cluster).flatMap(({ id, state }) => (state === 'shutting-down' ? id : [])));
-  const news = seen.instances.filter(
-    ({ id, state }) => online.includes(id) || (ending.has(id) && state === 'terminated'),
+  const shuttingDownIds = new Set(
+    listWorkers(cluster).flatMap(({ id, state }) => (state === 'shutting-down' ? id : [])),
   );
-  const byId = new Map(news.map((one) => [one.id, one]));
+  const updated = seen.instances.filter(
+    ({ id, state }) => online.includes(id) || (shuttingDownIds.has(id) && state === 'terminated'),
+  );
+  const byId = new Map(updated.map((instance) => [instance.id, instance]));
   return {
-    instances: instances.map((one) => byId.get(one.id) ?? one),
+    instances: instances.map((instance) => byId.get(instance.id) ?? instance),
     agentsOnline: { seen: true, value: new Set([...(agentsOnline.seen ? agentsOnline.value : []), ...online]) },
   };
 }

@@ -46,7 +46,10 @@ export interface ChoresOptions {
   onError(error: unknown, work: string): void;
 }
 
-/** What a check of the services passes to the background work that it starts (cron jobs, autoscaling). */
+/**
+ * The input for cron jobs and autoscaling, which start each time a manager has listed the services: the cluster's
+ * state, that list, and a way to check the controller's lock.
+ */
 export interface ChoreOccasion extends Omit<ChoreContext, 'mayAct'> {
   /**
    * Renews the controller's lock (the lease) if necessary. False once this invocation has released or lost the lock.
@@ -88,22 +91,21 @@ export class Chores {
   }
 
   /** Starts each kind of background work that is needed and not running yet. Returns at once, and never throws. */
-  start({ holdsLease, ...occasion }: ChoreOccasion): void {
+  start({ holdsLease, ...input }: ChoreOccasion): void {
     const { chores, clock, onError } = this.#options;
     const startedAt = clock.monotonic();
     const isAllowed = () =>
       this.#records?.pause === undefined && this.#records?.mode !== 'removing' && !mustStop(this.#records ?? {});
-    const isFresh = () => !occasion.signal.aborted && clock.monotonic() - startedAt <= CHORE_TIMEOUT;
+    const isFresh = () => !input.signal.aborted && clock.monotonic() - startedAt <= CHORE_TIMEOUT;
     // Check the controller's lock before the other conditions, because Lambda may freeze the function while it renews
     // the lock.
     const mayAct = async () => (await holdsLease()) && isAllowed() && isFresh();
     for (const chore of chores) {
       const hasWork =
-        chore.hasRecord(occasion.cluster.records) ||
-        occasion.list.services.some(({ follows }) => follows === chore.follows);
+        chore.hasRecord(input.cluster.records) || input.list.services.some(({ follows }) => follows === chore.follows);
       if (!hasWork || this.#running.has(chore)) continue;
       const running = chore
-        .run({ ...occasion, mayAct })
+        .run({ ...input, mayAct })
         .catch((error: unknown) => onError(error, WORK_NAMES[chore.follows]))
         .finally(() => this.#running.delete(chore));
       this.#running.set(chore, running);

@@ -14,9 +14,9 @@ export async function readConfigurations(
   { committed, records }: Pick<PlanInput, 'committed' | 'records'>,
 ): Promise<Pick<PlanInput, 'lastGoodGroups' | 'unbuildable' | 'records'>> {
   const unbuildable = findUnbuildableGroups(committed, records);
-  const onTrial = declaredGroups({ committed, records, lastGoodGroups: new Map() }).filter(({ trial }) => trial);
-  const others = new Set([...(unbuildable?.keys() ?? []), ...onTrial.map(({ name }) => name)]);
-  const { lastGoodGroups, unreadable } = await readLastGoodGroups(store, records, others);
+  const testingNewAmi = declaredGroups({ committed, records, lastGoodGroups: new Map() }).filter(({ trial }) => trial);
+  const groupsNeedingFallback = new Set([...(unbuildable?.keys() ?? []), ...testingNewAmi.map(({ name }) => name)]);
+  const { lastGoodGroups, unreadable } = await readLastGoodGroups(store, records, groupsNeedingFallback);
   const buildable = [...lastGoodGroups].filter(([group, { version }]) => {
     const configured = committedAtVersion(version, group, { committed, lastGoodGroups });
     return !('ok' in configured) && findLaunchRequestProblem(configured, group, records) === undefined;

@@ -147,8 +147,8 @@ async function passAndReport(
   if (delay !== undefined) return delay;
   if (mayAwaitLeader(result, recorder.status)) return LEADER_CHECK_INTERVAL;
   if (keeper.wanted === state.seenWakeUps) await finishSideWork(deps, run);
-  // The stored status says since when the controller waits for things. If it was read only after planning, plan once
-  // more.
+  // The status in DynamoDB says when each of the controller's waits began, such as the wait for a machine to boot. If
+  // the status arrived only after this round had planned, run another round that knows those times.
   const hasStatusArrivedLate = !knewStatus && recorder.isRead;
   return hasStatusArrivedLate ? 0 : 'done';
 }

@@ -10,7 +10,7 @@ import type { Action, Plan } from '../plan/action.ts';
 import { isDrastic } from '../plan/action-table.ts';
 import type { Pass } from './pass.ts';
 
-const IMPACT = 'checking what a disruption would stop';
+const IMPACT_WORK = 'checking what a disruption would stop';
 const POSTPONED: ImpactSeen = { isPostponed: true, workloads: undefined, machines: new Map() };
 
 function mayBeRepair(action: Action): boolean {
@@ -28,13 +28,14 @@ export function createImpactQuestion(
   const { askAboutImpact: question } = plan;
   const earlier = cluster.observation.impact;
   if (question === undefined || !hasQuorum(cluster)) return undefined;
-  // Disrupting a working machine can wait, but the repair of a dead machine can't (Safety 37). So the controller first
-  // plans without its disruptions, and asks what they would stop only if that plan has no such repair.
-  const isUrgent = plan.actions.some(mayBeRepair) || side.mustWait(IMPACT, cluster, plan);
+  // Disrupting a working machine can wait, but the repair of a dead machine can't (Safety 37). So if a repair may be
+  // due, the controller first plans again without disrupting working machines. It asks which services a disruption
+  // would stop only if that second plan repairs nothing.
+  const isUrgent = plan.actions.some(mayBeRepair) || side.mustWait(IMPACT_WORK, cluster, plan);
   if (isUrgent && earlier === undefined) return async () => ({ impact: POSTPONED });
   if (isUrgent && earlier?.isPostponed === true) return undefined;
   return async (signal) => {
-    const seen = await side.timed(IMPACT, () => deps.askAboutImpact(cluster, question, signal), signal);
+    const seen = await side.timed(IMPACT_WORK, () => deps.askAboutImpact(cluster, question, signal), signal);
     const unanswered = { copies: undefined, launch: undefined };
     const answers = question.instanceIds.map((id) => [id, seen?.machines.get(id) ?? unanswered] as const);
     const workloads = seen?.workloads ?? earlier?.workloads;

@@ -19,22 +19,25 @@ export class LeaseKeeper {
   readonly #store: Store;
   readonly #clock: Clock;
   #renewedAt: number;
-  #wanted: number;
+  #wakeUpCount: number;
   #lost: LeaseLostError | undefined;
-  /** Resolves to false once releasing the controller's lock has succeeded, or may have succeeded. */
+  /**
+   * Whether this invocation has not given up the controller's lock yet. It resolves to false once a request to release
+   * the lock has succeeded, or has failed with an error and so may have succeeded.
+   */
   #isKept = Promise.resolve(true);
 
   constructor(store: Store, clock: Clock, lease: Lease, wanted: number, acquiredAt: number) {
     this.#store = store;
     this.#clock = clock;
     this.lease = lease;
-    this.#wanted = wanted;
+    this.#wakeUpCount = wanted;
     this.#renewedAt = acquiredAt;
   }
 
   /** How often the controller has been asked to wake up, by the newest read of that counter in DynamoDB. */
   get wanted(): number {
-    return this.#wanted;
+    return this.#wakeUpCount;
   }
 
   /** Extends the controller's lock, and reads how often the controller was asked to wake up. @throws LeaseLostError */
@@ -44,7 +47,7 @@ export class LeaseKeeper {
     const requestedAt = this.#clock.monotonic();
     const { wanted } = await this.#store.renew(this.lease);
     this.#renewedAt = requestedAt;
-    this.#wanted = Math.max(this.#wanted, wanted);
+    this.#wakeUpCount = Math.max(this.#wakeUpCount, wanted);
   }
 
   /** Makes sure before an action that no other invocation can have taken over. @throws LeaseLostError */
@@ -90,19 +93,19 @@ export class LeaseKeeper {
    * Runs `work` and renews the controller's lock meanwhile. Calls `onWakeUp` soon after an event wakes the controller.
    */
   async during<T>(work: () => Promise<T>, onWakeUp: () => void): Promise<T> {
-    const over = new AbortController();
-    const renewals = this.#renewUntil(over.signal, onWakeUp);
+    const finished = new AbortController();
+    const renewals = this.#renewUntil(finished.signal, onWakeUp);
     try {
       return await work();
     } finally {
-      over.abort('the work is done');
+      finished.abort('the work is done');
       await renewals;
     }
   }
 
   async #renewUntil(signal: AbortSignal, onWakeUp: () => void): Promise<void> {
     for (;;) {
-      const known = this.#wanted;
+      const knownWakeUps = this.#wakeUpCount;
       const slept = await this.#clock.sleep(RENEW_EVERY, signal).then(
         () => true,
         () => false,
@@ -110,13 +113,14 @@ export class LeaseKeeper {
       if (!slept || signal.aborted) return;
       try {
         await this.renew();
-        if (this.#wanted > known && !signal.aborted) onWakeUp();
+        if (this.#wakeUpCount > knownWakeUps && !signal.aborted) onWakeUp();
       } catch (error) {
         if (error instanceof LeaseLostError) {
           this.#lost = error;
           return;
         }
-        // Other errors may be transient. `ensureFresh` decides by the age of the last successful renewal.
+        // Any other error of a renewal may be transient, so the loop continues. Before each action, `ensureFresh`
+        // checks that the last successful renewal is recent enough.
       }
     }
   }

@@ -10,12 +10,18 @@ import { describeAction, namesOf, subjectOf } from '../plan/action-table.ts';
 import { attemptsOf, hasOwnBackoff, isFailureOf } from '../plan/failing-actions.ts';
 import type { PassResult } from './pass.ts';
 
-/** A failure counts as lasting once the action has had no success for this long. */
+/**
+ * How long an action must keep failing before its failure is marked as lasting (`isLasting`). The time depends on
+ * whether the error asks for a retry with backoff, or for a retry soon.
+ */
 const LASTING_AFTER: Readonly<Record<FailedOutcome['retry'], Milliseconds>> = {
   backoff: 30 * SECOND,
   soon: 3 * MINUTE,
 };
-/** A failure is remembered for longer than the longest pause between two attempts, so that the next attempt finds it. */
+/**
+ * How long the status remembers an action's failure. This is longer than the longest pause between two attempts of an
+ * action, so that the next attempt still knows since when the action has been failing.
+ */
 const FAILURE_LIFETIME = LIMITS.restartAgain + 2 * MINUTE;
 /** These error codes mean that the action was not tried. A machine that is still booting has a timeout of its own. */
 const CODES_OF_UNTRIED_ACTIONS: ReadonlySet<string> = new Set(['Outdated', 'BootNotFinished']);
@@ -32,7 +38,8 @@ export function noteFailures(
     const earlier = failures.find((failure) => isFailureOf(action, failure));
     failures = failures.filter((failure) => failure !== earlier);
     if (outcome.ok || hasOwnBackoff(action)) continue;
-    // A disk may be busy for a long time, and the wait for a disk has a timeout of its own.
+    // Don't record a transient failure of an action on a volume's disk. A disk may be busy for a long time, and the
+    // wait for a disk has a timeout of its own.
     if (outcome.retry === 'soon' && attemptsOf(action).length > 0) continue;
     const since = earlier?.since ?? at;
     const isLasting = earlier?.isLasting === true || at - since >= LASTING_AFTER[outcome.retry];

@@ -15,14 +15,14 @@ export function noteKnown(cluster: Cluster): LastKnown {
   const absent = findAbsentHomes(cluster);
   const machineDisks = findTroubledMachineDisks(cluster).map(({ isManager: _, ...known }) => known);
   return {
-    swarm: knownSwarm(cluster),
-    disks: cluster.disks.flatMap((disk) => knownDisk(cluster, disk) ?? []),
+    swarm: summarizeSwarm(cluster),
+    disks: cluster.disks.flatMap((disk) => summarizeDisk(cluster, disk) ?? []),
     ...(absent.length > 0 && { absentHomes: absent }),
     ...(machineDisks.length > 0 && { machineDisks }),
   };
 }
 
-function knownSwarm(cluster: Cluster): KnownSwarm | undefined {
+function summarizeSwarm(cluster: Cluster): KnownSwarm | undefined {
   if (!hasQuorum(cluster) || cluster.swarm.leader === undefined) return cluster.input.lastKnown?.swarm;
   const { now, swarm, groups } = cluster;
   return {
@@ -33,7 +33,7 @@ function knownSwarm(cluster: Cluster): KnownSwarm | undefined {
   };
 }
 
-function knownDisk(cluster: Cluster, disk: Disk): KnownDisk | undefined {
+function summarizeDisk(cluster: Cluster, disk: Disk): KnownDisk | undefined {
   const { volume, machine, link } = disk;
   if (machine === undefined || offeredDisksOn(cluster, machine.id) === undefined) return lastKnownDiskOf(cluster, disk);
   const offered = link && { diskId: link.diskId, instanceId: machine.id };

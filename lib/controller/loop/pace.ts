@@ -27,17 +27,18 @@ export class Pace {
     remaining: Milliseconds,
   ): Milliseconds | undefined {
     this.#shortenDelay(plan, performed);
-    // Keep looping only for recent waits. What has been awaited for very long is left to the invocations once a minute.
+    // The repair loop keeps running only for waits that began recently, such as the wait for a new machine to boot. A
+    // wait that seems stuck is checked only by the scheduled invocation, once a minute.
     const isWaiting = plan.waiting.some(({ since }) => now - since < LIMITS.stuck);
     const isUnfinished = plan.actions.length > 0 || isWaiting || plan.askCanWait;
     const timesLeft = plan.held.flatMap(({ until }) => (until === undefined ? [] : [until - now]));
-    const untilHoldEnds = timesLeft.length === 0 ? undefined : Math.max(0, Math.min(...timesLeft));
-    if (!isUnfinished && (untilHoldEnds === undefined || untilHoldEnds > remaining)) return undefined;
+    const untilPostponementEnds = timesLeft.length === 0 ? undefined : Math.max(0, Math.min(...timesLeft));
+    if (!isUnfinished && (untilPostponementEnds === undefined || untilPostponementEnds > remaining)) return undefined;
 
     const delay = this.#delay;
     this.#delay = Math.min(MAX_DELAY, delay * GROWTH);
-    if (isUnfinished || untilHoldEnds === undefined) return delay;
-    return Math.min(Math.max(untilHoldEnds, MIN_DELAY), MAX_DELAY);
+    if (isUnfinished || untilPostponementEnds === undefined) return delay;
+    return Math.min(Math.max(untilPostponementEnds, MIN_DELAY), MAX_DELAY);
   }
 
   #shortenDelay(plan: Plan, performed: readonly PerformedAction[]): void {

@@ -123,7 +123,7 @@ export async function runPass(pass: Pass): Promise<PassOutcome> {
   const decision = await decide(pass, { ...facts, lastWaits, lastLoads, lastKnown });
   if (decision === 'interrupted') return await runPass({ ...pass, askNow: false });
   const askedAt = decision.askedAt ?? observedAt;
-  const contextOf = (action: Action, signal: AbortSignal): PerformContext => ({
+  const createContext = (action: Action, signal: AbortSignal): PerformContext => ({
     signal,
     committed,
     records,
@@ -137,14 +137,14 @@ export async function runPass(pass: Pass): Promise<PassOutcome> {
     },
   });
   const { result, interrupted } = await unlessUrgent(pass, decision.plan.actions, (signal) =>
-    performAll({ ...pass, ...decision, contextOf: (action) => contextOf(action, signal) }),
+    performAll({ ...pass, ...decision, contextOf: (action) => createContext(action, signal) }),
   );
   return {
     kind: 'passed',
     cluster: decision.cluster,
     plan: decision.plan,
-    performed: result.filter((one) => 'outcome' in one),
-    dropped: result.filter((one) => 'why' in one),
+    performed: result.filter((entry) => 'outcome' in entry),
+    dropped: result.filter((entry) => 'why' in entry),
     asked: decision.askedAt !== undefined,
     interrupted,
   };
@@ -156,8 +156,8 @@ async function discardUnreadable({ deps, keeper, side, log }: Pass, { unreadable
     await deps.store.discard(keeper.lease, record);
     await log([discardEvent(record, keeper.lease.fence, deps.clock.now())]);
   };
-  const worthless = unreadable.filter(({ kind }) => IF_UNREADABLE[kind] === 'discard');
-  await Promise.all(worthless.map((record) => side.attempt(`deleting ${record.key}`, () => discard(record))));
+  const discardable = unreadable.filter(({ kind }) => IF_UNREADABLE[kind] === 'discard');
+  await Promise.all(discardable.map((record) => side.attempt(`deleting ${record.key}`, () => discard(record))));
 }
 
 interface Decision {
@@ -176,7 +176,7 @@ interface Decision {
 async function decide(pass: Pass, facts: PassFacts): Promise<Decision | 'interrupted'> {
   const { deps } = pass;
   let observation: Observation = facts.observation;
-  const inquiry: Inquiry = { askedAt: undefined, sideQuestions: new Set() };
+  const inquiry: AskedSoFar = { askedAt: undefined, sideQuestions: new Set() };
   for (;;) {
     const cluster = new Cluster({ ...facts, observation, now: deps.clock.now() });
     const decision = { cluster, plan: (deps.plan ?? plan)(cluster), askedAt: inquiry.askedAt };
@@ -193,8 +193,11 @@ async function decide(pass: Pass, facts: PassFacts): Promise<Decision | 'interru
   }
 }
 
-/** Which facts the controller has asked for so far in this round of its loop. */
-interface Inquiry {
+/**
+ * What the controller has already asked in this round of the repair loop: the machines for their reports, and the
+ * optional requests in `sideQuestions`, by name. It keeps the controller from asking twice.
+ */
+interface AskedSoFar {
   /** When machines were first asked for their reports in this round, by the monotonic clock. */
   askedAt: number | undefined;
   readonly sideQuestions: Set<string>;
@@ -204,12 +207,12 @@ interface Inquiry {
  * Chooses which facts to ask for next, and notes that in `inquiry`. Returns `undefined` if it is time to act on the
  * plan.
  */
-function chooseNextQuestion(pass: Pass, decision: Decision, inquiry: Inquiry): Question | undefined {
+function chooseNextQuestion(pass: Pass, decision: Decision, inquiry: AskedSoFar): Question | undefined {
   const { actions, ask } = decision.plan;
   const hasAskedMachines = inquiry.askedAt !== undefined;
   const impactQuestion = createImpactQuestion(pass, decision);
-  // Ask nothing more before a risky action, because it needs recent reports from machines, and they would only get
-  // older.
+  // If the plan has an action that could endanger the quorum or a working machine, act now and gather no further facts.
+  // Such an action needs recent reports from the machines, and the reports would only get older.
   if (impactQuestion === undefined && hasAskedMachines && actions.some(isDrastic)) return undefined;
 
   const { probes } = decision.cluster.input.observation;
@@ -223,7 +226,10 @@ function chooseNextQuestion(pass: Pass, decision: Decision, inquiry: Inquiry): Q
   return chooseSideQuestion(pass, decision, inquiry.sideQuestions);
 }
 
-/** True if the plan from EC2 alone has work that must not wait for the machines' answers. */
+/**
+ * Whether the controller should act on a plan that it has made from EC2's data alone, before it asks the machines for
+ * their reports. That is so if the plan has urgent work, unless asking the machines is overdue (`askNow`).
+ */
 function shouldActFirst({ askNow }: Pass, { actions, askCanWait }: Plan): boolean {
   return !askNow && (askCanWait || actions.some((action) => describeSideWork(action) === undefined));
 }

@@ -18,7 +18,7 @@ export interface DroppedAction {
   readonly why: string;
 }
 
-interface Acting extends Pass {
+interface PassWithPlan extends Pass {
   readonly cluster: Cluster;
   readonly plan: Plan;
   contextOf(action: Action): PerformContext;
@@ -28,15 +28,16 @@ interface Acting extends Pass {
 const SIDE_WORK_TIMEOUT = { inRepair: SLOW_WORK_THRESHOLD, otherwise: 20 * SECOND } as const;
 
 /** Carries out the actions of a plan. */
-export async function performAll(acting: Acting): Promise<readonly (PerformedAction | DroppedAction)[]> {
+export async function performAll(acting: PassWithPlan): Promise<readonly (PerformedAction | DroppedAction)[]> {
   const { cluster, plan, side } = acting;
-  // The controller records an operation before it acts, so that the next pass can continue the operation after a crash.
-  const records = plan.actions.filter((action) => action.kind === 'beginOperation');
-  const recorded = await performLanes(acting, records);
+  // First store in DynamoDB which operations on machines begin, such as a replacement, and only then perform the other
+  // actions. After a crash, the next round of the repair loop can then continue those operations.
+  const beginnings = plan.actions.filter((action) => action.kind === 'beginOperation');
+  const recorded = await performLanes(acting, beginnings);
   const unrecorded = new Set(
-    records
-      .filter((action) => !recorded.some((one) => one.action === action && 'outcome' in one && one.outcome.ok))
-      .flatMap(({ operation }) => namesOfMachine(cluster, operation.instanceId)),
+    beginnings
+      .filter((action) => !recorded.some((entry) => entry.action === action && 'outcome' in entry && entry.outcome.ok))
+      .flatMap(({ operation }) => listMachineNames(cluster, operation.instanceId)),
   );
   const others: Action[] = [];
   const dropped: DroppedAction[] = [];
@@ -51,7 +52,7 @@ export async function performAll(acting: Acting): Promise<readonly (PerformedAct
   return [...recorded, ...dropped, ...(await performLanes(acting, others))];
 }
 
-function namesOfMachine(cluster: Cluster, instanceId: string): readonly string[] {
+function listMachineNames(cluster: Cluster, instanceId: string): readonly string[] {
   const { logicalId = instanceId } = cluster.instancesById.get(instanceId) ?? {};
   return [
     instanceId,
@@ -61,7 +62,7 @@ function namesOfMachine(cluster: Cluster, instanceId: string): readonly string[]
 }
 
 async function performLanes(
-  acting: Acting,
+  acting: PassWithPlan,
   actions: readonly Action[],
 ): Promise<readonly (PerformedAction | DroppedAction)[]> {
   const lanes = await Promise.all(
@@ -70,8 +71,8 @@ async function performLanes(
       for (const [index, action] of lane.entries()) {
         if (acting.mayAct()) await acting.keeper.ensureFresh();
         const context = acting.contextOf(action);
-        const why = whyTooLate(acting, context);
-        if (why !== undefined) return [...performed, ...lane.slice(index).map((one) => ({ action: one, why }))];
+        const why = findReasonToDrop(acting, context);
+        if (why !== undefined) return [...performed, ...lane.slice(index).map((dropped) => ({ action: dropped, why }))];
         const outcome = await performOne(acting, action, context);
         performed.push({ action, outcome });
         if (!outcome.ok) break;
@@ -82,18 +83,18 @@ async function performLanes(
   return lanes.flat();
 }
 
-function whyTooLate({ mayAct }: Acting, context: PerformContext): string | undefined {
+function findReasonToDrop({ mayAct }: PassWithPlan, context: PerformContext): string | undefined {
   if (!mayAct()) return "the controller's Lambda function is about to time out";
   if (context.signal.aborted) return 'something more urgent came up';
   return context.isCurrent() ? undefined : 'the answers of AWS or of the machines took too long';
 }
 
-async function performOne(acting: Acting, action: Action, context: PerformContext): Promise<ActionOutcome> {
+async function performOne(acting: PassWithPlan, action: Action, context: PerformContext): Promise<ActionOutcome> {
   const { deps, side, cluster, plan } = acting;
   const { clock } = deps;
   const work = describeSideWork(action);
   const startedAt = clock.monotonic();
-  const attempted = attempt(acting, action, context);
+  const attempted = performCatchingErrors(acting, action, context);
   if (work === undefined) return await attempted;
   const timeout = isRepairing(cluster, plan) ? SIDE_WORK_TIMEOUT.inRepair : SIDE_WORK_TIMEOUT.otherwise;
   // A change of the load balancer gets no timeout, because if it went on in the background it could undo a later
@@ -110,7 +111,11 @@ async function performOne(acting: Acting, action: Action, context: PerformContex
   return outcome;
 }
 
-async function attempt({ deps }: Acting, action: Action, context: PerformContext): Promise<ActionOutcome> {
+async function performCatchingErrors(
+  { deps }: PassWithPlan,
+  action: Action,
+  context: PerformContext,
+): Promise<ActionOutcome> {
   try {
     return await deps.perform(action, context);
   } catch (error) {

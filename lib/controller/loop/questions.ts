@@ -7,7 +7,10 @@ import { awaitAgents, listBootingWorkers } from './booting-workers.ts';
 import type { Pass } from './pass.ts';
 import { ALL_TARGETS_WORK, BALANCER_WORK, hasPostponedTargets, NOT_READ, seeBalancer } from './see-balancer.ts';
 
-/** Asks for more facts, and returns them as additions to the observation. The signal aborts if other work gets urgent. */
+/**
+ * A function that asks machines or AWS for more facts that a plan needs. Its result is merged into what the controller
+ * has observed in this round. The signal aborts if the controller has something more urgent to do.
+ */
 export type Question = (signal: AbortSignal) => Promise<Partial<Observation>>;
 
 /** A plan, and the state of the cluster that it was made from. */
@@ -51,7 +54,7 @@ export function createProbeQuestion(
       },
     );
     const probes = new Map([...(cluster.observation.probes ?? []), ...answers]);
-    for (const id of unanswered.filter((one) => !answers.has(one))) {
+    for (const id of unanswered.filter((instanceId) => !answers.has(instanceId))) {
       probes.set(id, { kind: 'silent', why: 'failed', reason: 'no answer was collected' });
     }
     return { probes };
@@ -59,7 +62,8 @@ export function createProbeQuestion(
 }
 
 /**
- * Creates a function that asks which KMS key encrypts new EBS volumes, if the plan depends on that and it is unknown.
+ * Creates a function that finds out which KMS key encrypts new EBS volumes. Returns `undefined` if the plan doesn't
+ * need to know the key, or if the controller has already asked for it in this round.
  */
 export function createKeyQuestion(
   { deps, side }: Pass,
@@ -85,14 +89,14 @@ interface SideQuestion {
 }
 
 /**
- * Chooses the next request for facts that no repair needs: about the load balancer, new workers, networks, a new AMI,
- * or the CPU and memory that services reserve.
- * @param asked the names of the requests made so far in this round. The chosen one is added
+ * Chooses the next optional request for facts, which no repair needs: about the load balancer, new workers, networks, a
+ * new AMI, or the CPU and memory that services reserve. Returns `undefined` if no request is left.
+ * @param asked the names of the requests made so far in this round. This function adds the name of the chosen request
  */
 export function chooseSideQuestion(pass: Pass, planned: Planned, asked: Set<string>): Question | undefined {
   const { cluster, plan } = planned;
-  const wanted = [...listBalancerQuestions(pass, planned), ...listSwarmQuestions(pass, planned)];
-  const next = wanted.find(({ work }) => !asked.has(work) && !pass.side.mustWait(work, cluster, plan));
+  const candidates = [...listBalancerQuestions(pass, planned), ...listSwarmQuestions(pass, planned)];
+  const next = candidates.find(({ work }) => !asked.has(work) && !pass.side.mustWait(work, cluster, plan));
   if (next !== undefined) asked.add(next.work);
   return next?.ask;
 }

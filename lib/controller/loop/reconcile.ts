@@ -26,7 +26,7 @@ export interface ReconcileDependencies extends PassDependencies {
    */
   readonly owner: string;
   readonly cluster: string;
-  /** The id that all events from this run of the controller get. See `correlationIdOf`. */
+  /** The ID that all events from this run of the controller get. See `chooseCorrelationId`. */
   readonly correlationId?: string | undefined;
   /** Sends the logged events to EventBridge. @default the events wait in DynamoDB, for a day */
   readonly sender?: Pick<EventSender, 'start' | 'settled'> | undefined;
@@ -84,8 +84,9 @@ export async function reconcile(deps: ReconcileDependencies, remaining: () => nu
   const side = new SideWork(deps.clock);
   const { convergence, status } = await convergeUnderLease(deps, { side, remaining });
   if (convergence.outcome !== 'whole' && convergence.outcome !== 'held') return convergence;
-  // The check of the services ends after the controller's lock is released. If that check has just begun to fail, or
-  // works again, the stored status is out of date, and the loop must run once more to update it.
+  // The stored status lists which background work is failing. But the check of the services ends only after the
+  // controller's lock is released. If that check has just begun to fail, or works again, the stored list is out of
+  // date, and the repair loop must run once more to update it.
   side.forgetInherited();
   const stored = status?.held.filter(({ rule }) => rule === 'side-work') ?? [];
   const isReported = stored.length === side.held.length && stored.every(({ subject }) => side.isFailing(subject));

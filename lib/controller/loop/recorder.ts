@@ -27,7 +27,7 @@ export class Recorder {
   #isRead = false;
   #events: readonly EventRecord[] = [];
   #running: Promise<void> | undefined;
-  #hasNews = false;
+  #hasUnwrittenChanges = false;
   #error: unknown;
 
   constructor(tools: Tools, side: SideWork, lease: Lease) {
@@ -62,7 +62,7 @@ export class Recorder {
     const { correlationId } = this.#tools;
     this.#events = [...this.#events, ...events.map((event) => ({ ...event, ...(correlationId && { correlationId }) }))];
     this.#status = status;
-    this.#hasNews = true;
+    this.#hasUnwrittenChanges = true;
     const isPrompt = this.#running === undefined && this.#error === undefined;
     this.#running ??= this.#run();
     await this.settled(isPrompt ? WRITE_TIMEOUT : 0);
@@ -77,9 +77,9 @@ export class Recorder {
 
   async #run(): Promise<void> {
     do {
-      this.#hasNews = false;
+      this.#hasUnwrittenChanges = false;
       this.#error = await this.#write().catch((error: unknown) => error);
-    } while (this.#hasNews && !(this.#error instanceof LeaseLostError));
+    } while (this.#hasUnwrittenChanges && !(this.#error instanceof LeaseLostError));
     this.#running = undefined;
   }
 
@@ -128,19 +128,19 @@ export class Recorder {
 
   async #log(events: readonly EventRecord[]): Promise<void> {
     const { store, sender } = this.#tools;
-    let left: readonly EventRecord[] = [];
+    let toRetry: readonly EventRecord[] = [];
     try {
       await store.log(events);
     } catch (error) {
       // An event that can never be written must not hold up the others.
       if (error instanceof UnwritableItemError) await Promise.allSettled(events.map((event) => store.log([event])));
       else
-        left = events.filter(
+        toRetry = events.filter(
           ({ notice }, index) => notice !== undefined || events.length - index <= MAX_WAITING_EVENTS,
         );
       throw error;
     } finally {
-      this.#events = [...left, ...this.#events.slice(events.length)];
+      this.#events = [...toRetry, ...this.#events.slice(events.length)];
     }
     if (events.some(({ notice }) => notice !== undefined)) sender?.start();
   }

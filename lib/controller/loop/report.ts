@@ -17,10 +17,10 @@ import { buildClusterStatus, isWorthWriting } from './status.ts';
 
 export const METRICS_WORK = 'writing metrics';
 
-interface Finished extends PassResult, Pick<PassReport, 'pass' | 'milliseconds'> {
+interface FinishedPass extends PassResult, Pick<PassReport, 'pass' | 'milliseconds'> {
   /**
-   * False if this round of the loop began before the stored status was read, and so knows neither what has changed nor
-   * how long it has been waiting for things.
+   * Whether the previous status had been read from DynamoDB when this round of the repair loop began. If not, the round
+   * knows neither what has changed since that status, nor when the controller's waits began.
    */
   readonly knewStatus: boolean;
 }
@@ -30,7 +30,11 @@ interface Finished extends PassResult, Pick<PassReport, 'pass' | 'milliseconds'>
  * metrics are written either, so the alarm `reconciler-silent` notifies people.
  * @throws LeaseLostError
  */
-export async function reportPass(deps: ReconcileDependencies, run: ConvergenceRun, finished: Finished): Promise<void> {
+export async function reportPass(
+  deps: ReconcileDependencies,
+  run: ConvergenceRun,
+  finished: FinishedPass,
+): Promise<void> {
   const { keeper, side, recorder } = run;
   const { knewStatus, ...result } = finished;
   const { fence } = keeper.lease;
@@ -38,19 +42,23 @@ export async function reportPass(deps: ReconcileDependencies, run: ConvergenceRu
   const before = recorder.status;
   side.note(result.plan.held);
   await side.attempt('reporting the pass', async () => {
-    const status = withFindings(statusAfter(result, run, at), result.cluster, before);
+    const status = withFindings(buildStatusAfterPass(result, run, at), result.cluster, before);
     const events: readonly EventRecord[] = [
       ...createActionEvents(result, fence, at),
-      ...(result.dropped ?? []).map((one) => droppedEvent(one, fence, at)),
+      ...(result.dropped ?? []).map((dropped) => droppedEvent(dropped, fence, at)),
       ...(knewStatus ? createStatusEvents(before, status, deps.cluster) : []),
     ];
-    const isNews = knewStatus === recorder.isRead && isWorthWriting(before, status);
-    await recorder.record(events, isNews ? status : before);
+    const shouldWrite = knewStatus === recorder.isRead && isWorthWriting(before, status);
+    await recorder.record(events, shouldWrite ? status : before);
     await side.attempt(METRICS_WORK, () => deps.onPass?.({ ...result, fence, before, status }));
   });
 }
 
-function statusAfter(result: PassResult, { keeper, side, recorder }: ConvergenceRun, at: number): ClusterStatus {
+function buildStatusAfterPass(
+  result: PassResult,
+  { keeper, side, recorder }: ConvergenceRun,
+  at: number,
+): ClusterStatus {
   const { cluster, plan, asked } = result;
   return buildClusterStatus(plan, asked && cluster.observation.isPartial !== true, recorder.status, {
     specVersion: cluster.committed.version,

@@ -4,8 +4,9 @@ import { SECOND, type Timestamp } from '../../base/time.ts';
 import type { ServicesCheck } from '../../cluster/services/judge.ts';
 
 /**
- * How long the controller believes a failed command, such as `everswarm deploy`, that found services down. That covers
- * only two of the controller's checks, because later trouble may come from the next deployment.
+ * When a command such as `everswarm deploy` fails and finds services down, it logs an event. This is how long the
+ * controller relies on that event. The time covers only two checks of the services, because later trouble may come from
+ * the next deployment.
  */
 const REPORT_LIFETIME = 130 * SECOND;
 const MAX_EVENTS = 200;

@@ -7,10 +7,12 @@ import type { Pass } from './pass.ts';
 const READ_TIMEOUT = 5 * SECOND;
 /** The timeout for reading all targets, which is enough for 99 services. Urgent work ends this read earlier. */
 const FULL_READ_TIMEOUT = 25 * SECOND;
-/** A read is aborted this long before its timeout, so that it has time to return what it has found. */
+/**
+ * A read of the load balancer is aborted this long before its timeout, so that it has time to return what it has found.
+ */
 const GRACE_PERIOD = SECOND;
 
-interface Reading extends Pick<Pass, 'side'> {
+interface BalancerReadContext extends Pick<Pass, 'side'> {
   readonly deps: Pick<Pass['deps'], 'observeBalancer' | 'clock'>;
   readonly keeper: Pick<Pass['keeper'], 'lease'>;
 }
@@ -19,7 +21,8 @@ export const BALANCER_WORK = 'reading the load balancer';
 export const ALL_TARGETS_WORK = 'reading all targets of the load balancer';
 
 /**
- * The result for a load balancer whose read was skipped. The controller reads it later, if there is no repair to do.
+ * Stands for the load balancer's state if the controller has skipped reading it, because the last read was slow. The
+ * controller reads the load balancer later in the same round, if there is no repair to do.
  */
 export const NOT_READ = { seen: false, reason: 'the last read was slow, and repairs come first' } as const;
 
@@ -37,7 +40,7 @@ export async function seeBalancerUnlessSlow(
  * @returns `undefined` if the cluster has no load balancer
  */
 export async function seeBalancer(
-  { deps: { observeBalancer, clock }, keeper, side }: Reading,
+  { deps: { observeBalancer, clock }, keeper, side }: BalancerReadContext,
   ingress: IngressDeployment | undefined,
   urgent?: AbortSignal,
 ): Promise<Observation['balancer']> {
@@ -55,8 +58,8 @@ export async function seeBalancer(
   };
   const signal = urgent === undefined ? ending.signal : AbortSignal.any([ending.signal, urgent]);
   try {
-    const look = { fence: keeper.lease.fence, isHurried: urgent === undefined, signal };
-    const seen = await side.timed(work, () => Promise.race([observeBalancer(ingress, look), timeOut()]), urgent);
+    const readOptions = { fence: keeper.lease.fence, isHurried: urgent === undefined, signal };
+    const seen = await side.timed(work, () => Promise.race([observeBalancer(ingress, readOptions), timeOut()]), urgent);
     if (seen === tooLate) side.fail(work, tooLate.reason);
     return seen ?? { seen: false, reason: `${work} failed` };
   } finally {

@@ -59,7 +59,7 @@ const REPORTS_TIMEOUT = 3 * SECOND;
  * Test containers must have started this long after the check of the services began, so that a stalled machine can't
  * make the whole check time out (Safety 17).
  */
-const TRIALS_UNTIL = 25 * SECOND;
+const TEST_CONTAINERS_DEADLINE = 25 * SECOND;
 
 /**
  * Checks the services and starts cron jobs and autoscaling in the background, so that no repair waits for them.
@@ -68,7 +68,7 @@ const TRIALS_UNTIL = 25 * SECOND;
 export class ServiceWatch {
   readonly #options: ServiceWatchOptions;
   readonly #chores: Chores;
-  readonly #over = new AbortController();
+  readonly #invocationEnd = new AbortController();
   #running: Promise<void> | undefined;
   #startedAt = -Infinity;
   #onFailure: OnFailure | undefined;
@@ -85,7 +85,7 @@ export class ServiceWatch {
 
   #fail(work: string, error: unknown): void {
     this.#options.onError(error);
-    if (!this.#over.signal.aborted) this.#onFailure?.(work, error);
+    if (!this.#invocationEnd.signal.aborted) this.#onFailure?.(work, error);
   }
 
   /**
@@ -103,7 +103,7 @@ export class ServiceWatch {
     this.#chores.see(cluster);
     const now = this.#options.clock.monotonic();
     if (this.#running !== undefined || now - this.#startedAt < CHECK_INTERVAL) return;
-    if (managersToAsk(cluster).length === 0 || cluster.records.mode === 'removing') return;
+    if (chooseManagersToAsk(cluster).length === 0 || cluster.records.mode === 'removing') return;
     this.#startedAt = now;
     this.#running = this.#check(cluster, holdsLease)
       .catch((error: unknown) => this.#fail('checking the services', error))
@@ -123,38 +123,42 @@ export class ServiceWatch {
   /**
    * Waits for the check of the services and the work that it started, until the timeout is over or the signal aborts.
    */
-  async settled(timeout: Milliseconds, signal: AbortSignal = this.#over.signal): Promise<void> {
+  async settled(timeout: Milliseconds, signal: AbortSignal = this.#invocationEnd.signal): Promise<void> {
     const end = this.#options.clock.monotonic() + timeout;
     if (this.#running !== undefined)
-      await this.#until(this.#running, Math.min(end, this.#startedAt + CHECK_TIMEOUT), signal);
+      await this.#awaitUntil(this.#running, Math.min(end, this.#startedAt + CHECK_TIMEOUT), signal);
     if (!this.#chores.areRunning) return;
-    await this.#until(this.#chores.settled(), Math.min(end, this.#startedAt + CHECK_TIMEOUT + CHORE_TIMEOUT), signal);
+    await this.#awaitUntil(
+      this.#chores.settled(),
+      Math.min(end, this.#startedAt + CHECK_TIMEOUT + CHORE_TIMEOUT),
+      signal,
+    );
   }
 
   /** Waits for the last check of the services and the work that it started, and aborts them after the timeout. */
   async finish(timeout: Milliseconds): Promise<void> {
     await this.settled(timeout);
-    this.#over.abort('the invocation ends');
+    this.#invocationEnd.abort('the invocation ends');
   }
 
   /** Waits for `work`, but not beyond the deadline, which is a time of the monotonic clock. */
-  async #until(work: Promise<void>, deadline: number, signal: AbortSignal): Promise<void> {
+  async #awaitUntil(work: Promise<void>, deadline: number, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     await awaitAtMost(work, { clock, timeout: deadline - clock.monotonic(), signal });
   }
 
   #isLate(): boolean {
-    return this.#over.signal.aborted || this.#options.clock.monotonic() - this.#startedAt > CHECK_TIMEOUT;
+    return this.#invocationEnd.signal.aborted || this.#options.clock.monotonic() - this.#startedAt > CHECK_TIMEOUT;
   }
 
   async #check(cluster: Cluster, holdsLease: ChoreOccasion['holdsLease']): Promise<void> {
     const { store, clock, correlationId, onEvents } = this.#options;
-    const listed = this.#list(cluster).then((found) => {
+    const listed = this.#list(cluster).then((listing) => {
       if (!this.#isLate() && hasQuorum(cluster)) {
-        this.#chores.start({ ...found, cluster, signal: this.#over.signal, holdsLease });
+        this.#chores.start({ ...listing, cluster, signal: this.#invocationEnd.signal, holdsLease });
       }
-      const services = found.list.services.map((one) => withMachineNames(cluster, one));
-      return { list: { ...found.list, services }, now: clock.now() };
+      const services = listing.list.services.map((service) => withMachineNames(cluster, service));
+      return { list: { ...listing.list, services }, now: clock.now() };
     });
     const tried = listed.then(({ list }) => this.#judgeContainerStarts(cluster, list));
     const [{ list, now }, machines, balancer, findings] = await Promise.all([
@@ -164,26 +168,26 @@ export class ServiceWatch {
       this.#askMonitors(cluster),
     ]);
     if (this.#isLate()) return;
-    const { revision = 0, services: before = [], machines: known = [] } = cluster.records.watch ?? {};
+    const { revision = 0, services: before = [], machines: previousMachines = [] } = cluster.records.watch ?? {};
     const isRollingOut = [...cluster.records.operations.values()].some(({ kind }) => kind !== 'settings');
     const hasDeadAddress = createDeadUrlCheck(cluster, balancer);
     const verdict = await this.#judge(before, { list, hasDeadAddress, isRollingOut, now });
     const lastList = updateKnownServices(cluster, list, now);
     const isListStored = lastList === cluster.records.watch?.known;
-    const certified = cluster.records.watch?.certificates ?? [];
-    const certificates = updateCertificates(certified, list);
-    const warned = cluster.records.watch?.warnings ?? [];
-    const services = new Map(list.services.map((one) => [one.name, one]));
-    const { warnings, due } = judgeWarnings(warned, { machines: findings, services, now });
+    const previousCertificates = cluster.records.watch?.certificates ?? [];
+    const certificates = updateCertificates(previousCertificates, list);
+    const previousWarnings = cluster.records.watch?.warnings ?? [];
+    const services = new Map(list.services.map((service) => [service.name, service]));
+    const { warnings, due } = judgeWarnings(previousWarnings, { machines: findings, services, now });
     const isSame =
-      fingerprint([verdict.services, machines, certificates, warnings]) ===
-      fingerprint([before, known, certified, warned]);
+      serializeForComparison([verdict.services, machines, certificates, warnings]) ===
+      serializeForComparison([before, previousMachines, previousCertificates, previousWarnings]);
     if (isListStored && isSame) return;
-    const news = [
+    const newEvents = [
       ...createServiceEvents(verdict, cluster.name, now, this.#diagnosis),
-      ...due.map((one) => createWarningEvent(one, now)),
+      ...due.map((service) => createWarningEvent(service, now)),
     ];
-    const events = news.map((event) => ({ ...event, correlationId }));
+    const events = newEvents.map((event) => ({ ...event, correlationId }));
     const record = {
       revision: revision + 1,
       services: verdict.services,
@@ -205,7 +209,7 @@ export class ServiceWatch {
     const verdict = judgeServices(before, check);
     if (verdict.services.every(({ toldAt }) => toldAt !== undefined)) return verdict;
     const reading = readReportedOutages(store, check.now).catch((error: unknown) => void onError(error));
-    const reports = await awaitAtMost(reading, { clock, timeout: REPORTS_TIMEOUT, signal: this.#over.signal });
+    const reports = await awaitAtMost(reading, { clock, timeout: REPORTS_TIMEOUT, signal: this.#invocationEnd.signal });
     return reports?.reportedDown.size ? judgeServices(before, { ...check, ...reports }) : verdict;
   }
 
@@ -217,7 +221,7 @@ export class ServiceWatch {
     const { askMonitors } = this.#options;
     if (askMonitors === undefined) return [];
     try {
-      return await this.#within(MONITORS_TIMEOUT, (signal) => askMonitors(cluster, signal));
+      return await this.#readWithin(MONITORS_TIMEOUT, (signal) => askMonitors(cluster, signal));
     } catch (error) {
       this.#fail('checking memory and disk space', error);
       return [];
@@ -230,19 +234,19 @@ export class ServiceWatch {
     const now = clock.now();
     const suspects = findStartSuspects(cluster, list, now);
     const ids = suspects.filter(needsStartTrial).map(({ instanceId }) => instanceId);
-    const timeLeft = this.#startedAt + TRIALS_UNTIL - clock.monotonic();
+    const timeLeft = this.#startedAt + TEST_CONTAINERS_DEADLINE - clock.monotonic();
     const isDue = ids.length > 0 && timeLeft > 0;
-    const trials = isDue ? await this.#within(timeLeft, (signal) => tryStarts(ids, signal)) : undefined;
+    const trials = isDue ? await this.#readWithin(timeLeft, (signal) => tryStarts(ids, signal)) : undefined;
     return suspects.map((suspect) => judgeStartSuspect(suspect, trials?.get(suspect.instanceId), now));
   }
 
   async #list(cluster: Cluster): Promise<Pick<ChoreOccasion, 'list' | 'via'>> {
     let reason = 'no manager answers';
-    for (const via of managersToAsk(cluster)) {
-      const list = await this.#options.list(via, this.#over.signal, buildSiteQuestion(cluster));
+    for (const via of chooseManagersToAsk(cluster)) {
+      const list = await this.#options.list(via, this.#invocationEnd.signal, buildSiteQuestion(cluster));
       if (list.seen) return { list: list.value, via };
       reason = list.reason;
-      if (this.#over.signal.aborted) break;
+      if (this.#invocationEnd.signal.aborted) break;
     }
     throw new ServicesUnknownError(reason);
   }
@@ -252,13 +256,13 @@ export class ServiceWatch {
     const { refreshTargets } = this.#options;
     return {
       seen: true,
-      value: await this.#within(TARGETS_TIMEOUT, (signal) => refreshTargets(balancer.value, signal)),
+      value: await this.#readWithin(TARGETS_TIMEOUT, (signal) => refreshTargets(balancer.value, signal)),
     };
   }
 
-  async #within<T>(timeout: Milliseconds, read: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  async #readWithin<T>(timeout: Milliseconds, read: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const ended = new AbortController();
-    const signal = AbortSignal.any([ended.signal, this.#over.signal]);
+    const signal = AbortSignal.any([ended.signal, this.#invocationEnd.signal]);
     const end = () => ended.abort('the read is over');
     this.#options.clock.sleep(timeout, signal).then(end, end);
     try {
@@ -273,10 +277,12 @@ export class ServiceWatch {
  * Chooses the managers that may list the services. Such a manager must have a leader, but the quorum need not be
  * proven, because the other managers may only be silent (Safety 25).
  */
-function managersToAsk({ swarm, quorum, trustedAnswers }: Cluster): readonly string[] {
+function chooseManagersToAsk({ swarm, quorum, trustedAnswers }: Cluster): readonly string[] {
   if (quorum.kind === 'unknown') {
-    const led = trustedAnswers.flatMap(toQuorumWitness).find((witness) => leaderOf(witness) !== undefined);
-    return led === undefined ? [] : [led.instanceId];
+    const managerWithLeader = trustedAnswers
+      .flatMap(toQuorumWitness)
+      .find((witness) => leaderOf(witness) !== undefined);
+    return managerWithLeader === undefined ? [] : [managerWithLeader.instanceId];
   }
   if (swarm.kind !== 'quorum' || swarm.leader === undefined) return [];
   // Prefer a manager that isn't the leader, because the leader gets the commands of repairs.
@@ -289,7 +295,7 @@ class ServicesUnknownError extends EverswarmError {
 }
 
 /** Serialises records with a fixed order of fields for comparing, because DynamoDB returns fields in any order. */
-function fingerprint(watched: readonly object[]): string {
+function serializeForComparison(watched: readonly object[]): string {
   const fields = [
     'name',
     'kind',

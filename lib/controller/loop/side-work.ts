@@ -19,12 +19,15 @@ const FAILURE_LIFETIME = 2 * MINUTE;
  */
 export const SLOW_WORK_THRESHOLD = 4.5 * SECOND;
 /**
- * During repairs, slow work that no repair needs pauses this long. It can't pause until the repairs end, because they
- * may never end. The pause `again` outlasts the minute between scheduled invocations, so that a repair finds the work
- * paused.
+ * How long the controller skips background work during repairs after the work was slow: `first` after one slow run,
+ * `again` after further ones. Skipping it until the repairs end is no option, because they may never end. `again` is
+ * longer than the minute between scheduled invocations, so that the work is still paused when a repair begins.
  */
 const PAUSE = { first: 20 * SECOND, again: 75 * SECOND } as const;
-/** This long after slow background work may run again, the cluster's status forgets that the work was slow. */
+/**
+ * How long the cluster's status remembers that some background work was slow, counted from the end of that work's
+ * pause.
+ */
 const SLOWNESS_LIFETIME = 10 * MINUTE;
 
 interface Failure {
@@ -102,7 +105,10 @@ export class SideWork {
     return recent.length === 0 ? undefined : recent.map(([work, until]) => ({ work, until }));
   }
 
-  /** Notes the failures of background work, which a plan or a status lists in `held` under the rule `side-work`. */
+  /**
+   * Remembers which background work has failed. A plan or a status lists such failures among its postponed actions
+   * (`held`), with the rule `side-work`. Entries with other rules are ignored.
+   */
   note(held: readonly HeldNoted[], { isInherited = false } = {}): void {
     const at = this.#clock.monotonic();
     for (const { rule, subject, reason } of held) {

@@ -13,8 +13,11 @@ import { describeStranger } from '../../cluster/swarm/strangers.ts';
 import { waitKey } from '../../cluster/waits/waits.ts';
 import type { Held, Plan } from '../plan/action.ts';
 
-/** An unchanged status is written again after this long, as a sign of life. */
-const SIGN_OF_LIFE = 5 * MINUTE;
+/**
+ * The cluster's status is written to DynamoDB again after this long even if nothing has changed, so that its readers
+ * can tell that the controller still runs.
+ */
+const HEARTBEAT_INTERVAL = 5 * MINUTE;
 
 /** The facts from one round of the repair loop that go into the cluster's status. */
 interface PassFacts extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at' | 'slow' | 'failures' | 'known'> {
@@ -48,11 +51,11 @@ export function buildClusterStatus(
   const { specVersion, fence, at, strangers, machines, knowsNetwork, choosesSizes } = facts;
   const { failing = [], failures = [], slow, known } = facts;
   const loads = choosesSizes ? (plan.loads ?? before?.loads) : undefined;
-  const noted = noteStrangers(before?.strangers, strangers, at);
+  const foreignNodes = noteForeignNodes(before?.strangers, strangers, at);
   const hasNoWork = plan.actions.length === 0 && plan.waiting.length === 0;
   const whole = asked && hasNoWork && plan.held.length === 0;
   // Nothing is wrong while a change only waits for the maintenance window, so those days don't count towards an alarm.
-  const isOnSchedule = asked && hasNoWork && awaitsOnlyWindow(plan);
+  const isOnSchedule = asked && hasNoWork && awaitsOnlyMaintenanceWindow(plan);
   const since = isOnSchedule ? at : findStartOfTrouble(before, at);
   return {
     whole,
@@ -67,7 +70,7 @@ export function buildClusterStatus(
       at,
     }),
     waiting: plan.waiting,
-    ...(noted && { strangers: noted }),
+    ...(foreignNodes && { strangers: foreignNodes }),
     machines,
     ...(known && { known }),
     ...(!whole && !isOnSchedule && noteSilence(before, facts)),
@@ -94,7 +97,7 @@ function noteSilence(
   return { ...(isSilent && { silentSince: before?.silentSince ?? at }), ...(silentFor > 0 && { silentFor }) };
 }
 
-function awaitsOnlyWindow({ held }: Pick<Plan, 'held'>): boolean {
+function awaitsOnlyMaintenanceWindow({ held }: Pick<Plan, 'held'>): boolean {
   return held.length > 0 && held.every(({ rule }) => rule === 'window');
 }
 
@@ -107,15 +110,15 @@ function noteHeld(
   held: readonly Held[],
   { asked, knowsNetwork, at }: { readonly asked: boolean; readonly knowsNetwork: boolean; readonly at: number },
 ): readonly HeldNoted[] {
-  const earlier = new Map(before.map((one) => [heldKey(one), one]));
+  const earlier = new Map(before.map((entry) => [heldKey(entry), entry]));
   const now = held.map(({ rule, subject, reason, waitKind }) => {
     const since = earlier.get(heldKey({ rule, subject }))?.since ?? at;
     return { rule, subject, reason, since, ...(waitKind && { waitKind }) };
   });
   const known = new Set(now.map(heldKey));
-  const isUnknown = (one: HeldNoted) =>
-    one.rule !== 'side-work' && (!asked || (needsNetworkCheck(one) && !knowsNetwork));
-  return [...now, ...before.filter((one) => isUnknown(one) && !known.has(heldKey(one)))];
+  const isUnknown = (entry: HeldNoted) =>
+    entry.rule !== 'side-work' && (!asked || (needsNetworkCheck(entry) && !knowsNetwork));
+  return [...now, ...before.filter((entry) => isUnknown(entry) && !known.has(heldKey(entry)))];
 }
 
 /**
@@ -144,7 +147,7 @@ export function notificationDelayOf(rule: string): Milliseconds {
 export function lastingHolds(status: ClusterStatus | undefined): ReadonlyMap<string, HeldNoted> {
   const lasting =
     status?.held.filter(({ rule, since = status.at }) => status.at - since >= notificationDelayOf(rule)) ?? [];
-  return new Map(lasting.map((one) => [heldKey(one), one]));
+  return new Map(lasting.map((entry) => [heldKey(entry), entry]));
 }
 
 /** What the controller last waited for, so that the next plan can tell since when each wait has lasted. */
@@ -153,15 +156,15 @@ export function waitsOf(status: ClusterStatus | undefined): readonly Wait[] {
 }
 
 /** The status names at most this many foreign nodes, because an attacker who can join one node can join thousands. */
-const MAX_NAMED_STRANGERS = 50;
+const MAX_NAMED_FOREIGN_NODES = 50;
 /** A foreign node is reported only after this long, because EC2 may omit one of our machines from an answer. */
-const STRANGER_CONFIRMED_AFTER = MINUTE;
+const FOREIGN_NODE_CONFIRMED_AFTER = MINUTE;
 
 /**
- * Notes since when each stranger (a node on no machine of the cluster) has been in the Swarm. Such nodes don't make the
- * cluster count as unhealthy, because a node that a person joined on purpose must not block a deployment.
+ * Notes since when each foreign node (a node on no machine of the cluster) has been in the Swarm. Such nodes don't make
+ * the cluster count as unhealthy, because a node that a person joined on purpose must not block a deployment.
  */
-function noteStrangers(
+function noteForeignNodes(
   before: StrangersNoted | undefined,
   seen: readonly SwarmNode[] | undefined,
   at: number,
@@ -169,7 +172,7 @@ function noteStrangers(
   if (seen === undefined) return before;
   const known = new Map(before?.nodes.map((node) => [node.id, node]));
   const nodes = seen
-    .slice(0, MAX_NAMED_STRANGERS)
+    .slice(0, MAX_NAMED_FOREIGN_NODES)
     .map((node) => known.get(node.id) ?? { id: node.id, what: describeStranger(node), since: at });
   return nodes.length === 0 ? undefined : { nodes };
 }
@@ -177,17 +180,17 @@ function noteStrangers(
 /** Describes the foreign nodes that have been in the Swarm long enough to report, by node ID. */
 export function confirmedStrangers(status: ClusterStatus | undefined): ReadonlyMap<string, string> {
   const nodes =
-    status?.strangers?.nodes.filter(({ since }) => (status?.at ?? 0) - since >= STRANGER_CONFIRMED_AFTER) ?? [];
+    status?.strangers?.nodes.filter(({ since }) => (status?.at ?? 0) - since >= FOREIGN_NODE_CONFIRMED_AFTER) ?? [];
   return new Map(nodes.map(({ id, what }) => [id, what]));
 }
 
 export function isWorthWriting(before: ClusterStatus | undefined, now: ClusterStatus): boolean {
   if (before === undefined) return true;
-  return fingerprint(before) !== fingerprint(now) || now.at - before.at >= SIGN_OF_LIFE;
+  return serializeForComparison(before) !== serializeForComparison(now) || now.at - before.at >= HEARTBEAT_INTERVAL;
 }
 
 /** Serialises a status for comparing. Leaves out the reasons, because the ages and times in them keep changing. */
-function fingerprint(status: ClusterStatus): string {
+function serializeForComparison(status: ClusterStatus): string {
   const held = status.held.map(heldKey).sort(compareText);
   const lasting = lastingHolds(status).size;
   const waiting = status.waiting.map(waitKey).sort(compareText);

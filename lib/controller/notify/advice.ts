@@ -9,7 +9,10 @@ export interface ClusterInRegion {
   readonly region: string;
 }
 
-/** People paste a command into a shell, so it may have only harmless characters. */
+/**
+ * Matches an `everswarm` command that a notification may recommend. People paste the command into a shell, so it may
+ * contain only harmless characters.
+ */
 export const SAFE_COMMAND = /^everswarm [\w .-]{1,150}$/;
 
 const MAX_LINE_LENGTH = 1_000;
@@ -21,7 +24,10 @@ export function addPlace(command: string, { cluster, region }: ClusterInRegion):
   return `${command} --cluster ${cluster} --region ${region}`;
 }
 
-/** Adds the cluster and Region to `everswarm volumes move`, which stands in the middle of the advice for a disk. */
+/**
+ * Adds `--cluster` and `--region` to an `everswarm volumes move` command inside a text. The advice about a disk has
+ * that command in the middle of a sentence, and not in the message's last line.
+ */
 export function addPlaceToMoves(text: string, place: ClusterInRegion): string {
   return text.replace(/(?<=`)everswarm volumes move [\w .-]+(?=`)/, (command) => addPlace(command, place));
 }

@@ -14,19 +14,19 @@ const DOCS = '`everswarm docs notifications chat`';
 
 /** Creates the channel for the chat. It reads the secret for each message, so a new webhook URL needs no deployment. */
 export function chatChannel(secret: string, { readSecret, clock, isLab }: ChatTools): Channel {
-  async function webhook(): Promise<Webhook> {
+  async function loadWebhook(): Promise<Webhook> {
     const text = await readSecret(secret).catch((error: unknown) => {
       throw explainSecretError(error);
     });
-    const read = readWebhook(text ?? '', isLab);
-    if (read === undefined) throw new ChannelError('the secret holds no URL that begins with https://', NEW_WEBHOOK);
-    return read;
+    const parsed = readWebhook(text ?? '', isLab);
+    if (parsed === undefined) throw new ChannelError('the secret holds no URL that begins with https://', NEW_WEBHOOK);
+    return parsed;
   }
   return {
     kind: 'chat',
     to: secret,
-    send: async (message) => postMessage(await webhook(), message, clock),
-    check: async () => void (await webhook()),
+    send: async (message) => postMessage(await loadWebhook(), message, clock),
+    check: async () => void (await loadWebhook()),
   };
 }
 

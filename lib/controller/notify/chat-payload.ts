@@ -40,7 +40,7 @@ export function discordPayload(message: NotifyMessage): object {
 
 /** Escapes Discord's markup. Only `everswarm` commands in backticks stay formatted as code. */
 function escapeForDiscord(text: string): string {
-  return text.replace(/`everswarm[\w .-]*`|[\\`*_~|<>[\]@]|^[#-]/g, (found) =>
-    found.length > 1 ? found : `\\${found}`,
+  return text.replace(/`everswarm[\w .-]*`|[\\`*_~|<>[\]@]|^[#-]/g, (match) =>
+    match.length > 1 ? match : `\\${match}`,
   );
 }

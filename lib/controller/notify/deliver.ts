@@ -24,7 +24,7 @@ export class UndeliveredError extends EverswarmError {
 
 /** Sends a message to each channel that hasn't got it yet. No channel waits for another. @throws UndeliveredError */
 export async function deliver(message: NotifyMessage, tools: DeliveryTools): Promise<void> {
-  const attempts = await Promise.all(tools.channels.map((channel) => attempt(message, channel, tools)));
+  const attempts = await Promise.all(tools.channels.map((channel) => attemptDelivery(message, channel, tools)));
   const problems = attempts.flatMap(({ to, problem }) => (problem === undefined ? [] : [`${to}: ${problem.what}`]));
   // Don't have Lambda retry if a successful delivery couldn't be recorded, because the retry would send that message
   // again.
@@ -39,22 +39,22 @@ interface Attempt {
   readonly isRecorded: boolean;
 }
 
-async function attempt(message: NotifyMessage, channel: Channel, tools: DeliveryTools): Promise<Attempt> {
+async function attemptDelivery(message: NotifyMessage, channel: Channel, tools: DeliveryTools): Promise<Attempt> {
   const { deliveries, clock, log } = tools;
   const { to } = channel;
-  const parcel = { id: message.id, to };
+  const addressed = { id: message.id, to };
   // Send even if DynamoDB fails, because the alarm about a silent controller may be caused by a lost DynamoDB table.
-  const withoutTable = (error: unknown): undefined => {
+  const ignoreTableError = (error: unknown): undefined => {
     if (!isAwsError(error)) throw error;
-    log('table not available', { ...parcel, code: errorCode(error) });
+    log('table not available', { ...addressed, code: errorCode(error) });
   };
-  const isClaimed = await deliveries.claim(parcel, tools.newId()).catch(withoutTable);
+  const isClaimed = await deliveries.claim(addressed, tools.newId()).catch(ignoreTableError);
   if (isClaimed === false) {
-    log('message is a repetition', parcel);
+    log('message is a repetition', addressed);
     return { to, problem: undefined, isRecorded: true };
   }
   const problem = await findChannelProblem(() => channel.send(message));
-  log(problem === undefined ? 'message sent' : 'message not sent', { ...parcel, title: message.title, ...problem });
-  const recorded = deliveries.record(parcel, { at: clock.now(), problem }).then(() => true, withoutTable);
+  log(problem === undefined ? 'message sent' : 'message not sent', { ...addressed, title: message.title, ...problem });
+  const recorded = deliveries.record(addressed, { at: clock.now(), problem }).then(() => true, ignoreTableError);
   return { to, problem, isRecorded: (await recorded) === true };
 }

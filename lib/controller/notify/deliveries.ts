@@ -8,9 +8,9 @@ import { textHash } from '../../base/text/text-hash.ts';
 import { SECOND } from '../../base/time.ts';
 import { DELIVERY, type Delivery } from './questions.ts';
 
-/** A message for one channel. */
+/** Names a notification and the channel (`to`) that should get it: an e-mail address, or the chat. */
 export interface AddressedMessage {
-  /** The id of the message. */
+  /** The notification's ID (`NotifyMessage.id`), which stays the same if its event arrives twice. */
   readonly id: string;
   readonly to: string;
 }

@@ -19,30 +19,32 @@ export interface NotifyTools extends DeliveryTools {
 /** Delivers the message for an event of EventBridge, or answers the command line. @throws UndeliveredError */
 export async function handleNotifyEvent(event: unknown, tools: NotifyTools): Promise<readonly Listener[] | undefined> {
   const question = QUESTION.safeParse(event);
-  if (question.success) return answer(question.data, tools);
+  if (question.success) return answerQuestion(question.data, tools);
   const message = createMessageForEvent(event, tools.place, await tools.readFindings());
   if (message !== undefined) await deliver(message, tools);
   return undefined;
 }
 
-async function answer(question: NotifyQuestion, tools: NotifyTools): Promise<readonly Listener[]> {
+async function answerQuestion(question: NotifyQuestion, tools: NotifyTools): Promise<readonly Listener[]> {
   const { channels, deliveries, place, clock } = tools;
-  const forEach = (look: (channel: Channel | MailChannel) => Promise<Pick<Listener, 'problem' | 'delivery'>>) =>
-    Promise.all(channels.map(async (channel) => ({ kind: channel.kind, to: channel.to, ...(await look(channel)) })));
+  const describeChannels = (
+    inspect: (channel: Channel | MailChannel) => Promise<Pick<Listener, 'problem' | 'delivery'>>,
+  ) =>
+    Promise.all(channels.map(async (channel) => ({ kind: channel.kind, to: channel.to, ...(await inspect(channel)) })));
   switch (question.ask) {
     case 'listeners':
-      return forEach(async ({ to, check }) => ({
+      return describeChannels(async ({ to, check }) => ({
         problem: await findChannelProblem(check),
-        delivery: await deliveries.find(to).catch(unknownWithoutTable),
+        delivery: await deliveries.find(to).catch(ignoreAwsError),
       }));
     case 'deliveries':
-      return forEach(async ({ to }) => ({
+      return describeChannels(async ({ to }) => ({
         delivery: await deliveries
           .find(to, question.id)
           .catch((error: unknown) => toUnreadableDelivery(error, clock.now())),
       }));
     case 'test': {
-      const listeners = await forEach(async (channel) => ({
+      const listeners = await describeChannels(async (channel) => ({
         problem: await findChannelProblem(() => requestConfirmation(channel)),
       }));
       const { id, by } = question;
@@ -70,6 +72,6 @@ function toUnreadableDelivery(error: unknown, at: Timestamp): Delivery {
   return { at, problem: { what, remedy: 'Look for the message yourself, and run `everswarm status`.' } };
 }
 
-function unknownWithoutTable(error: unknown): undefined {
+function ignoreAwsError(error: unknown): undefined {
   if (!isAwsError(error)) throw error;
 }

@@ -36,7 +36,10 @@ export type { ClusterInRegion };
 
 const line = (maxLength: number) =>
   z.string().transform((text) => shortenMessageText(printableLine(text).trim(), maxLength));
-/** CloudWatch writes `2019-10-02T17:04:40.989+0000`, which is not quite ISO 8601. */
+/**
+ * Parses a time in an event into milliseconds since the epoch. It uses `Date.parse`, because CloudWatch writes
+ * `2019-10-02T17:04:40.989+0000`, which is not quite ISO 8601.
+ */
 const TIME = z.string().transform(Date.parse).pipe(z.number());
 const ID = z.string().min(1);
 const NEXT = z.string().regex(SAFE_COMMAND);
@@ -125,46 +128,51 @@ type Findings = readonly ClusterFinding[];
  * @throws ZodError
  */
 export function createMessageForEvent(
-  given: unknown,
+  rawEvent: unknown,
   place: ClusterInRegion,
   findings: Findings = [],
 ): NotifyMessage | undefined {
-  const event = EVENT.parse(given);
-  if (event.source === ALARM_EVENT.source) return alarmMessage(event.detail, place, findings);
+  const event = EVENT.parse(rawEvent);
+  if (event.source === ALARM_EVENT.source) return createAlarmMessage(event.detail, place, findings);
   if (event.detail.cluster !== place.cluster) return undefined;
-  if (event.source === TEST_EVENT.source) return testMessage(event.detail, place);
-  if (event['detail-type'] === SWARM_EVENT.actionHeld) return holdMessage(event.detail, place, findings);
-  if (event['detail-type'] === SWARM_EVENT.serviceWarning) return warningMessage(event.detail, place);
-  return isAboutJob(event) ? jobMessage(event.detail, place) : serviceMessage(event, place, findings);
+  if (event.source === TEST_EVENT.source) return createTestMessage(event.detail, place);
+  if (event['detail-type'] === SWARM_EVENT.actionHeld)
+    return createPostponedActionMessage(event.detail, place, findings);
+  if (event['detail-type'] === SWARM_EVENT.serviceWarning) return createWarningMessage(event.detail, place);
+  return isAboutJob(event) ? createJobMessage(event.detail, place) : createServiceMessage(event, place, findings);
 }
 
-function serviceMessage(event: z.output<typeof SERVICES>, place: ClusterInRegion, findings: Findings): NotifyMessage {
+function createServiceMessage(
+  event: z.output<typeof SERVICES>,
+  place: ClusterInRegion,
+  findings: Findings,
+): NotifyMessage {
   const { id, services, next } = event.detail;
   const count = Math.max(event.detail.count, services.length);
   const subject = count === 1 ? `${services[0]?.name} is` : `${count} services are`;
-  const who = `${place.cluster}: ${subject}`;
+  const titleStart = `${place.cluster}: ${subject}`;
   const common = { id, kind: 'services', more: count - services.length } as const;
   if (event['detail-type'] === SWARM_EVENT.serviceBack) {
     const lines = services.map(({ name, why, since }) => `${name}: ${why} (down since ${momentInWords(since)})`);
-    return { ...common, title: `${who} no longer down`, lines, next: undefined };
+    return { ...common, title: `${titleStart} no longer down`, lines, next: undefined };
   }
   const explained = services.map((service) => ({
     ...service,
     finding: findExplainingFinding(findings, SYMPTOM.service(service.name)),
   }));
   const causes = findings.filter(
-    (one) => one.kind !== 'service-down' && explained.some(({ finding }) => finding === one),
+    (candidate) => candidate.kind !== 'service-down' && explained.some(({ finding }) => finding === candidate),
   );
   const advice = adviseOn(causes, place);
   const lines = explained.map(({ name, why, since, finding }) => {
-    // Add the diagnosis's advice only if the event doesn't contradict it. The event is newer, and may know a better
-    // command: the one that a failed release recommends.
+    // The stored diagnosis may have advice for this service. Add that advice only if the event doesn't recommend
+    // another command, because the event is newer and may know better, for example after a failed release.
     const isCurrent = advice !== undefined || next === SEE_SERVICES || next === finding?.nextStep.command;
-    const ownStep = finding?.kind === 'service-down' && isCurrent ? ` ${toSafeLine(finding.nextStep.text)}` : '';
-    return `${name} has been down since ${momentInWords(since)}: ${why.replace(/\.?$/, '.')}${ownStep}`;
+    const serviceAdvice = finding?.kind === 'service-down' && isCurrent ? ` ${toSafeLine(finding.nextStep.text)}` : '';
+    return `${name} has been down since ${momentInWords(since)}: ${why.replace(/\.?$/, '.')}${serviceAdvice}`;
   });
-  if (advice === undefined) return { ...common, title: `${who} down`, lines, next: addPlace(next, place) };
-  return { ...common, title: `${who} down`, lines: [...advice.lines, ...lines], next: advice.next };
+  if (advice === undefined) return { ...common, title: `${titleStart} down`, lines, next: addPlace(next, place) };
+  return { ...common, title: `${titleStart} down`, lines: [...advice.lines, ...lines], next: advice.next };
 }
 
 const WARNING_TITLES: Readonly<Record<WarningKind, string>> = {
@@ -174,16 +182,16 @@ const WARNING_TITLES: Readonly<Record<WarningKind, string>> = {
   logs: 'writes costly logs, or loses log lines',
 };
 
-function warningMessage(
+function createWarningMessage(
   { id, warning, next }: z.output<typeof WARNING>['detail'],
   place: ClusterInRegion,
 ): NotifyMessage {
   const { kind, service, why, remedy } = warning;
   const title = `${place.cluster}: ${service} ${WARNING_TITLES[kind]}`;
-  return { id, kind: 'warning', title, lines: [sentence(why), remedy], more: 0, next: addPlace(next, place) };
+  return { id, kind: 'warning', title, lines: [toSentence(why), remedy], more: 0, next: addPlace(next, place) };
 }
 
-function holdMessage(
+function createPostponedActionMessage(
   { id, rule, subject, text }: z.output<typeof HOLD>['detail'],
   place: ClusterInRegion,
   findings: Findings,
@@ -196,7 +204,7 @@ function holdMessage(
   if (advice !== undefined) return { ...common, ...advice };
   const reason = text.replace(formatEventLead(SWARM_EVENT.actionHeld, subject, place.cluster), '');
   const next = addPlace(known.next ?? 'everswarm status', place);
-  return { ...common, lines: [sentence(addPlaceToMoves(reason, place))], next };
+  return { ...common, lines: [toSentence(addPlaceToMoves(reason, place))], next };
 }
 
 function isAboutJob(event: z.output<typeof SERVICES | typeof JOB>): event is z.output<typeof JOB> {
@@ -212,10 +220,13 @@ const JOB_TITLES: Readonly<Record<JobTrouble, string>> = {
   invalid: "can't run",
 };
 
-function jobMessage({ id, job, count, next }: z.output<typeof JOB>['detail'], place: ClusterInRegion): NotifyMessage {
+function createJobMessage(
+  { id, job, count, next }: z.output<typeof JOB>['detail'],
+  place: ClusterInRegion,
+): NotifyMessage {
   const { name, outcome, why, due } = job;
   const lines = [
-    due === undefined ? sentence(why) : `The run of ${momentInWords(due)}: ${why.replace(/\.?$/, '.')}`,
+    due === undefined ? toSentence(why) : `The run of ${momentInWords(due)}: ${why.replace(/\.?$/, '.')}`,
     ...(count > 1
       ? [`${count} runs of this job have gone wrong since the previous message. This one is the latest.`]
       : []),
@@ -224,13 +235,13 @@ function jobMessage({ id, job, count, next }: z.output<typeof JOB>['detail'], pl
   return { id, kind: 'job', title, lines, more: 0, next: addPlace(next, place) };
 }
 
-function alarmMessage(
+function createAlarmMessage(
   detail: z.output<typeof ALARM>['detail'],
   place: ClusterInRegion,
   findings: Findings,
 ): NotifyMessage | undefined {
   const { state, previousState, configuration } = detail;
-  const key = ALARMS.find((each) => alarmName(place.cluster, each) === detail.alarmName);
+  const key = ALARMS.find((alarm) => alarmName(place.cluster, alarm) === detail.alarmName);
   const begins = state.value === 'ALARM';
   // Notify only when `ALARM` begins or ends. A new alarm goes from INSUFFICIENT_DATA to OK, which ends no trouble.
   if (key === undefined || begins === (previousState.value === 'ALARM')) return undefined;
@@ -252,7 +263,10 @@ function alarmMessage(
   return { ...common, title: `${place.cluster}: alarm ${key}`, lines: [...lines, closing], next };
 }
 
-function testMessage({ id, by, time }: z.output<typeof TEST>['detail'], { cluster }: ClusterInRegion): NotifyMessage {
+function createTestMessage(
+  { id, by, time }: z.output<typeof TEST>['detail'],
+  { cluster }: ClusterInRegion,
+): NotifyMessage {
   const lines = [
     `Sent by ${by} at ${momentInWords(time)}. You need not do anything.`,
     'You get a message here when a service goes down, a job fails or an alarm goes off.',
@@ -260,6 +274,6 @@ function testMessage({ id, by, time }: z.output<typeof TEST>['detail'], { cluste
   return { id, kind: 'test', title: `${cluster}: test message`, lines, more: 0, next: undefined };
 }
 
-function sentence(clause: string): string {
+function toSentence(clause: string): string {
   return clause === '' ? '' : `${clause.charAt(0).toUpperCase()}${clause.slice(1).replace(/\.?$/, '.')}`;
 }

@@ -26,7 +26,7 @@ export const LISTENERS = z.array(
   z.object({
     kind: z.enum(['email', 'chat']),
     to: z.string(),
-    /** Why a message would not arrive now. */
+    /** Why a notification would not arrive in this channel now. Absent if no problem is known. */
     problem: PROBLEM.optional(),
     /** The channel's last delivery (for `listeners`), or the delivery of the requested message (for `deliveries`). */
     delivery: DELIVERY.optional(),

@@ -28,7 +28,7 @@ export interface MachineQuestions {
   listAddresses?(instanceIds: readonly string[], signal: AbortSignal): Promise<ReadonlyMap<string, AddressList>>;
 }
 
-interface Asked {
+interface MachinesToAsk {
   readonly instanceIds: readonly string[];
   readonly witnesses: ReadonlySet<string>;
   /** True if the cluster has a load balancer, so that services can have URLs. */
@@ -39,7 +39,7 @@ interface Asked {
 /** Probes machines. Meanwhile, the managers among them list the services that want a URL. */
 export async function askMachines(
   questions: MachineQuestions,
-  { instanceIds, witnesses, hasIngress, signal }: Asked,
+  { instanceIds, witnesses, hasIngress, signal }: MachinesToAsk,
 ): Promise<ReadonlyMap<string, ProbeOutcome>> {
   const managers = instanceIds.filter((id) => witnesses.has(id));
   const [answers, lists] = await Promise.all([

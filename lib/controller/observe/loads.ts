@@ -23,7 +23,7 @@ export class LoadsReader {
   async read(via: string, instanceTypes: readonly string[], signal?: AbortSignal): Promise<Sighting<LoadsSeen>> {
     const [outcomes] = await Promise.all([
       this.#runner.run({ document: 'loads', instanceIds: [via], parameters: {}, signal }),
-      this.#learn(instanceTypes.filter((type) => !this.#types.has(type))),
+      this.#readTypeSizes(instanceTypes.filter((type) => !this.#types.has(type))),
     ]);
     const outcome = outcomes.get(via);
     const report = outcome?.kind === 'finished' ? parseLoadReport(outcome.stdout, via) : undefined;
@@ -32,7 +32,7 @@ export class LoadsReader {
   }
 
   /** Asks EC2 about instance types. If EC2 doesn't answer, a type's size is known only from existing machines. */
-  async #learn(types: readonly string[]): Promise<void> {
+  async #readTypeSizes(types: readonly string[]): Promise<void> {
     if (types.length === 0) return;
     try {
       const command = new DescribeInstanceTypesCommand({ InstanceTypes: types as _InstanceType[] });

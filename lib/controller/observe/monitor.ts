@@ -17,7 +17,7 @@ const MACHINES_PER_CHECK = 50;
  */
 export function parseMonitorReport(text: string, instanceId: string): readonly MachineFinding[] | undefined {
   return parseListReport(text, instanceId, FORMAT, (lines) =>
-    lines.map((one) => parseJsonField('finding', one, MACHINE_FINDING)),
+    lines.map((line) => parseJsonField('finding', line, MACHINE_FINDING)),
   );
 }
 
@@ -25,7 +25,7 @@ export function parseMonitorReport(text: string, instanceId: string): readonly M
  * Chooses which machines to ask about memory and disk space: those with tasks or with a warning. In a large Swarm, the
  * machines take turns by the minute.
  */
-function machinesToMonitor(cluster: Cluster): readonly string[] {
+function chooseMachinesToMonitor(cluster: Cluster): readonly string[] {
   if (!hasQuorum(cluster)) return [];
   const { swarm, instancesById, records, now } = cluster;
   const warned = new Set(activeWarnings(records.watch?.warnings).map(({ instanceId }) => instanceId));
@@ -51,7 +51,7 @@ export async function askMonitors(
   cluster: Cluster,
   signal: AbortSignal,
 ): Promise<readonly MachineFindings[]> {
-  const instanceIds = machinesToMonitor(cluster);
+  const instanceIds = chooseMachinesToMonitor(cluster);
   const outcomes = await runner.run({ document: 'monitor', instanceIds, parameters: {}, signal });
   return instanceIds.flatMap((instanceId) => {
     const outcome = outcomes.get(instanceId);

@@ -24,7 +24,10 @@ const SNAPSHOT = /^\d{1,15}-\d{1,10}$/;
  */
 const MAX_PAGES = 50;
 
-/** An SSM agent runs five commands at once, so reading three pages at a time leaves room for other commands. */
+/**
+ * How many pages of the list of nodes are requested from a manager at the same time. An SSM agent runs five commands at
+ * once, so three leave room for other commands.
+ */
 const PAGES_AT_ONCE = 3;
 
 const VERSION = 'everswarm-nodes 1';
@@ -76,8 +79,8 @@ export async function readRemainingNodes(options: {
       nodes.push(...page);
     }
   }
-  const whole = nodes.length === list.total && new Set(nodes.map(({ id }) => id)).size === nodes.length;
-  return whole ? nodes : undefined;
+  const isComplete = nodes.length === list.total && new Set(nodes.map(({ id }) => id)).size === nodes.length;
+  return isComplete ? nodes : undefined;
 }
 
 export type ParsedPage =

@@ -15,26 +15,27 @@ interface ProbeOptions {
 }
 
 /**
- * How long to wait for the reports of a majority of the managers. A manager's script may take 13 s to list nodes and
- * services, which is more than the controller waits for a few late machines. The limit can't be much higher, as a
- * repair must follow within 20 s of asking.
+ * How long the controller waits for the machines' reports while no majority of the managers has answered. This is
+ * longer than it waits for a few late machines, because a manager's script may take 13 s to list nodes and services. It
+ * can't be much longer, because a repair must begin within 20 s of asking.
  */
 const MAJORITY_TIMEOUT_SECONDS = 16;
 
 /**
- * Asks machines for their state and their view of the Swarm. Each id gets an outcome: a machine that can't be asked is
- * `silent`, which does not mean gone. If too few trusted managers agree on a leader, but the Swarm may have a quorum,
- * one of them proves it with a write that changes nothing (docs/decisions/0012-a-committed-write-proves-a-quorum.md).
+ * Asks machines for their state and their view of the Swarm. The result has an entry for each instance ID. A machine
+ * that can't be asked is `silent`, which does not mean that it is gone.
+ * If too few trusted managers agree on a leader, but the Swarm may have a quorum, one manager proves the quorum with a
+ * write that changes nothing (docs/decisions/0012-a-committed-write-proves-a-quorum.md).
  */
 export async function probeMachines(options: ProbeOptions): Promise<Map<string, ProbeOutcome>> {
   const { witnesses, signal } = options;
-  const outcomes = await ask(options, options.instanceIds);
+  const outcomes = await runProbe(options, options.instanceIds);
   const answers = [...outcomes].flatMap(([id, outcome]) =>
     outcome.kind === 'answered' && witnesses?.has(id) === true ? [outcome.probe] : [],
   );
   const prover = chooseQuorumProver(answers);
   if (prover === undefined || signal?.aborted === true) return outcomes;
-  const proof = (await ask(options, [prover], 'prove')).get(prover);
+  const proof = (await runProbe(options, [prover], 'prove')).get(prover);
   // Use the manager's second report only if its test write has proved the quorum. Otherwise it may only have timed out.
   if (proof?.kind === 'answered' && proof.probe.hasCommitted === true) outcomes.set(prover, proof);
   return outcomes;
@@ -45,7 +46,7 @@ export async function probeMachines(options: ProbeOptions): Promise<Map<string, 
  * pages are read only from a trusted manager that is the leader or has committed a write. Otherwise, or if that fails,
  * `nodesComplete` is false.
  */
-async function ask(
+async function runProbe(
   { runner, witnesses, signal }: ProbeOptions,
   instanceIds: readonly string[],
   document: 'probe' | 'prove' = 'probe',
@@ -88,34 +89,35 @@ function readOutcome(instanceId: string, outcome: CommandOutcome): ReadOutcome {
   switch (outcome.kind) {
     case 'offline':
     case 'timeout':
-      return silent(outcome.kind, outcome.reason);
+      return toSilentOutcome(outcome.kind, outcome.reason);
     case 'failed':
-      return silent('failed', `${outcome.code}: ${outcome.reason}`);
+      return toSilentOutcome('failed', `${outcome.code}: ${outcome.reason}`);
     case 'finished':
       try {
-        return answered(instanceId, outcome);
+        return readFinishedProbe(instanceId, outcome);
       } catch (error) {
-        // An answer that the parser doesn't expect must not cost the answers of the other machines (Safety 17).
-        return silent('garbled', `reading the report failed: ${errorMessage(error)}`);
+        // If the parser throws on one machine's report, only that machine counts as silent. The reports of the other
+        // machines must not be lost (Safety 17).
+        return toSilentOutcome('garbled', `reading the report failed: ${errorMessage(error)}`);
       }
   }
 }
 
-function answered(instanceId: string, outcome: Extract<CommandOutcome, { kind: 'finished' }>): ReadOutcome {
+function readFinishedProbe(instanceId: string, outcome: Extract<CommandOutcome, { kind: 'finished' }>): ReadOutcome {
   if (outcome.exitCode !== 0) {
-    return silent(
+    return toSilentOutcome(
       'failed',
       `the probe failed with exit code ${outcome.exitCode}: ${outcome.stderr.trim().slice(-300)}`,
     );
   }
   const report = parseProbeReport(outcome.stdout);
-  if (!report.ok) return silent('garbled', `the machine sent a garbled report: ${report.reason}`);
+  if (!report.ok) return toSilentOutcome('garbled', `the machine sent a garbled report: ${report.reason}`);
   if (report.probe.instanceId !== instanceId) {
-    return silent('garbled', `the report is from ${report.probe.instanceId}`);
+    return toSilentOutcome('garbled', `the report is from ${report.probe.instanceId}`);
   }
   return { outcome: { kind: 'answered', probe: report.probe }, more: report.more };
 }
 
-function silent(why: Extract<ProbeOutcome, { kind: 'silent' }>['why'], reason: string): ReadOutcome {
+function toSilentOutcome(why: Extract<ProbeOutcome, { kind: 'silent' }>['why'], reason: string): ReadOutcome {
   return { outcome: { kind: 'silent', why, reason }, more: undefined };
 }

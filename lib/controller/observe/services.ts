@@ -40,19 +40,19 @@ export function parseServiceReport(
   return parseListReport(text, instanceId, FORMAT, (lines, isCut, total) => {
     const services = lines.map((line) => parseService(line, certified));
     const last = services.at(-1);
-    return { services, total, hasAllSuspects: !isCut || (last !== undefined && !isSuspect(last)) };
+    return { services, total, hasAllSuspects: !isCut || (last !== undefined && !mayBeDown(last)) };
   });
 }
 
-function isSuspect({ isWatched, running, wanted, failures, visits }: ListedService): boolean {
+function mayBeDown({ isWatched, running, wanted, failures, visits }: ListedService): boolean {
   return visits !== undefined || (isWatched && (running < wanted || failures.length > 0));
 }
 
 /**
- * Swarm allows only such service names, so they are safe in a command. Source: moby/swarmkit,
- * manager/controlapi/common.go
+ * Matches the service names that Swarm allows. They have only harmless characters, so they are safe in a shell command.
+ * Source: moby/swarmkit, manager/controlapi/common.go
  */
-const NAME = /^[a-zA-Z0-9][\w-]{0,62}$/;
+const SERVICE_NAME = /^[a-zA-Z0-9][\w-]{0,62}$/;
 
 function parseService(line: string, certified: SiteQuestion['certified']): ListedService {
   const words = line.split(' ');
@@ -62,7 +62,7 @@ function parseService(line: string, certified: SiteQuestion['certified']): Liste
   const { visits = [], starts = [] } = Object.groupBy(rest, (word) => (word.startsWith('{') ? 'visits' : 'starts'));
   const ages = requireMatch('failures', failures, /^(-|\d+(,\d+){0,2})$/) === '-' ? [] : failures.split(',');
   return {
-    name: requireMatch('name', name, NAME),
+    name: requireMatch('name', name, SERVICE_NAME),
     mode: parseChoice('mode', mode, ['replicated', 'global', 'job']),
     wanted: parseWholeNumber('wanted', wanted),
     running: parseWholeNumber('running', running),

@@ -14,14 +14,14 @@ interface TrialOptions extends TrialQuestion {
 /** Asks machines for the facts that show whether a new AMI works. Invalid answers are left out of the result. */
 export async function observeTrial(options: TrialOptions): Promise<TrialSeen> {
   const [services, reach, listeners] = await Promise.all([
-    placedServices(options),
+    listServicesWithTaskPlaces(options),
     askEachMachine(options, 'reach', parseReach),
     askEachMachine(options, 'listeners', parseListeners),
   ]);
   return { services, reach, listeners };
 }
 
-async function placedServices(options: TrialOptions): Promise<TrialSeen['services']> {
+async function listServicesWithTaskPlaces(options: TrialOptions): Promise<TrialSeen['services']> {
   const { runner, via, visitor = via, candidate, sites, signal } = options;
   const parameters = { step: 'places', ...(candidate && { candidate: `${candidate.nodeId}:${candidate.seconds}` }) };
   const [list, outcomes] = await Promise.all([
@@ -32,11 +32,12 @@ async function placedServices(options: TrialOptions): Promise<TrialSeen['service
   const places = outcome?.kind === 'finished' ? parsePlaces(outcome.stdout, via) : undefined;
   if (!list.seen || places === undefined) return undefined;
   const services = list.value.services.flatMap((service) => {
-    const own = places.get(service.name);
-    return own === undefined ? [] : [{ ...service, ...own }];
+    const taskPlaces = places.get(service.name);
+    return taskPlaces === undefined ? [] : [{ ...service, ...taskPlaces }];
   });
   if (!services.some(({ failedHere }) => failedHere > 0)) return services;
-  // A task whose image is gone from its registry fails on every new machine, so it says nothing about the AMI.
+  // Leave out the services whose image is gone from its registry. Their tasks fail on every new machine, so the
+  // failures say nothing about the new AMI.
   const missing = await findMissingImages(runner, via, signal);
   return missing.seen
     ? services.filter(({ name }) => !missing.value.some(({ service }) => service === name))

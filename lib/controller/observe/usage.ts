@@ -8,7 +8,7 @@ export type MachineAnswer<T> =
   | { readonly seen: true; readonly value: T }
   | { readonly seen: false; readonly reason: string; readonly code?: string };
 
-interface Asking {
+interface AskOptions {
   readonly run: CommandRunner['run'];
   readonly instanceIds: readonly string[];
 }
@@ -17,7 +17,7 @@ interface Asking {
 export async function observeUsage({
   run,
   instanceIds,
-}: Asking): Promise<ReadonlyMap<string, MachineAnswer<UsageReport>>> {
+}: AskOptions): Promise<ReadonlyMap<string, MachineAnswer<UsageReport>>> {
   const outcomes = await run({ document: 'usage', instanceIds, parameters: {} });
   return new Map(
     instanceIds.map((id) => [id, toMachineAnswer(outcomes.get(id), (text) => parseUsageReport(text, id))]),
@@ -25,7 +25,7 @@ export async function observeUsage({
 }
 
 /** Asks managers what the services reserve, one after the other, until one answers. */
-export async function observeReservations({ run, instanceIds }: Asking): Promise<MachineAnswer<Reservations>> {
+export async function observeReservations({ run, instanceIds }: AskOptions): Promise<MachineAnswer<Reservations>> {
   let answer: MachineAnswer<Reservations> = { seen: false, reason: 'no manager runs' };
   for (const id of instanceIds) {
     const outcomes = await run({ document: 'reservations', instanceIds: [id], parameters: {} });
@@ -46,8 +46,11 @@ function toMachineAnswer<T>(
   if (outcome.kind === 'failed') return { seen: false, reason: outcome.reason, code: outcome.code };
   if (outcome.kind !== 'finished') return { seen: false, reason: outcome.reason };
   if (outcome.exitCode !== 0) {
-    const said = (outcome.stderr.trim().split('\n').at(-1) ?? '').replace(/^everswarm: \d+ /, '');
-    return { seen: false, reason: printableLine(said.slice(0, MAX_REASON_LENGTH)) || 'the script gave no reason' };
+    const lastErrorLine = (outcome.stderr.trim().split('\n').at(-1) ?? '').replace(/^everswarm: \d+ /, '');
+    return {
+      seen: false,
+      reason: printableLine(lastErrorLine.slice(0, MAX_REASON_LENGTH)) || 'the script gave no reason',
+    };
   }
   const value = parse(outcome.stdout);
   return value === undefined ? { seen: false, reason: 'its report is invalid' } : { seen: true, value };

@@ -13,8 +13,8 @@ export function measureManagers(cluster: Cluster, isWhole: boolean): readonly Me
   const { quorum } = cluster;
   if (quorum.kind === 'unknown') return [declaredManagers, { metric: METRIC.silentManagers, value: quorum.silent }];
   if (isOutageExpected(cluster) && !hasQuorum(cluster)) return [declaredManagers];
-  const healthy = healthyManagers(cluster);
-  const margin = quorumMargin(cluster);
+  const healthy = countHealthyManagers(cluster);
+  const margin = computeQuorumMargin(cluster);
   const voters = hasQuorum(cluster) ? cluster.swarm.voters.length : 0;
   const needsMargin = declaredManagers.value >= 3 && (voters >= 3 || hasHadThreeManagers(cluster));
   const isAtRisk = margin !== undefined && margin <= 0 && needsMargin;
@@ -39,7 +39,7 @@ function hasHadThreeManagers({ managerIds, records }: Cluster): boolean {
  * Counts the healthy managers, unless no machine was asked in this round, or a new leader hasn't heard from all
  * managers.
  */
-function healthyManagers(cluster: Cluster): number | undefined {
+function countHealthyManagers(cluster: Cluster): number | undefined {
   const { observation, swarm, groups } = cluster;
   if (observation.probes === undefined) return undefined;
   if (swarm.kind === 'quorum' && swarm.voters.some(isUnknownToLeader)) return undefined;
@@ -51,7 +51,7 @@ function healthyManagers(cluster: Cluster): number | undefined {
 /**
  * How many more managers may fail before the quorum is lost. `undefined` if that is unknown, or no Swarm exists yet.
  */
-function quorumMargin(cluster: Cluster): number | undefined {
+function computeQuorumMargin(cluster: Cluster): number | undefined {
   const { quorum } = cluster;
   switch (quorum.kind) {
     case 'proven':

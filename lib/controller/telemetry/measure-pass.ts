@@ -47,13 +47,13 @@ function measureExceptions(report: PassReport, throttles: number): readonly Meas
   const parked = new Set(status.held.filter(({ rule }) => rule === 'parked').map(({ subject }) => subject));
   const full = countFullMachines(cluster);
   return withoutZeros([
-    [METRIC.secondsToWhole, secondsToWhole(report)],
+    [METRIC.secondsToWhole, measureSecondsToRecover(report)],
     [METRIC.secondsSilent, (status.at - (status.silentSince ?? status.at)) / SECOND],
     [METRIC.actions, performed.length],
     [METRIC.failedActions, performed.filter(({ outcome }) => !outcome.ok).length],
-    [METRIC.failedLaunches, failedLaunches(cluster, performed)],
+    [METRIC.failedLaunches, countFailedLaunches(cluster, performed)],
     [METRIC.parkedSlots, parked.size],
-    [METRIC.failedRollouts, failedRollouts(cluster, performed)],
+    [METRIC.failedRollouts, countFailedRollouts(cluster, performed)],
     [METRIC.throttles, throttles],
     [METRIC.oldCredentials, countOldCredentials(cluster)],
     [METRIC.strangers, confirmedStrangers(status).size],
@@ -74,8 +74,11 @@ function withoutZeros(counts: readonly (readonly [MetricName, number])[]): reado
   return counts.flatMap(([metric, value]) => (value === 0 ? [] : [{ metric, value }]));
 }
 
-/** For how many seconds the cluster had trouble, if it has just become fully healthy (whole) again. Otherwise 0. */
-function secondsToWhole({ before, status: { whole, at } }: PassReport): number {
+/**
+ * Measures for how many seconds a machine was missing or unhealthy, if the cluster has become fully healthy (`whole`)
+ * again in this round of the repair loop. Returns 0 in all other rounds.
+ */
+function measureSecondsToRecover({ before, status: { whole, at } }: PassReport): number {
   if (!whole || before === undefined || before.whole) return 0;
   return (at - (before.notWholeSince ?? before.at)) / SECOND;
 }
@@ -84,7 +87,7 @@ function secondsToWhole({ before, status: { whole, at } }: PassReport): number {
  * Counts launches that EC2 refused, and machines that ended before they were healthy. Such a machine shows in the
  * launch of its replacement, which counts one more failure than the stored record of the previous launch.
  */
-function failedLaunches({ records }: Cluster, performed: readonly PerformedAction[]): number {
+function countFailedLaunches({ records }: Cluster, performed: readonly PerformedAction[]): number {
   return performed
     .map(({ action, outcome }) => {
       if (action.kind !== 'launch') return 0;
@@ -95,19 +98,19 @@ function failedLaunches({ records }: Cluster, performed: readonly PerformedActio
     .reduce<number>((sum, failures) => sum + failures, 0);
 }
 
-function failedRollouts({ groups }: Cluster, performed: readonly PerformedAction[]): number {
+function countFailedRollouts({ groups }: Cluster, performed: readonly PerformedAction[]): number {
   const paused = groups.filter(({ pause }) => pause?.by === 'controller').length;
-  const now = performed.filter(
+  const justFailed = performed.filter(
     ({ action, outcome }) => outcome.ok && (action.kind === 'pauseRollout' || action.kind === 'rollBack'),
   ).length;
-  return paused + now;
+  return paused + justFailed;
 }
 
 /** Metrics about all machines that are not managers. Only a quorum can report whether workers are ready. */
 function measureWorkers(cluster: Cluster): readonly Measurement[] {
   const others = cluster.groups.filter(({ spec }) => spec.flavor !== 'swarm-manager');
   const declared = others.reduce((sum, { spec }) => sum + machineCount(spec), 0);
-  const healthy = healthyWorkers(cluster, others);
+  const healthy = countHealthyWorkers(cluster, others);
   return [
     { metric: METRIC.declaredWorkers, value: declared },
     ...(healthy === undefined ? [] : [{ metric: METRIC.healthyWorkers, value: healthy }]),
@@ -115,7 +118,7 @@ function measureWorkers(cluster: Cluster): readonly Measurement[] {
 }
 
 /** Counts the healthy workers, unless the Swarm has no quorum, or a new leader has not heard from all of them yet. */
-function healthyWorkers(cluster: Cluster, groups: readonly Group[]): number | undefined {
+function countHealthyWorkers(cluster: Cluster, groups: readonly Group[]): number | undefined {
   if (!hasQuorum(cluster)) return undefined;
   if (cluster.swarm.nodes.some((node) => node.role === 'worker' && isUnknownToLeader(node))) return undefined;
   return groups.reduce((sum, group) => sum + countInService(cluster, group), 0);
@@ -132,13 +135,13 @@ function countFullVolumes(cluster: Cluster): number {
 function countWaitingVolumes(cluster: Cluster, { held, waiting }: ClusterStatus): number {
   const troubled = new Set([...held, ...waiting].map(({ subject }) => subject));
   const use = volumeUseOf(cluster);
-  const wished = new Set(use?.services.flatMap(({ wishes }) => wishes.map(({ volume }) => volume)));
+  const requested = new Set(use?.services.flatMap(({ wishes }) => wishes.map(({ volume }) => volume)));
   const labelled = new Set(use?.labelled.flatMap(({ volumes }) => volumes));
   return cluster.disks.filter((disk) => {
     const { volume } = disk;
     if (!troubled.has(volumeSubject(volume))) return false;
     const isMissing = judgeDiskOffer(cluster, disk) === 'missing';
     if (use === undefined) return isMissing;
-    return (use.isCut || wished.has(volume)) && (isMissing || !labelled.has(volume));
+    return (use.isCut || requested.has(volume)) && (isMissing || !labelled.has(volume));
   }).length;
 }

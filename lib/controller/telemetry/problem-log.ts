@@ -5,14 +5,17 @@ import { subjectOf } from '../plan/action-table.ts';
 
 interface Problem {
   /**
-   * Identifies the problem across rounds of the loop. `why` can't do that, because its ages and request IDs keep
-   * changing.
+   * Says what the problem is, and identifies it so that it is logged only once. The field `why` can't identify a
+   * problem, because the ages and request IDs in its text keep changing.
    */
   readonly what: string;
   readonly why: string;
 }
 
-/** Keeps the log small, even if a thousand machines have a problem. The loop's next rounds log the other problems. */
+/**
+ * How many problems one round of the repair loop may log, so that the log stays small even if a thousand machines have
+ * a problem. The following rounds log the remaining problems.
+ */
 const MAX_LINES_PER_PASS = 20;
 
 /**
@@ -20,15 +23,15 @@ const MAX_LINES_PER_PASS = 20;
  * deployment, the machines and the DynamoDB table with the events are gone, and only that log still has the reasons.
  */
 export class ProblemLog {
-  readonly #named = new Set<string>();
+  readonly #logged = new Set<string>();
 
   /** Returns one log line for each problem that this invocation has not logged yet. */
   linesOf(report: PassReport): readonly string[] {
     const lines: string[] = [];
     for (const { what, why } of findProblems(report)) {
       if (lines.length === MAX_LINES_PER_PASS) break;
-      if (this.#named.has(what)) continue;
-      this.#named.add(what);
+      if (this.#logged.has(what)) continue;
+      this.#logged.add(what);
       lines.push(printableLine(`${what}: ${why}`));
     }
     return lines;

@@ -66,7 +66,11 @@ export function clusterDocument(cluster: string, key: DocumentKey): ClusterDocum
   const id = `${cluster} ${key}`;
   const known = rendered.get(id);
   if (known !== undefined) return known;
-  const document = namedByContent(cluster, key, contentOf(cluster, documentFacts(key), documentScript(cluster, key)));
+  const document = namedByContent(
+    cluster,
+    key,
+    buildDocumentContent(cluster, documentFacts(key), documentScript(cluster, key)),
+  );
   rendered.set(id, document);
   return document;
 }
@@ -80,7 +84,7 @@ export function namedByContent(cluster: string, key: string, content: string): C
  * The content for CreateDocument (schema 2.2). The script begins with `#!`, so the agent runs it with bash:
  * https://docs.aws.amazon.com/systems-manager/latest/userguide/documents-command-ssm-plugin-reference.html#aws-runShellScript
  */
-function contentOf(cluster: string, facts: DocumentFacts, script: string): string {
+function buildDocumentContent(cluster: string, facts: DocumentFacts, script: string): string {
   return JSON.stringify({
     schemaVersion: '2.2',
     description: `everswarm ${cluster}: ${facts.description}`,

@@ -23,7 +23,8 @@ export function terminalDocument(cluster: string): ClusterDocument {
       kmsKeyId: '',
       s3BucketName: '',
       cloudWatchLogGroupName: '',
-      // The schema requires the following four settings.
+      // The following four settings are off, and are only here because the schema of Session Manager's documents
+      // requires them.
       s3EncryptionEnabled: false,
       cloudWatchEncryptionEnabled: false,
       cloudWatchStreamingEnabled: false,

@@ -8,7 +8,10 @@ import { type ChannelMessage, MESSAGE, PAYLOAD } from './message.ts';
 import { ReliableStream } from './reliable-stream.ts';
 import { closingReason, SessionEndedError } from './session-end.ts';
 
-/** What `StartSession` and `ResumeSession` answer. */
+/**
+ * A ticket is what it takes to connect to a session of Session Manager: the WebSocket's URL and a token. `StartSession`
+ * and `ResumeSession` return them.
+ */
 export interface ChannelTicket {
   readonly streamUrl: string;
   /** The token that opens the connection. It is empty if the session has ended. */
@@ -55,7 +58,7 @@ class DataChannel extends Duplex {
   readonly #watch: NodeJS.Timeout;
   #socket: WebSocket | undefined;
   /** Stops using the current connection. */
-  #leave: (reason: string) => void = () => {};
+  #abandonConnection: (reason: string) => void = () => {};
   #isOver = false;
   /** When the connection broke, and why. `undefined` once a message has arrived over a new connection. */
   #broken: { readonly at: number; readonly reason: string } | undefined;
@@ -108,7 +111,7 @@ class DataChannel extends Duplex {
   }
 
   /** Handles `channel_closed`. That message comes last, so everything that the session sent has arrived. */
-  #closed(payload: Buffer): void {
+  #handleClosed(payload: Buffer): void {
     this.#disconnect();
     this.#stream.resume();
     const reason = closingReason(payload);
@@ -120,7 +123,7 @@ class DataChannel extends Duplex {
     for (let ticket: ChannelTicket | undefined = first; !this.#isOver; ticket = await this.#nextTicket()) {
       if (ticket === undefined) continue;
       if (ticket.token === '') throw new SessionEndedError('Session Manager ended the session');
-      const reason = await this.#connection(ticket);
+      const reason = await this.#useConnection(ticket);
       this.#socket?.close();
       this.#broken ??= { at: performance.now(), reason };
     }
@@ -140,21 +143,21 @@ class DataChannel extends Duplex {
   }
 
   /** Uses one connection until it ends. @returns why it ended */
-  #connection({ streamUrl, token, headers = {} }: ChannelTicket): Promise<string> {
+  #useConnection({ streamUrl, token, headers = {} }: ChannelTicket): Promise<string> {
     const { promise, resolve } = Promise.withResolvers<string>();
     const socket = new WebSocket(streamUrl, { headers });
     socket.binaryType = 'arraybuffer';
     this.#socket = socket;
-    this.#leave = resolve;
+    this.#abandonConnection = resolve;
     socket.addEventListener('open', () => {
-      socket.send(openingMessage(token));
+      socket.send(buildOpeningMessage(token));
       this.#stream.repeat();
     });
     socket.addEventListener('message', ({ data }) => {
       if (this.#socket !== socket || this.#isOver) return;
       this.#broken = undefined;
       const message = this.#stream.receive(Buffer.from(data));
-      if (message?.type === MESSAGE.closed) this.#closed(message.payload);
+      if (message?.type === MESSAGE.closed) this.#handleClosed(message.payload);
     });
     const { host } = new URL(streamUrl);
     // If the connection is refused, Node.js 22 sends no `close`. Source: https://github.com/nodejs/undici/issues/3546
@@ -169,8 +172,9 @@ class DataChannel extends Duplex {
     const { silent, lost } = this.#timeouts;
     const isWaiting = this.#stream.silentMs > 0 || this.#socket?.readyState !== WebSocket.OPEN;
     if (this.#broken === undefined) {
-      // The connection itself may need minutes to notice that it is dead.
-      if (this.#stream.silentMs >= silent) this.#leave('the machine no longer answers');
+      // Abandon a connection over which nothing arrives, because the WebSocket itself may need minutes to notice that
+      // it is dead.
+      if (this.#stream.silentMs >= silent) this.#abandonConnection('the machine no longer answers');
     } else if (isWaiting && performance.now() - this.#broken.at >= lost) {
       this.#fail(new SessionEndedError(this.#broken.reason));
     }
@@ -182,7 +186,7 @@ class DataChannel extends Duplex {
   }
 }
 
-function openingMessage(token: string): string {
+function buildOpeningMessage(token: string): string {
   return JSON.stringify({
     MessageSchemaVersion: '1.0',
     RequestId: randomUUID(),

@@ -46,7 +46,7 @@ export function encodeMessage(
   bytes.writeBigUInt64BE(BigInt(Math.trunc(created)), AT.created);
   bytes.writeBigInt64BE(BigInt(sequence), AT.sequence);
   if (type === MESSAGE.acknowledge) bytes.writeBigUInt64BE(ACKNOWLEDGES, AT.flags);
-  swapped(Buffer.from(id.replaceAll('-', ''), 'hex')).copy(bytes, AT.id);
+  swapHalves(Buffer.from(id.replaceAll('-', ''), 'hex')).copy(bytes, AT.id);
   createHash('sha256').update(payload).digest().copy(bytes, AT.digest);
   bytes.writeUInt32BE(payloadType, AT.payloadType);
   bytes.writeUInt32BE(payload.length, HEADER);
@@ -67,7 +67,7 @@ export function decodeMessage(bytes: Buffer): ChannelMessage | undefined {
   const isEmpty = payload.length === 0 && bytes.readUInt32BE(header) === 0;
   const digest = bytes.subarray(AT.digest, AT.payloadType);
   if (!isEmpty && !createHash('sha256').update(payload).digest().equals(digest)) return undefined;
-  const id = swapped(bytes.subarray(AT.id, AT.digest)).toString('hex');
+  const id = swapHalves(bytes.subarray(AT.id, AT.digest)).toString('hex');
   return {
     type: bytes.toString('ascii', AT.type, AT.schema).replaceAll('\0', '').trim(),
     sequence: Number(bytes.readBigInt64BE(AT.sequence)),
@@ -78,6 +78,6 @@ export function decodeMessage(bytes: Buffer): ChannelMessage | undefined {
 }
 
 /** Swaps the halves of a message's ID, because the channel sends the last half first. */
-function swapped(id: Buffer): Buffer {
+function swapHalves(id: Buffer): Buffer {
   return Buffer.concat([id.subarray(HALF_OF_ID), id.subarray(0, HALF_OF_ID)]);
 }

@@ -3,7 +3,10 @@
  * Source: `handleKeyboardInput` in https://github.com/aws/session-manager-plugin
  */
 const PAUSE_MS = 1.1;
-/** If a timer fires late, the queue catches up on at most this delay. Timers on Windows tick only every 16 ms. */
+/**
+ * If the queue's timer fires late, the queue passes on several items at once to catch up, but for at most this many
+ * milliseconds of delay. Timers on Windows tick only every 16 ms.
+ */
 const MAX_LATE_MS = 16;
 
 /** Passes items on in their order, and no faster than AWS's own programs send messages. An item waits only once. */

@@ -26,7 +26,10 @@ export class ReliableStream {
   readonly #transmit: (bytes: Buffer) => void;
   readonly #deliver: (message: ChannelMessage) => void;
   readonly #sent = new Map<number, Sent>();
-  /** The numbers of the messages that wait for their turn, new ones and repeats. */
+  /**
+   * The sequence numbers of the messages that wait to be transmitted, for the first time or again. The queue limits how
+   * fast they are sent.
+   */
   readonly #queue = new PacedQueue<number>((sequence) => this.#transmitNow(sequence));
   readonly #kept = new Map<number, ChannelMessage>();
   readonly #end = new AbortController();
@@ -47,7 +50,10 @@ export class ReliableStream {
     void this.#resend();
   }
 
-  /** Resolves when there is room for the next message. */
+  /**
+   * Queues a message for sending. Resolves as soon as few enough messages are unacknowledged that the caller may send
+   * the next one.
+   */
   async send(payloadType: number, payload: Buffer): Promise<void> {
     if (this.#end.signal.aborted) return;
     const sequence = this.#next;
@@ -70,7 +76,7 @@ export class ReliableStream {
         this.#accept(message);
         return undefined;
       case MESSAGE.acknowledge:
-        this.#acknowledged(sequenceIn(message.payload));
+        this.#handleAcknowledgement(parseAcknowledgedSequence(message.payload));
         return undefined;
       default:
         return message;
@@ -138,12 +144,13 @@ export class ReliableStream {
     this.#transmit(encodeMessage({ type: MESSAGE.acknowledge, sequence: 0, payloadType: 0, payload }, Date.now()));
   }
 
-  #acknowledged(sequence: number): void {
+  #handleAcknowledgement(sequence: number): void {
     const known = this.#sent.get(sequence);
     if (known === undefined) return;
     this.#sent.delete(sequence);
     this.#queue.delete(sequence);
-    // The connection keeps the order. So what was sent before this message, and is not acknowledged, is lost.
+    // Resend the unacknowledged messages that were transmitted before the one that has just been acknowledged. The
+    // connection keeps messages in order, so they must have been lost.
     for (const [earlier, sent] of this.#sent) {
       if (earlier > sequence) break;
       if (sent.at < known.at) this.#queue.add(earlier);
@@ -172,7 +179,7 @@ export class ReliableStream {
 }
 
 /** The number that an acknowledgement names; -1 if it names none. */
-function sequenceIn(payload: Buffer): number {
+function parseAcknowledgedSequence(payload: Buffer): number {
   try {
     const { AcknowledgedMessageSequenceNumber: sequence } = Object(JSON.parse(payload.toString()));
     return Number(sequence ?? -1);

@@ -19,8 +19,8 @@ export async function startSession(ssm: SSMClient, Target: string, DocumentName:
   const started = await ssm.send(new StartSessionCommand({ Target, DocumentName }));
   const { SessionId } = started;
   return {
-    ticket: await signedTicket(ssm, started),
-    resume: async () => await signedTicket(ssm, await ssm.send(new ResumeSessionCommand({ SessionId }))),
+    ticket: await signTicket(ssm, started),
+    resume: async () => await signTicket(ssm, await ssm.send(new ResumeSessionCommand({ SessionId }))),
     async terminate() {
       await ssm.send(new TerminateSessionCommand({ SessionId }));
     },
@@ -32,7 +32,7 @@ export async function startSession(ssm: SSMClient, Target: string, DocumentName:
  * supports, Session Manager expects that, and the right `ssmmessages:OpenDataChannel`.
  * Source: https://docs.aws.amazon.com/systems-manager/latest/userguide/plugin-version-history.html
  */
-async function signedTicket(
+async function signTicket(
   { config }: Pick<SSMClient, 'config'>,
   { StreamUrl = '', TokenValue = '' }: Pick<StartSessionResponse, 'StreamUrl' | 'TokenValue'>,
 ): Promise<ChannelTicket> {

@@ -57,7 +57,7 @@ export function createDecisionMethods(
     async putRollout(lease, record) {
       const what = recordName('rollouts', record.group);
       const { group, good = null, pause = null, resumedAt = null } = item('rollouts', record.group, record);
-      const whole: Transaction[number] = {
+      const fullUpdate: Transaction[number] = {
         Update: {
           ...rollout(record.group),
           UpdateExpression: 'SET #group = :group, #good = :good, #pause = :pause, #resumedAt = :resumedAt',
@@ -73,10 +73,10 @@ export function createDecisionMethods(
         },
       };
       try {
-        await underLease(lease, what, whole);
+        await underLease(lease, what, fullUpdate);
       } catch (error) {
         if (cancellations(error)[1] !== 'ConditionalCheckFailed') throw error;
-        const onlyWhatIsGood: Transaction[number] = {
+        const updateOfGoodOnly: Transaction[number] = {
           Update: {
             ...rollout(record.group),
             UpdateExpression: 'SET #good = :good',
@@ -84,7 +84,7 @@ export function createDecisionMethods(
             ExpressionAttributeValues: { ':good': good },
           },
         };
-        await underLease(lease, what, onlyWhatIsGood);
+        await underLease(lease, what, updateOfGoodOnly);
       }
     },
 

@@ -106,10 +106,13 @@ export function createEventMethods(
     return [
       ...entries,
       ...[...unsent].map(([key, event]) => item(event, key, UNSENT_LIFETIME)),
-      // The event of a release, or of a restore that sets a stack back, never expires, because a release may run longer
-      // than events are kept.
-      ...[...stacks].flatMap(([key, one]) =>
-        key === undefined ? [] : [item(one, key, one.release || one.setback ? undefined : EVENT_LIFETIME)],
+      // Each stack's newest event is also kept under a key of its own. That copy never expires if it describes a
+      // release, or a restore that has set the stack back, because a release may run for longer than the event log
+      // keeps events.
+      ...[...stacks].flatMap(([key, stackEvent]) =>
+        key === undefined
+          ? []
+          : [item(stackEvent, key, stackEvent.release || stackEvent.setback ? undefined : EVENT_LIFETIME)],
       ),
     ];
   }
@@ -139,7 +142,7 @@ export function createEventMethods(
 
   /** Reads all items with a prefix. Unreadable items are skipped, because they are copies of events in the log. */
   async function readAll<T>(prefix: string, reader: ItemReader<T>): Promise<T[]> {
-    const found: T[] = [];
+    const results: T[] = [];
     let from: Record<string, unknown> | undefined;
     do {
       const page = await table.client.send(
@@ -153,11 +156,11 @@ export function createEventMethods(
       );
       for (const item of page.Items ?? []) {
         const event = tryRead(reader, { pk: table.pk, sk: String(item['sk']) }, item);
-        if (!(event instanceof GarbledItemError)) found.push(event);
+        if (!(event instanceof GarbledItemError)) results.push(event);
       }
       from = page.LastEvaluatedKey;
     } while (from !== undefined);
-    return found;
+    return results;
   }
 
   return {
@@ -177,7 +180,8 @@ export function createEventMethods(
       return record instanceof GarbledItemError ? undefined : record;
     },
 
-    // A person who only deploys may write to this partition, and only with BatchWriteItem.
+    // This uses BatchWriteItem even for one item, because the IAM policy of a person who only deploys allows no other
+    // write to this partition.
     async putInventory(stack, record) {
       const Item = readableItem(readInventory, { pk: table.pk, sk: inventoryKey(stack) }, record);
       await write([{ PutRequest: { Item } }]);
@@ -188,8 +192,8 @@ export function createEventMethods(
     },
 
     async events(limit, since = 0) {
-      const found: EventRecord[] = [];
-      if (limit < 1) return found;
+      const results: EventRecord[] = [];
+      if (limit < 1) return results;
       let from: Record<string, unknown> | undefined;
       do {
         const page = await table.client.send(
@@ -199,21 +203,21 @@ export function createEventMethods(
             ExpressionAttributeValues: { ':pk': table.pk, ':first': eventsFrom(since), ':last': AFTER_ALL_EVENTS },
             ScanIndexForward: false,
             ConsistentRead: true,
-            Limit: limit - found.length,
+            Limit: limit - results.length,
             ...(from === undefined ? {} : { ExclusiveStartKey: from }),
           }),
         );
-        found.push(...(page.Items ?? []).map(readLogItem));
+        results.push(...(page.Items ?? []).map(readLogItem));
         from = page.LastEvaluatedKey;
-      } while (from !== undefined && found.length < limit);
-      return found;
+      } while (from !== undefined && results.length < limit);
+      return results;
     },
   };
 }
 
 /** The warning that the log shows for an unreadable event. */
-function warnAboutUnreadable({ key: { sk }, found }: GarbledItemError): EventRecord {
-  const reason = describeUnreadable({ key: sk, found });
+function warnAboutUnreadable({ key: { sk }, found: results }: GarbledItemError): EventRecord {
+  const reason = describeUnreadable({ key: sk, found: results });
   return {
     at: timeOfEventKey(sk),
     kind: 'warning',

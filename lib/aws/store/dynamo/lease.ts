@@ -96,7 +96,8 @@ export function createLeaseMethods(table: DynamoTable): Pick<Store, LeaseMethods
           ReturnValues: 'ALL_NEW',
         }),
       );
-      // If we are the owner already, an earlier request of this acquisition succeeded, but its answer was lost.
+      // If the lock already names this caller as its owner, an earlier try of this same request has succeeded, but its
+      // answer was lost.
       if (done || item.owner === owner) {
         return { acquired: true, lease: { owner, fence: item.fence }, wanted: item.wanted };
       }
@@ -149,11 +150,11 @@ function leaseKey(table: DynamoTable): ItemKey {
 /** Tells from the stored lock (lease) why DynamoDB refused to release it. */
 export function whyNotReleased(
   lease: Lease,
-  found: { readonly owner?: string | undefined; readonly fence: number },
+  storedLease: { readonly owner?: string | undefined; readonly fence: number },
 ): LeaseRelease {
-  if (found.fence !== lease.fence) return 'lost';
-  if (found.owner === lease.owner) return 'wanted-again';
+  if (storedLease.fence !== lease.fence) return 'lost';
+  if (storedLease.owner === lease.owner) return 'wanted-again';
   // The lock still has our number (fence). If it has no owner, our earlier request released it, but the answer was
   // lost.
-  return found.owner === undefined ? 'released' : 'lost';
+  return storedLease.owner === undefined ? 'released' : 'lost';
 }

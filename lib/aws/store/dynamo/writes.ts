@@ -14,11 +14,19 @@ export type Transaction = NonNullable<TransactWriteCommandInput['TransactItems']
 /** Writes one cluster's DynamoDB items in transactions, most of which require the controller's lock (lease). */
 export interface DynamoWrites {
   at(sk: string): ItemKey;
-  /** The item of a record. @throws UnwritableItemError */
+  /**
+   * Builds the DynamoDB item for one of the controller's records, and checks that it can be read again.
+   * @throws UnwritableItemError
+   */
   item<K extends RecordKind>(kind: K, id: RecordId<K>, attributes: object): TableItem;
   put(item: TableItem): Transaction[number];
   remove(sk: string): Transaction[number];
-  /** @throws StoreBusyError, or DynamoDB's error */
+  /**
+   * Writes items in one DynamoDB transaction, and retries while DynamoDB refuses it because of a conflict or
+   * throttling.
+   * @param what names the write in error messages
+   * @throws StoreBusyError, or DynamoDB's error
+   */
   transact(what: string, items: Transaction): Promise<void>;
   /**
    * Writes an item only if this controller still has the lock (lease).

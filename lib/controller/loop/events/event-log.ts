@@ -24,7 +24,8 @@ export function createActionEvents(
       kind: outcome.ok ? 'action' : 'action-failed',
       name: action.kind,
       subject: subjectOf(action),
-      // The detail may be empty, because some scripts print nothing.
+      // Empty parts are left out of the event's text. `outcome.detail` can be empty, because some scripts print
+      // nothing.
       reason: (outcome.ok ? [action.reason, outcome.detail] : [action.reason, outcome.code, outcome.message])
         .filter((part) => part !== '')
         .join(': '),
@@ -48,15 +49,15 @@ export function createStatusEvents(
 ): readonly EventRecord[] {
   const changes = [
     ...createNoticeEvents(before, now),
-    ...findChangeOfWholeness(before, now, cluster),
-    ...findNewHolds(before, now),
+    ...findHealthChange(before, now, cluster),
+    ...findNewlyPostponedActions(before, now),
     ...findGroupsKeptForData(before, now),
-    ...findNewStrangers(before, now),
+    ...findNewForeignNodes(before, now),
   ];
   return changes.map((change) => ({ at: now.at, fence: now.fence, ...change }));
 }
 
-function findChangeOfWholeness(before: ClusterStatus | undefined, now: ClusterStatus, cluster: string): StatusChange[] {
+function findHealthChange(before: ClusterStatus | undefined, now: ClusterStatus, cluster: string): StatusChange[] {
   const wasWhole = before?.whole === true;
   if (now.whole === wasWhole) return [];
   if (now.whole) {
@@ -69,7 +70,7 @@ function findChangeOfWholeness(before: ClusterStatus | undefined, now: ClusterSt
   return [{ kind: 'not-whole', name: 'not-whole', subject: cluster, reason }];
 }
 
-function findNewHolds(before: ClusterStatus | undefined, now: ClusterStatus): StatusChange[] {
+function findNewlyPostponedActions(before: ClusterStatus | undefined, now: ClusterStatus): StatusChange[] {
   const known = new Set(before?.held.map(({ rule, subject }) => `${rule} ${subject}`));
   return now.held
     .filter(({ rule, subject }) => !known.has(`${rule} ${subject}`))
@@ -84,15 +85,15 @@ function findGroupsKeptForData(before: ClusterStatus | undefined, now: ClusterSt
     .map(({ group, reason }) => ({ kind: 'warning', name: LOCAL_DATA_RULE, subject: group, reason }));
 }
 
-function findNewStrangers(before: ClusterStatus | undefined, now: ClusterStatus): StatusChange[] {
+function findNewForeignNodes(before: ClusterStatus | undefined, now: ClusterStatus): StatusChange[] {
   const known = confirmedStrangers(before);
   return [...confirmedStrangers(now)]
     .filter(([nodeId]) => !known.has(nodeId))
-    .map(([nodeId, what]) => ({
+    .map(([nodeId, description]) => ({
       kind: 'warning',
       name: 'stranger',
       subject: nodeId,
-      reason: `${what} is in the Swarm but on no machine of this cluster; see \`everswarm docs strangers\``,
+      reason: `${description} is in the Swarm but on no machine of this cluster; see \`everswarm docs strangers\``,
     }));
 }
 

@@ -27,7 +27,7 @@ const MAX_TEXT_LENGTH = 1_000;
  */
 export class EventSender {
   readonly #options: EventSenderOptions;
-  #last: Promise<void> = Promise.resolve();
+  #lastSending: Promise<void> = Promise.resolve();
   #onFailure: OnFailure | undefined;
 
   constructor(options: EventSenderOptions) {
@@ -40,7 +40,7 @@ export class EventSender {
    */
   start(onFailure = this.#onFailure): void {
     this.#onFailure = onFailure;
-    this.#last = this.#last.then(() => this.#send()).catch((error: unknown) => this.#fail(error));
+    this.#lastSending = this.#lastSending.then(() => this.#send()).catch((error: unknown) => this.#fail(error));
   }
 
   #fail(error: unknown): void {
@@ -48,9 +48,9 @@ export class EventSender {
     this.#onFailure?.('sending events', error);
   }
 
-  /** Resolves when nothing is being sent. */
+  /** Resolves when all sending to EventBridge that `start` has begun so far has ended. */
   settled(): Promise<void> {
-    return this.#last;
+    return this.#lastSending;
   }
 
   async #send(): Promise<void> {
@@ -66,7 +66,7 @@ export class EventSender {
 }
 
 function toSwarmEvent({ notice, subject, reason, at }: LoggedNotice, cluster: string): SwarmEvent {
-  const { type, id, ...about } = notice;
+  const { type, id, ...noticeFields } = notice;
   const text = formatEventLead(type, subject, cluster) + withoutMarkup(reason);
   return {
     type,
@@ -75,7 +75,7 @@ function toSwarmEvent({ notice, subject, reason, at }: LoggedNotice, cluster: st
       id: `${cluster}/${id}`,
       cluster,
       subject,
-      ...about,
+      ...noticeFields,
       text: text.length <= MAX_TEXT_LENGTH ? text : `${text.slice(0, MAX_TEXT_LENGTH - 1).toWellFormed()}…`,
       time: new Date(at).toISOString(),
     },

@@ -7,21 +7,21 @@ import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 
 /** Finds out which machines are lost, and which of them are no longer missing. */
 export function noteMachines(cluster: Cluster, before: MachinesNoted = { inService: [], lost: [] }): MachinesNoted {
-  // The machines of a deleted cluster are not lost.
+  // While the cluster is being deleted, its machines are terminated on purpose, so they don't count as lost.
   if (cluster.records.mode === 'removing') return before;
   const known = before.inService
     .flatMap((id) => cluster.instancesById.get(id) ?? [])
     .filter((instance) => !isBeingRemoved(cluster, instance));
   const working = cluster.machines.filter((machine) => isInService(cluster, machine)).map(({ instance }) => instance);
   const inService = new Set([...known.filter(isLive), ...working].map(({ id }) => id));
-  const lost = known.filter((instance) => !isLive(instance)).flatMap(toLost);
+  const lost = known.filter((instance) => !isLive(instance)).flatMap(toLostMachine);
   return {
     inService: [...inService].sort(compareText),
-    lost: stillMissing(cluster, [...before.lost, ...lost], working),
+    lost: selectStillMissing(cluster, [...before.lost, ...lost], working),
   };
 }
 
-function toLost({ id, group, logicalId, state, ended }: InstanceSeen): readonly LostMachine[] {
+function toLostMachine({ id, group, logicalId, state, ended }: InstanceSeen): readonly LostMachine[] {
   if (group === undefined) return [];
   const why = ended === undefined ? '' : ` (${ended})`;
   if (logicalId === undefined) return [{ instanceId: id, group, reason: `a machine of ${group} is ${state}${why}` }];
@@ -32,21 +32,21 @@ function toLost({ id, group, logicalId, state, ended }: InstanceSeen): readonly 
  * Leaves out lost machines that have a healthy successor or are no longer declared. In a group declared by size, any
  * new machine can be the successor, so the oldest loss is over as soon as fewer machines are missing.
  */
-function stillMissing(
+function selectStillMissing(
   { groups }: Cluster,
   lost: readonly LostMachine[],
   working: readonly InstanceSeen[],
 ): readonly LostMachine[] {
   return groups.flatMap(({ name, spec }) => {
-    const own = lost.filter(({ group }) => group === name);
+    const lostInGroup = lost.filter(({ group }) => group === name);
     const healthy = working.filter(({ group }) => group === name);
     if (spec.allocation.kind === 'size') {
       const missing = Math.max(0, spec.allocation.size - healthy.length);
-      return own.slice(Math.max(0, own.length - missing));
+      return lostInGroup.slice(Math.max(0, lostInGroup.length - missing));
     }
     const unfilled = new Set(
       sortedLogicalIdsOf(spec).filter((id) => !healthy.some(({ logicalId }) => logicalId === id)),
     );
-    return own.filter(({ logicalId }) => logicalId !== undefined && unfilled.has(logicalId));
+    return lostInGroup.filter(({ logicalId }) => logicalId !== undefined && unfilled.has(logicalId));
   });
 }

@@ -60,12 +60,14 @@ export function createNoticeEvents(
       reason: `${logicalId === undefined ? `a machine of ${group}` : 'its machine'} is no longer missing`,
       notice: { type: SWARM_EVENT.machineBack, id: `machine-back/${instanceId}`, group, instanceId },
     })),
-    ...[...lastingHolds(now)].filter(([key]) => !heldBefore.has(key)).map(([, held]) => heldEvent(held)),
+    ...[...lastingHolds(now)]
+      .filter(([key]) => !heldBefore.has(key))
+      .map(([, held]) => createPostponedActionEvent(held)),
   ];
 }
 
-function heldEvent({ rule, subject, reason, since = 0 }: HeldNoted) {
-  const after = notificationDelayOf(rule);
+function createPostponedActionEvent({ rule, subject, reason, since = 0 }: HeldNoted) {
+  const delay = notificationDelayOf(rule);
   // Round the time in the event's id to the hour, so that an action that is postponed on and off sends one mail an
   // hour.
   const when = HOLD_MESSAGES.has(rule) ? since - (since % HOUR) : since;
@@ -73,7 +75,7 @@ function heldEvent({ rule, subject, reason, since = 0 }: HeldNoted) {
     kind: 'warning' as const,
     name: rule,
     subject,
-    reason: after === 0 ? reason : `held for ${formatAge(after)}: ${reason}`,
+    reason: delay === 0 ? reason : `held for ${formatAge(delay)}: ${reason}`,
     notice: { type: SWARM_EVENT.actionHeld, id: `action-held/${rule}/${subject}/${when}`, rule },
   };
 }

@@ -17,7 +17,7 @@ export function createServiceEvents(
   at: number,
   findings: readonly ClusterFinding[] = [],
 ): readonly EventRecord[] {
-  const event = (name: 'down' | 'back', services: readonly WatchedService[]): readonly EventRecord[] => {
+  const createEvent = (name: 'down' | 'back', services: readonly WatchedService[]): readonly EventRecord[] => {
     const [first, second] = services;
     if (first === undefined) return [];
     const next = name === 'down' ? chooseNextCommand(services, findings) : undefined;
@@ -41,7 +41,7 @@ export function createServiceEvents(
     const subject = second === undefined ? first.name : cluster;
     return [{ at, kind: 'service', name, subject, reason, fence: undefined, notice }];
   };
-  return [...event('back', back), ...event('down', down)];
+  return [...createEvent('back', back), ...createEvent('down', down)];
 }
 
 /** Chooses the command to advise. A service's logs would mislead if the cause is known to lie outside the service. */

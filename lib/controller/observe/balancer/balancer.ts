@@ -30,20 +30,20 @@ export async function observeBalancer(
 ): Promise<Sighting<BalancerSeen>> {
   try {
     const { listenerArn, redirectListenerArn } = ingress;
-    const rulesOn = async (arn: string) => await separateOwnRules(await listRules(client, arn), servicesOf);
-    const [{ own, guards, foreignPriorities }, strays, groups] = await Promise.all([
-      rulesOn(listenerArn),
-      redirectListenerArn === undefined ? undefined : rulesOn(redirectListenerArn),
+    const readListenerRules = async (arn: string) => await separateOwnRules(await listRules(client, arn), servicesOf);
+    const [{ own: serviceRules, guards, foreignPriorities }, redirectListener, groups] = await Promise.all([
+      readListenerRules(listenerArn),
+      redirectListenerArn === undefined ? undefined : readListenerRules(redirectListenerArn),
       readTargetGroups(client, ingress, servicesOf),
     ]);
     const targets = await targetsOf(new Map(groups.map((group) => [group.targetGroupArn, group.serviceId])));
-    const rules = rulesByGroup(own.filter((rule) => !isCheckRule(rule)));
-    const checks = rulesByGroup(own.filter(isCheckRule));
-    const strayRules = rulesByGroup(strays?.own ?? []);
+    const rules = groupRulesByTargetGroup(serviceRules.filter((rule) => !isCheckRule(rule)));
+    const checks = groupRulesByTargetGroup(serviceRules.filter(isCheckRule));
+    const strayRules = groupRulesByTargetGroup(redirectListener?.own ?? []);
     const checked = [...checks.keys()].filter((arn) => !rules.has(arn));
-    const spares = new Set([...own.map(({ spareGroupArn }) => spareGroupArn), ...checked]);
-    const named = new Set(
-      [...own, ...(strays?.own ?? [])].flatMap((rule) => [rule.targetGroupArn, rule.spareGroupArn]),
+    const spares = new Set([...serviceRules.map(({ spareGroupArn }) => spareGroupArn), ...checked]);
+    const referencedGroups = new Set(
+      [...serviceRules, ...(redirectListener?.own ?? [])].flatMap((rule) => [rule.targetGroupArn, rule.spareGroupArn]),
     );
     const routes = groups
       .map(({ isNamed, ...group }) => ({
@@ -53,11 +53,11 @@ export async function observeBalancer(
         ...findSurplusRules(rules.get(group.targetGroupArn), checks.get(group.targetGroupArn)),
         isSpare: spares.has(group.targetGroupArn),
         strayRule: strayRules.get(group.targetGroupArn)?.[0],
-        isUsedElsewhere: isNamed && !named.has(group.targetGroupArn),
+        isUsedElsewhere: isNamed && !referencedGroups.has(group.targetGroupArn),
       }))
       .sort((a, b) => compareText(a.serviceId, b.serviceId) || compareText(a.targetGroupArn, b.targetGroupArn));
-    const foreign = [...foreignPriorities, ...(strays?.foreignPriorities ?? [])];
-    const allGuards = [...guards, ...(strays?.guards ?? []).map((guard) => ({ ...guard, isStray: true }))];
+    const foreign = [...foreignPriorities, ...(redirectListener?.foreignPriorities ?? [])];
+    const allGuards = [...guards, ...(redirectListener?.guards ?? []).map((guard) => ({ ...guard, isStray: true }))];
     return {
       seen: true,
       value: { routes, foreignPriorities: foreign, ...(allGuards.length > 0 && { guards: allGuards }) },
@@ -73,15 +73,15 @@ function createUncachedSources(client: ElasticLoadBalancingV2Client, cluster: st
     servicesOf: (arns) => servicesByArn(client, cluster, arns),
     async targetsOf(groups) {
       const read = async (arn: string) => [arn, await readTargets(client, arn)] as const;
-      const found = new Map(await Promise.all([...groups.keys()].map(read)));
-      return (arn) => ({ targets: found.get(arn) ?? [] });
+      const targetsByGroup = new Map(await Promise.all([...groups.keys()].map(read)));
+      return (arn) => ({ targets: targetsByGroup.get(arn) ?? [] });
     },
   };
 }
 
 /** Groups rules by the ARN of their target group. If a group has several rules, the first one is the rule in effect. */
-function rulesByGroup(own: readonly OwnRule[]): ReadonlyMap<string, readonly RuleSeen[]> {
-  const rules = own.map(({ spareGroupArn: _, ...rule }) => rule);
+function groupRulesByTargetGroup(serviceRules: readonly OwnRule[]): ReadonlyMap<string, readonly RuleSeen[]> {
+  const rules = serviceRules.map(({ spareGroupArn: _, ...rule }) => rule);
   const groups = Map.groupBy(rules, ({ targetGroupArn }) => targetGroupArn);
   return new Map([...groups].map(([arn, all]) => [arn, all.map(({ targetGroupArn: _, ...rule }) => rule)]));
 }

@@ -3,10 +3,13 @@ import type { TargetSeen } from '../../../cluster/seen/balancer-seen.ts';
 
 /** The tags of a rule or target group are cached this long, because only people change them. */
 const TAGS_LIFETIME = 10 * MINUTE;
-/** A target group with an unhealthy target is read again as if its last read were this much older. */
-const HEAD_START = 2 * MINUTE;
+/**
+ * Target groups are read again in the order of their last read, oldest first. A group with an unhealthy target counts
+ * as this much older, so that its turn comes sooner.
+ */
+const UNHEALTHY_HEAD_START = 2 * MINUTE;
 
-interface Read<T> {
+interface CacheEntry<T> {
   readonly value: T;
   /** When the value was read, by the monotonic clock. */
   readonly at: number;
@@ -14,8 +17,8 @@ interface Read<T> {
 
 /** Caches what earlier reads of the load balancer found, by ARN. The cache may live as long as the Lambda process. */
 export class BalancerMemory {
-  readonly #services = new Map<string, Read<string>>();
-  readonly #targets = new Map<string, Read<readonly TargetSeen[]>>();
+  readonly #services = new Map<string, CacheEntry<string>>();
+  readonly #targets = new Map<string, CacheEntry<readonly TargetSeen[]>>();
   /**
    * The reads of targets that are under way, by target group. Each read stores its own symbol here, and caches its
    * result only if that symbol is still there when the answer arrives.
@@ -62,17 +65,20 @@ export class BalancerMemory {
     await this.refreshTargets(groupArn, now, read);
   }
 
-  /** False if the target group's targets are not cached, which means that they are being read or changed right now. */
+  /**
+   * Whether a target group's cached targets may be read again. False if none are cached, because that means that they
+   * are already being read, or that an action is changing them.
+   */
   mayRefresh(groupArn: string): boolean {
     return this.#targets.has(groupArn);
   }
 
   /** Caches the targets that `read` finds, and keeps the group's cached targets until the answer arrives. */
   async refreshTargets(groupArn: string, now: number, read: () => Promise<readonly TargetSeen[]>): Promise<void> {
-    const own = Symbol(groupArn);
-    this.#reading.set(groupArn, own);
+    const token = Symbol(groupArn);
+    this.#reading.set(groupArn, token);
     const value = await read();
-    if (this.#reading.get(groupArn) !== own) return;
+    if (this.#reading.get(groupArn) !== token) return;
     this.#reading.delete(groupArn);
     this.#targets.set(groupArn, { value, at: now });
   }
@@ -86,8 +92,8 @@ export class BalancerMemory {
 
   /** Lists the target groups with cached targets, beginning with the group that most needs another read. */
   inTurn(): readonly string[] {
-    const rank = ({ value, at }: Read<readonly TargetSeen[]>) =>
-      value.every(({ state }) => state === 'healthy') ? at : at - HEAD_START;
+    const rank = ({ value, at }: CacheEntry<readonly TargetSeen[]>) =>
+      value.every(({ state }) => state === 'healthy') ? at : at - UNHEALTHY_HEAD_START;
     return [...this.#targets].sort(([, a], [, b]) => rank(a) - rank(b)).map(([arn]) => arn);
   }
 }

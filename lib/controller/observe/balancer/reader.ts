@@ -18,7 +18,7 @@ export interface ReaderParts {
   readonly cluster: string;
   readonly pace: BalancerPace;
   readonly memory: BalancerMemory;
-  /** One read refreshes at most this many target groups whose targets are already cached. */
+  /** How many target groups with cached targets are read again, at most, each time the load balancer is read. */
   readonly again: number;
 }
 
@@ -31,7 +31,10 @@ interface ReadOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Refreshing cached targets leaves this many calls of the rate limit unused, for the next action. */
+/**
+ * How many calls of the load balancer's rate limit stay unused when cached targets are read again, so that the
+ * controller's next action doesn't have to wait.
+ */
 const CALLS_RESERVED_FOR_ACTIONS = 8;
 
 /**
@@ -47,41 +50,43 @@ export async function readBalancer(
   await parts.pace.turn({ reads: ingress.redirectListenerArn === undefined ? 2 : 3 }, options.signal);
   if (options.signal?.aborted) return { seen: false, reason: TIMED_OUT };
   const sources: BalancerSources = {
-    servicesOf: (arns) => servicesOf(arns, parts, options),
-    targetsOf: (groups) => targetsOf(groups, parts, options),
+    servicesOf: (arns) => readServiceIds(arns, parts, options),
+    targetsOf: (groups) => readGroupTargets(groups, parts, options),
   };
   return await observeBalancer(parts.client, parts.cluster, ingress, sources);
 }
 
 const TIMED_OUT = 'AWS did not answer in time';
 
-async function servicesOf(
+async function readServiceIds(
   arns: readonly string[],
   { client, clock, cluster, pace, memory }: ReaderParts,
   { signal }: ReadOptions,
 ): Promise<ReadonlyMap<string, string>> {
-  const found = new Map(arns.flatMap((arn) => entry(arn, memory.serviceOf(arn))));
-  const unknown = arns.filter((arn) => !found.has(arn));
+  const serviceIds = new Map(arns.flatMap((arn) => toEntryIfDefined(arn, memory.serviceOf(arn))));
+  const unknown = arns.filter((arn) => !serviceIds.has(arn));
   const read = async (batch: readonly string[]) => {
     await pace.turn({ reads: 1 }, signal);
     if (signal?.aborted) throw new ObservationError('DescribeTags', 'Late', TIMED_OUT);
     for (const [arn, serviceId] of await servicesByArn(client, cluster, batch)) {
-      found.set(arn, serviceId);
+      serviceIds.set(arn, serviceId);
       memory.noteService(arn, serviceId, clock.monotonic());
     }
   };
   await Promise.all(splitIntoBatches(unknown, ARNS_PER_CALL).map(read));
-  return found;
+  return serviceIds;
 }
 
-async function targetsOf(
+async function readGroupTargets(
   groups: ReadonlyMap<string, string>,
   { client, clock, pace, memory, again }: ReaderParts,
   { services, isHurried = false, signal }: ReadOptions,
 ): Promise<(groupArn: string) => GroupTargets> {
   memory.keep(services === undefined ? [...groups.keys()] : [], clock.monotonic());
-  const wanted = [...groups].flatMap(([arn, serviceId]) => (services?.includes(serviceId) === false ? [] : [arn]));
-  const known = memory.inTurn().slice(0, again);
+  const requestedArns = [...groups].flatMap(([arn, serviceId]) =>
+    services?.includes(serviceId) === false ? [] : [arn],
+  );
+  const arnsToRefresh = memory.inTurn().slice(0, again);
   const problems = new Map<string, string>();
   const reads: Promise<void>[] = [];
   const start = (arn: string) => {
@@ -95,12 +100,13 @@ async function targetsOf(
     // Mark the read's error as handled for now. It is thrown below, after the waits for the rate limit.
     reads.at(-1)?.catch(() => undefined);
   };
-  for (const arn of wanted.filter((one) => memory.targetsOf(one) === undefined)) {
+  for (const arn of requestedArns.filter((candidateArn) => memory.targetsOf(candidateArn) === undefined)) {
     if (!isHurried) await pace.turn({ reads: 1 }, signal);
     if (signal?.aborted || (isHurried && !pace.takeSpare(0))) break;
     start(arn);
   }
-  for (const arn of known) if (signal?.aborted !== true && pace.takeSpare(CALLS_RESERVED_FOR_ACTIONS)) start(arn);
+  for (const arn of arnsToRefresh)
+    if (signal?.aborted !== true && pace.takeSpare(CALLS_RESERVED_FOR_ACTIONS)) start(arn);
   await Promise.race([Promise.all(reads), waitForAbort(signal)]);
   return (arn) => {
     const targets = memory.targetsOf(arn);
@@ -111,7 +117,7 @@ async function targetsOf(
   };
 }
 
-function entry(key: string, value: string | undefined): readonly (readonly [string, string])[] {
+function toEntryIfDefined(key: string, value: string | undefined): readonly (readonly [string, string])[] {
   return value === undefined ? [] : [[key, value]];
 }
 
@@ -137,7 +143,7 @@ export async function refreshTargets(
 ): Promise<BalancerSeen> {
   const { client, clock, pace, memory } = parts;
   const startedAt = clock.monotonic();
-  const current = ({ targetGroupArn }: RouteSeen) => {
+  const findRecentTargets = ({ targetGroupArn }: RouteSeen) => {
     const isHealthy = memory.targetsOf(targetGroupArn)?.some(({ state }) => state === 'healthy');
     return memory.targetsOf(targetGroupArn, startedAt - (isHealthy ? MAX_TARGET_AGE.healthy : MAX_TARGET_AGE.dead));
   };
@@ -145,7 +151,7 @@ export async function refreshTargets(
   const errors: unknown[] = [];
   for (const route of seen.routes) {
     const arn = route.targetGroupArn;
-    const isDue = () => !signal.aborted && current(route) === undefined && memory.mayRefresh(arn);
+    const isDue = () => !signal.aborted && findRecentTargets(route) === undefined && memory.mayRefresh(arn);
     while (isDue() && !pace.takeSpare(CALLS_RESERVED_FOR_ACTIONS))
       await clock.sleep(SECOND, signal).catch(() => undefined);
     if (!isDue()) continue;
@@ -159,7 +165,7 @@ export async function refreshTargets(
   if (errors.length > 0) throw errors[0];
   const unread = { reason: 'its targets were not read in time', isPostponed: false };
   const routes = seen.routes.map((route) => {
-    const targets = current(route);
+    const targets = findRecentTargets(route);
     return { ...route, targets: targets ?? [], unread: targets === undefined ? unread : undefined };
   });
   return { ...seen, routes };

@@ -79,7 +79,7 @@ function toListedRule({ RuleArn, Priority, Conditions = [], Actions = [] }: Rule
     header?.HttpHeaderName?.toLowerCase() === 'cookie' ? (header.Values ?? []) : [],
   );
   const ranges = Conditions.flatMap(({ SourceIpConfig }) => SourceIpConfig?.Values ?? []);
-  const isWall = Actions[0]?.FixedResponseConfig?.MessageBody?.trim() === NO_SERVICE.body.trim();
+  const isNoServiceResponse = Actions[0]?.FixedResponseConfig?.MessageBody?.trim() === NO_SERVICE.body.trim();
   return {
     arn,
     priority: Number(requireField(Priority, CALL, 'Priority', arn)),
@@ -89,7 +89,9 @@ function toListedRule({ RuleArn, Priority, Conditions = [], Actions = [] }: Rule
     ...(ranges.length > 0 && { ranges }),
     /** Only rules that look like the controller's have their tags read, which saves calls. */
     mayBeOwn:
-      isWall || paths.includes(KEY_PAGE_PATH) || targetGroupArn?.includes(`:targetgroup/${TARGET_GROUP_PREFIX}`),
+      isNoServiceResponse ||
+      paths.includes(KEY_PAGE_PATH) ||
+      targetGroupArn?.includes(`:targetgroup/${TARGET_GROUP_PREFIX}`),
     targetGroupArn,
     spareGroupArn: groups.find(({ Weight }) => Weight === 0)?.TargetGroupArn,
   };

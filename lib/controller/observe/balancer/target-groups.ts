@@ -16,7 +16,10 @@ const CALL = 'DescribeTargetGroups';
 const PAGE_SIZE = 400;
 
 export interface GroupSeen extends Pick<RouteSeen, 'serviceId' | 'targetGroupArn' | 'healthPath' | 'protocol'> {
-  /** True if any rule names the group. */
+  /**
+   * True if any listener rule refers to the target group, whether the controller or somebody else has created that
+   * rule.
+   */
   readonly isNamed: boolean;
 }
 
@@ -30,13 +33,13 @@ export async function readTargetGroups(
   ingress: IngressDeployment,
   servicesOf: ServicesOf,
 ): Promise<readonly GroupSeen[]> {
-  const possible = await withObservationError(CALL, async () => {
+  const candidates = await withObservationError(CALL, async () => {
     const all: TargetGroup[] = [];
     const pages = paginateDescribeTargetGroups({ client }, { PageSize: PAGE_SIZE });
     for await (const page of pages) all.push(...(page.TargetGroups ?? []));
     return all.filter((group) => mayBeOwn(group, ingress));
   });
-  const groups = possible.map(({ TargetGroupArn, HealthCheckPath = '/', Protocol, LoadBalancerArns = [] }) => ({
+  const groups = candidates.map(({ TargetGroupArn, HealthCheckPath = '/', Protocol, LoadBalancerArns = [] }) => ({
     targetGroupArn: requireField(TargetGroupArn, CALL, 'TargetGroupArn', 'a target group'),
     healthPath: HealthCheckPath,
     protocol: Protocol === 'HTTPS' ? ('https' as const) : ('http' as const),

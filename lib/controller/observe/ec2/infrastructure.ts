@@ -54,20 +54,20 @@ export async function observeInfrastructure(options: {
 }): Promise<Observation> {
   const { ec2, ssm, clock, cluster, withHints = true } = options;
   const at = clock.now();
-  const hint = <T>(call: string, read: () => Promise<T>) =>
+  const readHint = <T>(call: string, read: () => Promise<T>) =>
     withHints ? readOptional(clock, call, read()) : ({ seen: false, reason: `${call} was not needed` } as const);
-  const holdings = Promise.all([readInterfaces(ec2, cluster), readEbsVolumes(ec2, cluster)]);
+  const attachments = Promise.all([readInterfaces(ec2, cluster), readEbsVolumes(ec2, cluster)]);
   const reads = readInstances(ec2, cluster)
-    .catch(async (failure: unknown) => readAroundOutages(ec2, cluster, { failure, held: (await holdings).flat() }))
+    .catch(async (failure: unknown) => readAroundOutages(ec2, cluster, { failure, held: (await attachments).flat() }))
     .then(async (read) => {
       const instances = read.instances.filter(({ keyTrial }) => keyTrial === undefined);
       const keyTrials = read.instances.filter(({ keyTrial }) => keyTrial !== undefined);
       const running = instances.filter(({ state }) => state === 'running').map(({ id }) => id);
       const [agentsOnline, checks] = await Promise.all([
-        hint('DescribeInstanceInformation', () => onlineAgents(ssm, running)),
-        hint('DescribeInstanceStatus', () => readStatusChecks(ec2, running)),
+        readHint('DescribeInstanceInformation', () => onlineAgents(ssm, running)),
+        readHint('DescribeInstanceStatus', () => readStatusChecks(ec2, running)),
       ]);
-      const unseen = [agentsOnline, checks].flatMap((one) => (one.seen ? [] : one.reason));
+      const unseen = [agentsOnline, checks].flatMap((sighting) => (sighting.seen ? [] : sighting.reason));
       return {
         outages: [],
         ...read,
@@ -78,10 +78,11 @@ export async function observeInfrastructure(options: {
         ...(unseen.length > 0 && { unseen }),
       };
     });
-  const [read, [held]] = await Promise.all([reads, Promise.allSettled([holdings])]);
-  const [interfaces, volumes] = held.status === 'fulfilled' ? held.value : [[], []];
+  const [read, [attachmentsRead]] = await Promise.all([reads, Promise.allSettled([attachments])]);
+  const [interfaces, volumes] = attachmentsRead.status === 'fulfilled' ? attachmentsRead.value : [[], []];
   const observation = { at, ...read, interfaces, volumes, probes: undefined };
-  if (held.status === 'rejected') throw new PartialObservationError(held.reason, { ...observation, isPartial: true });
+  if (attachmentsRead.status === 'rejected')
+    throw new PartialObservationError(attachmentsRead.reason, { ...observation, isPartial: true });
   return observation;
 }
 

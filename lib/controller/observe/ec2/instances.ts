@@ -27,7 +27,10 @@ export function readInstances(ec2: EC2Client, cluster: string): Promise<Instance
       Name: 'iam-instance-profile.arn',
       Values: [`*:instance-profile${profilePath(cluster, '*')}*`],
     };
-    const [tagged, launched] = await Promise.all([list(ec2, clusterFilter(cluster)), list(ec2, [ownProfile])]);
+    const [tagged, launched] = await Promise.all([
+      listInstances(ec2, clusterFilter(cluster)),
+      listInstances(ec2, [ownProfile]),
+    ]);
     return classifyInstances([...tagged, ...launched], cluster);
   });
 }
@@ -36,15 +39,15 @@ export function readInstances(ec2: EC2Client, cluster: string): Promise<Instance
 export function classifyInstances(described: readonly Instance[], cluster: string): InstancesRead {
   const instances: InstanceSeen[] = [];
   const strangers: Stranger[] = [];
-  for (const instance of new Map(described.map((one) => [one.InstanceId, one])).values()) {
+  for (const instance of new Map(described.map((description) => [description.InstanceId, description])).values()) {
     const seen = toInstanceSeen(instance, cluster);
-    if (seen === undefined) strangers.push(toStranger(instance));
+    if (seen === undefined) strangers.push(toForeignInstance(instance));
     else instances.push(seen);
   }
   return { instances, strangers };
 }
 
-async function list(ec2: EC2Client, Filters: Filter[]): Promise<Instance[]> {
+async function listInstances(ec2: EC2Client, Filters: Filter[]): Promise<Instance[]> {
   const instances: Instance[] = [];
   for await (const page of paginateDescribeInstances({ client: ec2, pageSize: 1000 }, { Filters })) {
     for (const { Instances = [] } of page.Reservations ?? []) instances.push(...Instances);
@@ -75,16 +78,16 @@ function toInstanceSeen(instance: Instance, cluster: string): InstanceSeen | und
     subnetId: instance.SubnetId,
     privateIp: instance.PrivateIpAddress,
     launchedAt: requireField(instance.LaunchTime, CALL, 'LaunchTime', id).getTime(),
-    ...whyEnded(instance),
-    ...keyTrialOf(instance),
-    endedAt: timeOfTransition(instance.StateTransitionReason),
+    ...readEndReason(instance),
+    ...readKeyTrial(instance),
+    endedAt: parseTransitionTime(instance.StateTransitionReason),
     ...(tagOf(instance.Tags, TAG.cluster) !== cluster && { untagged: true }),
   };
 }
 
 const ON_REQUEST = 'Client.UserInitiatedShutdown';
 
-function keyTrialOf({ ClientToken, StateReason }: Instance): Pick<InstanceSeen, 'keyTrial'> {
+function readKeyTrial({ ClientToken, StateReason }: Instance): Pick<InstanceSeen, 'keyTrial'> {
   const subject = readKeyTrialToken(ClientToken);
   if (subject === undefined) return {};
   return { keyTrial: { subject, wasTerminatedOnRequest: StateReason?.Code === ON_REQUEST } };
@@ -99,20 +102,23 @@ const HARMLESS_REASONS: ReadonlySet<string> = new Set(['pending', ON_REQUEST]);
  * Reads why an instance has ended, from the reason that EC2 gives for its last change of state.
  * Source: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_StateReason.html
  */
-function whyEnded({ StateReason: reason }: Instance): Pick<InstanceSeen, 'ended'> {
+function readEndReason({ StateReason: reason }: Instance): Pick<InstanceSeen, 'ended'> {
   if (reason?.Code === undefined || HARMLESS_REASONS.has(reason.Code)) return {};
   const { Code: code, Message: message = '' } = reason;
   return { ended: printableLine(message.startsWith(code) ? message : `${code}: ${message}`) };
 }
 
-/** EC2 gives the time of a change of state only in a text such as `User initiated (2026-01-05 12:00:00 GMT)`. */
-function timeOfTransition(reason = ''): Timestamp | undefined {
+/**
+ * Parses when an instance last changed its state. EC2 gives that time only in a text such as `User initiated
+ * (2026-01-05 12:00:00 GMT)`.
+ */
+function parseTransitionTime(reason = ''): Timestamp | undefined {
   const [, day, time] = /\((\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) GMT\)/.exec(reason) ?? [];
   const at = Date.parse(`${day}T${time}Z`);
   return Number.isNaN(at) ? undefined : at;
 }
 
-function toStranger({ InstanceId, IamInstanceProfile, Tags }: Instance): Stranger {
+function toForeignInstance({ InstanceId, IamInstanceProfile, Tags }: Instance): Stranger {
   return {
     id: requireField(InstanceId, CALL, 'InstanceId', 'an instance'),
     profile: IamInstanceProfile?.Arn,

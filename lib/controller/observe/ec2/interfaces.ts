@@ -17,13 +17,13 @@ export function readInterfaces(ec2: EC2Client, cluster: string): Promise<Interfa
       { Filters: clusterFilter(cluster) },
     );
     for await (const page of pages) {
-      for (const networkInterface of page.NetworkInterfaces ?? []) interfaces.push(interfaceSeen(networkInterface));
+      for (const networkInterface of page.NetworkInterfaces ?? []) interfaces.push(toInterfaceSeen(networkInterface));
     }
     return interfaces;
   });
 }
 
-function interfaceSeen(networkInterface: NetworkInterface): InterfaceSeen {
+function toInterfaceSeen(networkInterface: NetworkInterface): InterfaceSeen {
   const id = requireField(networkInterface.NetworkInterfaceId, CALL, 'NetworkInterfaceId', 'an interface');
   return {
     id,

@@ -27,21 +27,22 @@ export async function readStatusChecks(
   instanceIds: readonly string[],
 ): Promise<ReadonlyMap<string, StatusChecks>> {
   if (instanceIds.length === 0) return new Map();
-  const own = new Set(instanceIds);
+  const requestedIds = new Set(instanceIds);
   // EC2 refuses a request that has both a page size and instance IDs.
   const pages =
     instanceIds.length <= MAX_IDS
       ? paginateDescribeInstanceStatus({ client: ec2 }, { InstanceIds: [...instanceIds] })
       : paginateDescribeInstanceStatus({ client: ec2, pageSize: 1000 }, {});
-  const found = new Map<string, StatusChecks>();
+  const checksById = new Map<string, StatusChecks>();
   for await (const page of pages) {
     for (const status of page.InstanceStatuses ?? []) {
       const checks = toStatusChecks(status);
       const { InstanceId: id = '' } = status;
-      if (own.has(id) && Object.values(checks).some((finding) => finding !== undefined)) found.set(id, checks);
+      if (requestedIds.has(id) && Object.values(checks).some((finding) => finding !== undefined))
+        checksById.set(id, checks);
     }
   }
-  return found;
+  return checksById;
 }
 
 function toStatusChecks({
@@ -50,13 +51,14 @@ function toStatusChecks({
   AttachedEbsStatus,
   Events = [],
 }: InstanceStatus): StatusChecks {
-  // EC2 lists an event for up to a week after its end, and says so only in the description.
+  // Find the next scheduled EC2 event that will interrupt the instance, such as its retirement. EC2 still lists an
+  // event for up to a week after its end, and only the event's description says that it is over.
   const [next] = Events.filter(
     ({ Code = '', Description = '' }) => INTERRUPTIONS.has(Code) && !/^\[(Completed|Canceled)\]/.test(Description),
   ).sort((a, b) => (a.NotBefore?.getTime() ?? 0) - (b.NotBefore?.getTime() ?? 0));
   return {
-    hostFailedSince: failedSince(SystemStatus),
-    unreachableSince: failedSince(InstanceStatus),
+    hostFailedSince: findFailureStart(SystemStatus),
+    unreachableSince: findFailureStart(InstanceStatus),
     ...(AttachedEbsStatus?.Status === 'impaired' && { isEbsImpaired: true }),
     scheduledEvent: next && { event: next.Code ?? '', at: next.NotBefore?.getTime() },
   };
@@ -66,7 +68,7 @@ function toStatusChecks({
  * Returns since when an EC2 status check has been failing. Without a time from EC2, the failure counts as old (0). That
  * is safe, because the controller acts on it only if the machine doesn't answer either.
  */
-function failedSince(summary: InstanceStatusSummary | undefined): Timestamp | undefined {
+function findFailureStart(summary: InstanceStatusSummary | undefined): Timestamp | undefined {
   if (summary?.Status !== 'impaired') return undefined;
   return summary.Details?.find(({ ImpairedSince }) => ImpairedSince !== undefined)?.ImpairedSince?.getTime() ?? 0;
 }

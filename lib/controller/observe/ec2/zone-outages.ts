@@ -5,8 +5,11 @@ import { errorCode, isThrottle, isTransient } from '../../../aws/errors.ts';
 import type { EbsVolumeSeen, InterfaceSeen, ZoneOutage } from '../../../cluster/seen/observation.ts';
 import { classifyInstances, type InstancesRead } from './instances.ts';
 
-/** A network interface or an EBS volume, which proves that the instance it is attached to exists. */
-type Held = Pick<InterfaceSeen | EbsVolumeSeen, 'zone' | 'attachedTo'>;
+/**
+ * The zone of a network interface or an EBS volume, and the instance that it is attached to. This reveals an instance's
+ * ID and proves that the instance exists, even while EC2 can't list the instances.
+ */
+type Attachment = Pick<InterfaceSeen | EbsVolumeSeen, 'zone' | 'attachedTo'>;
 
 /**
  * Reads the instances zone by zone, by their IDs, after a request for all of them has failed, as it does during an
@@ -17,7 +20,7 @@ type Held = Pick<InterfaceSeen | EbsVolumeSeen, 'zone' | 'attachedTo'>;
 export async function readAroundOutages(
   ec2: EC2Client,
   cluster: string,
-  { failure, held }: { readonly failure: unknown; readonly held: readonly Held[] },
+  { failure, held }: { readonly failure: unknown; readonly held: readonly Attachment[] },
 ): Promise<InstancesRead & { readonly outages: readonly ZoneOutage[] }> {
   const cause = failure instanceof ObservationError ? failure.cause : undefined;
   if (!isTransient(cause) || isThrottle(cause) || held.length === 0) throw failure;
@@ -27,8 +30,8 @@ export async function readAroundOutages(
   );
   const outages: ZoneOutage[] = [];
   const described = await Promise.all(
-    [...zones].map(async ([zone, holdings]) => {
-      const instanceIds = [...new Set(holdings.flatMap(({ attachedTo }) => attachedTo ?? []))];
+    [...zones].map(async ([zone, attachments]) => {
+      const instanceIds = [...new Set(attachments.flatMap(({ attachedTo }) => attachedTo ?? []))];
       try {
         return await describeInstances(ec2, instanceIds);
       } catch (error) {

@@ -62,7 +62,7 @@ function parseVolumeUser(text: string): VolumeUserSeen {
   return {
     name,
     isGlobal: global,
-    wishes: Object.entries(wishes).flatMap(([volume, wish]) => readDiskWish(diskLabel(volume), wish) ?? []),
+    wishes: Object.entries(wishes).flatMap(([volume, labelValue]) => readDiskWish(diskLabel(volume), labelValue) ?? []),
     ...(constraints && { constraints }),
     local,
     nodeIds: nodes,
@@ -102,7 +102,7 @@ export function parseDiskLinks(value: string): readonly DiskLink[] {
 /** Parses `<used inodes>:<free inodes>:<condition>`. @throws ReportError */
 function parseFileSystem(value: string): FileSystemSeen {
   const [, used, free, condition] = /^(\d{1,20}):(\d{1,20}):([a-z-]+)$/.exec(value) ?? [];
-  const fault = DISK_FAULT.options.find((one) => one === condition);
+  const fault = DISK_FAULT.options.find((option) => option === condition);
   if (fault === undefined && condition !== 'ok') throw new ReportError(`a file system is ${quoteReportValue(value)}`);
   return { usedInodes: Number(used), freeInodes: Number(free), ...(fault && { fault }) };
 }

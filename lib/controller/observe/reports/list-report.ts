@@ -7,7 +7,7 @@ interface ListQuestion {
   /** The instance id of a manager. */
   readonly via: string;
   readonly signal: AbortSignal | undefined;
-  /** @default none */
+  /** The values of the SSM document's parameters, by name. @default none */
   readonly parameters?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -25,11 +25,14 @@ export async function askForList<T>(
 }
 
 interface ListFormat {
-  /** The first line of the report. */
+  /** The text that a machine's report must have as its first line, such as `everswarm-services 1`. */
   readonly version: string;
-  /** The name of the line with the packed list. */
+  /** The first word of the report's line that holds the list, which is compressed with gzip and encoded in base64. */
   readonly name: string;
-  /** The maximum number of lines in the packed list, whose first line has the total number of entries. */
+  /**
+   * The maximum number of lines in the decompressed list. This includes its first line, which says how many entries
+   * exist.
+   */
   readonly most: number;
 }
 

@@ -41,8 +41,8 @@ function parseLoads(lines: readonly string[], isCut: boolean): LoadReport {
     const kind = line.slice(0, space);
     const rest = line.slice(space + 1);
     if (kind === 'node') {
-      const [, nodeId = '', cpus, memory] = matched(NODE, rest);
-      machines.push({ nodeId, resources: resources(Math.floor, Number(cpus), Number(memory)) });
+      const [, nodeId = '', cpus, memory] = requireLoadsMatch(NODE, rest);
+      machines.push({ nodeId, resources: toResources(Math.floor, Number(cpus), Number(memory)) });
     } else if (kind === 'service') services.push(parseJsonField('service', rest, serviceSchema));
     else throw new ReportError(`unknown line ${quoteReportValue(line)} in "loads"`);
   }
@@ -50,14 +50,14 @@ function parseLoads(lines: readonly string[], isCut: boolean): LoadReport {
 }
 
 function parseTasks(text: string): TasksSeen {
-  const [, count, nodeId, refusal] = matched(TASKS, text);
+  const [, count, nodeId, refusal] = requireLoadsMatch(TASKS, text);
   return { nodeId: nodeId === '-' ? undefined : nodeId, count: Number(count), ...(refusal && { refusal }) };
 }
 
-function matched(pattern: RegExp, text: string): RegExpExecArray {
-  const found = pattern.exec(text);
-  if (found === null) throw new ReportError(`"loads" has ${quoteReportValue(text)}`);
-  return found;
+function requireLoadsMatch(pattern: RegExp, text: string): RegExpExecArray {
+  const match = pattern.exec(text);
+  if (match === null) throw new ReportError(`"loads" has ${quoteReportValue(text)}`);
+  return match;
 }
 
 function toMode({ global, replicated }: z.output<typeof serviceSchema>): ServiceLoad['mode'] {
@@ -65,25 +65,26 @@ function toMode({ global, replicated }: z.output<typeof serviceSchema>): Service
   return replicated ? 'replicated' : 'job';
 }
 
-function toServiceLoad(one: z.output<typeof serviceSchema>): ServiceLoad {
-  const architectures = (one.platforms ?? []).map(({ Architecture: name }) => ARCHITECTURES[name] ?? name);
+function toServiceLoad(service: z.output<typeof serviceSchema>): ServiceLoad {
+  const architectures = (service.platforms ?? []).map(({ Architecture: name }) => ARCHITECTURES[name] ?? name);
   return {
-    id: one.id,
-    name: one.name,
-    mode: toMode(one),
-    reserved: resources(Math.ceil, one.cpus, one.memory),
-    constraints: one.constraints ?? [],
-    mostPerNode: one.most === 0 ? undefined : one.most,
-    hostPorts: (one.ports ?? []).flatMap(({ Protocol, PublishedPort, PublishMode }) =>
+    id: service.id,
+    name: service.name,
+    mode: toMode(service),
+    reserved: toResources(Math.ceil, service.cpus, service.memory),
+    constraints: service.constraints ?? [],
+    mostPerNode: service.most === 0 ? undefined : service.most,
+    hostPorts: (service.ports ?? []).flatMap(({ Protocol, PublishedPort, PublishMode }) =>
       PublishMode === 'host' && PublishedPort > 0 ? [`${Protocol}/${PublishedPort}`] : [],
     ),
-    // A platform without an architecture means that the image runs on every architecture.
+    // If one of the service's platforms names no architecture, the image runs on every architecture. An empty list
+    // stands for that.
     architectures: architectures.includes('') ? [] : architectures,
-    tasks: one.tasks.map(parseTasks),
+    tasks: service.tasks.map(parseTasks),
   };
 }
 
 /** Converts Docker's units. Callers round machines down and tasks up, so that no task seems to fit where it doesn't. */
-function resources(round: (value: number) => number, nanoCpus: number, bytes: number): ResourcesSeen {
+function toResources(round: (value: number) => number, nanoCpus: number, bytes: number): ResourcesSeen {
   return { cpus: round(nanoCpus / 1e6), memoryMiB: round(bytes / 2 ** 20) };
 }

@@ -21,19 +21,21 @@ const VERSION = 'everswarm-network 1';
 
 /** Parses a manager's list of DNS names to look up. The result is the parameter that the other machines take. */
 export function parseLookups(text: string, instanceId: string): string | undefined {
-  return unlessInvalid(() => requireMatch('lookups', read(text, instanceId, ['lookups']).required('lookups'), PATTERN));
+  return unlessInvalid(() =>
+    requireMatch('lookups', parseFields(text, instanceId, ['lookups']).required('lookups'), LOOKUPS_PATTERN),
+  );
 }
 
 export function parseNetworkReport(text: string, instanceId: string): NetworkSeen | undefined {
   return unlessInvalid(() => {
-    const facts = read(text, instanceId, ['forwarding', 'names', 'space']);
+    const facts = parseFields(text, instanceId, ['forwarding', 'names', 'space']);
     const space = facts.optional('space');
     const [known = '', unknown = '', ...rest] = facts.required('forwarding').split(' ');
     if (rest.length > 0) throw new ReportError(`"forwarding" is ${quoteReportValue(facts.required('forwarding'))}`);
     return {
       lostEntries: parseWholeNumber('forwarding', known),
       hopelessEntries: parseWholeNumber('forwarding', unknown),
-      wrongNames: wrongNames(facts.required('names')),
+      wrongNames: parseWrongNames(facts.required('names')),
       ...(space !== undefined && { space: parseSpace(space) }),
     };
   });
@@ -49,16 +51,16 @@ function parseSpace(value: string): NetworkSeen['space'] {
   };
 }
 
-const PATTERN = new RegExp(LOOKUPS);
+const LOOKUPS_PATTERN = new RegExp(LOOKUPS);
 
-function wrongNames(value: string): NetworkSeen['wrongNames'] {
+function parseWrongNames(value: string): NetworkSeen['wrongNames'] {
   if (/^ok \d{1,6}$/.test(value)) return undefined;
   const [, seconds, what] = /^wrong (\d{1,9}) (.+)$/.exec(value) ?? [];
   if (seconds === undefined || what === undefined) throw new ReportError(`"names" is ${quoteReportValue(value)}`);
   return { lastFor: Number(seconds) * SECOND, what: printableLine(what).slice(0, 200) };
 }
 
-function read(text: string, instanceId: string, names: readonly string[]): ReportFields {
+function parseFields(text: string, instanceId: string, names: readonly string[]): ReportFields {
   const facts = new ReportFields(['instance', ...names]);
   for (const { name, value } of reportLines(text, VERSION)) facts.add(name, value);
   if (facts.required('instance') !== instanceId) throw new ReportError(`the report is not from ${instanceId}`);

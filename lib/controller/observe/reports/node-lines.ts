@@ -15,11 +15,13 @@ const nodeSchema = z.strictObject({
   state: z.enum(['ready', 'down', 'unknown', 'disconnected']),
   addr: z.string(),
   logicalId: optionalText,
-  // The next three fields are missing in the reports of older versions.
+  // The values of the labels `everswarm.settings`, `everswarm.drained` and `everswarm.labels` follow. They are
+  // optional, because the reports of older versions lack them.
   settings: optionalText.optional(),
   drained: optionalText.optional(),
   labelled: z.string().optional(),
-  // Only the leader reports `tasks` and `stopSeconds`.
+  // How many tasks the node has, and on a drained node their longest stop grace period (`stopSeconds`). Only the
+  // Swarm's leader reports these two fields.
   tasks: z.int().nonnegative().optional(),
   stopSeconds: z.int().nonnegative().optional(),
   manager: z

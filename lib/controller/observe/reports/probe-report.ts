@@ -80,14 +80,14 @@ const FACTS = [
  */
 export function parseProbeReport(text: string): ParsedReport {
   try {
-    return { ok: true, ...parse(text) };
+    return { ok: true, ...parseProbe(text) };
   } catch (error) {
     if (error instanceof ReportError) return { ok: false, reason: error.message };
     throw error;
   }
 }
 
-function parse(text: string): { probe: MachineProbe; more: PagedList | undefined } {
+function parseProbe(text: string): { probe: MachineProbe; more: PagedList | undefined } {
   const facts = new ReportFields(FACTS);
   const lines = parseReportNodes(text, VERSION, facts);
   const fact = (name: string) => facts.required(name);
@@ -104,7 +104,7 @@ function parse(text: string): { probe: MachineProbe; more: PagedList | undefined
     bootId: requireMatch('boot-id', fact('boot-id'), /^[0-9a-f-]{36}$/),
     uptimeSeconds: parseWholeNumber('uptime', fact('uptime')),
     clock,
-    boot: boot(fact('boot')),
+    boot: parseBootState(fact('boot')),
     missingPackages: printableIfPresent(facts.optional('missing')),
     unsentLogs: printableIfPresent(facts.optional('logs')),
     ...(roles !== undefined && { roles: parseRolesLine(roles) }),
@@ -114,10 +114,10 @@ function parse(text: string): { probe: MachineProbe; more: PagedList | undefined
     ...parseFileSystems(facts.optional('file-system'), facts.optional('root-file-system')),
     volumeMounted,
     raftState: raft === 'none' && !volumeMounted ? ('unknown' as const) : raft,
-    raftAge: raftAge(facts.optional('raft-age')),
+    raftAge: parseRaftAge(facts.optional('raft-age')),
     certificateEnds:
       fact('certificate') === 'none' ? undefined : parseWholeNumber('certificate', fact('certificate')) * SECOND,
-    software: software(facts.optional('software')),
+    software: parseSoftwareState(facts.optional('software')),
     engine: engine(fact('engine'), facts.optional('info')),
     nodes,
     nodesComplete: more === undefined,
@@ -136,20 +136,20 @@ const TIMEOUT_MESSAGE = /^(docker info did not answer|failed no answer) within \
 
 /** True if the probe's requests to Docker failed only by timing out, and not with an error such as "no leader". */
 function hasTimedOut(engine: EngineProbe, nodes: string): boolean {
-  const ofInfo = engine.state === 'up' ? engine.error : undefined;
-  const ofNodes = nodes.startsWith('failed ') ? nodes : undefined;
-  const errors = [ofInfo, ofNodes].filter((error) => error !== undefined);
+  const infoError = engine.state === 'up' ? engine.error : undefined;
+  const nodesError = nodes.startsWith('failed ') ? nodes : undefined;
+  const errors = [infoError, nodesError].filter((error) => error !== undefined);
   return errors.length > 0 && errors.every((error) => TIMEOUT_MESSAGE.test(error));
 }
 
-function boot(value: string): MachineProbe['boot'] {
+function parseBootState(value: string): MachineProbe['boot'] {
   if (value === 'running' || value === 'done') return { state: value };
   const failed = /^failed (.+)$/.exec(value);
   if (failed?.[1] !== undefined) return { state: 'failed', reason: printableLine(failed[1]) };
   throw new ReportError(`"boot" is ${quoteReportValue(value)}, not running, done or failed with a reason`);
 }
 
-function software(value = 'none'): SoftwareState {
+function parseSoftwareState(value = 'none'): SoftwareState {
   if (value === 'none' || value === 'starting' || value === 'ok') return { state: value };
   const failed = /^failed (.+)$/.exec(value);
   if (failed?.[1] !== undefined) return { state: 'failed', reason: printableLine(failed[1]) };
@@ -160,7 +160,7 @@ function printableIfPresent(value: string | undefined): string | undefined {
   return value === undefined ? undefined : printableLine(value);
 }
 
-function raftAge(value: string | undefined): RaftAge | undefined {
+function parseRaftAge(value: string | undefined): RaftAge | undefined {
   if (value === undefined || value === 'none') return undefined;
   const [index = '', changed = '', ...rest] = value.split(' ');
   if (rest.length > 0) throw new ReportError(`"raft-age" is ${quoteReportValue(value)}`);
@@ -194,13 +194,13 @@ function parseOptionalList<T>(value: string | undefined, read: (value: string) =
   }
 }
 
-interface Listed {
+interface NodeList {
   /** The Swarm's nodes, or `undefined` if the machine is not a manager or could not list them. */
   readonly nodes: readonly SwarmNode[] | undefined;
   readonly more: PagedList | undefined;
 }
 
-function checkNodeList(value: string, nodes: readonly SwarmNode[]): Listed {
+function checkNodeList(value: string, nodes: readonly SwarmNode[]): NodeList {
   if (value === 'not-a-manager' || /^failed ./.test(value)) {
     if (nodes.length > 0)
       throw new ReportError(`${nodes.length} nodes are listed although "nodes" is ${quoteReportValue(value)}`);

@@ -34,7 +34,10 @@ export class ReportFields {
     this.#known = new Set(known);
   }
 
-  /** @throws ReportError */
+  /**
+   * Stores the value of one line of the report.
+   * @throws ReportError if the line's name is unknown, or has appeared before
+   */
   add(name: string, value: string): void {
     if (!this.#known.has(name)) {
       throw new ReportError(`unknown line ${quoteReportValue(value === '' ? name : `${name} ${value}`)}`);
@@ -47,7 +50,10 @@ export class ReportFields {
     return this.#values.get(name);
   }
 
-  /** @throws ReportError */
+  /**
+   * Returns the value of the report's line with this name.
+   * @throws ReportError if the report has no such line
+   */
   required(name: string): string {
     const value = this.#values.get(name);
     if (value === undefined) throw new ReportError(`"${name}" is missing`);
@@ -97,10 +103,10 @@ export function unpackReportLines(name: string, value: string, maxLines: number)
 }
 
 export function parseChoice<T extends string>(name: string, value: string, allowed: readonly T[]): T {
-  const found = allowed.find((candidate) => candidate === value);
-  if (found === undefined)
+  const choice = allowed.find((candidate) => candidate === value);
+  if (choice === undefined)
     throw new ReportError(`"${name}" is ${quoteReportValue(value)}, not one of ${allowed.join(', ')}`);
-  return found;
+  return choice;
 }
 
 export function requireMatch(name: string, value: string, pattern: RegExp): string {

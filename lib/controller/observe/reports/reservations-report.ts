@@ -22,7 +22,8 @@ export interface ServiceReservation {
 
 const FORMAT = { version: 'everswarm-reservations 1', name: 'services', most: 2_001 };
 
-// Docker accepts numbers that JavaScript can't hold exactly. One such service must not hide the others.
+// An amount of CPU or memory. It need not be a safe integer, because Docker accepts numbers that JavaScript can't hold
+// exactly, and one service with such a number must not make the whole report invalid.
 const amount = z.number().nonnegative();
 const resources = z.tuple([amount, amount]).transform(([cpus, memoryBytes]) => ({ cpus, memoryBytes }));
 

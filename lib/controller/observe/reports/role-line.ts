@@ -10,12 +10,12 @@ const FAILURES = z.array(z.tuple([z.string().regex(/^[\w+=,.@-]{1,64}$/), z.stri
  * Any unexpected text means that the program is down.
  */
 export function parseRolesLine(value: string): RolesProbe {
-  const parsed = FAILURES.safeParse(jsonOrNothing(value));
+  const parsed = FAILURES.safeParse(tryParseJson(value));
   if (!parsed.success) return { state: 'down' };
   return { state: 'up', failures: parsed.data.map(([role, reason]) => ({ role, reason: printableLine(reason) })) };
 }
 
-function jsonOrNothing(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {

@@ -56,7 +56,9 @@ export function parseServicesLine(value: string, clock: Timestamp): ServicesSeen
   if (all === undefined) throw new ReportError('"all" is missing in "services"');
   return {
     ...all,
-    services: services.map((one) => toSwarmService(one, age, (counts.get(one.id) ?? one.tasks).map(parseTasks))),
+    services: services.map((listed) =>
+      toSwarmService(listed, age, (counts.get(listed.id) ?? listed.tasks).map(parseTasks)),
+    ),
     ...(lacksSome && { lacksSome }),
   };
 }
