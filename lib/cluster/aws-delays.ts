@@ -15,12 +15,12 @@ export interface AwsDelay {
  * Finds the AWS operation that must finish before the machine with a fixed IP address can be launched or used, if any.
  */
 export function findAwsDelay(
-  place: Extract<LogicalIdState, { readonly kind: 'occupied' | 'vacant' }>,
+  addressState: Extract<LogicalIdState, { readonly kind: 'occupied' | 'vacant' }>,
 ): AwsDelay | undefined {
-  return place.kind === 'occupied' ? delayOfMachine(place) : delayOfLaunch(place);
+  return addressState.kind === 'occupied' ? findMachineDelay(addressState) : findLaunchDelay(addressState);
 }
 
-function delayOfMachine({ instance, volume }: Extract<LogicalIdState, { kind: 'occupied' }>): AwsDelay | undefined {
+function findMachineDelay({ instance, volume }: Extract<LogicalIdState, { kind: 'occupied' }>): AwsDelay | undefined {
   if (instance.state === 'pending')
     return { what: until('namedInstanceStarted', instance.id), remedy: `terminate ${instance.id}` };
   const { id, attachedTo, attachment, state } = volume;
@@ -38,10 +38,10 @@ function delayOfMachine({ instance, volume }: Extract<LogicalIdState, { kind: 'o
         : `stop ${attachedTo}; only if it is stopped or terminated, run ${command('--force ')}`;
     return { what: until('stateVolumeDetached', id, attachedTo), remedy };
   }
-  return state === 'available' ? undefined : beingCreated(id);
+  return state === 'available' ? undefined : describeVolumeCreationDelay(id);
 }
 
-function delayOfLaunch({
+function findLaunchDelay({
   machines,
   networkInterface,
   volume,
@@ -53,7 +53,7 @@ function delayOfLaunch({
     const what = until('interfaceFree', id, attachedTo === undefined ? status : `attached to ${attachedTo}`);
     return { what, remedy: 'detach it; if EC2 refuses that, declare another address instead' };
   }
-  return volume.state === 'creating' ? beingCreated(volume.id) : undefined;
+  return volume.state === 'creating' ? describeVolumeCreationDelay(volume.id) : undefined;
 }
 
 export function describeShutdownDelay(instanceId: string): AwsDelay {
@@ -61,7 +61,7 @@ export function describeShutdownDelay(instanceId: string): AwsDelay {
   return { what: until('instanceShutDown', instanceId), remedy };
 }
 
-function beingCreated(volumeId: string): AwsDelay {
+function describeVolumeCreationDelay(volumeId: string): AwsDelay {
   return { what: until('stateVolumeCreated', volumeId), remedy: 'check AWS Health for problems with EBS' };
 }
 
@@ -69,8 +69,8 @@ function beingCreated(volumeId: string): AwsDelay {
 export function hasStuckStateVolume(cluster: Cluster, instance: InstanceSeen): boolean {
   const { logicalId } = instance;
   if (logicalId === undefined || instance.state !== 'running') return false;
-  const place = findLogicalIdState(cluster, logicalId);
-  if (place.kind !== 'occupied' || place.volume.attachedTo !== instance.id) return false;
-  const delay = findAwsDelay(place);
+  const addressState = findLogicalIdState(cluster, logicalId);
+  if (addressState.kind !== 'occupied' || addressState.volume.attachedTo !== instance.id) return false;
+  const delay = findAwsDelay(addressState);
   return delay !== undefined && cluster.now - cluster.waitingSince(delay.what, logicalId) >= LIMITS.stuck;
 }

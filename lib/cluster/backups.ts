@@ -124,8 +124,9 @@ function* findLateLocks(
 }
 
 /**
- * Judges the schedules at the time of the last check, because AWS continues to take backups while the controller is
- * paused.
+ * Yields each schedule of a volume (hourly, regular, or copies to another Region) whose newest backup is late. Lateness
+ * is measured at the controller's last check of the backups and not now, because AWS continues to take backups while
+ * the controller is paused.
  */
 function* findLateSchedules(
   { watched, newest, daily, copy }: CheckedBackups,
@@ -134,17 +135,18 @@ function* findLateSchedules(
 ): Iterable<TroubleInWords> {
   if (watched?.schedules !== fingerprintSchedules(declared)) return;
   const { every } = declared;
-  const delayOf = (last: number | undefined, interval: BackupSpec['every']) =>
+  const measureDelay = (last: number | undefined, interval: BackupSpec['every']) =>
     watched.until - nextScheduledRun(Math.max(last ?? 0, watched.since), { every: interval });
-  const found = (last: number | undefined) =>
+  const describeNewest = (last: number | undefined) =>
     last === undefined ? 'there is none' : `the newest is ${formatAge(now - last)} old`;
-  if (declared.hourly !== undefined && delayOf(newest, '1h') > LIMITS.scheduleLate) {
-    yield ['hourly', `should get a backup every hour, but ${found(newest)}`];
-  } else if (delayOf(daily, every) > LIMITS.scheduleLate) {
-    yield ['daily', `should get a backup from the schedule \`every: ${every}\`, but ${found(daily)}`];
+  if (declared.hourly !== undefined && measureDelay(newest, '1h') > LIMITS.scheduleLate) {
+    yield ['hourly', `should get a backup every hour, but ${describeNewest(newest)}`];
+  } else if (measureDelay(daily, every) > LIMITS.scheduleLate) {
+    yield ['daily', `should get a backup from the schedule \`every: ${every}\`, but ${describeNewest(daily)}`];
   }
-  if (copy !== undefined && delayOf(copy.takenAt, every) > LIMITS.copyLate) {
-    const why = copy.unknown === undefined ? found(copy.takenAt) : `the controller can't check that (${copy.unknown})`;
+  if (copy !== undefined && measureDelay(copy.takenAt, every) > LIMITS.copyLate) {
+    const why =
+      copy.unknown === undefined ? describeNewest(copy.takenAt) : `the controller can't check that (${copy.unknown})`;
     yield ['copy', `should get a copy in ${copy.region} every ${every}, but ${why}`];
   }
 }

@@ -52,11 +52,17 @@ export class Cluster implements PlanInput {
   readonly lastWaits: PlanInput['lastWaits'];
   readonly lastLoads: PlanInput['lastLoads'];
   readonly now: Timestamp;
-  /** The original input, before `withOwnResources` and `withUnknownMachines` changed it. */
+  /**
+   * The constructor's argument, unchanged. In the other fields, tags that nothing proves are ignored
+   * (`withOwnResources`), and the machines of zones that EC2 can't describe are added (`withUnknownMachines`).
+   */
   readonly input: PlanInput;
   /** The instances by their ID. */
   readonly instancesById: ReadonlyMap<string, InstanceSeen>;
-  /** Instances and volumes are sorted by id, because EC2's order must not change a plan. */
+  /**
+   * The cluster's EC2 instances. Like the lists of volumes, they are sorted by ID, because the order of EC2's answer
+   * must not change what the controller does.
+   */
   readonly instances: readonly InstanceSeen[];
   /** The machines' own EBS volumes: root volumes, and those with Docker's data on machines with fixed IP addresses. */
   readonly volumes: readonly EbsVolumeSeen[];
@@ -86,22 +92,22 @@ export class Cluster implements PlanInput {
   constructor(input: PlanInput) {
     this.input = input;
     const described = new Map(input.observation.instances.map((instance) => [instance.id, instance]));
-    const own = withChosenSizes(withUnknownMachines(withOwnResources(input, described)));
-    this.instancesById = new Map(own.observation.instances.map((instance) => [instance.id, instance]));
-    this.committed = own.committed;
-    this.observation = own.observation;
-    this.records = own.records;
-    this.lastGoodGroups = own.lastGoodGroups;
-    this.unbuildable = own.unbuildable;
-    this.lastWaits = own.lastWaits;
-    this.lastLoads = own.lastLoads;
-    this.now = own.now;
-    this.instances = [...own.observation.instances].sort((a, b) => compareText(a.id, b.id));
-    const volumes = [...own.observation.volumes].sort((a, b) => compareText(a.id, b.id));
+    const corrected = withChosenSizes(withUnknownMachines(withOwnResources(input, described)));
+    this.instancesById = new Map(corrected.observation.instances.map((instance) => [instance.id, instance]));
+    this.committed = corrected.committed;
+    this.observation = corrected.observation;
+    this.records = corrected.records;
+    this.lastGoodGroups = corrected.lastGoodGroups;
+    this.unbuildable = corrected.unbuildable;
+    this.lastWaits = corrected.lastWaits;
+    this.lastLoads = corrected.lastLoads;
+    this.now = corrected.now;
+    this.instances = [...corrected.observation.instances].sort((a, b) => compareText(a.id, b.id));
+    const volumes = [...corrected.observation.volumes].sort((a, b) => compareText(a.id, b.id));
     this.volumes = volumes.filter(({ disk }) => disk === undefined);
     this.diskVolumes = volumes.filter(({ disk }) => disk !== undefined);
-    this.groups = declaredGroups(own, this.instances);
-    this.formerIds = findFormerLogicalIds(this.groups, own.records);
+    this.groups = declaredGroups(corrected, this.instances);
+    this.formerIds = findFormerLogicalIds(this.groups, corrected.records);
   }
 
   get name(): string {
@@ -181,7 +187,7 @@ export class Cluster implements PlanInput {
 
   /** The Swarm nodes on a machine. There are briefly two after the machine has rejoined, and none without a quorum. */
   nodesOn(instanceId: string): readonly SwarmNode[] {
-    this.#nodes ??= nodesByMachine(this.swarm);
+    this.#nodes ??= groupNodesByMachine(this.swarm);
     return this.#nodes.get(instanceId) ?? [];
   }
 
@@ -218,7 +224,10 @@ export class Cluster implements PlanInput {
     return this.#machines;
   }
 
-  /** Surplus machines, and machines of groups that are no longer declared. */
+  /**
+   * The machines that the controller must remove: those beyond their group's size, and those of groups that
+   * `swarm.yaml` no longer declares.
+   */
   get surplus(): readonly SurplusMachine[] {
     return [...findMachinesOfRemovedGroups(this), ...this.sizedGroups.flatMap(({ leaving }) => leaving)];
   }
@@ -242,7 +251,9 @@ export class Cluster implements PlanInput {
   /** The instance IDs of the healthy machines among `machines`. */
   get healthy(): ReadonlySet<string> {
     this.#healthy ??= new Set(
-      this.machines.filter((one) => this.healthOf(one).kind === 'healthy').map(({ instance }) => instance.id),
+      this.machines
+        .filter((candidate) => this.healthOf(candidate).kind === 'healthy')
+        .map(({ instance }) => instance.id),
     );
     return this.#healthy;
   }
@@ -276,7 +287,7 @@ export function hasQuorum(cluster: Cluster): cluster is ClusterWithQuorum {
   return cluster.swarm.kind === 'quorum';
 }
 
-function nodesByMachine(swarm: SwarmView): ReadonlyMap<string, readonly SwarmNode[]> {
+function groupNodesByMachine(swarm: SwarmView): ReadonlyMap<string, readonly SwarmNode[]> {
   if (swarm.kind !== 'quorum') return new Map();
   const nodes = new Map<string, readonly SwarmNode[]>();
   for (const node of swarm.nodes) {

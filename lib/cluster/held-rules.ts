@@ -6,7 +6,8 @@
 import { MINUTE, type Milliseconds, SECOND } from '../base/time.ts';
 
 /**
- * What can be wrong with a machine. If the controller has no repair left to try, it reports that under the same name.
+ * The faults that a machine can have, such as a stopped Docker engine. If the controller has no repair left to try, it
+ * gives the fault's name as the reason (rule) why it postpones the repair.
  */
 const SYMPTOMS = [
   'silent',
@@ -30,20 +31,23 @@ const SYMPTOMS = [
 
 export type HeldSymptom = (typeof SYMPTOMS)[number];
 
-/** The rules about broken overlay networks, which the controller checks only in some of its rounds. */
+/**
+ * The reasons (rules) that the controller reports when service names or forwarding entries are wrong in an overlay
+ * network. The controller doesn't check the networks each time it reads the cluster.
+ */
 const NETWORK_RULES = ['names', 'forwarding'] as const;
 
 export const HELD_RULES = [
   ...SYMPTOMS,
-  // The controller as a whole is paused or busy with one special task.
+  // The next rules postpone actions because the whole controller is paused, deletes the cluster, or recovers the Swarm.
   'paused',
   'removing',
   'recovery',
-  // A part of the controller doesn't work.
+  // The next rules report that a part of the controller doesn't work.
   'unreadable-record',
   'side-work',
   'action-fails',
-  // The action would do harm right now.
+  // The next rules postpone an action because it would do harm right now.
   'no-quorum',
   'one-at-a-time',
   'others-unhealthy',
@@ -56,37 +60,38 @@ export const HELD_RULES = [
   'zone-outage',
   'unknown-services',
   'impact',
-  // A machine can't be launched.
+  // The next rules say why a machine can't be launched.
   'backoff',
   'refused',
   'parked',
   'attachment',
   'stuck',
   'volume-lost',
-  // A machine or a node contradicts `swarm.yaml`.
+  // The next rules report a machine or a node that contradicts `swarm.yaml`.
   'duplicate',
   'undeclared',
   'undeclared-manager',
   'promoted-worker',
-  // The Swarm can't be initialised.
+  // The next rules say why the Swarm can't be initialised.
   'state-lost',
   'split',
   'foreign-swarm',
   'seed-missing',
-  // Tasks don't reach those on other machines.
+  // The next rules report tasks that can't reach the tasks on other machines.
   ...NETWORK_RULES,
-  // A service's volume lacks its disk, or a person's request about the volume can't be carried out.
+  // The next rules report that a service's volume lacks its disk, or that a person's request about the volume can't be
+  // carried out.
   'disk',
   'stranded',
-  // A disk is read-only, fails, or can soon take no further file.
+  // The next rules report a disk that is read-only, fails, or can soon take no further file.
   'remount',
   'disk-fails',
   'inodes',
-  // A proxy has not renewed the certificate of a site.
+  // This rule reports that the cluster's own proxy has not renewed the TLS certificate of a host name.
   'certificate',
-  // A command could not copy stored secrets to the other Region.
+  // This rule reports that a command could not copy stored secrets to the Region that gets the copies of backups.
   'secrets-copy',
-  // A change of `swarm.yaml` has to wait.
+  // The next rules say why a change of `swarm.yaml` has to wait.
   'rollout',
   'rollout-paused',
   'ami-failed',
@@ -103,7 +108,7 @@ export const HELD_RULES = [
 export type HeldRule = (typeof HELD_RULES)[number];
 
 interface HoldMessage {
-  /** What follows the subject in the message's title. */
+  /** The title of the message, without the name of the machine, volume or group with which it begins. */
   readonly title: string;
   /** How long the action must stay postponed before people are notified. */
   readonly after: Milliseconds;
@@ -131,10 +136,11 @@ export const HOLD_MESSAGES: ReadonlyMap<string, HoldMessage> = new Map<HeldRule,
 ]);
 
 /**
- * The rules under which replacing the only manager waits for a person's request or for the weekly maintenance window.
+ * The reasons (rules) that the controller gives while it doesn't replace a cluster's only manager, because that outage
+ * needs a person's request or the weekly maintenance window.
  */
 export const AWAITS_CONSENT: readonly string[] = ['no-majority-without-it', 'window'] satisfies HeldRule[];
 
 export function isNetworkRule(rule: string): rule is (typeof NETWORK_RULES)[number] {
-  return NETWORK_RULES.some((one) => one === rule);
+  return NETWORK_RULES.some((networkRule) => networkRule === rule);
 }

@@ -59,13 +59,17 @@ const UNPLACED = z.object({
   isHopeless: z.boolean(),
 });
 
-/** The load of groups whose size the controller chooses. */
+/**
+ * What the controller remembers in order to scale groups of machines: the tasks that fit on no machine, and the
+ * machines that are not needed.
+ */
 export type LoadsNoted = Stored<typeof LOADS_NOTED>;
 export const LOADS_NOTED = z.object({
   /** Tasks that Swarm can't place. */
   unplaced: z.array(UNPLACED),
   /**
-   * For each group with spare machines: since when at least one machine has not been needed, at least two, and so on.
+   * For each group with more machines than its tasks need: since when they have been unneeded. `since[0]` is the time
+   * since which at least one machine has been unneeded, `since[1]` at least two, and so on.
    */
   spare: z.array(z.object({ group: z.string(), since: z.array(time) })),
   /** Services that reserve nothing, so that their needs are unknown. */

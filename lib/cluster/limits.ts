@@ -58,7 +58,10 @@ export const LIMITS = {
    * The controller checks about once a minute.
    */
   secondTrial: 50 * SECOND,
-  /** A failed test container that is older than this no longer justifies a repair. */
+  /**
+   * The controller proves that a machine can't start tasks by starting a test container there. A failed test that is
+   * older than this no longer justifies a repair of the machine.
+   */
   oldTrial: 100 * SECOND,
   /** How long a reboot may take. EC2 resets a machine that has not obeyed a reboot after some minutes. */
   reboot: 4 * MINUTE,
@@ -89,7 +92,10 @@ export const LIMITS = {
   batch: 100,
   /** The maximum number of instances in one Run Command, which is a limit of AWS. */
   command: 50,
-  /** If more machines are outside the Swarm than one command can probe, the next ones are probed after this long. */
+  /**
+   * One Run Command can probe only 50 machines. If more machines than that are outside the Swarm, the controller probes
+   * the next 50 after this long.
+   */
   askInTurn: MINUTE,
   /** The maximum number of nodes that one command changes. That many take a manager some seconds. */
   nodesInCommand: 100,
@@ -176,7 +182,8 @@ export const LIMITS = {
    */
   trialWorks: 3 * MINUTE,
   /**
-   * A new AMI fails its test when a fault lasts this long. A new machine's networks need less time than that (`names`).
+   * A new AMI fails its test when a fault lasts this long. That leaves a new machine enough time for its overlay
+   * networks to start working (see the measurements at `names`).
    */
   trialFails: 2 * MINUTE,
   /**
@@ -210,7 +217,10 @@ export const LIMITS = {
   lockLate: 30 * MINUTE,
   /** One check locks at most this many backups in each Region. EC2 throttles more. */
   lockedBackups: 50,
-  /** A check of the backups that sets locks or calls another Region waits this long for a running repair to end. */
+  /**
+   * The hourly check of the backups is slow if it sets locks or calls another Region. It then waits up to this long for
+   * a running repair to end.
+   */
   backupCheckYields: 20 * MINUTE,
   /** Maximum age of the join tokens, unless the deployment sets another. */
   tokenRotationHours: 24,
@@ -233,6 +243,9 @@ export const LIMITS = {
   restore: 10 * MINUTE,
   /** If more than this share of the workers is down at once, the failures count as a wave with a common cause. */
   waveShare: 1 / 3,
-  /** During a wave of failures, the controller replaces none of the failed workers for this long. */
+  /**
+   * If many workers are down at once (`waveShare`), they probably have a common cause. The controller then replaces
+   * none of the failed workers for this long.
+   */
   wave: 10 * MINUTE,
 } as const;

@@ -49,7 +49,10 @@ const LOST_MACHINE = z.object({
   reason: z.string(),
 });
 
-/** What the status remembers of machines, so that each loss is reported once. */
+/**
+ * What the controller's status record remembers about working and lost machines, so that each lost machine is reported
+ * only once.
+ */
 export type MachinesNoted = Stored<typeof MACHINES_NOTED>;
 export const MACHINES_NOTED = z.object({
   /** Ids of the machines that have been in service and still run. */

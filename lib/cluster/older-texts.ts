@@ -124,14 +124,20 @@ export function isOlderHoldOfWait(hold: { readonly reason: string }, wait: { rea
 /** The failures of the disk script to which the controller adds advice. */
 export type DiskScriptFailure = 'engineDown' | 'noFileSystem' | 'otherDiskLinked';
 
-/** The scripts in templates/partials report these failures only as text, and released scripts can't be changed. */
+/**
+ * Recognises a failure of a machine's disk script by its error message, or returns `undefined` for any other message.
+ * The scripts in templates/partials report these failures only as text, and released scripts can't be changed.
+ */
 export function classifyDiskScriptFailure(message: string): DiskScriptFailure | undefined {
   if (message.includes('the engine does not answer')) return 'engineDown';
   if (message.endsWith('Restore a backup')) return 'noFileSystem';
   return message.includes('linked to another disk') ? 'otherDiskLinked' : undefined;
 }
 
-/** Older controllers stored a service's trouble without its cause, which only the words of `why` tell. */
+/**
+ * Derives why a service is down from the words of its stored explanation (`why`). Older controllers stored no `cause`
+ * that a program could read.
+ */
 export function parseOlderServiceCause({ kind, why }: { readonly kind: string; readonly why: string }): ServiceCause {
   if (kind === 'address') return / (proxy|certificate) /.test(why) ? 'proxy' : 'no-answer';
   if (why.includes("the container can't start")) return 'start-fails';

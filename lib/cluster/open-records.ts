@@ -11,9 +11,9 @@ export const RECORD_KINDS = Object.keys(ID_FIELDS) as readonly RecordKind[];
 /** Makes a mutable copy of the records. Without an argument, it returns the records of a new cluster. */
 export function openRecords(records: Partial<Records> = {}): OpenRecords {
   const copies = RECORD_KINDS.map((kind) => {
-    const present = records[kind];
-    if (ID_FIELDS[kind] === undefined) return [kind, present];
-    return [kind, new Map(present instanceof Map ? present : [])];
+    const existing = records[kind];
+    if (ID_FIELDS[kind] === undefined) return [kind, existing];
+    return [kind, new Map(existing instanceof Map ? existing : [])];
   });
   const { mode = 'active', unreadable } = records;
   return { ...Object.fromEntries(copies), mode, ...(unreadable && { unreadable }) };
@@ -21,15 +21,15 @@ export function openRecords(records: Partial<Records> = {}): OpenRecords {
 
 /** Adds a record, or replaces the one with the same id. */
 export function putRecord<K extends RecordKind>(records: OpenRecords, kind: K, record: RecordOf<K>): void {
-  const present: unknown = records[kind];
-  if (present instanceof Map) present.set(recordId(kind, record), record);
+  const existing: unknown = records[kind];
+  if (existing instanceof Map) existing.set(recordId(kind, record), record);
   else Object.assign(records, { [kind]: record });
 }
 
 /** Removes a record. Does nothing if there is no such record. */
 export function removeRecord<K extends RecordKind>(records: OpenRecords, kind: K, id: RecordId<K>): void {
-  const present: unknown = records[kind];
-  if (present instanceof Map) present.delete(id);
+  const existing: unknown = records[kind];
+  if (existing instanceof Map) existing.delete(id);
   else Object.assign(records, { [kind]: undefined });
 }
 

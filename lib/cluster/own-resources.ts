@@ -16,13 +16,14 @@ export function withOwnResources(input: PlanInput, instances: ReadonlyMap<string
   const facts = { ...input, instances };
   const { observation } = input;
   const { interfaces, volumes } = observation;
-  const own = {
-    interfaces: interfaces.map(withoutFalseId(isOwnInterface, facts)),
+  const verified = {
+    interfaces: interfaces.map(dropUnprovenLogicalId(isOwnInterface, facts)),
     volumes: verifyVolumes(facts, volumes),
   };
   const isUnchanged =
-    own.interfaces.every((one, at) => one === interfaces[at]) && own.volumes.every((one, at) => one === volumes[at]);
-  return isUnchanged ? input : { ...input, observation: { ...observation, ...own } };
+    verified.interfaces.every((resource, at) => resource === interfaces[at]) &&
+    verified.volumes.every((resource, at) => resource === volumes[at]);
+  return isUnchanged ? input : { ...input, observation: { ...observation, ...verified } };
 }
 
 interface Facts extends PlanInput {
@@ -32,21 +33,23 @@ interface Facts extends PlanInput {
 
 function verifyVolumes(facts: Facts, volumes: readonly EbsVolumeSeen[]): readonly EbsVolumeSeen[] {
   return volumes.map((volume) => {
-    const own = withoutFalseId(isOwnVolume, facts)(volume);
-    // The controller itself tags a service's former disk as stale while the disk is still attached, so disks keep the
-    // tag.
-    return own.mark === 'stale' && own.disk === undefined && isAttachedToOwnMachine(own, facts)
-      ? { ...own, mark: undefined }
-      : own;
+    const verified = dropUnprovenLogicalId(isOwnVolume, facts)(volume);
+    // The tag `stale` is ignored on an EBS volume with Docker's data that its machine is using. It still counts on a
+    // service's disk, because the controller itself tags a replaced disk while that disk is still attached.
+    return verified.mark === 'stale' && verified.disk === undefined && isAttachedToOwnMachine(verified, facts)
+      ? { ...verified, mark: undefined }
+      : verified;
   });
 }
 
-function withoutFalseId<T extends { readonly logicalId: string | undefined }>(
-  isOwn: (one: T, logicalId: string, facts: Facts) => boolean,
+function dropUnprovenLogicalId<T extends { readonly logicalId: string | undefined }>(
+  isOwn: (resource: T, logicalId: string, facts: Facts) => boolean,
   facts: Facts,
-): (one: T) => T {
-  return (one) =>
-    one.logicalId === undefined || isOwn(one, one.logicalId, facts) ? one : { ...one, logicalId: undefined };
+): (resource: T) => T {
+  return (resource) =>
+    resource.logicalId === undefined || isOwn(resource, resource.logicalId, facts)
+      ? resource
+      : { ...resource, logicalId: undefined };
 }
 
 function isOwnInterface({ privateIp, subnetId }: InterfaceSeen, logicalId: string, { committed }: Facts): boolean {
@@ -56,34 +59,38 @@ function isOwnInterface({ privateIp, subnetId }: InterfaceSeen, logicalId: strin
 function isOwnVolume(volume: EbsVolumeSeen, logicalId: string, facts: Facts): boolean {
   if (isSuperseded(volume, logicalId, facts)) return false;
   if (isProvenOwnVolume(volume, logicalId, facts)) return true;
-  // Only deployments of older versions don't list the EBS volumes that CloudFormation has created.
+  // Nothing proves that the volume belongs to this IP address. Its tag is believed only in a cluster that an older
+  // version deployed, because those versions didn't record which EBS volumes CloudFormation had created.
   if (facts.committed.deployment.volumes !== undefined) return false;
   const { volumes } = facts.observation;
   return !volumes.some((other) => other.logicalId === logicalId && isProvenOwnVolume(other, logicalId, facts));
 }
 
 /**
- * True for an EBS volume from CloudFormation that the controller has since replaced with another volume. When
- * CloudFormation reverts drift, it creates such a volume again or removes its tag `stale`.
+ * True if the controller has since given this IP address another EBS volume in place of this one from CloudFormation.
+ * The old volume can look valid again, because CloudFormation creates it again or removes its tag `stale` when it
+ * reverts drift.
  */
 function isSuperseded(volume: EbsVolumeSeen, logicalId: string, facts: Facts): boolean {
   const record = facts.records.launches.get(slotOfLogicalId(logicalId));
   const placement = record?.request.placement;
   const current = record?.madeVolumeId ?? (placement?.kind === 'interface' ? placement.volumeId : undefined);
   if (current === undefined || current === volume.id || isAttachedToOwnMachine(volume, facts)) return false;
-  return facts.observation.volumes.some((one) => one.id === current && one.mark === undefined && isVolumePresent(one));
+  return facts.observation.volumes.some(
+    (resource) => resource.id === current && resource.mark === undefined && isVolumePresent(resource),
+  );
 }
 
 function isProvenOwnVolume(volume: EbsVolumeSeen, logicalId: string, facts: Facts): boolean {
   const record = facts.records.launches.get(slotOfLogicalId(logicalId));
   const placement = record?.request.placement;
-  const known = [
+  const recordedVolumeIds = [
     facts.committed.deployment.volumes?.[logicalId],
     placement?.kind === 'interface' ? placement.volumeId : undefined,
     record?.madeVolumeId,
     facts.records.missingVolumes.get(logicalId)?.madeVolumeId,
   ];
-  return known.includes(volume.id) || isAttachedToOwnMachine(volume, facts);
+  return recordedVolumeIds.includes(volume.id) || isAttachedToOwnMachine(volume, facts);
 }
 
 function isAttachedToOwnMachine({ attachedTo, logicalId }: EbsVolumeSeen, facts: Facts): boolean {

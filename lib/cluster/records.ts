@@ -41,7 +41,8 @@ export interface Records {
   /** The last rotation of the join tokens, or `undefined` if the Swarm still has its first tokens. */
   readonly rotation?: TokenRotation | undefined;
   /**
-   * An operator's pause: if set, the controller only observes. It is no `mode`, as it must not end a cluster's removal.
+   * Set while an operator has paused the controller, which then only observes. A pause is no value of `mode`, because
+   * it would then overwrite `removing` and so cancel the deletion of a cluster.
    */
   readonly pause?: Pause | undefined;
   /** An operator's request to repeat failed launches at once. */
@@ -222,8 +223,8 @@ export const IMAGE_CHECK = z.object({
   /** Why the group does not get the newest AMI. `undefined` if the group has that AMI or is getting it now. */
   problem: z.string().optional(),
   /**
-   * The hash of the last configuration that got a newer AMI. If its rollout fails, the controller waits for another
-   * AMI.
+   * The hash of the group's configuration after the controller last gave it a newer AMI. If the rollout of that
+   * configuration fails, the controller waits for another AMI.
    */
   refreshedTo: z.string().optional(),
   /** The hash of the last configuration that got another AMI because its own AMI was withdrawn. */
@@ -245,7 +246,7 @@ export const SUSPICION = z.object({
   restartedAt: time.optional(),
 });
 
-const BEGUN = {
+const OPERATION_FIELDS = {
   instanceId: z.string(),
   since: time,
 };
@@ -258,7 +259,7 @@ const BEGUN = {
 export type Operation = Stored<typeof OPERATION>;
 export const OPERATION = z.discriminatedUnion('kind', [
   z.object({
-    ...BEGUN,
+    ...OPERATION_FIELDS,
     /**
      * `leaving`: the controller removes the machine. `rolling`: it replaces the machine, at the same address.
      * `handed-over`: the machine was the leader, and its replacement waits until the new leader has settled.
@@ -266,7 +267,7 @@ export const OPERATION = z.discriminatedUnion('kind', [
     kind: z.enum(['leaving', 'rolling', 'handed-over']),
   }),
   /** The machine got the settings with this hash, last at `appliedAt`. Its node doesn't show them yet. */
-  z.object({ ...BEGUN, kind: z.literal('settings'), hash: z.string(), appliedAt: time }),
+  z.object({ ...OPERATION_FIELDS, kind: z.literal('settings'), hash: z.string(), appliedAt: time }),
 ]);
 
 /** Records since when EC2 doesn't list the EBS volume with Docker's data of a machine with a fixed IP address. */
@@ -277,8 +278,8 @@ export const MISSING_VOLUME = z.object({
   /** True if a recovery has discarded the volume's state. If the volume appears again, it must never be used. */
   givenUp: z.boolean().optional(),
   /**
-   * The EBS volume that the controller made for an IP address that never had a machine. A launch record names later
-   * ones.
+   * The ID of the EBS volume that the controller has created in place of the missing one, if the IP address never had a
+   * machine. Once it has had one, its launch record stores such IDs instead.
    */
   madeVolumeId: z.string().optional(),
 });

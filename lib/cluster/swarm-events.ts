@@ -76,7 +76,10 @@ export const JOB_TROUBLES = ['failed', 'timed-out', 'lost', 'skipped', 'missed',
 
 export type JobTrouble = (typeof JOB_TROUBLES)[number];
 
-/** The newest run in `Job Failed` or `Job Missed`. */
+/**
+ * The run of a cron job that a `Job Failed` or `Job Missed` event describes. If the event is about several runs, this
+ * is the newest.
+ */
 export interface JobNews {
   /** The name of the job's service in Docker, such as `shop_report`. */
   readonly name: string;

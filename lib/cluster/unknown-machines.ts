@@ -10,12 +10,14 @@ export function withUnknownMachines(input: PlanInput): PlanInput {
   const { observation } = input;
   const { outages = [], instances } = observation;
   if (outages.length === 0) return input;
-  const unknown = outages.flatMap((outage) => outage.instanceIds.map((id) => unknownMachine(input, outage, id)));
+  const unknown = outages.flatMap((outage) => outage.instanceIds.map((id) => reconstructMachine(input, outage, id)));
   return { ...input, observation: { ...observation, instances: [...instances, ...unknown] } };
 }
 
-function unknownMachine({ observation, records }: PlanInput, { zone }: ZoneOutage, id: string): InstanceSeen {
-  const networkInterface = observation.interfaces.find((one) => one.attachedTo === id && one.logicalId !== undefined);
+function reconstructMachine({ observation, records }: PlanInput, { zone }: ZoneOutage, id: string): InstanceSeen {
+  const networkInterface = observation.interfaces.find(
+    (candidate) => candidate.attachedTo === id && candidate.logicalId !== undefined,
+  );
   const volumes = observation.volumes.filter(({ attachedTo }) => attachedTo === id);
   const launch = [...records.launches.values()]
     .sort((a, b) => compareText(a.slot, b.slot))

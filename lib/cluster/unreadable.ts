@@ -1,6 +1,9 @@
 import type { RecordKind, Records } from './records.ts';
 
-/** A DynamoDB item that this version can't read. `Records` lacks the record, which must not count as absent. */
+/**
+ * A DynamoDB item that this version of Everswarm can't parse. Its record is left out of `Records`, but code must not
+ * conclude that the record doesn't exist.
+ */
 export interface UnreadableRecord {
   readonly kind: RecordKind;
   /** The record's ID, or `undefined` if there is only one record of this kind. */
@@ -13,13 +16,13 @@ export interface UnreadableRecord {
 
 /** The parts of the planner that can be skipped while repairs continue. Messages show these names to people. */
 export type SkippableWork =
-  /** Everything that drains, removes or replaces a machine that works. */
+  /** `rollouts` is all work that drains, removes or replaces a working machine. */
   | 'rollouts'
   | 'rollbacks of the only manager'
   | 'new AMIs'
   | 'withdrawn AMIs'
   | 'sizes of groups'
-  /** The initialisation of the Swarm, and all changes of its voters. */
+  /** `votes` is the initialisation of the Swarm, and all work that adds or removes a manager. */
   | 'votes'
   | 'disks'
   | 'backups'
@@ -32,8 +35,11 @@ export type SkippableWork =
 /** The work that the controller postpones (holds) while a record that the work depends on is unreadable. */
 export interface HeldWork {
   /**
-   * What else is postponed: the launches (`its slot`), the volume or the paused group that the unreadable record's ID
-   * names, or all machines with fixed IP addresses. @default none
+   * What is postponed in addition to `work`:
+   * - `its slot`: launches for the IP address, or the group and zone, that the unreadable record's ID names.
+   * - `its volume`, `its paused group`: work on the volume or the paused group that the ID names.
+   * - `all logical IDs`: work on all machines with fixed IP addresses.
+   * @default nothing
    */
   readonly subject?: 'its slot' | 'its volume' | 'its paused group' | 'all logical IDs';
   readonly work: readonly SkippableWork[];
@@ -53,26 +59,29 @@ export const ALL_BUT_WORKERS: HeldWork = {
 export const IF_UNREADABLE: { readonly [K in RecordKind]: 'discard' | HeldWork | 'stop' } = {
   watch: 'discard',
   scaling: 'discard',
-  // Discarding the record of cron jobs is safe, because runs that were due before are not started again (Safety 26).
+  // An unreadable record of the cron jobs can safely be deleted, because the controller doesn't start runs again that
+  // were due before (Safety 26).
   jobs: 'discard',
   backupCheck: 'discard',
   rotation: 'discard',
   retry: 'discard',
   suspicions: 'discard',
   startRepairs: 'discard',
-  // This record remembers an AMI that failed its test. Without it, only updates to new AMIs wait. Replacing a withdrawn
-  // AMI doesn't, because even a failed AMI is better than none.
+  // The record of a group's checks for newer AMIs remembers an AMI that failed its test. While it is unreadable, only
+  // updates to newer AMIs wait. An AMI that AWS has withdrawn is still replaced, because even a failed AMI is better
+  // than none.
   imageChecks: { work: ['new AMIs'] },
   sizes: { work: ['sizes of groups'] },
   orders: { work: ['rollouts'] },
   operations: { work: ['rollouts'] },
   outage: { work: ['rollouts', 'rollbacks of the only manager'] },
   rollouts: { subject: 'its paused group', work: ['rollouts', 'rollbacks of the only manager'] },
-  // A rollout must know which machines hold the disks of volumes.
+  // While the record of a volume's disk is unreadable, rollouts wait, because they must know which machines hold disks.
   disks: { subject: 'its volume', work: ['rollouts'] },
   diskOrders: { subject: 'its volume', work: ['rollouts'] },
-  // `launches` and `missingVolumes` prove which EBS volume belongs to a machine's fixed IP address. A launch record
-  // also keeps a used volume from being formatted.
+  // The records `launches` and `missingVolumes` prove which EBS volume belongs to a machine's fixed IP address, and a
+  // launch record also keeps a used volume from being formatted. So while one is unreadable, no machine is launched at
+  // that address.
   launches: { subject: 'its slot', work: ['rollouts', 'backups'] },
   missingVolumes: { subject: 'its slot', work: ['rollouts', 'backups'] },
   genesis: { work: ['votes', 'rollouts'] },

@@ -33,7 +33,10 @@ export class SpecError extends EverswarmError {
   readonly source: string;
 
   constructor(problems: readonly SpecProblem[], source: string) {
-    const lines = [headline(problems, source), ...problems.map((problem) => `  ${describe(problem, source)}`)];
+    const lines = [
+      formatHeadline(problems, source),
+      ...problems.map((problem) => `  ${describeProblem(problem, source)}`),
+    ];
     super(printable(lines.join('\n')));
     this.name = 'SpecError';
     this.problems = problems;
@@ -49,30 +52,30 @@ export function formatSpecError(error: SpecError, options: { readonly color: boo
   const paint = (code: number, text: string) =>
     options.color ? `\u001b[${code}m${printable(text)}\u001b[0m` : printable(text);
   const blocks = error.problems.map((problem) => {
-    const place = [where(problem, error.source), problem.path].filter((part) => part !== '').join(' ');
+    const place = [formatLocation(problem, error.source), problem.path].filter((part) => part !== '').join(' ');
     return [
       paint(1, place),
       `  ${paint(31, `${[quoteValue(problem), problem.found].filter((part) => part !== '').join(' ')}.`)}`,
-      ...[`  Use ${problem.remedy}.`, ...excerpt(problem)].map(printable),
+      ...[`  Use ${problem.remedy}.`, ...formatExcerpt(problem)].map(printable),
     ].join('\n');
   });
-  return `${paint(31, headline(error.problems, error.source))}\n\n${blocks.join('\n\n')}\n`;
+  return `${paint(31, formatHeadline(error.problems, error.source))}\n\n${blocks.join('\n\n')}\n`;
 }
 
-function headline(problems: readonly SpecProblem[], source: string): string {
+function formatHeadline(problems: readonly SpecProblem[], source: string): string {
   const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
   return `${source} has ${count} and was not used`;
 }
 
-function describe(problem: SpecProblem, source: string): string {
+function describeProblem(problem: SpecProblem, source: string): string {
   const value = quoteValue(problem);
   const path = value === '' || problem.path === '' ? problem.path : `${problem.path}:`;
-  const place = problem.position === undefined && problem.source === undefined ? '' : where(problem, source);
+  const place = problem.position === undefined && problem.source === undefined ? '' : formatLocation(problem, source);
   const parts = [place, path, value, problem.found].filter((part) => part !== '');
   return `${parts.join(' ')}. Use ${problem.remedy}.`;
 }
 
-function where(problem: SpecProblem, source: string): string {
+function formatLocation(problem: SpecProblem, source: string): string {
   const file = problem.source ?? source;
   return problem.position === undefined ? file : `${file}:${problem.position.line}:${problem.position.column}`;
 }
@@ -92,7 +95,7 @@ function quoteValue(problem: SpecProblem): string {
   return text.length <= 80 ? text : `${text.slice(0, 79)}…`;
 }
 
-function excerpt({ position }: SpecProblem): string[] {
+function formatExcerpt({ position }: SpecProblem): string[] {
   if (position?.text === undefined || position.text.length > 160) return [];
   const margin = `  ${position.line} | `;
   return [`${margin}${position.text}`, `${' '.repeat(margin.length + position.column - 1)}^`];

@@ -17,7 +17,7 @@ export { serializeSpec };
 export function deserializeSpec(text: string, source = 'stored spec'): ClusterSpec {
   const problems = createProblems(() => undefined);
   const stored = parseJson(text, problems, source);
-  return restoreServesRoles(validateSpec(declaredForm(stored, problems), problems, source), stored);
+  return restoreServesRoles(validateSpec(toDeclaredForm(stored, problems), problems, source), stored);
 }
 
 /**
@@ -44,11 +44,15 @@ function withMinimumSizes(spec: ClusterSpec): ClusterSpec {
   return { ...spec, groups: Object.fromEntries(groups) };
 }
 
-/** Validates a change to a stored spec. Problems that the stored spec already had are tolerated. @throws SpecError */
+/**
+ * Validates a change to the cluster's stored configuration. It refuses only the problems that the change adds, and
+ * tolerates those that the stored configuration had already.
+ * @throws SpecError
+ */
 export function checkChange(before: ClusterSpec, after: ClusterSpec, source: string): void {
   const problems = findProblems(after);
-  const old = new Set(problems.length === 0 ? [] : findProblems(before).map((one) => JSON.stringify(one)));
-  const added = problems.filter((one) => !old.has(JSON.stringify(one)));
+  const old = new Set(problems.length === 0 ? [] : findProblems(before).map((problem) => JSON.stringify(problem)));
+  const added = problems.filter((problem) => !old.has(JSON.stringify(problem)));
   if (added.length > 0) throw new SpecError(added, source);
 }
 
@@ -89,16 +93,16 @@ export function splitSpec({ roles, buckets, ...rest }: ClusterSpec): SplitSpec {
 export function joinSpec({ spec, access }: SplitSpec, source: string): ClusterSpec {
   if (access === undefined) return readStoredSpec(spec, source);
   const problems = createProblems(() => undefined);
-  const [own, { serving, ...declared } = {}] = [spec, access].map((text) =>
+  const [mainFields, { serving, ...declared } = {}] = [spec, access].map((text) =>
     fieldsOf(parseJson(text, problems, source)),
   );
-  const groups = Object.entries(fieldsOf(own?.['groups'])).map(([name, group]) => {
+  const groups = Object.entries(fieldsOf(mainFields?.['groups'])).map(([name, group]) => {
     return [
       name,
       { ...fieldsOf(group), ...(Array.isArray(serving) && serving.includes(name) && { servesRoles: true }) },
     ];
   });
-  return readStoredSpec(JSON.stringify({ ...own, ...declared, groups: Object.fromEntries(groups) }), source);
+  return readStoredSpec(JSON.stringify({ ...mainFields, ...declared, groups: Object.fromEntries(groups) }), source);
 }
 
 const fieldsOf = (value: unknown): Record<string, unknown> => (isObject(value) ? value : {});
@@ -111,8 +115,11 @@ const fieldsOf = (value: unknown): Record<string, unknown> => (isObject(value) ?
 function restoreServesRoles(spec: ClusterSpec, stored: unknown): ClusterSpec {
   const all = isObject(stored) && isObject(stored['groups']) ? stored['groups'] : {};
   const groups = Object.entries(spec.groups).map(([name, { servesRoles: _, ...group }]) => {
-    const own = all[name];
-    return [name, isObject(own) && own['servesRoles'] === true ? { ...group, servesRoles: true } : group];
+    const storedGroup = all[name];
+    return [
+      name,
+      isObject(storedGroup) && storedGroup['servesRoles'] === true ? { ...group, servesRoles: true } : group,
+    ];
   });
   return { ...spec, groups: Object.fromEntries(groups) };
 }
@@ -131,16 +138,16 @@ function parseJson(text: string, problems: SpecProblems, source: string): unknow
  * Converts stored values such as `{ kind: 'percent', percent: 25 }` to their short form in `swarm.yaml`, such as `25%`.
  * Leaves unexpected values for the validation to refuse.
  */
-function declaredForm(value: unknown, problems: SpecProblems): unknown {
+function toDeclaredForm(value: unknown, problems: SpecProblems): unknown {
   if (!isObject(value) || !isObject(value['groups'])) return value;
   const groups = Object.entries(value['groups']).map(([name, group]) => {
     if (!isObject(group)) return [name, group];
     const form = { ...group };
     if (isObject(form['allocation'])) {
-      form['allocation'] = declaredAllocation(form['allocation'], ['groups', name, 'allocation'], problems);
+      form['allocation'] = toDeclaredAllocation(form['allocation'], ['groups', name, 'allocation'], problems);
     }
-    if (isObject(form['ami'])) form['ami'] = declaredAmi(form['ami']);
-    if (isObject(form['update'])) form['update'] = declaredUpdate(form['update']);
+    if (isObject(form['ami'])) form['ami'] = toDeclaredAmi(form['ami']);
+    if (isObject(form['update'])) form['update'] = toDeclaredUpdate(form['update']);
     // The following fields are derived, and `swarm.yaml` doesn't allow them.
     delete form['softwareHash'];
     delete form['servesRoles'];
@@ -149,7 +156,7 @@ function declaredForm(value: unknown, problems: SpecProblems): unknown {
   return { ...value, groups: Object.fromEntries(groups) };
 }
 
-function declaredAllocation(value: Record<string, unknown>, path: SpecPath, problems: SpecProblems): unknown {
+function toDeclaredAllocation(value: Record<string, unknown>, path: SpecPath, problems: SpecProblems): unknown {
   const { kind, range, ...rest } = value;
   if (typeof kind !== 'string' || !['logicalIds', 'size'].includes(kind) || !Object.hasOwn(rest, kind)) {
     problems.add([...path, 'kind'], kind, 'does not match the content of the allocation', 'logicalIds or size');
@@ -157,7 +164,7 @@ function declaredAllocation(value: Record<string, unknown>, path: SpecPath, prob
   return isObject(range) ? { size: range } : rest;
 }
 
-function declaredAmi(value: Record<string, unknown>): unknown {
+function toDeclaredAmi(value: Record<string, unknown>): unknown {
   const { source, ...rest } = value;
   if (!isObject(source)) return value;
   const { kind, ...named } = source;
@@ -172,11 +179,11 @@ function declaredAmi(value: Record<string, unknown>): unknown {
   return value;
 }
 
-function declaredUpdate(value: Record<string, unknown>): unknown {
-  return Object.fromEntries(Object.entries(value).map(([name, given]) => [name, declaredAmount(given)]));
+function toDeclaredUpdate(value: Record<string, unknown>): unknown {
+  return Object.fromEntries(Object.entries(value).map(([name, setting]) => [name, toDeclaredAmount(setting)]));
 }
 
-function declaredAmount(value: unknown): unknown {
+function toDeclaredAmount(value: unknown): unknown {
   if (!isObject(value)) return value;
   const { kind, ...named } = value;
   if (Object.keys(named).length !== 1) return value;

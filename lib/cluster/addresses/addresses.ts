@@ -37,27 +37,27 @@ export function assignServiceAddresses(
 ): ServiceAddresses {
   const oldestFirst = [...services].sort((a, b) => a.createdAt - b.createdAt || compareText(a.id, b.id));
   const routes = routesByService(seen);
-  const read = oldestFirst.map((service) => {
-    const { wish: asked, problems } = readAddressWish(service);
-    const { wish, uncovered } = dropUncoveredHosts(asked, routes, secureHosts);
+  const labelResults = oldestFirst.map((service) => {
+    const { wish: declaredAddress, problems } = readAddressWish(service);
+    const { wish, uncovered } = dropUncoveredHosts(declaredAddress, routes, secureHosts);
     return {
       wish: wish ?? keepLastAddress(service, routes.get(service.id), services),
       problems: [...problems, ...uncovered],
     };
   });
-  const wishes = read.flatMap(({ wish }) => wish ?? []);
+  const requestedAddresses = labelResults.flatMap(({ wish }) => wish ?? []);
   const owners = new Map<string, AddressWish>();
-  for (const wish of wishes) {
+  for (const wish of requestedAddresses) {
     for (const host of wish.hosts) {
-      const owner = owners.get(hostAndPath(host, wish));
+      const owner = owners.get(joinHostAndPath(host, wish));
       if (owner === undefined || rankClaim(routes, wish, host) > rankClaim(routes, owner, host)) {
-        owners.set(hostAndPath(host, wish), wish);
+        owners.set(joinHostAndPath(host, wish), wish);
       }
     }
   }
-  const taken = wishes.flatMap((wish) =>
+  const conflicts = requestedAddresses.flatMap((wish) =>
     wish.hosts.flatMap((host): readonly AddressProblem[] => {
-      const owner = owners.get(hostAndPath(host, wish));
+      const owner = owners.get(joinHostAndPath(host, wish));
       if (owner === undefined || owner === wish) return [];
       const { serviceId, service, path } = wish;
       const found = `belongs to the service ${printableLine(owner.service)}`;
@@ -65,14 +65,19 @@ export function assignServiceAddresses(
       return [{ serviceId, service, place: hostLabelOf(wish), value: `${host}${path}`, found, remedy }];
     }),
   );
-  const all = wishes.flatMap((wish): readonly ServiceAddress[] => {
-    const hosts = wish.hosts.filter((host) => owners.get(hostAndPath(host, wish)) === wish);
-    return hosts.length === 0 ? [] : [{ ...wish, hosts: namedHosts(hosts) }];
+  const uncontested = requestedAddresses.flatMap((wish): readonly ServiceAddress[] => {
+    const hosts = wish.hosts.filter((host) => owners.get(joinHostAndPath(host, wish)) === wish);
+    return hosts.length === 0 ? [] : [{ ...wish, hosts: dropCatchAllHost(hosts) }];
   });
-  const { addresses, surplus } = fitIntoRuleQuota(all, seen, routes);
+  const { addresses, surplus } = fitIntoRuleQuota(uncontested, seen, routes);
   return {
     addresses,
-    problems: [...read.flatMap(({ problems }) => problems), ...taken, ...surplus, ...findExposedPaths(addresses)],
+    problems: [
+      ...labelResults.flatMap(({ problems }) => problems),
+      ...conflicts,
+      ...surplus,
+      ...findExposedPaths(addresses),
+    ],
   };
 }
 
@@ -92,7 +97,10 @@ const KEY_WITHOUT_HTTPS = {
   remedy: `\`domain\` under \`ingress\` in swarm.yaml, or only ${PRIVATE_LABELS.allow}`,
 };
 
-/** Leaves out the hosts that the certificate doesn't cover, unless the service has them already. */
+/**
+ * Leaves out the host names that the load balancer's certificate doesn't cover, and reports them as problems. A host
+ * name stays if the load balancer already sends its requests to the service.
+ */
 function dropUncoveredHosts(
   wish: AddressWish | undefined,
   routes: ReadonlyMap<string, RouteSeen>,
@@ -102,33 +110,38 @@ function dropUncoveredHosts(
     return { wish: undefined, uncovered: [{ serviceId: wish.serviceId, service: wish.service, ...KEY_WITHOUT_HTTPS }] };
   }
   if (wish === undefined || secureHosts === undefined) return { wish, uncovered: [] };
-  const bad = wish.hosts.filter((host) => host !== EVERY_HOST && !isCoveredByCertificate(host, secureHosts));
-  const uncovered = bad.map((host) => describeUncoveredHost(wish, host, secureHosts));
-  const hosts = wish.hosts.filter((host) => !bad.includes(host) || hasRule(routes, wish, host));
+  const uncoveredHosts = wish.hosts.filter((host) => host !== EVERY_HOST && !isCoveredByCertificate(host, secureHosts));
+  const uncovered = uncoveredHosts.map((host) => describeUncoveredHost(wish, host, secureHosts));
+  const hosts = wish.hosts.filter((host) => !uncoveredHosts.includes(host) || hasRule(routes, wish, host));
   return { wish: hosts.length === 0 ? undefined : { ...wish, hosts }, uncovered };
 }
 
-/** Leaves out the newest services if the load balancer has too few rules. */
+/**
+ * Keeps the URLs that fit into the load balancer's quota of rules, and reports the others as problems. Services that
+ * have a rule already come first, and then the oldest services.
+ */
 function fitIntoRuleQuota(
   all: readonly ServiceAddress[],
   seen: BalancerSeen | undefined,
   routes: ReadonlyMap<string, RouteSeen>,
 ) {
-  const room = Math.max(0, MAX_BALANCER_RULES - (seen?.foreignPriorities.length ?? 0));
-  const isOpen = ({ serviceId }: ServiceAddress) => lastRuleOf(routes.get(serviceId)) !== undefined;
-  // A service that becomes private needs extra load balancer rules, and must not take them from other running services.
-  const grows = (one: ServiceAddress) => listNeededRuleIds([one]).some((id) => isGuardId(id) && !findGuard(seen, id));
-  const rank = (one: ServiceAddress) => (isOpen(one) ? Number(grows(one)) : 2);
+  const ruleQuota = Math.max(0, MAX_BALANCER_RULES - (seen?.foreignPriorities.length ?? 0));
+  const hasRuleAlready = ({ serviceId }: ServiceAddress) => lastRuleOf(routes.get(serviceId)) !== undefined;
+  // True if the service's URL needs access rules that the load balancer doesn't have yet, as when the service becomes
+  // private. Such a service comes after the others that have a URL, so that it can't take their rules.
+  const needsNewAccessRules = (candidate: ServiceAddress) =>
+    listNeededRuleIds([candidate]).some((id) => isGuardId(id) && !findGuard(seen, id));
+  const rank = (candidate: ServiceAddress) => (hasRuleAlready(candidate) ? Number(needsNewAccessRules(candidate)) : 2);
   const addresses: ServiceAddress[] = [];
-  const left: ServiceAddress[] = [];
-  const used = new Set<string>();
+  const leftOut: ServiceAddress[] = [];
+  const usedRuleIds = new Set<string>();
   for (const address of all.toSorted((a, b) => rank(a) - rank(b))) {
-    const more = listNeededRuleIds([address]).filter((id) => !used.has(id));
-    const fits = used.size + more.length <= room;
-    (fits ? addresses : left).push(address);
-    if (fits) for (const id of more) used.add(id);
+    const newRuleIds = listNeededRuleIds([address]).filter((id) => !usedRuleIds.has(id));
+    const fits = usedRuleIds.size + newRuleIds.length <= ruleQuota;
+    (fits ? addresses : leftOut).push(address);
+    if (fits) for (const id of newRuleIds) usedRuleIds.add(id);
   }
-  const surplus = left.map((address): AddressProblem => {
+  const surplus = leftOut.map((address): AddressProblem => {
     const { serviceId, service, hosts, path } = address;
     const value = `${hosts.join(', ') || EVERY_HOST}${path}`;
     const found = `comes after the ${MAX_BALANCER_RULES} rules that a load balancer can have`;
@@ -138,7 +151,7 @@ function fitIntoRuleQuota(
   return { addresses, surplus };
 }
 
-function hostAndPath(host: string, { path }: AddressWish): string {
+function joinHostAndPath(host: string, { path }: AddressWish): string {
   return `${host}${path}`;
 }
 
@@ -157,10 +170,13 @@ function rankClaim(routes: ReadonlyMap<string, RouteSeen>, wish: AddressWish, ho
 function hasRule(routes: ReadonlyMap<string, RouteSeen>, { serviceId, path }: AddressWish, host: string): boolean {
   const rule = lastRuleOf(routes.get(serviceId));
   if (rule === undefined) return false;
-  const hosts = rule.hosts.filter((one) => host === EVERY_HOST || one === host);
-  return haveSameConditions({ hosts, paths: rule.paths }, buildRuleConditions({ hosts: namedHosts([host]), path }));
+  const hosts = rule.hosts.filter((ruleHost) => host === EVERY_HOST || ruleHost === host);
+  return haveSameConditions(
+    { hosts, paths: rule.paths },
+    buildRuleConditions({ hosts: dropCatchAllHost([host]), path }),
+  );
 }
 
-function namedHosts(hosts: readonly string[]): readonly string[] {
+function dropCatchAllHost(hosts: readonly string[]): readonly string[] {
   return hosts.filter((host) => host !== EVERY_HOST);
 }

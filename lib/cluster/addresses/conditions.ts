@@ -50,14 +50,18 @@ export function fitsRule({ hosts, paths, cookies = [], ranges = [] }: RuleCondit
 
 /** True if two rules have the same conditions, in any order. */
 export function haveSameConditions(one: RuleConditions, other: RuleConditions): boolean {
-  return haveSameHostsAndPaths(one, other) && hasSame(one.cookies, other.cookies) && hasSame(one.ranges, other.ranges);
+  return (
+    haveSameHostsAndPaths(one, other) &&
+    haveSameValues(one.cookies, other.cookies) &&
+    haveSameValues(one.ranges, other.ranges)
+  );
 }
 
 export function haveSameHostsAndPaths(one: RuleConditions, other: RuleConditions): boolean {
-  return hasSame(one.hosts, other.hosts) && hasSame(one.paths, other.paths);
+  return haveSameValues(one.hosts, other.hosts) && haveSameValues(one.paths, other.paths);
 }
 
-function hasSame(one: readonly string[] = [], other: readonly string[] = []): boolean {
+function haveSameValues(one: readonly string[] = [], other: readonly string[] = []): boolean {
   const values = new Set(other);
   return one.length === other.length && one.every((value) => values.has(value));
 }

@@ -48,10 +48,10 @@ export const serviceOfGuard = ({ id }: Pick<GuardRule, 'id'>): string => id.slic
  */
 export function buildGuards({ serviceId, hosts, path, access }: ServiceAddress): readonly GuardRule[] {
   if (access === undefined) return [];
-  const place = buildRuleConditions({ hosts, path });
-  const wall = { id: `${serviceId}/wall`, kind: 'wall', conditions: place } as const;
+  const urlConditions = buildRuleConditions({ hosts, path });
+  const wall = { id: `${serviceId}/wall`, kind: 'wall', conditions: urlConditions } as const;
   if (access.key === undefined || access.ranges.length === 0) return [wall];
-  return [{ id: `${serviceId}/ranges`, kind: 'ranges', conditions: { ...place, ranges: access.ranges } }, wall];
+  return [{ id: `${serviceId}/ranges`, kind: 'ranges', conditions: { ...urlConditions, ranges: access.ranges } }, wall];
 }
 
 export function buildSharedGuards(addresses: readonly ServiceAddress[]): readonly GuardRule[] {
@@ -60,13 +60,16 @@ export function buildSharedGuards(addresses: readonly ServiceAddress[]): readonl
 
 /** Lists the IDs of all rules that these URLs need, in their order. A main rule has the ID of its service. */
 export function listNeededRuleIds(addresses: readonly ServiceAddress[]): readonly string[] {
-  const own = addresses.flatMap((address) => [address.serviceId, ...buildGuards(address).map(({ id }) => id)]);
-  return [...buildSharedGuards(addresses).map(({ id }) => id), ...own];
+  const serviceRuleIds = addresses.flatMap((address) => [
+    address.serviceId,
+    ...buildGuards(address).map(({ id }) => id),
+  ]);
+  return [...buildSharedGuards(addresses).map(({ id }) => id), ...serviceRuleIds];
 }
 
 /** Finds an extra load balancer rule (guard) of a private URL by its ID. If several have the ID, returns the first. */
 export function findGuard(seen: BalancerSeen | undefined, id: string): GuardSeen | undefined {
-  return seen?.guards?.find((one) => one.id === id && one.isStray !== true);
+  return seen?.guards?.find((guard) => guard.id === id && guard.isStray !== true);
 }
 
 /**
@@ -95,7 +98,7 @@ function admitsOnly({ cookies = [], ranges = [] }: RuleGate, access: PrivateAcce
 /** True if the load balancer has all the extra rules (guards) that protect a private URL. A public URL needs none. */
 export function isGuarded(address: ServiceAddress, seen: BalancerSeen): boolean {
   return [...buildSharedGuards([address]), ...buildGuards(address)].every(({ id, conditions }) => {
-    const found = findGuard(seen, id);
-    return found !== undefined && haveSameConditions(found, conditions);
+    const existingRule = findGuard(seen, id);
+    return existingRule !== undefined && haveSameConditions(existingRule, conditions);
   });
 }

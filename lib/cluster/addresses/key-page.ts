@@ -21,7 +21,7 @@ export function keyLink(url: string, key: string): string {
   return url.replace(/(?<=\/\/[^/]+)\/.*/, (path) => `${KEY_PAGE_PATH}#${key}${path === '/' ? '' : path}`);
 }
 
-/** The cookie's lifetime, which is the longest that Chromium allows. */
+/** The lifetime of the cookie that holds a private URL's access key. It is the longest that Chromium allows. */
 const COOKIE_SECONDS = 400 * 24 * 3_600;
 
 /**

@@ -36,11 +36,11 @@ export function readAddressWish(service: AddressedService): {
   const { id: serviceId, name, labels } = service;
   const { problems, report } = createReporter(service);
   const path = readPath(labels.path, report);
-  const named = readHosts(labels, report);
+  const declaredHosts = readHosts(labels, report);
   const access = hasPrivateLabels(labels) ? readPrivateAccess(labels, report) : undefined;
   const hosts = hasPrivateLabels(labels)
-    ? checkPrivateRuleLimits({ hosts: named, path: path ?? '' }, access, report)
-    : checkPublicRuleLimits(named, path ?? '', report);
+    ? checkPrivateRuleLimits({ hosts: declaredHosts, path: path ?? '' }, access, report)
+    : checkPublicRuleLimits(declaredHosts, path ?? '', report);
   const port = readPort(service, report);
   const healthPath = readHealthPath(labels.health, report);
   const protocol = readProtocol(labels.protocol, report);
@@ -106,10 +106,10 @@ function readHosts({ host, privateHost }: AddressedService['labels'], report: Re
 
 /** Returns the hosts if they all fit into one load balancer rule. Otherwise reports the problem, and returns none. */
 function checkPublicRuleLimits(hosts: readonly string[], path: string, report: ReportLabel): readonly string[] {
-  const most = MAX_RULE_VALUES - buildRuleConditions({ hosts, path }).paths.length;
-  if (hosts.length <= most) return hosts;
+  const maxHosts = MAX_RULE_VALUES - buildRuleConditions({ hosts, path }).paths.length;
+  if (hosts.length <= maxHosts) return hosts;
   const beside = path === '' ? '' : ' beside a path';
-  const remedy = `at most ${most} names${beside}, or a wildcard such as *.example.com`;
+  const remedy = `at most ${maxHosts} names${beside}, or a wildcard such as *.example.com`;
   report(ADDRESS_LABELS.host, shortList(hosts), 'are too many names for the load balancer', remedy);
   return [];
 }
@@ -153,19 +153,21 @@ function readProtocol(label: string, report: ReportLabel): AddressWish['protocol
  */
 function readPort({ labels, ports }: AddressedService, report: ReportLabel): number | undefined {
   const label = labels.port.trim();
-  const own = ports.filter(({ target, published }) => published > 0 && (label === '' || String(target) === label));
-  const everywhere = own.filter(({ mode }) => mode === 'ingress');
-  const targets = [...new Set(everywhere.map(({ target }) => target))].sort((a, b) => a - b);
+  const matchingPorts = ports.filter(
+    ({ target, published }) => published > 0 && (label === '' || String(target) === label),
+  );
+  const ingressPorts = matchingPorts.filter(({ mode }) => mode === 'ingress');
+  const targets = [...new Set(ingressPorts.map(({ target }) => target))].sort((a, b) => a - b);
   const [first] = targets;
-  if (own.length === 0) {
+  if (matchingPorts.length === 0) {
     if (label === '') report('ports', '', 'has no TCP port', 'the port in the container, such as ports: ["80"]');
     else report(ADDRESS_LABELS.port, label, 'is not published', 'a TCP port in the container that `ports` publishes');
   } else if (first === undefined) {
-    const found = own.map(({ target }) => `${target} with mode: host`);
+    const found = matchingPorts.map(({ target }) => `${target} with mode: host`);
     report('ports', shortList(found), 'answers only on machines with a task', 'the default mode, ingress');
   } else if (targets.length > 1) {
     const remedy = `the label ${ADDRESS_LABELS.port}: "${first}" to choose one`;
     report('ports', shortList(targets.map(String)), 'are several TCP ports', remedy);
-  } else return Math.min(...everywhere.map(({ published }) => published));
+  } else return Math.min(...ingressPorts.map(({ published }) => published));
   return undefined;
 }

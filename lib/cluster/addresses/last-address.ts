@@ -34,7 +34,7 @@ export function readLastAddress(route: RouteSeen | undefined, service: string): 
   const rule = lastRuleOf(route);
   if (route === undefined || rule === undefined || port === undefined || hasGate(rule)) return undefined;
   const { serviceId, healthPath, protocol } = route;
-  const path = rule.paths.find((one) => !one.endsWith('*')) ?? '';
+  const path = rule.paths.find((pattern) => !pattern.endsWith('*')) ?? '';
   return {
     serviceId,
     service,

@@ -5,14 +5,14 @@ import type { AddressProblem, ServiceAddress } from './service-address.ts';
 
 /** Reports each public path below a private URL, for both services, because the longer path wins and would be open. */
 export function findExposedPaths(addresses: readonly ServiceAddress[]): readonly AddressProblem[] {
-  const open = addresses.filter(({ access }) => access === undefined);
-  const closed = addresses.filter(({ access }) => access !== undefined);
-  return closed.flatMap((above) => open.flatMap((below) => problemsOf(above, below)));
+  const publicAddresses = addresses.filter(({ access }) => access === undefined);
+  const privateAddresses = addresses.filter(({ access }) => access !== undefined);
+  return privateAddresses.flatMap((above) => publicAddresses.flatMap((below) => describeExposedPath(above, below)));
 }
 
 const hostsOf = ({ hosts }: ServiceAddress) => (hosts.length === 0 ? [EVERY_HOST] : hosts);
 
-function problemsOf(above: ServiceAddress, below: ServiceAddress): readonly AddressProblem[] {
+function describeExposedPath(above: ServiceAddress, below: ServiceAddress): readonly AddressProblem[] {
   const value = hostsOf(above).find((host) => hostsOf(below).includes(host));
   if (value === undefined || !below.path.startsWith(`${above.path}/`)) return [];
   const name = printableLine(below.service);

@@ -22,8 +22,11 @@ export function describeUncoveredHost(wish: AddressWish, host: string, secureHos
   return { serviceId, service, place: hostLabelOf(wish), value: host, found: NOT_COVERED, remedy };
 }
 
-/** Matches suffixes such as co.uk, below which people register domains. The check of the zone catches a wrong guess. */
-const REGISTRY = /^(?:[^.]+|(?:ac|com?|edu|gov|net?|org?)\.[a-z]{2})$/;
+/**
+ * Matches public suffixes such as co.uk, below which people register domains. The pattern is only a guess for the
+ * advice in a message, and the later check of the Route 53 zone catches a wrong guess.
+ */
+const PUBLIC_SUFFIX = /^(?:[^.]+|(?:ac|com?|edu|gov|net?|org?)\.[a-z]{2})$/;
 
 /**
  * Shows what to write in swarm.yaml so that the certificate covers a host. The text continues the remedy for an
@@ -31,7 +34,7 @@ const REGISTRY = /^(?:[^.]+|(?:ac|com?|edu|gov|net?|org?)\.[a-z]{2})$/;
  */
 export function howToCover(host: string, secureHosts: readonly string[]): string {
   const parent = host.slice(host.indexOf('.') + 1);
-  const isApex = !host.startsWith('*') && (REGISTRY.test(parent) || secureHosts.includes(`*.${host}`));
+  const isApex = !host.startsWith('*') && (PUBLIC_SUFFIX.test(parent) || secureHosts.includes(`*.${host}`));
   const domain = isApex ? host : parent;
   const isDeclared = secureHosts.some((name) => name === domain || name.replace(/^[^.]+\./, '') === domain);
   const lines = isDeclared

@@ -86,15 +86,16 @@ export function updateCertificates(before: readonly SiteCertificate[], list: Ser
   const visits = list.services.flatMap((service) => service.visits ?? []);
   const kept = before.filter(({ host }) => !list.hasAllSuspects || visits.some((visit) => visit.host === host));
   const seen = visits.flatMap(({ host, certificate }) => (certificate === undefined ? [] : [{ host, ...certificate }]));
-  const byHost = new Map([...kept, ...seen].map((one) => [one.host, one]));
+  const byHost = new Map([...kept, ...seen].map((entry) => [entry.host, entry]));
   return [...byHost.values()].sort((a, b) => compareText(a.host, b.host)).slice(0, MAX_CERTIFICATES);
 }
 
 /**
- * Proxies renew a certificate when a third of its life is left, so at a fifth the renewal keeps failing.
+ * How little of its lifetime a TLS certificate may have left before it is reported: a fifth, and at most 21 days.
+ * Proxies renew a certificate when a third is left, so by then the renewal keeps failing.
  * Source: https://caddyserver.com/docs/json/apps/tls/automation/policies/renewal_window_ratio/
  */
-const OVERDUE = { share: 1 / 5, longest: 21 * DAY };
+const RENEWAL_OVERDUE = { share: 1 / 5, longest: 21 * DAY };
 
 /**
  * Finds the hosts whose certificates expire soon. An expired certificate is reported as a service that is down instead.
@@ -102,7 +103,7 @@ const OVERDUE = { share: 1 / 5, longest: 21 * DAY };
 export function findExpiringCertificates({ records, now }: Pick<PlanInput, 'records' | 'now'>) {
   return (records.watch?.certificates ?? []).flatMap(({ host, startsAt, endsAt }) => {
     const left = endsAt - now;
-    const isEnding = left > 0 && left < Math.min(OVERDUE.longest, (endsAt - startsAt) * OVERDUE.share);
+    const isEnding = left > 0 && left < Math.min(RENEWAL_OVERDUE.longest, (endsAt - startsAt) * RENEWAL_OVERDUE.share);
     return isEnding
       ? [{ host, why: `its certificate expires in ${formatAge(left)}, and the proxy has not renewed it` }]
       : [];

@@ -51,19 +51,23 @@ const SOURCES: readonly FindingSource[] = [
  */
 export function diagnoseCluster(facts: DiagnosisFacts): readonly ClusterFinding[] {
   if (facts.cluster.records.mode === 'removing') return [];
-  const findings = foldSymptoms(SOURCES.flatMap((find) => find(facts)));
+  const findings = mergeIntoCauses(SOURCES.flatMap((find) => find(facts)));
   const stoppages = [...findSilentController(facts), ...findPause(facts)];
   const [stoppage] = stoppages;
   if (stoppage === undefined) return findings;
-  // Replace the advice "You need not do anything", which is false while the controller is paused or doesn't run.
-  const withSteps = findings.map((one) =>
-    one.nextStep.by === 'controller' ? { ...one, nextStep: stoppage.nextStep } : one,
+  // While the controller is paused or doesn't run, it repairs nothing. So each problem with the advice "You need not do
+  // anything" gets the advice on how to start the controller instead.
+  const withCorrectedAdvice = findings.map((finding) =>
+    finding.nextStep.by === 'controller' ? { ...finding, nextStep: stoppage.nextStep } : finding,
   );
-  return [...withSteps, ...stoppages];
+  return [...withCorrectedAdvice, ...stoppages];
 }
 
-/** Leaves out each problem that an earlier problem explains, and lists it and its consequences under that cause. */
-function foldSymptoms(possible: readonly PossibleFinding[]): readonly ClusterFinding[] {
+/**
+ * Merges each problem into its cause, so that people read about the cause only. A problem is dropped if an earlier
+ * problem lists its key (`about`) in `symptoms`. That earlier problem then takes over the dropped problem's `symptoms`.
+ */
+function mergeIntoCauses(possible: readonly PossibleFinding[]): readonly ClusterFinding[] {
   const kept: { readonly finding: ClusterFinding; readonly symptoms: Set<string> }[] = [];
   for (const { about, ...finding } of possible) {
     const cause = kept.find(({ symptoms }) => about !== undefined && symptoms.has(about));

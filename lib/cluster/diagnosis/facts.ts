@@ -39,15 +39,20 @@ export interface DiagnosedService {
 export interface PossibleFinding extends ClusterFinding {
   readonly kind: FindingKind;
   /**
-   * The key from `SYMPTOM` by which another problem can claim to be this problem's cause. @default no other problem can
+   * The key that identifies this problem, such as `service:shop_web` (see `SYMPTOM`). If an earlier problem lists this
+   * key among its consequences (`symptoms`), this problem is not shown separately.
+   * @default the problem is always shown
    */
   readonly about?: string;
 }
 
-/** Looks for one kind of trouble. */
+/** A function that examines the cluster for one kind of problem, such as a lost quorum, and returns each occurrence. */
 export type FindingSource = (facts: DiagnosisFacts) => readonly PossibleFinding[];
 
-/** Lists keys for the failing services that match `isAffected`. With these keys, a problem claims to be their cause. */
+/**
+ * Returns a key such as `service:shop_web` for each failing service that matches `isAffected`. A diagnosed problem
+ * lists these keys as its consequences (`symptoms`), so that the services aren't reported separately.
+ */
 export function listServiceSymptoms(
   { services }: DiagnosisFacts,
   isAffected: (service: DiagnosedService) => boolean = () => true,
@@ -56,7 +61,8 @@ export function listServiceSymptoms(
 }
 
 /**
- * Lists keys for the postponed actions that match `isAffected`. With these keys, a problem claims to be their cause.
+ * Returns a key for each action that the controller postpones and that matches `isAffected`. A diagnosed problem lists
+ * these keys as its consequences (`symptoms`), so that the actions aren't reported separately.
  */
 export function explainHolds({ held }: DiagnosisFacts, isAffected: (hold: HeldAction) => boolean): readonly string[] {
   return held.filter(isAffected).map(({ rule, subject }) => SYMPTOM.hold(rule, subject));
@@ -66,10 +72,15 @@ export function explainHolds({ held }: DiagnosisFacts, isAffected: (hold: HeldAc
 export function findVolumeUsers(cluster: Cluster, volumes: readonly string[]): readonly string[] {
   const known = cluster.records.watch?.known?.services ?? [];
   const used = volumesByService(cluster) ?? new Map(known.map((service) => [service.name, service.volumes]));
-  return [...used].filter(([, own]) => own.some((volume) => volumes.includes(volume))).map(([name]) => name);
+  return [...used]
+    .filter(([, serviceVolumes]) => serviceVolumes.some((volume) => volumes.includes(volume)))
+    .map(([name]) => name);
 }
 
-/** Lists keys for these volumes and their failing services. With these keys, a problem claims to be their cause. */
+/**
+ * Returns a key such as `volume:shop_data` for each of these volumes, and for each failing service that uses one. A
+ * diagnosed problem lists these keys as its consequences (`symptoms`), so that they aren't reported separately.
+ */
 export function explainVolumes(facts: DiagnosisFacts, volumes: readonly string[]): readonly string[] {
   const users = findVolumeUsers(facts.cluster, volumes);
   return [...volumes.map(SYMPTOM.volume), ...listServiceSymptoms(facts, ({ name }) => users.includes(name))];

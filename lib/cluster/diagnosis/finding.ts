@@ -99,8 +99,11 @@ export function findExplainingFinding(
   return findings.find(({ symptoms }) => symptoms.includes(symptom));
 }
 
-/** The kinds of problems that aren't about machines, so that they never explain the alarm `not-whole`. */
-const BESIDE_MACHINES: readonly string[] = [
+/**
+ * The kinds of diagnosed problems that aren't about machines. They are never given as the cause of the alarm
+ * `not-whole`, which says that a machine or a disk has been missing or unhealthy for 15 minutes.
+ */
+const KINDS_UNRELATED_TO_MACHINES: readonly string[] = [
   'service-down',
   'release-failed',
   'service-warning',
@@ -111,7 +114,7 @@ const BESIDE_MACHINES: readonly string[] = [
 
 /** Finds the diagnosed problems that caused an alarm. Any problem of a machine explains the alarm `not-whole`. */
 export function findAlarmCauses(findings: readonly ClusterFinding[], key: AlarmKey): readonly ClusterFinding[] {
-  if (key === 'not-whole') return findings.filter(({ kind }) => !BESIDE_MACHINES.includes(kind));
+  if (key === 'not-whole') return findings.filter(({ kind }) => !KINDS_UNRELATED_TO_MACHINES.includes(kind));
   return findings.filter(({ symptoms }) => symptoms.includes(SYMPTOM.alarm(key)));
 }
 

@@ -12,7 +12,8 @@ import { askToRun, leaveToController, SYMPTOM, toSentence } from './finding.ts';
 import { describeQuorumLoss, explainQuorumLoss } from './swarm-findings.ts';
 
 function describeHold({ rule, subject, reason }: HeldAction, effect: string): PossibleFinding {
-  // A reason may quote a machine, so it goes into mails only for rules that are known to be safe (`HOLD_MESSAGES`).
+  // Why the controller postpones the action, as a sentence. It may quote a machine, so it becomes the `cause`, which
+  // mails show, only for the rules that are known to be safe (`HOLD_MESSAGES`). Otherwise it is the `detail`.
   const quoted = toSentence(`${subject}: ${reason}`);
   return {
     kind: 'action-held',

@@ -32,13 +32,17 @@ import { describeQuorumLoss, explainQuorumLoss } from './swarm-findings.ts';
 type MachineOutage = Pick<PossibleFinding, 'effect' | 'symptoms'>;
 
 /**
- * Lists the services that a lost machine explains: those that only lack tasks. A crashing service has its own cause.
+ * Returns keys such as `service:shop_web` for the failing services whose cause can be a lost machine: those that only
+ * lack tasks. A crashing service has its own cause.
  */
-function explainDisplaced(facts: DiagnosisFacts): readonly string[] {
+function listDisplacedServiceSymptoms(facts: DiagnosisFacts): readonly string[] {
   return listServiceSymptoms(facts, ({ cause }) => cause === 'tasks-missing' || cause === 'no-suitable-machine');
 }
 
-/** What follows from a machine that doesn't work. */
+/**
+ * Describes the consequences of a machine that doesn't work: the effect on the app, and the keys of the volumes,
+ * services and alarms whose problems it causes.
+ */
 function describeOutage(facts: DiagnosisFacts, name: string): MachineOutage {
   const { cluster } = facts;
   if (hasLostQuorum(cluster) && cluster.managerIds.declared.has(name)) {
@@ -56,7 +60,12 @@ function describeOutage(facts: DiagnosisFacts, name: string): MachineOutage {
       : `These services are down until the machine is back, because their disks belong there: ${shortList(users)}.`;
   return {
     effect,
-    symptoms: [SYMPTOM.machine(name), ...explainVolumes(facts, volumes), ...explainDisplaced(facts), ...alarms],
+    symptoms: [
+      SYMPTOM.machine(name),
+      ...explainVolumes(facts, volumes),
+      ...listDisplacedServiceSymptoms(facts),
+      ...alarms,
+    ],
   };
 }
 
@@ -119,8 +128,10 @@ function describeFailingLaunch(facts: DiagnosisFacts, record: LaunchRecord): Pos
   const error = findLaunchError(record, facts.cluster.instancesById);
   const hasLogicalId = slot === record.request.tags[TAG.logicalId];
   const effect = `The group ${group} gets no new machine until a launch succeeds.`;
-  const outage = hasLogicalId ? describeOutage(facts, slot) : { effect, symptoms: explainDisplaced(facts) };
-  const holds = ['refused', 'parked', 'backoff'].flatMap((rule) => [slot, group].map((one) => SYMPTOM.hold(rule, one)));
+  const outage = hasLogicalId ? describeOutage(facts, slot) : { effect, symptoms: listDisplacedServiceSymptoms(facts) };
+  const holds = ['refused', 'parked', 'backoff'].flatMap((rule) =>
+    [slot, group].map((subject) => SYMPTOM.hold(rule, subject)),
+  );
   return {
     kind: 'launch-fails',
     subject: slot,
@@ -136,7 +147,7 @@ function describeFailingLaunch(facts: DiagnosisFacts, record: LaunchRecord): Pos
  * Whether a failed launch still matters. Its record stays after the group has got a machine elsewhere, or needs none.
  */
 function isStillFailing(cluster: Cluster, { group: name, failures, confirmedAt }: LaunchRecord): boolean {
-  const group = cluster.groups.find((one) => one.name === name);
+  const group = cluster.groups.find((candidate) => candidate.name === name);
   if (failures === 0 || confirmedAt !== undefined || group === undefined) return false;
   const working = cluster.machines.filter((machine) => machine.group === group && isInService(cluster, machine));
   const isRollingOut = group.pause === undefined && working.some(isOutdated);

@@ -12,7 +12,7 @@ import { hasLostQuorum } from './machine-states.ts';
 import { explainQuorumLoss } from './swarm-findings.ts';
 
 /** Lists the failing services and alarms that a new AMI may have caused: not those that failed before it was chosen. */
-function explainByAmi(facts: DiagnosisFacts, pinnedAt: number): readonly string[] {
+function listAmiSymptoms(facts: DiagnosisFacts, pinnedAt: number): readonly string[] {
   const services = listServiceSymptoms(facts, ({ since = facts.cluster.now }) => since >= pinnedAt);
   return [...services, SYMPTOM.alarm('requests-failing')];
 }
@@ -40,7 +40,7 @@ function describeTrial(facts: DiagnosisFacts, group: Group): readonly PossibleFi
         ? `If the services don't recover by ${deadline}, the previous AMI comes back.`
         : 'If a service fails with the new AMI, the previous AMI comes back.',
       nextStep: leaveToController('is watching the services'),
-      symptoms: [SYMPTOM.rollout(group.name), ...(isFailing ? explainByAmi(facts, record.pinnedAt) : [])],
+      symptoms: [SYMPTOM.rollout(group.name), ...(isFailing ? listAmiSymptoms(facts, record.pinnedAt) : [])],
     },
   ];
 }
@@ -70,7 +70,7 @@ export const findBadAmis: FindingSource = (facts) =>
       effect: 'Services on a machine with that AMI may be down. The cause is not in your app.',
       nextStep: chooseAmiStep(failed),
       symptoms: [
-        ...explainByAmi(facts, pinnedAt),
+        ...listAmiSymptoms(facts, pinnedAt),
         ...(isReplacingOnlyManager ? explainQuorumLoss(facts) : []),
         SYMPTOM.rollout(group),
         SYMPTOM.hold('ami-failed', group),

@@ -28,26 +28,29 @@ function chooseServiceStep(service: DiagnosedService): FindingStep {
 }
 
 /**
- * Reports services that a failed release left down, with that release's advice, which knows more than the logs show.
+ * Reports the services that a failed `everswarm deploy` has left down. The advice is the command that the deployment
+ * recommended, because the deployment knew more about the failure than the services' logs show.
  */
 export const findFailedReleases: FindingSource = ({ cluster, services }) => {
   const watched = cluster.records.watch?.services ?? [];
   const leftDown = watched.filter(({ name }) => services.some((service) => service.name === name));
-  return [...Map.groupBy(leftDown, ({ rescue }) => rescue)].flatMap(([rescue, alike]): readonly PossibleFinding[] => {
-    if (rescue === undefined) return [];
-    const names = alike.map(({ name }) => name);
-    return [
-      {
-        kind: 'release-failed',
-        subject: shortList(names),
-        severity: 'warning',
-        cause: `The last release has failed, and has left ${shortList(names)} down.`,
-        effect: 'Swarm has not brought back a version that works.',
-        nextStep: askToRun(rescue, (command) => `Run ${command}, which shows its plan before it changes anything.`),
-        symptoms: [...names.map(SYMPTOM.service), SYMPTOM.alarm('requests-failing')],
-      },
-    ];
-  });
+  return [...Map.groupBy(leftDown, ({ rescue }) => rescue)].flatMap(
+    ([rescue, affectedServices]): readonly PossibleFinding[] => {
+      if (rescue === undefined) return [];
+      const names = affectedServices.map(({ name }) => name);
+      return [
+        {
+          kind: 'release-failed',
+          subject: shortList(names),
+          severity: 'warning',
+          cause: `The last release has failed, and has left ${shortList(names)} down.`,
+          effect: 'Swarm has not brought back a version that works.',
+          nextStep: askToRun(rescue, (command) => `Run ${command}, which shows its plan before it changes anything.`),
+          symptoms: [...names.map(SYMPTOM.service), SYMPTOM.alarm('requests-failing')],
+        },
+      ];
+    },
+  );
 };
 
 export const findDownServices: FindingSource = ({ services }) =>

@@ -43,22 +43,22 @@ export function explainQuorumLoss(facts: DiagnosisFacts): readonly string[] {
 }
 
 /** The fields that all reports of a lost quorum share, whatever its cause. */
-function quorumLoss(facts: DiagnosisFacts) {
+function buildQuorumLossFields(facts: DiagnosisFacts) {
   const { cluster } = facts;
   const effect = describeQuorumLoss(cluster);
   return { about: SYMPTOM.quorum, severity: 'error', effect, symptoms: explainQuorumLoss(facts) } as const;
 }
 
-const namesOf = (machines: readonly DeclaredMachine[]) => shortList(machines.map(({ name }) => name));
+const joinNames = (machines: readonly DeclaredMachine[]) => shortList(machines.map(({ name }) => name));
 
 /** True if the Swarm has no quorum, and can't get one without these managers. */
-function preventQuorum(cluster: Cluster, managers: readonly DeclaredMachine[]): boolean {
+function isQuorumImpossibleWithout(cluster: Cluster, managers: readonly DeclaredMachine[]): boolean {
   const { size } = cluster.managerIds.declared;
   return hasLostQuorum(cluster) && size - managers.length < majorityOf(size);
 }
 
 /** When the manager's Swarm certificate expired, or `undefined` if it is valid or unknown. */
-function findExpiry(cluster: Cluster, { instance }: DeclaredMachine): number | undefined {
+function findCertificateExpiry(cluster: Cluster, { instance }: DeclaredMachine): number | undefined {
   const answer = instance && cluster.answerOf(instance.id);
   if (answer?.kind !== 'answered' || answer.probe.raftState !== 'present') return undefined;
   const { certificateEnds = Infinity } = answer.probe;
@@ -67,8 +67,8 @@ function findExpiry(cluster: Cluster, { instance }: DeclaredMachine): number | u
 
 /** The managers whose expired certificates keep the Swarm down. With a quorum, the controller lets them join again. */
 export function findExpiredManagers(cluster: Cluster): readonly DeclaredMachine[] {
-  const expired = listManagers(cluster).filter((manager) => findExpiry(cluster, manager) !== undefined);
-  return preventQuorum(cluster, expired) ? expired : [];
+  const expired = listManagers(cluster).filter((manager) => findCertificateExpiry(cluster, manager) !== undefined);
+  return isQuorumImpossibleWithout(cluster, expired) ? expired : [];
 }
 
 export const findExpiredCertificates: FindingSource = (facts) => {
@@ -76,14 +76,14 @@ export const findExpiredCertificates: FindingSource = (facts) => {
   const expired = findExpiredManagers(cluster);
   const [first] = expired;
   if (first === undefined || cluster.records.recovery !== undefined) return [];
-  const when = momentInWords(findExpiry(cluster, first) ?? cluster.now);
-  const common = quorumLoss(facts);
+  const when = momentInWords(findCertificateExpiry(cluster, first) ?? cluster.now);
+  const common = buildQuorumLossFields(facts);
   return [
     {
       ...common,
       kind: 'certificate-expired',
       subject: first.name,
-      cause: `The Swarm certificate of ${namesOf(expired)} expired at ${when}, so Docker can't start the Swarm.`,
+      cause: `The Swarm certificate of ${joinNames(expired)} expired at ${when}, so Docker can't start the Swarm.`,
       nextStep: askToRun(
         'everswarm rescue recover',
         (command) => `Run ${command}. It issues new certificates and keeps your services and data. Waiting won't help.`,
@@ -98,9 +98,9 @@ export const findLockedSwarm: FindingSource = (facts) => {
   const locked = listManagers(cluster).filter(({ health }) => health?.kind === 'held' && health.rule === 'autolock');
   const [first] = locked;
   if (first === undefined) return [];
-  const own = locked.flatMap(({ name }) => [SYMPTOM.machine(name), SYMPTOM.hold('autolock', name)]);
+  const lockSymptoms = locked.flatMap(({ name }) => [SYMPTOM.machine(name), SYMPTOM.hold('autolock', name)]);
   const scope = hasLostQuorum(cluster)
-    ? quorumLoss(facts)
+    ? buildQuorumLossFields(facts)
     : ({
         severity: 'warning',
         effect: 'A locked manager runs no tasks, and does not count for the quorum.',
@@ -111,12 +111,12 @@ export const findLockedSwarm: FindingSource = (facts) => {
       ...scope,
       kind: 'swarm-locked',
       subject: first.name,
-      cause: `Docker on ${namesOf(locked)} has restarted and needs the unlock key, because the Swarm uses autolock.`,
+      cause: `Docker on ${joinNames(locked)} has restarted and needs the unlock key, because the Swarm uses autolock.`,
       nextStep: askToRun(
         `everswarm machine shell ${first.name}`,
         (command) => `Open a shell with ${command}, and run \`sudo docker swarm unlock\` on each locked manager.`,
       ),
-      symptoms: [...scope.symptoms, ...own],
+      symptoms: [...scope.symptoms, ...lockSymptoms],
     },
   ];
 };
@@ -130,11 +130,11 @@ function hasLostState({ held }: DiagnosisFacts, { name, health }: DeclaredMachin
 export const findLostSwarmState: FindingSource = (facts) => {
   const { cluster } = facts;
   const managers = listManagers(cluster);
-  const without = managers.filter((manager) => hasLostState(facts, manager));
-  if (cluster.records.recovery !== undefined || !preventQuorum(cluster, without)) return [];
+  const managersWithoutState = managers.filter((manager) => hasLostState(facts, manager));
+  if (cluster.records.recovery !== undefined || !isQuorumImpossibleWithout(cluster, managersWithoutState)) return [];
   const check = 'If the volumes have only lost their tags, restore the tags. Otherwise run';
   const nextStep =
-    without.length < managers.length
+    managersWithoutState.length < managers.length
       ? askToRun(
           'everswarm rescue recover',
           (command) => `${check} ${command}, which continues from a surviving manager.`,
@@ -143,9 +143,10 @@ export const findLostSwarmState: FindingSource = (facts) => {
           'everswarm rescue restore',
           (command) => `${check} ${command}, which restores the Swarm from a backup.`,
         );
-  const cause = `The EBS volume with the state of the Swarm is missing, empty or damaged at ${namesOf(without)}.`;
-  const common = quorumLoss(facts);
-  const holds = without.map(({ name }) => SYMPTOM.hold('volume-lost', name));
+  const affected = joinNames(managersWithoutState);
+  const cause = `The EBS volume with the state of the Swarm is missing, empty or damaged at ${affected}.`;
+  const common = buildQuorumLossFields(facts);
+  const holds = managersWithoutState.map(({ name }) => SYMPTOM.hold('volume-lost', name));
   const symptoms = [...common.symptoms, ...holds, SYMPTOM.hold('state-lost', cluster.name)];
   return [{ ...common, kind: 'swarm-state-lost', subject: cluster.name, cause, nextStep, symptoms }];
 };
@@ -155,7 +156,7 @@ export const findLostQuorum: FindingSource = (facts) => {
   const { cluster } = facts;
   if (!hasLostQuorum(cluster)) return [];
   const managers = listManagers(cluster);
-  const common = { ...quorumLoss(facts), subject: cluster.name };
+  const common = { ...buildQuorumLossFields(facts), subject: cluster.name };
   const { recovery } = cluster.records;
   if (recovery !== undefined) {
     const cause = `${recovery.by} has started a recovery of the Swarm from the manager ${recovery.survivor}.`;
@@ -166,7 +167,7 @@ export const findLostQuorum: FindingSource = (facts) => {
     ];
   }
   if (isOutageExpected(cluster)) {
-    const cause = `The only manager, ${namesOf(managers)}, is being replaced as planned.`;
+    const cause = `The only manager, ${joinNames(managers)}, is being replaced as planned.`;
     const nextStep = leaveToController('is starting the new machine with the same IP address and disks');
     return [{ ...common, kind: 'planned-outage', severity: 'warning', cause, nextStep }];
   }
@@ -194,7 +195,8 @@ export const findSilentManagers: FindingSource = (facts) => {
     ({ instance }) => instance === undefined || cluster.answerOf(instance.id)?.kind !== 'answered',
   );
   const named = silent.length > 0 ? silent : managers;
-  const who = named.length === 1 ? `The manager ${namesOf(named)} hasn't` : `The managers ${namesOf(named)} haven't`;
+  const who =
+    named.length === 1 ? `The manager ${joinNames(named)} hasn't` : `The managers ${joinNames(named)} haven't`;
   const duration = facts.silentSince === undefined ? '' : ` for ${formatAge(cluster.now - facts.silentSince)}`;
   return [
     {

@@ -22,7 +22,10 @@ function nameUsers(cluster: Cluster, volume: string): string {
   return shortList(findVolumeUsers(cluster, [volume])) || 'the services that use the volume';
 }
 
-/** EC2 lists a new disk late, so a disk counts as missing only after the controller has stopped waiting for it. */
+/**
+ * True if the EBS disk with a volume's data has failed, or EC2 no longer lists it. EC2 lists a new disk late, so this
+ * is only true once the controller has stopped waiting for the disk and reports that it is stuck.
+ */
 function isDiskMissing({ held }: DiagnosisFacts, { volume, record, seen, order }: Disk): boolean {
   const isHeld = held.some(({ rule, subject }) => rule === 'disk' && subject === volumeSubject(volume));
   return isHeld && order === undefined && record.state === 'used' && (seen === undefined || seen.state === 'error');
@@ -77,7 +80,7 @@ export const findAwaitedDisks: FindingSource = (facts) =>
     ];
   });
 
-/** From this percentage on, a service of the volume that fails has most likely run out of space. */
+/** How full a volume's disk must be, in percent, to count as the cause when a service that uses the volume fails. */
 const FULL_PERCENT = 99;
 
 export const findFullVolumes: FindingSource = (facts) =>
@@ -89,7 +92,7 @@ export const findFullVolumes: FindingSource = (facts) =>
       files === undefined
         ? `is ${percent} % full, ${bytesInWords(disk.link?.use?.freeBytes ?? 0)} left`
         : `has used ${percent} % of its inodes, with room for ${counted(files, 'more file')}`;
-    const own = [SYMPTOM.alarm('disk-full'), SYMPTOM.hold('inodes', volumeSubject(volume))];
+    const diskSymptoms = [SYMPTOM.alarm('disk-full'), SYMPTOM.hold('inodes', volumeSubject(volume))];
     const raise = `Raise the volume's label \`${VOLUME_LABELS.size}\` in your Compose file`;
     return {
       kind: 'volume-full',
@@ -101,7 +104,7 @@ export const findFullVolumes: FindingSource = (facts) =>
         'everswarm deploy',
         (command) => `${raise}, and run ${command}. The disk grows without a restart.`,
       ),
-      symptoms: percent >= FULL_PERCENT ? [...own, ...explainVolumes(facts, [volume])] : own,
+      symptoms: percent >= FULL_PERCENT ? [...diskSymptoms, ...explainVolumes(facts, [volume])] : diskSymptoms,
     };
   });
 
@@ -118,13 +121,13 @@ export const findOverdueBackups: FindingSource = ({ cluster }) =>
       name: `The EBS volume of the machine ${late.logicalId}`,
     })),
   ].map(({ subject, name, every, newest }) => {
-    const found =
+    const backupState =
       newest === undefined ? 'it has no backup yet' : `its newest backup is ${formatAge(cluster.now - newest)} old`;
     return {
       kind: 'backup-overdue',
       subject,
       severity: 'error',
-      cause: `${name} should get a backup every ${every}, but ${found}.`,
+      cause: `${name} should get a backup every ${every}, but ${backupState}.`,
       effect: 'If the disk fails now, you lose everything that was written since the last backup.',
       nextStep: askToRun(
         'everswarm docs backups-old',

@@ -5,11 +5,14 @@ import type { AbsentHome } from '../last-known.ts';
 import { LIMITS } from '../limits.ts';
 import { type Disk, liveMachineAt } from './disks.ts';
 
-/** True if the controller has not yet asked the managers in this round, although a running manager could answer. */
+/**
+ * True if the state of the Swarm is unknown only because the controller has not sent its current health probe yet,
+ * although a running manager could answer it.
+ */
 export function awaitsManagerAnswers(cluster: Cluster): boolean {
   const { swarm, instances, trustedManagers } = cluster;
   const running = instances.filter(({ id, state }) => trustedManagers.has(id) && state === 'running');
-  return swarm.kind === 'notAsked' && running.some((one) => findAnswer(cluster, one) === undefined);
+  return swarm.kind === 'notAsked' && running.some((manager) => findAnswer(cluster, manager) === undefined);
 }
 
 /**
@@ -26,13 +29,13 @@ function judgePresence(cluster: Cluster, logicalId: string): 'present' | 'absent
 }
 
 function lastAbsenceOf({ input }: Cluster, logicalId: string): AbsentHome | undefined {
-  return input.lastKnown?.absentHomes?.find((one) => one.logicalId === logicalId);
+  return input.lastKnown?.absentHomes?.find((absence) => absence.logicalId === logicalId);
 }
 
 /** Finds the fixed IP addresses where disks with data belong, but whose machine is missing, dead or unreachable. */
 export function findAbsentHomes(cluster: Cluster): readonly AbsentHome[] {
-  const homes = new Set(cluster.disks.flatMap(({ record }) => (record.state === 'used' ? record.home : [])));
-  return [...homes].flatMap((logicalId) => {
+  const diskAddresses = new Set(cluster.disks.flatMap(({ record }) => (record.state === 'used' ? record.home : [])));
+  return [...diskAddresses].flatMap((logicalId) => {
     const presence = judgePresence(cluster, logicalId);
     if (presence === 'present') return [];
     return lastAbsenceOf(cluster, logicalId) ?? (presence === 'absent' ? { logicalId, since: cluster.now } : []);

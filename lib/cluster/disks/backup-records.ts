@@ -33,8 +33,8 @@ export const CHECKED_BACKUPS = z.object({
   // The remaining fields are set only if the backup settings include `hourly`, `lock` or `copyTo`.
   ...BACKUP_SUMMARY.shape,
   /**
-   * The backup schedules, and when the controller first and last checked them. A backup due before `since` is never
-   * late.
+   * The backup schedules that the controller has been checking, with the times of its first (`since`) and last
+   * (`until`) check of them. A backup that was due before `since` never counts as late.
    */
   watched: z.object({ schedules: z.string(), since: time, until: time }).optional(),
   /** Since when every check has failed to lock a backup, in which Region, and why. */

@@ -49,16 +49,21 @@ export interface DiskBackups {
 }
 
 export function summarizeBackups({ here, copies }: DiskBackups, volume: string): BackupSummary {
-  const own = ({ backups = [] }: RegionBackups) =>
-    backups.filter((one) => one.volume === volume && one.state !== 'error');
-  const dailies = own(here).filter(({ kind }) => kind === 'daily');
-  const summary = { daily: dailies[0]?.takenAt, lockedUntil: findLastLockEnd(own(here)) };
+  const listVolumeBackups = ({ backups = [] }: RegionBackups) =>
+    backups.filter((backup) => backup.volume === volume && backup.state !== 'error');
+  const dailies = listVolumeBackups(here).filter(({ kind }) => kind === 'daily');
+  const summary = { daily: dailies[0]?.takenAt, lockedUntil: findLastLockEnd(listVolumeBackups(here)) };
   if (copies === undefined) return summary;
-  const newest = own(copies).find(({ state }) => state === 'completed');
+  const newest = listVolumeBackups(copies).find(({ state }) => state === 'completed');
   // AWS doesn't say which backup a copy was made from, so the newest backup before the copy is assumed.
   const source = newest && dailies.find(({ takenAt }) => takenAt <= newest.takenAt);
   const { region, unknown } = copies;
-  const copy = { region, takenAt: (source ?? newest)?.takenAt, lockedUntil: findLastLockEnd(own(copies)), unknown };
+  const copy = {
+    region,
+    takenAt: (source ?? newest)?.takenAt,
+    lockedUntil: findLastLockEnd(listVolumeBackups(copies)),
+    unknown,
+  };
   return { ...summary, copy };
 }
 
@@ -133,11 +138,11 @@ interface CurrentSpec {
  * came from another Region, and each volume's newest complete backup in each Region unless that is locked.
  */
 export function findAbandonedBackups({ here, copies }: DiskBackups, cluster: CurrentSpec): readonly AbandonedBackup[] {
-  const own = { ...here, backups: here.backups?.filter(({ kind }) => kind !== 'copy') };
-  return [own, ...(copies === undefined ? [] : [copies])].flatMap(({ region, backups = [] }) => {
+  const originals = { ...here, backups: here.backups?.filter(({ kind }) => kind !== 'copy') };
+  return [originals, ...(copies === undefined ? [] : [copies])].flatMap(({ region, backups = [] }) => {
     const complete = backups.filter(({ state }) => state === 'completed');
     return [...Map.groupBy(complete, ({ volume }) => volume).values()].flatMap((ofVolume) =>
-      findAbandonedOfVolume(ofVolume, cluster).map((one) => ({ ...one, region })),
+      findAbandonedOfVolume(ofVolume, cluster).map((abandoned) => ({ ...abandoned, region })),
     );
   });
 }
@@ -151,7 +156,7 @@ function findAbandonedOfVolume(
     return series.flatMap((backup) => {
       const { id, volume, lockedUntil } = backup;
       const isSpared = backup === backups[0] && lockedUntil === undefined;
-      const why = isSpared ? undefined : whyAbandoned(backup, { series, isFormer }, cluster);
+      const why = isSpared ? undefined : explainAbandonment(backup, { series, isFormer }, cluster);
       return why === undefined ? [] : [{ id, volume, why, ...(lockedUntil !== undefined && { lockedUntil }) }];
     });
   });
@@ -161,7 +166,7 @@ function findAbandonedOfVolume(
  * Says why AWS will never delete a backup, or returns `undefined` if AWS will. `isFormer` is true if the disk or the
  * backup policy has been replaced since, so that the backup's series has ended.
  */
-function whyAbandoned(
+function explainAbandonment(
   backup: DiskBackup,
   { series, isFormer }: { readonly series: readonly DiskBackup[]; readonly isFormer: boolean },
   { committed, now }: CurrentSpec,
@@ -176,9 +181,10 @@ function whyAbandoned(
   }
   const deletion = predictDeletion(backup, series, kind === 'hourly' ? { every: '1h', keep: kept } : declared);
   if (lockedUntil > deletion) return 'the lock ends after the expiry';
-  // AWS applies a lowered `keep` only with the next backup, and deletes slowly. So count only backups over an hour old.
-  const newer = series.slice(0, series.indexOf(backup)).filter((one) => now - one.takenAt > HOUR);
-  const isSurplus = newer.length >= kept && newer.some((one) => one.takenAt > committed.committedAt);
-  const isLeft = kind === 'copy' ? now - deletion > DAY : isSurplus;
-  return isLeft ? 'the expiry has passed, perhaps during a lock' : undefined;
+  // The newer backups of the same disk and schedule. Only those over an hour old count, because AWS applies a lowered
+  // `keep` only with the next backup, and deletes slowly.
+  const newer = series.slice(0, series.indexOf(backup)).filter((newerBackup) => now - newerBackup.takenAt > HOUR);
+  const isSurplus = newer.length >= kept && newer.some((newerBackup) => newerBackup.takenAt > committed.committedAt);
+  const isOverdue = kind === 'copy' ? now - deletion > DAY : isSurplus;
+  return isOverdue ? 'the expiry has passed, perhaps during a lock' : undefined;
 }

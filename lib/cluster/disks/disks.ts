@@ -44,23 +44,25 @@ export function listDisks(cluster: Cluster): readonly Disk[] {
         seen: diskById(cluster, diskId),
         home: homes.get(record.home),
         machine,
-        link: offeredDisksOn(cluster, machine?.id)?.find((one) => one.volume === volume && one.diskId === diskId),
+        link: offeredDisksOn(cluster, machine?.id)?.find(
+          (offered) => offered.volume === volume && offered.diskId === diskId,
+        ),
       };
     });
 }
 
 export function diskById({ diskVolumes }: Cluster, diskId: string | undefined): EbsVolumeSeen | undefined {
-  return diskVolumes.find((one) => one.id === diskId && isVolumePresent(one));
+  return diskVolumes.find((disk) => disk.id === diskId && isVolumePresent(disk));
 }
 
 /** Lists every disk whose tag names this volume, no matter who set the tag. */
 export function disksNamed({ diskVolumes }: Cluster, volume: string): readonly EbsVolumeSeen[] {
-  return diskVolumes.filter((one) => one.disk?.volume === volume && isVolumePresent(one));
+  return diskVolumes.filter((ebsVolume) => ebsVolume.disk?.volume === volume && isVolumePresent(ebsVolume));
 }
 
 /** The running or starting machine with a fixed IP address, or `undefined` if there is none or there are several. */
 export function liveMachineAt({ instances }: Cluster, logicalId: string): InstanceSeen | undefined {
-  const live = instances.filter((one) => one.logicalId === logicalId && isLive(one));
+  const live = instances.filter((instance) => instance.logicalId === logicalId && isLive(instance));
   return live.length === 1 ? live[0] : undefined;
 }
 

@@ -14,28 +14,28 @@ export const ALMOST_FULL_PERCENT = 90;
  * @returns `undefined` if the machine has not answered, or no container has mounted the disk
  */
 export function percentUsed({ link }: Pick<Disk, 'link'>): number | undefined {
-  const bytes = percentOf(link?.use?.usedBytes, link?.use?.freeBytes);
-  return bytes === undefined ? undefined : Math.max(bytes, percentOfInodes(link?.fileSystem));
+  const bytes = computePercentUsed(link?.use?.usedBytes, link?.use?.freeBytes);
+  return bytes === undefined ? undefined : Math.max(bytes, computeInodePercentUsed(link?.fileSystem));
 }
 
-function percentOf(used: number | undefined, free: number | undefined): number | undefined {
+function computePercentUsed(used: number | undefined, free: number | undefined): number | undefined {
   if (used === undefined || free === undefined) return undefined;
   return used + free === 0 ? undefined : Math.ceil((100 * used) / (used + free));
 }
 
-function percentOfInodes(fileSystem: FileSystemSeen | undefined): number {
-  return percentOf(fileSystem?.usedInodes, fileSystem?.freeInodes) ?? 0;
+function computeInodePercentUsed(fileSystem: FileSystemSeen | undefined): number {
+  return computePercentUsed(fileSystem?.usedInodes, fileSystem?.freeInodes) ?? 0;
 }
 
 /** How many files the disk can still take; `undefined` unless its inodes are fuller than its bytes. */
 export function filesLeft({ link }: Pick<Disk, 'link'>): number | undefined {
-  const bytes = percentOf(link?.use?.usedBytes, link?.use?.freeBytes) ?? 0;
-  return percentOfInodes(link?.fileSystem) > bytes ? link?.fileSystem?.freeInodes : undefined;
+  const bytes = computePercentUsed(link?.use?.usedBytes, link?.use?.freeBytes) ?? 0;
+  return computeInodePercentUsed(link?.fileSystem) > bytes ? link?.fileSystem?.freeInodes : undefined;
 }
 
 /** Describes a shortage of inodes in words that follow "the disk has". Returns `undefined` if no shortage is known. */
 export function describeInodeShortage(fileSystem: FileSystemSeen | undefined): string | undefined {
-  const percent = percentOfInodes(fileSystem);
+  const percent = computeInodePercentUsed(fileSystem);
   if (fileSystem === undefined || percent < ALMOST_FULL_PERCENT) return undefined;
   return `used ${percent} % of its inodes, with room for ${counted(fileSystem.freeInodes, 'more file')}`;
 }
@@ -44,17 +44,20 @@ export function describeInodeShortage(fileSystem: FileSystemSeen | undefined): s
  * Says which disk of a machine is short of inodes. The root disk comes first, because most workers have no other disk.
  */
 export function describeMachineInodeShortage(space: MachineSpace | undefined): string | undefined {
-  const ofRoot = describeInodeShortage(space?.rootFileSystem);
-  if (ofRoot !== undefined) return `its root disk has ${ofRoot}`;
-  const ofDocker = describeInodeShortage(space?.fileSystem);
-  return ofDocker && `its disk for Docker has ${ofDocker}`;
+  const rootShortage = describeInodeShortage(space?.rootFileSystem);
+  if (rootShortage !== undefined) return `its root disk has ${rootShortage}`;
+  const dockerShortage = describeInodeShortage(space?.fileSystem);
+  return dockerShortage && `its disk for Docker has ${dockerShortage}`;
 }
 
 export function isAlmostFull(disk: Pick<Disk, 'link'>): boolean {
   return (percentUsed(disk) ?? 0) >= ALMOST_FULL_PERCENT;
 }
 
-/** Without room on its root disk, a machine's SSM agent can't run a command. */
+/**
+ * A machine's root disk counts as almost full with fewer free bytes than this. The space matters because the SSM agent
+ * can't run a command without room on the root disk.
+ */
 const MIN_FREE_ROOT_BYTES = 2 ** 30;
 
 export interface FullManagerDisk {
@@ -81,7 +84,7 @@ export function findFullDisksOfManagers(cluster: Cluster): readonly FullManagerD
 function findFullDisks(space: MachineSpace): readonly Omit<FullManagerDisk, 'logicalId' | 'instanceId'>[] {
   const { usedBytes, freeBytes, rootFreeBytes = Number.POSITIVE_INFINITY, fileSystem, rootFileSystem } = space;
   const lacksBytes = {
-    volume: (percentOf(usedBytes, freeBytes) ?? 0) >= ALMOST_FULL_PERCENT,
+    volume: (computePercentUsed(usedBytes, freeBytes) ?? 0) >= ALMOST_FULL_PERCENT,
     root: rootFreeBytes < MIN_FREE_ROOT_BYTES,
   };
   const disks = [

@@ -5,7 +5,7 @@ import type { Records } from '../records.ts';
 import { unreadableVolumes } from '../unreadable.ts';
 import { listHomes } from './homes.ts';
 
-type Placed = Pick<CommittedSpec, 'spec' | 'deployment'>;
+type DeployedSpec = Pick<CommittedSpec, 'spec' | 'deployment'>;
 type DiskRecords = Pick<Records, 'disks' | 'diskOrders' | 'unreadable'>;
 
 /** A machine's fixed IP address (logical ID), with the volumes whose disks are attached there. */
@@ -39,14 +39,16 @@ export function listTakenHomes({ disks, diskOrders }: DiskRecords, except: reado
  * Finds the machines with fixed IP addresses that have disks or are about to get some, and that a change of
  * `swarm.yaml` would remove or close to services.
  */
-export function findLostHomes(before: Placed, after: Placed, records: DiskRecords): readonly HomeInUse[] {
+export function findLostHomes(before: DeployedSpec, after: DeployedSpec, records: DiskRecords): readonly HomeInUse[] {
   const staying = new Set(listHomes(after).map(({ logicalId }) => logicalId));
   const orders = [...(records.diskOrders?.values() ?? [])];
   return listHomes(before)
     .map(({ logicalId }) => {
-      const coming = orders.flatMap((order) => ('home' in order && order.home === logicalId ? [order.volume] : []));
+      const incomingVolumes = orders.flatMap((order) =>
+        'home' in order && order.home === logicalId ? [order.volume] : [],
+      );
       // If a volume's record is unreadable, its disk may be on any machine, so it counts for each.
-      const volumes = new Set([...volumesAt(records, logicalId), ...coming, ...unreadableVolumes(records)]);
+      const volumes = new Set([...volumesAt(records, logicalId), ...incomingVolumes, ...unreadableVolumes(records)]);
       return { logicalId, volumes: [...volumes].sort(compareText) };
     })
     .filter(({ logicalId, volumes }) => volumes.length > 0 && !staying.has(logicalId));

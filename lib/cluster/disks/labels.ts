@@ -44,19 +44,20 @@ export function diskConstraint(volume: string): string {
 /** Finds the volumes that must be on the same machine as this one, because a chain of services mounts them together. */
 export function findTiedVolumes(volume: string, services: readonly (readonly string[])[]): ReadonlySet<string> {
   const tied = new Set([volume]);
-  // A set's iterator also visits what is added meanwhile.
-  for (const one of tied) {
-    for (const volumes of services.filter((own) => own.includes(one))) for (const other of volumes) tied.add(other);
+  // This loop also finds the volumes that are tied indirectly, because a set's iterator visits what is added meanwhile.
+  for (const tiedVolume of tied) {
+    for (const volumes of services.filter((mounted) => mounted.includes(tiedVolume)))
+      for (const other of volumes) tied.add(other);
   }
   return tied;
 }
 
-const ON_DISK = `node.labels.${DISK_LABEL_PREFIX}`;
+const CONSTRAINT_PREFIX = `node.labels.${DISK_LABEL_PREFIX}`;
 
 /** Returns the volume to whose disk a placement constraint ties a service. This is the reverse of `diskConstraint`. */
 export function followedVolume(constraint: string): string | undefined {
   const [, key = ''] = /^\s*(\S+?)\s*==\s*here\s*$/i.exec(constraint) ?? [];
-  return key.startsWith(ON_DISK) ? key.slice(ON_DISK.length) : undefined;
+  return key.startsWith(CONSTRAINT_PREFIX) ? key.slice(CONSTRAINT_PREFIX.length) : undefined;
 }
 
 /** Formats the value of the service label that asks for a disk, such as `size=10,home=10.42.0.10`. */
@@ -64,12 +65,12 @@ export function formatDiskWish({ sizeGiB, home, diskId }: DiskWish): string {
   return `size=${sizeGiB},home=${home}${diskId === undefined ? '' : `,disk=${diskId}`}`;
 }
 
-const WISH = /^size=([1-9]\d{0,4}),home=(\d{1,3}(?:\.\d{1,3}){3})(?:,disk=(vol-[0-9a-f]{8,17}))?$/;
+const DISK_LABEL_VALUE = /^size=([1-9]\d{0,4}),home=(\d{1,3}(?:\.\d{1,3}){3})(?:,disk=(vol-[0-9a-f]{8,17}))?$/;
 
 /** Parses a service label that asks for a disk. Returns `undefined` for any other label, and for an invalid value. */
 export function readDiskWish(key: string, value: string): DiskWish | undefined {
   const volume = key.slice(DISK_LABEL_PREFIX.length);
-  const [, size, home, diskId] = WISH.exec(value) ?? [];
+  const [, size, home, diskId] = DISK_LABEL_VALUE.exec(value) ?? [];
   if (!key.startsWith(DISK_LABEL_PREFIX) || !isVolumeName(volume) || home === undefined) return undefined;
   const sizeGiB = Number(size);
   return sizeGiB > DISK_LIMITS.mostGiB ? undefined : { volume, sizeGiB, home, ...(diskId && { diskId }) };

@@ -46,34 +46,34 @@ interface VolumeEvidence {
   readonly machines: readonly (string | undefined)[];
 }
 
-const known = new WeakMap<Cluster, LocalVolumeSurvey>();
+const surveyCache = new WeakMap<Cluster, LocalVolumeSurvey>();
 
 /**
  * Lists the local volumes from the managers' reports and the controller's records. The result is cached per cluster.
  */
 export function surveyLocalData(cluster: Cluster): LocalVolumeSurvey {
-  const data = known.get(cluster) ?? readLocalData(cluster);
-  known.set(cluster, data);
+  const data = surveyCache.get(cluster) ?? readLocalData(cluster);
+  surveyCache.set(cluster, data);
   return data;
 }
 
 function readLocalData(cluster: Cluster): LocalVolumeSurvey {
   const use = volumeUseOf(cluster);
-  const signs = new Map<string, VolumeEvidence[]>();
-  for (const sign of [...collectEvidenceFromServices(cluster), ...collectEvidenceFromRecords(cluster)]) {
-    signs.set(sign.volume, [...(signs.get(sign.volume) ?? []), sign]);
+  const evidenceByVolume = new Map<string, VolumeEvidence[]>();
+  for (const evidence of [...collectEvidenceFromServices(cluster), ...collectEvidenceFromRecords(cluster)]) {
+    evidenceByVolume.set(evidence.volume, [...(evidenceByVolume.get(evidence.volume) ?? []), evidence]);
   }
   const live = cluster.instances.filter(isLive);
-  const volumes = [...signs].map(([volume, own]): LocalVolume => {
-    const machines = new Set(own.flatMap((sign) => sign.machines.flatMap((name) => name ?? [])));
+  const volumes = [...evidenceByVolume].map(([volume, volumeEvidence]): LocalVolume => {
+    const machines = new Set(volumeEvidence.flatMap((evidence) => evidence.machines.flatMap((name) => name ?? [])));
     return {
       volume,
-      services: own.flatMap(({ service }) => service ?? []).sort(compareText),
-      isGlobal: own.every(({ isGlobal }) => isGlobal),
+      services: volumeEvidence.flatMap(({ service }) => service ?? []).sort(compareText),
+      isGlobal: volumeEvidence.every(({ isGlobal }) => isGlobal),
       instanceIds: live
         .filter(({ id, logicalId = id }) => machines.has(id) || machines.has(logicalId))
         .map(({ id }) => id),
-      isAnywhere: own.some(({ isAnywhere }) => isAnywhere),
+      isAnywhere: volumeEvidence.some(({ isAnywhere }) => isAnywhere),
     };
   });
   return { volumes: volumes.sort((a, b) => compareText(a.volume, b.volume)), isComplete: use?.isCut === false };
@@ -82,7 +82,8 @@ function readLocalData(cluster: Cluster): LocalVolumeSurvey {
 function collectEvidenceFromServices(cluster: Cluster): readonly VolumeEvidence[] {
   const { swarm, records } = cluster;
   if (swarm.kind !== 'quorum') return [];
-  // Once the machines have reserved a volume's name for an EBS disk, tasks get that disk, and never a local volume.
+  // True if the machines have reserved the volume's name for an EBS disk. Such a volume is not local, because tasks
+  // that mount the name always get that disk.
   const isReserved = (volume: string) => {
     const record = records.disks?.get(volume);
     return record?.isReserved === true && record.state !== 'ended';
@@ -99,15 +100,15 @@ function collectEvidenceFromServices(cluster: Cluster): readonly VolumeEvidence[
  * disk.
  */
 function collectEvidenceFromRecords({ records: { disks, diskOrders } }: Cluster): readonly VolumeEvidence[] {
-  const found = [...(disks?.values() ?? [])].map(({ volume, obstacle }) => ({
+  const blockingVolumes = [...(disks?.values() ?? [])].map(({ volume, obstacle }) => ({
     volume,
     machines: obstacle?.localOn ?? [],
   }));
-  const ordered = [...(diskOrders?.values() ?? [])].map((order) => {
+  const volumesToCopy = [...(diskOrders?.values() ?? [])].map((order) => {
     const isOpen = order.what === 'copy' && disks?.get(order.volume)?.doneOrder !== order.at;
     return { volume: order.volume, machines: isOpen && order.from !== undefined ? [order.from] : [] };
   });
-  return [...found, ...ordered].filter(({ machines }) => machines.length > 0);
+  return [...blockingVolumes, ...volumesToCopy].filter(({ machines }) => machines.length > 0);
 }
 
 /**
@@ -122,9 +123,11 @@ export function findLocalDataOn(cluster: Cluster, machines: readonly InstanceSee
   const deletesVolumes = machines.some(
     ({ id, logicalId }) => logicalId === undefined && cluster.nodesOn(id).length > 0,
   );
-  return volumes.flatMap((one) => {
-    const instanceIds = one.instanceIds.filter((id) => ids.has(id));
-    return instanceIds.length > 0 || (one.isAnywhere && deletesVolumes) ? [{ ...one, instanceIds }] : [];
+  return volumes.flatMap((localVolume) => {
+    const instanceIds = localVolume.instanceIds.filter((id) => ids.has(id));
+    return instanceIds.length > 0 || (localVolume.isAnywhere && deletesVolumes)
+      ? [{ ...localVolume, instanceIds }]
+      : [];
   });
 }
 

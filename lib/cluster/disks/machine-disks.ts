@@ -1,5 +1,6 @@
-// A machine whose root disk is completely full can't run a script, and so can't report that it is full. So a machine
-// counts as full until it says otherwise, or until it is replaced.
+// Tracks which machines have full disks of their own, also while they don't answer. A machine whose root disk is
+// completely full can't run a script, and so can't report that it is full. So a machine that was full counts as full
+// until it reports otherwise, or until it is replaced.
 import { SECOND } from '../../base/time.ts';
 import type { Cluster } from '../cluster.ts';
 import { isLive } from '../groups/groups.ts';
@@ -8,8 +9,8 @@ import { reportedSpace } from './faults.ts';
 import { describeMachineInodeShortage, findFullDisksOfManagers, findFullWorkers } from './fullness.ts';
 
 /**
- * An SSM agent also fails once when its process is killed. If it keeps failing for this long, its root disk is the
- * cause.
+ * How long a machine's SSM agent must keep failing before a full or read-only root disk counts as the cause. A single
+ * failure proves nothing, because the agent also fails once when its process is killed.
  */
 const AGENT_FAILURE_LASTS = 100 * SECOND;
 
@@ -28,7 +29,7 @@ export function findTroubledMachineDisks(cluster: Cluster): readonly MachineDisk
     const space = reportedSpace(cluster, instanceId);
     const known =
       space === undefined
-        ? withoutReport(cluster, before.get(instanceId) ?? { instanceId, full: 0 })
+        ? judgeDisksWithoutReport(cluster, before.get(instanceId) ?? { instanceId, full: 0 })
         : {
             instanceId,
             full: fullNow.filter((id) => id === instanceId).length,
@@ -40,7 +41,7 @@ export function findTroubledMachineDisks(cluster: Cluster): readonly MachineDisk
   return troubled.toSorted((a, b) => Number(b.isManager) - Number(a.isManager));
 }
 
-function withoutReport(cluster: Cluster, known: KnownMachineDisks): KnownMachineDisks {
+function judgeDisksWithoutReport(cluster: Cluster, known: KnownMachineDisks): KnownMachineDisks {
   if (cluster.observation.network?.get(known.instanceId)?.hasAgentFailed !== true) return known;
   const { agentFailsSince = cluster.now } = known;
   if (cluster.now - agentFailsSince < AGENT_FAILURE_LASTS) return { ...known, agentFailsSince };
@@ -51,5 +52,8 @@ function withoutReport(cluster: Cluster, known: KnownMachineDisks): KnownMachine
 export function countFullMachines(cluster: Cluster): { readonly managerDisks: number; readonly workers: number } {
   const full = findTroubledMachineDisks(cluster).filter((machine) => machine.full > 0);
   const managers = full.filter(({ isManager }) => isManager);
-  return { managerDisks: managers.reduce((sum, one) => sum + one.full, 0), workers: full.length - managers.length };
+  return {
+    managerDisks: managers.reduce((sum, manager) => sum + manager.full, 0),
+    workers: full.length - managers.length,
+  };
 }

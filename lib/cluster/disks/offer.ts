@@ -31,5 +31,5 @@ export function judgeDiskOffer(cluster: Cluster, disk: Disk): DiskOffer {
 }
 
 export function lastKnownDiskOf({ input }: Cluster, { volume }: Disk): KnownDisk | undefined {
-  return input.lastKnown?.disks.find((one) => one.volume === volume);
+  return input.lastKnown?.disks.find((knownDisk) => knownDisk.volume === volume);
 }

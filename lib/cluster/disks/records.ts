@@ -5,7 +5,8 @@ import { count, type Stored, time } from '../stored.ts';
 export type DiskObstacle = Stored<typeof DISK_OBSTACLE>;
 const DISK_OBSTACLE = z.object({
   /**
-   * What the volume was waiting for when the operation failed, as text. Only that operation is delayed by the failure.
+   * The operation on the disk that has failed, given as the text of what the controller was waiting for, such as an
+   * attachment. The failure delays only that operation.
    */
   step: z.string(),
   /**

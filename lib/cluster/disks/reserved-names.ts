@@ -11,7 +11,7 @@ type DiskRecords = Pick<Records, 'disks' | 'unreadable'>;
  */
 export function namesToReserve(records: DiskRecords): readonly string[] {
   const unknown = filterUnreadable(records, 'disks').flatMap(({ id = '' }) => (isVolumeName(id) ? id : []));
-  return [...namesOf(records, () => true), ...unknown];
+  return [...listVolumeNames(records, () => true), ...unknown];
 }
 
 /**
@@ -19,13 +19,13 @@ export function namesToReserve(records: DiskRecords): readonly string[] {
  * such a name. So names that still wait for their first disk are left out, as their local volume may be the only data.
  */
 export function namesToTakeOver(records: DiskRecords): readonly string[] {
-  return namesOf(
+  return listVolumeNames(
     records,
     ({ isReserved, isLost, diskId }) => isReserved === true || isLost === true || diskId !== undefined,
   );
 }
 
-function namesOf({ disks }: DiskRecords, counts: (record: DiskRecord) => boolean): readonly string[] {
-  const records = [...(disks?.values() ?? [])].filter((record) => record.state !== 'ended' && counts(record));
+function listVolumeNames({ disks }: DiskRecords, isIncluded: (record: DiskRecord) => boolean): readonly string[] {
+  const records = [...(disks?.values() ?? [])].filter((record) => record.state !== 'ended' && isIncluded(record));
   return records.map(({ volume }) => volume).sort();
 }

@@ -1,7 +1,8 @@
 import type { DiskBackup } from './backups.ts';
 
 /**
- * Only safe volume names are shown, because anybody with `ec2:CreateTags` can set one and people paste it into a shell.
+ * Matches the volume names that are safe to show in a command. Anybody with `ec2:CreateTags` can set the name on a
+ * snapshot, and people paste the command into a shell.
  */
 const VOLUME_NAME = /^[a-zA-Z0-9][\w.-]*$/;
 

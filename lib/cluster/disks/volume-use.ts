@@ -6,10 +6,11 @@ const NONE: VolumeUseSeen = { services: [], labelled: [], isCut: false };
 /** How the services use volumes. `undefined` without a quorum, or if no manager could list the volumes. */
 export function volumeUseOf({ swarm, trustedAnswers }: Cluster): VolumeUseSeen | undefined {
   if (swarm.kind !== 'quorum') return undefined;
-  // A manager that can't list the nodes has no leader, and lists no volumes either.
+  // The answers of the managers that could list the volumes. A manager that can't list the nodes has no leader, so its
+  // missing list of volumes doesn't mean that there are none.
   const lists = trustedAnswers.filter(({ nodes, volumes }) => nodes !== undefined && volumes !== 'unknown');
-  const whole = lists.filter(({ volumes }) => typeof volumes !== 'object' || !volumes.isCut);
-  const best = whole.find(({ instanceId }) => instanceId === swarm.via) ?? whole[0] ?? lists[0];
+  const completeLists = lists.filter(({ volumes }) => typeof volumes !== 'object' || !volumes.isCut);
+  const best = completeLists.find(({ instanceId }) => instanceId === swarm.via) ?? completeLists[0] ?? lists[0];
   if (best === undefined || best.volumes === 'unknown') return undefined;
   return best.volumes ?? NONE;
 }

@@ -21,8 +21,9 @@ export function withChosenSizes<C extends { readonly spec: ClusterSpec }, T exte
   const changed = Object.entries(committed.spec.groups).flatMap(([name, group]): [string, GroupSpec][] => {
     const range = rangeOf(group);
     if (range === undefined) return [];
-    const isOwn = (one: InstanceSeen) => one.group === name && one.logicalId === undefined && isLive(one);
-    const chosen = records.sizes?.get(name)?.size ?? observation?.instances.filter(isOwn).length ?? range.min;
+    const isLiveMember = (instance: InstanceSeen) =>
+      instance.group === name && instance.logicalId === undefined && isLive(instance);
+    const chosen = records.sizes?.get(name)?.size ?? observation?.instances.filter(isLiveMember).length ?? range.min;
     const size = Math.min(range.max, Math.max(range.min, chosen));
     return size === range.min ? [] : [[name, { ...group, allocation: { kind: 'size', size, range } }]];
   });

@@ -37,14 +37,14 @@ export function declaredGroups(
     .map(([name, spec]): Group => {
       const image = ownEntry(committed.images, name);
       const hash = image === undefined ? undefined : configHash(spec, image, name);
-      const none = { group: name, good: undefined, pause: undefined, resumedAt: undefined };
-      const rollout = records.rollouts.get(name) ?? none;
+      const emptyRollout = { group: name, good: undefined, pause: undefined, resumedAt: undefined };
+      const rollout = records.rollouts.get(name) ?? emptyRollout;
       const pause = rollout.pause?.hash === hash && !isFromEarlierRefresh(rollout, image) ? rollout.pause : undefined;
       const trial = findAmiTrial({ image, hash, rollout }, records, live);
-      const isKeptBack = pause !== undefined || unbuildable?.has(name) || awaitsTrial({ spec, trial });
-      const good = isKeptBack ? former.get(name) : undefined;
-      const isGone = good !== undefined && wasImageRefused(records, name, good.image.imageId);
-      const version = good === undefined || isGone ? committed.version : good.version;
+      const usesLastGoodVersion = pause !== undefined || unbuildable?.has(name) || awaitsTrial({ spec, trial });
+      const good = usesLastGoodVersion ? former.get(name) : undefined;
+      const isLastGoodAmiGone = good !== undefined && wasImageRefused(records, name, good.image.imageId);
+      const version = good === undefined || isLastGoodAmiGone ? committed.version : good.version;
       return { name, spec, hash, rollout, pause, trial, version };
     })
     .sort((a, b) => compareText(a.name, b.name));

@@ -8,8 +8,8 @@ import { type Group, ownEntry } from './groups.ts';
 /** Returns when the group's AMI should be replaced by a newer AMI, or `undefined` if the group never refreshes. */
 export function imageExpiry({ committed }: Cluster, { name, spec }: Group): Timestamp | undefined {
   const pinned = ownEntry(committed.images, name);
-  const lasts = refreshTime(spec.update);
-  return pinned === undefined || lasts === undefined ? undefined : pinned.pinnedAt + lasts;
+  const refreshInterval = refreshTime(spec.update);
+  return pinned === undefined || refreshInterval === undefined ? undefined : pinned.pinnedAt + refreshInterval;
 }
 
 /** True if the controller should check now whether there is a newer AMI for the group. */

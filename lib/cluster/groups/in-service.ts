@@ -18,7 +18,9 @@ export function groupMembers(cluster: Cluster, { name, spec }: Group): readonly 
     return sortedLogicalIdsOf(spec).map((logicalId) => ({ logicalId, instance: machineAt(cluster, logicalId) }));
   }
   return cluster.instances
-    .filter((one) => one.group === name && one.logicalId === undefined && one.state !== 'terminated')
+    .filter(
+      (candidate) => candidate.group === name && candidate.logicalId === undefined && candidate.state !== 'terminated',
+    )
     .map((instance) => ({ logicalId: undefined, instance }));
 }
 

@@ -29,7 +29,8 @@ export function sortForRemoval(cluster: Cluster, machines: readonly Machine[]): 
   for (const queue of queues.values()) queue.sort(byPriority);
   const order: InstanceSeen[] = [];
   for (;;) {
-    // Compare only the first machine of each zone: there are few zones, but maybe a thousand machines.
+    // Each zone's machines are sorted already, so the next machine to remove is the first of some zone. Comparing only
+    // those is fast: there are few zones, but maybe a thousand machines.
     const heads = [...queues.values()].flatMap((queue) => (queue[0] === undefined ? [] : [{ queue, first: queue[0] }]));
     const [next] = heads.sort(
       (a, b) => a.first.rank - b.first.rank || b.queue.length - a.queue.length || byPriority(a.first, b.first),

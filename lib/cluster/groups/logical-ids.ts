@@ -37,7 +37,9 @@ export function findLogicalIdState(cluster: Cluster, logicalId: string): Logical
 
 /** The running or starting machine with a fixed IP address, or else one that is stopped or shutting down. */
 export function machineAt({ instances }: Pick<Cluster, 'instances'>, logicalId: string): InstanceSeen | undefined {
-  const machines = instances.filter((one) => one.logicalId === logicalId && one.state !== 'terminated');
+  const machines = instances.filter(
+    (candidate) => candidate.logicalId === logicalId && candidate.state !== 'terminated',
+  );
   return machines.find(isLive) ?? machines[0];
 }
 
@@ -52,22 +54,23 @@ export function waitsForOtherVolume({ records }: Cluster, machine: InstanceSeen,
 
 /** The fixed IP addresses that a group declares, and those of former managers that the Swarm still needs. */
 export function listNeededLogicalIds(cluster: Cluster, group: Group): readonly string[] {
-  return [...sortedLogicalIdsOf(group.spec), ...neededFormerIds(cluster, group)];
+  return [...sortedLogicalIdsOf(group.spec), ...listNeededFormerIds(cluster, group)];
 }
 
 /**
- * Managers that are no longer declared keep working until the controller removes them. Without a quorum, the controller
- * even launches missing ones again, because the Swarm may need their votes.
+ * Lists the IP addresses of the managers that `swarm.yaml` no longer declares, but that the Swarm still needs. They
+ * keep working until the controller removes them. Without a quorum, the controller even launches missing ones again,
+ * because the Swarm may need their votes.
  */
-function neededFormerIds(cluster: Cluster, group: Group): readonly string[] {
+function listNeededFormerIds(cluster: Cluster, group: Group): readonly string[] {
   if (group.spec.flavor !== 'swarm-manager') return [];
   const { formerIds, records, instances, swarm } = cluster;
   return formerIds.filter((logicalId) => {
     if (records.launches.get(slotOfLogicalId(logicalId))?.group !== group.name) return false;
     const attachment = findAttachment(cluster, logicalId);
     if (typeof attachment === 'string' || attachment.volume === undefined) return false;
-    const isThere = instances.some((one) => one.logicalId === logicalId && isLive(one));
-    return isThere || (attachment.volume.mark === undefined && swarm.kind === 'noQuorum');
+    const hasLiveMachine = instances.some((candidate) => candidate.logicalId === logicalId && isLive(candidate));
+    return hasLiveMachine || (attachment.volume.mark === undefined && swarm.kind === 'noQuorum');
   });
 }
 
@@ -75,10 +78,11 @@ export function machinesAtLogicalIds(cluster: Cluster): readonly Machine[] {
   return cluster.groups.flatMap((group) => {
     const declaredIds = sortedLogicalIdsOf(group.spec);
     return listNeededLogicalIds(cluster, group).flatMap((logicalId): Machine[] => {
-      const place = findLogicalIdState(cluster, logicalId);
-      if (place.kind !== 'occupied') return [];
-      const { instance, volume } = place;
-      // While AWS waits to detach a mounted volume, the machine still works with it.
+      const addressState = findLogicalIdState(cluster, logicalId);
+      if (addressState.kind !== 'occupied') return [];
+      const { instance, volume } = addressState;
+      // The machine is usable once it runs and has its EBS volume. A volume in the state `detaching` or `busy` still
+      // counts, because the machine works with a mounted volume while AWS waits to detach it.
       const isComplete =
         instance.state === 'running' && volume.attachedTo === instance.id && volume.attachment !== 'attaching';
       return [{ logicalId, group, instance, isUsable: isComplete, declared: declaredIds.includes(logicalId) }];

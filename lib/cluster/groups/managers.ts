@@ -55,9 +55,9 @@ export interface ManagerIds {
 }
 
 export function collectManagerIds({ groups, formerIds, records }: Cluster): ManagerIds {
-  const ofManagers = groups.filter(({ spec }) => spec.flavor === 'swarm-manager');
-  const names = new Set(ofManagers.map(({ name }) => name));
-  const declared = new Set(ofManagers.flatMap(({ spec }) => sortedLogicalIdsOf(spec)));
+  const managerGroups = groups.filter(({ spec }) => spec.flavor === 'swarm-manager');
+  const names = new Set(managerGroups.map(({ name }) => name));
+  const declared = new Set(managerGroups.flatMap(({ spec }) => sortedLogicalIdsOf(spec)));
   const dropped = formerIds.filter((id) => {
     const launch = records.launches.get(slotOfLogicalId(id));
     return launch !== undefined && names.has(launch.group);

@@ -26,7 +26,10 @@ export const OUTAGE = z.object({
   logicalId: z.string(),
   /** The ID of the machine that is being replaced. */
   instanceId: z.string(),
-  /** The hash of the new machine's configuration, which the controller has checked. */
+  /**
+   * The hash of the configuration that the new machine will get. The safety checks before the replacement are valid for
+   * this configuration only.
+   */
   hash: z.string(),
   consent: CONSENT,
   /** When the controller ran the checks before the replacement. */
@@ -60,9 +63,11 @@ export function nextConfigHash({ committed }: Pick<Cluster, 'committed'>, group:
 /** True if the machine's replacement may have a different CPU architecture. */
 export function changesProcessor(cluster: Cluster, { group, instance }: Member): boolean {
   if (instance.configHash === nextConfigHash(cluster, group)) return false;
-  const present = instance.instanceType ?? cluster.newestLaunches.get(instance.id)?.request.instanceType;
+  const currentType = instance.instanceType ?? cluster.newestLaunches.get(instance.id)?.request.instanceType;
   const next = group.version === cluster.committed.version ? group.spec : cluster.lastGoodGroups.get(group.name)?.spec;
-  return present === undefined || next === undefined || architectureOf(present) !== architectureOf(next.instanceType);
+  return (
+    currentType === undefined || next === undefined || architectureOf(currentType) !== architectureOf(next.instanceType)
+  );
 }
 
 /**
@@ -83,7 +88,8 @@ export function findOutageConsent(cluster: Cluster, machine: Member): OutageCons
   if (!allowsOutage(group.spec) || whyNotInWindow(cluster, machine) !== undefined) return undefined;
   const window = refreshWindowOf(committed.spec);
   if (window === undefined || minutesLeft(window, now) > 0) return 'window';
-  // A replacement that began in the window may finish after it, because the services have stopped already.
+  // The maintenance window is closed now. A replacement that began inside the window may still finish, because the
+  // services have stopped already.
   const hasBegunInWindow = findCheckedOutage(cluster, machine)?.consent === 'window';
   return hasBegunInWindow && hasBegunOperation(cluster, instance.id, 'rolling') ? 'window' : undefined;
 }
@@ -97,7 +103,10 @@ export function findCheckedOutage(cluster: Cluster, { group, instance }: Member)
   return cluster.now < outageChecksExpiry(outage) ? outage : undefined;
 }
 
-/** Returns when the checks before an only manager's replacement expire, so that the controller must repeat them. */
+/**
+ * Before it replaces a cluster's only manager, the controller runs safety checks and takes a snapshot. Returns when
+ * their result expires, so that the controller must repeat them.
+ */
 export function outageChecksExpiry({ at, problem }: Outage): Timestamp {
   return at + (problem === undefined ? LIMITS.outageChecks : LIMITS.failedOutageChecks);
 }

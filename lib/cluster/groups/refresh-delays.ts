@@ -22,7 +22,7 @@ export interface RefreshHold {
 
 /** Says why updating this group to a newer AMI would lose local data (Safety 24). `undefined` if it would not. */
 export function findRefreshRefusal(cluster: Cluster, { name, spec }: Group): RefreshHold | undefined {
-  const machines = cluster.instances.filter((one) => one.group === name && isLive(one));
+  const machines = cluster.instances.filter((instance) => instance.group === name && isLive(instance));
   const reason =
     spec.flavor === 'vanilla' || machines.length === 0 ? undefined : findLocalDataRefusal(cluster, machines);
   if (reason === undefined) return undefined;
@@ -57,8 +57,11 @@ export function keepsToWindow({ records, committed }: Cluster, { spec }: Group):
   return (hasDisks || allowsOutage(spec)) && refreshWindowOf(committed.spec) !== undefined;
 }
 
-/** A generous estimate of how long one replacement takes, including the drain, the boot and `healthySeconds`. */
-const MINUTES_FOR_A_MACHINE = 10;
+/**
+ * A generous estimate of how long replacing one machine takes, including the drain, the boot and `healthySeconds`. It
+ * decides whether a group's update fits into the rest of the maintenance window.
+ */
+const MINUTES_PER_REPLACEMENT = 10;
 
 /**
  * True if an AMI update must wait for the weekly maintenance window. An update runs to its end once begun, so it begins
@@ -67,6 +70,6 @@ const MINUTES_FOR_A_MACHINE = 10;
 export function awaitsWindow(cluster: Cluster, group: Group): boolean {
   const window = keepsToWindow(cluster, group) ? refreshWindowOf(cluster.committed.spec) : undefined;
   if (window === undefined) return false;
-  const needed = Math.min(window.minutes / 2, MINUTES_FOR_A_MACHINE * machineCount(group.spec));
+  const needed = Math.min(window.minutes / 2, MINUTES_PER_REPLACEMENT * machineCount(group.spec));
   return minutesLeft(window, cluster.now) < needed;
 }

@@ -68,7 +68,10 @@ export function isReplacementDue(cluster: Cluster, machine: Member): boolean {
   return hasUnhealthyServices(cluster, instance) && findFaultKeepingMachine(cluster, machine) === undefined;
 }
 
-/** True if a launch request can be built, from the declared configuration or from the last good one. */
+/**
+ * True if the controller could launch a replacement for one of the group's machines. That needs a RunInstances request,
+ * which it builds from the declared configuration, or else from the last configuration that worked.
+ */
 export function hasSuccessor({ unbuildable, committed }: Cluster, { name, version }: Group): boolean {
   return !unbuildable?.has(name) || version !== committed.version;
 }

@@ -35,11 +35,14 @@ export function listSizedGroups(cluster: Cluster): readonly SizedGroup[] {
 }
 
 function buildSizedGroup(cluster: Cluster, group: Group, size: number): SizedGroup {
-  const instances = cluster.instances.filter((one) => one.group === group.name && one.logicalId === undefined);
+  const instances = cluster.instances.filter(
+    (candidate) => candidate.group === group.name && candidate.logicalId === undefined,
+  );
   const live = instances.filter(isLive);
-  // The controller finishes a removal even if the size has grown again, because the machine is already drained.
+  // True if the controller has begun to remove the machine. It finishes such a removal even if the group's size has
+  // grown again, because the machine is already drained.
   const isLeaving = ({ id }: InstanceSeen) => hasBegunOperation(cluster, id, 'leaving');
-  const going = live.filter(isLeaving);
+  const alreadyLeaving = live.filter(isLeaving);
   const awaitsReplacement = (instance: InstanceSeen) =>
     needsReplacement(cluster, { group, instance }) && !isLeaving(instance);
   const ceiling = size + (live.some(awaitsReplacement) ? computeRolloutAllowance(group.spec.update, size).surge : 0);
@@ -47,15 +50,15 @@ function buildSizedGroup(cluster: Cluster, group: Group, size: number): SizedGro
   const toMachine = (instance: InstanceSeen): Machine => {
     return { group, instance, logicalId: undefined, isUsable: instance.state !== 'unknown', declared: true };
   };
-  const surplus = Math.max(live.length - ceiling, going.length);
+  const surplus = Math.max(live.length - ceiling, alreadyLeaving.length);
   if (surplus === 0) return { ...seen, staying: live.map(toMachine), leaving: [] };
   const rest = live.filter((instance) => !isLeaving(instance)).map(toMachine);
   const chosen = chosenToLeave(cluster, group.name);
-  const first = rest.filter(({ instance }) => chosen.has(instance.id));
+  const chosenMachines = rest.filter(({ instance }) => chosen.has(instance.id));
   const others = rest.filter(({ instance }) => !chosen.has(instance.id));
-  const order = [...going, ...sortForRemoval(cluster, first), ...sortForRemoval(cluster, others)];
+  const order = [...alreadyLeaving, ...sortForRemoval(cluster, chosenMachines), ...sortForRemoval(cluster, others)];
   const why = (instance: InstanceSeen): string =>
-    needsReplacement(cluster, { group, instance }) && live.length - going.length <= size
+    needsReplacement(cluster, { group, instance }) && live.length - alreadyLeaving.length <= size
       ? explainReplacement(cluster, { group, instance })
       : `${group.name} has more machines than declared`;
   return {

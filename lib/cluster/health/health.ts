@@ -88,8 +88,8 @@ export function mountHealth({ volumeMounted }: MachineProbe, { id, logicalId }: 
 export function softwareHealth({ software, uptimeSeconds }: MachineProbe, instanceId: string): Health | undefined {
   if (software === undefined || software.state === 'none' || software.state === 'ok') return undefined;
   if (uptimeSeconds * SECOND < LIMITS.boot) return { kind: 'starting', awaits: until('systemServicesHealthy') };
-  const found = software.state === 'failed' ? `: ${software.reason}` : ' and is still starting them';
-  const reason = `${instanceId} has unhealthy services${found}`;
+  const detail = software.state === 'failed' ? `: ${software.reason}` : ' and is still starting them';
+  const reason = `${instanceId} has unhealthy services${detail}`;
   return { kind: 'broken', symptom: 'service-unhealthy', reason, remedies: ['reboot', 'replace'] };
 }
 

@@ -64,7 +64,10 @@ function judgeByAnswer(cluster: Cluster, logicalId: string, instance: InstanceSe
   return { kind: 'broken', symptom: 'unknown-member', reason, remedies: ['rejoin'] };
 }
 
-/** Silence alone doesn't prove that a manager is broken, so the other managers' list of nodes decides. */
+/**
+ * Judges a manager that doesn't answer the controller's health probe. A missing answer alone doesn't prove that the
+ * manager is broken, so the other managers' list of nodes decides.
+ */
 function judgeSilentManager(cluster: Cluster, { logicalId, instance }: ManagerMachine, answer: SilentAnswer): Health {
   if (mayStillBoot(cluster, instance)) return { kind: 'starting', awaits: until('agentAnswered') };
 

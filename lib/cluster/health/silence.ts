@@ -7,8 +7,8 @@ import type { Health } from './health.ts';
 type UnknownHealth = Extract<Health, { readonly kind: 'unknown' }>;
 
 /** The health of a machine whose only problem is a missing answer. Silence doesn't prove a fault (Safety 7). */
-export function silentHealth(found: string): UnknownHealth {
-  return { kind: 'unknown', reason: `${found}. ${SILENCE_ADVICE}`, summary: found };
+export function silentHealth(summary: string): UnknownHealth {
+  return { kind: 'unknown', reason: `${summary}. ${SILENCE_ADVICE}`, summary };
 }
 
 /** True if the machine is new and may never have answered. The controller confirms a launch only after an answer. */

@@ -14,7 +14,8 @@ export function machinesWithTasks(cluster: Cluster): readonly string[] {
   const ids = cluster.swarm.nodes.flatMap(({ id, state, tasks }) => {
     const instance = cluster.instanceOfNode(id);
     if (instance === undefined || !isLive(instance) || state !== 'ready') return [];
-    // An unknown number of tasks doesn't count as zero, because the leader of a large Swarm doesn't count tasks.
+    // `tasks` is `undefined` in a large Swarm, whose leader doesn't count tasks. The machine is then assumed to have
+    // some.
     return tasks !== 0 || wereFull.has(instance.id) ? [instance.id] : [];
   });
   const isSingleManagerOrNone = ids.length < 2 && ids.every((id) => cluster.trustedManagers.has(id));

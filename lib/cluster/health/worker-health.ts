@@ -59,11 +59,13 @@ function judgeDownNode(cluster: Cluster, instance: InstanceSeen, node: SwarmNode
 function judgeWorkerWithoutNode(cluster: Cluster, instance: InstanceSeen): Health {
   const isNew = cluster.now - instance.launchedAt < LIMITS.boot;
   const answer = findAnswer(cluster, instance);
-  // A new machine needs no probe: it must join anyway, and the join script refuses to run until the boot is over.
+  // A new worker that has not been probed counts as ready to join (`blank`). It must join in any case, and trying too
+  // early is safe, because the join script refuses to run until the boot is over.
   if (answer === undefined) return isNew ? { kind: 'blank' } : { kind: 'notAsked' };
   if (answer.kind === 'answered') return judgeOwnReport(cluster, instance, answer.probe);
 
-  // A timeout shows that the SSM agent works. A slow answer about disks must not keep the worker from joining.
+  // A new worker whose probe has timed out also counts as ready to join, because the timeout shows that its SSM agent
+  // works. A slow answer about disks must not keep the worker from joining.
   if (isNew && answer.why === 'timeout') return { kind: 'blank' };
   if (isNew) return { kind: 'starting', awaits: until('agentAnswered') };
   const workingNode = findWorkingNodeAt(listNodes(cluster), instance);
@@ -82,7 +84,8 @@ function judgeOwnReport(cluster: Cluster, instance: InstanceSeen, probe: Machine
 
   const nodes = listNodes(cluster);
   const claimed = nodes.find(({ id }) => id === engine.nodeId);
-  // The worker's claim counts only if the claimed node is not at the IP address of another machine.
+  // The worker reports the ID of its own node, and could lie. The report is believed only if the Swarm lists that node
+  // as working, and the node is not at the IP address of another machine.
   const isClaimPlausible =
     claimed !== undefined && mayRunTasks(claimed) && machinesAt(cluster, claimed.address).length === 0;
   if (isClaimPlausible) return HEALTHY;

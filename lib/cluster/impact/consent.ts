@@ -52,7 +52,7 @@ const CONTROLLER = 'the controller';
 export function classifyDisruption(cluster: Cluster, disruption: Disruption): DisruptionCause {
   const { instance, kind } = disruption;
   const group = cluster.groups.find(({ name }) => name === instance.group);
-  const ordered = findOrderedCause(cluster, disruption);
+  const ordered = findRequestedCause(cluster, disruption);
   if (ordered !== undefined) return ordered;
   const hasUndeclaredAddress = instance.logicalId !== undefined && cluster.formerIds.includes(instance.logicalId);
   if (group === undefined || hasUndeclaredAddress) return 'declared-removal';
@@ -60,7 +60,7 @@ export function classifyDisruption(cluster: Cluster, disruption: Disruption): Di
   if (kind === 'drain')
     return isFreeOfWorkloads(cluster.committed.spec, group.spec) ? 'declared-removal' : 'controller';
   if (isOutdated({ group, instance })) return findRolloutCause(cluster, group);
-  return isSurplus(cluster, instance.id) && !followsLoad(cluster, group) ? 'declared-removal' : 'controller';
+  return isSurplus(cluster, instance.id) && !isShrinkingWithLoad(cluster, group) ? 'declared-removal' : 'controller';
 }
 
 /** Caches the IDs of the surplus machines, because a plan may ask about a thousand of them. */
@@ -72,14 +72,15 @@ function isSurplus(cluster: Cluster, instanceId: string): boolean {
   return ids.has(instanceId);
 }
 
-function findOrderedCause(
+function findRequestedCause(
   { records, observation }: Cluster,
   { instance, kind }: Disruption,
 ): DisruptionCause | undefined {
   const order = records.orders?.get(instance.id);
   if (order === undefined || (order.what === 'drain' && kind !== 'drain')) return undefined;
   if (order.isForced === true) return 'forced-order';
-  // If EC2 retires a machine whose replacement is already requested, that request stands for the unavoidable one too.
+  // True if EC2 has scheduled the machine's retirement or another interruption. A request to replace such a machine
+  // counts as unavoidable, whoever made it, because the controller would have had to make the same request.
   const isRetired = observation.statusChecks?.get(instance.id)?.scheduledEvent !== undefined;
   if (isRetired && order.what === 'replace') return 'unavoidable';
   if (order.by !== CONTROLLER) return order.isUnreviewed === true ? 'unreviewed-order' : 'order';
@@ -95,8 +96,8 @@ function findRolloutCause({ records }: Cluster, { name, hash }: Group): Disrupti
 }
 
 /** True if the group shrinks because of its load, and not because a person has lowered its maximum size. */
-function followsLoad({ sizedGroups }: Cluster, group: Group): boolean {
-  const machines = sizedGroups.find((one) => one.group === group)?.live.length ?? 0;
+function isShrinkingWithLoad({ sizedGroups }: Cluster, group: Group): boolean {
+  const machines = sizedGroups.find((sizedGroup) => sizedGroup.group === group)?.live.length ?? 0;
   return machines <= (rangeOf(group.spec)?.max ?? -1);
 }
 
@@ -133,7 +134,10 @@ function acceptsPause(cluster: Cluster, { instance }: Disruption, cause: Disrupt
   return group !== undefined && isRefreshInWindow(cluster, group);
 }
 
-/** True in the weekly window. A refresh that had to begin in the window may also run to its end after the window. */
+/**
+ * True if a group's update to a newer AMI may pause services now, because the weekly maintenance window is open. An
+ * update that had to begin in the window may also run to its end after the window.
+ */
 export function isRefreshInWindow(cluster: Cluster, group: Group): boolean {
   const pinnedAt = cluster.committed.images[group.name]?.pinnedAt ?? cluster.now;
   const hasJustBegun = keepsToWindow(cluster, group) && cluster.now - pinnedAt < LIMITS.refreshAfterWindow;

@@ -56,8 +56,11 @@ export interface MachineImpact {
   readonly losses: readonly ImpactLoss[];
 }
 
-/** A disruption with the services that it concerns. */
-interface Scene extends Disruption {
+/**
+ * A planned drain, restart, replacement or removal of a machine, with the facts that the checks in this file share: the
+ * cluster, its services, the machine's own nodes, and the nodes that remain.
+ */
+interface DisruptionContext extends Disruption {
   readonly cluster: Cluster;
   /** All services except the global ones, which belong to their machine and need no other place. */
   readonly services: readonly WorkloadSeen[];
@@ -67,19 +70,21 @@ interface Scene extends Disruption {
 }
 
 export function assessImpact(cluster: Cluster, disruption: Disruption): MachineImpact {
-  const scene = createScene(cluster, disruption);
-  const paused = scene.services.filter((service) => runsHere(scene, service) && !service.runsOn.some(scene.stays));
+  const context = createDisruptionContext(cluster, disruption);
+  const paused = context.services.filter(
+    (service) => runsHere(context, service) && !service.runsOn.some(context.stays),
+  );
   return {
     pausedServices: paused.map(({ name }) => name),
     pausedHosts: [...new Set(paused.flatMap(({ hosts }) => hosts))],
     disks: volumesAt(cluster.records, disruption.instance.logicalId),
     losses: [
-      ...findDeniedLaunch(scene),
-      ...findImagesAtRisk(scene),
-      ...findServicesWithoutPlace(scene, paused),
-      ...findLocalData(scene),
-      ...findLastTargets(scene),
-      ...findLastProxies(scene, paused),
+      ...findDeniedLaunch(context),
+      ...findImagesAtRisk(context),
+      ...findServicesWithoutPlace(context, paused),
+      ...findLocalData(context),
+      ...findLastTargets(context),
+      ...findLastProxies(context, paused),
     ],
   };
 }
@@ -92,7 +97,7 @@ export function losesOwnDisk({ instance, kind }: Disruption): boolean {
   return kind === 'remove' || (kind === 'replace' && instance.logicalId === undefined);
 }
 
-function createScene(cluster: Cluster, disruption: Disruption): Scene {
+function createDisruptionContext(cluster: Cluster, disruption: Disruption): DisruptionContext {
   const { observation } = cluster;
   const ownNodes = new Set(cluster.nodesOn(disruption.instance.id).map(({ id }) => id));
   const stays = (nodeId: string) => {
@@ -105,47 +110,50 @@ function createScene(cluster: Cluster, disruption: Disruption): Scene {
   return { ...disruption, cluster, services, ownNodes, stays };
 }
 
-function runsHere({ ownNodes }: Scene, { runsOn }: WorkloadSeen): boolean {
+function runsHere({ ownNodes }: DisruptionContext, { runsOn }: WorkloadSeen): boolean {
   return runsOn.some((nodeId) => ownNodes.has(nodeId));
 }
 
-function findDeniedLaunch({ cluster, instance, kind }: Scene): readonly ImpactLoss[] {
+function findDeniedLaunch({ cluster, instance, kind }: DisruptionContext): readonly ImpactLoss[] {
   const launch = cluster.observation.impact?.machines.get(instance.id)?.launch;
   return kind === 'replace' && launch?.kind === 'denied' ? [{ kind: 'launch-denied', reason: launch.reason }] : [];
 }
 
-function findImagesAtRisk(scene: Scene): readonly ImpactLoss[] {
-  const copies = scene.cluster.observation.impact?.machines.get(scene.instance.id)?.copies;
+function findImagesAtRisk(context: DisruptionContext): readonly ImpactLoss[] {
+  const copies = context.cluster.observation.impact?.machines.get(context.instance.id)?.copies;
   const isAtRisk = (service: WorkloadSeen) => {
-    if (runsHere(scene, service)) return !restartsFromOwnDisk(scene, service);
+    if (runsHere(context, service)) return !restartsFromOwnDisk(context, service);
     const hasCopy = copies?.images.includes(service.image) === true;
-    return hasCopy && losesOwnDisk(scene) && !service.runsOn.some(scene.stays);
+    return hasCopy && losesOwnDisk(context) && !service.runsOn.some(context.stays);
   };
-  return scene.services
+  return context.services
     .filter((service) => service.isImageMissing && isAtRisk(service))
     .map(({ name, image }) => ({ kind: 'missing-image', service: name, image }));
 }
 
-/** True if the service's tasks can only start again on this node, where the image stays. */
-function restartsFromOwnDisk(scene: Scene, service: WorkloadSeen): boolean {
-  if (scene.kind === 'drain' || losesOwnDisk(scene)) return false;
-  const nodes = scene.cluster.observation.impact?.workloads?.nodes;
-  const others = nodes?.filter(({ id }) => takesTasksAfterwards(scene, id));
+/**
+ * True if the service needs no registry to start again: its tasks can run on no other node, and the machine keeps its
+ * disk with the image.
+ */
+function restartsFromOwnDisk(context: DisruptionContext, service: WorkloadSeen): boolean {
+  if (context.kind === 'drain' || losesOwnDisk(context)) return false;
+  const nodes = context.cluster.observation.impact?.workloads?.nodes;
+  const others = nodes?.filter(({ id }) => takesTasksAfterwards(context, id));
   return others?.every((node) => !meetsConstraints(service, node)) === true;
 }
 
-function takesTasksAfterwards({ cluster: { swarm }, stays }: Scene, nodeId: string): boolean {
+function takesTasksAfterwards({ cluster: { swarm }, stays }: DisruptionContext, nodeId: string): boolean {
   const node = swarm.kind === 'quorum' ? swarm.nodes.find(({ id }) => id === nodeId) : undefined;
   if (node === undefined || !stays(nodeId)) return false;
   return takesTasks(node) || (isUnknownToLeader(node) && node.availability === 'active');
 }
 
-function findServicesWithoutPlace(scene: Scene, paused: readonly WorkloadSeen[]): readonly ImpactLoss[] {
-  const workloads = scene.cluster.observation.impact?.workloads;
-  if (workloads?.nodes === undefined || scene.cluster.swarm.kind !== 'quorum' || paused.length === 0) return [];
-  const places = new Places(listOtherPlaces(scene, workloads), workloads.services);
+function findServicesWithoutPlace(context: DisruptionContext, paused: readonly WorkloadSeen[]): readonly ImpactLoss[] {
+  const workloads = context.cluster.observation.impact?.workloads;
+  if (workloads?.nodes === undefined || context.cluster.swarm.kind !== 'quorum' || paused.length === 0) return [];
+  const places = new Places(listAlternativeNodes(context, workloads), workloads.services);
   return paused
-    .filter((service) => service.mode === 'replicated' && !returnsToSameMachine(scene, service))
+    .filter((service) => service.mode === 'replicated' && !returnsToSameMachine(context, service))
     .toSorted((a, b) => b.reserved.memoryMiB - a.reserved.memoryMiB)
     .filter((service) => !places.reserve(service))
     .map(({ name }) => ({ kind: 'no-place', service: name }));
@@ -155,11 +163,11 @@ function findServicesWithoutPlace(scene: Scene, paused: readonly WorkloadSeen[])
  * The nodes that can take this machine's tasks. If the machine needs a repair, workers' own reports are not trusted, so
  * that a lying worker can't block the repair (Safety 17).
  */
-function listOtherPlaces(scene: Scene, workloads: WorkloadsSeen): readonly NodeRoomSeen[] {
-  const { cluster, instance } = scene;
+function listAlternativeNodes(context: DisruptionContext, workloads: WorkloadsSeen): readonly NodeRoomSeen[] {
+  const { cluster, instance } = context;
   const { swarm } = cluster;
   if (swarm.kind !== 'quorum') return [];
-  const others = workloads.nodes?.filter(({ id }) => takesTasksAfterwards(scene, id)) ?? [];
+  const others = workloads.nodes?.filter(({ id }) => takesTasksAfterwards(context, id)) ?? [];
   return others.flatMap((node) => {
     const worker = needsRepair(cluster, instance) ? findWorkerOfNode(cluster, node.id) : undefined;
     if (worker !== undefined) return replaceWorkerClaims({ cluster, instance, workloads }, node, worker);
@@ -171,14 +179,16 @@ function listOtherPlaces(scene: Scene, workloads: WorkloadsSeen): readonly NodeR
  * True if the machine or its replacement will run the service again. That isn't assumed for a machine that can't start
  * tasks, because a repair may not help, and the cause may be on the disk that its replacement gets.
  */
-function returnsToSameMachine(scene: Scene, service: WorkloadSeen): boolean {
-  const { cluster, instance, kind, ownNodes } = scene;
+function returnsToSameMachine(context: DisruptionContext, service: WorkloadSeen): boolean {
+  const { cluster, instance, kind, ownNodes } = context;
   if (kind === 'drain' || kind === 'remove' || hasProvenFault(cluster, instance.id)) return false;
   const node = cluster.observation.impact?.workloads?.nodes?.find(({ id }) => ownNodes.has(id));
   if (kind === 'restart' || node === undefined) return true;
-  // A replacement machine has another hostname. Without a fixed IP address, its node ID and its address differ too.
-  const renewed = instance.logicalId === undefined ? ['node.hostname', 'node.id', 'node.ip'] : ['node.hostname'];
-  const attributes = { ...node.attributes, ...Object.fromEntries(renewed.map((key) => [key, 'a new one'])) };
+  // The node attributes that change when the machine is replaced, so that constraints on them no longer match. The
+  // hostname always changes. Without a fixed IP address, the node ID and the address change too.
+  const changedAttributes =
+    instance.logicalId === undefined ? ['node.hostname', 'node.id', 'node.ip'] : ['node.hostname'];
+  const attributes = { ...node.attributes, ...Object.fromEntries(changedAttributes.map((key) => [key, 'a new one'])) };
   return meetsConstraints(service, { ...node, attributes });
 }
 
@@ -186,22 +196,25 @@ function returnsToSameMachine(scene: Scene, service: WorkloadSeen): boolean {
  * Finds the local volumes that would be lost: a task that moves begins with an empty volume, and a copy that a task has
  * left behind ends with the machine's disk.
  */
-function findLocalData(scene: Scene): readonly ImpactLoss[] {
-  const { cluster, instance } = scene;
+function findLocalData(context: DisruptionContext): readonly ImpactLoss[] {
+  const { cluster, instance } = context;
   const copies = cluster.observation.impact?.machines.get(instance.id)?.copies;
   const inUse = new Set(
-    findLocalDataOn(cluster, [instance]).flatMap((one) => (one.instanceIds.length > 0 ? one.volume : [])),
+    findLocalDataOn(cluster, [instance]).flatMap((localVolume) =>
+      localVolume.instanceIds.length > 0 ? localVolume.volume : [],
+    ),
   );
-  const leftBehind = new Set(losesOwnDisk(scene) ? copies?.volumes : []);
-  // On the only machine, a task has nowhere else to start, and so finds its volume again.
-  const isAlone = cluster.machines.length === 1 && !losesOwnDisk(scene);
+  const leftBehind = new Set(losesOwnDisk(context) ? copies?.volumes : []);
+  // In a cluster with one machine, a task has nowhere else to start. So it finds its local volume again, as long as the
+  // machine's disk survives.
+  const isAlone = cluster.machines.length === 1 && !losesOwnDisk(context);
   return surveyLocalData(cluster)
     .volumes.filter(({ volume, isGlobal }) => !isGlobal && !isAlone && (inUse.has(volume) || leftBehind.has(volume)))
     .map(({ volume, services }) => ({ kind: 'local-data', volume, services }));
 }
 
 /** Finds the services for which this machine is the load balancer's only healthy target. */
-function findLastTargets({ cluster, instance, kind }: Scene): readonly ImpactLoss[] {
+function findLastTargets({ cluster, instance, kind }: DisruptionContext): readonly ImpactLoss[] {
   const { observation, swarm } = cluster;
   if (observation.balancer?.seen !== true || swarm.kind !== 'quorum') return [];
   return observation.balancer.value.routes.flatMap(({ serviceId, targets, rule }): readonly ImpactLoss[] => {
@@ -212,7 +225,8 @@ function findLastTargets({ cluster, instance, kind }: Scene): readonly ImpactLos
     const movesWithTask = service.ports.some(
       ({ mode, published }) => mode === 'host' && published === healthy[0]?.port,
     );
-    // A drained node still forwards the requests of the routing mesh.
+    // A drain loses the load balancer's target only if the port is published with `mode: host`, because a drained node
+    // still forwards the requests of the routing mesh.
     return kind === 'drain' && !movesWithTask ? [] : [{ kind: 'last-target', service: service.name, movesWithTask }];
   });
 }
@@ -221,23 +235,23 @@ function findLastTargets({ cluster, instance, kind }: Scene): readonly ImpactLos
  * The proxies that open a web port only on this machine, in a cluster without a load balancer. The DNS records of the
  * sites lead here, so a task that starts on another machine doesn't bring the visitors back.
  */
-function findLastProxies(scene: Scene, paused: readonly WorkloadSeen[]): readonly ImpactLoss[] {
-  const webPorts = sitePortsOf(scene.cluster.committed.spec).map((port) => `tcp/${port}`);
+function findLastProxies(context: DisruptionContext, paused: readonly WorkloadSeen[]): readonly ImpactLoss[] {
+  const webPorts = sitePortsOf(context.cluster.committed.spec).map((port) => `tcp/${port}`);
   const proxies = paused.filter(({ hostPorts }) => hostPorts.some((port) => webPorts.includes(port)));
-  if (proxies.length === 0 || areAllSitesDown(scene)) return [];
+  if (proxies.length === 0 || areAllSitesDown(context)) return [];
   return proxies
-    .filter((proxy) => !mayRunOnLyingWorker(scene, proxy))
+    .filter((proxy) => !mayRunOnLyingWorker(context, proxy))
     .map(({ name }) => ({ kind: 'last-proxy', service: name }));
 }
 
 /**
  * True if every known site is down already. Without any known site, the proxy may serve unknown ones, so this is false.
  */
-function areAllSitesDown({ cluster }: Scene): boolean {
+function areAllSitesDown({ cluster }: DisruptionContext): boolean {
   const sites = cluster.observation.impact?.workloads?.services.filter(({ hosts }) => hosts.length > 0) ?? [];
   const unanswering = cluster.records.watch?.services.filter(({ kind }) => kind === 'address') ?? [];
   const isDown = ({ name, runsOn }: WorkloadSeen) =>
-    runsOn.length === 0 || unanswering.some((one) => one.name === name);
+    runsOn.length === 0 || unanswering.some((watched) => watched.name === name);
   return sites.length > 0 && sites.every(isDown);
 }
 
@@ -245,11 +259,11 @@ function areAllSitesDown({ cluster }: Scene): boolean {
  * True if a worker may be running a task of the proxy without reporting it. The proxy then doesn't count as lost, so
  * that a lying worker can't block this machine's repair (Safety 17).
  */
-function mayRunOnLyingWorker(scene: Scene, proxy: WorkloadSeen): boolean {
-  const { cluster, instance } = scene;
+function mayRunOnLyingWorker(context: DisruptionContext, proxy: WorkloadSeen): boolean {
+  const { cluster, instance } = context;
   const workloads = cluster.observation.impact?.workloads;
   const wanted = cluster.records.watch?.known?.services.find(({ name }) => name === proxy.name)?.wanted ?? 0;
   if (workloads === undefined || wanted <= proxy.runsOn.length || !needsRepair(cluster, instance)) return false;
   const isOnWorker = ({ id }: NodeRoomSeen) => findWorkerOfNode(cluster, id) !== undefined;
-  return listOtherPlaces(scene, workloads).some((node) => isOnWorker(node) && meetsConstraints(proxy, node));
+  return listAlternativeNodes(context, workloads).some((node) => isOnWorker(node) && meetsConstraints(proxy, node));
 }

@@ -29,7 +29,7 @@ export class Places {
 
   /** Reserves room for one task of the service. @returns false if no node can run the task */
   reserve(service: WorkloadSeen): boolean {
-    const node = [...this.#nodes.values()].find((one) => this.#canRun(service, one));
+    const node = [...this.#nodes.values()].find((candidate) => this.#canRun(service, candidate));
     if (node === undefined) return false;
     const { cpus, memoryMiB } = service.reserved;
     const free = { cpus: node.free.cpus - cpus, memoryMiB: node.free.memoryMiB - memoryMiB };
@@ -42,8 +42,9 @@ export class Places {
     const { reserved, maxPerNode, hostPorts } = service;
     const neighbours = this.#tasks.get(node.id) ?? [];
     const hasRoom = reserved.cpus <= node.free.cpus && reserved.memoryMiB <= node.free.memoryMiB;
-    const isBelowMaximum = maxPerNode === 0 || neighbours.filter((one) => one === service).length < maxPerNode;
-    const hasFreePorts = neighbours.every((one) => !one.hostPorts.some((port) => hostPorts.includes(port)));
+    const isBelowMaximum =
+      maxPerNode === 0 || neighbours.filter((neighbour) => neighbour === service).length < maxPerNode;
+    const hasFreePorts = neighbours.every((neighbour) => !neighbour.hostPorts.some((port) => hostPorts.includes(port)));
     return hasRoom && isBelowMaximum && hasFreePorts && meetsConstraints(service, node);
   }
 

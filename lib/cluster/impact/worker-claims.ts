@@ -39,7 +39,7 @@ export function replaceWorkerClaims(repair: Repair, node: NodeRoomSeen, worker: 
     key,
     findAttribute(repair, worker, key) ?? claim,
   ]);
-  return { id: node.id, attributes: Object.fromEntries(attributes), free: estimateRoom(repair, node, worker) };
+  return { id: node.id, attributes: Object.fromEntries(attributes), free: estimateFreeResources(repair, node, worker) };
 }
 
 /**
@@ -48,7 +48,7 @@ export function replaceWorkerClaims(repair: Repair, node: NodeRoomSeen, worker: 
  */
 function findAttribute(repair: Repair, worker: InstanceSeen, key: string): string | undefined {
   const name = key.toLowerCase();
-  // The boot script makes the instance id the hostname.
+  // The true hostname is the instance ID, because the boot script sets it so.
   if (name === 'node.hostname') return worker.id;
   if (name.startsWith('node.platform.')) {
     const hasSameProcessor =
@@ -71,15 +71,19 @@ function readAttributeOfRepaired({ cluster, instance, workloads }: Repair, key: 
  * type, and the managers know what its tasks reserve. If no other machine has that type, the worker counts as
  * unlimited.
  */
-function estimateRoom({ cluster, workloads }: Repair, node: NodeRoomSeen, worker: InstanceSeen): ResourcesSeen {
+function estimateFreeResources(
+  { cluster, workloads }: Repair,
+  node: NodeRoomSeen,
+  worker: InstanceSeen,
+): ResourcesSeen {
   const hasSameType = ({ id }: NodeRoomSeen) => {
     const other = cluster.instanceOfNode(id);
     return other !== undefined && other !== worker && other.instanceType === worker.instanceType;
   };
-  const witnesses = workloads.nodes?.filter(hasSameType) ?? [];
-  if (witnesses.length === 0) return UNLIMITED;
+  const sameTypeNodes = workloads.nodes?.filter(hasSameType) ?? [];
+  if (sameTypeNodes.length === 0) return UNLIMITED;
   const estimate = (resource: keyof ResourcesSeen) => {
-    const sizes = [node, ...witnesses].map(({ id, free }) => free[resource] + sumReserved(workloads, id, resource));
+    const sizes = [node, ...sameTypeNodes].map(({ id, free }) => free[resource] + sumReserved(workloads, id, resource));
     return Math.max(node.free[resource], Math.max(...sizes) - sumReserved(workloads, node.id, resource));
   };
   return { cpus: estimate('cpus'), memoryMiB: estimate('memoryMiB') };

@@ -52,8 +52,8 @@ const RUN = z.object({
 });
 
 /** Failed or missed runs that no event has reported yet. The fields describe the newest of `count` runs. */
-export type UntoldDueTimes = Stored<typeof UNTOLD>;
-const UNTOLD = z.object({
+export type UntoldDueTimes = Stored<typeof UNREPORTED_RUNS>;
+const UNREPORTED_RUNS = z.object({
   outcome: z.enum(JOB_TROUBLES),
   why: z.string(),
   count,
@@ -62,12 +62,12 @@ const UNTOLD = z.object({
   exitCode: count.optional(),
 });
 
-export type JobNewsRecord = Stored<typeof TELLING>;
-const TELLING = z.object({
-  /** When the last event was logged. */
+export type JobNewsRecord = Stored<typeof JOB_NOTIFICATIONS>;
+const JOB_NOTIFICATIONS = z.object({
+  /** When the controller last logged this type of event (`Job Failed` or `Job Missed`) for the job. */
   toldAt: time.optional(),
   /** The runs that the next event will report. */
-  untold: UNTOLD.optional(),
+  untold: UNREPORTED_RUNS.optional(),
 });
 
 export type JobRecord = Stored<typeof JOB>;
@@ -91,10 +91,12 @@ const JOB = z.object({
   forgottenAt: time.optional(),
   /** The job's runs, the newest first. */
   runs: z.array(RUN),
-  /** The events about runs that failed. */
-  failures: TELLING.optional(),
-  /** The events about runs that did not start. */
-  misses: TELLING.optional(),
+  /** When the last `Job Failed` event was sent for this job, and which failed runs the next one will report. */
+  failures: JOB_NOTIFICATIONS.optional(),
+  /**
+   * When the last `Job Missed` event was sent for this job, and which runs that did not start the next one will report.
+   */
+  misses: JOB_NOTIFICATIONS.optional(),
 });
 
 /** What the controller remembers about jobs. */

@@ -31,16 +31,17 @@ export function mayOtherTypeHelp(cause: string): boolean {
  */
 export function recordRefusal(record: LaunchRecord, cause: string): LaunchRecord {
   const { failures, request, search } = record;
-  const own = { instanceType: request.instanceType, cause };
-  const refusals = [...(search?.refusals ?? []), own];
-  const main = refusals.find((one) => isTransientLaunchError(one.cause)) ?? own;
+  const newestRefusal = { instanceType: request.instanceType, cause };
+  const refusals = [...(search?.refusals ?? []), newestRefusal];
+  const mainRefusal = refusals.find((refusal) => isTransientLaunchError(refusal.cause)) ?? newestRefusal;
   const others = refusals
-    .filter((one) => one !== main)
-    .map((one) => `${one.instanceType} (${launchErrorCodeOf(one.cause)})`);
+    .filter((refusal) => refusal !== mainRefusal)
+    .map((refusal) => `${refusal.instanceType} (${launchErrorCodeOf(refusal.cause)})`);
   return {
     ...record,
-    failures: countLaunchFailure(failures, isTransientLaunchError(main.cause)),
-    lastError: others.length === 0 ? cause : `${main.cause.replace(/\.$/, '')}; also refused: ${others.join(', ')}`,
+    failures: countLaunchFailure(failures, isTransientLaunchError(mainRefusal.cause)),
+    lastError:
+      others.length === 0 ? cause : `${mainRefusal.cause.replace(/\.$/, '')}; also refused: ${others.join(', ')}`,
     ...((search !== undefined || mayOtherTypeHelp(cause)) && { search: { failures, refusals } }),
   };
 }

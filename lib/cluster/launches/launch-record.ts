@@ -75,7 +75,10 @@ export const LAUNCH = z.object({
   /** The complete request. EC2 refuses a client token with a request that differs in any way. */
   request: LAUNCH_REQUEST,
   state: z.enum(['intended', 'launched', 'failed']),
-  /** The instances that EC2 returned; empty while `intended`. */
+  /**
+   * The IDs of the instances that `RunInstances` returned. The list is empty until EC2's answer is recorded, while
+   * `state` is still `intended`.
+   */
   instanceIds: z.array(z.string()),
   intendedAt: time,
   launchedAt: time.optional(),

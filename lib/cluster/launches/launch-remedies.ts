@@ -8,7 +8,7 @@ const KEY_REMEDY =
 
 /**
  * What a person must change before EC2 can launch a machine, by EC2's error code or by the state reason with which EC2
- * terminated the instance. Quotas are handled in `remedyOf`, and other causes may be transient.
+ * terminated the instance. Quotas are handled in `findManualRemedy`, and other causes may be transient.
  * Sources: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html and API_StateReason.html there.
  */
 const REMEDIES: Readonly<Record<string, string>> = {
@@ -33,7 +33,7 @@ const MORE_TYPES = `add other types to the group's fallbackTypes in swarm.yaml, 
 
 /** True if only a person can fix the cause of a failed launch. `cause` begins with EC2's error code and a colon. */
 export function doesLaunchNeedPerson(cause: string | undefined): cause is string {
-  return cause !== undefined && remedyOf(launchErrorCodeOf(cause)) !== undefined;
+  return cause !== undefined && findManualRemedy(launchErrorCodeOf(cause)) !== undefined;
 }
 
 /** True if a launch error ends by itself and the launch has cost nothing. `cause` begins with EC2's error code. */
@@ -52,7 +52,7 @@ export function countLaunchFailure(failures: number, isTransient: boolean): numb
 
 /** What a person can do about an error code of EC2, as a clause. `undefined` if only time helps. */
 export function findLaunchRemedy(code: string): string | undefined {
-  return isTypeCapacityCode(code) ? MORE_TYPES : remedyOf(code);
+  return isTypeCapacityCode(code) ? MORE_TYPES : findManualRemedy(code);
 }
 
 /** Appends what to do to the cause of a failed launch. */
@@ -65,7 +65,7 @@ export function launchErrorCodeOf(cause: string): string {
   return cause.split(':')[0] ?? '';
 }
 
-function remedyOf(code: string): string | undefined {
+function findManualRemedy(code: string): string | undefined {
   const isQuota = code.endsWith('LimitExceeded');
   return REMEDIES[code] ?? (isQuota ? 'raise this quota in Service Quotas, or declare less' : undefined);
 }

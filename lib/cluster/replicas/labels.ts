@@ -15,7 +15,10 @@ export const REPLICA_LIMITS = {
   leastReserved: 10,
 } as const;
 
-/** Kubernetes' tolerance: use within this many percent of the target changes nothing. */
+/**
+ * A service is not scaled while its CPU use is within this many percent of the target. Kubernetes uses the same
+ * tolerance.
+ */
 export const TOLERANCE_PERCENT = 10;
 
 /** The range of replicas and the CPU target that a service's labels ask for. */
@@ -60,10 +63,10 @@ export function readReplicaLabels(facts: ReplicaFacts): ReplicaReading | undefin
   const cpu = readTarget(cpuText);
   const unfit = findUnsuitableKind(facts);
   if (unfit !== undefined) return { problems: [unfit] };
-  const ofResources = findResourceProblems(facts, 'target' in cpu ? cpu.target : 0);
-  if ('about' in range) return { problems: [range, ...('about' in cpu ? [cpu] : []), ...ofResources] };
-  if ('about' in cpu) return { problems: [cpu, ...ofResources] };
-  const [first] = ofResources;
+  const resourceProblems = findResourceProblems(facts, 'target' in cpu ? cpu.target : 0);
+  if ('about' in range) return { problems: [range, ...('about' in cpu ? [cpu] : []), ...resourceProblems] };
+  if ('about' in cpu) return { problems: [cpu, ...resourceProblems] };
+  const [first] = resourceProblems;
   return first === undefined ? { wish: { ...range, ...cpu, reserved: facts.reserved } } : { problems: [first] };
 }
 
@@ -72,7 +75,7 @@ export function describeReplicaProblem({ found, remedy }: ReplicaProblem): strin
 }
 
 function readRange(text: string | undefined): Pick<ReplicaWish, 'min' | 'max'> | ReplicaProblem {
-  const problem = (remedy: string) => labelProblem('range', text, remedy);
+  const problem = (remedy: string) => describeLabelProblem('range', text, remedy);
   const [, least, most] = /^ *(\d{1,9}) *- *(\d{1,9}) *$/.exec(text ?? '') ?? [];
   if (least === undefined) return problem('Write the least and the most replicas, such as 2-10.');
   const [min, max] = [Number(least), Number(most)];
@@ -84,18 +87,22 @@ function readRange(text: string | undefined): Pick<ReplicaWish, 'min' | 'max'> |
 function readTarget(text: string | undefined): Pick<ReplicaWish, 'target'> | ReplicaProblem {
   const target = Number(/^ *(\d{1,3}) *% *$/.exec(text ?? '')?.[1] ?? 0);
   if (target >= 1 && target <= 100) return { target };
-  return labelProblem(
+  return describeLabelProblem(
     'cpu',
     text,
     'Write the share of its reservation that a task should use, from 1% to 100%, such as 60%.',
   );
 }
 
-function labelProblem(about: 'range' | 'cpu', text: string | undefined, remedy: string): ReplicaProblem {
-  return { about, found: `${REPLICA_LABELS[about]} is ${text === undefined ? 'missing' : quoted(text)}`, remedy };
+function describeLabelProblem(about: 'range' | 'cpu', text: string | undefined, remedy: string): ReplicaProblem {
+  return {
+    about,
+    found: `${REPLICA_LABELS[about]} is ${text === undefined ? 'missing' : quoteLabelValue(text)}`,
+    remedy,
+  };
 }
 
-function quoted(text: string): string {
+function quoteLabelValue(text: string): string {
   return JSON.stringify(printableLine(text.length > 40 ? `${text.slice(0, 40)}…` : text));
 }
 
@@ -111,7 +118,7 @@ function findUnsuitableKind({ labels, mode }: ReplicaFacts): ReplicaProblem | un
   }
   const disk = Object.keys(labels).find((key) => key.startsWith(DISK_LABEL_PREFIX));
   if (disk === undefined || labels[SCALES_AT_HOME_LABEL] !== undefined) return undefined;
-  const found = `all tasks would write to the lasting volume ${quoted(disk.slice(DISK_LABEL_PREFIX.length))}`;
+  const found = `all tasks would write to the lasting volume ${quoteLabelValue(disk.slice(DISK_LABEL_PREFIX.length))}`;
   return { about: 'volume', found, remedy: `${REMOVE}, or move the data to another service.` };
 }
 

@@ -2,15 +2,22 @@ import * as z from 'zod';
 import { count, type Stored, time } from '../stored.ts';
 
 /** Why a service has its number of replicas. */
-export type ReplicaReason = Stored<typeof WHY>;
-const WHY = z.discriminatedUnion('kind', [
+export type ReplicaReason = Stored<typeof REPLICA_REASON>;
+const REPLICA_REASON = z.discriminatedUnion('kind', [
   /**
-   * With `steady`, the replicas fit the CPU use. With `least` or `most`, the use asks for a number outside the range.
+   * `steady`: the number of replicas fits the CPU use. `least` and `most`: the CPU use calls for fewer or more replicas
+   * than the service's label allows, so the service stays at its minimum or maximum.
    */
   z.object({ kind: z.enum(['steady', 'least', 'most']) }),
-  /** The controller is changing the number of replicas now (`asked`), or has just done so (`last`). */
+  /**
+   * The controller is changing the number of replicas now, or has just done so. The service's fields `asked` and `last`
+   * have the details.
+   */
   z.object({ kind: z.literal('scaling') }),
-  /** Fewer replicas would do. If that lasts, the service shrinks to about `to` at the first check after `shrinksAt`. */
+  /**
+   * The CPU use is so low that fewer replicas would do. If it stays low, the controller scales the service down to
+   * about `to` replicas at its first check after `shrinksAt`.
+   */
   z.object({ kind: z.literal('quiet'), to: count, shrinksAt: time }),
   /**
    * The machines of `tasks` running tasks reported no CPU use, so the service may grow but doesn't shrink. `machine`
@@ -39,12 +46,13 @@ const QUIET = z.object({
   results: z.array(z.object({ at: time, wanted: count })),
 });
 
-const STEP = z.object({
+const REPLICA_CHANGE = z.object({
   at: time,
   from: count,
   to: count,
   /**
-   * The CPU use in percent of the reservation, or `undefined` if the reason was a number of replicas outside the range.
+   * The CPU use that caused this change of the replicas, in percent of the reservation. `undefined` if the change only
+   * brought the number of replicas back into the range of the service's label.
    */
   used: count.optional(),
   target: count,
@@ -60,15 +68,18 @@ const SCALED_SERVICE = z.object({
   replicas: count,
   /** What the service's labels ask for, or `undefined` if the labels are invalid. */
   wish: z.object({ min: count, max: count, target: count, reserved: count }).optional(),
-  /** The mean use of the measured tasks at `at`, in percent of their reservation. `undefined`: none was measured. */
+  /**
+   * The mean CPU use of the service's tasks when this entry last changed, in percent of their reservation. `undefined`
+   * if no task was measured.
+   */
   used: count.optional(),
-  why: WHY,
+  why: REPLICA_REASON,
   /** Set while every CPU measurement calls for fewer replicas, so that the service shrinks if that lasts. */
   quiet: QUIET.optional(),
-  /** A scaling that the controller has decided, and whose result it has not seen yet. */
-  asked: STEP.optional(),
-  /** The last scaling that has happened. */
-  last: STEP.optional(),
+  /** A change of the number of replicas that the controller has decided on, and that Swarm doesn't show yet. */
+  asked: REPLICA_CHANGE.optional(),
+  /** The last change of the number of replicas that has taken effect. */
+  last: REPLICA_CHANGE.optional(),
 });
 
 /**

@@ -25,7 +25,7 @@ export const MEMORY_KILLS = z.object({
   /** True if the service reached its own limit, and false if the whole machine ran out of memory. */
   isAtOwnLimit: z.boolean(),
   count: z.int().min(1),
-  /** How many of these kills left their task running, because they hit a child process. */
+  /** How many of the killed processes were only child processes, so that their task kept running. */
   survived: amount,
   /** Seconds since the last kill. */
   age: amount,
@@ -33,12 +33,12 @@ export const MEMORY_KILLS = z.object({
     total: z.int().min(1),
     /** The services that used the most memory, the largest first. */
     services: z.array(SERVICE_MEMORY).max(10).readonly(),
-    /** What the system and all other services used. */
+    /** The bytes of memory that the system and all services outside the list `services` used. */
     rest: amount,
   }),
 });
 
-const ofService = { service: serviceName, bytes: amount };
+const SERVICE_SPACE_FIELDS = { service: serviceName, bytes: amount };
 
 /** Something that takes space on the disk of a machine's engine. */
 export type DiskUser = Stored<typeof DISK_USER>;
@@ -49,18 +49,21 @@ const DISK_USER = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('images'), bytes: amount }),
   z.object({
     kind: z.literal('task'),
-    ...ofService,
+    ...SERVICE_SPACE_FIELDS,
     /** The task's slot number or, for a global service, the ID of its node. */
     slot: z.string().max(64),
     /** The file or folder that takes most of the task's space. */
     largest: z.object({ path: z.string().max(400), isFile: z.boolean(), isTemporary: z.boolean() }).nullable(),
   }),
-  z.object({ kind: z.literal('log'), ...ofService }),
+  z.object({ kind: z.literal('log'), ...SERVICE_SPACE_FIELDS }),
   z.object({
     kind: z.literal('ended'),
-    ...ofService,
+    ...SERVICE_SPACE_FIELDS,
     id: z.string().regex(/^[0-9a-f]{12}$/),
-    /** Why the cleanup keeps this container. `last`: it is the newest, and its service no longer runs there. */
+    /**
+     * Why the machine's regular cleanup of Docker keeps this stopped container. `last` means that it is the newest
+     * container of a service that no longer runs on the machine.
+     */
     why: z.enum(['newest', 'last', 'data', 'recent', 'unsent-logs']),
   }),
   z.object({ kind: z.literal('volume'), service: serviceName.nullable(), bytes: amount, volume: z.string().max(200) }),

@@ -30,14 +30,16 @@ function describeLoss(lostLines: number): string {
 }
 
 /**
- * Returns `undefined` if the service has lost no line, and has not logged for more than $1 a day in each of the last five
- * minutes. One burst, such as the output of a migration, is no flood.
+ * Explains what is wrong with a service's logs, and what to do. Returns `undefined` if the service has lost no line,
+ * and has not logged for more than $1 a day in each of the last five minutes. One burst, such as the output of a
+ * migration, is no flood.
  * @param volumes what each machine reports about this service
  */
 export function adviseOnLogs(service: string, volumes: readonly LogVolume[]): LogAdvice | undefined {
-  const bytesInMinute = (minute: number) => volumes.reduce((sum, one) => sum + (one.bytesByMinute[minute] ?? 0), 0);
+  const bytesInMinute = (minute: number) =>
+    volumes.reduce((sum, volume) => sum + (volume.bytesByMinute[minute] ?? 0), 0);
   const paces = (volumes[0]?.bytesByMinute ?? []).map((_, minute) => dollarsPerDay(bytesInMinute(minute)));
-  const lostLines = volumes.reduce((sum, one) => sum + one.lostLines, 0);
+  const lostLines = volumes.reduce((sum, volume) => sum + volume.lostLines, 0);
   const isTooFast = (pace = 0) => pace > MAX_DOLLARS_PER_DAY;
 
   if (paces.length > 0 && paces.every(isTooFast)) {

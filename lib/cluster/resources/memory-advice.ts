@@ -15,7 +15,10 @@ export interface MemoryAdvice {
 
 type MachineMemory = MemoryKills['memory'];
 
-/** A limit leaves this share of the machine for cached files, and for the growth of the other services. */
+/**
+ * The share of a machine's memory that a recommended memory limit leaves free, for cached files and for the growth of
+ * the other services.
+ */
 const HEADROOM = 0.15;
 const LIMIT_STEP = 32 * MIB;
 /** The lowest memory limit worth recommending, because few programs start with less. */
@@ -23,7 +26,7 @@ const MIN_LIMIT = 64 * MIB;
 const LIMIT_FIELD = 'deploy.resources.limits.memory';
 
 /** The highest limit for each task of a service that leaves the other services what they have used. */
-function roomPerTask({ total, services, rest }: MachineMemory, name: string): number {
+function computeMaxLimitPerTask({ total, services, rest }: MachineMemory, name: string): number {
   const usedByOthers = services.reduce((sum, { service, bytes }) => (service === name ? sum : sum + bytes), rest);
   const tasks = services.find(({ service }) => service === name)?.tasks ?? 1;
   const room = (total * (1 - HEADROOM) - usedByOthers) / tasks;
@@ -35,8 +38,8 @@ function limitLine(bytes: number): string {
 }
 
 /**
- * A database is often the largest user by design. So it gets the blame only if no other service uses a considerable part
- * of the memory.
+ * Chooses the service to blame when a machine has run out of memory. A database is often the largest user by design, so
+ * it gets the blame only if no other service has at least a quarter of what the services use.
  */
 function findCulprit({ services }: MachineMemory): ServiceMemory | undefined {
   const largestFirst = services.toSorted((a, b) => b.bytes - a.bytes);
@@ -44,17 +47,17 @@ function findCulprit({ services }: MachineMemory): ServiceMemory | undefined {
   return largestFirst.find(({ isDatabase, bytes }) => !isDatabase && bytes >= used / 4) ?? largestFirst[0];
 }
 
-function processesInWords(count: number): string {
+function formatProcessCount(count: number): string {
   return `${spellNumber(count)} ${count === 1 ? 'process' : 'processes'}`;
 }
 
 /** Explains kills of a service that has reached its own limit. */
 export function adviseOnOwnLimit({ service, limit, count, survived, memory }: MemoryKills): MemoryAdvice {
   const current = limit ?? 0;
-  const killed = `the kernel has killed ${processesInWords(count)} of ${service} in the last 10 min`;
+  const killed = `the kernel has killed ${formatProcessCount(count)} of ${service} in the last 10 min`;
   const outcome = survived > 0 ? ', although its task kept running' : '';
   const why = `${killed}${outcome}, because the service reached its own memory limit of ${bytesInWords(current)}`;
-  const higher = Math.min(2 * current, roomPerTask(memory, service));
+  const higher = Math.min(2 * current, computeMaxLimitPerTask(memory, service));
   const remedy =
     higher > current
       ? `Raise the limit of ${service} to ${limitLine(higher)}, and deploy. If the service keeps growing, look for a leak.`
@@ -62,8 +65,8 @@ export function adviseOnOwnLimit({ service, limit, count, survived, memory }: Me
   return { service, why, remedy };
 }
 
-function remedyForCulprit({ service, isDatabase }: ServiceMemory, memory: MachineMemory): string {
-  const room = roomPerTask(memory, service);
+function adviseOnCulprit({ service, isDatabase }: ServiceMemory, memory: MachineMemory): string {
+  const room = computeMaxLimitPerTask(memory, service);
   if (room < MIN_LIMIT) return 'The services need more memory than the machine has. Use larger machines, or add one.';
   const fewer = isDatabase ? 'smaller buffers or fewer connections' : 'fewer workers';
   return (
@@ -81,12 +84,12 @@ export function adviseOnFullMachine(kills: readonly MemoryKills[], machine: stri
   const [newest] = kills.toSorted((a, b) => a.age - b.age);
   const culprit = newest && findCulprit(newest.memory);
   if (newest === undefined || culprit === undefined) return undefined;
-  const count = kills.reduce((sum, one) => sum + one.count, 0);
+  const count = kills.reduce((sum, serviceKills) => sum + serviceKills.count, 0);
   const victims = shortList(kills.map(({ service }) => service));
   const share = `${bytesInWords(culprit.bytes)} of its ${bytesInWords(newest.memory.total)}`;
   const limit = culprit.limit === null ? 'has no limit' : `may use ${bytesInWords(culprit.limit)} for each task`;
   const why =
     `${machine} ran out of memory while ${culprit.service}, which ${limit}, used ${share}; ` +
-    `the kernel has killed ${processesInWords(count)} of ${victims} in the last 10 min`;
-  return { service: culprit.service, why, remedy: remedyForCulprit(culprit, newest.memory) };
+    `the kernel has killed ${formatProcessCount(count)} of ${victims} in the last 10 min`;
+  return { service: culprit.service, why, remedy: adviseOnCulprit(culprit, newest.memory) };
 }

@@ -62,7 +62,10 @@ export interface WarningsVerdict {
   readonly due: readonly ServiceWarning[];
 }
 
-/** A warning that returns within this time after its end gets no second message. */
+/**
+ * How long a warning about a service is remembered after it has ended. If the warning returns within this time, people
+ * get no second message.
+ */
 const REMEMBERED_FOR = 360 * MINUTE;
 /** A machine that has been silent for this long is probably gone, and its warnings end. */
 const MAX_SILENCE = 10 * MINUTE;
@@ -79,14 +82,19 @@ function withKnownServices(kills: MemoryKills, isKnown: (service: string) => boo
   return { ...kills, memory: { ...kills.memory, services: known, rest: rest + unknownBytes } };
 }
 
-function memoryWarnings(kills: readonly MemoryKills[], machine: string): readonly FoundWarning[] {
+function findMemoryWarnings(kills: readonly MemoryKills[], machine: string): readonly FoundWarning[] {
   const onFullMachine = kills.filter(({ isAtOwnLimit }) => !isAtOwnLimit);
   const advice = adviseOnFullMachine(onFullMachine, machine);
   const victims = onFullMachine.map(({ service }) => service);
   const atOwnLimit = kills
     .filter(({ isAtOwnLimit }) => isAtOwnLimit)
-    .map((one): FoundWarning => {
-      return { kind: 'memory-limit', ...adviseOnOwnLimit(one), victims: [one.service], isQuiet: one.survived === 0 };
+    .map((serviceKills): FoundWarning => {
+      return {
+        kind: 'memory-limit',
+        ...adviseOnOwnLimit(serviceKills),
+        victims: [serviceKills.service],
+        isQuiet: serviceKills.survived === 0,
+      };
     });
   return advice === undefined ? atOwnLimit : [{ kind: 'machine-memory', ...advice, victims }, ...atOwnLimit];
 }
@@ -98,8 +106,11 @@ const SPACE_IN_WORDS: Readonly<Record<Extract<DiskUser, { service: unknown }>['k
   volume: 'the files in a local volume',
 };
 
-/** The alarms tell people of each full disk. This adds the name of a service that takes a fifth of the disk or more. */
-function diskWarnings(disk: MachineDiskUse, machine: string): readonly FoundWarning[] {
+/**
+ * Returns a warning that names the service which fills a machine's almost full disk, if one takes a fifth of the disk
+ * or more. CloudWatch's alarms report each full disk anyway, but can't name a service.
+ */
+function findDiskWarnings(disk: MachineDiskUse, machine: string): readonly FoundWarning[] {
   const size = disk.used + disk.free;
   const percent = Math.ceil((100 * disk.used) / Math.max(1, size));
   const [largest] = disk.users.filter((user) => 'service' in user);
@@ -116,33 +127,40 @@ function diskWarnings(disk: MachineDiskUse, machine: string): readonly FoundWarn
   ];
 }
 
-/** CloudWatch bills a service's lines from all machines, so a machine's warning is about their sum. */
-function logWarnings({ findings }: MachineFindings, { machines }: WarningsCheck): readonly FoundWarning[] {
-  const logVolumes = (some: readonly MachineFinding[]) => some.filter((one) => one.kind === 'logs');
+/**
+ * Returns a warning for each service on this machine whose logs cost too much or lose lines. The amounts are added up
+ * over all machines, because CloudWatch bills a service's lines from all of them.
+ */
+function findLogWarnings({ findings }: MachineFindings, { machines }: WarningsCheck): readonly FoundWarning[] {
+  const logVolumes = (machineFindings: readonly MachineFinding[]) =>
+    machineFindings.filter((finding) => finding.kind === 'logs');
   const everywhere = logVolumes(machines.flatMap((machine) => machine.findings));
   return logVolumes(findings).flatMap(({ service }): readonly FoundWarning[] => {
     const advice = adviseOnLogs(
       service,
-      everywhere.filter((one) => one.service === service),
+      everywhere.filter((finding) => finding.service === service),
     );
     return advice === undefined ? [] : [{ kind: 'logs', service, victims: [], ...advice }];
   });
 }
 
-function warningsOf(machine: MachineFindings, check: WarningsCheck): readonly FoundWarning[] {
+function findMachineWarnings(machine: MachineFindings, check: WarningsCheck): readonly FoundWarning[] {
   const { name, findings } = machine;
   const { services } = check;
   const isKnown = (service: string) => services.has(service);
-  const kills = findings.flatMap((one) =>
-    one.kind === 'kills' && isKnown(one.service) ? [withKnownServices(one, isKnown)] : [],
+  const kills = findings.flatMap((finding) =>
+    finding.kind === 'kills' && isKnown(finding.service) ? [withKnownServices(finding, isKnown)] : [],
   );
-  const ofDisk = findings.flatMap((one) => (one.kind === 'disk' ? diskWarnings(one, name) : []));
-  return [...ofDisk, ...memoryWarnings(kills, name), ...logWarnings(machine, check)]
+  const spaceWarnings = findings.flatMap((finding) => (finding.kind === 'disk' ? findDiskWarnings(finding, name) : []));
+  return [...spaceWarnings, ...findMemoryWarnings(kills, name), ...findLogWarnings(machine, check)]
     .filter(({ service }) => isKnown(service))
     .slice(0, MAX_PER_MACHINE);
 }
 
-/** A service with tasks on several machines gets one warning of each kind. */
+/**
+ * The key that identifies a warning. It leaves out the machine, so that a service with tasks on several machines gets
+ * only one warning of each kind.
+ */
 function keyOf({ kind, service }: FoundWarning): string {
   return `${kind} ${service}`;
 }
@@ -150,7 +168,10 @@ function keyOf({ kind, service }: FoundWarning): string {
 /**
  * Decides what happens to a warning that this check didn't find again. A missing answer doesn't end a warning at once.
  */
-function notFoundAgain(warning: ServiceWarning, { machines, services, now }: WarningsCheck): readonly ServiceWarning[] {
+function judgeUnconfirmedWarning(
+  warning: ServiceWarning,
+  { machines, services, now }: WarningsCheck,
+): readonly ServiceWarning[] {
   const hasAnswered = machines.some(({ instanceId }) => instanceId === warning.instanceId);
   const silence = now - warning.seenAt;
   if (!hasAnswered && silence < MAX_SILENCE && services.has(warning.service)) return [warning];
@@ -159,23 +180,28 @@ function notFoundAgain(warning: ServiceWarning, { machines, services, now }: War
 
 export function judgeWarnings(before: readonly ServiceWarning[], check: WarningsCheck): WarningsVerdict {
   const { now, services } = check;
-  const notified = new Map(before.map((one) => [keyOf(one), one.notifiedAt]));
-  const found = new Map<string, ServiceWarning>();
+  const notified = new Map(before.map((warning) => [keyOf(warning), warning.notifiedAt]));
+  const current = new Map<string, ServiceWarning>();
   for (const machine of check.machines) {
-    for (const warning of warningsOf(machine, check)) {
+    for (const warning of findMachineWarnings(machine, check)) {
       const key = keyOf(warning);
-      if (found.has(key) && warning.isQuiet) continue;
-      found.set(key, { ...warning, instanceId: machine.instanceId, seenAt: now, notifiedAt: notified.get(key) });
+      if (current.has(key) && warning.isQuiet) continue;
+      current.set(key, { ...warning, instanceId: machine.instanceId, seenAt: now, notifiedAt: notified.get(key) });
     }
   }
-  const earlier = before.filter((one) => !found.has(keyOf(one))).flatMap((one) => notFoundAgain(one, check));
-  const all = [...found.values(), ...earlier].slice(0, MAX_WARNINGS);
+  const earlier = before
+    .filter((warning) => !current.has(keyOf(warning)))
+    .flatMap((warning) => judgeUnconfirmedWarning(warning, check));
+  const all = [...current.values(), ...earlier].slice(0, MAX_WARNINGS);
   const isDue = ({ service, victims, isQuiet, isOver, notifiedAt }: ServiceWarning) =>
     notifiedAt === undefined &&
     !isQuiet &&
     !isOver &&
-    [service, ...victims].some((one) => services.get(one)?.isWatched);
-  return { warnings: all.map((one) => (isDue(one) ? { ...one, notifiedAt: now } : one)), due: all.filter(isDue) };
+    [service, ...victims].some((name) => services.get(name)?.isWatched);
+  return {
+    warnings: all.map((warning) => (isDue(warning) ? { ...warning, notifiedAt: now } : warning)),
+    due: all.filter(isDue),
+  };
 }
 
 /** Returns those of the stored warnings that still apply. */

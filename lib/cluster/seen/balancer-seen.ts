@@ -35,9 +35,10 @@ export interface RouteSeen {
    */
   readonly strayRule?: RuleSeen | undefined;
   /**
-   * True if no main rule leads to the target group, but a private URL's extra rule, a rule on another listener, or
-   * somebody else's rule does. After a cluster loses its domain, CloudFormation deletes such a listener, but first
-   * waits for the controller. @default false
+   * True if the service's main rule is gone, but another rule still forwards to the target group: a private URL's extra
+   * rule, somebody else's rule, or a rule on another listener. The last case occurs when a cluster loses its domain,
+   * because CloudFormation waits for the controller before it deletes the old listener.
+   * @default false
    */
   readonly isUsedElsewhere?: boolean | undefined;
   /** The registered targets. If `unread` is set, the list is empty and says nothing. */
@@ -66,7 +67,11 @@ export interface GuardSeen extends RuleSeen {
   readonly id: string;
   /** The target group to which the rule forwards, or `undefined` if the load balancer answers by itself. */
   readonly targetGroupArn: string | undefined;
-  /** True if the rule is on the listener that should now only redirect. @default false */
+  /**
+   * True if the rule is left over on the HTTP listener from before the cluster had a domain. That listener should now
+   * only redirect to HTTPS.
+   * @default false
+   */
   readonly isStray?: boolean;
 }
 

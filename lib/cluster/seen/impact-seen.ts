@@ -2,7 +2,7 @@ import type { ResourcesSeen } from './loads-seen.ts';
 
 /** The machines about which the controller must learn what would stop, before it drains, restarts or replaces them. */
 export interface ImpactQuestion {
-  /** The machines that the plan would disrupt. */
+  /** The machines that the controller is about to drain, restart or replace. */
   readonly instanceIds: readonly string[];
   /** The disrupted machines that would be replaced, so that EC2 must allow the launch of a new machine. */
   readonly replacedIds: readonly string[];
@@ -34,7 +34,9 @@ export interface MachineImpactSeen {
 export interface LocalCopies {
   /** The names of the local volumes that are not empty. */
   readonly volumes: readonly string[];
-  /** The images that the machine still has although their registry lacks them. */
+  /**
+   * The container images of services that are still on the machine's disk, although their registry no longer has them.
+   */
   readonly images: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 import type { Timestamp } from '../../base/time.ts';
 
-/** The jobs of the Swarm and their runs, as one manager lists them (the document `jobs`). */
+/** The Swarm's cron jobs and their runs, as one manager reports them through the SSM document `jobs`. */
 export interface JobList {
   /**
    * The services with a cron schedule, the oldest first. A report that is too long drops the newest, which happens only

@@ -250,7 +250,8 @@ export interface MachineProbe {
   /** False if `nodes` has only the first page of a list that is too long for one report. That page has all managers. */
   readonly nodesComplete: boolean;
   /**
-   * A manager's list of the services with a label for moving their tasks. `unknown` if the manager could not list them.
+   * From a manager: the services whose labels let the controller move their tasks, or give them a URL. `unknown` if the
+   * manager could not list the services.
    */
   readonly services?: ServicesSeen | 'unknown' | undefined;
   /**

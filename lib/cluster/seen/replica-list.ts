@@ -1,7 +1,7 @@
 import type { ReplicaFacts } from '../replicas/labels.ts';
 import type { NetworkUse } from '../services/network-use.ts';
 
-/** The services with a label for replicas, as one manager lists them (the document `replicas`). */
+/** The services whose labels ask for autoscaling, as one manager reports them through the SSM document `replicas`. */
 export interface ReplicaList {
   /** The services that scale with their CPU use, the oldest first. */
   readonly services: readonly FollowingService[];

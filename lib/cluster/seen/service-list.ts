@@ -43,7 +43,7 @@ export interface ListedService {
   readonly isStarting: boolean;
   /** False if the service has the label `everswarm.notify=false`. */
   readonly isWatched: boolean;
-  /** A task has just exited with 0, and Swarm has started it again at once. */
+  /** True if one of the service's tasks has just exited with 0, and Swarm has started it again at once. */
   readonly repeats?: true;
   /** True if all tasks of the service ran until a machine went down a few seconds ago. */
   readonly wasJustWhole?: true;
@@ -91,7 +91,10 @@ export interface FailedStart {
   readonly vxlans: readonly number[];
 }
 
-/** A machine's own claim about whether it can start tasks (the document `start-trial`). */
+/**
+ * The result of testing whether a machine can start tasks, as the machine itself reports it through the SSM document
+ * `start-trial`.
+ */
 export interface StartTrial {
   /** What became of a container that needs no registry, volume, port, network or log server. */
   readonly container: 'started' | 'failed' | 'unknown';

@@ -17,18 +17,23 @@ import {
  * The durations that decide when people are told that a service is down or back. Most are ten seconds short of whole
  * minutes, because the controller checks about once a minute.
  */
-const WATCH = {
+const ALERT_TIMES = {
   /** A service counts as down when its problem, such as missing tasks, has lasted this long. */
   lasting: 110 * SECOND,
   /** A service is back when it has worked for this long. */
   calm: 170 * SECOND,
-  /** A service whose last failure is this old has not failed since the previous check. */
+  /**
+   * If a service's last task failure is at least this old, no task has failed since the controller's previous check.
+   */
   quiet: 50 * SECOND,
   /**
    * A `Service Down` or `Service Back` event also names the services whose own event would come up to this much later.
    */
   together: MINUTE,
-  /** An event about trouble that is younger than this waits one check for other services that are about to join it. */
+  /**
+   * If the services of a `Service Down` or `Service Back` event began to fail less than this long ago, the event may
+   * wait for one more check, so that it can also name other services that are almost due.
+   */
   fresh: 140 * SECOND,
   /**
    * How long a running deployment or rollout may delay the message about a failing service. With the minute before the
@@ -43,9 +48,12 @@ const WATCH = {
 const REQUIRED_CHECKS = 3;
 /** If two checks are further apart than this, the service may have worked between them. */
 const MAX_GAP_BETWEEN_CHECKS = 150 * SECOND;
-/** Two checks may place the same task failure this far apart, because a manager's list takes a while to arrive. */
+/**
+ * How much the computed time of one task failure may differ between two checks. A manager reports only the failure's
+ * age, and its report takes a while to arrive.
+ */
 const FAILURE_TIME_TOLERANCE = 15 * SECOND;
-/** The record of more services would not fit into one DynamoDB item. */
+/** The maximum number of failing services that the controller remembers. More would not fit into one DynamoDB item. */
 const MAX_WATCHED_SERVICES = 1_000;
 
 /** What one check of the services found. */
@@ -65,7 +73,7 @@ export interface ServicesCheck {
 export interface ServicesVerdict {
   /** The services to remember for the next check, sorted by name. */
   readonly services: readonly WatchedService[];
-  /** The services for a `Service Down` event. */
+  /** The services that have gone down, and that a `Service Down` event should name now. */
   readonly down: readonly WatchedService[];
   /** The services for a `Service Back` event. The `why` of each service says how its trouble ended. */
   readonly back: readonly WatchedService[];
@@ -77,7 +85,10 @@ type EventReadiness =
   | 'causesEvent'
   /** The service is named if another service causes an event, but it causes no event itself. */
   | 'joinsEvent'
-  /** The service can join an event after one more check, because two checks may have hit two short troubles. */
+  /**
+   * The service has failed in two checks, which may have been two unrelated short outages. After one more failed check,
+   * it can be named in another service's event.
+   */
   | 'needsAnotherCheck'
   | 'notReady';
 
@@ -108,7 +119,7 @@ interface SymptomaticService {
 export function judgeServices(before: readonly WatchedService[], check: ServicesCheck): ServicesVerdict {
   const listed = new Map(check.list.services.map((service) => [service.name, service]));
   const known = new Map(before.map((service) => [service.name, service]));
-  // The services that are watched already come first, so that the limit drops none of them.
+  // The services that were failing before come first, so that `MAX_WATCHED_SERVICES` never drops one of them.
   const judgements = [...new Set([...known.keys(), ...listed.keys()])]
     .flatMap((name) => judgeService(known.get(name), listed.get(name), check) ?? [])
     .slice(0, MAX_WATCHED_SERVICES)
@@ -138,7 +149,7 @@ function chooseServicesForEvent(judgements: readonly ServiceJudgement[], now: Ti
   if (causing.length === 0) return new Set();
 
   const areOthersAboutToJoin = judgements.some(({ readiness }) => readiness === 'needsAnotherCheck');
-  const canWait = causing.every(({ watched, isReported }) => !isReported && now - watched.since < WATCH.fresh);
+  const canWait = causing.every(({ watched, isReported }) => !isReported && now - watched.since < ALERT_TIMES.fresh);
   if (areOthersAboutToJoin && canWait) return new Set();
 
   const isNamed = (judgement: ServiceJudgement): boolean => {
@@ -150,12 +161,12 @@ function chooseServicesForEvent(judgements: readonly ServiceJudgement[], now: Ti
 
 /** Two services with the same kind of problem for the same time probably share a cause, so an event names both. */
 function isEquallyDown({ watched: a }: ServiceJudgement, { watched: b }: ServiceJudgement): boolean {
-  return a.kind === b.kind && a.since <= b.since + WATCH.together;
+  return a.kind === b.kind && a.since <= b.since + ALERT_TIMES.together;
 }
 
 function rateByDuration(lasted: Milliseconds, needed: Milliseconds): EventReadiness {
   if (lasted >= needed) return 'causesEvent';
-  return lasted >= needed - WATCH.together ? 'joinsEvent' : 'notReady';
+  return lasted >= needed - ALERT_TIMES.together ? 'joinsEvent' : 'notReady';
 }
 
 /**
@@ -185,7 +196,8 @@ function judgeService(
   if (!service.isWatched) return judgeRecovery(before, 'its label opts out of messages', check.now);
 
   const isUrlDead = service.visits ? hasDeadSite(service.visits) : check.hasDeadAddress(service.name);
-  // A long gap between two troubles must not count as the pace of a crash loop, because that would delay `Service Back`.
+  // If the service was reported down and its crash loop is over, the old task failures are ignored. Otherwise the long
+  // gap between two outages would look like a slow crash loop, and would delay `Service Back`.
   const hasLoopEnded = before?.toldAt !== undefined && isCrashLoopOver(service);
   const symptom = findServiceSymptom(hasLoopEnded ? { ...service, failures: [] } : service, isUrlDead);
   if (symptom !== undefined) return judgeSymptom(before, { service, symptom }, check);
@@ -195,14 +207,17 @@ function judgeService(
   }
   if (before?.kind === 'address' && isUrlDead === undefined) return keepUnchanged(before);
   if (before?.toldAt !== undefined) return judgeWorkingAgain(before, service, check.now);
-  // The service works now, but a crash loop still counts: each deployment gives it a new task, which works for a
-  // moment.
+  // The service has no problem at this moment, but its recent task failures still count as a crash loop. Each
+  // deployment gives a crashing service a new task, which works for a moment.
   if (findCrashLoop(service).length > 0)
-    return judgeSuspect(before, { service, symptom: describeCrashLoop(service) }, check);
+    return judgeUnreportedFailure(before, { service, symptom: describeCrashLoop(service) }, check);
   return judgeEarlySlowLoop(service, check.now);
 }
 
-/** A service that the list lacks was removed, unless the manager had to cut the list short. */
+/**
+ * Judges a service that was failing, and that the manager no longer lists. It counts as removed, unless the manager's
+ * list was truncated.
+ */
 function judgeUnlistedService(before: WatchedService | undefined, check: ServicesCheck): ServiceJudgement | undefined {
   const { services, total, hasAllSuspects } = check.list;
   if (services.length >= total) return judgeRecovery(before, 'it was removed', check.now);
@@ -217,8 +232,10 @@ function judgeSymptom(
   check: ServicesCheck,
 ): ServiceJudgement {
   if (before?.toldAt !== undefined) {
-    const checks = symptom.kind === 'crashes' && isQuiet(service) ? countOneMoreCheck(before) : undefined;
-    // A later deployment makes the advice of the failed release obsolete.
+    const checks =
+      symptom.kind === 'crashes' && hasWorkedSinceLastCheck(service) ? countOneMoreCheck(before) : undefined;
+    // True if the service was deployed again after a failed release had left it down. The command that this release
+    // recommended (`rescue`) is then obsolete.
     const isRedeployed = before.rescue !== undefined && service.changedFor < check.now - before.toldAt;
     return {
       watched: { ...before, ...symptom, worksSince: undefined, checks, ...(isRedeployed && { rescue: undefined }) },
@@ -226,10 +243,11 @@ function judgeSymptom(
     };
   }
 
-  // If the previous check found all tasks running, a crash loop has ended before this trouble began.
+  // True if the service's earlier problem was a crash loop that ended before the current problem began. That is so if
+  // the loop's failures are too old, or if the previous check found all tasks running.
   const isAfterLoop = before?.kind !== symptom.kind && (isCrashLoopOver(service) || before?.worksSince !== undefined);
   const isNewTrouble = hasCaughtUp(before, service) || isAfterLoop;
-  const judgement = judgeSuspect(isNewTrouble ? undefined : before, { service, symptom }, check);
+  const judgement = judgeUnreportedFailure(isNewTrouble ? undefined : before, { service, symptom }, check);
   if (judgement.readiness === 'causesEvent') return judgement;
   return { ...judgement, readiness: judgeEarlySlowLoop(service, check.now)?.readiness ?? judgement.readiness };
 }
@@ -244,9 +262,10 @@ function judgeWorkingAgain(
   const hasFailedAgain = failedAt > (before.worksSince ?? -Infinity) + FAILURE_TIME_TOLERANCE;
   if (!hasFailedAgain) return judgeRecovery(before, 'it works again', now);
 
-  // A crash loop has ended with its last failure, although that shows only later.
+  // After a crash loop, the service counts as working since its last task failure, although the end of the loop only
+  // shows later.
   const worksSince = before.kind === 'crashes' ? failedAt : now;
-  const checks = before.worksSince === undefined && isQuiet(service) ? before.checks : 0;
+  const checks = before.worksSince === undefined && hasWorkedSinceLastCheck(service) ? before.checks : 0;
   return judgeRecovery({ ...before, worksSince, checks }, 'it works again', now);
 }
 
@@ -254,8 +273,8 @@ function judgeWorkingAgain(
  * True if all tasks run and none has failed since the previous check. A crash loop may still continue, but if it turns
  * out to be over, this check counts towards `Service Back`.
  */
-function isQuiet({ running, wanted, failures: [newest = 0] }: ListedService): boolean {
-  return running >= wanted && newest >= WATCH.quiet;
+function hasWorkedSinceLastCheck({ running, wanted, failures: [newest = 0] }: ListedService): boolean {
+  return running >= wanted && newest >= ALERT_TIMES.quiet;
 }
 
 /**
@@ -270,9 +289,10 @@ function countChecks(
   const checks = countOneMoreCheck(before);
   const seenAt = before === undefined ? now : before.seenAt;
   if (seenAt === undefined) return { checks };
-  // If the previous check found all tasks running, and no task failed for a long time after it, this loop may be new.
-  const mayHaveRested = (loopBeganAt ?? 0) - (before?.worksSince ?? now) >= WATCH.lasting;
-  return now - seenAt > MAX_GAP_BETWEEN_CHECKS || mayHaveRested ? { checks: 1 } : { checks, seenAt: now };
+  // True if the current crash loop may be a new one: the previous check found all tasks running, and no task failed for
+  // a long time after it. The count of checks then starts again.
+  const mayBeNewLoop = (loopBeganAt ?? 0) - (before?.worksSince ?? now) >= ALERT_TIMES.lasting;
+  return now - seenAt > MAX_GAP_BETWEEN_CHECKS || mayBeNewLoop ? { checks: 1 } : { checks, seenAt: now };
 }
 
 /** Returns the time of the oldest failure, or `undefined` if there are no failures. */
@@ -287,12 +307,15 @@ function findStartOfLoop(failureAges: readonly Milliseconds[], now: Timestamp): 
 function hasCaughtUp(before: WatchedService | undefined, service: ListedService): boolean {
   if (before?.kind !== 'tasks') return false;
   const { running, isStarting, wasJustWhole, failures } = service;
-  const hasFailedLately = failures.some((age) => age < WATCH.calm);
+  const hasFailedLately = failures.some((age) => age < ALERT_TIMES.calm);
   if (wasJustWhole && !hasFailedLately) return true;
   return isStarting && running >= (before.wanted ?? Infinity);
 }
 
-/** Counts towards `Service Back` for a service whose trouble has ended. A service that no event named is forgotten. */
+/**
+ * Judges a service whose problem has ended, and decides whether it has worked long enough for a `Service Back` event.
+ * Returns `undefined`, so that the service is forgotten, if it was never reported down.
+ */
 function judgeRecovery(
   before: WatchedService | undefined,
   ending: string,
@@ -301,28 +324,29 @@ function judgeRecovery(
   if (before?.toldAt === undefined) return undefined;
   const { worksSince = now } = before;
   const checks = before.worksSince === undefined ? 1 : countOneMoreCheck(before);
-  const readiness = limitByChecks(rateByDuration(now - worksSince, WATCH.calm), checks);
+  const readiness = limitByChecks(rateByDuration(now - worksSince, ALERT_TIMES.calm), checks);
   return { watched: { ...before, worksSince, checks }, readiness, ending };
 }
 
 /** A failing service that people have not been notified of yet. */
-interface Suspect extends SymptomaticService {
+interface UnreportedFailure extends SymptomaticService {
   /** The ages of the task failures in the current crash loop, the newest first. Empty without a crash loop. */
   readonly loop: readonly Milliseconds[];
   readonly watched: WatchedService & { readonly checks: number };
 }
 
 /** Adds this check to the stored record of a failing service. */
-function recordSuspect(
+function recordUnreportedFailure(
   before: WatchedService | undefined,
   { service, symptom }: SymptomaticService,
   { now, isRollingOut }: ServicesCheck,
-): Suspect {
+): UnreportedFailure {
   const loop = symptom.kind === 'crashes' ? keepLatestFailures(findCrashLoop(service)) : [];
   const [newestFailureAge = 0] = loop;
   const since = before?.since ?? now - (loop.at(-1) ?? 0);
   const counted = countChecks(now, before, findStartOfLoop(loop, now));
-  // After a gap in the checks, an earlier rollout no longer explains the service's problem, because that may be new.
+  // Whether a rollout that moves the service's tasks explains the problem. This is decided again whenever the count of
+  // checks starts at 1, because after a gap in the checks the problem may be a new one.
   const isMoved = counted.checks === 1 ? isRollingOut && service.isStarting : before?.isMoved === true;
   const runsBetweenCrashes = loop.length > 0 && service.running >= service.wanted;
   const watched = {
@@ -338,28 +362,31 @@ function recordSuspect(
 }
 
 /** Decides whether a failing service that people have not been notified of yet should now cause `Service Down`. */
-function judgeSuspect(
+function judgeUnreportedFailure(
   before: WatchedService | undefined,
   symptomatic: SymptomaticService,
   check: ServicesCheck,
 ): ServiceJudgement {
-  const suspect = recordSuspect(before, symptomatic, check);
-  const { service, symptom, loop, watched } = suspect;
+  const failure = recordUnreportedFailure(before, symptomatic, check);
+  const { service, symptom, loop, watched } = failure;
   const [newestFailureAge = 0] = loop;
-  // A crash loop that has ended is forgotten. Otherwise the next failures would seem to have lasted since this loop.
-  const hasLoopEnded = loop.length > 0 && isCrashLoopOver(service) && newestFailureAge >= WATCH.calm;
+  // A service whose crash loop has ended is forgotten. Otherwise its next task failures would seem to be part of one
+  // long outage since that loop.
+  const hasLoopEnded = loop.length > 0 && isCrashLoopOver(service) && newestFailureAge >= ALERT_TIMES.calm;
   if (hasLoopEnded) return { watched, readiness: 'notReady', isTransient: true };
   // If a command such as `deploy` has also found the service down, send the event at once, even during a deployment.
   if (check.reportedDown?.has(service.name)) return { watched, readiness: 'causesEvent', isReported: true };
 
   const age = check.now - watched.since;
-  // After a gap in the checks, a deployment from before the gap no longer explains the service's problem.
+  // How long the problem has been watched without interruption. It is 0 after a gap in the checks, so that a deployment
+  // from before the gap no longer explains the problem.
   const seenFor = watched.seenAt === undefined ? 0 : age;
-  const hasExcuse = age < WATCH.excuse && (watched.isMoved === true || isBeingDeployed(service, symptom, seenFor));
-  if (!hasExcuse) return { watched, readiness: rateSuspect(suspect, age) };
+  const mayBeDeployment =
+    age < ALERT_TIMES.excuse && (watched.isMoved === true || isBeingDeployed(service, symptom, seenFor));
+  if (!mayBeDeployment) return { watched, readiness: rateUnreportedFailure(failure, age) };
 
   const isDownNow = service.running < service.wanted || symptom.kind === 'address';
-  const isExcused = isDownNow && watched.checks >= REQUIRED_CHECKS && age >= WATCH.lasting;
+  const isExcused = isDownNow && watched.checks >= REQUIRED_CHECKS && age >= ALERT_TIMES.lasting;
   return { watched, readiness: 'notReady', isExcused };
 }
 
@@ -367,26 +394,35 @@ function judgeSuspect(
  * Decides whether a service that fails outside a deployment has failed long enough for a `Service Down` event. Either
  * the controller's own checks or the times of task failures that Swarm has recorded can show that.
  */
-function rateSuspect({ service, loop, watched: { checks } }: Suspect, age: Milliseconds): EventReadiness {
+function rateUnreportedFailure(
+  { service, loop, watched: { checks } }: UnreportedFailure,
+  age: Milliseconds,
+): EventReadiness {
   const [newestFailureAge = 0] = loop;
   const isLooping = loop.length > 0;
-  // While a crashing task runs, only its failures show how long the loop has lasted.
+  // How long the problem is known to have lasted. While all tasks of a crash loop run, the time since the last task
+  // failure doesn't count, because the loop may be over.
   const lasted = service.running < service.wanted ? age : age - newestFailureAge;
-  const byChecks = limitByChecks(rateByDuration(lasted, WATCH.lasting), isLooping ? checks + 1 : checks);
+  const byChecks = limitByChecks(rateByDuration(lasted, ALERT_TIMES.lasting), isLooping ? checks + 1 : checks);
   if (byChecks === 'joinsEvent' && !isLooping && checks < REQUIRED_CHECKS) return 'needsAnotherCheck';
 
-  // Swarm has recorded the times of the failures, so they need no confirmation by further checks.
-  const byFailures = rateByDuration((loop.at(-1) ?? 0) - newestFailureAge, WATCH.lasting);
+  // The time between a crash loop's first and last task failure can be enough for an event by itself. Swarm has
+  // recorded those times, so the controller needn't confirm them with further checks.
+  const byFailures = rateByDuration((loop.at(-1) ?? 0) - newestFailureAge, ALERT_TIMES.lasting);
   return byFailures === 'causesEvent' || byChecks === 'notReady' ? byFailures : byChecks;
 }
 
-/** A slow crash loop that lacks only its third failure joins other services' event, as the cause is probably shared. */
+/**
+ * Judges a service whose tasks have failed twice and far apart, which is one failure short of a crash loop. It causes
+ * no `Service Down` event, but is named in another service's event, because the cause is probably shared.
+ */
 function judgeEarlySlowLoop(service: ListedService, now: Timestamp): ServiceJudgement | undefined {
   const loop = findCrashLoop(service, 2);
-  // The long gap after an earlier fast loop is not the pace of a slow loop.
+  // The ages of the last two task failures. Failures of an earlier, fast crash loop are dropped, because the long gap
+  // after them would look like the pace of a slow loop.
   const [newest = 0, older = 0] = loop.length > 2 ? keepLatestFailures(loop) : loop;
-  const hasExcuse = service.isUpdating || seemsFixed(service);
-  if (hasExcuse || rateByDuration(older - newest, WATCH.lasting) === 'notReady') return undefined;
+  const mayBeDeployment = service.isUpdating || seemsFixed(service);
+  if (mayBeDeployment || rateByDuration(older - newest, ALERT_TIMES.lasting) === 'notReady') return undefined;
   const watched = { name: service.name, ...describeCrashLoop(service), since: now - older };
   return { watched, readiness: 'joinsEvent', isTransient: true };
 }
@@ -396,5 +432,5 @@ function judgeEarlySlowLoop(service: ListedService, now: Timestamp): ServiceJudg
  */
 function isBeingDeployed(service: ListedService, { kind }: ServiceSymptom, symptomAge: Milliseconds): boolean {
   if (service.isUpdating || (kind === 'crashes' && seemsFixed(service))) return true;
-  return service.changedFor <= symptomAge + WATCH.deployment && (service.isStarting || kind === 'address');
+  return service.changedFor <= symptomAge + ALERT_TIMES.deployment && (service.isStarting || kind === 'address');
 }

@@ -6,7 +6,10 @@ import type { ServiceList } from '../seen/service-list.ts';
 import { takeWithinBytes } from '../stored.ts';
 import type { KnownServices } from './records.ts';
 
-/** Every run of the controller reads the stored list of services, so the list is limited to about 100 services. */
+/**
+ * How many bytes the stored list of services may take, which views show while no manager answers. About 100 services
+ * fit. The list must stay small, because every run of the controller reads it.
+ */
 const MAX_BYTES = 10_000;
 /** How often an unchanged list of services is stored again with a new time. */
 const RENEW_INTERVAL = 5 * MINUTE;
@@ -17,20 +20,20 @@ const RENEW_INTERVAL = 5 * MINUTE;
  */
 export function updateKnownServices(cluster: Cluster, list: ServiceList, now: number): KnownServices | undefined {
   const before = cluster.records.watch?.known;
-  const earlier = new Map(before?.services.map((one) => [one.name, one]));
+  const earlier = new Map(before?.services.map((entry) => [entry.name, entry]));
   const addresses = cluster.serviceAddresses?.addresses;
   const volumes = volumesByService(cluster);
   const all = list.services
     .filter(({ follows, wanted }) => follows !== 'clock' && wanted > 0)
     .map(({ name, running, wanted, visits }) => {
       const address = addresses ? addresses.find(({ service }) => service === name) : earlier.get(name)?.address;
-      const own = volumes ? volumes.get(name) : earlier.get(name)?.volumes;
+      const serviceVolumes = volumes ? volumes.get(name) : earlier.get(name)?.volumes;
       return {
         name,
         running,
         wanted,
         address: address && { hosts: address.hosts, path: address.path },
-        volumes: own ?? [],
+        volumes: serviceVolumes ?? [],
         ...(visits && { sites: visits.map(({ url }) => url) }),
       };
     })

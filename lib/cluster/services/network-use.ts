@@ -35,13 +35,16 @@ export function countNetworkCapacity({ blocks }: NetworkUse): number {
   return sizes.reduce((sum, size) => sum + Math.max(0, size - 3), 0);
 }
 
-/** Every machine joins the ingress network, but joins another overlay network only if it runs a task there. */
-function machinesIn({ isIngress, machines, tasks }: NetworkUse): number {
+/**
+ * Counts the machines that may take an IP address in an overlay network. Every machine joins the ingress network, but
+ * joins another overlay network only if it runs a task there.
+ */
+function countAttachedMachines({ isIngress, machines, tasks }: NetworkUse): number {
   return isIngress ? machines : Math.min(machines, tasks);
 }
 
 export function countUsedIpAddresses(network: NetworkUse): number {
-  return network.services + network.tasks + machinesIn(network);
+  return network.services + network.tasks + countAttachedMachines(network);
 }
 
 /**
@@ -50,7 +53,7 @@ export function countUsedIpAddresses(network: NetworkUse): number {
  * be replaced at once.
  */
 export function countNeededIpAddresses(network: NetworkUse): number {
-  return countUsedIpAddresses(network) + Math.ceil((network.tasks + machinesIn(network)) / 2);
+  return countUsedIpAddresses(network) + Math.ceil((network.tasks + countAttachedMachines(network)) / 2);
 }
 
 /** Counts how many of the wanted additional tasks fit into the network without using its reserve. */
@@ -66,7 +69,11 @@ export function countFittingTasks(network: NetworkUse, wanted: number): number {
  */
 export function describeIpAddressNeed(network: NetworkUse): string {
   const { name, services, tasks } = network;
-  const users = [counted(services, 'service'), counted(tasks, 'task'), counted(machinesIn(network), 'machine')];
+  const users = [
+    counted(services, 'service'),
+    counted(tasks, 'task'),
+    counted(countAttachedMachines(network), 'machine'),
+  ];
   return (
     `${countNeededIpAddresses(network)} of the ${countNetworkCapacity(network)} IP addresses of the network ${name} ` +
     `(${users.join(', ')}, and ${countNeededIpAddresses(network) - countUsedIpAddresses(network)} ` +

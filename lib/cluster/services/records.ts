@@ -19,11 +19,14 @@ const WATCHED_SERVICE = z.object({
   why: z.string(),
   /** When the controller first saw the service fail, or when the crash loop began. */
   since: time,
-  /** How many checks have seen the service fail or, once people were notified, work again. At most three. */
+  /**
+   * How many of the controller's checks have confirmed the service's state, counted up to three. Before the `Service
+   * Down` event, these are checks in which it failed. Afterwards, they are checks in which it worked again.
+   */
   checks: count.optional(),
   /**
-   * When a check last saw the service fail. `undefined` after a long time without checks, and once people were
-   * notified.
+   * When the controller last saw the service fail. `undefined` after a long gap between the controller's checks, and
+   * after the `Service Down` event.
    */
   seenAt: time.optional(),
   /** True if the service's problem began while a rollout moved its tasks. */
@@ -35,8 +38,8 @@ const WATCHED_SERVICE = z.object({
   /** When the event `Service Down` named the service. `undefined` while the trouble may still end by itself. */
   toldAt: time.optional(),
   /**
-   * Since when the service works again or, before people are notified, when its crash loop last failed. `undefined`
-   * while the service fails.
+   * Since when the service has been working again, or `undefined` while it fails. Before the `Service Down` event, this
+   * is set only between the crashes of a crash loop, to the time of the last crash.
    */
   worksSince: time.optional(),
 });
@@ -68,7 +71,10 @@ export const WATCH = z.object({
   /** Counts the writes from 1, so that only one of two concurrent controller runs stores its verdict. @default 0 */
   revision: count.optional(),
   services: z.array(WATCHED_SERVICE),
-  /** The last list of the services. @default none */
+  /**
+   * The services as a manager last listed them, which views show while no manager answers.
+   * @default none
+   */
   known: KNOWN_SERVICES.optional(),
   /** The machines on which tasks have failed to start. @default none */
   machines: z.array(WATCHED_MACHINE).optional(),

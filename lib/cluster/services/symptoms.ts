@@ -19,13 +19,16 @@ export interface ServiceSymptom {
 }
 
 /** Task failures that are further apart than this don't belong to one crash loop. */
-const LOOP_WITHIN = 10 * MINUTE;
-/** A crash loop is over when its next failure is this much later than the loop's pace suggests. */
-const OVERDUE = 30 * SECOND;
+const MAX_LOOP_SPAN = 10 * MINUTE;
+/**
+ * How late a crash loop's next task failure may be before the loop counts as over. This is added to one and a half
+ * times the mean gap between the loop's failures.
+ */
+const LOOP_END_MARGIN = 30 * SECOND;
 /**
  * A gap between two task failures separates two crash loops if it is four times the neighbouring gap, plus this much.
  */
-const MUCH_LONGER = MINUTE;
+const LOOP_GAP_MARGIN = MINUTE;
 
 /**
  * Returns the ages of the task failures in a continuing crash loop, the newest first, or an empty list without a loop.
@@ -33,16 +36,17 @@ const MUCH_LONGER = MINUTE;
  */
 export function findCrashLoop({ failures }: ListedService, minFailures = 3): readonly number[] {
   const [newest = 0] = failures;
-  const loop = failures.filter((age) => age - newest <= LOOP_WITHIN);
-  // The pace is the mean gap, because a single gap may be a time without a leader, in which no task starts.
+  const loop = failures.filter((age) => age - newest <= MAX_LOOP_SPAN);
+  // The mean gap between the task failures. A single gap would mislead, because it may include a time in which the
+  // Swarm had no leader and started no task.
   const pace = ((loop.at(-1) ?? 0) - newest) / Math.max(1, loop.length - 1);
-  return loop.length >= minFailures && newest <= pace * 1.5 + OVERDUE ? loop : [];
+  return loop.length >= minFailures && newest <= pace * 1.5 + LOOP_END_MARGIN ? loop : [];
 }
 
 /** Drops the failures before a much longer gap, because they belong to an earlier trouble. */
 export function keepLatestFailures(loop: readonly number[]): readonly number[] {
   const [newest = 0, middle = 0, oldest = 0] = loop;
-  const isMuchLonger = (gap: number, other: number) => gap > 4 * other + MUCH_LONGER;
+  const isMuchLonger = (gap: number, other: number) => gap > 4 * other + LOOP_GAP_MARGIN;
   if (isMuchLonger(middle - newest, oldest - middle)) return loop.slice(0, 1);
   return isMuchLonger(oldest - middle, middle - newest) ? loop.slice(0, 2) : loop;
 }
@@ -88,7 +92,7 @@ function describeMissingTasks(service: ListedService): ServiceSymptom {
   if (service.lacksIpAddress) return lack('no-ip-address', NO_IP_ADDRESS);
   if (unplaced > 0) return lack('no-suitable-machine', `no machine is suitable for ${unplaced}`);
   if (lastEnd === undefined || service.isStarting) return { kind: 'tasks', cause: 'tasks-missing', why: count };
-  return lack(findFailureCause(service), `the last one failed: ${failureInWords(service)}`);
+  return lack(findFailureCause(service), `the last one failed: ${describeLastFailure(service)}`);
 }
 
 function findFailureCause({ lastEnd, failsOn = [] }: ListedService): ServiceCause {
@@ -97,7 +101,10 @@ function findFailureCause({ lastEnd, failsOn = [] }: ListedService): ServiceCaus
   return lastEnd === 'unhealthy' ? 'unhealthy' : 'exits';
 }
 
-/** With an HTTP status or a timeout, the request has passed the proxy. Any other answer comes from the proxy itself. */
+/**
+ * Decides whether the service or the proxy is to blame for a failed HTTP request to a site. With an HTTP status or a
+ * timeout, the request has passed the proxy. Any other answer comes from the proxy itself.
+ */
 function findVisitCause({ answer }: SiteVisit): ServiceCause {
   return typeof answer === 'number' || answer === 'silent' ? 'no-answer' : 'proxy';
 }
@@ -106,7 +113,7 @@ export function describeCrashLoop(service: ListedService): ServiceSymptom {
   return {
     kind: 'crashes',
     cause: findFailureCause(service),
-    why: `its tasks fail again and again (${failureInWords(service)})`,
+    why: `its tasks fail again and again (${describeLastFailure(service)})`,
   };
 }
 
@@ -117,22 +124,22 @@ export const KILLED = 137;
 /** Explains exit code 137. Docker itself kills only unhealthy and unwanted tasks, which are reported in other ways. */
 export const NO_MEMORY = 'killed, probably because it ran out of memory';
 
-function failureInWords({ lastEnd, failsOn = [] }: ListedService): string {
-  if (failsOn.length === 0) return endInWords(lastEnd);
+function describeLastFailure({ lastEnd, failsOn = [] }: ListedService): string {
+  if (failsOn.length === 0) return describeTaskEnd(lastEnd);
   const where = `${NO_START} on ${shortList(failsOn)}`;
-  return lastEnd === 'rejected' ? where : `${endInWords(lastEnd)}; ${where}`;
+  return lastEnd === 'rejected' ? where : `${describeTaskEnd(lastEnd)}; ${where}`;
 }
 
 /** Adds the machines on which the service's tasks don't start, so that messages can name them (Safety 39). */
 export function withMachineNames({ swarm }: Pick<Cluster, 'swarm'>, service: ListedService): ListedService {
   if (service.failedStarts === undefined || swarm.kind !== 'quorum') return service;
-  // A start that hangs has the age 0. It is left out, because it may only be slow.
+  // Only task starts that have failed count. A start that hangs, which is reported with the age 0, may only be slow.
   const failed = service.failedStarts.filter(({ age }) => age > 0);
   const failsOn = failed.flatMap(({ nodeId }) => swarm.machines.get(nodeId) ?? []);
   return { ...service, failsOn: failsOn.sort() };
 }
 
-function endInWords(end: ListedService['lastEnd']): string {
+function describeTaskEnd(end: ListedService['lastEnd']): string {
   if (end === KILLED) return `exit code ${end}: ${NO_MEMORY}`;
   if (typeof end === 'number') return `exit code ${end}`;
   return end === 'unhealthy' ? 'the health check fails' : NO_START;
@@ -163,13 +170,14 @@ export function createDeadUrlCheck(
 ): (service: string) => boolean | undefined {
   if (balancer === undefined) return () => false;
   if (!balancer.seen || serviceAddresses === undefined) return () => undefined;
-  const isCut = swarm.kind === 'quorum' && swarm.services?.isCut === true;
+  const isListTruncated = swarm.kind === 'quorum' && swarm.services?.isCut === true;
   const addressed = new Set(serviceAddresses.addresses.map(({ service }) => service));
   const routeOf = createRouteFinder({ serviceAddresses, swarm, observation }, balancer);
   return (service) => {
-    if (!addressed.has(service)) return isCut ? undefined : false;
+    if (!addressed.has(service)) return isListTruncated ? undefined : false;
     const route = routeOf(service);
-    // A missing route is not the service's trouble, because the planner reports each route that it can't create.
+    // A service without a load balancer rule doesn't count as down here, because the controller separately reports each
+    // rule that it can't create.
     if (route === undefined) return false;
     if (route.unread !== undefined) return undefined;
     const states = new Set(route.targets.map(({ state }) => state));

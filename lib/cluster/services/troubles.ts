@@ -68,18 +68,18 @@ export function listServiceHealth(
   cluster: Pick<PlanInput, 'records'> & AddressFacts,
   services: readonly ListedService[],
 ): readonly ServiceHealth[] {
-  const troubles = new Map(listServiceTroubles(cluster).map((one) => [one.name, one]));
+  const troubles = new Map(listServiceTroubles(cluster).map((trouble) => [trouble.name, trouble]));
   const hasDeadAddress = createDeadUrlCheck(cluster);
   const rank = ({ trouble, symptom }: ServiceHealth) => {
     if (trouble) return 0;
     return symptom ? 1 : 2;
   };
   return services
-    .map((one) => withMachineNames(cluster, one))
-    .map((one) => ({
-      ...one,
-      trouble: troubles.get(one.name),
-      symptom: findServiceSymptom(one, hasDeadAddress(one.name)),
+    .map((service) => withMachineNames(cluster, service))
+    .map((service) => ({
+      ...service,
+      trouble: troubles.get(service.name),
+      symptom: findServiceSymptom(service, hasDeadAddress(service.name)),
     }))
     .sort((a, b) => rank(a) - rank(b) || compareText(a.name, b.name));
 }

@@ -41,16 +41,16 @@ export function listStartFaults({ records, instancesById }: Cluster): readonly S
     const { instanceId, services, finding } = watched;
     const instance = instancesById.get(instanceId);
     if (finding === 'none' || instance === undefined || !isLive(instance)) return [];
-    const found = `tasks of ${shortList(services)} can't start on ${instanceId}: ${FINDINGS[finding]}`;
+    const problem = `tasks of ${shortList(services)} can't start on ${instanceId}: ${FINDINGS[finding]}`;
     const advice = `the controller changes nothing; run "everswarm ps ${services[0]}" for Docker's error`;
-    const reason = isStartFaultProven(watched) ? found : `${found}; ${advice}`;
+    const reason = isStartFaultProven(watched) ? problem : `${problem}; ${advice}`;
     return [{ ...watched, name: instance.logicalId ?? instanceId, reason }];
   });
   return faults.sort((a, b) => a.since - b.since);
 }
 
 export function hasProvenFault({ records }: Cluster, instanceId: string | undefined): boolean {
-  return isStartFaultProven(records.watch?.machines?.find((one) => one.instanceId === instanceId));
+  return isStartFaultProven(records.watch?.machines?.find((watched) => watched.instanceId === instanceId));
 }
 
 /** True while the controller drains the machine in order to restart, reboot or replace it. */

@@ -23,9 +23,9 @@ export interface StartSuspect {
 
 /** Finds the machines with failed task starts, and those with a proven fault, to which Swarm may give no more tasks. */
 export function findStartSuspects(cluster: ClusterWithQuorum, list: ServiceList, now: number): readonly StartSuspect[] {
-  const known = new Map(cluster.records.watch?.machines?.map((one) => [one.instanceId, one]));
+  const known = new Map(cluster.records.watch?.machines?.map((entry) => [entry.instanceId, entry]));
   const all = list.services.flatMap(({ name: service, failedStarts = [] }) =>
-    failedStarts.map((one) => ({ ...one, service, at: now - one.age })),
+    failedStarts.map((entry) => ({ ...entry, service, at: now - entry.age })),
   );
   const byMachine = Map.groupBy(all, ({ nodeId }) => cluster.swarm.machines.get(nodeId));
   const suspects = cluster.instances
@@ -54,22 +54,22 @@ export function judgeStartSuspect(suspect: StartSuspect, trial: StartTrial | und
   const fault = isStartFaultProven(before) ? before : undefined;
   const names = new Set([...(fault?.services ?? []), ...failures.map(({ service }) => service)]);
   const services = [...names].slice(0, MAX_STORED.services).sort(compareText);
-  const needed = new Set([...(fault?.vxlans ?? []), ...failures.flatMap((one) => one.vxlans)]);
+  const needed = new Set([...(fault?.vxlans ?? []), ...failures.flatMap((failure) => failure.vxlans)]);
   const vxlans = [...needed].filter((id) => trial?.leftovers.includes(id)).slice(0, MAX_STORED.vxlans);
-  const found = (finding: WatchedMachine['finding']): WatchedMachine => {
+  const withFinding = (finding: WatchedMachine['finding']): WatchedMachine => {
     const since = before?.finding === finding ? before.since : now;
     return { ...before, instanceId, services, vxlans, finding, since };
   };
 
-  const runsElsewhere = failures.some((one) => one.runsElsewhere && one.at > (before?.curedAt ?? 0));
-  const unproven = found(runsElsewhere ? 'elsewhere' : 'none');
+  const runsElsewhere = failures.some((failure) => failure.runsElsewhere && failure.at > (before?.curedAt ?? 0));
+  const unproven = withFinding(runsElsewhere ? 'elsewhere' : 'none');
   if (!needsStartTrial(suspect)) return unproven;
-  if (trial === undefined) return fault ?? found('unknown');
+  if (trial === undefined) return fault ?? withFinding('unknown');
 
   const tried = { triedAt: now, runningTasks: trial.runningTasks };
-  if (vxlans.length > 0) return { ...found('vxlan'), ...tried };
-  if (trial.container === 'failed') return { ...found('container'), ...tried };
-  if (trial.container === 'unknown') return fault ?? found('unknown');
-  if (fault !== undefined) return { ...found('none'), ...tried, curedAt: now };
+  if (vxlans.length > 0) return { ...withFinding('vxlan'), ...tried };
+  if (trial.container === 'failed') return { ...withFinding('container'), ...tried };
+  if (trial.container === 'unknown') return fault ?? withFinding('unknown');
+  if (fault !== undefined) return { ...withFinding('none'), ...tried, curedAt: now };
   return { ...unproven, ...tried };
 }

@@ -18,11 +18,14 @@ export function findAttachment(
   { observation }: Pick<PlanInput, 'observation'>,
   logicalId: string,
 ): Attachment | string {
-  const interfaces = observation.interfaces.filter((one) => one.logicalId === logicalId);
-  const volumes = observation.volumes.filter((one) => one.logicalId === logicalId && isVolumePresent(one));
+  const interfaces = observation.interfaces.filter((resource) => resource.logicalId === logicalId);
+  const volumes = observation.volumes.filter(
+    (resource) => resource.logicalId === logicalId && isVolumePresent(resource),
+  );
   const unmarked = volumes.filter(({ mark }) => mark === undefined);
-  // An IP address that returns to `swarm.yaml` gets its retired EBS volume back, unless it has a newer volume. If it
-  // was removed repeatedly, it has several retired volumes, which all hold only the state of removed nodes.
+  // The EBS volume of an IP address is tagged `retired` when the address is removed from `swarm.yaml`. If the address
+  // returns and has no newer volume, it gets its newest retired volume back. The choice among several loses nothing,
+  // because they all hold only the state of removed nodes.
   const usable = unmarked.length > 0 ? unmarked : keepNewestVolumes(volumes.filter(({ mark }) => mark === 'retired'));
   const [networkInterface] = interfaces;
   const [volume, ...otherVolumes] = usable;

@@ -17,6 +17,7 @@ export function findStateVolumeHistory(
   const record = records.launches.get(slotOfLogicalId(logicalId));
   const placement = record?.request.placement;
   if (placement?.kind !== 'interface' || placement.volumeId !== volume.id) return undefined;
-  // Each launch copies the history from the previous launch, because its own machine may never become healthy.
+  // The volume is `used` if the last launch became healthy. Otherwise it keeps the history that is stored in that
+  // launch's request, so that a failed launch doesn't make a used volume look new.
   return record?.confirmedAt === undefined ? placement.volumeHistory : 'used';
 }

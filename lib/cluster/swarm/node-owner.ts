@@ -33,7 +33,8 @@ export function findMachineOfNode(cluster: Cluster, node: SwarmNode): string | u
   const instance = cluster.instancesById.get(node.hostname);
   if (address === undefined || instance?.privateIp === address) return named;
   if (instance !== undefined && (!isLive(instance) || instance.privateIp === undefined)) return named;
-  // A down node at this address may belong to an earlier machine with that address.
+  // The hostname doesn't fit, so the node belongs to the machine that has its IP address. A node that is down is an
+  // exception, because it may belong to an earlier machine with that address.
   const [occupant, ...others] = node.state === 'down' ? [] : machinesAt(cluster, address);
   if (occupant !== undefined && others.length === 0) return occupant.id;
   return instance === undefined ? named : undefined;
@@ -41,7 +42,7 @@ export function findMachineOfNode(cluster: Cluster, node: SwarmNode): string | u
 
 /** The cluster's live machines at this address. */
 export function machinesAt({ observation }: Pick<Cluster, 'observation'>, address: string): readonly InstanceSeen[] {
-  return observation.instances.filter((one) => isLive(one) && one.privateIp === address);
+  return observation.instances.filter((machine) => isLive(machine) && machine.privateIp === address);
 }
 
 /** Finds the working node at a machine's IP address. The hostname decides only if the node's address is unknown. */

@@ -15,11 +15,12 @@ export interface PromotedWorker {
 export function findPromotedWorkers(cluster: ClusterWithQuorum): readonly PromotedWorker[] {
   const nodes = cluster.swarm.nodes.filter((node) => isManagerNode(node) && !isAtManagerLogicalId(cluster, node));
   if (nodes.length === 0) return [];
-  // A node outside this cluster can advertise the IP address of one of our machines to the Raft group.
-  const strangerIds = new Set(findStrangers(cluster)?.map(({ id }) => id));
+  // Nodes on other people's machines are left out. Such a node can look like one of this cluster's workers, because it
+  // can advertise that worker's IP address to the Raft group.
+  const foreignNodeIds = new Set(findStrangers(cluster)?.map(({ id }) => id));
   return nodes.flatMap((node) => {
     const instance = cluster.instanceOfNode(node.id);
-    if (instance === undefined || !isLive(instance) || strangerIds.has(node.id)) return [];
+    if (instance === undefined || !isLive(instance) || foreignNodeIds.has(node.id)) return [];
     const isManager = declaredGroup(cluster.committed.spec, instance.group ?? '')?.flavor === 'swarm-manager';
     return isManager ? [] : [{ instance, node }];
   });

@@ -35,14 +35,15 @@ export function judgeQuorum(cluster: Cluster): QuorumVerdict {
   if (swarm.kind === 'quorum') return { kind: 'proven', view: swarm };
   if (swarm.kind === 'split' || records.genesis?.clusterId === undefined) return { kind: 'notJudged' };
 
-  const managers = instances.filter((one) => trustedManagers.has(one.id) && isLive(one));
-  const votes = managers.map((one) => judgeVote(cluster, one));
-  const count = (vote: Vote) => votes.filter((one) => one === vote).length;
+  const managers = instances.filter((instance) => trustedManagers.has(instance.id) && isLive(instance));
+  const votes = managers.map((manager) => judgeVote(cluster, manager));
+  const count = (vote: Vote) => votes.filter((other) => other === vote).length;
   const needed = countVotesNeeded(cluster);
   const silent = count('silent');
   const outage = openOutage(cluster);
-  // The record of an only manager's replacement stays while a new AMI is tested. Once the new manager has voted, its
-  // silence may be mere slowness, as for any other manager.
+  // True if the machine that replaces a cluster's only manager has been a working manager already. The replacement's
+  // record stays while a new AMI is tested, but from then on a missing answer may be mere slowness, as for any other
+  // manager.
   const hasSuccessorWorked = managers.some(({ id }) => id !== outage?.instanceId && hasVoted(cluster, id));
   const isBeingReplaced = outage !== undefined && !hasSuccessorWorked;
   const mayHaveQuorum = !isBeingReplaced && count('leaderless') === 0 && silent + count('led') >= needed;
@@ -51,13 +52,13 @@ export function judgeQuorum(cluster: Cluster): QuorumVerdict {
     if (mayHaveQuorum && silent > 0) return { kind: 'unknown', silent };
     return { kind: 'lost', missing: Math.max(1, needed - count('led') - count('leaderless')) };
   }
-  // The controller has not probed the managers in this round. Some count as silent anyway, as their SSM agent is
-  // offline.
+  // From here on, the controller has sent no health probe yet. A manager whose SSM agent is offline counts as not
+  // answering even without a probe.
   if (mayHaveQuorum && count('notAsked') === 0) return { kind: 'unknown', silent };
   if (outage?.failing !== undefined) return { kind: 'lost', missing: 1 };
   const isOutOfReach = managers.length >= needed && managers.every(({ state }) => state === 'unknown');
   if (isOutOfReach) return { kind: 'unknown', silent: managers.length };
-  const missing = needed - managers.filter((one) => !isDead(cluster, one)).length;
+  const missing = needed - managers.filter((manager) => !isDead(cluster, manager)).length;
   return missing > 0 ? { kind: 'lost', missing } : { kind: 'notJudged' };
 }
 

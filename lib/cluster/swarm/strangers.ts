@@ -18,10 +18,12 @@ export function findStrangers(cluster: Cluster): readonly SwarmNode[] | undefine
     if (!isAtItsRaftAddress(node)) return machinesAt(cluster, node.address).length > 0;
     if (logicalIds.some((logicalId) => isMemberOf(node, logicalId)) || isLeftover(node)) return true;
     const owner = swarm.machines.get(node.id);
-    return owner !== undefined && (isListed(instancesById.get(owner), node) || isJustLaunched(cluster, owner));
+    return (
+      owner !== undefined && (canBelongToInstance(instancesById.get(owner), node) || isJustLaunched(cluster, owner))
+    );
   };
-  const strangers = swarm.nodes.filter((node) => !isOurs(node));
-  return [...strangers.filter(isVoter), ...strangers.filter((node) => !isVoter(node))];
+  const foreignNodes = swarm.nodes.filter((node) => !isOurs(node));
+  return [...foreignNodes.filter(isVoter), ...foreignNodes.filter((node) => !isVoter(node))];
 }
 
 /** Names a node that is on no machine of this cluster, such as `manager "laptop" at 10.42.0.77`. */
@@ -38,17 +40,19 @@ function isVoter({ raft }: SwarmNode): boolean {
 }
 
 /**
- * A manager can choose the IP address that it advertises to the Raft group, but not the one at which the others see it.
+ * True unless a manager advertises another IP address to the Raft group than the one at which the others see it. A
+ * manager can choose the first address freely, but can't fake the second.
  */
 function isAtItsRaftAddress({ address, raft }: SwarmNode): boolean {
   return raft === undefined || !isKnownAddress(address) || address === stripPort(raft.address);
 }
 
 /**
- * True if the node fits the machine that EC2 lists. A dead machine's node stays in the Swarm for a while, but a manager
- * node that still works without its machine must be on somebody else's machine.
+ * True if the node can belong to this instance, given the instance's state in EC2. A dead machine's node stays in the
+ * Swarm for a while, but a manager node that still works after its instance has ended must be on somebody else's
+ * machine.
  */
-function isListed(instance: InstanceSeen | undefined, node: SwarmNode): boolean {
+function canBelongToInstance(instance: InstanceSeen | undefined, node: SwarmNode): boolean {
   return instance !== undefined && (isLive(instance) || !isVoter(node) || node.state !== 'ready');
 }
 

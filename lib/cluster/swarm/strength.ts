@@ -7,7 +7,8 @@ import { isHealthyVoter, majorityOf, mayRunTasks, type QuorumView } from './swar
 /** Counts the voters, and how many more may fail before the quorum is lost. The margin is negative without a quorum. */
 export function measureQuorumStrength(cluster: Cluster, view: QuorumView) {
   const { voters } = view;
-  // A voter that the new leader has not heard from still counts if it is reachable, because it can vote.
+  // Counts the managers that can vote. A manager whose node is still `unknown` to a new leader counts too, as long as
+  // Raft lists it as reachable.
   const working = voters.filter(
     (node) => node.raft?.reachability === 'reachable' && mayRunTasks(node) && !isAway(cluster, view, node),
   ).length;
@@ -25,10 +26,11 @@ export function findFailedVoters(cluster: ClusterWithQuorum): readonly SwarmNode
  * seconds.
  */
 function isAway(cluster: Cluster, view: QuorumView, node: SwarmNode): boolean {
-  const machine = machineOfVoter(cluster, view, node);
+  const machine = findVoterMachine(cluster, view, node);
   if (machine === 'unknown') return false;
   if (machine === undefined || !isLive(machine)) return true;
-  // A promoted worker's report about itself is not trusted.
+  // Only a real manager's report that its Docker has stopped is believed. A worker that somebody has promoted could
+  // lie.
   const outcome = cluster.trustedManagers.has(machine.id) ? cluster.answerOf(machine.id) : undefined;
   return outcome?.kind === 'answered' && outcome.probe.engine.state === 'down' && !outcome.probe.isEngineLate;
 }
@@ -36,9 +38,10 @@ function isAway(cluster: Cluster, view: QuorumView, node: SwarmNode): boolean {
 /**
  * Finds a manager node's machine. Returns `undefined` if it is gone, and `unknown` if the node is on no known machine.
  */
-function machineOfVoter(cluster: Cluster, view: QuorumView, node: SwarmNode): InstanceSeen | undefined | 'unknown' {
+function findVoterMachine(cluster: Cluster, view: QuorumView, node: SwarmNode): InstanceSeen | undefined | 'unknown' {
   const logicalId = [...cluster.managerIds.all].find((id) => isMemberOf(node, id));
-  if (logicalId !== undefined) return cluster.instances.find((one) => one.logicalId === logicalId && isLive(one));
+  if (logicalId !== undefined)
+    return cluster.instances.find((instance) => instance.logicalId === logicalId && isLive(instance));
   const instanceId = view.machines.get(node.id);
   if (instanceId === undefined) return 'unknown';
   return cluster.instancesById.get(instanceId) ?? 'unknown';

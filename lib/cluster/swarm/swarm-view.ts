@@ -46,7 +46,8 @@ export interface QuorumView {
 const NO_SERVICES: ServicesSeen = { quietFor: 0, updating: 0, services: [] };
 
 /**
- * The view of a cluster without managers. It has no quorum to protect, so it counts as having one and nothing waits.
+ * Stands in for the Swarm's state in a cluster that declares no managers, and so has no Swarm. It counts as having a
+ * quorum, so that no action waits for one.
  */
 const WITHOUT_SWARM: QuorumView = {
   kind: 'quorum',
@@ -69,7 +70,7 @@ export function buildSwarmView(cluster: Cluster): SwarmView {
 
   const clusterIds = [...new Set(answers.flatMap(clusterIdOf))].sort(compareText);
   const [clusterId, ...others] = clusterIds;
-  if (clusterId === undefined) return viewWithoutClusterId(cluster);
+  if (clusterId === undefined) return buildViewWithoutClusterId(cluster);
   if (others.length > 0) return { kind: 'split', clusterIds };
 
   const witnesses = answers.flatMap(toQuorumWitness);
@@ -108,8 +109,11 @@ function chooseNewestProvenList(witnesses: readonly QuorumWitness[]): {
   return { election, shortfall };
 }
 
-/** A manager that has lost its leader no longer knows the id of its Swarm, but its engine is still active in it. */
-function viewWithoutClusterId({ records, trustedAnswers }: Cluster): SwarmView {
+/**
+ * Decides between "no Swarm" and "no quorum" when no manager reports a Swarm's ID. A manager that has lost its leader
+ * no longer knows that ID, but its engine is still active in the Swarm.
+ */
+function buildViewWithoutClusterId({ records, trustedAnswers }: Cluster): SwarmView {
   const clusterId = records.genesis?.clusterId;
   const isActive = trustedAnswers.some(({ engine }) => engine.state === 'up' && engine.localState === 'active');
   if (clusterId === undefined || !isActive) return { kind: 'none' };
@@ -174,7 +178,8 @@ function buildQuorumView({ witness, leader, agreeing }: Election, machines: Quor
 function pickFirstServiceList([manager, ...others]: readonly QuorumWitness[]): QuorumView['services'] {
   if (manager === undefined) return undefined;
   if (manager.services === 'unknown') return pickFirstServiceList(others);
-  // A report without a list means that no service has a label for moving its tasks. The services' URLs stay unknown.
+  // If a manager's report has no list of services, no service has a label for moving its tasks. Such a report says
+  // nothing about the services' URLs, so it counts as truncated (`isCut`).
   const { services, ...all } = manager.services ?? { ...NO_SERVICES, isCut: true };
   return { ...all, services: [...services].sort((a, b) => compareText(a.id, b.id)) };
 }
@@ -186,7 +191,10 @@ function withTaskCounts(witness: QuorumWitness, leader: QuorumWitness | undefine
   return witness.nodes.map((node) => (node.tasks === undefined ? { ...node, ...counted.get(node.id) } : node));
 }
 
-/** An engine outside a Swarm has no cluster id. An engine in state `error` may still have one. */
+/**
+ * Returns the ID of the Swarm that a machine is in as a list of one, or an empty list outside a Swarm. An engine in the
+ * state `error` may still report an ID.
+ */
 function clusterIdOf(probe: MachineProbe): string[] {
   if (probe.engine.state !== 'up' || probe.engine.clusterId === undefined) return [];
   return [probe.engine.clusterId];

@@ -44,8 +44,8 @@ function isSteady({ mode, follows, running, failures }: PlacedService): boolean 
 }
 
 function findNetworksCutEverywhere(cluster: ClusterWithQuorum, answers: readonly OverlayReach[]): string[] {
-  const suspects = new Set(answers.flatMap((reach) => findCutNetworks(cluster, reach)));
-  return [...suspects].filter((network) => answers.every((reach) => reach.get(network) !== true)).sort();
+  const brokenSomewhere = new Set(answers.flatMap((reach) => findCutNetworks(cluster, reach)));
+  return [...brokenSomewhere].filter((network) => answers.every((reach) => reach.get(network) !== true)).sort();
 }
 
 /** Finds the overlay networks in which a machine reaches no other machine. The routing mesh always counts as needed. */

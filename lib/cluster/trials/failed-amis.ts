@@ -20,13 +20,14 @@ export interface FailedAmi {
  * down.
  */
 export function findFailedAmis(cluster: Cluster): readonly FailedAmi[] {
-  return cluster.groups.flatMap((group) => failedAmiOf(cluster, group) ?? []);
+  return cluster.groups.flatMap((group) => findFailedAmi(cluster, group) ?? []);
 }
 
-function failedAmiOf(cluster: Cluster, group: Group): FailedAmi | undefined {
+function findFailedAmi(cluster: Cluster, group: Group): FailedAmi | undefined {
   const trial = cluster.records.imageChecks?.get(group.name)?.trial;
   if (trial?.failure === undefined) return undefined;
-  // The failure no longer counts if a person has chosen this AMI since, or another test of it has begun.
+  // The AMI's failed test no longer counts if a person has chosen the same AMI again since, or if a new test of it has
+  // begun.
   const isWantedAgain = group.hash === trial.hash && group.trial?.record === undefined;
   if (isWantedAgain) return undefined;
   const failed = { group: group.name, imageId: trial.imageId, pinnedAt: trial.pinnedAt, why: trial.failure.why };

@@ -15,9 +15,13 @@ import type { Machine } from '../machine.ts';
 export function preferredForTrial(cluster: Cluster, group: Group, machines: readonly Machine[]): readonly Machine[] {
   if (group.trial === undefined) return machines;
   const unhealthyBefore = group.trial.record?.baseline?.unhealthyManagers ?? [];
-  const withoutDisks = preferring(machines, ({ logicalId }) => !hasDisks(cluster, logicalId));
-  // A manager that failed the load balancer's checks before can't show that visitors get through the new AMI.
-  return preferring(withoutDisks, ({ logicalId }) => logicalId === undefined || !unhealthyBefore.includes(logicalId));
+  const withoutDisks = narrowIfPossible(machines, ({ logicalId }) => !hasDisks(cluster, logicalId));
+  // Avoid the managers that failed the load balancer's health checks with the old AMI already, because they can't show
+  // whether requests get through with the new AMI.
+  return narrowIfPossible(
+    withoutDisks,
+    ({ logicalId }) => logicalId === undefined || !unhealthyBefore.includes(logicalId),
+  );
 }
 
 /**
@@ -25,9 +29,9 @@ export function preferredForTrial(cluster: Cluster, group: Group, machines: read
  * workers before managers. An empty group can't test an AMI, so it comes last.
  */
 export function firstToRefresh(cluster: Cluster, groups: readonly Group[]): Group | undefined {
-  const filled = preferring(groups, ({ spec }) => machineCount(spec) > 0);
-  const withSpareMachine = preferring(filled, ({ spec }) => hasSpareMachine(cluster, spec));
-  return preferring(withSpareMachine, ({ spec }) => spec.flavor !== 'swarm-manager')[0];
+  const nonEmptyGroups = narrowIfPossible(groups, ({ spec }) => machineCount(spec) > 0);
+  const withSpareMachine = narrowIfPossible(nonEmptyGroups, ({ spec }) => hasSpareMachine(cluster, spec));
+  return narrowIfPossible(withSpareMachine, ({ spec }) => spec.flavor !== 'swarm-manager')[0];
 }
 
 /** Finds other groups that can test this group's next AMI, if every machine of this group holds disks. */
@@ -54,7 +58,7 @@ function hasDisks({ records }: Cluster, logicalId: string | undefined): boolean 
 }
 
 /** The items that pass the test, or all of them if none does. */
-function preferring<Item>(items: readonly Item[], isPreferred: (item: Item) => boolean): readonly Item[] {
+function narrowIfPossible<Item>(items: readonly Item[], isPreferred: (item: Item) => boolean): readonly Item[] {
   const preferred = items.filter(isPreferred);
   return preferred.length > 0 ? preferred : items;
 }

@@ -21,10 +21,10 @@ export function judgeServicesOnTrial(cluster: ClusterWithQuorum, evidence: Trial
   const healthOfCandidate = readCandidateHealth(cluster, evidence);
   const findings = servicesOnTrial(evidence).flatMap((service) => {
     const symptom = findServiceSymptom(service, hasDeadAddress(service.name));
-    const ofSymptom = symptom && judgeSymptom(cluster, evidence, { service, symptom });
+    const symptomJudgement = symptom && judgeSymptom(cluster, evidence, { service, symptom });
     const isUnhealthyTarget = symptom === undefined && healthOfCandidate(service.name) === 'unhealthy';
     return (
-      ofSymptom ??
+      symptomJudgement ??
       (isUnhealthyTarget ? describeUnhealthyTarget(evidence, service) : undefined) ??
       judgeUnreachableSite(cluster, evidence, service) ??
       judgePastFailures(evidence, service) ??
@@ -40,10 +40,13 @@ export function judgeServicesOnTrial(cluster: ClusterWithQuorum, evidence: Trial
  */
 function chooseFinding(findings: readonly TrialJudgement[], evidence: TrialEvidence): TrialJudgement | undefined {
   const failures = findings.filter(({ kind }) => kind === 'fails');
-  const rejections = failures.find((one) => one.rulesOutSlowStart === true && one.lastFailedAt !== undefined);
+  const rejections = failures.find(
+    (failure) => failure.rulesOutSlowStart === true && failure.lastFailedAt !== undefined,
+  );
   const starting = findings.find(({ kind }) => kind === 'starting');
   if (failures.length === 0) return starting ?? findings[0];
-  const strongest = failures.find((one) => one.rulesOutSlowStart) ?? failures.find((one) => !one.isPast) ?? failures[0];
+  const strongest =
+    failures.find((failure) => failure.rulesOutSlowStart) ?? failures.find((failure) => !failure.isPast) ?? failures[0];
   return rejections ?? starting ?? findClosedPort(evidence) ?? strongest;
 }
 
@@ -78,8 +81,8 @@ function judgeSymptom(
     const isListening = listeners?.get(service.name) === true;
     return { ...classifySymptom({ service, symptom }, isListening, cluster.now), why };
   }
-  // A report from a single other worker must not get this machine terminated (Safety 17). Swarm soon tries the service
-  // elsewhere.
+  // The service fails on just one worker, which is not the machine with the new AMI. That worker could lie, so its
+  // report must not get the tested machine terminated (Safety 17). Swarm soon tries the service elsewhere.
   const isInDoubt = cluster.now - candidate.since < LIMITS.trialDoubt;
   return isInDoubt ? { kind: 'unclear', why: `${why}, only on ${only}` } : undefined;
 }
@@ -91,7 +94,8 @@ function classifySymptom(
 ): Omit<TrialJudgement, 'why'> {
   switch (symptom.kind) {
     case 'tasks': {
-      // Failures that continue are a crash loop. After any other failure, the next task gets the time of a first start.
+      // Missing tasks fail the AMI's test only if they can't be placed at all. Otherwise the service counts as
+      // starting, even after a task failure, because failures that continue become a crash loop.
       const hasNoPlace = !service.isStarting && (service.unplaced > 0 || service.lacksIpAddress === true);
       return { kind: hasNoPlace ? 'fails' : 'starting' };
     }
@@ -100,7 +104,8 @@ function classifySymptom(
       return { kind: 'fails', lastFailedAt: now - age, rulesOutSlowStart: service.lastEnd === 'rejected' };
     }
     case 'address': {
-      // A program that is warming up has not opened its port yet, or answers late or with an error of its own.
+      // A program that is still warming up has not opened its port yet, or answers late or with an error of its own. So
+      // a slow start is ruled out only if the port is open and requests still can't connect.
       const answer = service.visits?.find(hasVisitFailed)?.answer;
       const isCutOff = answer === 'refused' || answer === BAD_GATEWAY;
       return { kind: 'fails', rulesOutSlowStart: isListening && isCutOff };

@@ -67,15 +67,15 @@ function judgeMachine(cluster: ClusterWithQuorum, evidence: TrialEvidence): Tria
 function judgeNetworks(cluster: ClusterWithQuorum, evidence: TrialEvidence): TrialJudgement | undefined {
   const { baseline, candidate, reach } = evidence;
   const { instanceId } = candidate;
-  const cut = findCutNetworks(cluster, reach).find((network) => !baseline.cutNetworks.includes(network));
-  if (cut !== undefined) {
-    const why = `${instanceId} reaches no other machine through the overlay network ${cut}`;
-    // Only a broken routing mesh proves that the AMI is to blame. Another network may have just one other machine,
-    // which may be the broken one.
-    return { kind: 'fails', why, isConclusive: cut === MESH_NETWORK };
+  const brokenNetwork = findCutNetworks(cluster, reach).find((network) => !baseline.cutNetworks.includes(network));
+  if (brokenNetwork !== undefined) {
+    const why = `${instanceId} reaches no other machine through the overlay network ${brokenNetwork}`;
+    // The AMI is surely to blame only if the machine can't use the routing mesh. Another overlay network may have just
+    // one other machine, and that machine may be the broken one.
+    return { kind: 'fails', why, isConclusive: brokenNetwork === MESH_NETWORK };
   }
-  // Only lasting trouble with names counts, because service names are wrong for a moment whenever a task starts or
-  // ends.
+  // How long the machine's tasks have failed to find services by name. Only a lasting failure counts, because service
+  // names resolve wrongly for a moment whenever a task starts or ends.
   const wrongFor = cluster.observation.network?.get(instanceId)?.wrongNames?.lastFor ?? 0;
   if (wrongFor < LIMITS.names || baseline.hadWrongNames) return undefined;
   return { kind: 'fails', why: `the tasks on ${instanceId} don't find all services by name` };

@@ -12,7 +12,7 @@ const BASELINE = z.object({
   withSites: z.array(z.string()).optional(),
   /** The IP addresses of the managers that failed the load balancer's checks already. @default none */
   unhealthyManagers: z.array(z.string()).optional(),
-  /** The overlay networks that were broken already. */
+  /** The overlay networks that were already broken with the previous AMI, and so don't count against the new AMI. */
   cutNetworks: z.array(z.string()),
   hadWrongNames: z.boolean(),
 });
@@ -36,7 +36,7 @@ const CANDIDATE = z.object({
   since: time,
   /** The result of the last check of the new AMI, and since when all results have been of that kind. */
   finding: FINDING.extend({ since: time }).optional(),
-  /** How often a check of the new AMI has failed after a check that had not. */
+  /** How often the checks of the new AMI have turned to failing, after a check that did not fail. */
   setbacks: count,
   /** The old machine that is drained for a moment, so that the new machine gets tasks. */
   donor: z.object({ instanceId: z.string(), until: time }).optional(),
@@ -48,7 +48,10 @@ const CANDIDATE = z.object({
 export type TrialRecord = Stored<typeof TRIAL>;
 export const TRIAL = z.object({
   imageId: z.string(),
-  /** When the group got this AMI. Together with `hash`, this identifies the update that the test belongs to. */
+  /**
+   * When the controller chose the new AMI for the group. Together with the hash of the group's configuration (`hash`),
+   * this identifies the AMI update that the test belongs to.
+   */
   pinnedAt: time,
   hash: z.string(),
   /** When the controller noted what worked before the new AMI or, once the test has ended, when it ended. */
@@ -57,7 +60,8 @@ export const TRIAL = z.object({
   baseline: BASELINE.optional(),
   candidate: CANDIDATE.optional(),
   /**
-   * The machines with the new AMI that work but have got no task. They prove too little, so the next one is tested too.
+   * The IDs of the machines with the new AMI that work, but on which Swarm has placed no task. They prove too little
+   * about the AMI, so the next machine with it is tested too.
    */
   idle: z.array(z.string()).optional(),
   /** Set if the AMI has failed. */

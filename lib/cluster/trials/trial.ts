@@ -13,7 +13,7 @@ export interface AmiTrial {
   readonly formerImage: PinnedImage;
   /** The stored progress of the AMI's test, or `undefined` if the test has not begun. */
   readonly record: TrialRecord | undefined;
-  /** Ids of the machines that have the new AMI, and have not been judged. */
+  /** The IDs of the live machines that have the new AMI, and on which its test has had no result yet. */
   readonly newcomers: readonly string[];
   /** True if the next machine may get the new AMI. */
   readonly needsMachine: boolean;
@@ -58,7 +58,9 @@ export function isDonor(trial: AmiTrial | undefined, instanceId: string, now: nu
 /** The tests in which this AMI has failed, in any group, the oldest first. */
 export function failedTrials({ imageChecks }: Records, imageId: string): readonly TrialRecord[] {
   const trials = [...(imageChecks?.values() ?? [])].flatMap(({ trial }) => trial ?? []);
-  return trials.filter((one) => one.imageId === imageId && one.failure !== undefined).sort((a, b) => a.at - b.at);
+  return trials
+    .filter((record) => record.imageId === imageId && record.failure !== undefined)
+    .sort((a, b) => a.at - b.at);
 }
 
 /** When the controller may test a failed AMI again, or infinity if the AMI was surely to blame. */

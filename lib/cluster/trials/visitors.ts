@@ -66,15 +66,16 @@ export function readCandidateHealth(
   const routeOf = createRouteFinder(cluster);
   return (service) => {
     const route = routeOf(service);
-    return route === undefined ? 'healthy' : healthAt(route, address);
+    return route === undefined ? 'healthy' : findTargetHealth(route, address);
   };
 }
 
-function healthAt({ targets, unread }: RouteSeen, address: string): ManagerHealth {
+function findTargetHealth({ targets, unread }: RouteSeen, address: string): ManagerHealth {
   if (unread !== undefined) return 'unknown';
   const hasState = (wanted: TargetSeen['state']) =>
     targets.some((target) => target.address === address && target.state === wanted);
-  // A manager stays `unused` if the load balancer lacks its zone.
+  // The target state `unused` counts as healthy. A manager stays in it if the load balancer doesn't use its
+  // availability zone.
   if (hasState('healthy') || hasState('unused')) return 'healthy';
   return hasState('unhealthy') ? 'unhealthy' : 'unknown';
 }

@@ -5,7 +5,7 @@
  * Each function gets the wait's subject (a machine, a group, a service or a volume), and then the wait's details.
  */
 export const WAIT_CLAUSES = {
-  // Machines.
+  // The next entries are about launching, starting and stopping machines.
   machineLaunched: (subject: string) => `a new machine to be launched at ${subject}`,
   instanceStarted: (subject: string) => `EC2 to start the machine ${subject}`,
   namedInstanceStarted: (subject: string, instance: string) => `EC2 to start the instance ${instance} for ${subject}`,
@@ -23,7 +23,7 @@ export const WAIT_CLAUSES = {
   systemServicesHealthy: (subject: string) => `the system services on ${subject} to become healthy`,
   restartFinished: (subject: string) => `${subject} to finish restarting`,
   engineLabelsShown: (subject: string) => `the Swarm to show the new engine labels of ${subject}`,
-  // The EBS volumes that hold Docker's data.
+  // The next entries are about the EBS volumes that hold Docker's data.
   stateVolumeReady: (subject: string) => `the EBS volume with Docker's data to be attached to ${subject}`,
   stateVolumeCreated: (subject: string, volume: string) => `EC2 to create the EBS volume ${volume} for ${subject}`,
   stateVolumeRestored: (_: string, volume: string, snapshot: string) =>
@@ -34,7 +34,7 @@ export const WAIT_CLAUSES = {
   stateVolumeProvedBlank: (subject: string) =>
     `${subject} to confirm that it holds no earlier Swarm, before a new Swarm is created`,
   membersAnswered: (subject: string) => `the other managers to answer, before ${subject} gets a new EBS volume`,
-  // The Swarm.
+  // The next entries are about the Swarm's leader, and about nodes that join it or change their role.
   raftStateLoaded: (subject: string) => `Docker on ${subject} to load the state of the Swarm`,
   leaderElected: () => 'the managers to elect a leader',
   restoredLeaderElected: () => 'the restored managers to elect a leader',
@@ -48,7 +48,7 @@ export const WAIT_CLAUSES = {
   managersHealthyForPromotion: (subject: string) =>
     `the other managers to be healthy, before ${subject} becomes a manager`,
   nodeDemoted: (subject: string) => `${subject} to be demoted from manager to worker`,
-  // Draining a machine.
+  // The next entries are about draining a machine.
   impactKnown: (subject: string) => `the answers that show whether the services on ${subject} could start again`,
   tasksEnded: (subject: string) => `the tasks on ${subject} to stop, because the machine is being drained`,
   managerEmptied: (_: string, node: string) => `the tasks on node ${node} to stop, before the next manager is drained`,
@@ -57,12 +57,12 @@ export const WAIT_CLAUSES = {
   successorsRunning: (subject: string) => `new tasks of ${subject} to run on other machines, before its old tasks stop`,
   servicesListed: () => 'a manager to list the services',
   quorumForDrain: (subject: string) => `the Swarm to answer so that ${subject} can be drained (two minutes at most)`,
-  // The load balancer.
+  // The next entries are about the load balancer.
   balancerDescribed: () => 'AWS to describe the load balancer',
   targetHealthy: (subject: string) => `the load balancer's health check of ${subject} to pass`,
   targetDeregistered: (subject: string) => `${subject} to be deregistered from the load balancer`,
   requestsEnded: (subject: string) => `the load balancer to stop sending requests to ${subject}`,
-  // Rollouts.
+  // The next entries are about rollouts, which replace machines after a change.
   otherMachinesReplaced: (subject: string) => `other machines to be replaced, before it is the turn of ${subject}`,
   newMachineProved: (subject: string) => `the new machine ${subject} to stay healthy for "healthySeconds"`,
   newMachinesProved: (subject: string) =>
@@ -75,7 +75,7 @@ export const WAIT_CLAUSES = {
   trialEnded: (_: string, instance: string) => `the test of the new AMI on ${instance} to end`,
   onlyManagerRecovered: (subject: string) =>
     `the new machine at ${subject} to recover; otherwise the previous configuration comes back`,
-  // The disks of services. The subject is "volume <name>".
+  // The next entries are about the disks of services. Their `subject` is "volume <name>".
   backupsChecked: (subject: string) => `a check whether ${subject} has a backup, before an empty disk is created`,
   diskCreated: (subject: string, zone: string) => `EC2 to create a disk for ${subject} in ${zone}`,
   diskRestored: (subject: string, snapshot: string, zone: string) =>

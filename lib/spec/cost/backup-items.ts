@@ -17,11 +17,13 @@ const NEXT_GIB = 0.2;
  * Estimates what the backups of a group's machines cost, from the assumed sizes of a first backup (`FIRST_GIB`) and of
  * each later backup (`NEXT_GIB`).
  */
-export function backupItems(group: GroupSpec, own: OwnPrices): readonly CostItem[] {
+export function backupItems(group: GroupSpec, ownPrices: OwnPrices): readonly CostItem[] {
   const backup = backupOf(group);
   if (backup === undefined) return [];
   const size = FIRST_GIB + (backup.keep - 1) * NEXT_GIB;
-  return [costItem(`backups, about ${size.toFixed(1)} GiB`, machineCount(group), size * unitPrice('snapshot', own))];
+  return [
+    costItem(`backups, about ${size.toFixed(1)} GiB`, machineCount(group), size * unitPrice('snapshot', ownPrices)),
+  ];
 }
 
 /** The least and the most that snapshots can cost, because AWS doesn't say how much they share. US dollars a month. */
@@ -36,12 +38,12 @@ export interface PriceRange {
  * Estimates the monthly cost of existing snapshots.
  * @param sizes for each volume, the size in bytes of each of its snapshots as a full copy
  */
-export function snapshotPrice(sizes: Iterable<readonly number[]>, own: OwnPrices): PriceRange {
-  const each = unitPrice('snapshot', own) / GIB;
+export function snapshotPrice(sizes: Iterable<readonly number[]>, ownPrices: OwnPrices): PriceRange {
+  const pricePerByte = unitPrice('snapshot', ownPrices) / GIB;
   let [least, most] = [0, 0];
-  for (const ofVolume of sizes) {
-    least += Math.max(0, ...ofVolume) * each;
-    most += ofVolume.reduce((sum, bytes) => sum + bytes, 0) * each;
+  for (const snapshotSizes of sizes) {
+    least += Math.max(0, ...snapshotSizes) * pricePerByte;
+    most += snapshotSizes.reduce((sum, bytes) => sum + bytes, 0) * pricePerByte;
   }
   return { least, most };
 }

@@ -20,14 +20,14 @@ export interface Surcharge {
  */
 export function estimateSurcharge(instanceType: string, percent: number): Surcharge | undefined {
   const { baseline = 100, atMost = 0 } = cpuCredits(instanceType) ?? {};
-  const steady = chooseNonBurstableType(instanceType);
-  const [price, steadyPrice] = [instanceType, steady].map(listedInstancePrice);
-  if (percent <= baseline || price === undefined || steadyPrice === undefined) return undefined;
+  const nonBurstableType = chooseNonBurstableType(instanceType);
+  const [price, nonBurstablePrice] = [instanceType, nonBurstableType].map(listedInstancePrice);
+  if (percent <= baseline || price === undefined || nonBurstablePrice === undefined) return undefined;
   return {
     baseline,
-    price: inCents(price * HOURS_A_MONTH),
-    credits: inCents((atMost * (percent - baseline)) / (100 - baseline)),
-    instead: { instanceType: steady, price: inCents(steadyPrice * HOURS_A_MONTH) },
+    price: roundToCents(price * HOURS_A_MONTH),
+    credits: roundToCents((atMost * (percent - baseline)) / (100 - baseline)),
+    instead: { instanceType: nonBurstableType, price: roundToCents(nonBurstablePrice * HOURS_A_MONTH) },
   };
 }
 
@@ -41,6 +41,6 @@ function chooseNonBurstableType(instanceType: string): string {
   return size.endsWith('large') ? `m${generation}.${size}` : `c${generation}.large`;
 }
 
-function inCents(dollars: number): number {
+function roundToCents(dollars: number): number {
   return Math.round(dollars * 100) / 100;
 }

@@ -20,12 +20,12 @@ export const IDLE = {
    */
   seconds: 5,
   /**
-   * The DynamoDB write and read requests in one run of the controller. Most reads fetch the stored requests for
-   * launching machines, which have 24 KB each.
+   * How many DynamoDB write requests (`writes`) and read requests (`reads`) one run of the controller makes. Most reads
+   * fetch the stored `RunInstances` requests of the machines, which have 24 KB each.
    */
   writes: 4,
   reads: 35,
-  /** GB of logs a month. */
+  /** How many GB the controller logs in a month. */
   logs: 0.1,
 } as const;
 

@@ -17,19 +17,19 @@ export interface CostDifference {
 }
 
 /**
- * Compares the monthly costs of two specs.
- * @returns `undefined` if both specs cost the same
+ * Compares what a cluster costs a month with two versions of `swarm.yaml`.
+ * @returns `undefined` if both versions cost the same
  * @throws UnknownPriceError, but only if the change affects something that has a price
  */
-export function costDifference(from: ClusterSpec, to: ClusterSpec, own: OwnPrices): CostDifference | undefined {
-  if (isDeepStrictEqual(pricedPartsOf(from), pricedPartsOf(to))) return undefined;
-  const [before, after] = [estimateCost(from, own), estimateCost(to, own)];
+export function costDifference(from: ClusterSpec, to: ClusterSpec, ownPrices: OwnPrices): CostDifference | undefined {
+  if (isDeepStrictEqual(pickPricedSettings(from), pickPricedSettings(to))) return undefined;
+  const [before, after] = [estimateCost(from, ownPrices), estimateCost(to, ownPrices)];
   if (before.month === after.month && before.atMost === after.atMost) return undefined;
   return { before: before.month, after: after.month, atMost: after.atMost };
 }
 
 /** Picks the settings of `swarm.yaml` that affect the cluster's cost, so that two versions can be compared. */
-function pricedPartsOf({ groups, ingress, network }: ClusterSpec) {
+function pickPricedSettings({ groups, ingress, network }: ClusterSpec) {
   const machines = Object.values(groups).map((group) => {
     const { instanceType, volume, ami, allocation } = group;
     const backup = backupOf(group);

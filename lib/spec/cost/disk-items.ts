@@ -31,8 +31,8 @@ export const CHANGED_PER_HOUR = 0.01;
 export const SAMPLE_DISK: PricedDisk = { sizeGiB: 10 };
 
 /** Estimates what a disk and its backups cost. @param backup the cluster's backup settings, from `diskBackupOf` */
-export function diskPrice(disk: PricedDisk, backup: DiskBackupSpec | undefined, own: OwnPrices): DiskPrice {
-  const items = diskItems(disk, backup, own);
+export function diskPrice(disk: PricedDisk, backup: DiskBackupSpec | undefined, ownPrices: OwnPrices): DiskPrice {
+  const items = diskItems(disk, backup, ownPrices);
   return { disk: items[0].month, backups: sumCosts(items.slice(1)), month: sumCosts(items) };
 }
 
@@ -40,16 +40,18 @@ export function diskPrice(disk: PricedDisk, backup: DiskBackupSpec | undefined, 
 export function diskItems(
   { sizeGiB, usedGiB = sizeGiB / 2 }: PricedDisk,
   backup: DiskBackupSpec | undefined,
-  own: OwnPrices,
+  ownPrices: OwnPrices,
 ): readonly [CostItem, ...CostItem[]] {
-  const disk = costItem(`disk, ${sizeGiB} GiB gp3`, 1, sizeGiB * unitPrice('gp3', own));
+  const disk = costItem(`disk, ${sizeGiB} GiB gp3`, 1, sizeGiB * unitPrice('gp3', ownPrices));
   if (backup === undefined) return [disk];
   const { keep, hourly, copyTo } = backup;
   return [
     disk,
-    storedItem('backups', usedGiB * (1 + (keep - 1) * CHANGED_BETWEEN_BACKUPS), own),
-    ...(hourly === undefined ? [] : [storedItem('hourly backups', usedGiB * hourly * CHANGED_PER_HOUR, own)]),
-    ...(copyTo === undefined ? [] : copyItems(usedGiB, backup, own)),
+    createSnapshotCostItem('backups', usedGiB * (1 + (keep - 1) * CHANGED_BETWEEN_BACKUPS), ownPrices),
+    ...(hourly === undefined
+      ? []
+      : [createSnapshotCostItem('hourly backups', usedGiB * hourly * CHANGED_PER_HOUR, ownPrices)]),
+    ...(copyTo === undefined ? [] : listCopyCosts(usedGiB, backup, ownPrices)),
   ];
 }
 
@@ -57,17 +59,21 @@ export function diskItems(
  * Lists the cost items of the backups' copies in another Region. After the first copy, AWS sends and stores only what
  * has changed. Source: https://docs.aws.amazon.com/ebs/latest/userguide/ebs-copy-snapshot.html
  */
-function copyItems(usedGiB: number, backup: DiskBackupSpec, own: OwnPrices): readonly CostItem[] {
+function listCopyCosts(usedGiB: number, backup: DiskBackupSpec, ownPrices: OwnPrices): readonly CostItem[] {
   const kept = (copyDaysOf(backup) * 24) / backupIntervalHours(backup);
   const sent = (usedGiB * CHANGED_BETWEEN_BACKUPS * HOURS_A_MONTH) / backupIntervalHours(backup);
   return [
-    storedItem(`copies in ${backup.copyTo}`, usedGiB * (1 + (kept - 1) * CHANGED_BETWEEN_BACKUPS), own),
-    costItem(`transfer of copies, about ${sent.toFixed(1)} GiB`, 1, sent * unitPrice('transfer', own)),
+    createSnapshotCostItem(
+      `copies in ${backup.copyTo}`,
+      usedGiB * (1 + (kept - 1) * CHANGED_BETWEEN_BACKUPS),
+      ownPrices,
+    ),
+    costItem(`transfer of copies, about ${sent.toFixed(1)} GiB`, 1, sent * unitPrice('transfer', ownPrices)),
   ];
 }
 
-function storedItem(what: string, sizeGiB: number, own: OwnPrices): CostItem {
-  return costItem(`${what}, about ${sizeGiB.toFixed(1)} GiB`, 1, sizeGiB * unitPrice('snapshot', own));
+function createSnapshotCostItem(what: string, sizeGiB: number, ownPrices: OwnPrices): CostItem {
+  return costItem(`${what}, about ${sizeGiB.toFixed(1)} GiB`, 1, sizeGiB * unitPrice('snapshot', ownPrices));
 }
 
 /**
@@ -78,9 +84,9 @@ function storedItem(what: string, sizeGiB: number, own: OwnPrices): CostItem {
 export function releaseItems(
   { sizeGiB, usedGiB = sizeGiB / 2 }: PricedDisk,
   { days, hasBackups }: { readonly days: number | undefined; readonly hasBackups: boolean },
-  own: OwnPrices,
+  ownPrices: OwnPrices,
 ): readonly CostItem[] {
   if (days === undefined) return [];
   const stored = usedGiB * (hasBackups ? days * CHANGED_BETWEEN_BACKUPS : 1 + (days - 1) * CHANGED_BETWEEN_BACKUPS);
-  return [storedItem('snapshots of releases', stored, own)];
+  return [createSnapshotCostItem('snapshots of releases', stored, ownPrices)];
 }

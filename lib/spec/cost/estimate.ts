@@ -62,45 +62,48 @@ interface GroupCost {
  */
 export function estimateCost(
   spec: ClusterSpec,
-  own: OwnPrices = new Map(),
+  ownPrices: OwnPrices = new Map(),
   diskSizes: readonly number[] = [],
 ): CostEstimate {
   const groups = Object.entries(spec.groups).map(([name, group]): GroupCost => {
-    const items = [...machineItems(group, own), ...backupItems(group, own)];
-    const fallbackTypes = fallbackTypesOf(group).map((type) => ({ instanceType: type, each: monthlyPrice(type, own) }));
+    const items = [...machineItems(group, ownPrices), ...backupItems(group, ownPrices)];
+    const fallbackTypes = fallbackTypesOf(group).map((type) => ({
+      instanceType: type,
+      each: monthlyPrice(type, ownPrices),
+    }));
     const cost = { name, items, month: sumCosts(items), ...(fallbackTypes.length > 0 && { fallbackTypes }) };
     const range = rangeOf(group);
     if (range === undefined) return cost;
     const largest = { ...group, allocation: { kind: 'size', size: range.max } } as const;
-    return { ...cost, atMost: { machines: range.max, month: sumCosts(machineItems(largest, own)) } };
+    return { ...cost, atMost: { machines: range.max, month: sumCosts(machineItems(largest, ownPrices)) } };
   });
-  const balancing = balancerItems(spec, own);
-  const balancer = { items: balancing, month: sumCosts(balancing) };
+  const balancerCosts = listBalancerCosts(spec, ownPrices);
+  const balancer = { items: balancerCosts, month: sumCosts(balancerCosts) };
   const backup = diskBackupOf(spec);
   const releases = { days: releaseSnapshotDays(spec), hasBackups: backup !== undefined };
-  const stored = diskSizes.flatMap((sizeGiB) => [
-    ...diskItems({ sizeGiB }, backup, own),
-    ...releaseItems({ sizeGiB }, releases, own),
+  const diskCosts = diskSizes.flatMap((sizeGiB) => [
+    ...diskItems({ sizeGiB }, backup, ownPrices),
+    ...releaseItems({ sizeGiB }, releases, ownPrices),
   ]);
-  const disks = { items: stored, month: sumCosts(stored) };
-  const notifying = notifyItems(spec);
-  const notify = { items: notifying, month: sumCosts(notifying) };
-  const tokens = roleItems(spec);
-  const roles = { items: tokens, month: sumCosts(tokens) };
+  const disks = { items: diskCosts, month: sumCosts(diskCosts) };
+  const notifyCosts = listNotifyCosts(spec);
+  const notify = { items: notifyCosts, month: sumCosts(notifyCosts) };
+  const roleCosts = listRoleCosts(spec);
+  const roles = { items: roleCosts, month: sumCosts(roleCosts) };
   const items = controllerItems(spec);
   const month = sumCosts(items.filter(({ free }) => !free));
-  const most = groups.map(({ atMost, ...group }) => atMost ?? group);
+  const largestGroupCosts = groups.map(({ atMost, ...group }) => atMost ?? group);
   const types = new Set(Object.values(spec.groups).map(({ instanceType }) => instanceType));
   return {
     groups,
     balancer,
-    ...(stored.length > 0 && { disks }),
-    ...(notifying.length > 0 && { notify }),
-    ...(tokens.length > 0 && { roles }),
+    ...(diskCosts.length > 0 && { disks }),
+    ...(notifyCosts.length > 0 && { notify }),
+    ...(roleCosts.length > 0 && { roles }),
     controller: { items, month, monthWithoutAllowances: sumCosts(items) },
     month: sumCosts([...groups, balancer, disks, notify, roles, { month }]),
     ...(groups.some(({ atMost }) => atMost !== undefined) && {
-      atMost: sumCosts([...most, balancer, disks, notify, roles, { month }]),
+      atMost: sumCosts([...largestGroupCosts, balancer, disks, notify, roles, { month }]),
     }),
     cpuCredits: [...types].flatMap((type) => cpuCredits(type) ?? []),
     withoutRootVolume: Object.entries(spec.groups)
@@ -110,21 +113,21 @@ export function estimateCost(
 }
 
 /** Lists what an idle load balancer costs: the balancer itself, and a public IP address in each zone. */
-function balancerItems({ ingress, network }: ClusterSpec, own: OwnPrices): readonly CostItem[] {
+function listBalancerCosts({ ingress, network }: ClusterSpec, ownPrices: OwnPrices): readonly CostItem[] {
   if (ingress === undefined) return [];
   return [
-    costItem('Application Load Balancer', 1, HOURS_A_MONTH * unitPrice('balancer', own)),
-    costItem('public IPv4 address', network.zones, HOURS_A_MONTH * unitPrice('ipv4', own)),
+    costItem('Application Load Balancer', 1, HOURS_A_MONTH * unitPrice('balancer', ownPrices)),
+    costItem('public IPv4 address', network.zones, HOURS_A_MONTH * unitPrice('ipv4', ownPrices)),
   ];
 }
 
-function roleItems({ roles }: ClusterSpec): readonly CostItem[] {
+function listRoleCosts({ roles }: ClusterSpec): readonly CostItem[] {
   return roles === undefined
     ? []
     : [costItem('secret with the token of a role', Object.keys(roles).length, STORAGE_PRICES.secret)];
 }
 
 /** Lists what chat notifications cost. Their function, rule and topics are free while there are no messages. */
-function notifyItems({ notify }: ClusterSpec): readonly CostItem[] {
+function listNotifyCosts({ notify }: ClusterSpec): readonly CostItem[] {
   return notify?.chat === undefined ? [] : [costItem('secret of the chat', 1, STORAGE_PRICES.secret)];
 }

@@ -9,15 +9,15 @@ export interface CostItem {
 }
 
 export function costItem(what: string, count: number, each: number): CostItem {
-  return { what, count, each, month: inCents(count * each) };
+  return { what, count, each, month: roundToCents(count * each) };
 }
 
 /** Adds up cost items in whole cents, so that the figures of a table add up. */
 export function sumCosts(items: readonly Pick<CostItem, 'month'>[]): number {
-  return inCents(items.reduce((sum, { month }) => sum + month, 0));
+  return roundToCents(items.reduce((sum, { month }) => sum + month, 0));
 }
 
 /** Rounds to whole cents. */
-function inCents(dollars: number): number {
+function roundToCents(dollars: number): number {
   return Math.round(dollars * 100) / 100;
 }

@@ -11,24 +11,28 @@ import { HOURS_A_MONTH, instancePrice, type OwnPrices, unitPrice } from './price
  * (logical ID) has two volumes: the volume that passes to its replacement, and the root volume of its AMI.
  * @throws UnknownPriceError
  */
-export function machineItems(group: GroupSpec, own: OwnPrices): readonly CostItem[] {
+export function machineItems(group: GroupSpec, ownPrices: OwnPrices): readonly CostItem[] {
   const count = machineCount(group);
   const { instanceType, volume, allocation } = group;
   const keepsVolume = allocation.kind === 'logicalIds';
   const root = keepsVolume ? rootVolumeOfImage(group) : volume;
   return [
-    costItem(instanceType, count, HOURS_A_MONTH * instancePrice(instanceType, own)),
-    ...(keepsVolume ? [volumeItem('volume', count, volume, own)] : []),
-    ...(root === undefined ? [] : [volumeItem('root volume', count, root, own)]),
-    costItem('public IPv4 address', count, HOURS_A_MONTH * unitPrice('ipv4', own)),
+    costItem(instanceType, count, HOURS_A_MONTH * instancePrice(instanceType, ownPrices)),
+    ...(keepsVolume ? [createVolumeCostItem('volume', count, volume, ownPrices)] : []),
+    ...(root === undefined ? [] : [createVolumeCostItem('root volume', count, root, ownPrices)]),
+    costItem('public IPv4 address', count, HOURS_A_MONTH * unitPrice('ipv4', ownPrices)),
   ];
 }
 
-function volumeItem(what: string, count: number, volume: VolumeSpec, own: OwnPrices): CostItem {
+function createVolumeCostItem(what: string, count: number, volume: VolumeSpec, ownPrices: OwnPrices): CostItem {
   const { sizeGiB, type } = volume;
   const { Iops: iops = 0 } = provisionedIops(volume);
   const size = `${sizeGiB} GiB ${type}${iops === 0 ? '' : `, ${iops} IOPS`}`;
-  return costItem(`${what}, ${size}`, count, sizeGiB * unitPrice(type, own) + iops * unitPrice('iops', own));
+  return costItem(
+    `${what}, ${size}`,
+    count,
+    sizeGiB * unitPrice(type, ownPrices) + iops * unitPrice('iops', ownPrices),
+  );
 }
 
 /**
@@ -40,8 +44,8 @@ const ROOT_SIZES: Readonly<Record<AmiName, number>> = { 'ecs-optimized': 30, 'am
 /** The root volume of a group's AMI. @returns `undefined` for the user's own AMI, whose size only EC2 knows */
 export function rootVolumeOfImage({ ami: { source }, instanceType }: GroupSpec): VolumeSpec | undefined {
   if (source.kind === 'id') return undefined;
-  const name = AMI_NAMES.find((one) => {
-    const named = namedAmi(one, architectureOf(instanceType)).source;
+  const name = AMI_NAMES.find((amiName) => {
+    const named = namedAmi(amiName, architectureOf(instanceType)).source;
     return named.kind === 'parameter' && named.name === source.name;
   });
   return name === undefined ? undefined : { sizeGiB: ROOT_SIZES[name], type: 'gp3' };

@@ -73,18 +73,18 @@ export class UnknownPriceError extends EverswarmError {
 }
 
 /** The price of an instance type for an hour, in dollars. @throws UnknownPriceError */
-export function instancePrice(instanceType: string, own: OwnPrices): number {
-  const price = own.get(instanceType) ?? listedInstancePrice(instanceType);
+export function instancePrice(instanceType: string, ownPrices: OwnPrices): number {
+  const price = ownPrices.get(instanceType) ?? listedInstancePrice(instanceType);
   if (price === undefined) throw new UnknownPriceError(instanceType);
   return price;
 }
 
-export function unitPrice(name: UnitName, own: OwnPrices): number {
-  return own.get(name) ?? UNIT_PRICES[name];
+export function unitPrice(name: UnitName, ownPrices: OwnPrices): number {
+  return ownPrices.get(name) ?? UNIT_PRICES[name];
 }
 
 /** The price of an instance for a month, in dollars; `undefined` if it is unknown. */
-export function monthlyPrice(instanceType: string, own?: OwnPrices): number | undefined {
-  const price = own?.get(instanceType) ?? listedInstancePrice(instanceType);
+export function monthlyPrice(instanceType: string, ownPrices?: OwnPrices): number | undefined {
+  const price = ownPrices?.get(instanceType) ?? listedInstancePrice(instanceType);
   return price === undefined ? undefined : Math.round(100 * HOURS_A_MONTH * price) / 100;
 }

@@ -19,8 +19,8 @@ const PRICES = { ...UNIT_PRICES, ...STORAGE_PRICES };
 export type BilledUnits = readonly [unit: keyof typeof PRICES, amount: number];
 
 /** Adds up the cost of stored resources, in US dollars a month. */
-export function priceOfStored(billed: readonly BilledUnits[], own: OwnPrices): number {
-  return billed.reduce((sum, [unit, amount]) => sum + amount * (own.get(unit) ?? PRICES[unit]), 0);
+export function priceOfStored(billed: readonly BilledUnits[], ownPrices: OwnPrices): number {
+  return billed.reduce((sum, [unit, amount]) => sum + amount * (ownPrices.get(unit) ?? PRICES[unit]), 0);
 }
 
 /** Lists what AWS bills for an EBS volume. A volume type that a spec can't declare is priced as gp3. */

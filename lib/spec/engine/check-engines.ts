@@ -15,7 +15,7 @@ const RELEASES: readonly (readonly [parameter: string, release: number])[] = [
   ['/aws/service/', 25],
 ];
 
-function dockerVersionIn(ami: AmiChoice | undefined): number | undefined {
+function findDockerVersion(ami: AmiChoice | undefined): number | undefined {
   const name = ami?.source.kind === 'parameter' ? ami.source.name : '';
   return RELEASES.find(([parameter]) => name.startsWith(parameter))?.[1];
 }
@@ -34,7 +34,7 @@ export function checkEngineSettings({ groups = [], network }: DraftSpec, problem
   for (const { path, flavor, engine, ami } of groups) {
     if (engine === undefined) continue;
     const at = [...path, 'engine'];
-    checkLogOptions({ engine, release: dockerVersionIn(ami) }, at, problems);
+    checkLogOptions({ engine, release: findDockerVersion(ami) }, at, problems);
     checkSearchDomains(engine, at, problems);
     checkEngineNetworks(engine, flavor === 'vanilla' ? vpc : [...vpc, ...overlay], at, problems);
   }
@@ -45,8 +45,9 @@ function checkSearchDomains(
   path: SpecPath,
   problems: SpecProblems,
 ): void {
-  const wrong = domains.find(
+  const invalidDomain = domains.find(
     (domain) => domain !== '.' && !/^(?=.*[a-z])[a-z0-9]([\w-]*\w)?(\.[a-z0-9]([\w-]*\w)?)*\.?$/i.test(domain),
   );
-  if (wrong !== undefined) problems.add([...path, 'dns-search'], wrong, 'is no domain', 'names such as example.com');
+  if (invalidDomain !== undefined)
+    problems.add([...path, 'dns-search'], invalidDomain, 'is no domain', 'names such as example.com');
 }

@@ -54,7 +54,9 @@ export const ENGINE_FIELDS = {
     ULIMITS,
   ),
   dns: z.array(
-    z.string(allowed('an IPv4 address')).refine((one) => parseAddress(one) !== undefined, allowed('an IPv4 address')),
+    z
+      .string(allowed('an IPv4 address'))
+      .refine((address) => parseAddress(address) !== undefined, allowed('an IPv4 address')),
     allowed('a list of IPv4 addresses'),
   ),
   'dns-opts': list(/^[\w:-]{1,100}$/, 'resolver options'),

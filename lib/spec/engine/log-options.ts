@@ -141,7 +141,7 @@ export function checkLogOptions(
   if (rules === undefined) checkPlugin(driver, options, path, problems);
   else if (driver !== 'none') {
     const all: Readonly<Record<string, Rule>> = { ...rules, ...BUILT_IN };
-    const known = Object.fromEntries(Object.entries(all).filter(([, one]) => hasOption(one, release)));
+    const known = Object.fromEntries(Object.entries(all).filter(([, optionRule]) => hasOption(optionRule, release)));
     for (const [name, value] of Object.entries(options)) checkOption({ driver, name, value, known }, path, problems);
     checkCombinations(driver, options, [...path, 'log-opts'], problems);
   }
@@ -162,8 +162,8 @@ function checkOption({ driver, name, value, known }: Option, path: SpecPath, pro
   const at = [...path, 'log-opts', name];
   const allowed = Object.hasOwn(known, name) ? known[name] : undefined;
   if (allowed === undefined) {
-    const near = suggest(name, Object.keys(known));
-    const hint = near === undefined ? '' : ` (did you mean \`${near}\`?)`;
+    const suggestion = suggest(name, Object.keys(known));
+    const hint = suggestion === undefined ? '' : ` (did you mean \`${suggestion}\`?)`;
     const found = `is no option of the log driver ${driver}${hint}, and the engine would not start`;
     problems.add(at, undefined, found, `one of ${Object.keys(known).join(', ')}`);
   } else if (!allowed.pattern.test(value)) {
@@ -177,8 +177,8 @@ function checkOption({ driver, name, value, known }: Option, path: SpecPath, pro
  */
 function checkPlugin(driver: string, options: object, path: SpecPath, problems: SpecProblems): void {
   if (/[/:]/.test(driver) && Object.keys(options).length === 0) return;
-  const near = suggest(driver, Object.keys(DRIVERS));
-  const hint = near === undefined ? '' : ` (did you mean \`${near}\`?)`;
+  const suggestion = suggest(driver, Object.keys(DRIVERS));
+  const hint = suggestion === undefined ? '' : ` (did you mean \`${suggestion}\`?)`;
   const found = `is not a log driver that is built into Docker${hint}`;
   const remedy = `one of ${Object.keys(DRIVERS).join(', ')}; services can use a plugin through their own \`logging\``;
   problems.add([...path, 'log-driver'], driver, found, remedy);
@@ -216,14 +216,14 @@ function checkGelfProtocol(options: Readonly<Record<string, string>>, path: Spec
   const address = options['gelf-address'] ?? '';
   if (address === '') return;
   for (const name of Object.keys(options)) {
-    const protocol = protocolRequiredBy(name);
+    const protocol = findRequiredProtocol(name);
     if (protocol === undefined || address.startsWith(`${protocol}:`)) continue;
     const found = `works only with a ${protocol.toUpperCase()} address`;
     problems.add([...path, name], undefined, found, `another address, or no \`${name}\``);
   }
 }
 
-function protocolRequiredBy(option: string): 'udp' | 'tcp' | undefined {
+function findRequiredProtocol(option: string): 'udp' | 'tcp' | undefined {
   if (option.startsWith('gelf-compression')) return 'udp';
   return option.startsWith('gelf-tcp') ? 'tcp' : undefined;
 }

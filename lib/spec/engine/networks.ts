@@ -29,7 +29,7 @@ export function checkEngineNetworks(
   problems: SpecProblems,
 ): void {
   const checkIsFree = (block: Cidr, at: SpecPath, value: string) => {
-    const other = taken.find((one) => overlaps(one.block, block));
+    const other = taken.find((takenBlock) => overlaps(takenBlock.block, block));
     if (other === undefined) return true;
     problems.add(at, value, `overlaps ${formatCidr(other.block)}, which ${other.owner}`, USE_ANOTHER_BLOCK);
     return false;
@@ -95,12 +95,12 @@ function checkFixedCidr(
   path: SpecPath,
   problems: SpecProblems,
 ): void {
-  const given = engine['fixed-cidr'];
-  if (given === undefined) return;
-  const block = parseCidr(given);
+  const fixedCidr = engine['fixed-cidr'];
+  if (fixedCidr === undefined) return;
+  const block = parseCidr(fixedCidr);
   const isInside = block !== undefined && bridge !== undefined && containsAddress(clearHostBits(bridge), block.base);
   if (isInside && block.prefix >= bridge.prefix && isCanonical(block)) return;
   const found =
     bridge === undefined ? 'needs the address of its bridge' : 'is not a CIDR block inside the network of `bip`';
-  problems.add([...path, 'fixed-cidr'], given, found, '`bip: 172.26.0.1/16` with `fixed-cidr: 172.26.1.0/24`');
+  problems.add([...path, 'fixed-cidr'], fixedCidr, found, '`bip: 172.26.0.1/16` with `fixed-cidr: 172.26.1.0/24`');
 }

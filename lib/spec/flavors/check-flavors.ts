@@ -67,7 +67,7 @@ function checkAndHashSoftware(
   }
 }
 
-interface Checking {
+interface SoftwareCheckContext {
   readonly loaded: readonly LoadedFlavor[];
   readonly problems: SpecProblems;
 }
@@ -75,10 +75,11 @@ interface Checking {
 function checkSoftware(
   { files, ...commands }: FlavorSoftware,
   path: readonly string[],
-  { loaded, problems }: Checking,
+  { loaded, problems }: SoftwareCheckContext,
 ): void {
   const templates = loaded.flatMap((flavor) => flavor.templates);
-  const fileAt = (name: string | undefined) => templates.findLast((one) => one.kind === 'file' && one.name === name);
+  const fileAt = (name: string | undefined) =>
+    templates.findLast((template) => template.kind === 'file' && template.name === name);
   const exposed = files.find(({ mode, content }) => !mode.endsWith('0') && hasSecret(content));
   if (exposed !== undefined) {
     const found = `writes a secret to ${exposed.path}, which every user can read`;
@@ -88,7 +89,7 @@ function checkSoftware(
   for (const kind of ['setup', 'start', 'health'] as const) {
     const index = commands[kind].findIndex(hasSecret);
     if (index === -1) continue;
-    const position = templates.filter((one) => one.kind === kind)[index]?.declared;
+    const position = templates.filter((template) => template.kind === kind)[index]?.declared;
     problems.add(
       path,
       undefined,
@@ -98,9 +99,9 @@ function checkSoftware(
     );
   }
   const paths = files.map((file) => file.path);
-  const twice = paths.find((one, index) => paths.indexOf(one) !== index);
-  if (twice !== undefined) {
-    problems.add(path, undefined, `writes ${twice} twice`, 'each file once', fileAt(twice)?.declared);
+  const duplicatePath = paths.find((template, index) => paths.indexOf(template) !== index);
+  if (duplicatePath !== undefined) {
+    problems.add(path, undefined, `writes ${duplicatePath} twice`, 'each file once', fileAt(duplicatePath)?.declared);
   }
   const kib = Math.ceil(files.reduce((sum, { content }) => sum + Buffer.byteLength(content), 0) / 1024);
   if (kib > MAX_FILES_KIB) {
@@ -111,12 +112,12 @@ function checkSoftware(
 
 function checkParameters(name: string, { flavors, parameters }: GroupSpec, problems: SpecProblems): void {
   const known = [...new Set(flavors.flatMap((flavor) => Object.keys(flavor.parameters)))];
-  for (const given of Object.keys(parameters).filter((one) => !known.includes(one))) {
-    const near = suggest(given, known);
-    const hint = near === undefined ? '' : ` (did you mean \`${near}\`?)`;
+  for (const parameter of Object.keys(parameters).filter((key) => !known.includes(key))) {
+    const suggestion = suggest(parameter, known);
+    const hint = suggestion === undefined ? '' : ` (did you mean \`${suggestion}\`?)`;
     const found = `is not a parameter of the group's flavor${hint}`;
     problems.add(
-      ['groups', name, 'parameters', given],
+      ['groups', name, 'parameters', parameter],
       undefined,
       found,
       known.join(', ') || 'a flavor that has parameters',

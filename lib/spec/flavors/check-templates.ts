@@ -21,7 +21,7 @@ export function checkTemplates(
     const machines = listTemplateTargets(spec, group).map((logicalId) =>
       buildTemplateMetadata(spec, group, { logicalId, parameters }),
     );
-    for (const [template, mistake] of mistakesIn(templates, machines)) {
+    for (const [template, mistake] of findMistakes(templates, machines)) {
       const path = ['groups', group, 'flavor'];
       const position = template.at(mistake.line, mistake.column);
       problems.add(path, undefined, mistake.found, mistake.remedy, position);
@@ -31,20 +31,23 @@ export function checkTemplates(
 
 type Render = (metadata: object, options?: object) => string;
 
-function mistakesIn(
+function findMistakes(
   templates: readonly LocatedTemplate[],
   machines: readonly object[],
 ): Map<LocatedTemplate, TemplateMistake> {
   const mistakes = new Map<LocatedTemplate, TemplateMistake>();
   const engine = createTemplateEngine();
   const check = new PrintCheck(engine);
-  /** Records a mistake for the template that contains it. A template that includes the faulty one only stops. */
-  const reporting = <T>(template: LocatedTemplate, run: () => T): T => {
+  /**
+   * Renders a template, and records an error as that template's mistake. If the error comes from an included template,
+   * it is recorded only there, and the including template just stops.
+   */
+  const runAndRecordMistake = <T>(template: LocatedTemplate, run: () => T): T => {
     try {
       return run();
     } catch (error) {
-      if (!(error instanceof Reported)) mistakes.set(template, explainTemplateMistake(error, template.text));
-      throw new Reported();
+      if (!(error instanceof MistakeRecorded)) mistakes.set(template, explainTemplateMistake(error, template.text));
+      throw new MistakeRecorded();
     }
   };
   const renders = templates.map((template): Render => {
@@ -54,10 +57,10 @@ function mistakesIn(
       refuseWholeJson(template.text);
       return engine.compile(check.prepare(template.text), options);
     };
-    const render: Render = (...given) =>
-      reporting(template, () => {
+    const render: Render = (...renderArguments) =>
+      runAndRecordMistake(template, () => {
         run ??= compile();
-        return run(...given);
+        return run(...renderArguments);
       });
     if (template.kind === 'include') engine.registerPartial(template.name, render);
     return render;
@@ -67,11 +70,11 @@ function mistakesIn(
     try {
       for (const metadata of machines) render(metadata);
     } catch (error) {
-      if (!(error instanceof Reported)) throw error;
+      if (!(error instanceof MistakeRecorded)) throw error;
     }
   }
   return mistakes;
 }
 
 /** Stops the rendering after a template's mistake has been recorded. It never leaves this file. */
-class Reported extends Error {}
+class MistakeRecorded extends Error {}

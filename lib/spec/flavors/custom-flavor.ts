@@ -61,21 +61,21 @@ export const CUSTOM_FLAVOR = z.strictObject({
 export const PORT_SOURCE = z
   .string()
   .refine(
-    (source) => source === 'cluster' || isBlock(source),
+    (source) => source === 'cluster' || isCidrBlock(source),
     allowed('`cluster` for the machines of this cluster, or a block such as 0.0.0.0/0'),
   );
 
-function isBlock(patternSchema: string): boolean {
-  const block = parseCidr(patternSchema);
+function isCidrBlock(text: string): boolean {
+  const block = parseCidr(text);
   return block !== undefined && isCanonical(block);
 }
 
 const PORT_ALLOWED = allowed('a port such as 2181, a range such as 2888-3888, or 53/udp');
 
 /** Parses a port as users write it: `2181`, `2888-3888` or `53/udp`. */
-export const PORT_RANGE = z.union([z.int(), z.string()], PORT_ALLOWED).transform((given, context) => {
+export const PORT_RANGE = z.union([z.int(), z.string()], PORT_ALLOWED).transform((port, context) => {
   const [, first = '', last = first, protocol = 'tcp'] =
-    /^(\d{1,5})(?:-(\d{1,5}))?(?:\/(tcp|udp))?$/.exec(`${given}`) ?? [];
+    /^(\d{1,5})(?:-(\d{1,5}))?(?:\/(tcp|udp))?$/.exec(`${port}`) ?? [];
   const range = { from: Number(first), to: Number(last), protocol: protocol === 'udp' ? 'udp' : 'tcp' } as const;
   if (first !== '' && range.from >= 1 && range.to <= 65_535 && range.from <= range.to) return range;
   context.addIssue({ code: 'custom', message: PORT_ALLOWED.error });

@@ -65,9 +65,9 @@ export async function loadFlavor(path: string, reader: FolderReader): Promise<Lo
     problems.add([], undefined, 'the document is empty', 'at least one field, such as `files`');
   }
   if (document === undefined || document.value === null) throw new SpecError(problems.all, source);
-  const given =
+  const content =
     readValue(record('a mapping with fields such as `files` and `start`'), document.value, [], problems) ?? {};
-  const fields = readFields(FLAVOR_FIELDS, [], given, [], problems);
+  const fields = readFields(FLAVOR_FIELDS, [], content, [], problems);
   const folder = { path, reader, problems };
   const files = await readFiles(folder, fields.files ?? {});
   const commands = readCommands(fields, { source, text, problems });
@@ -75,16 +75,17 @@ export async function loadFlavor(path: string, reader: FolderReader): Promise<Lo
     ...files.map((file) => ({ text: file.located.text, runs: isScript(file) })),
     ...commands.map((command) => ({ text: command.text, runs: true })),
   ]);
-  const textsOf = (kind: LocatedTemplate['kind']) => commands.filter((one) => one.kind === kind).map((one) => one.text);
+  const listCommandTexts = (kind: LocatedTemplate['kind']) =>
+    commands.filter((template) => template.kind === kind).map((template) => template.text);
   const flavor = {
     name: basename(path),
     packages: fields.packages ?? [],
     parameters: readParameters(fields.parameters ?? {}, problems),
     data: fields.data ?? [],
     files: files.map(({ mode, located }) => ({ path: located.name, mode, template: located.text })),
-    includes: Object.fromEntries(included.map((one) => [one.name, one.text])),
-    setup: textsOf('setup'),
-    start: textsOf('start'),
+    includes: Object.fromEntries(included.map((template) => [template.name, template.text])),
+    setup: listCommandTexts('setup'),
+    start: listCommandTexts('start'),
     ports: readPorts(fields.ports ?? {}, problems),
     // `health` is left out if it is missing, as in the stored JSON. With `health: undefined`, an unchanged file would
     // look like a change.
@@ -112,8 +113,8 @@ function readCommands(
     return [{ kind, name: '', text: command, declared, at: createCommandLocator(declared, text) }];
   };
   return [
-    ...setup.flatMap((one, index) => read('setup', one, ['setup', index])),
-    ...start.flatMap((one, index) => read('start', one, ['start', index])),
+    ...setup.flatMap((item, index) => read('setup', item, ['setup', index])),
+    ...start.flatMap((item, index) => read('start', item, ['start', index])),
     ...(health === undefined ? [] : read('health', health, ['health'])),
   ];
 }
@@ -128,9 +129,9 @@ function isScript({ mode, located }: ReadFile): boolean {
   return /[1357]/.test(mode) || /^\ufeff?#!/.test(located.text);
 }
 
-async function readFiles(folder: FlavorFolder, given: Record<string, unknown>): Promise<ReadFile[]> {
+async function readFiles(folder: FlavorFolder, section: Record<string, unknown>): Promise<ReadFile[]> {
   const files: ReadFile[] = [];
-  for (const [path, value] of Object.entries(given)) {
+  for (const [path, value] of Object.entries(section)) {
     const place = ['files', path];
     const valid = readValue(FILE_PATH, path, place, folder.problems);
     const entry = typeof value === 'string' ? { template: value } : value;
@@ -147,20 +148,20 @@ async function readFiles(folder: FlavorFolder, given: Record<string, unknown>): 
   return files;
 }
 
-function readParameters(given: Record<string, unknown>, problems: SpecProblems): CustomFlavor['parameters'] {
-  const read = Object.entries(given).flatMap(([name, value]) => {
+function readParameters(section: Record<string, unknown>, problems: SpecProblems): CustomFlavor['parameters'] {
+  const read = Object.entries(section).flatMap(([name, value]) => {
     const valid = readValue(PARAMETER_NAME, name, ['parameters', name], problems);
     return valid === undefined ? [] : [[name, JSON_VALUE.parse(value)] as const];
   });
   return Object.fromEntries(read);
 }
 
-function readPorts(given: Record<string, unknown>, problems: SpecProblems): PortRule[] {
-  return Object.entries(given).flatMap(([name, value]) => {
+function readPorts(section: Record<string, unknown>, problems: SpecProblems): PortRule[] {
+  return Object.entries(section).flatMap(([name, value]) => {
     const source = readValue(PORT_SOURCE, name, ['ports', name], problems);
     const ports = readValue(PORT_LIST, value, ['ports', name], problems) ?? [];
-    return ports.flatMap((one, index) => {
-      const range = readValue(PORT_RANGE, one, ['ports', name, index], problems);
+    return ports.flatMap((port, index) => {
+      const range = readValue(PORT_RANGE, port, ['ports', name, index], problems);
       return source === undefined || range === undefined ? [] : [{ ...range, source }];
     });
   });

@@ -68,22 +68,24 @@ export function buildTemplateMetadata(
   group: string,
   options: { readonly logicalId: string | undefined; readonly parameters: Readonly<Record<string, Json>> },
 ): TemplateMetadata {
-  const groups = Object.fromEntries(Object.entries(spec.groups).map(([name, one]) => [name, groupMetadata(name, one)]));
-  const own = groups[group];
-  if (own === undefined) throw new Error(`group "${group}" is not in the spec`);
+  const groups = Object.fromEntries(
+    Object.entries(spec.groups).map(([name, groupSpec]) => [name, buildGroupMetadata(name, groupSpec)]),
+  );
+  const ownGroup = groups[group];
+  if (ownGroup === undefined) throw new Error(`group "${group}" is not in the spec`);
   const { logicalId, parameters } = options;
-  const index = own.members.findIndex(({ address }) => address === logicalId);
+  const index = ownGroup.members.findIndex(({ address }) => address === logicalId);
   return {
     cluster: spec.cluster,
     values: spec.values,
     parameters,
     self: { ...MACHINE_FACTS, ...(logicalId !== undefined && { index, number: index + 1, address: logicalId }) },
-    group: own,
+    group: ownGroup,
     groups,
   };
 }
 
-function groupMetadata(name: string, { instanceType, allocation }: GroupSpec): GroupMetadata {
+function buildGroupMetadata(name: string, { instanceType, allocation }: GroupSpec): GroupMetadata {
   const addresses = allocation.kind === 'logicalIds' ? allocation.logicalIds : [];
   const members = addresses.map((address, index) => ({ index, number: index + 1, address }));
   return { name, instanceType, members };

@@ -25,8 +25,8 @@ export async function readSpec(
   }
   const { value, problems } = readSpecText(decodeTextFile(bytes, path), path);
   const flavors = new Map<string, readonly LoadedFlavor[]>();
-  const whole = await withFolders(value, { folder: dirname(path), reader, problems, flavors });
-  return validateSpec(whole, problems, path, flavors);
+  const withLoadedFlavors = await loadFlavorFolders(value, { folder: dirname(path), reader, problems, flavors });
+  return validateSpec(withLoadedFlavors, problems, path, flavors);
 }
 
 export const FLAVOR_FOLDER = /^\.{0,2}\//;
@@ -40,23 +40,23 @@ interface Loading {
 }
 
 /** Replaces the names of folders in `flavor` by their content. Leaves unexpected values for the validation to refuse. */
-async function withFolders(value: unknown, loading: Loading): Promise<unknown> {
+async function loadFlavorFolders(value: unknown, loading: Loading): Promise<unknown> {
   if (!isObject(value) || !isObject(value['groups'])) return value;
   const groups: [string, unknown][] = [];
   for (const [name, group] of Object.entries(value['groups'])) {
-    groups.push([name, isObject(group) ? await withFlavors(name, group, loading) : group]);
+    groups.push([name, isObject(group) ? await loadGroupFlavors(name, group, loading) : group]);
   }
   return { ...value, groups: Object.fromEntries(groups) };
 }
 
-async function withFlavors(name: string, group: Record<string, unknown>, loading: Loading): Promise<unknown> {
+async function loadGroupFlavors(name: string, group: Record<string, unknown>, loading: Loading): Promise<unknown> {
   const { flavor } = group;
-  const named = [flavor].flat();
-  const isFolder = (one: unknown): one is string => typeof one === 'string' && FLAVOR_FOLDER.test(one);
+  const flavorEntries = [flavor].flat();
+  const isFolder = (entry: unknown): entry is string => typeof entry === 'string' && FLAVOR_FOLDER.test(entry);
   if (!Array.isArray(flavor) && !isFolder(flavor)) return group;
   const { folder, reader, problems } = loading;
   const path = ['groups', name, 'flavor'];
-  const [base = 'vanilla', ...others] = named.filter((one) => !isFolder(one));
+  const [base = 'vanilla', ...others] = flavorEntries.filter((entry) => !isFolder(entry));
   if (others.length > 0) {
     problems.add(
       path,
@@ -66,12 +66,12 @@ async function withFlavors(name: string, group: Record<string, unknown>, loading
     );
   }
   const flavors: LoadedFlavor[] = [];
-  for (const [index, one] of named.entries()) {
-    if (!isFolder(one)) continue;
-    const loaded = await loadFlavor(join(folder, one), reader);
+  for (const [index, entry] of flavorEntries.entries()) {
+    if (!isFolder(entry)) continue;
+    const loaded = await loadFlavor(join(folder, entry), reader);
     if (loaded === undefined) {
       const at = Array.isArray(flavor) ? [...path, index] : path;
-      problems.add(at, one, 'has no flavor.yaml', 'the path of a folder with this file, relative to the spec file');
+      problems.add(at, entry, 'has no flavor.yaml', 'the path of a folder with this file, relative to the spec file');
     } else flavors.push(loaded);
   }
   loading.flavors.set(name, flavors);

@@ -35,16 +35,16 @@ export class FlavorTemplateError extends EverswarmError {
  * @throws FlavorTemplateError
  */
 export function renderFlavors(spec: ClusterSpec, group: string, logicalId?: string): FlavorSoftware {
-  const declared = ownGroup(spec, group);
+  const declared = requireGroup(spec, group);
   const rendered = declared.flavors.map((flavor) => {
     const parameters = mergeFlavorParameters(declared, [flavor]);
-    const render = templateRenderer(flavor, buildTemplateMetadata(spec, group, { logicalId, parameters }));
-    const all = (kind: 'setup' | 'start') =>
+    const render = createTemplateRenderer(flavor, buildTemplateMetadata(spec, group, { logicalId, parameters }));
+    const renderCommands = (kind: 'setup' | 'start') =>
       flavor[kind].map((command, index) => render(`${kind} command ${index + 1}`, command));
     return {
       files: flavor.files.map(({ path, mode, template }) => ({ path, mode, content: render(path, template) })),
-      setup: all('setup'),
-      start: all('start'),
+      setup: renderCommands('setup'),
+      start: renderCommands('start'),
       health: flavor.health === undefined ? [] : [render('the health command', flavor.health)],
     };
   });
@@ -71,18 +71,18 @@ export function renderAllFlavors(spec: ClusterSpec, group: string): readonly Fla
  * a single `undefined` that stands for all machines of a group that declares only a size.
  */
 export function listTemplateTargets(spec: ClusterSpec, group: string): readonly (string | undefined)[] {
-  const { allocation } = ownGroup(spec, group);
+  const { allocation } = requireGroup(spec, group);
   return allocation.kind === 'logicalIds' ? allocation.logicalIds : [undefined];
 }
 
 /** Merges the default parameters of flavors with the values that the group declares. */
 export function mergeFlavorParameters(
   { parameters, flavors }: Pick<GroupSpec, 'parameters' | 'flavors'>,
-  some: readonly CustomFlavor[] = flavors,
+  selectedFlavors: readonly CustomFlavor[] = flavors,
 ): Readonly<Record<string, Json>> {
-  const defaults = Object.assign({}, ...some.map((flavor) => flavor.parameters));
-  const given = Object.entries(parameters).filter(([name]) => Object.hasOwn(defaults, name));
-  return { ...defaults, ...Object.fromEntries(given) };
+  const defaults = Object.assign({}, ...selectedFlavors.map((flavor) => flavor.parameters));
+  const overrides = Object.entries(parameters).filter(([name]) => Object.hasOwn(defaults, name));
+  return { ...defaults, ...Object.fromEntries(overrides) };
 }
 
 /** Creates a Handlebars instance with the helpers that a flavor's templates can use. */
@@ -95,7 +95,7 @@ export function createTemplateEngine(): typeof Handlebars {
 
 type Render = (name: string, template: string) => string;
 
-function templateRenderer(flavor: CustomFlavor, metadata: object): Render {
+function createTemplateRenderer(flavor: CustomFlavor, metadata: object): Render {
   const handlebars = createTemplateEngine();
   handlebars.registerPartial(flavor.includes);
   return (name, template) => {
@@ -120,7 +120,7 @@ function describeTemplateError(error: unknown): string {
   return name === undefined ? message : `line ${line} uses "${name}", which does not exist`;
 }
 
-function ownGroup(spec: ClusterSpec, name: string): GroupSpec {
+function requireGroup(spec: ClusterSpec, name: string): GroupSpec {
   const group = declaredGroup(spec, name);
   if (group === undefined) throw new Error(`group "${name}" is not in the spec`);
   return group;

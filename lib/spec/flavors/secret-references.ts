@@ -38,10 +38,10 @@ const REFERENCE = /@\{everswarm (secret|parameter) ([\w/+=.@:-]+)[ }]/g;
 
 /** Finds the secrets to which filled-in templates refer. */
 export function findSecretReferences(texts: readonly string[]): SecretReferences {
-  const found = texts.flatMap((text) => [...text.matchAll(REFERENCE)]);
-  const named = (wanted: string) =>
-    [...new Set(found.flatMap(([, kind, name = '']) => (kind === wanted ? [name] : [])))].sort();
-  return { secrets: named('secret'), parameters: named('parameter') };
+  const matches = texts.flatMap((text) => [...text.matchAll(REFERENCE)]);
+  const listNames = (wanted: string) =>
+    [...new Set(matches.flatMap(([, kind, name = '']) => (kind === wanted ? [name] : [])))].sort();
+  return { secrets: listNames('secret'), parameters: listNames('parameter') };
 }
 
 export function hasSecret(text: string): boolean {

@@ -31,13 +31,15 @@ export async function readTemplate(
 ): Promise<string | undefined> {
   const missing = `is not in ${path}`;
   const read = async () => (await reader.read(join(path, name), path)) ?? missing;
-  const found = /(^|\/)\.\.(\/|$)/.test(name) ? missing : await read().catch((error) => whyUnread(error, missing));
-  if (typeof found !== 'string') return decodeTextFile(found, join(path, name));
-  problems.add(place, name, found, 'a file in the folder of the flavor');
+  const bytesOrProblem = /(^|\/)\.\.(\/|$)/.test(name)
+    ? missing
+    : await read().catch((error) => describeReadError(error, missing));
+  if (typeof bytesOrProblem !== 'string') return decodeTextFile(bytesOrProblem, join(path, name));
+  problems.add(place, name, bytesOrProblem, 'a file in the folder of the flavor');
   return undefined;
 }
 
-function whyUnread(error: unknown, missing: string): string {
+function describeReadError(error: unknown, missing: string): string {
   if (!(error instanceof Error && 'code' in error)) throw error;
   if (error.code === 'EISDIR') return 'is a folder';
   return error.code === 'ENOTDIR' ? missing : `can't be read (${error.code})`;
@@ -51,7 +53,7 @@ export function toUnixScript(text: string): string {
   return text.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');
 }
 
-interface Including {
+interface IncludingTemplate {
   readonly text: string;
   /** Whether a shell runs the template. If so, the shell also runs whatever the template includes. */
   readonly runs: boolean;
@@ -60,12 +62,12 @@ interface Including {
 /** Reads all templates that the given templates include, directly or through other included templates. */
 export async function readIncludes(
   folder: FlavorFolder,
-  texts: readonly Including[],
+  texts: readonly IncludingTemplate[],
 ): Promise<readonly LocatedTemplate[]> {
   const includes = new Map<string, LocatedTemplate>();
   const pending = texts.toSorted((one, other) => Number(one.runs) - Number(other.runs));
   for (let from = pending.pop(); from !== undefined; from = pending.pop()) {
-    for (const name of includedBy(from.text)) {
+    for (const name of listIncludedNames(from.text)) {
       if (includes.has(name)) continue;
       const template = await readInclude(folder, name, from);
       includes.set(name, template);
@@ -76,17 +78,17 @@ export async function readIncludes(
 }
 
 /** Reads or downloads one included template. If that fails, the problem is reported and the text is empty. */
-async function readInclude(folder: FlavorFolder, name: string, from: Including): Promise<LocatedTemplate> {
+async function readInclude(folder: FlavorFolder, name: string, from: IncludingTemplate): Promise<LocatedTemplate> {
   const isRemote = name.startsWith('https://');
-  const found = isRemote ? await download(folder, name) : await readTemplate(folder, name, ['files']);
-  const content = found ?? '';
+  const loadedText = isRemote ? await download(folder, name) : await readTemplate(folder, name, ['files']);
+  const content = loadedText ?? '';
   const text = from.runs ? toUnixScript(content) : content;
   const at = createFileLocator(isRemote ? name : join(folder.path, name), text);
   return { kind: 'include', name, text, declared: undefined, at };
 }
 
 /** Lists the names in a template's `{{> name}}`. The validation of the spec reports a template that can't be parsed. */
-function includedBy(template: string): readonly string[] {
+function listIncludedNames(template: string): readonly string[] {
   const names: string[] = [];
   class Includes extends Handlebars.Visitor {
     override PartialStatement({ name }: hbs.AST.PartialStatement): void {

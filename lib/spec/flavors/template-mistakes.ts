@@ -29,13 +29,13 @@ const WHOLE_JSON = /(?<=--format[= ]+['"]?)\{\{\s*json\s+\.\s*\}\}/;
 
 /** Throws if a template contains `--format '{{json .}}'`, which was meant for Docker and not for Handlebars. */
 export function refuseWholeJson(template: string): void {
-  const mistake = dockerFormat(template, WHOLE_JSON);
+  const mistake = findDockerFormat(template, WHOLE_JSON);
   if (mistake !== undefined) throw new KnownMistake(mistake);
 }
 
-function dockerFormat(text: string, pattern: RegExp): TemplateMistake | undefined {
+function findDockerFormat(text: string, pattern: RegExp): TemplateMistake | undefined {
   const lines = text.split('\n');
-  const index = lines.findIndex((one) => pattern.test(one));
+  const index = lines.findIndex((line) => pattern.test(line));
   const found = pattern.exec(lines[index] ?? '');
   if (found === null) return undefined;
   const place = { line: index + 1, column: found.index + 1 };
@@ -51,7 +51,7 @@ export function explainTemplateMistake(error: unknown, template: string): Templa
   const { lineNumber = Number(parsed ?? 1), column = 0 } = Object(error) as { lineNumber?: number; column?: number };
   const line = template.split('\n')[lineNumber - 1] ?? '';
   const place = { line: lineNumber, column: column + 1 };
-  const docker = dockerFormat(line, FIELD);
+  const docker = findDockerFormat(line, FIELD);
   if (docker !== undefined) return { ...docker, line: lineNumber };
   if (error instanceof StructureError) return { ...place, found: error.message, remedy: error.remedy };
   if (parsed !== undefined) {
@@ -63,8 +63,10 @@ export function explainTemplateMistake(error: unknown, template: string): Templa
     };
   }
   const [, name] = /^"(.*)" not defined in /s.exec(message) ?? [];
-  const whole = name === undefined ? undefined : /^[^\s(){}|]+/.exec(line.slice(column))?.[0];
-  const missing = whole?.includes(name ?? '') ? { ...place, name: whole } : missingParent(message, template);
+  const fullName = name === undefined ? undefined : /^[^\s(){}|]+/.exec(line.slice(column))?.[0];
+  const missing = fullName?.includes(name ?? '')
+    ? { ...place, name: fullName }
+    : locateNameWithMissingParent(message, template);
   if (missing === undefined) return { ...place, found: `can't be filled in: ${message}`, remedy: NAMES };
   const { name: unknown, ...at } = missing;
   return { ...at, found: `uses "${unknown}", which does not exist`, remedy: NAMES };
@@ -74,7 +76,7 @@ export function explainTemplateMistake(error: unknown, template: string): Templa
  * Finds the place of a name such as `a.b.c` whose parent `a.b` is missing. Handlebars then fails with a plain
  * JavaScript error, which has no line or column.
  */
-function missingParent(message: string, template: string) {
+function locateNameWithMissingParent(message: string, template: string) {
   const [, name] = /(?:reading|search for) '([^']+)'/.exec(message) ?? [];
   if (name === undefined) return undefined;
   const readsName = (path: string) => path.split('.').slice(1).includes(name);

@@ -15,9 +15,9 @@ export function readAllocation(
   problems: SpecProblems,
 ): Allocation | undefined {
   const { logicalIds, size } = readFields(ALLOCATION_FIELDS, [], value, path, problems);
-  const named = ['logicalIds', 'size'].filter((key) => Object.hasOwn(value, key));
-  if (named.length !== 1) {
-    const found = named.length === 0 ? 'has neither `logicalIds` nor `size`' : 'has both `logicalIds` and `size`';
+  const presentKeys = ['logicalIds', 'size'].filter((key) => Object.hasOwn(value, key));
+  if (presentKeys.length !== 1) {
+    const found = presentKeys.length === 0 ? 'has neither `logicalIds` nor `size`' : 'has both `logicalIds` and `size`';
     const remedy = '`logicalIds: [addresses]` for machines that keep their address and volume, or `size: number`';
     problems.add(path, undefined, found, remedy);
     return undefined;

@@ -17,17 +17,20 @@ export function namedAmi(name: AmiName, architecture: Architecture): AmiChoice {
   const arm = architecture === 'arm64';
   switch (name) {
     case 'amazon-linux-2023':
-      return parameter(`/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-${architecture}`, 'install');
+      return amiFromParameter(
+        `/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-${architecture}`,
+        'install',
+      );
     case 'ecs-optimized':
-      return parameter(
+      return amiFromParameter(
         `/aws/service/ecs/optimized-ami/amazon-linux-2023/${arm ? 'arm64/' : ''}recommended/image_id`,
         'preinstalled',
       );
     case 'debian-12':
-      return parameter(`/aws/service/debian/release/12/latest/${arm ? 'arm64' : 'amd64'}`, 'install');
+      return amiFromParameter(`/aws/service/debian/release/12/latest/${arm ? 'arm64' : 'amd64'}`, 'install');
   }
 }
 
-function parameter(name: string, docker: AmiChoice['docker']): AmiChoice {
+function amiFromParameter(name: string, docker: AmiChoice['docker']): AmiChoice {
   return { source: { kind: 'parameter', name }, docker };
 }

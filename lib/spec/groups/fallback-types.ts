@@ -19,29 +19,34 @@ export function fallbackTypesOf({ instanceType, fallbackTypes }: GroupTypes): re
  */
 export function fallbackTypesFor(former: GroupTypes, newest: GroupTypes): readonly string[] {
   if (former.instanceType === newest.instanceType) return newest.fallbackTypes ?? [];
-  return former.fallbackTypes ?? fallbackTypesOf(newest).filter((type) => !whyUnfit(type, former.instanceType));
+  return (
+    former.fallbackTypes ?? fallbackTypesOf(newest).filter((type) => !explainUnsuitableType(type, former.instanceType))
+  );
 }
 
 /** Refuses each fallback type that can't stand in for the group's `instanceType`. @param path the path of the list */
 export function checkFallbackTypes(group: GroupTypes, path: SpecPath, problems: SpecProblems): void {
   for (const [index, type] of (group.fallbackTypes ?? []).entries()) {
-    const unfit = whyUnfit(type, group.instanceType);
+    const unfit = explainUnsuitableType(type, group.instanceType);
     if (unfit !== undefined) problems.add([...path, index], type, unfit.found, unfit.allowed);
   }
 }
 
-function whyUnfit(type: string, first: string): { readonly found: string; readonly allowed: string } | undefined {
-  const [processor, needed] = [type, first].map(architectureOf);
+function explainUnsuitableType(
+  type: string,
+  mainType: string,
+): { readonly found: string; readonly allowed: string } | undefined {
+  const [processor, needed] = [type, mainType].map(architectureOf);
   if (processor !== needed) {
-    return { found: `has an ${processor} processor`, allowed: `an ${needed} type, like the instanceType ${first}` };
+    return { found: `has an ${processor} processor`, allowed: `an ${needed} type, like the instanceType ${mainType}` };
   }
-  if (isNitro(first) && !isNitro(type)) {
-    return { found: "is no Nitro type, so it can't mount disks", allowed: `a Nitro type, like ${first}` };
+  if (isNitro(mainType) && !isNitro(type)) {
+    return { found: "is no Nitro type, so it can't mount disks", allowed: `a Nitro type, like ${mainType}` };
   }
-  const [memory, least] = [type, first].map(memoryByName);
-  if (memory === undefined || least === undefined || memory >= least) return undefined;
+  const [memory, minMemory] = [type, mainType].map(memoryByName);
+  if (memory === undefined || minMemory === undefined || memory >= minMemory) return undefined;
   return {
     found: `has only ${memory} GiB of memory`,
-    allowed: `a type with at least the ${least} GiB of the instanceType ${first}`,
+    allowed: `a type with at least the ${minMemory} GiB of the instanceType ${mainType}`,
   };
 }

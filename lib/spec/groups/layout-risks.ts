@@ -16,7 +16,8 @@ const USUAL_HOST = 10;
  */
 export function zoneRisk(spec: ClusterSpec, before = spec): string | undefined {
   const managers = managersOf(spec);
-  // A user who declares a single manager has accepted the risk.
+  // A single manager never survives the loss of its zone. That gets no warning, because a user who declares only one
+  // manager has accepted the risk.
   if (managers.length <= 1) return undefined;
   const majority = Math.floor(managers.length / 2) + 1;
   const byZone = Map.groupBy(managers, (logicalId) => zoneOf(spec.network, logicalId));
@@ -50,18 +51,18 @@ function spreadManagers(spec: ClusterSpec, before: ClusterSpec): readonly string
   const taken = new Set([spec, before].flatMap(declaredLogicalIds).map(({ logicalId }) => logicalId));
   const maxInZone = Math.floor(managers.length / 2);
   const zones = subnetCidrs(spec.network).map((subnet, index) => {
-    const own = oldestFirst.filter((logicalId) => zoneOf(spec.network, logicalId) === index);
-    return [...own, ...freeAddresses(subnet, taken, maxInZone)].slice(0, maxInZone);
+    const zoneManagers = oldestFirst.filter((logicalId) => zoneOf(spec.network, logicalId) === index);
+    return [...zoneManagers, ...findFreeAddresses(subnet, taken, maxInZone)].slice(0, maxInZone);
   });
   const candidates = zones.flatMap((inZone) =>
     inZone.map((logicalId, place) => ({ logicalId, rank: managers.includes(logicalId) ? -1 : place })),
   );
   if (candidates.length < managers.length) return undefined;
   const best = candidates.toSorted((a, b) => a.rank - b.rank).slice(0, managers.length);
-  return candidates.filter((one) => best.includes(one)).map(({ logicalId }) => logicalId);
+  return candidates.filter((candidate) => best.includes(candidate)).map(({ logicalId }) => logicalId);
 }
 
-function freeAddresses(subnet: Cidr, taken: ReadonlySet<string>, count: number): readonly string[] {
+function findFreeAddresses(subnet: Cidr, taken: ReadonlySet<string>, count: number): readonly string[] {
   const { last } = usableAddresses(subnet);
   const free: string[] = [];
   for (let address = subnet.base + USUAL_HOST; address <= last && free.length < count; address++) {
@@ -75,9 +76,11 @@ function freeAddresses(subnet: Cidr, taken: ReadonlySet<string>, count: number):
  * @param before the currently deployed spec, for whose processors the images were built
  */
 export function processorRisk(spec: ClusterSpec, before: ClusterSpec): string | undefined {
-  const former = groupsWithServices(before);
+  const former = listGroupsWithServices(before);
   const [usual] = former;
-  const others = groupsWithServices(spec).filter((one) => !former.some(({ processor }) => processor === one.processor));
+  const others = listGroupsWithServices(spec).filter(
+    (candidate) => !former.some(({ processor }) => processor === candidate.processor),
+  );
   if (usual === undefined || others.length === 0) return undefined;
   const names = others.map(({ name, instanceType }) => `"${name}" (${instanceType})`).join(' and ');
   return (
@@ -87,7 +90,7 @@ export function processorRisk(spec: ClusterSpec, before: ClusterSpec): string | 
   );
 }
 
-function groupsWithServices(spec: ClusterSpec) {
+function listGroupsWithServices(spec: ClusterSpec) {
   return Object.entries(spec.groups)
     .filter(([, { flavor }]) => flavor === 'swarm-manager' || flavor === 'swarm-worker')
     .filter(([, group]) => maxMachineCount(group) > 0 && !isFreeOfWorkloads(spec, group))

@@ -17,5 +17,8 @@ export function nodeLabelLines({ labels }: Pick<GroupSpec, 'labels'>, zone: stri
   return Object.hasOwn(labels, ZONE) ? declared : [...declared, `default ${ZONE}=${zone}`];
 }
 
-/** Docker's documentation uses this label name: `--placement-pref spread=node.labels.zone`. */
+/**
+ * The name of the node label with the machine's availability zone. Docker's documentation uses the same name:
+ * `--placement-pref spread=node.labels.zone`.
+ */
 const ZONE = 'zone';

@@ -5,7 +5,7 @@ import type { Allocation, AmiChoice, Amount, UpdatePolicy } from '../spec.ts';
  * The default update policy for a group that declares only a number of machines: launch each new machine before the old
  * one is removed, so that no capacity is missing.
  */
-const SIZED: Omit<UpdatePolicy, 'refresh'> = {
+const SIZED_GROUP_DEFAULTS: Omit<UpdatePolicy, 'refresh'> = {
   maxUnavailable: { kind: 'count', count: 0 },
   maxSurge: { kind: 'count', count: 1 },
   healthySeconds: 15,
@@ -17,8 +17,8 @@ const SIZED: Omit<UpdatePolicy, 'refresh'> = {
  * The default update policy for a group with fixed IP addresses (logical IDs), each of which can have only one machine
  * at a time. `healthySeconds: 30` lets a new manager catch up with the Raft log.
  */
-const LOGICAL_IDS: Omit<UpdatePolicy, 'refresh'> = {
-  ...SIZED,
+const FIXED_ADDRESS_DEFAULTS: Omit<UpdatePolicy, 'refresh'> = {
+  ...SIZED_GROUP_DEFAULTS,
   maxUnavailable: { kind: 'count', count: 1 },
   maxSurge: { kind: 'count', count: 0 },
   healthySeconds: 30,
@@ -28,7 +28,10 @@ const LOGICAL_IDS: Omit<UpdatePolicy, 'refresh'> = {
 export function defaultUpdate(kind: Allocation['kind'], image: AmiChoice['source']['kind']): UpdatePolicy {
   // Only an SSM parameter can point to a newer AMI, so only then are the machines regularly updated to the newest AMI
   // (`refresh`). A fixed AMI ID never changes.
-  return { ...(kind === 'logicalIds' ? LOGICAL_IDS : SIZED), refresh: image === 'parameter' ? '30d' : 'never' };
+  return {
+    ...(kind === 'logicalIds' ? FIXED_ADDRESS_DEFAULTS : SIZED_GROUP_DEFAULTS),
+    refresh: image === 'parameter' ? '30d' : 'never',
+  };
 }
 
 /**
@@ -60,11 +63,11 @@ export function computeRolloutAllowance(
   policy: Pick<UpdatePolicy, 'maxUnavailable' | 'maxSurge'>,
   size: number,
 ): RolloutAllowance {
-  const surge = machines(policy.maxSurge, size, Math.ceil);
-  const unavailable = machines(policy.maxUnavailable, size, Math.floor);
+  const surge = toMachineCount(policy.maxSurge, size, Math.ceil);
+  const unavailable = toMachineCount(policy.maxUnavailable, size, Math.floor);
   return { unavailable: Math.min(size, surge === 0 ? Math.max(1, unavailable) : unavailable), surge };
 }
 
-function machines(amount: Amount, size: number, round: (exact: number) => number): number {
+function toMachineCount(amount: Amount, size: number, round: (exact: number) => number): number {
   return amount.kind === 'count' ? amount.count : round((amount.percent * size) / 100);
 }

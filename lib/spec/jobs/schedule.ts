@@ -105,13 +105,13 @@ function checkTimezone(timezone: string): Complaint | undefined {
   if (/^[A-Za-z][\w/+-]*$/.test(timezone) && isKnownZone(timezone)) return undefined;
   const known = Intl.supportedValuesOf('timeZone');
   const city = `/${timezone.toLowerCase().replaceAll(' ', '_')}`;
-  const meant = known.find((name) => name.toLowerCase().endsWith(city)) ?? suggest(timezone, known);
-  return ['is no time zone', meant ?? 'a name such as Europe/Berlin or UTC'];
+  const suggestion = known.find((name) => name.toLowerCase().endsWith(city)) ?? suggest(timezone, known);
+  return ['is no time zone', suggestion ?? 'a name such as Europe/Berlin or UTC'];
 }
 
 function isKnownZone(timezone: string): boolean {
   try {
-    wallClockOf(timezone);
+    getTimeFormatter(timezone);
     return true;
   } catch (error) {
     if (error instanceof RangeError) return false;
@@ -159,15 +159,15 @@ export function nextTimes(schedule: Omit<Schedule, 'timeout'>, after: number, co
 
 /** Whether the local time occurs for the second time, because the clocks went back by 30, 60 or 120 minutes. */
 function isRepeated(time: number, timezone: string): boolean {
-  const { format } = wallClockOf(timezone);
+  const { format } = getTimeFormatter(timezone);
   return [30, 60, 120].some((minutes) => format(time - minutes * MINUTE) === format(time));
 }
 
-const wallClocks = new Map<string, Intl.DateTimeFormat>();
+const timeFormatters = new Map<string, Intl.DateTimeFormat>();
 
 /** Returns a cached formatter for the local time in a time zone. @throws RangeError for an unknown time zone */
-function wallClockOf(timeZone: string): Intl.DateTimeFormat {
-  const format = wallClocks.get(timeZone) ?? new Intl.DateTimeFormat('en-GB', { timeZone, timeStyle: 'short' });
-  wallClocks.set(timeZone, format);
+function getTimeFormatter(timeZone: string): Intl.DateTimeFormat {
+  const format = timeFormatters.get(timeZone) ?? new Intl.DateTimeFormat('en-GB', { timeZone, timeStyle: 'short' });
+  timeFormatters.set(timeZone, format);
   return format;
 }

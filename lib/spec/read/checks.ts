@@ -33,10 +33,13 @@ export function checkDraft(draft: DraftSpec, problems: SpecProblems): void {
   for (const group of draft.groups) checkVolume(group, problems);
 }
 
-/** Docker's default bridge uses this block. AWS advises against it too (VPC User Guide, "VPC CIDR blocks"). */
+/**
+ * The CIDR block of Docker's default bridge, 172.17.0.0/16, which the VPC and the overlay networks must not overlap.
+ * AWS advises against this block too (VPC User Guide, "VPC CIDR blocks").
+ */
 const DOCKER_BRIDGE = { base: 0xac110000, prefix: 16 };
 /** Blocks that machines can't use: "this network", loopback, link-local, multicast and reserved (RFC 6890, RFC 5771). */
-const SPECIAL = [
+const RESERVED_BLOCKS = [
   { base: 0x00000000, prefix: 8 },
   { base: 0x7f000000, prefix: 8 },
   { base: 0xa9fe0000, prefix: 16 },
@@ -54,7 +57,7 @@ function checkNetwork(network: NetworkSpec, problems: SpecProblems): boolean {
   if (!isCanonical(vpc)) {
     problems.add(path, network.cidr, 'has bits set after its prefix', formatCidr(clearHostBits(vpc)));
   }
-  for (const special of SPECIAL) {
+  for (const special of RESERVED_BLOCKS) {
     if (overlaps(vpc, special)) {
       const found = `overlaps the reserved block ${formatCidr(special)}`;
       problems.add(path, network.cidr, found, 'a private block, e.g. 10.42.0.0/16');
@@ -82,7 +85,7 @@ function checkOverlay(overlay: NetworkSpec['overlay'], vpc: Cidr, problems: Spec
     problems.add(path, overlay.cidr, 'is not a valid IPv4 block for overlay networks', remedy);
     return;
   }
-  const taken = [vpc, DOCKER_BRIDGE, ...SPECIAL].find((other) => overlaps(block, other));
+  const taken = [vpc, DOCKER_BRIDGE, ...RESERVED_BLOCKS].find((other) => overlaps(block, other));
   if (taken === undefined) return;
   const found = `overlaps ${formatCidr(taken)}, which ${taken === vpc ? 'the VPC' : 'Docker or the system'} uses`;
   problems.add(path, overlay.cidr, found, `another private block, e.g. ${defaultOverlay(formatCidr(vpc)).cidr}`);
@@ -171,12 +174,12 @@ function checkLogicalIds(
       const owner = owners.get(address);
       if (owner !== undefined) problems.add(at, logicalId, `is in group "${owner}" already`, 'each address once');
       owners.set(address, name);
-      if (network !== undefined) checkPlace(at, logicalId, address, network, problems);
+      if (network !== undefined) checkAddressInSubnet(at, logicalId, address, network, problems);
     });
   }
 }
 
-function checkPlace(
+function checkAddressInSubnet(
   at: (string | number)[],
   logicalId: string,
   address: number,

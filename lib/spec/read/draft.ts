@@ -154,8 +154,8 @@ export function readDraft(value: unknown, problems: SpecProblems): DraftSpec {
 }
 
 function readNetwork(value: Record<string, unknown>, problems: SpecProblems): NetworkSpec | undefined {
-  const given = { ...DEFAULT_NETWORK, ...value };
-  const fields = readFields(NETWORK_FIELDS, REQUIRED_SPEC_FIELDS.network, given, ['network'], problems);
+  const withDefaults = { ...DEFAULT_NETWORK, ...value };
+  const fields = readFields(NETWORK_FIELDS, REQUIRED_SPEC_FIELDS.network, withDefaults, ['network'], problems);
   const { cidr, zones, subnetMask } = fields;
   if (cidr === undefined || zones === undefined || subnetMask === undefined) return undefined;
   const overlay = readOverlay(fields.overlay ?? {}, cidr, problems);
@@ -163,8 +163,8 @@ function readNetwork(value: Record<string, unknown>, problems: SpecProblems): Ne
 }
 
 function readOverlay(value: Record<string, unknown>, vpc: string, problems: SpecProblems): OverlaySpec | undefined {
-  const given = { ...defaultOverlay(vpc), ...value };
-  const { cidr, subnetMask } = readFields(OVERLAY_FIELDS, [], given, ['network', 'overlay'], problems);
+  const withDefaults = { ...defaultOverlay(vpc), ...value };
+  const { cidr, subnetMask } = readFields(OVERLAY_FIELDS, [], withDefaults, ['network', 'overlay'], problems);
   return cidr === undefined || subnetMask === undefined ? undefined : { cidr, subnetMask };
 }
 
@@ -179,19 +179,19 @@ function readGroup(name: string, value: unknown, logs: LogsName, problems: SpecP
     engine: undefined,
     ami: undefined,
   };
-  const nothing = { name, path, ...refused, whole: undefined };
+  const invalidGroup = { name, path, ...refused, whole: undefined };
   if (isPrototypeKey(name)) {
     problems.add(path, undefined, 'is a name that JavaScript reserves', 'another name');
-    return nothing;
+    return invalidGroup;
   }
   if (!NAME.test(name)) problems.add(path, name, 'is not a valid group name', NAME_ALLOWED);
   if (!isObject(value)) {
     problems.add(path, value, 'is not a group', 'a mapping with at least `flavor` and `allocation`');
-    return nothing;
+    return invalidGroup;
   }
   const before = problems.all.length;
-  const given = { ...DEFAULT_GROUP, logs, ...value };
-  const fields = readFields(GROUP_SHAPE, REQUIRED_SPEC_FIELDS.group, given, path, problems);
+  const withDefaults = { ...DEFAULT_GROUP, logs, ...value };
+  const fields = readFields(GROUP_SHAPE, REQUIRED_SPEC_FIELDS.group, withDefaults, path, problems);
   const { flavor, instanceType, fallbackTypes = [], workloads } = fields;
   if (instanceType) checkFallbackTypes({ instanceType, fallbackTypes }, [...path, 'fallbackTypes'], problems);
   const allocation = fields.allocation && readAllocation(fields.allocation, [...path, 'allocation'], problems);
@@ -253,8 +253,8 @@ function readMachineSettings(
  * later.
  */
 function readSoftware(fields: GroupSections, path: SpecPath, problems: SpecProblems) {
-  const flavors = fields.flavors?.flatMap((one, index) => {
-    return readValue(CUSTOM_FLAVOR, one, [...path, 'flavors', index], problems) ?? [];
+  const flavors = fields.flavors?.flatMap((flavor, index) => {
+    return readValue(CUSTOM_FLAVOR, flavor, [...path, 'flavors', index], problems) ?? [];
   });
   const parameters = readValues(fields.parameters ?? {}, [...path, 'parameters'], problems);
   return flavors && { flavors, parameters, softwareHash: '' };
@@ -274,9 +274,9 @@ function readAmi(
   }
   if (typeof value === 'string') return undefined;
   const { parameter, id, docker } = readFields(AMI_FIELDS, REQUIRED_SPEC_FIELDS.ami, value, path, problems);
-  const named = ['parameter', 'id'].filter((key) => Object.hasOwn(value, key));
-  if (named.length !== 1) {
-    const found = named.length === 0 ? 'has neither `parameter` nor `id`' : 'has both `parameter` and `id`';
+  const presentKeys = ['parameter', 'id'].filter((key) => Object.hasOwn(value, key));
+  if (presentKeys.length !== 1) {
+    const found = presentKeys.length === 0 ? 'has neither `parameter` nor `id`' : 'has both `parameter` and `id`';
     problems.add(path, undefined, found, 'either `parameter: /path` or `id: ami-…`');
     return undefined;
   }
@@ -300,13 +300,13 @@ function readTexts(
   problems: SpecProblems,
 ): Record<string, string> {
   const texts: [string, string][] = [];
-  for (const [key, given] of Object.entries(value)) {
+  for (const [key, entry] of Object.entries(value)) {
     if (isPrototypeKey(key)) {
       problems.add([...path, key], undefined, 'is a name that JavaScript reserves', 'another name');
       continue;
     }
     const name = readValue(schemas.key, key, [...path, key], problems);
-    const text = readValue(schemas.value, given, [...path, key], problems);
+    const text = readValue(schemas.value, entry, [...path, key], problems);
     if (name !== undefined && text !== undefined) texts.push([name, text]);
   }
   return Object.fromEntries(texts);
@@ -317,9 +317,9 @@ function readValues(
   path: SpecPath,
   problems: SpecProblems,
 ): Readonly<Record<string, Json>> {
-  const read = Object.entries(value).flatMap(([name, given]): [string, Json][] => {
+  const read = Object.entries(value).flatMap(([name, entry]): [string, Json][] => {
     const known = readValue(PARAMETER_NAME, name, [...path, name], problems);
-    return known === undefined ? [] : [[name, JSON_VALUE.parse(given)]];
+    return known === undefined ? [] : [[name, JSON_VALUE.parse(entry)]];
   });
   return Object.fromEntries(read);
 }

@@ -4,17 +4,17 @@ import { INSTANCE_TYPE } from '../groups/instance-type.ts';
 import { type Amount, FLAVORS, LOGS } from '../spec.ts';
 
 /**
- * The allowed values of each field of `swarm.yaml`. A failing schema reports only the text given to `allowed`, which
- * continues the sentence "Use …".
+ * Makes the error option of a Zod schema for a field of `swarm.yaml`. The text says which values are allowed, and
+ * continues the sentence "Use …". It is all that the schema reports for an invalid value.
  */
-export const allowed = (patternSchema: string) => ({ error: patternSchema });
+export const allowed = (description: string) => ({ error: description });
 
 export const NAME = /^[a-z][a-z0-9-]{0,29}$/;
 export const NAME_ALLOWED = 'a lower-case letter, then up to 29 lower-case letters, digits and hyphens';
 
 export const wholeNumberSchema = (min: number, max: number, unit = '') => {
-  const patternSchema = allowed(`a whole number from ${min} to ${max}${unit}`);
-  return z.number(patternSchema).int(patternSchema).min(min, patternSchema).max(max, patternSchema);
+  const errorOption = allowed(`a whole number from ${min} to ${max}${unit}`);
+  return z.number(errorOption).int(errorOption).min(min, errorOption).max(max, errorOption);
 };
 export const oneOf = <const T extends readonly string[]>(names: T) =>
   z.enum(names, allowed(`one of ${names.join(', ')}`));

@@ -23,9 +23,9 @@ export function readFields<S extends Shape<S>>(
   }
   const values: Values<S> = {};
   for (const key in shape) {
-    const given = Object.hasOwn(value, key) ? value[key] : undefined;
-    if (given === undefined && !required.includes(key)) continue;
-    const read = readValue(shape[key], given, [...path, key], problems);
+    const fieldValue = Object.hasOwn(value, key) ? value[key] : undefined;
+    if (fieldValue === undefined && !required.includes(key)) continue;
+    const read = readValue(shape[key], fieldValue, [...path, key], problems);
     if (read !== undefined) values[key] = read;
   }
   return values;
@@ -49,13 +49,13 @@ export function readValue<T extends z.ZodType>(
   const result = z.safeParse(schema, value);
   if (result.success) return result.data;
   if (value === null) {
-    const empty = [{}, []].map((each) => z.safeParse(schema, each)).find(({ success }) => success);
+    const empty = [{}, []].map((emptyValue) => z.safeParse(schema, emptyValue)).find(({ success }) => success);
     if (empty?.success === true) return empty.data;
-    problems.add(path, undefined, 'is empty', messagesOf(result.error));
+    problems.add(path, undefined, 'is empty', joinMessages(result.error));
     return undefined;
   }
   if (refuseItems(result.error, value, path, problems)) return undefined;
-  const messages = messagesOf(result.error);
+  const messages = joinMessages(result.error);
   // Users often put numbers and booleans in quotes. If that is the only mistake, the remedy says so.
   const isQuoted = typeof value === 'string' && /^(-?\d+|true|false)$/.test(value);
   const isOnlyQuoted = isQuoted && z.safeParse(schema, JSON.parse(value.replace(/^(-?)0+(?=\d)/, '$1'))).success;
@@ -68,14 +68,15 @@ export function readValue<T extends z.ZodType>(
 function refuseItems({ issues }: z.ZodError, list: unknown, path: SpecPath, problems: SpecProblems): boolean {
   if (!Array.isArray(list) || issues.some((issue) => issue.path.length === 0)) return false;
   for (const [index, item] of list.entries()) {
-    const own = issues.filter((issue) => issue.path[0] === index);
+    const itemIssues = issues.filter((issue) => issue.path[0] === index);
     const found = item === null ? 'is empty' : 'is not allowed';
-    if (own.length > 0) problems.add([...path, index], item ?? undefined, found, messagesOf({ issues: own }));
+    if (itemIssues.length > 0)
+      problems.add([...path, index], item ?? undefined, found, joinMessages({ issues: itemIssues }));
   }
   return true;
 }
 
-function messagesOf({ issues }: Pick<z.ZodError, 'issues'>): string {
+function joinMessages({ issues }: Pick<z.ZodError, 'issues'>): string {
   return [...new Set(issues.map((issue) => issue.message))].join('; ');
 }
 
@@ -84,7 +85,7 @@ function refuseUnknown(key: string, known: readonly string[], path: SpecPath, pr
     problems.add([...path, key], undefined, 'is a name that JavaScript reserves', 'another name');
     return;
   }
-  const near = suggest(key, known);
-  const hint = near === undefined ? '' : ` (did you mean \`${near}\`?)`;
+  const suggestion = suggest(key, known);
+  const hint = suggestion === undefined ? '' : ` (did you mean \`${suggestion}\`?)`;
   problems.add([...path, key], undefined, `is not a known field${hint}`, `one of ${known.join(', ')}`);
 }

@@ -18,11 +18,11 @@ export function readUpdate(
   problems: SpecProblems,
 ): UpdatePolicy | undefined {
   const before = problems.all.length;
-  const given = readFields(UPDATE_FIELDS, [], value, path, problems);
+  const declared = readFields(UPDATE_FIELDS, [], value, path, problems);
   // The update policy's defaults and limits depend on the group's `allocation` and `ami`, so it can't be read if they
   // are invalid. Their problems are reported already.
   if (problems.all.length > before || allocation === undefined || ami === undefined) return undefined;
-  const policy = { ...defaultUpdate(allocation.kind, ami.source.kind), ...given };
+  const policy = { ...defaultUpdate(allocation.kind, ami.source.kind), ...declared };
   if (ami.source.kind === 'id' && policy.refresh !== 'never') {
     const found = 'is not possible with an AMI id: only a parameter can name a newer image';
     problems.add([...path, 'refresh'], policy.refresh, found, 'never, or `ami: { parameter: /path, docker: … }`');
@@ -39,11 +39,11 @@ export function readUpdate(
 function checkLogicalIds({ maxUnavailable, maxSurge }: UpdatePolicy, path: SpecPath, problems: SpecProblems): void {
   if (maxSurge.kind !== 'count' || maxSurge.count !== 0) {
     const found = 'is not possible with logical IDs: an address has only one machine at a time';
-    problems.add([...path, 'maxSurge'], declaredAmount(maxSurge), found, '0');
+    problems.add([...path, 'maxSurge'], toDeclaredAmount(maxSurge), found, '0');
   }
   if (maxUnavailable.kind !== 'count' || maxUnavailable.count !== 1) {
     const found = 'is not possible with logical IDs: their machines are replaced one at a time';
-    problems.add([...path, 'maxUnavailable'], declaredAmount(maxUnavailable), found, '1');
+    problems.add([...path, 'maxUnavailable'], toDeclaredAmount(maxUnavailable), found, '1');
   }
 }
 
@@ -58,6 +58,6 @@ function isZero(amount: Amount): boolean {
 }
 
 /** Converts an amount back to its form in `swarm.yaml`: a number, or a percentage such as `25%`. */
-function declaredAmount(amount: Amount): number | string {
+function toDeclaredAmount(amount: Amount): number | string {
   return amount.kind === 'count' ? amount.count : `${amount.percent}%`;
 }

@@ -4,7 +4,11 @@ import { isObject } from './is-object.ts';
 import { createProblems, type SpecPath, type SpecProblems } from './problems.ts';
 import { kindInSpec } from './text-fields.ts';
 
-/** Reads the text of `swarm.yaml` as plain data. @throws SpecError if it can't be read at all */
+/**
+ * Parses the YAML of `swarm.yaml` into plain objects and lists, without validating its fields yet. Also returns the
+ * problems found so far, to which the validation adds.
+ * @throws SpecError if the text can't be parsed at all
+ */
 export function readSpecText(
   text: string,
   source: string,
@@ -23,13 +27,13 @@ function withoutFlavors(value: unknown, problems: SpecProblems): unknown {
   const groups = Object.entries(value['groups']).map(([name, group]) => {
     if (!isObject(group) || !Object.hasOwn(group, 'flavors')) return [name, group];
     const { flavors, ...others } = group;
-    refuse(['groups', name, 'flavors'], [group['flavor'] ?? 'vanilla', flavors], problems);
+    refuseFlavorsField(['groups', name, 'flavors'], [group['flavor'] ?? 'vanilla', flavors], problems);
     return [name, others];
   });
   return { ...value, groups: Object.fromEntries(groups) };
 }
 
-function refuse(path: SpecPath, named: readonly unknown[], problems: SpecProblems): void {
-  const all = named.flat(2).filter((one) => typeof one === 'string');
+function refuseFlavorsField(path: SpecPath, named: readonly unknown[], problems: SpecProblems): void {
+  const all = named.flat(2).filter((entry) => typeof entry === 'string');
   problems.add(path, undefined, 'is not a known field', `\`flavor: [${[...new Set(all)].join(', ')}]\``);
 }

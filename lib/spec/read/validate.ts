@@ -11,10 +11,10 @@ import { type DraftSpec, readDraft } from './draft.ts';
 import type { SpecProblems } from './problems.ts';
 
 /**
- * Turns the plain data of `swarm.yaml` into a spec. `problems` may already have entries.
- * Safety 10: a bad spec is refused with all its errors.
- * @param loaded the flavors of each group, as they were just read. It is `undefined` for a stored spec, which must open
- * even if a newer check would refuse it in a file.
+ * Validates the parsed content of `swarm.yaml`, and turns it into a `ClusterSpec` with all defaults. An invalid file is
+ * refused with all its errors at once (Safety 10), including those that are in `problems` already.
+ * @param loaded the user's software folders (flavors) of each group, as they were just read. It is `undefined` for a
+ * configuration that the cluster has stored, which must load even if a newer check would refuse it in a file.
  * @throws SpecError
  */
 export function validateSpec(

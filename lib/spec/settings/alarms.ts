@@ -17,7 +17,7 @@ const SWARM_ALARMS: readonly AlarmKey[] = [
 
 /** Lists the alarms of a cluster, leaving out those that could never go off or would always be on. */
 export function alarmsOf(spec: ClusterSpec): readonly AlarmKey[] {
-  const pointless = pointlessAlarms(spec);
+  const pointless = listUnneededAlarms(spec);
   return ALARMS.filter((key) => !pointless.includes(key));
 }
 
@@ -26,7 +26,7 @@ export function countBilledAlarms(spec: ClusterSpec): number {
   return alarmsOf(spec).reduce((sum, key) => sum + (key === 'requests-failing' ? 3 : 1), 0);
 }
 
-function pointlessAlarms(spec: ClusterSpec): readonly AlarmKey[] {
+function listUnneededAlarms(spec: ClusterSpec): readonly AlarmKey[] {
   const hasBackups = declaredBackups(spec).length > 0 || diskBackupOf(spec) !== undefined;
   const hasWorkers = Object.values(spec.groups).some(({ flavor }) => flavor === 'swarm-worker');
   const unused: AlarmKey[] = [];

@@ -1,4 +1,4 @@
-/** IPv4 arithmetic on unsigned 32-bit numbers. */
+/** An IPv4 CIDR block, such as 10.42.0.0/16. This file computes with addresses as unsigned 32-bit numbers. */
 
 export interface Cidr {
   /** The block's first IP address, as a number. */

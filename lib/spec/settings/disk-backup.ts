@@ -27,11 +27,11 @@ const PATH: SpecPath = ['volumes', 'backup'];
 
 export function readDiskBackup(value: z.output<typeof BACKUP>, problems: SpecProblems): DiskBackupSpec | 'none' {
   if (value === 'none') return value;
-  const earlier = problems.all.length;
+  const problemsBefore = problems.all.length;
   const backup = { ...DEFAULT_BACKUP, ...readFields(DISK_BACKUP_FIELDS, [], value, PATH, problems) };
-  // An invalid field has been replaced by its default, so the following checks are skipped: their advice would be about
-  // values that the user didn't write.
-  if (problems.all.length > earlier) return backup;
+  // If a backup setting is invalid, its default has taken its place. The checks below are then skipped, because their
+  // advice would be about values that the user didn't write.
+  if (problems.all.length > problemsBefore) return backup;
   if (backup.hourly !== undefined && backupIntervalHours(backup) === 1) {
     problems.add([...PATH, 'hourly'], backup.hourly, 'adds nothing to `every: 1h`', '`every: 24h`, or no `hourly`');
   }

@@ -12,16 +12,17 @@ const EXAMPLE = 'a name such as example.com';
 export function readDomain(value: unknown, path: SpecPath, problems: SpecProblems): string | undefined {
   const name = typeof value === 'string' ? value.trim().toLowerCase().replace(/\.$/, '') : '';
   if (DOMAIN.test(name)) return name;
-  problems.add(path, value ?? undefined, value === null ? 'is empty' : 'is not a domain name', remedyFor(name));
+  problems.add(path, value ?? undefined, value === null ? 'is empty' : 'is not a domain name', suggestDomainName(name));
   return undefined;
 }
 
 /** Suggests a valid spelling of a refused domain name, e.g. `xn--bcher-kva.example` for `bücher.example`. */
-function remedyFor(name: string): string {
+function suggestDomainName(name: string): string {
   const bare = name.replace(/^[a-z]+:\/\//, '').replace(/[:/].*$/, '');
-  const own = domainToASCII(bare.replace(/^\*\./, ''));
-  if (DOMAIN.test(own)) return bare.startsWith('*.') ? `${own}, which includes the names below it` : own;
-  if (/(?:^|\.)xn--[a-z0-9-]+$/.test(own)) {
+  const asciiName = domainToASCII(bare.replace(/^\*\./, ''));
+  if (DOMAIN.test(asciiName))
+    return bare.startsWith('*.') ? `${asciiName}, which includes the names below it` : asciiName;
+  if (/(?:^|\.)xn--[a-z0-9-]+$/.test(asciiName)) {
     return 'a domain that ends with letters from a to z, because load balancers accept no other';
   }
   return EXAMPLE;

@@ -51,9 +51,9 @@ export const MAX_OTHER_DOMAINS = 25;
 /** The longest domain that can have a redirect. With `www.`, it has the 128 characters that a listener rule allows. */
 const MAX_WWW_DOMAIN_LENGTH = 124;
 
-type Given = Readonly<Record<string, unknown>>;
+type DeclaredFields = Readonly<Record<string, unknown>>;
 
-export function readIngressSpec(value: Given, problems: SpecProblems): IngressSpec {
+export function readIngressSpec(value: DeclaredFields, problems: SpecProblems): IngressSpec {
   const { others: list = [], ...fields } = readFields(INGRESS_FIELDS, [], value, PATH, problems);
   const first = readDomainSpec(fields, value, PATH, problems);
   if (list.length > MAX_OTHER_DOMAINS) {
@@ -64,7 +64,7 @@ export function readIngressSpec(value: Given, problems: SpecProblems): IngressSp
   const names = new Set([first.domain]);
   const others = list.map((item, index) => {
     const path = [...PATH, 'others', index];
-    const other = readOther(item, path, problems);
+    const other = readOtherDomain(item, path, problems);
     if (other.domain !== undefined && names.has(other.domain)) {
       problems.add([...path, 'domain'], other.domain, 'is under `ingress` already', 'each domain once');
     }
@@ -74,7 +74,7 @@ export function readIngressSpec(value: Given, problems: SpecProblems): IngressSp
   return { ...first, ...(others.length > 0 && { others }) };
 }
 
-function readOther(item: unknown, path: SpecPath, problems: SpecProblems): DomainSpec {
+function readOtherDomain(item: unknown, path: SpecPath, problems: SpecProblems): DomainSpec {
   const value = readValue(ONE_OTHER, item, path, problems);
   if (value === undefined) return {};
   const fields = readFields(DOMAIN_FIELDS, [], value, path, problems);
@@ -84,12 +84,12 @@ function readOther(item: unknown, path: SpecPath, problems: SpecProblems): Domai
 }
 
 function readDomainSpec(
-  { domain: given, ...fields }: Omit<DomainSpec, 'domain'> & { readonly domain?: unknown },
-  value: Given,
+  { domain: declaredDomain, ...fields }: Omit<DomainSpec, 'domain'> & { readonly domain?: unknown },
+  value: DeclaredFields,
   path: SpecPath,
   problems: SpecProblems,
 ): DomainSpec {
-  const domain = given === undefined ? undefined : readDomain(given, [...path, 'domain'], problems);
+  const domain = declaredDomain === undefined ? undefined : readDomain(declaredDomain, [...path, 'domain'], problems);
   checkFields(value, path, problems);
   if (domain === undefined) return fields;
   const tooLong = (what: string, remedy: string) => {
@@ -112,7 +112,7 @@ function readDomainSpec(
 }
 
 /** Refuses a domain's fields that need or exclude each other. It checks only which fields are present. */
-function checkFields(value: Given, path: SpecPath, problems: SpecProblems): void {
+function checkFields(value: DeclaredFields, path: SpecPath, problems: SpecProblems): void {
   const has = (key: keyof DomainSpec) => Object.hasOwn(value, key);
   const refuse = (key: string, found: string, remedy: string) => {
     problems.add([...path, key], undefined, found, remedy);
@@ -136,7 +136,7 @@ function checkFields(value: Given, path: SpecPath, problems: SpecProblems): void
 
 /** Lists the main domain and then the other domains. The list is empty if the load balancer serves only HTTP. */
 export function domainsOf({ others = [], ...first }: IngressSpec): readonly SecureIngress[] {
-  return [first, ...others].flatMap((one) => secureIngress(one) ?? []);
+  return [first, ...others].flatMap((entry) => secureIngress(entry) ?? []);
 }
 
 export interface Redirect {
@@ -152,7 +152,7 @@ export function redirectOf({ domain, www }: DomainSpec): Redirect | undefined {
 }
 
 export function redirectsOf(ingress: IngressSpec): readonly Redirect[] {
-  return domainsOf(ingress).flatMap((one) => redirectOf(one) ?? []);
+  return domainsOf(ingress).flatMap((entry) => redirectOf(entry) ?? []);
 }
 
 /** Finds the most specific declared domain that is this host name or a parent of it. */

@@ -38,16 +38,16 @@ export function readNotify(value: Readonly<Record<string, unknown>>, problems: S
     problems.add(path, undefined, 'contains a URL', remedy, place);
   }
   if (leaked.length > 0) return undefined;
-  const { email: given = [], chat } = readFields(NOTIFY_FIELDS, [], value, PATH, problems);
-  const email = readAddresses(given, problems);
+  const { email: declared = [], chat } = readFields(NOTIFY_FIELDS, [], value, PATH, problems);
+  const email = readAddresses(declared, problems);
   if (email.length === 0 && chat === undefined) return undefined;
   return { email, ...(chat !== undefined && { chat }) };
 }
 
-function readAddresses(given: string | readonly unknown[], problems: SpecProblems): readonly string[] {
+function readAddresses(declared: string | readonly unknown[], problems: SpecProblems): readonly string[] {
   const read: string[] = [];
-  for (const [index, value] of [given].flat().entries()) {
-    const path = typeof given === 'string' ? [...PATH, 'email'] : [...PATH, 'email', index];
+  for (const [index, value] of [declared].flat().entries()) {
+    const path = typeof declared === 'string' ? [...PATH, 'email'] : [...PATH, 'email', index];
     const address = readValue(EMAIL, value, path, problems);
     if (address === undefined) continue;
     if (read.some((other) => other.toLowerCase() === address.toLowerCase())) {

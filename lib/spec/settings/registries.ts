@@ -17,7 +17,8 @@ export const REGISTRIES = z.array(z.unknown(), allowed(`a list: ${FORMS}`)).max(
 /** A host name with an optional port. */
 const HOST = /^(?=.{1,100}$)[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*(:\d{1,5})?$/;
 
-// Source of the pattern: https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_CreateSecret.html
+// Matches the name or the ARN of a secret in Secrets Manager.
+// Source: https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_CreateSecret.html
 export const SECRET_NAME = /^[\w/+=.@:-]{1,250}$/;
 /** Matches the full name or the ARN of a parameter in Parameter Store. */
 export const PARAMETER_PATH = /^(\/|arn:)[\w./:-]{1,249}$/;
@@ -58,8 +59,8 @@ function readRegistry(value: unknown, path: SpecPath, problems: SpecProblems): R
   const { host } = registry;
   if (problems.all.length > before || host === undefined) return undefined;
   const isEcr = host === OWN_ECR || ecrRegistryOf(host) !== undefined;
-  const references = [registry.secret, registry.parameter].filter((one) => one !== undefined);
-  if (references.some((one) => ACCESS_TOKEN.test(one))) {
+  const references = [registry.secret, registry.parameter].filter((reference) => reference !== undefined);
+  if (references.some((reference) => ACCESS_TOKEN.test(reference))) {
     const remedy = 'the name of a secret that holds it, and replace the token, because this file is no safe place';
     problems.add(path, undefined, 'contains an access token', remedy);
   } else if (DOCKER_HUB.includes(host)) {

@@ -47,15 +47,15 @@ export const MAX_BUCKETS = 30;
  */
 const MAX_STATEMENT_CHARACTERS = 6000;
 
-const named = (what: string, most: number, example: string) =>
+const namedSectionSchema = (what: string, most: number, example: string) =>
   z
     .record(z.string(), z.unknown(), allowed(`a mapping from names to ${what}, such as \`${example}\``))
     .refine((all) => Object.keys(all).length <= most, allowed(`at most ${most} ${what}`));
 const listOf = <T extends z.ZodType>(item: T, what: string) => z.array(item, allowed(`a list of ${what}`));
-const SOME = allowed('a list with at least one item');
+const NOT_EMPTY = allowed('a list with at least one item');
 
-export const ROLES = named('roles', MAX_ROLES, '{ shop: { buckets: [uploads] } }');
-export const BUCKETS = named('buckets', MAX_BUCKETS, '{ uploads: {} }');
+export const ROLES = namedSectionSchema('roles', MAX_ROLES, '{ shop: { buckets: [uploads] } }');
+export const BUCKETS = namedSectionSchema('buckets', MAX_BUCKETS, '{ uploads: {} }');
 
 const STATEMENT = '`{ actions: [sqs:SendMessage], resources: [arn:aws:sqs:…] }`';
 const STATEMENTS = listOf(z.unknown(), `statements such as ${STATEMENT}`);
@@ -85,8 +85,8 @@ const ACTION = patternSchema(/^(\*|[A-Za-z0-9-]+:[A-Za-z0-9*]+)$/, 'an action su
 const RESOURCE = patternSchema(/^(\*|arn:([^: ]*:){4}[ -~]+)$/, 'an ARN such as arn:aws:s3:::shop/*, or "*"');
 
 export const STATEMENT_FIELDS = {
-  actions: listOf(ACTION, 'actions, such as [sqs:SendMessage]').min(1, SOME),
-  resources: listOf(RESOURCE, 'ARNs, or ["*"]').min(1, SOME),
+  actions: listOf(ACTION, 'actions, such as [sqs:SendMessage]').min(1, NOT_EMPTY),
+  resources: listOf(RESOURCE, 'ARNs, or ["*"]').min(1, NOT_EMPTY),
   conditions: CONDITIONS,
 };
 
@@ -118,13 +118,13 @@ type Section = Readonly<Record<string, unknown>>;
  * the same as without the section.
  */
 export function readAccess(
-  given: { readonly roles?: Section; readonly buckets?: Section },
+  declared: { readonly roles?: Section; readonly buckets?: Section },
   problems: SpecProblems,
 ): Pick<ClusterSpec, 'roles' | 'buckets'> {
-  const buckets = readNamed('buckets', given.buckets, problems, (value, path) => {
+  const buckets = readNamed('buckets', declared.buckets, problems, (value, path) => {
     return readFields(BUCKET_FIELDS, [], value, path, problems);
   });
-  const roles = readNamed('roles', given.roles, problems, (value, path) => {
+  const roles = readNamed('roles', declared.roles, problems, (value, path) => {
     const role = readRole(value, path, problems);
     checkBuckets(role, buckets ?? {}, path, problems);
     return role;
@@ -134,11 +134,11 @@ export function readAccess(
 
 function readNamed<T>(
   section: string,
-  given: Section | undefined,
+  declared: Section | undefined,
   problems: SpecProblems,
   read: (value: Section, path: SpecPath) => T,
 ): Record<string, T> | undefined {
-  const entries = Object.entries(given ?? {}).flatMap(([name, value]): [string, T][] => {
+  const entries = Object.entries(declared ?? {}).flatMap(([name, value]): [string, T][] => {
     const path = [section, name];
     if (!NAME.test(name) || isPrototypeKey(name)) {
       problems.add(path, name, 'is not allowed as a name', isPrototypeKey(name) ? 'another name' : NAME_ALLOWED);
@@ -153,9 +153,11 @@ function readNamed<T>(
 function readRole(value: Section, path: SpecPath, problems: SpecProblems): RoleSpec {
   const fields = readFields(ROLE_FIELDS, [], value, path, problems);
   const statements = (effect: 'allow' | 'deny') =>
-    (fields[effect] ?? []).flatMap((one, index) => readStatement(one, [...path, effect, index], problems) ?? []);
+    (fields[effect] ?? []).flatMap(
+      (statement, index) => readStatement(statement, [...path, effect, index], problems) ?? [],
+    );
   const [allow, deny] = [statements('allow'), statements('deny')];
-  const size = JSON.stringify([...allow, ...deny].map((one) => ({ Effect: 'Allow', ...one }))).length;
+  const size = JSON.stringify([...allow, ...deny].map((statement) => ({ Effect: 'Allow', ...statement }))).length;
   if (size > MAX_STATEMENT_CHARACTERS) {
     const remedy = `at most ${MAX_STATEMENT_CHARACTERS}, and a managed policy in \`policies\` for the rest`;
     problems.add(path, undefined, `has statements of ${size} characters`, remedy);

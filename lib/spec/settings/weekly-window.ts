@@ -30,7 +30,7 @@ export function readWindow(text: string): WeeklyWindow | 'form' | 'zone' | 'leng
   if (day < 0) return 'form';
   // Checking a time zone loads the time zone data, which takes 50 ms. Every command reads the maintenance window, so
   // the check is skipped for UTC.
-  if (zone !== 'UTC' && formatterFor(zone) === undefined) return 'zone';
+  if (zone !== 'UTC' && getFormatter(zone) === undefined) return 'zone';
   const from = Number(fromHour) * 60 + Number(fromMinute);
   const minutes = (Number(toHour) * 60 + Number(toMinute) - from + MINUTES_PER_DAY) % MINUTES_PER_DAY;
   return minutes < SHORTEST_WINDOW_MINUTES ? 'length' : { start: day * MINUTES_PER_DAY + from, minutes, zone };
@@ -38,22 +38,22 @@ export function readWindow(text: string): WeeklyWindow | 'form' | 'zone' | 'leng
 
 /** How many more minutes the window stays open; 0 while it is closed. */
 export function minutesLeft({ start, minutes, zone }: WeeklyWindow, now: Timestamp): number {
-  const parts = formatterFor(zone)?.formatToParts(now) ?? [];
-  const part = (type: string) => parts.find((one) => one.type === type)?.value.toLowerCase() ?? '';
+  const parts = getFormatter(zone)?.formatToParts(now) ?? [];
+  const part = (type: string) => parts.find((candidate) => candidate.type === type)?.value.toLowerCase() ?? '';
   const minute = DAYS.indexOf(part('weekday')) * MINUTES_PER_DAY + Number(part('hour')) * 60 + Number(part('minute'));
   return Math.max(0, minutes - ((minute - start + MINUTES_PER_WEEK) % MINUTES_PER_WEEK));
 }
 
 /** Caches a formatter for each time zone, because creating a formatter takes much longer than using it. */
-const clocks = new Map<string, Intl.DateTimeFormat>();
+const formatters = new Map<string, Intl.DateTimeFormat>();
 
 /** Returns the formatter for a time zone's local time, or `undefined` if there is no such time zone. */
-function formatterFor(timeZone: string): Intl.DateTimeFormat | undefined {
+function getFormatter(timeZone: string): Intl.DateTimeFormat | undefined {
   try {
     const fields = { weekday: 'short', hour: 'numeric', minute: 'numeric', hourCycle: 'h23' } as const;
-    const clock = clocks.get(timeZone) ?? new Intl.DateTimeFormat('en-US', { timeZone, ...fields });
-    clocks.set(timeZone, clock);
-    return clock;
+    const formatter = formatters.get(timeZone) ?? new Intl.DateTimeFormat('en-US', { timeZone, ...fields });
+    formatters.set(timeZone, formatter);
+    return formatter;
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;

@@ -53,7 +53,7 @@ class NodeReader {
 
   constructor(source: Source) {
     this.#source = source;
-    this.#targets = aliasTargets(source.document);
+    this.#targets = findAliasTargets(source.document);
   }
 
   read(node: unknown, path: SpecPath, depth: number): unknown {
@@ -107,9 +107,9 @@ class NodeReader {
   #readMap(items: readonly Pair[], path: SpecPath, depth: number): Record<string, unknown> {
     const isMerge = ({ key }: Pair) => isScalar(key) && key.value === MERGE_KEY && key.type === 'PLAIN';
     this.#refuseDuplicateKeys(items, path);
-    const merged = items.filter(isMerge).flatMap(({ value }) => this.#mergedMaps(value, path, depth));
-    const own = items.filter((pair) => !isMerge(pair)).flatMap((pair) => this.#readPair(pair, path, depth));
-    return Object.assign({}, ...merged.reverse(), Object.fromEntries(own));
+    const merged = items.filter(isMerge).flatMap(({ value }) => this.#readMergedMaps(value, path, depth));
+    const ownEntries = items.filter((pair) => !isMerge(pair)).flatMap((pair) => this.#readPair(pair, path, depth));
+    return Object.assign({}, ...merged.reverse(), Object.fromEntries(ownEntries));
   }
 
   #refuseDuplicateKeys(items: readonly Pair[], path: SpecPath): void {
@@ -127,15 +127,16 @@ class NodeReader {
     }
   }
 
-  #mergedMaps(value: unknown, path: SpecPath, depth: number): object[] {
+  #readMergedMaps(value: unknown, path: SpecPath, depth: number): object[] {
     const target = isAlias(value) ? this.#targets.get(value) : value;
     const maps = isSeq(target) ? target.items : [value];
     // The last mapping is read first, so that the recorded positions belong to the mapping that wins.
     return maps
       .toReversed()
-      .map((each) => {
-        if (isMap(isAlias(each) ? this.#targets.get(each) : each)) return Object(this.read(each, path, depth + 1));
-        if (isNode(each)) this.#place([...path, MERGE_KEY], each);
+      .map((mergedNode) => {
+        if (isMap(isAlias(mergedNode) ? this.#targets.get(mergedNode) : mergedNode))
+          return Object(this.read(mergedNode, path, depth + 1));
+        if (isNode(mergedNode)) this.#place([...path, MERGE_KEY], mergedNode);
         const remedy = 'an alias of a mapping, such as `<<: *defaults`, or a list of them';
         this.#source.report.problem([...path, MERGE_KEY], 'merges something that is no mapping', remedy);
         return {};
@@ -196,7 +197,7 @@ class NodeReader {
 }
 
 /** Finds the node that each alias stands for, which is the last node before the alias that has its anchor. */
-function aliasTargets(document: Document): ReadonlyMap<Alias, Node> {
+function findAliasTargets(document: Document): ReadonlyMap<Alias, Node> {
   const anchors = new Map<string, Node>();
   const targets = new Map<Alias, Node>();
   visit(document, {

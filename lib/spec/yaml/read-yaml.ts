@@ -28,8 +28,8 @@ export interface YamlOptions {
 }
 
 /** Reads one YAML 1.2 document: parses it, resolves aliases and merge keys, then checks that no text was changed. */
-export function readYaml(given: string, { problemsAt, kindOf }: YamlOptions): ReadYaml {
-  const unmarked = given.replace(/^\ufeff/, '');
+export function readYaml(rawText: string, { problemsAt, kindOf }: YamlOptions): ReadYaml {
+  const unmarked = rawText.replace(/^\ufeff/, '');
   // Some old editors end lines with only a carriage return.
   const text = unmarked.includes('\n') ? unmarked : unmarked.replaceAll('\r', '\n');
   const positions = new Map<string, Position>();
@@ -83,7 +83,8 @@ function unlessTooDeep<T>(read: () => T): T | undefined {
 function parseDocuments(text: string, lineCounter: LineCounter): readonly Document[] {
   // `readYamlNodes` looks for keys that are given twice. The parser would compare each key with all others.
   const options = { schema: 'core', uniqueKeys: false, prettyErrors: false, lineCounter } as const;
-  // An empty text gives an empty list of another type. Spreading makes both the same type.
+  // For an empty text, `parseAllDocuments` returns a list of another TypeScript type. Copying the list gives both cases
+  // the same type.
   return [...parseAllDocuments(text, options)];
 }
 
@@ -99,8 +100,8 @@ function positionOf(lines: LineCounter, offset: number): Position {
 /** The position of a path. A missing value has the position of its nearest parent. */
 function locateNearest(positions: ReadonlyMap<string, Position>, path: SpecPath): Position | undefined {
   for (let length = path.length; length >= 0; length--) {
-    const found = positions.get(keyOf(path.slice(0, length)));
-    if (found !== undefined) return found;
+    const position = positions.get(keyOf(path.slice(0, length)));
+    if (position !== undefined) return position;
   }
   return undefined;
 }

@@ -18,14 +18,16 @@ export interface SyntaxProblem {
 /** Says in plain words what is wrong with a text that the parser refuses. */
 export function syntaxProblems(text: string, errors: readonly YAMLError[]): readonly SyntaxProblem[] {
   if (errors.length === 0) return [];
-  // Each of these three mistakes explains all the errors that follow it, so only the mistake is reported.
-  const cause = invisibleCharacter(text) ?? markdownFence(text) ?? tabIndentation(text, errors);
+  // An invisible character, a Markdown code fence or a tab as indentation causes many parser errors that only follow
+  // from it. So if there is such a mistake, it is the only one that is reported.
+  const cause = findInvisibleCharacter(text) ?? findMarkdownFence(text) ?? findTabIndentation(text, errors);
   if (cause !== undefined) return [cause];
   const seen = new Set<number>();
   const problems: SyntaxProblem[] = [];
   for (const error of errors.slice(0, 100 * MAX_ERRORS)) {
-    // The parser notices a missing quote only at the end of the file.
-    const offset = /^Missing closing/.test(error.message) ? lastQuoted(text) : error.pos[0];
+    // The parser notices a missing closing quote only at the end of the file, so that error is shown where the last
+    // quoted text begins.
+    const offset = /^Missing closing/.test(error.message) ? findLastOpeningQuote(text) : error.pos[0];
     const line = lineAt(text, offset);
     // Only the first syntax error of each line is reported, because the later errors in the line follow from it.
     if (seen.has(line.start)) continue;
@@ -39,7 +41,7 @@ export function syntaxProblems(text: string, errors: readonly YAMLError[]): read
 const SCALAR_MARK = '\u001f';
 
 /** Finds an invisible character in a value without quotes. Quoted text and blocks after `|` or `>` may have them. */
-function invisibleCharacter(text: string): SyntaxProblem | undefined {
+function findInvisibleCharacter(text: string): SyntaxProblem | undefined {
   let offset = 0;
   let previous = '';
   for (const token of new Lexer().lex(text)) {
@@ -57,28 +59,28 @@ function invisibleCharacter(text: string): SyntaxProblem | undefined {
 }
 
 /** Finds a Markdown code fence, which is left over when an example is copied from a README. */
-function markdownFence(text: string): SyntaxProblem | undefined {
+function findMarkdownFence(text: string): SyntaxProblem | undefined {
   const offset = text.search(/^(```|~~~)/m);
   if (offset === -1) return undefined;
   return { offset, found: 'the line belongs to Markdown, not to YAML', remedy: 'the file without this line' };
 }
 
-function tabIndentation(text: string, errors: readonly YAMLError[]): SyntaxProblem | undefined {
+function findTabIndentation(text: string, errors: readonly YAMLError[]): SyntaxProblem | undefined {
   if (!errors.some(({ code }) => code === 'TAB_AS_INDENT')) return undefined;
   const found = 'the document is not valid YAML: Tabs are not allowed as indentation';
   return { offset: Math.max(0, text.search(/^ *\t+ *[^\s#]/m)), found, remedy: 'spaces' };
 }
 
 /** Finds the offset at which the last quoted text begins. */
-function lastQuoted(text: string): number {
+function findLastOpeningQuote(text: string): number {
   let offset = 0;
-  let found = 0;
+  let lastQuoteOffset = 0;
   for (const token of new Lexer().lex(text)) {
     if (CONTROL.includes(token)) continue;
-    if (/^["']/.test(token)) found = offset;
+    if (/^["']/.test(token)) lastQuoteOffset = offset;
     offset += token.length;
   }
-  return found;
+  return lastQuoteOffset;
 }
 
 interface Line {

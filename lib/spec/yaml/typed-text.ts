@@ -23,7 +23,8 @@ export interface TypedTextSurprise {
 }
 
 /**
- * Finds what would silently change a text.
+ * Finds a way in which YAML or a shell would silently read a value differently from what its author typed, for example
+ * by turning 3.10 into 3.1, or by cutting the value at ` #`.
  * @param document the whole text of the file, because a comment or an anchor is no part of the value
  */
 export function findTypedTextSurprise(
@@ -33,10 +34,12 @@ export function findTypedTextSurprise(
 ): TypedTextSurprise | undefined {
   const isPlain = scalar.type === 'PLAIN';
   const checks = [
-    isPlain ? strangeCharacter(scalar, kind) : undefined,
+    isPlain ? findMisleadingCharacter(scalar, kind) : undefined,
     scalar.tag === '!' ? TAG : undefined,
-    isPlain && kind !== undefined ? (alteredValue(scalar, kind) ?? lostText(scalar, kind, document)) : undefined,
-    kind === 'command' && typeof scalar.value === 'string' ? copiedCommand(scalar.value, isPlain) : undefined,
+    isPlain && kind !== undefined
+      ? (findAlteredValue(scalar, kind) ?? findLostText(scalar, kind, document))
+      : undefined,
+    kind === 'command' && typeof scalar.value === 'string' ? findPastedCharacter(scalar.value, isPlain) : undefined,
   ];
   return checks.find((found) => found !== undefined);
 }
@@ -46,36 +49,41 @@ const TAG: TypedTextSurprise = {
   remedy: "quotes around the whole text: '! …'",
 };
 
-function strangeCharacter({ source = '' }: Scalar, kind: TextKind | undefined): TypedTextSurprise | undefined {
+function findMisleadingCharacter({ source = '' }: Scalar, kind: TextKind | undefined): TypedTextSurprise | undefined {
   if (TYPOGRAPHIC_QUOTE.test(source.charAt(0))) {
     const found = `begins with the typographic quote ${source.charAt(0)}, which is no quote in YAML`;
     return { found, remedy: 'straight quotes: "…"' };
   }
   if (kind === 'command') return undefined;
   const offset = kind === 'data' ? invisibleInProse(source) : invisibleIn(source);
-  return offset === -1 ? undefined : invisible(source, offset);
+  return offset === -1 ? undefined : describeInvisibleCharacter(source, offset);
 }
 
-function invisible(text: string, offset: number): TypedTextSurprise {
+function describeInvisibleCharacter(text: string, offset: number): TypedTextSurprise {
   const found = `contains ${characterName(text.charAt(offset))}, perhaps copied from a web page`;
   return { found, remedy: 'a normal space, or delete it', offset };
 }
 
 /** Finds a number, boolean or null that YAML would write differently from its author: 3.10 becomes 3.1. */
-function alteredValue({ value, source: whole = '' }: Scalar, kind: TextKind): TypedTextSurprise | undefined {
-  if (typeof value === 'string' || whole === '') return undefined;
-  const source = whole.length > 60 ? `${whole.slice(0, 59)}…` : whole;
+function findAlteredValue({ value, source: typedText = '' }: Scalar, kind: TextKind): TypedTextSurprise | undefined {
+  if (typeof value === 'string' || typedText === '') return undefined;
+  const source = typedText.length > 60 ? `${typedText.slice(0, 59)}…` : typedText;
   if (kind === 'command') return { found: `is ${source}, which is no text for YAML`, remedy: `quotes: "${source}"` };
-  if (String(value) === whole) return undefined;
+  if (String(value) === typedText) return undefined;
   const found = `is ${source}, which YAML reads as ${Number.isNaN(value) ? 'not a number' : value}`;
-  // The error offers the number that YAML read as an alternative to quotes, unless that number isn't exact, or the text
-  // has a leading zero, as an account number or a file mode has.
-  const isChoice = typeof value !== 'number' || (Math.abs(value) <= Number.MAX_SAFE_INTEGER && !/^0\d/.test(source));
-  return { found, remedy: `quotes to keep it as text: "${source}"${isChoice ? `, or ${value}` : ''}` };
+  // True if the error message may suggest writing the value as YAML has read it, besides putting it in quotes. It
+  // doesn't if the number isn't exact, or if the text has a leading zero, as an account number or a file mode has.
+  const maySuggestParsedValue =
+    typeof value !== 'number' || (Math.abs(value) <= Number.MAX_SAFE_INTEGER && !/^0\d/.test(source));
+  return { found, remedy: `quotes to keep it as text: "${source}"${maySuggestParsedValue ? `, or ${value}` : ''}` };
 }
 
 /** What YAML removes before or after a text: an anchor that nothing uses, and what it takes for a comment. */
-function lostText({ anchor, value, range }: Scalar, kind: TextKind, document: string): TypedTextSurprise | undefined {
+function findLostText(
+  { anchor, value, range }: Scalar,
+  kind: TextKind,
+  document: string,
+): TypedTextSurprise | undefined {
   if (anchor !== undefined && !document.includes(`*${anchor}`)) {
     const found = `begins with \`&${anchor}\`, which YAML removes as an anchor, and nothing refers to it`;
     return { found, remedy: 'quotes around the whole text' };
@@ -83,22 +91,23 @@ function lostText({ anchor, value, range }: Scalar, kind: TextKind, document: st
   if (!range || (typeof value !== 'string' && value !== null)) return undefined;
   const [, comment] = /^[ \t]*(#.*)/.exec(document.slice(range[1], range[1] + 200)) ?? [];
   if (comment === undefined) return undefined;
-  // ` #` begins a YAML comment, which may cut the value by mistake. A shell ignores comments too, so a command counts
-  // as cut only if a quotation is left open.
-  const isCut = kind === 'command' ? maskQuotes(String(value)).isOpen : /^#[\p{L}\p{N}]/u.test(comment);
-  if (!isCut) return undefined;
+  // True if a YAML comment (` #`) has probably cut the value short by mistake. For data, that is so if a letter or
+  // digit follows the `#`. A shell ignores comments too, so a command counts only if a quotation is left open.
+  const isTruncated = kind === 'command' ? maskQuotes(String(value)).isOpen : /^#[\p{L}\p{N}]/u.test(comment);
+  if (!isTruncated) return undefined;
   const found = 'ends before ` #`, because a comment begins there';
   const remedy = 'quotes around the whole text';
   return { found, remedy: kind === 'command' ? remedy : `${remedy}, or a space after # for a comment` };
 }
 
 /** Finds a character that a web page or a word processor has put into a command, and that a shell doesn't know. */
-function copiedCommand(command: string, isPlain: boolean): TypedTextSurprise | undefined {
+function findPastedCharacter(command: string, isPlain: boolean): TypedTextSurprise | undefined {
   const { masked } = maskQuotes(command);
   const offset = invisibleIn(masked);
-  // A quoted value or a block may have escapes and indentation, so the character's place in the file isn't known.
+  // Points the error at the beginning of the value if that is quoted or a block. Escapes and indentation make the
+  // character's exact place in the file unknown there.
   const place = (surprise: TypedTextSurprise): TypedTextSurprise => (isPlain ? surprise : { ...surprise, offset: 0 });
-  if (offset !== -1) return place(invisible(command, offset));
+  if (offset !== -1) return place(describeInvisibleCharacter(command, offset));
   const word = /(?:^|[\s=(])([\u2018-\u201f\u00ab]|[\u2013\u2014](?=[\w-]))/.exec(masked);
   const character = word?.[1];
   if (word === null || character === undefined) return undefined;
