@@ -99,7 +99,7 @@ function checkSoftware(
     );
   }
   const paths = files.map((file) => file.path);
-  const duplicatePath = paths.find((template, index) => paths.indexOf(template) !== index);
+  const duplicatePath = paths.find((filePath, index) => paths.indexOf(filePath) !== index);
   if (duplicatePath !== undefined) {
     problems.add(path, undefined, `writes ${duplicatePath} twice`, 'each file once', fileAt(duplicatePath)?.declared);
   }
