@@ -60,32 +60,41 @@ export async function checkData(operator: Operator, cluster: Cluster): Promise<S
   if (listed === 'denied')
     return { ...skipped, said: 'your IAM role may not inspect the files of tasks', isSessionDenied: true };
   const { users, known } = listed;
-  const wanted = users.map((user) => [user.name, { ...user, volumes: user.mounts.filter(isShared) }] as const);
-  const seen = await inspectTasks(createEngineAsker(operator), new Map(wanted));
-  const data = judgeData(users.map(({ name, service }) => ({ spec: service.Spec, tasks: seen.get(name) ?? [] })));
+  const servicesToInspect = users.map(
+    (user) => [user.name, { ...user, volumes: user.mounts.filter(isShared) }] as const,
+  );
+  const tasksByService = await inspectTasks(createEngineAsker(operator), new Map(servicesToInspect));
+  const data = judgeData(
+    users.map(({ name, service }) => ({ spec: service.Spec, tasks: tasksByService.get(name) ?? [] })),
+  );
   return { ...data, roleUsers: listRoleUsers(users), networks: known.use };
 }
 
-/** Names the data that the next crash or repair would lose, as `deploy` does before it ends a task. */
+/**
+ * Creates the result of the check `data` of `everswarm doctor`. It warns of files that a crash or a repair would lose,
+ * of two stacks that write to one volume, and of databases in shared volumes. `deploy` looks for the same risks before
+ * it replaces a task.
+ */
 export function judgeData(services: readonly ServiceSeen[]): CheckResult {
   const all = services.map(({ spec }) => outlineOf(spec));
-  const rivals = all.flatMap((own) =>
-    findRivalWriters(own, all, () => false).flatMap((rival) =>
-      own.name < rival.other ? describeRivalWriter(own.name, rival) : [],
+  const rivalWarnings = all.flatMap((service) =>
+    findRivalWriters(service, all, () => false).flatMap((rival) =>
+      service.name < rival.other ? describeRivalWriter(service.name, rival) : [],
     ),
   );
-  const witnesses = services.map((one) => ({ ...one, image: imageOfTasks(one.tasks) }));
+  const servicesWithImages = services.map((one) => ({ ...one, image: imageOfTasks(one.tasks) }));
   const shared = new Set(all.flatMap(({ mounts }) => mounts.filter(isShared).map(({ volume }) => volume)));
   const databases = [...shared].flatMap((volume) => {
-    const sign = findDatabaseSign(volume, witnesses);
+    const sign = findDatabaseSign(volume, servicesWithImages);
     return sign === undefined ? [] : [describeSharedDatabase(volume, sign)];
   });
-  const findings = [...rivals, ...databases, ...services.flatMap(adviseOnService)].map(
+  const findings = [...rivalWarnings, ...databases, ...services.flatMap(adviseOnService)].map(
     ({ what, remedy }): Finding => ({ check: 'data', severity: 'warning', what, remedy: `${remedy}.` }),
   );
-  const unseen = services.filter(({ tasks }) => tasks.some(({ container }) => container === undefined));
-  if (unseen.length > 0) {
-    const what = `no machine has answered about a task of ${shortList(unseen.map(({ spec }) => nameOf({ Spec: spec })))}`;
+  const unansweredServices = services.filter(({ tasks }) => tasks.some(({ container }) => container === undefined));
+  if (unansweredServices.length > 0) {
+    const names = unansweredServices.map(({ spec }) => nameOf({ Spec: spec }));
+    const what = `no machine has answered about a task of ${shortList(names)}`;
     findings.push({ check: 'data', severity: 'note', what, remedy: 'Run `everswarm doctor` again when it answers.' });
   }
   return { check: 'data', said: 'no data was found outside named volumes', looked: true, findings };
@@ -97,10 +106,10 @@ function adviseOnService({ spec, tasks }: ServiceSeen): readonly DataAdvice[] {
   const disks = mounts.flatMap(({ kind, isReadOnly, target }) => (kind === 'disk' && !isReadOnly ? [target] : []));
   const host = servesDisk(spec) && !containerOf(spec).Hostname ? findHostNameInUse(tasks, disks) : undefined;
   const limit = lacksStartPeriod(spec, image) ? calculateStartLimit(spec, image) : undefined;
-  const blindSpot = findStorageDriverWarning(name, tasks);
+  const driverWarning = findStorageDriverWarning(name, tasks);
   return [
     ...adviseOnRisks({ spec, tasks }),
-    ...(blindSpot === undefined ? [] : [blindSpot]),
+    ...(driverWarning === undefined ? [] : [driverWarning]),
     ...(host === undefined ? [] : [describeHostNameRisk(name, host)]),
     ...(limit === undefined ? [] : [describeShortStartPeriod(name, limit)]),
   ];
@@ -123,11 +132,17 @@ function adviseOnRisks({ spec, tasks }: ServiceSeen): readonly DataAdvice[] {
  * look like `shop_web:/app/uploads`.
  */
 export async function findDataLostAtRemoval(operator: Operator, users: readonly VolumeUser[]) {
-  const seen = await inspectTasks(createEngineAsker(operator), new Map(users.map((user) => [user.name, user])));
+  const tasksByService = await inspectTasks(
+    createEngineAsker(operator),
+    new Map(users.map((user) => [user.name, user])),
+  );
   return users.flatMap(({ name, service: { Spec } }) => {
-    const risks = risksOf(Spec, seen.get(name) ?? [], createDisposablePathTest(Spec)).filter(({ file }) => file);
-    const blindSpot = findStorageDriverWarning(name, seen.get(name) ?? []);
-    if (risks.length === 0) return blindSpot ? { warning: `${blindSpot.what}. ${blindSpot.remedy}`, places: [] } : [];
+    const risks = risksOf(Spec, tasksByService.get(name) ?? [], createDisposablePathTest(Spec)).filter(
+      ({ file }) => file,
+    );
+    const driverWarning = findStorageDriverWarning(name, tasksByService.get(name) ?? []);
+    if (risks.length === 0)
+      return driverWarning ? { warning: `${driverWarning.what}. ${driverWarning.remedy}`, places: [] } : [];
     const { command } = chooseWayToKeepData(Spec, risks, undefined);
     const warning = `${name} has ${describeDataRisks(risks)}. To keep it, run ${command} first`;
     return { warning, places: risks.map(({ path }) => `${name}:${path}`) };

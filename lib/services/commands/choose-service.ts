@@ -20,13 +20,16 @@ export function chooseServices<T extends Pick<ServiceState, 'name' | 'stack'>>(
   if (names.length > 0) {
     throw new OperateError('WhichService', `several services are called ${name}`, `Choose one: ${names.join(', ')}.`);
   }
-  const known = all.flatMap((service) => [service.name, ...(service.stack === undefined ? [] : [service.stack])]);
-  const meant = suggest(name, [...new Set(known)]);
-  const remedy = meant === undefined ? 'See `everswarm services`.' : `Did you mean ${meant}?`;
+  const knownNames = all.flatMap((service) => [service.name, ...(service.stack === undefined ? [] : [service.stack])]);
+  const suggestion = suggest(name, [...new Set(knownNames)]);
+  const remedy = suggestion === undefined ? 'See `everswarm services`.' : `Did you mean ${suggestion}?`;
   throw new UnknownServiceError(name, remedy);
 }
 
-/** Carries the name that the user typed, because a command that also accepts other names words the error itself. */
+/**
+ * The error for a name that matches no stack and no service. It carries the name that the user typed (`given`), so that
+ * a command which also accepts other kinds of names can write its own message.
+ */
 export class UnknownServiceError extends OperateError {
   readonly given: string;
 

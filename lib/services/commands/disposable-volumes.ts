@@ -20,13 +20,13 @@ export interface DisposableVolume {
 
 /** Lists the disposable volumes of a stack. @param all the services of all stacks */
 export function listDisposableVolumes(stack: string, all: readonly ServiceOutline[]): readonly DisposableVolume[] {
-  const own = all.filter((one) => isOfStack(one, stack));
-  return volumesOf(own).flatMap((volume) => {
-    const isDisposable = findServicesMounting(own, volume).every((user) => {
+  const stackServices = all.filter((one) => isOfStack(one, stack));
+  return volumesOf(stackServices).flatMap((volume) => {
+    const isDisposable = findServicesMounting(stackServices, volume).every((user) => {
       const mount = volumeMountOf(user, volume);
       return mount?.kind === 'local' && !mount.isExternal && isDisposableMount(user, mount);
     });
-    const otherUser = findServicesMounting(all, volume).find((one) => !own.includes(one));
+    const otherUser = findServicesMounting(all, volume).find((one) => !stackServices.includes(one));
     return isDisposable ? [{ volume, obstacle: findObstacle(volume, otherUser) }] : [];
   });
 }
@@ -60,10 +60,12 @@ export async function deleteLocalVolumes(
     };
     return (await pollUntil(tryToRemove, { clock, interval: RETRY_MS, deadline })) ?? false;
   };
-  const left: string[] = [];
-  for (const some of splitIntoBatches(machines, MACHINES_AT_ONCE)) {
-    const done = await Promise.all(some.map((one) => onMachine(operator, one.instanceId, remove).catch(unlessRefused)));
-    left.push(...some.flatMap(({ name }, at) => (done[at] ? [] : [name])));
+  const failedMachines: string[] = [];
+  for (const batch of splitIntoBatches(machines, MACHINES_AT_ONCE)) {
+    const done = await Promise.all(
+      batch.map((one) => onMachine(operator, one.instanceId, remove).catch(unlessRefused)),
+    );
+    failedMachines.push(...batch.flatMap(({ name }, at) => (done[at] ? [] : [name])));
   }
-  return left;
+  return failedMachines;
 }

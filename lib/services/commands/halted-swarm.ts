@@ -1,4 +1,5 @@
-// A paused controller replaces no machine. So after the return of a lost Region, a Swarm may have no manager to ask.
+// Handles a Swarm that has no running manager while the controller is paused. A paused controller replaces no machine,
+// so commands would wait for a manager in vain. This can happen when a Region returns after an outage.
 import { OperateError } from '../../operate/errors.ts';
 import type { Operator } from '../../operate/operator.ts';
 import { runningSwarmMachines } from '../../operate/running-managers.ts';

@@ -43,14 +43,16 @@ export interface ListedRelease {
  * Lists the last releases of a stack, or of all stacks. The newest release of each stack comes first.
  * @throws the errors of `ManagerSession.ask`
  */
-export async function listReleases(session: ManagerSession, chosen?: string): Promise<readonly ListedRelease[]> {
-  const { kept, isBusy } = await readStoredReleases(session, chosen);
+export async function listReleases(session: ManagerSession, chosenStack?: string): Promise<readonly ListedRelease[]> {
+  const { kept, isBusy } = await readStoredReleases(session, chosenStack);
   const stacks = [...Map.groupBy(kept, ({ stack }) => stack)].sort(([a], [b]) => compareText(a, b));
   const all: ListedRelease[] = [];
-  for (const [stack, own] of stacks) {
-    const history = numberReleases(own);
+  for (const [stack, stackReleases] of stacks) {
+    const history = numberReleases(stackReleases);
     const isLocked =
-      chosen === undefined ? own[0]?.isOpen && (await readStoredReleases(session, stack)).isBusy : isBusy;
+      chosenStack === undefined
+        ? stackReleases[0]?.isOpen && (await readStoredReleases(session, stack)).isBusy
+        : isBusy;
     for (const release of history.slice(0, MAX_RELEASES)) {
       const { number, beganAt: at, about } = release;
       const holder = history.find((one) => one.number === about?.from);

@@ -52,8 +52,9 @@ export function findStacksOfProject(
   const { own } = project;
   const verdicts = (marks: readonly OriginMarks[]) => marks.flatMap((one) => (own ? compareMarks(one, own) : []));
   return [...projects].flatMap(([stack, marks]) => {
-    // A stack certainly belongs to this project only if it was deployed from this computer, because without Git no
-    // other computer can tell that two folders are the same.
+    // Each deployment has stored identifiers of the folder that it came from (`marks`). A match is certain only if that
+    // deployment was made from this computer, because without Git there is no way to tell that folders on two computers
+    // are the same project.
     const isCertain = verdicts(marks.filter(({ computer }) => computer === own?.computer)).includes('same');
     const isOther = verdicts(marks).length > 0 && verdicts(marks).every((verdict) => verdict === 'other');
     return isCertain || (stack === project.stack && !isOther) ? [stack] : [];

@@ -12,7 +12,7 @@ export function passToDocker(operator: Operator, words: readonly string[], input
   return withSession(operator, async (session) => {
     const ended = await runDocker(session, words, { input });
     const read = ended.exitCode === 0 && mayScale(words) ? await readStack(session, undefined) : undefined;
-    const cut = lacksBeginning(ended) ? [`the output lacks its beginning, because ${OUTPUT_CUT}`] : [];
-    return { ...ended, notes: [...cut, ...describeScalingAfterCommand(words, read?.services ?? [])] };
+    const truncationNotes = lacksBeginning(ended) ? [`the output lacks its beginning, because ${OUTPUT_CUT}`] : [];
+    return { ...ended, notes: [...truncationNotes, ...describeScalingAfterCommand(words, read?.services ?? [])] };
   });
 }

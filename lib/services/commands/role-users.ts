@@ -16,8 +16,8 @@ export function listRoleUsers(
       role,
       iamName: iamNameOf(Spec),
       rival: findVariableOverridingRole(Spec),
-      // The machines of ended tasks count too: a task may have ended for lack of credentials, and a job's tasks belong
-      // to its runs.
+      // The list also has the machines of ended tasks (`ran`), because a task may have ended for lack of the role's
+      // credentials, and because a cron job has no tasks of its own: they belong to its runs.
       machines: [...tasks.flatMap(({ machine }) => machine ?? []), ...ran.map(({ instanceId }) => instanceId)],
     };
   });

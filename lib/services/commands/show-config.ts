@@ -23,12 +23,12 @@ const OFFLINE = 'this command reads only the files of this computer, and never t
  * @throws SpecError with all mistakes of the files
  */
 export async function showConfig(person: Dialogue, files: ComposeFiles): Promise<string> {
-  const seen = new SecretFiles(files);
-  const bundle = await bundleStack(withLocalSecrets(files, seen));
+  const secretFiles = new SecretFiles(files);
+  const bundle = await bundleStack(withLocalSecrets(files, secretFiles));
   // If a secret file or variable is missing on this computer, the user is told that this command doesn't read the
   // stack's stored secrets, which may have it.
-  const lacks = bundle.problems.all.length > 0 || bundle.results.uses?.some(({ gives }) => gives === 'unset');
-  if (lacks && (await seen.needed(bundle)).length > 0) person.tell({ kind: 'notes', notes: [OFFLINE] });
+  const mayLackSecrets = bundle.problems.all.length > 0 || bundle.results.uses?.some(({ gives }) => gives === 'unset');
+  if (mayLackSecrets && (await secretFiles.needed(bundle)).length > 0) person.tell({ kind: 'notes', notes: [OFFLINE] });
   assertNoProblems(bundle.problems);
   const unnamed = forecastUnnamedData(bundle.results.unnamed);
   const moving = servicesOfTree(bundle.tree).flatMap(([name, service]) => {

@@ -1,8 +1,14 @@
-/** The databases that note the version of their data in a file. Why: docs/decisions/0066-deploy-checks-the-result.md */
+/**
+ * How to read the version of a database's data, and the version of its image. This is known for the databases that
+ * write their version into a file in the data folder. The reasons are in
+ * docs/decisions/0066-deploy-checks-the-result.md
+ */
 
 export interface DataFormat {
   readonly program: string;
-  /** Matches the last part of an image's name. */
+  /**
+   * Recognises the database's images. The pattern is tested against the part of an image's name after the last slash.
+   */
   readonly names: RegExp;
   /** A regular expression for the name of the file in which the database notes the version of its data. */
   readonly file: string;

@@ -27,7 +27,10 @@ export interface KnownImage {
 /** Well-known images, by their names on Docker Hub. Sources: their Dockerfiles, which docs/decisions/0027 lists. */
 type Images = Readonly<Record<string, KnownImage | ((tag: string | undefined) => KnownImage | undefined)>>;
 
-/** What is known about one database. The texts are regular expressions, and a missing field is unknown. */
+/**
+ * The names, paths and ports by which one database is recognised. Each string is the source of a regular expression. A
+ * field is left out if its value is unknown.
+ */
 interface Program {
   /**
    * A regular expression for the last part of the database's image name, in any registry. Another major version of such
@@ -42,7 +45,10 @@ interface Program {
   readonly images?: Images;
   /** The executables of the database's server. Messages name the first one. */
   readonly servers?: string;
-  /** Where the database's images keep the data, unless that is a common folder such as `/data`. */
+  /**
+   * The folders in which the database's images keep the data. A common folder such as `/data` is not listed, because it
+   * doesn't identify the database.
+   */
   readonly folders?: string;
   /** The names of the database's data files. */
   readonly files?: string;
@@ -65,16 +71,16 @@ interface Program {
 /**
  * Matches a command that starts the program, or that begins with an option, which these images pass on to the server.
  */
-const serving = (program: string): RegExp => new RegExp(`^(-|(\\S*/)?(${program})(\\s|$))`);
-const PHP = serving('apache2-foreground|php-fpm');
-const MYSQL: KnownImage = { folder: '/var/lib/mysql', server: serving('mysqld|mariadbd') };
+const createServerPattern = (program: string): RegExp => new RegExp(`^(-|(\\S*/)?(${program})(\\s|$))`);
+const PHP = createServerPattern('apache2-foreground|php-fpm');
+const MYSQL: KnownImage = { folder: '/var/lib/mysql', server: createServerPattern('mysqld|mariadbd') };
 
 /**
  * Describes the image of PostgreSQL, whose release 18 has moved the volume:
  * github.com/docker-library/postgres/pull/1259
  */
 function postgres(tag: string | undefined): KnownImage {
-  const server = { server: serving('postgres'), variable: 'PGDATA' };
+  const server = { server: createServerPattern('postgres'), variable: 'PGDATA' };
   const release = /^(latest|alpine|bookworm|trixie)$/.test(tag ?? '') ? 18 : Number.parseInt(tag ?? '', 10);
   if (release < 18) return { ...server, folder: '/var/lib/postgresql/data' };
   const newer = { ...server, folder: '/var/lib/postgresql', inner: /^(data|\d+(\/docker)?)$/ };
@@ -83,7 +89,7 @@ function postgres(tag: string | undefined): KnownImage {
 
 function influxdb(tag = ''): KnownImage | undefined {
   const folder = { '1': '/var/lib/influxdb', '2': '/var/lib/influxdb2' }[/^\d+/.exec(tag)?.[0] ?? ''];
-  return folder === undefined ? undefined : { folder, server: serving('influxd') };
+  return folder === undefined ? undefined : { folder, server: createServerPattern('influxd') };
 }
 
 /** Databases, queues and other stores. */
@@ -112,7 +118,7 @@ const DATABASES: readonly Program[] = [
   },
   {
     names: 'mongo(db)?',
-    images: { mongo: { folder: '/data/db', server: serving('mongod') } },
+    images: { mongo: { folder: '/data/db', server: createServerPattern('mongod') } },
     servers: 'mongod',
     folders: '/data/db|/var/lib/mongodb|/bitnami/mongodb',
     extensions: 'wt',
@@ -122,13 +128,13 @@ const DATABASES: readonly Program[] = [
   },
   {
     names: 'couchdb',
-    images: { couchdb: { folder: '/opt/couchdb/data', server: serving('couchdb') } },
+    images: { couchdb: { folder: '/opt/couchdb/data', server: createServerPattern('couchdb') } },
     servers: 'couchdb',
     folders: '/opt/couchdb/data',
   },
   {
     names: 'cassandra',
-    images: { cassandra: { folder: '/var/lib/cassandra', server: serving('cassandra') } },
+    images: { cassandra: { folder: '/var/lib/cassandra', server: createServerPattern('cassandra') } },
     servers: 'cassandra',
     folders: '/var/lib/cassandra',
     ports: [9042],
@@ -136,7 +142,7 @@ const DATABASES: readonly Program[] = [
   { names: 'influxdb', images: { influxdb }, servers: 'influxd', folders: '/var/lib/influxdb\\d?' },
   {
     names: 'redis(-stack(-server)?)?|valkey',
-    images: { redis: { folder: '/data', server: serving('(redis|valkey)-server'), isCache: true } },
+    images: { redis: { folder: '/data', server: createServerPattern('(redis|valkey)-server'), isCache: true } },
     servers: 'redis-server|valkey-server',
     extensions: 'aof|rdb',
     ports: [6379],
@@ -145,7 +151,9 @@ const DATABASES: readonly Program[] = [
     names: 'rabbitmq',
     // RabbitMQ's data counts as a cache that may be lost: even under Compose, a new container has another host name and
     // doesn't find the old queues.
-    images: { rabbitmq: { folder: '/var/lib/rabbitmq', server: serving('rabbitmq-server'), isCache: true } },
+    images: {
+      rabbitmq: { folder: '/var/lib/rabbitmq', server: createServerPattern('rabbitmq-server'), isCache: true },
+    },
     servers: 'rabbitmq-server',
     folders: '/var/lib/rabbitmq',
     serverFiles: 'schema\\.DAT',
@@ -181,7 +189,7 @@ const APPLICATIONS: Images = {
   ghost: { folder: '/var/lib/ghost/content', server: /^node current\/index\.js/ },
   redmine: { folder: '/usr/src/redmine/files', server: /^rails server/ },
   'gitea/gitea': (tag = '') =>
-    tag.includes('rootless') ? undefined : { folder: '/data', server: serving('s6-svscan') },
+    tag.includes('rootless') ? undefined : { folder: '/data', server: createServerPattern('s6-svscan') },
   'minio/minio': { folder: '/data', server: /^(minio )?server (.* )?\/data(\/|\s|$)/ },
   'dpage/pgadmin4': { folder: '/var/lib/pgadmin', server: /^-/ },
   'prom/prometheus': { folder: '/prometheus', server: /^-/ },
@@ -214,7 +222,7 @@ export function startsDatabase(image: string, command = '-'): boolean {
 
 /** Whether a command starts the server of a database, or has only options for it. */
 export function startsServer(command: string): boolean {
-  return serving(anyDatabase('servers')).test(command);
+  return createServerPattern(anyDatabase('servers')).test(command);
 }
 
 /**
@@ -236,8 +244,11 @@ export function keepsDataIn(
  * when it was deployed, so never extend these patterns.
  */
 export const FORMERLY = {
-  /** Matches a database's image and command. For these, `restart: "no"` never meant that the service runs only once. */
+  /**
+   * Matches a database's image, followed by a space and its command. Earlier versions of Everswarm treated such a
+   * service as a server, and not as a one-off service, even if it had `restart: "no"`.
+   */
   server: /^(docker\.io\/)?(library\/)?(postgres|mysql|mariadb|mongo|redis)([:@]\S*)? (?!\/)/,
-  /** The name of a mounted file that counted as a database. */
+  /** Matches the names of the bind-mounted files that earlier versions of Everswarm took for a database. */
   file: /\.(db|sqlite3?|rdb|aof|ibd|wt|mdb|bolt|ldb|sst)(-wal|-shm)?$|^(PG_VERSION|ibdata1|acme\.json)$/,
 };

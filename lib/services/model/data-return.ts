@@ -3,7 +3,10 @@ import type { Timestamp } from '../../base/time.ts';
 import type { DiskOrder } from '../../cluster/disks/records.ts';
 import type { DraftOrder } from '../../operate/disks/disk-orders.ts';
 
-/** How one volume returns to the data that it had before the undone releases. */
+/**
+ * The plan of `rollback --restore` for one volume: which snapshot brings back the data from before the releases that
+ * are rolled back, and how far the restore has come (`stage`).
+ */
 export type VolumeReturn = {
   readonly volume: string;
   readonly snapshot: DiskSnapshot;
@@ -24,7 +27,10 @@ export type VolumeReturn = {
   | { readonly stage: 'done' }
 );
 
-/** The part of `rollback --restore` that restores volumes. */
+/**
+ * The plan of `rollback --restore` for a stack's data: which volumes are restored from snapshots, and which services
+ * are stopped or removed for that.
+ */
 export interface DataReturn extends StoppedServices {
   readonly stack: string;
   readonly volumes: readonly VolumeReturn[];
@@ -51,8 +57,8 @@ export interface DataOffer {
   readonly volume: string;
   readonly command: string;
   /**
-   * The volume probably needs no restore: the migrations depend (`depends_on`) on the service of another volume, but
-   * not on this one's.
+   * True if this volume probably needs no restore. That is assumed if `depends_on` leads from the undone migrations to
+   * a service with another volume, but to no service with this volume.
    */
   readonly isUnlikely: boolean;
   /** When the snapshot that would be restored was taken. */

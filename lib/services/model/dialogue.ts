@@ -49,8 +49,8 @@ export interface ProgressMessage {
   /** The service that the line is about. */
   readonly subject?: string;
   /**
-   * `queued`: the service that this progress line is about waits for another service. `over`: nothing is left to wait
-   * for. @default it is under way
+   * The state of the work that the progress line describes. `queued` means that the service waits for another service,
+   * and `over` that nothing is left to wait for. @default the work is under way
    */
   readonly state?: 'queued' | 'over' | undefined;
 }

@@ -4,7 +4,10 @@ import type { DataOffer } from './data-return.ts';
 export interface FailureReport {
   readonly stack: string;
   readonly writes: WriteSummary;
-  /** The services that the plan would have changed, and that the command did not write. */
+  /**
+   * The services that the plan was going to create or update, but for which the command sent no request to Docker
+   * before it failed.
+   */
   readonly unwritten: readonly string[];
   /** The written services that Swarm itself has returned to their previous version. */
   readonly rolledBackBySwarm: readonly string[];
@@ -38,17 +41,26 @@ export interface UndoReport {
     | { readonly kind: 'failed'; readonly reason: string }
     | {
         readonly kind: 'succeeded';
-        /** A service had no replicas before the command, so the stack does not run as a whole. */
+        /**
+         * True if a service had zero replicas before the failed command, so that not all services of the stack run
+         * although the rollback has succeeded.
+         */
         readonly hasIdleService: boolean;
-        /** The services that keep their new version, because they have not ended a migration or a first start. */
+        /**
+         * The services that the rollback has left at their new version, because they are still running a migration, or
+         * still setting up a new disk.
+         */
         readonly held: readonly string[];
       };
 }
 
 export type NextStep =
-  /** The command is unfinished. `command` is `undefined` if only the person knows all of its options. */
+  /**
+   * The advice to run the unfinished command again. `command` is the command line, or `undefined` if only the user
+   * knows all of its options.
+   */
   | { readonly kind: 'repeat'; readonly command: string | undefined }
-  /** The files or the image need a correction. */
+  /** The advice to correct the Compose files or the image. */
   | { readonly kind: 'fix' }
   | { readonly kind: 'inspect' | 'rollBack' | 'rollBackFurther' | 'scaleBack' | 'start'; readonly command: string }
   | { readonly kind: 'restore'; readonly offers: readonly DataOffer[] };

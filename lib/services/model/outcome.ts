@@ -10,7 +10,7 @@ import type { StackPlan } from './stack-plan.ts';
 /** How a `deploy`, `rollback`, `restart` or `scale` has ended. */
 export type DeployOutcome = WrittenOutcome | RunningOutcome | StoppedOutcome;
 
-/** The command has not waited for the services, because of `--no-wait` or `--dry-run`. */
+/** The outcome of a command that has not waited for the services to run, because of `--no-wait` or `--dry-run`. */
 interface WrittenOutcome extends CommonOutcome {
   readonly kind: 'written';
 }
@@ -36,11 +36,11 @@ export interface StoppedOutcome extends JudgedOutcome {
   readonly undone?: DeployOutcome | undefined;
 }
 
-/** What a command knows once it has waited for the services. */
+/** The fields that an outcome has only if the command has waited for the services, whether they then ran or not. */
 interface JudgedOutcome extends CommonOutcome {
   /** The results of the requests to the services' URLs, or `undefined` if the command made none. */
   readonly addresses: readonly FollowedAddress[] | undefined;
-  /** What can still go wrong with the services that run. */
+  /** Notes for the user about what can still go wrong with the services that are running. */
   readonly notes: readonly Note[];
 }
 
@@ -70,7 +70,7 @@ export interface ServiceExplanation extends Partial<TaskDiagnosis> {
 
 /** Why a task does not work. All text is printable. */
 export interface TaskDiagnosis {
-  /** The causes that were found, each with its remedy. */
+  /** The likely causes of the task's failure. Each text also says what to do about the cause. */
   readonly causes: readonly string[];
   /**
    * The exit code and output of the container's last health check, if that check failed and helps to explain the

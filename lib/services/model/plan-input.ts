@@ -20,7 +20,7 @@ export interface StackPlanInput {
   readonly lookups: PlanLookups;
 }
 
-/** What the person wants. */
+/** Which command is being planned, and what the user has asked for or agreed to with its options. */
 export interface PlanIntent {
   /**
    * The command that is being planned. Only `deploy` has Compose files. Several checks that refuse the other commands
@@ -43,8 +43,8 @@ export interface PlanIntent {
    */
   readonly reruns: ReadonlyMap<string, string>;
   /**
-   * This plan only finds mistakes before a long image build. It doesn't ask the machines about their containers' data,
-   * and is never carried out.
+   * True for the preliminary plan that `deploy` makes to find mistakes before a long image build. That plan doesn't ask
+   * the machines about the data in their containers, and is never carried out.
    */
   readonly isBeforeBuild: boolean;
   /** The plan that the person has approved, if the new plan only covers its remaining changes. */

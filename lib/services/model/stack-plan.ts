@@ -11,7 +11,10 @@ import type { ReplicaBounds } from '../swarm/requests.ts';
 import type { PriorConditions } from '../swarm/specs/condition.ts';
 import type { StackInventory } from './inventory.ts';
 
-/** What `deploy` must know while a service starts. */
+/**
+ * The facts about a service that `deploy` needs while it waits for the service's new tasks to start, such as whether
+ * they set up a new disk.
+ */
 export interface StartWatch {
   /** The volumes that start empty. @default none */
   readonly newDisks?: readonly string[] | undefined;
@@ -51,8 +54,8 @@ export interface StackChange {
    */
   readonly fileLines?: readonly string[];
   /**
-   * A hash of the Docker spec that this change replaces. The hash leaves out a number of replicas that the controller's
-   * autoscaling sets.
+   * A hash of the Docker spec that this change replaces, with which `deploy` notices if somebody else has changed the
+   * object since the plan was made. The hash leaves out a number of replicas that the controller's autoscaling sets.
    */
   readonly base: string | undefined;
   /**
@@ -78,7 +81,7 @@ export interface StackPlan {
   readonly changes: readonly StackChange[];
   /** Names of services that stay as they are. */
   readonly unchanged: readonly string[];
-  /** Names of services that run, but are not in the files. */
+  /** The names of the stack's services that still run, but are no longer in the Compose files. */
   readonly orphans: readonly string[];
   /** What the Docker command line noted, e.g. options that Swarm ignores. */
   readonly notes: readonly string[];
@@ -188,7 +191,10 @@ export function hasServed({ services, tasks = [] }: StackNow, name: string): boo
 
 const EVERYDAY_DIFFERENCES: ReadonlySet<DifferenceKind> = new Set(['image', 'tasks', 'replicas', 'variable']);
 
-/** Whether a change leaves the URL, the mounts and the start of a service as they were. */
+/**
+ * Whether a change only updates an existing service's image, variables or number of replicas, or restarts its tasks.
+ * Such a change leaves the service's URL, its mounts and the way it starts as they were.
+ */
 export function isRoutineChange({ verb, differences }: StackChange): boolean {
   return verb === 'change' && differences.every(({ kind }) => EVERYDAY_DIFFERENCES.has(kind));
 }

@@ -60,7 +60,7 @@ export interface ClusterAccess {
 export interface DeployContext extends DeployTools, ClusterAccess {
   readonly session: ManagerSession;
   readonly looks: EngineInspector;
-  /** What this command has written so far. */
+  /** The log of the changes that this command has made to the Swarm so far, from which a failure report is written. */
   readonly writes: WriteLog;
   /** The metadata of the release that this command is deploying, while it has the stack's lock. */
   readonly about?: ReleaseMetadata | undefined;

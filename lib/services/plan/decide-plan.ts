@@ -41,12 +41,12 @@ export interface JudgedPlan {
 export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan {
   const { source, answer } = facts;
   const { stack } = source;
-  const resting = findInactiveServices(
+  const inactiveServices = findInactiveServices(
     { stack, results: facts.results },
     answer.services.map(({ Spec }) => outlineOf(Spec)),
   );
   const writes = answer.writes.filter(
-    ({ method, current }) => method !== 'DELETE' || !resting.has(current?.Spec.Name ?? ''),
+    ({ method, current }) => method !== 'DELETE' || !inactiveServices.has(current?.Spec.Name ?? ''),
   );
   const context = createRuleContext(intent, facts, writes);
   const decisions = decide(context, facts, writes);
@@ -63,7 +63,7 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
     stack,
     changes,
     unchanged: running.filter((name) => written.has(name) && !changed.has(short(name))).map(short),
-    orphans: running.filter((name) => !written.has(name) && !resting.has(name)).map(short),
+    orphans: running.filter((name) => !written.has(name) && !inactiveServices.has(name)).map(short),
     notes: collectNotes(services, facts),
     remarks: [facts.source, ...services].flatMap(({ remarks = [] }) => remarks),
     warnings: collectWarnings(decisions, facts),
@@ -73,7 +73,7 @@ export function decidePlan(intent: PlanIntent, facts: GatheredFacts): JudgedPlan
     inventory: facts.inventory,
     nextRecord: recordAfterPlan(decisions.state),
     before: context.before,
-    rolledBack: rolledBackTo(services, context.before),
+    rolledBack: findRolledBackServices(services, context.before),
     managers: managers.map(({ hostname }) => hostname),
   };
   return {
@@ -167,8 +167,9 @@ function decide(context: RuleContext, facts: GatheredFacts, writes: readonly Doc
 }
 
 /**
- * Checks that the networks have enough IP addresses. A full network doesn't stop a return to what ran before, or the
- * remaining writes of an approved plan.
+ * Checks that the Swarm's networks have enough IP addresses for the changes. A lack of addresses is only a warning for
+ * a rollback, and if the services have had as many addresses before. It isn't checked again for the remaining changes
+ * of a plan that the user has approved.
  */
 function judgeNetworkUse(
   intent: PlanIntent,
@@ -187,7 +188,7 @@ function judgeNetworkUse(
 }
 
 /** The ids of the services that Swarm is rolling back, or has rolled back, to the spec that the plan wants. */
-function rolledBackTo(
+function findRolledBackServices(
   wanted: readonly AdjustedService[],
   { stack, services, networks }: StackNow,
 ): ReadonlySet<string> {
@@ -233,8 +234,8 @@ function collectProblems(
     const isChanged = changes.some((one) => one.id === id);
     const refusal = answer.writes.find((one) => one.id === id)?.refusal;
     const refused = isChanged && refusal ? [refusalProblem(refusal)] : [];
-    const own = [...service.problems, ...refused, ...refuseMissingImage(service, missingImages)];
-    return own.map((problem) => prefixPath(['services', service.name], problem));
+    const serviceProblems = [...service.problems, ...refused, ...refuseMissingImage(service, missingImages)];
+    return serviceProblems.map((problem) => prefixPath(['services', service.name], problem));
   });
   return [
     ...exchange.map((name) => prefixPath(['services', name], PORT_SWAP_PROBLEM)),

@@ -14,7 +14,7 @@ export function reportAndRemoveField(
   const unknown = /^(\S+) Additional property (\S+) is not allowed$/.exec(message);
   const invalid = /^(\S+) (must .+)$/.exec(message);
   const [, place = '', rest = ''] = unknown ?? invalid ?? [];
-  const parent = place === '(root)' ? [] : pathOf(place);
+  const parent = place === '(root)' ? [] : parseFieldPath(place);
   const path = unknown === null ? parent : [...parent, rest];
   const value = path.length === 0 ? undefined : fieldAt(tree, ...path);
   if (value === undefined) return undefined;
@@ -30,10 +30,10 @@ export function reportAndRemoveField(
       'the fields in `everswarm docs compose`, or remove it',
     );
   }
-  const left = withoutPath(tree, path);
-  return left.kind === 'fields' ? left : undefined;
+  const remainingTree = withoutPath(tree, path);
+  return remainingTree.kind === 'fields' ? remainingTree : undefined;
 }
 
-function pathOf(place: string): TreePath {
+function parseFieldPath(place: string): TreePath {
   return place.split('.').map((part) => (/^\d+$/.test(part) ? Number(part) : part));
 }

@@ -19,7 +19,8 @@ const TAKES_SCRIPT = /^-[a-z]*c[a-z]*$/;
 export function findShellScript(entrypoint: readonly string[]): readonly string[] | undefined {
   const shell = entrypoint.findIndex((word) => SHELL.test(word));
   const rest = shell === -1 ? [] : entrypoint.slice(shell + 1);
-  // `-o` takes a value, as in `bash -eo pipefail -c`.
+  // The shell's options end at the first word that doesn't begin with `-` or `+`. The word after `-o` doesn't count,
+  // because it is that option's value, as in `bash -eo pipefail -c`.
   const end = rest.findIndex((word, at) => !/^[-+]/.test(word) && !/^[-+][a-z]*o$/i.test(rest[at - 1] ?? ''));
   const options = end === -1 ? rest : rest.slice(0, end);
   return options.some((word) => TAKES_SCRIPT.test(word)) ? rest.slice(options.length) : undefined;

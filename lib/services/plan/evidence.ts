@@ -50,23 +50,32 @@ export interface DockerPlan {
  * Asks the machines about the new images and the running tasks of a deployment. The images are inspected first, because
  * their `VOLUME`s tell where a running task's files would be hidden.
  */
-export async function gatherEvidence(look: AskEngines, source: PlanSource, noted: DockerPlan): Promise<EngineEvidence> {
-  const { planned } = noted;
-  const looked = await look(newImageQuestions(source, noted));
+export async function gatherEvidence(
+  askEngines: AskEngines,
+  source: PlanSource,
+  dockerPlan: DockerPlan,
+): Promise<EngineEvidence> {
+  const { planned } = dockerPlan;
+  const answers = await askEngines(listNewImageQuestions(source, dockerPlan));
   const images = new Map<string, InspectedImage>();
   for (const { name, spec } of planned.filter(needsImageInspection)) {
-    const image = looked.images.get(imageOf(spec));
+    const image = answers.images.get(imageOf(spec));
     if (image !== undefined) images.set(name, image);
   }
-  const wanted = wantedTasks(source, noted, images);
-  const seen = await inspectTasks(look, wanted);
-  const doubtful = findUnlabelledSourceFolders(source, noted.answer, { wanted, seen });
-  const tasks = doubtful.size === 0 ? seen : new Map([...seen, ...(await inspectTasks(look, doubtful))]);
+  const wanted = chooseTasksToInspect(source, dockerPlan, images);
+  const seen = await inspectTasks(askEngines, wanted);
+  const doubtful = findUnlabelledSourceFolders(source, dockerPlan.answer, { wanted, seen });
+  const tasks = doubtful.size === 0 ? seen : new Map([...seen, ...(await inspectTasks(askEngines, doubtful))]);
   for (const { name } of planned.filter((service) => !getsImage(service) && !images.has(service.name))) {
     const image = imageOfTasks(tasks.get(name) ?? []);
     if (image !== undefined) images.set(name, image);
   }
-  return { images, tasks, failedPulls: looked.failedPulls ?? [], deletions: await findDeletableFiles(source, planned) };
+  return {
+    images,
+    tasks,
+    failedPulls: answers.failedPulls ?? [],
+    deletions: await findDeletableFiles(source, planned),
+  };
 }
 
 /**
@@ -86,11 +95,14 @@ async function findDeletableFiles({ results }: PlanSource, planned: readonly Pla
 }
 
 /**
- * Predicts the questions that `gatherEvidence` will ask the machines. The prediction is incomplete only if a new image
- * declares a `VOLUME` inside a disk.
+ * Predicts which images and containers `gatherEvidence` will ask the machines to inspect, so that the inspections can
+ * begin early. The prediction is incomplete only if a new image declares a `VOLUME` inside a disk.
  */
-export function predictEngineQuestions(source: PlanSource, noted: DockerPlan): readonly EngineQuestion[] {
-  return [...newImageQuestions(source, noted), ...taskQuestions(wantedTasks(source, noted, new Map()))];
+export function predictEngineQuestions(source: PlanSource, dockerPlan: DockerPlan): readonly EngineQuestion[] {
+  return [
+    ...listNewImageQuestions(source, dockerPlan),
+    ...taskQuestions(chooseTasksToInspect(source, dockerPlan, new Map())),
+  ];
 }
 
 /** Whether a service's image must be inspected. That includes a new volume, whose owner depends on the image. */
@@ -115,12 +127,12 @@ function movesDatabase({ spec, current = {} }: PlannedService): boolean {
   return folderOf(spec) !== folderOf(current);
 }
 
-const diskPaths = ({ spec, current = {} }: PlannedService): readonly string[] => [
+const listDiskPaths = ({ spec, current = {} }: PlannedService): readonly string[] => [
   ...new Set([spec, current].flatMap((one) => outlineOf(one).mounts.map(({ target }) => normalizeMountPath(target)))),
   ...scratchPaths(spec.Labels),
 ];
 
-function wantedTasks(
+function chooseTasksToInspect(
   source: PlanSource,
   { planned, answer }: DockerPlan,
   images: EngineEvidence['images'],
@@ -136,23 +148,25 @@ function wantedTasks(
         paths: newInnerPaths(service, images.get(name)),
         volumes: listVolumesToSearchForDatabases(service),
       };
-      // Chooses the services whose left-out bind mounts are searched for data in this running service. An earlier
-      // version of Everswarm wrote no labels for such mounts, and any new service may be this service under a new name.
+      // `deploy` leaves some bind mounts out, such as source code, and data that a task has written at their paths must
+      // be found. This chooses the planned services whose left-out mounts give those paths.
+      // If a running service with a built image is no longer in the plan, all new services count, because any of them
+      // may be that service under a new name, and earlier versions of Everswarm wrote no labels for such mounts.
       const names = service === undefined && isBuiltFor(imageOf(running.Spec), nameOf(running)) ? added : [name];
       const roots = (results?.leftOut ?? []).flatMap((one) => (names.includes(one.service) ? [one.target] : []));
       const guarded = guardedIn(running.Spec, { roots, skipped: results?.storage?.get(name)?.skipped ?? [] });
-      const disks = service && needsImageInspection(service) ? diskPaths(service) : [];
+      const disks = service && needsImageInspection(service) ? listDiskPaths(service) : [];
       const digestInProject = async (path: string) => await results?.project?.digestAt(name, path);
       return [name, { tasks, ...more, guarded, disks, digestInProject }];
     }),
   );
 }
 
-function newImageQuestions(source: PlanSource, noted: DockerPlan): readonly EngineQuestion[] {
-  const running = wantedTasks(source, noted, new Map());
-  return noted.planned.filter(needsImageInspection).flatMap((service, index) => {
-    const [own] = listRunningContainers(running.get(service.name)?.tasks ?? []);
-    return imageQuestions(service, { source, ...noted, machine: own?.machine, index });
+function listNewImageQuestions(source: PlanSource, dockerPlan: DockerPlan): readonly EngineQuestion[] {
+  const running = chooseTasksToInspect(source, dockerPlan, new Map());
+  return dockerPlan.planned.filter(needsImageInspection).flatMap((service, index) => {
+    const [container] = listRunningContainers(running.get(service.name)?.tasks ?? []);
+    return createImageQuestions(service, { source, ...dockerPlan, machine: container?.machine, index });
   });
 }
 
@@ -160,7 +174,7 @@ function newImageQuestions(source: PlanSource, noted: DockerPlan): readonly Engi
  * Chooses the machines that inspect a service's image. One machine that may run the service pulls the image. If no
  * registry has the image, all machines are asked.
  */
-function imageQuestions(
+function createImageQuestions(
   service: PlannedService,
   around: DockerPlan & { source: PlanSource; machine: string | undefined; index: number },
 ): readonly EngineQuestion[] {
@@ -172,9 +186,9 @@ function imageQuestions(
   const mounted = outlineOf(service.spec).mounts.flatMap(({ target }) => (paths.includes(target) ? [] : [target]));
   // An image is inspected once for all services that use it, so the request names the users and volume paths of all
   // those services.
-  const alike = around.planned.filter(({ spec }) => imageOf(spec) === name);
-  const users = [...new Set(alike.map(({ spec }) => containerOf(spec).User ?? ''))];
-  const image = { name, paths, mounted, users, disks: [...new Set(alike.flatMap(diskPaths))] };
+  const servicesWithImage = around.planned.filter(({ spec }) => imageOf(spec) === name);
+  const users = [...new Set(servicesWithImage.map(({ spec }) => containerOf(spec).User ?? ''))];
+  const image = { name, paths, mounted, users, disks: [...new Set(servicesWithImage.flatMap(listDiskPaths))] };
   const ready = nodes.filter(({ isReady }) => isReady);
   if (Object.hasOwn(unresolved, name) || withoutDigest(name) === name) {
     return ready

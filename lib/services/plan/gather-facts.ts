@@ -49,7 +49,7 @@ export async function gatherPlanFacts(
   const { intent, cluster, lookups } = input;
   const planned = plannedServices(source, answer);
   const [evidence, remembered] = await Promise.all([
-    evidenceFor(source, { planned, answer }, input),
+    gatherEvidenceIfNeeded(source, { planned, answer }, input),
     lookups.readInventory(source.stack),
   ]);
   const formerVersions = await readFormerVersions(source.stack, { planned, answer }, input);
@@ -62,9 +62,9 @@ export async function gatherPlanFacts(
   return { source, answer, cluster: { ...cluster, volumes }, inventory, evidence, results, roles, missingImages };
 }
 
-async function evidenceFor(
+async function gatherEvidenceIfNeeded(
   source: PlanSource,
-  noted: DockerPlan,
+  dockerPlan: DockerPlan,
   { intent, lookups }: StackPlanInput,
 ): Promise<EngineEvidence> {
   // Before the images are built, it is unknown whether any task will be replaced, so the machines are not asked yet.
@@ -72,8 +72,8 @@ async function evidenceFor(
   // When an approved plan is planned again, it keeps what the machines reported the first time, because newer reports
   // could change what the user has approved.
   if (intent.approved?.evidence !== undefined) return intent.approved.evidence;
-  lookups.lookAhead(predictEngineQuestions(source, noted));
-  return await gatherEvidence(lookups.look, source, noted);
+  lookups.lookAhead(predictEngineQuestions(source, dockerPlan));
+  return await gatherEvidence(lookups.look, source, dockerPlan);
 }
 
 /**
@@ -91,18 +91,25 @@ async function readVolumesIfNeeded(
   }));
   const hasDisks = running.some((service) => keptPaths(stack, service).length > 0);
   const isAdding = plannedServices(source, answer).some(({ current }) => current === undefined);
-  const isKept = ({ volume }: { readonly volume: string }): boolean => volume.startsWith(`${stack}_unnamed.`);
-  const isRecorded = [...(cluster.diskRecords?.values() ?? [])].some((one) => one.state !== 'ended' && isKept(one));
-  // After `cdk destroy`, only EC2 knows the disks of a new service.
+  const isAnonymousVolumeDisk = ({ volume }: { readonly volume: string }): boolean =>
+    volume.startsWith(`${stack}_unnamed.`);
+  const isRecorded = [...(cluster.diskRecords?.values() ?? [])].some(
+    (one) => one.state !== 'ended' && isAnonymousVolumeDisk(one),
+  );
+  // For `deploy`, any new service is a reason to read the disks. After `cdk destroy`, the DynamoDB table is empty, so
+  // only EC2 knows whether the service's anonymous volumes once had disks.
   const mayFindDisks = intent.command === 'deploy' ? isAdding || isRecorded : isAdding && isRecorded;
   const isAtRisk = running.some(({ name, current }) => risksOf(current, evidence.tasks.get(name) ?? []).length > 0);
   if (!hasDisks && !mayFindDisks && !isAtRisk) return undefined;
   const isNeeded = hasDisks || (isAdding && isRecorded);
   try {
     const volumes = await lookups.readVolumes();
-    return isUnauthorized(volumes.snapshots) && !isNeeded && !volumes.disks.some(isKept) ? undefined : volumes;
+    return isUnauthorized(volumes.snapshots) && !isNeeded && !volumes.disks.some(isAnonymousVolumeDisk)
+      ? undefined
+      : volumes;
   } catch (error) {
-    // Compose files without a volume must deploy without the right to read disks. The plan then warns of the data.
+    // Compose files without a volume must still deploy if the user's IAM role may not read the disks. The plan then
+    // goes on without these facts, and only warns of data that has no disk.
     if (!isNeeded && isUnauthorized(error)) return undefined;
     throw error;
   }

@@ -8,7 +8,7 @@ import type { ManagerSession } from '../swarm/session.ts';
  * Below this total size of mounted files, in bytes, sending the files to the manager is faster than asking which of
  * them the Swarm already has.
  */
-const WORTH_ASKING = 100 * 1024;
+const MIN_BYTES_WORTH_ASKING = 100 * 1024;
 
 /**
  * Removes from a bundle the mounted files that the Swarm already has, so that they are not sent again. Their names
@@ -24,7 +24,8 @@ export async function withoutKnownFiles(
       .filter(([, entry]) => fieldAt(entry, 'labels', FILE_LABEL) !== undefined)
       .map(([key, entry]) => ({ section, key, entry, own: textOf(fieldAt(entry, 'file'))?.slice('./'.length) ?? '' })),
   );
-  if (files.reduce((sum, { own }) => sum + (bundle.cargo.get(own)?.length ?? 0), 0) < WORTH_ASKING) return bundle;
+  if (files.reduce((sum, { own }) => sum + (bundle.cargo.get(own)?.length ?? 0), 0) < MIN_BYTES_WORTH_ASKING)
+    return bundle;
   const known = await readSwarmInventory(session);
   let { tree } = bundle;
   const cargo = new Map(bundle.cargo);

@@ -32,7 +32,7 @@ export function listChanges(
         ...change,
         differences: withoutDefaults(change.differences, write, before),
         bounds: result.bounds,
-        watch: watchOf(result),
+        watch: createStartWatch(result),
         ...(result.rangesUntilSuccess && { rangesUntilSuccess: result.rangesUntilSuccess }),
         lines: [...fileLines, ...(result.lines ?? [])],
         ...(fileLines.length > 0 && { fileLines }),
@@ -40,18 +40,18 @@ export function listChanges(
     ];
   });
   // The changes follow the order of the Compose files, because Docker's own order is random.
-  const declared = declaredOrder(source, before);
+  const declared = listDeclaredOrder(source, before);
   const placeOf = ({ name }: StackChange): number =>
     declared.includes(name) ? declared.indexOf(name) : declared.length;
   return changes.toSorted((a, b) => placeOf(a) - placeOf(b));
 }
 
-function declaredOrder({ tree }: PlanSource, { conditions }: StackNow): readonly string[] {
+function listDeclaredOrder({ tree }: PlanSource, { conditions }: StackNow): readonly string[] {
   if (tree === undefined) return [...conditions.keys()].sort();
   return [...fieldsOf(fieldAt(tree, 'services')).keys()];
 }
 
-function watchOf({ newDisks, owner, startLimit, needsSecondLook = false }: RuleResult): StartWatch {
+function createStartWatch({ newDisks, owner, startLimit, needsSecondLook = false }: RuleResult): StartWatch {
   return { newDisks, ...(owner && { owner }), startLimit, needsSecondLook };
 }
 
@@ -63,7 +63,7 @@ function toStackChange(
 ): Omit<StackChange, 'lines'> | undefined {
   const kind = KINDS[(path.split('/')[1] ?? '') as keyof typeof KINDS];
   const name = body?.Labels?.[VERSION_LABEL] ?? shortName((current?.Spec ?? body)?.Name ?? path, stack);
-  const base = current && stableHash(current.Spec);
+  const base = current && hashStableParts(current.Spec);
   const change = { id, kind, name, spec: body ?? undefined, differences: [], base };
   if (method === 'DELETE') return { ...change, verb: 'remove' };
   if (current === undefined) return { ...change, verb: 'add' };
@@ -75,7 +75,7 @@ function toStackChange(
  * Hashes a spec without the parts that may change while a release runs: the replicas of a service that autoscales or
  * shares a disk, and the labels of a private host.
  */
-function stableHash(spec: ServiceSpec): string {
+function hashStableParts(spec: ServiceSpec): string {
   const stable = isSharing(spec) ? withValue(spec, REPLICAS, undefined) : withoutScaledNumber(spec);
   return createHash('sha256')
     .update(JSON.stringify(withAccessOf(stable, {})))
@@ -94,8 +94,8 @@ function withoutDefaults(
   const asked = new Set(compareSpecs(current?.Spec ?? {}, body ?? {}, networks).map(({ kind }) => kind));
   // `deploy` sets `update_config` of a service that runs once, whatever the Compose files say.
   if (runsOnce(current?.Spec ?? {})) asked.delete('updateConfig');
-  const own = differences.filter(
+  const remaining = differences.filter(
     ({ kind }) => asked.has(kind) || (kind !== 'updateConfig' && kind !== 'rollbackConfig'),
   );
-  return own.length > 0 ? own : differences;
+  return remaining.length > 0 ? remaining : differences;
 }

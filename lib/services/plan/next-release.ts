@@ -22,9 +22,12 @@ export interface ReleaseContent
   extends Omit<ReleaseMetadata, 'number' | 'changes' | 'hasSpecs' | 'isSame' | 'replaces' | 'files' | 'continues'>,
     Settlement {
   readonly changes: readonly StackChange[];
-  /** The services that run, but are not in the files. @default none */
+  /** The stack's services that still run, but are no longer in the Compose files. @default none */
   readonly orphans?: readonly string[];
-  /** The specs that the release asks for. @default the stack's specs with the changes applied */
+  /**
+   * The specs that the stack's services should have after this release. They are stored, so that a later rollback can
+   * return to them. @default the stack's present specs with the changes applied
+   */
   readonly asked?: readonly ServiceSpec[];
   /** The text of the release's Compose files. Absent for a command without files. */
   readonly text?: string;
@@ -33,11 +36,12 @@ export interface ReleaseContent
   readonly mask?: Mask | undefined;
 }
 
-const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
+const hashText = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
 
 /**
- * Creates the record of a stack's next release.
- * @returns `undefined` if no record is needed, because nothing changes and a successful release has asked for the same
+ * Creates the entry for the stack's next release in its history. The entry is stored as a Docker config.
+ * @returns `undefined` if no entry is needed, because nothing changes, and the last release has succeeded with the same
+ * Compose files or rollback target
  */
 export function createNextRelease(now: StackNow, given: ReleaseContent): NextRelease | undefined {
   const { changes, orphans: _, asked = listAskedSpecs(now, given), text, hasNews, isWhole, mask, ...intent } = given;
@@ -45,7 +49,7 @@ export function createNextRelease(now: StackNow, given: ReleaseContent): NextRel
   const history = numberReleases(kept, intent);
   const [after] = history;
   const restored = Object.keys(intent.replacedDisks ?? {}).map((volume) => `${volume}: restored`);
-  if (changes.length + restored.length === 0 && !hasNews && isRepeated(history, given)) return undefined;
+  if (changes.length + restored.length === 0 && !hasNews && repeatsLastRelease(history, given)) return undefined;
   const isSame = intent.isByHand === true || !changesVersion(changes, restored);
   const data = intent.isByHand
     ? packReleaseSpecs([], [])
@@ -59,7 +63,7 @@ export function createNextRelease(now: StackNow, given: ReleaseContent): NextRel
   const needed = [intent.from, target?.about?.replaces, continues];
   return {
     stack,
-    name: `everswarm-kept-${hashOf(stack)}-${number}`,
+    name: `everswarm-kept-${hashText(stack)}-${number}`,
     about: {
       ...intent,
       number,
@@ -68,7 +72,7 @@ export function createNextRelease(now: StackNow, given: ReleaseContent): NextRel
       isSame,
       changes: [...restored, ...summariseChanges(changes, intent.isByHand)].map((words) => mask?.hide(words) ?? words),
       replaces,
-      files: text && hashOf(intent.id + text),
+      files: text && hashText(intent.id + text),
     },
     data: data ?? packReleaseSpecs([], []) ?? '',
     after: after && { name: after.name, version: after.version },
@@ -77,7 +81,10 @@ export function createNextRelease(now: StackNow, given: ReleaseContent): NextRel
   };
 }
 
-/** Whether a release gives any service another spec. A restore counts, because it may stop services. */
+/**
+ * Whether a release changes the spec of any service, other than by restarting its tasks. A restore of volumes also
+ * counts as such a change, because it may stop services.
+ */
 function changesVersion(changes: readonly StackChange[], restored: readonly string[]): boolean {
   return restored.length > 0 || changes.some((change) => change.kind === 'service' && !onlyForcesNewTasks(change));
 }
@@ -99,14 +106,15 @@ function describeReplacedVersion(
 }
 
 /**
- * Whether the last release has succeeded and asked for the same. The Compose files are compared too, because they can
- * change without changing a spec: in `depends_on`, or to follow a change that was made by hand.
+ * Whether the stack's last release has succeeded, and had the same Compose files or rollback target as this command.
+ * The text of the Compose files is compared, because it can change without changing any spec: in `depends_on`, or to
+ * follow a change that was made by hand.
  */
-function isRepeated(history: readonly NumberedRelease[], { from, text }: ReleaseContent): boolean {
+function repeatsLastRelease(history: readonly NumberedRelease[], { from, text }: ReleaseContent): boolean {
   const { end = 'good', about } = history.find((one) => !one.about?.isByHand) ?? {};
   if (end !== 'good' || about === undefined) return end === 'good';
   if (from !== undefined) return from === about.from && !history[0]?.isOpen;
-  return text === undefined || hashOf(about.id + text) === about.files;
+  return text === undefined || hashText(about.id + text) === about.files;
 }
 
 function listAskedSpecs(
@@ -122,7 +130,8 @@ function listAskedSpecs(
 function listRunningSpecs({ stack, services, conditions, networks }: StackNow): readonly KeptService[] {
   return services.map(({ Spec, PreviousSpec, UpdateStatus }) => {
     const condition = conditions.get(shortName(nameOf({ Spec }), stack));
-    // A service whose update is paused is stored with its previous spec, even if this command didn't start the update.
+    // If Swarm has paused a service's update, the new spec has failed. So the previous spec is stored as the one to
+    // which a rollback returns, even if this command didn't start that update.
     const hasFailed = condition === 'paused' && UpdateStatus?.State === 'paused';
     const spec = withNamedNetworks(hasFailed ? (PreviousSpec ?? Spec) : Spec, networks);
     return { spec, isFinished: condition === 'finished' || (condition === 'failed' && neverRestarts(spec)) };
@@ -138,7 +147,7 @@ function findFirstRun(history: readonly NumberedRelease[], { command, text }: Re
   if (command !== 'deploy --rollback' || !newest?.isCutShort) return undefined;
   if (findStandingRelease(history)?.verdict === 'served') return undefined;
   const { about } = (newest.about?.command === 'undo' ? former : newest) ?? {};
-  if (about?.command !== command || hashOf(about.id + text) !== about.files) return undefined;
+  if (about?.command !== command || hashText(about.id + text) !== about.files) return undefined;
   return about.continues ?? (about.isSame ? undefined : about.number);
 }
 

@@ -54,22 +54,25 @@ async function planRelease(
   const first = await planWithWarnings(deployment, bundle, input);
   refuseDuringRestore(first.plan.before, cluster.volumes);
   const unchecked = await refuseCopiedVolumes(deployment, first.plan, input);
-  const lacking = await keepIgnoredFiles(first.plan, { inspect: deployment.inspect, folder: folderOf(files), skip });
+  const ignoredFileWarnings = await keepIgnoredFiles(first.plan, {
+    inspect: deployment.inspect,
+    folder: folderOf(files),
+    skip,
+  });
 
   // The history may show that a migration must run again, in which case the stack is planned a second time.
   const past = await readPast(deployment, first.plan, { ...input, probe });
-  const wishes = { past, order, skip, rerun };
-  const runs = await planRuns(deployment, first.plan, wishes);
+  const runOptions = { past, order, skip, rerun };
+  const runs = await planRuns(deployment, first.plan, runOptions);
   const withReruns = withIntent(input, { reruns: runs.again });
-  const { plan: planDeployment, known } =
-    runs.again.size === 0 ? first : await planWithWarnings(deployment, bundle, withReruns);
+  const { plan, known } = runs.again.size === 0 ? first : await planWithWarnings(deployment, bundle, withReruns);
 
   const id = deployment.newId();
   const ending = endingServices(order);
   const keptOrder = { needs: Object.fromEntries(order.needs), unchecked: [...order.unchecked] };
-  // The release uses the stack's history (`kept`) as the first plan saw it, so that this plan is refused as stale if
-  // another release has begun since.
-  const before = { ...planDeployment.before, kept: first.plan.before.kept };
+  // The stack may have been planned twice above. The new release uses the list of earlier releases (`kept`) from the
+  // first planning, so that it is refused as outdated if another release has begun since then.
+  const before = { ...plan.before, kept: first.plan.before.kept };
   const release = createNextRelease(before, {
     ...past.forRelease,
     id,
@@ -78,35 +81,33 @@ async function planRelease(
     commit,
     sent: sentBy(bundle),
     mask: deployment.mask,
-    changes: planDeployment.changes,
-    orphans: planDeployment.orphans,
+    changes: plan.changes,
+    orphans: plan.orphans,
     order: keptOrder,
-    migrations: writtenServices(planDeployment).flatMap(({ name }) =>
-      ending.has(name) ? [`${planDeployment.stack}_${name}`] : [],
-    ),
-    runs: [...past.forRelease.runs, ...runs.accepted, ...comingRuns(planDeployment, id, wishes)],
+    migrations: writtenServices(plan).flatMap(({ name }) => (ending.has(name) ? [`${plan.stack}_${name}`] : [])),
+    runs: [...past.forRelease.runs, ...runs.accepted, ...comingRuns(plan, id, runOptions)],
     text: printCompose(bundle.tree) + JSON.stringify(keptOrder),
-    ...hashRemarks(deployment, planDeployment),
+    ...hashRemarks(deployment, plan),
     hasNews: past.forRelease.hasNews || runs.accepted.length > 0,
   });
 
-  const stopped = findUnfinishedRestore(planDeployment.before);
+  const stopped = findUnfinishedRestore(plan.before);
   const warnings = [
-    ...planDeployment.warnings,
+    ...plan.warnings,
     ...unchecked,
-    ...lacking,
+    ...ignoredFileWarnings,
     ...past.warnings,
     ...runs.warnings,
-    ...cutRunWarnings(before, planDeployment.changes),
+    ...cutRunWarnings(before, plan.changes),
   ];
   if (stopped) warnings.push(`${stopped.found}, so this may start newer code on older data. ${stopped.remedy}`);
-  const snapshots = planSnapshots(planDeployment, new Set([...ending, ...runs.again.keys()]), cluster);
+  const snapshots = planSnapshots(plan, new Set([...ending, ...runs.again.keys()]), cluster);
   return {
     input,
     ingress: cluster.ingress,
     bundle,
     known,
-    plan: { ...planDeployment, snapshots, warnings },
+    plan: { ...plan, snapshots, warnings },
     release,
     marks: past.marks,
   };
@@ -114,10 +115,10 @@ async function planRelease(
 
 async function planWithWarnings({ session }: DeployContext, bundle: Bundle, input: StackPlanInput) {
   const answer = await askForWrites(session, bundle, input);
-  const planDeployment = await planOrRefuse(bundle, answer, input);
+  const plan = await planOrRefuse(bundle, answer, input);
   const { known } = answer;
-  const shared = await sharedSecretWarnings(session, { bundle, plan: planDeployment, known });
-  return { plan: { ...planDeployment, warnings: [...shared, ...planDeployment.warnings] }, known };
+  const shared = await sharedSecretWarnings(session, { bundle, plan, known });
+  return { plan: { ...plan, warnings: [...shared, ...plan.warnings] }, known };
 }
 
 /** Shows a plan. If it changes anything, this returns only when the person agrees. */
@@ -137,26 +138,24 @@ export async function showAndConfirmPlan(
   await person.confirm(openedHosts ? `This makes ${openedHosts.join(', ')} public. ${question}` : question);
 }
 
-function hashRemarks({ mask }: DeployContext, planDeployment: StackPlan): { readonly remarks?: string } {
-  const text = joinNotes(planDeployment).filter(isRemark).map(noteText).join('\n');
+function hashRemarks({ mask }: DeployContext, plan: StackPlan): { readonly remarks?: string } {
+  const text = joinNotes(plan).filter(isRemark).map(noteText).join('\n');
   return text === '' ? {} : { remarks: shortHash(mask?.hide(text) ?? text) };
 }
 
 /** Shows the plan of a dry run. */
 export async function showDryRun(
   { person, operator, region, session }: DeployContext,
-  { plan: planDeployment, release }: PlannedDeployment,
+  { plan, release }: PlannedDeployment,
 ): Promise<DeployOutcome> {
-  person.tell({ kind: 'plan', cluster: operator.cluster, region, plan: planDeployment, release });
-  if (planDeployment.before.kept[0]?.isOpen)
-    person.tell(`info: a release of ${planDeployment.stack} has not ended, so the plan may change`);
+  person.tell({ kind: 'plan', cluster: operator.cluster, region, plan, release });
+  if (plan.before.kept[0]?.isOpen)
+    person.tell(`info: a release of ${plan.stack} has not ended, so the plan may change`);
   // A running release step is a temporary service outside the stack, so the plan's own list of services lacks it, and
   // the manager must be asked.
-  const { before } = planDeployment;
-  const migrations = before.hasStep
-    ? await readRunningMigrations(session, planDeployment.stack)
-    : findRunningMigrations(before);
+  const { before } = plan;
+  const migrations = before.hasStep ? await readRunningMigrations(session, plan.stack) : findRunningMigrations(before);
   for (const { what } of migrations) person.tell(`info: ${what} still runs`);
   person.tell('This was a dry run. Nothing has changed.');
-  return { kind: 'written', plan: planDeployment, ingress: undefined, services: [] };
+  return { kind: 'written', plan, ingress: undefined, services: [] };
 }

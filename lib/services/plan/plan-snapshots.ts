@@ -18,22 +18,22 @@ export function planSnapshots(
 ): PlannedSnapshots | undefined {
   const days = releaseSnapshotDays(clusterSpec);
   const written = writtenServices(plan);
-  const disksOf = (specs: readonly (ServiceSpec | undefined)[]) =>
+  const listUsedDisks = (specs: readonly (ServiceSpec | undefined)[]) =>
     volumesOf(specs.flatMap((spec) => (spec === undefined ? [] : outlineOf(spec)))).filter(
       (volume) => findUsedDiskId(diskRecords, volume) !== undefined,
     );
-  const reasonOf = (change: StackChange): readonly string[] => {
+  const describeReason = (change: StackChange): readonly string[] => {
     const { name, verb, spec, differences } = change;
     if (isCopyStep(change)) return listDeletedFiles(spec).length > 0 ? [`${name} deletes files`] : [];
     if (migrations.has(name)) return [`${name} runs`];
     if (releaseStepOf(change) !== undefined) return [`${name} runs its release step`];
     const isNew = verb === 'add' || differences.some(({ kind }) => kind === 'image');
-    return isNew && disksOf([spec]).length > 0 ? [`${name} starts its new image`] : [];
+    return isNew && listUsedDisks([spec]).length > 0 ? [`${name} starts its new image`] : [];
   };
-  const [before] = written.flatMap(reasonOf);
-  const volumes = disksOf([...plan.before.services.map(({ Spec }) => Spec), ...written.map(({ spec }) => spec)]);
+  const [before] = written.flatMap(describeReason);
+  const volumes = listUsedDisks([...plan.before.services.map(({ Spec }) => Spec), ...written.map(({ spec }) => spec)]);
   if (days === undefined || before === undefined || volumes.length === 0) return undefined;
-  const required = disksOf(written.map(({ spec }) => spec).filter((spec) => listDeletedFiles(spec).length > 0));
+  const required = listUsedDisks(written.map(({ spec }) => spec).filter((spec) => listDeletedFiles(spec).length > 0));
   return { volumes: volumes.toSorted(), before, days, ...(required.length > 0 && { required }) };
 }
 

@@ -40,7 +40,7 @@ export async function planStack(session: ManagerSession, bundle: Bundle, input: 
  */
 export async function planOrRefuse(bundle: Bundle, answer: PlanAnswer, input: StackPlanInput): Promise<StackPlan> {
   const { plan, problems } = await planFromWrites(bundle, answer, input);
-  for (const problem of problems) report(bundle, problem);
+  for (const problem of problems) reportProblem(bundle, problem);
   assertNoProblems(bundle.problems);
   return plan;
 }
@@ -56,7 +56,8 @@ export async function planFromWrites(
 ): Promise<JudgedPlan> {
   const gathered = await gatherPlanFacts(source, answer, input);
   const first = decidePlan(input.intent, gathered);
-  // These lookups are slow or may fail, so only a plan that needs them waits for them.
+  // The backups in the second Region and the specs of earlier releases are slow to read, and reading them may fail. So
+  // they are read only if the first decision shows that they are needed, and the plan is then decided again.
   const [copies, released] = await Promise.all([
     needsCopies(first.plan, gathered, input.intent) ? input.lookups.readCopies() : undefined,
     first.lacksIpAddresses ? input.lookups.readReleased(source.stack) : undefined,
@@ -95,8 +96,8 @@ export async function askForWrites(
     checkAgainstSwarm(bundle, await readSwarmInventory(session), input);
     assertNoProblems(bundle.problems);
   }
-  const { cargo, tree: lean } = await withoutKnownFiles(session, bundle);
-  let tree = lean;
+  const { cargo, tree: treeWithoutKnownFiles } = await withoutKnownFiles(session, bundle);
+  let tree = treeWithoutKnownFiles;
   let version: string | undefined;
   for (let attempt = 0; ; attempt++) {
     const versioned = version === undefined ? tree : withFields(tree, { version: textTree(version, tree.place) });
@@ -112,9 +113,9 @@ export async function askForWrites(
       version = FALLBACK_COMPOSE_VERSION;
       continue;
     }
-    const left = attempt < MAX_PROBLEMS ? reportAndRemoveField(tree, bundle, message) : undefined;
-    if (left !== undefined) {
-      tree = left;
+    const remainingTree = attempt < MAX_PROBLEMS ? reportAndRemoveField(tree, bundle, message) : undefined;
+    if (remainingTree !== undefined) {
+      tree = remainingTree;
       continue;
     }
     assertNoProblems(bundle.problems);
@@ -125,7 +126,7 @@ export async function askForWrites(
 }
 
 /** Reports a problem at its field in the Compose files, or at the nearest parent if the files lack that field. */
-function report({ tree, problems }: Bundle, { path, value, found, remedy }: ServiceProblem): void {
+function reportProblem({ tree, problems }: Bundle, { path, value, found, remedy }: ServiceProblem): void {
   const nearest = path.map((_, index) => fieldAt(tree, ...path.slice(0, index + 1))).findLast(Boolean);
   problems.add((nearest ?? tree).place, path, value, found, remedy);
 }

@@ -53,7 +53,7 @@ export async function readPlanInput(
   const { operator } = deployment;
   const { committed, records } = await loadSpecAndRecords(operator);
   const lookups = createLookups(deployment, committed, intent);
-  const ingress = wants.addresses ? ingressOf(committed, operator.specFormat) : undefined;
+  const ingress = wants.addresses ? createPlannedIngress(committed, operator.specFormat) : undefined;
   const [balancer, volumes] = await Promise.all([
     ingress && operator.observeBalancer(ingress.deployment, []),
     wants.volumes ? lookups.readVolumes() : undefined,
@@ -69,7 +69,7 @@ export async function readPlanInput(
  */
 const PRIVATE_HOSTS_FORMAT = 5;
 
-function ingressOf({ deployment, spec }: CommittedSpec, format = 0): PlannedIngress | undefined {
+function createPlannedIngress({ deployment, spec }: CommittedSpec, format = 0): PlannedIngress | undefined {
   if (deployment.ingress === undefined) return undefined;
   return {
     deployment: deployment.ingress,

@@ -33,11 +33,13 @@ export function releaseStepOf({ kind, verb, name, spec }: StackChange): ReleaseS
 
 /** Decides how a release step passes through the entrypoint of the Compose file, or else through that of the image. */
 export function stepPassage({ service, spec, command }: ReleaseStep, { evidence }: StackPlan): EntrypointPassage {
-  const own = containerOf(spec).Command ?? [];
+  const composeEntrypoint = containerOf(spec).Command ?? [];
   const image = evidence?.images.get(service);
-  // The machines of an older cluster report an image's entrypoint only if the image has no command.
-  const ofImage = image?.entrypoint ?? (image && findShellScript(image.command)?.length === 0 ? image.command : []);
-  return planEntrypointPassage(own.length > 0 ? own : ofImage, command);
+  // The machines of an older cluster don't report an image's `entrypoint` separately. They report it as `command` if
+  // the image has no command, so a `command` that is only a shell with `-c` is taken for the entrypoint.
+  const imageEntrypoint =
+    image?.entrypoint ?? (image && findShellScript(image.command)?.length === 0 ? image.command : []);
+  return planEntrypointPassage(composeEntrypoint.length > 0 ? composeEntrypoint : imageEntrypoint, command);
 }
 
 /**
@@ -46,8 +48,8 @@ export function stepPassage({ service, spec, command }: ReleaseStep, { evidence 
  */
 export function listServicesBeforeSteps({ bundle, plan }: PlannedStack): ReadonlySet<string> {
   const { needs, once } = bundle.results.order ?? NO_ORDER;
-  const own = releaseSteps(plan).map(({ service }) => service);
-  const needed = reachedFrom(needs, own);
+  const servicesWithStep = releaseSteps(plan).map(({ service }) => service);
+  const needed = reachedFrom(needs, servicesWithStep);
   const first = writtenServices(plan).filter(({ name, verb }) => verb === 'add' || once.get(name)?.isAwaited);
   // An earlier command may have left a migration running, for which the release steps must wait as well.
   const running = plan.before.services
@@ -56,6 +58,8 @@ export function listServicesBeforeSteps({ bundle, plan }: PlannedStack): Readonl
   // A service with its own release step is not deployed ahead of the release steps, because its step must run before it
   // is updated.
   return new Set(
-    [...first.map(({ name }) => name), ...running].filter((name) => needed.has(name) && !own.includes(name)),
+    [...first.map(({ name }) => name), ...running].filter(
+      (name) => needed.has(name) && !servicesWithStep.includes(name),
+    ),
   );
 }

@@ -11,8 +11,16 @@ import { formatRollbackCommand, type RollbackTarget, targetChoiceOf } from './ro
 
 type RestoringStack = Pick<StackNow, 'stack' | 'services'> & Partial<Pick<StackNow, 'kept'>>;
 
-/** The states of an update in which Swarm can still start tasks of the service's other spec. */
-const UNSETTLED: ReadonlySet<string> = new Set(['updating', 'paused', 'rollback_started', 'rollback_paused']);
+/**
+ * The states of a service's update or rollback in which Swarm has not finished. In these states, Swarm can still start
+ * tasks of both the new and the previous spec.
+ */
+const UNFINISHED_UPDATE_STATES: ReadonlySet<string> = new Set([
+  'updating',
+  'paused',
+  'rollback_started',
+  'rollback_paused',
+]);
 /**
  * Lists the services to stop or remove before a restore: those that have newer code than the target, or that Swarm
  * could still give such code.
@@ -32,7 +40,8 @@ export function listServicesToStop(
     if (untouched.includes(shortName(name, stack))) {
       if (running.includes(name) || compareSpecs(Spec, kept.get(name) ?? {}, before.networks).length > 0)
         removed.push(name);
-    } else if (changed.has(shortName(name, stack)) || UNSETTLED.has(UpdateStatus?.State ?? '')) stopped.push(name);
+    } else if (changed.has(shortName(name, stack)) || UNFINISHED_UPDATE_STATES.has(UpdateStatus?.State ?? ''))
+      stopped.push(name);
   }
   return { stopped, removed };
 }
@@ -48,47 +57,53 @@ export function refuseDuringRestore(
   except: readonly string[] = [],
 ): void {
   const { stack, services } = now;
-  const open = awaitedVolumes(services).find(
+  const restoringVolume = listAwaitedVolumes(services).find(
     (volume) => facts?.orders.has(volume) === true && !except.includes(volume),
   );
-  if (open === undefined) return;
+  if (restoringVolume === undefined) return;
   throw new OperateError(
     'OrderOpen',
-    `${stack} is stopped, because a rollback is restoring ${open}`,
-    `To finish, run \`${repeatCommand(now)}\` again. ` +
-      `\`everswarm volumes restore ${open} --undo\` withdraws its order.`,
+    `${stack} is stopped, because a rollback is restoring ${restoringVolume}`,
+    `To finish, run \`${formatRepeatCommand(now)}\` again. ` +
+      `\`everswarm volumes restore ${restoringVolume} --undo\` withdraws its order.`,
   );
 }
 
-function awaitedVolumes(services: StackNow['services']): readonly string[] {
+function listAwaitedVolumes(services: StackNow['services']): readonly string[] {
   return [...new Set(services.flatMap(({ Spec }) => Spec.Labels?.[STOPPED_LABEL]?.split(',') ?? []))];
 }
 
 /** Formats the command that resumes a restore. Only the same command does, so it repeats the original's options. */
-function repeatCommand({ stack, services, kept = [] }: RestoringStack): string {
+function formatRepeatCommand({ stack, services, kept = [] }: RestoringStack): string {
   const restore = numberReleases(kept).find(({ about }) => about?.replacedDisks !== undefined);
   return formatRollbackCommand(
     restore === undefined ? { stack } : targetChoiceOf(stack, restore),
-    awaitedVolumes(services),
+    listAwaitedVolumes(services),
   );
 }
 
-/** Warns a rollback that takes the place of an unfinished `rollback --restore`, whose data may have returned already. */
+/**
+ * Returns a warning if an earlier `rollback --restore` to another release is unfinished. That command may have restored
+ * volumes already, so this rollback could start its code on the data of that other release.
+ */
 export function olderDataWarnings(now: RestoringStack, target: RollbackTarget, restored: readonly string[]): string[] {
   const stopped = findUnfinishedRestore(now);
-  if (stopped === undefined || awaitedVolumes(now.services).every((volume) => restored.includes(volume))) return [];
+  if (stopped === undefined || listAwaitedVolumes(now.services).every((volume) => restored.includes(volume))) return [];
   const restore = target.history.find(({ about }) => about?.replacedDisks !== undefined);
   if (restore?.about?.from === target.holder.number) return [];
   return [`${stopped.found}, so this may start code on the data of another release. ${stopped.remedy}`];
 }
 
-/** Describes a `rollback --restore` whose services are still stopped, even if its disks have already returned. */
+/**
+ * Finds out whether an unfinished `rollback --restore` has left the stack's services stopped, even if it has restored
+ * the volumes already. Returns a sentence that says so, and the advice on how to finish.
+ */
 export function findUnfinishedRestore(now: RestoringStack) {
   const { stack, services } = now;
-  const volumes = awaitedVolumes(services);
+  const volumes = listAwaitedVolumes(services);
   if (volumes.length === 0) return undefined;
   return {
     found: `a rollback has stopped ${stack} to restore ${volumes.join(' and ')}, and has not ended`,
-    remedy: `To finish it, run \`${repeatCommand(now)}\``,
+    remedy: `To finish it, run \`${formatRepeatCommand(now)}\``,
   };
 }

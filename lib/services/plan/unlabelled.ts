@@ -8,10 +8,11 @@ import type { EngineEvidence, WantedTasks } from '../swarm/look.ts';
 import { guardedIn } from '../swarm/specs/guarded.ts';
 
 /**
- * Safety 31: earlier versions of Everswarm left out the mount `.:/app` without writing a label. So their built services
- * may have had that mount, although neither a label nor the Compose files show it.
- * @returns the tasks to inspect a second time, with their working directories treated as mounted. Only the first
- * inspection shows those directories
+ * Safety 31: finds the running services that may have data in their working directory without any label that says so.
+ * `deploy` leaves out a bind mount of source code, such as `.:/app`, and notes its path in a label. Earlier versions of
+ * Everswarm wrote no such label, so any service that they built may have had that mount.
+ * @returns the tasks to inspect a second time, with their working directories treated as mounted. Those directories are
+ * known only from the first inspection
  */
 export function findUnlabelledSourceFolders(
   { stack, results }: PlanSource,
@@ -21,9 +22,9 @@ export function findUnlabelledSourceFolders(
   const questions = services.flatMap((service) => {
     const { Spec } = service;
     const name = shortName(nameOf(service), stack);
-    const isTold =
+    const hasKnownMounts =
       findMarkedPaths(Spec.Labels, 'image').length > 0 || results?.leftOut?.some((one) => one.service === name);
-    if (isTold || !isBuiltFor(imageOf(Spec), nameOf(service)) || hasGotLabels(name, facts.kept)) return [];
+    if (hasKnownMounts || !isBuiltFor(imageOf(Spec), nameOf(service)) || hasGotLabels(name, facts.kept)) return [];
     const wanted = first.wanted.get(name);
     const folder = first.seen.get(name)?.find(({ container }) => container)?.container?.folder ?? '/';
     if (wanted?.guarded === undefined || folder === '/') return [];
@@ -42,8 +43,9 @@ function hasGotLabels(name: string, kept: readonly ReleaseRecord[]): boolean {
   const hasStartedIt = ({ about, end }: ReleaseRecord): boolean =>
     about?.number === 1 || (end === 'good' && about?.changes.some(isNewTask) === true);
   const hasFiles = ({ about }: ReleaseRecord): boolean => about?.files !== undefined;
-  // A history that has reached its limit no longer shows the service's first release. The service then counts as
-  // labelled if newer versions of Everswarm wrote all stored releases.
+  // The Swarm keeps only the newest releases, so a full history may no longer have the release that started the
+  // service. The service then counts as labelled if all stored releases come from versions of Everswarm that write the
+  // labels.
   const isAllNewer = kept.length >= MAX_RELEASES && kept.every(({ about }) => about?.order || about?.isByHand);
   return isAllNewer || kept.filter(hasFiles).some(hasStartedIt);
 }

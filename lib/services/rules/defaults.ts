@@ -1,6 +1,7 @@
 /**
- * Deploying an unchanged file restarts nothing, even if a newer Everswarm would add more settings to its services. So a
- * running service gets a new default only when it changes anyway.
+ * Decides when a service gets the default settings that `deploy` adds. A running service gets a new default only when
+ * it changes anyway, so that deploying an unchanged Compose file restarts nothing, even with a newer version of
+ * Everswarm.
  */
 
 import { networksOf, type ServiceSpec } from '../docker/service-spec.ts';
@@ -9,7 +10,10 @@ import { networkNames } from '../swarm/answers.ts';
 import { compareSpecs } from '../swarm/specs/compare-specs.ts';
 import type { PlannedService, RuleContext, ServiceRule } from './rule.ts';
 
-/** A setting that `deploy` adds, although the files don't ask for it. */
+/**
+ * A default setting that `deploy` adds to services although the Compose files don't ask for it, such as a longer start
+ * period for a health check.
+ */
 export interface ServiceDefault {
   /** When a running service gets the default: when Swarm replaces its `tasks`, or with any `write` to its spec. */
   readonly waitsFor: 'tasks' | 'write';
@@ -21,9 +25,8 @@ export interface ServiceDefault {
   /** The rule that adds the default setting to a service that is new, or that changes anyway. */
   readonly add: ServiceRule;
   /**
-   * The rule for running services that don't get the default setting yet because they are unchanged, such as a warning.
-   * The rule must not replace tasks.
-   * @default nothing happens
+   * The rule that is applied instead of `add` to a running service that doesn't change, and so doesn't get the default
+   * yet. It may warn, for example, but it must not make Swarm replace tasks. @default nothing happens
    */
   readonly meanwhile?: ServiceRule;
 }
@@ -73,10 +76,11 @@ export function keepDefault({ keep }: ServiceDefault) {
 }
 
 /** Creates a rule that adds a default to a service if the service is new or changes anyway. */
-export function addWhenDue(one: ServiceDefault): ServiceRule {
+export function addWhenDue(serviceDefault: ServiceDefault): ServiceRule {
   return (service, context) => {
-    const { spec } = one.waitsFor === 'tasks' ? service : keepDefault(one)(service, context);
-    if (changesSpecPart(one.waitsFor, { ...service, spec }, context)) return one.add(service, context);
-    return { spec, ...one.meanwhile?.({ ...service, spec }, context) };
+    const { spec } = serviceDefault.waitsFor === 'tasks' ? service : keepDefault(serviceDefault)(service, context);
+    if (changesSpecPart(serviceDefault.waitsFor, { ...service, spec }, context))
+      return serviceDefault.add(service, context);
+    return { spec, ...serviceDefault.meanwhile?.({ ...service, spec }, context) };
   };
 }

@@ -1,15 +1,16 @@
 /**
- * The rules that every plan passes, in their order. They are pure. Each one can change a service's spec, add a line or
- * a warning to the plan, or refuse the deployment. `decidePlan` is their only caller. `deploy`, `rollback`, `restart` and
- * `scale` write only the changes of a plan. After these rules, `result/check-result.ts` checks the state that the plan
- * would produce against the stack's inventory (Safety 28).
+ * The list of rules that the planner applies to each service, in their order. A rule has no side effects. It can change
+ * a service's Docker spec, add a line or a warning to the plan, or refuse the deployment. `decidePlan` is the only
+ * caller, and `deploy`, `rollback`, `restart` and `scale` make only the changes of such a plan. After these rules,
+ * `result/check-result.ts` compares the state that the plan would produce with the stored record of the stack's disks
+ * (Safety 28).
  *
- * "Safety" names the guarantees in docs/dev/guarantees.md. Five other places complete them:
- * - `applyPlan` writes only what the person has approved, also when it must plan again.
- * - `judge` fails the deployment if Swarm kills a first task on a new disk (Safety 33).
- * - `lookAgain` asks about an image after the first start, if no engine had it before (Safety 30).
- * - `restoreData` stops the newer code before the older data returns (Safety 35).
- * - `withSecrets` reads the store of a stack that has a record, or stops (Safety 36).
+ * "Safety" names the guarantees in docs/dev/guarantees.md. Five functions outside the planner complete them:
+ * - `applyPlan` makes only the changes that the user has approved, also when it must plan again.
+ * - `judgeRelease` fails the deployment if Swarm kills the first task on a new disk (Safety 33).
+ * - `checkDataAfterFirstStart` inspects an image after its first start, if no machine had it before (Safety 30).
+ * - `restoreData` stops the newer code before a rollback restores the older data (Safety 35).
+ * - `withSecrets` stops the command if a stack uses stored secrets and they can't be read (Safety 36).
  */
 
 import type { ServiceSpec } from '../docker/service-spec.ts';
@@ -53,7 +54,10 @@ import { forceNewTasks } from './updates/force-new-tasks.ts';
 import { makeRoomForUpdate } from './updates/make-room.ts';
 import { safeUpdates } from './updates/safe-updates.ts';
 
-/** The rules that turn the Compose files into specs for this cluster. The later rules check those specs. */
+/**
+ * The rules that run first. They adapt the specs that Docker made from the Compose files to this cluster, for example
+ * by giving volumes their disks. The later rules check the adapted specs.
+ */
 const TRANSLATING_RULES: readonly ServiceRule[] = [
   keepUnnamed, // Safety 30: the data of a new service gets a disk
   keepAutoscaledReplicas,
@@ -92,7 +96,10 @@ const DISK_RULES: readonly ServiceRule[] = [
   judgeNewDisks, // Safety 32: a new disk starts as the plan says
 ];
 
-/** The rules that must know whether tasks end. They come after every rule that can cause tasks to end. */
+/**
+ * The rules that depend on whether Swarm will replace a service's tasks, such as the check for data that would be lost.
+ * They run after every rule that can cause such a replacement.
+ */
 const TASK_RULES: readonly ServiceRule[] = [
   ...TASK_DEFAULTS.map(addWhenDue),
   (service, context) => ({ needsSecondLook: needsSecondLook(service, context) }), // Safety 30
@@ -115,7 +122,8 @@ export const SERVICE_RULES: readonly ServiceRule[] = [
   forceNewTasks,
   makeRoomForUpdate,
   ...TASK_RULES,
-  // The spec is now complete, so the last rules can tell how Swarm should replace the tasks, and whether it can.
+  // No later rule changes a service's tasks. So the last rules can choose how Swarm replaces the tasks
+  // (`update_config`), and check whether Swarm can run them.
   addWhenDue(safeUpdates),
   checkIdentity,
   checkProcessor,

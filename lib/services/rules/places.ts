@@ -84,7 +84,7 @@ export interface RoomQuestion {
 
 /** Whether Swarm can start one more task of a service beside those that it should have. */
 export function hasRoomForAnother({ spec, isNew, others, nodes, cluster }: RoomQuestion): boolean {
-  const { cpus, memory, maxPerNode } = needsOf(spec);
+  const { cpus, memory, maxPerNode } = readTaskRequirements(spec);
   if (cpus === 0 && memory === 0 && maxPerNode === Infinity) return true;
   const free = nodes.filter(({ isReady }) => isReady).map((node): NodeCapacity => ({ ...node }));
   for (const other of others) placeTasks(other, free, replicasOf(other));
@@ -103,7 +103,7 @@ export function hasRoomForAnother({ spec, isNew, others, nodes, cluster }: RoomQ
 
 type NodeCapacity = { -readonly [K in keyof NodeFacts]: NodeFacts[K] };
 
-function needsOf(spec: ServiceSpec) {
+function readTaskRequirements(spec: ServiceSpec) {
   const { Resources, Placement } = spec.TaskTemplate ?? {};
   const { NanoCPUs, MemoryBytes } = Resources?.Reservations ?? {};
   return { cpus: NanoCPUs ?? 0, memory: MemoryBytes ?? 0, maxPerNode: Placement?.MaxReplicas || Infinity };
@@ -115,18 +115,18 @@ function needsOf(spec: ServiceSpec) {
  * @returns whether all tasks fit
  */
 function placeTasks(spec: ServiceSpec, nodes: readonly NodeCapacity[], count: number | undefined): boolean {
-  const { cpus, memory, maxPerNode } = needsOf(spec);
+  const { cpus, memory, maxPerNode } = readTaskRequirements(spec);
   if (cpus === 0 && memory === 0) return true;
   const eligible: readonly NodeCapacity[] = eligibleNodes(spec, nodesAtHome(spec, nodes));
-  let left = count ?? eligible.length;
-  for (let round = 0; left > 0 && round < (count === undefined ? 1 : maxPerNode); round++) {
-    const fitting = eligible.filter((node) => node.cpus >= cpus && node.memory >= memory).slice(0, left);
+  let unplacedTasks = count ?? eligible.length;
+  for (let round = 0; unplacedTasks > 0 && round < (count === undefined ? 1 : maxPerNode); round++) {
+    const fitting = eligible.filter((node) => node.cpus >= cpus && node.memory >= memory).slice(0, unplacedTasks);
     if (fitting.length === 0) break;
     for (const node of fitting) {
       node.cpus -= cpus;
       node.memory -= memory;
     }
-    left -= fitting.length;
+    unplacedTasks -= fitting.length;
   }
-  return left === 0;
+  return unplacedTasks === 0;
 }

@@ -40,7 +40,7 @@ export interface RuleContext {
   readonly planned: readonly PlannedService[];
   /** The services that the deployment removes. */
   readonly pruned: readonly ServiceSpec[];
-  /** The stack's services, tasks and objects before the deployment. */
+  /** The stack as it is before the deployment: its services, their tasks, and its stored releases. */
   readonly before: StackNow;
   /** The stored record of the stack's disks and of how they were used, which remains when the services are gone. */
   readonly inventory: StackInventory;
@@ -83,20 +83,26 @@ export interface RuleResult extends StartWatch {
   readonly problems?: readonly ServiceProblem[];
 }
 
-/** A pure rule that changes or judges the spec that Docker made of the files. It sees unchanged services, too. */
+/**
+ * A function that the planner applies to each service of a stack, whether the service changes or not. It can return an
+ * adjusted Docker spec, messages for the user, or reasons to refuse the plan. It has no side effects.
+ */
 export type ServiceRule = (service: PlannedService, context: RuleContext) => RuleResult;
 
 export type AdjustedService = PlannedService &
   RuleResult &
   Required<Pick<RuleResult, 'lines' | 'notes' | 'warnings' | 'risks' | 'problems'>>;
 
-/** Passes all services through the first rule, then all through the next one. */
-export function applyRules(rules: readonly ServiceRule[], first: RuleContext): readonly AdjustedService[] {
-  let services = first.planned.map(
+/**
+ * Applies the rules to all planned services, and collects each service's final spec and messages. A rule is applied to
+ * every service before the next rule begins, so that each rule sees what the earlier rules did to all services.
+ */
+export function applyRules(rules: readonly ServiceRule[], initialContext: RuleContext): readonly AdjustedService[] {
+  let services = initialContext.planned.map(
     (service): AdjustedService => ({ ...service, lines: [], notes: [], warnings: [], risks: [], problems: [] }),
   );
   for (const rule of rules) {
-    const context = { ...first, planned: services };
+    const context = { ...initialContext, planned: services };
     services = services.map((service) => {
       const { lines = [], notes = [], warnings = [], risks = [], problems = [], ...changed } = rule(service, context);
       return {

@@ -1,4 +1,7 @@
-/** Decides which built images stay: docs/decisions/0022-deploy-builds-on-the-users-computer.md */
+/**
+ * Decides which of the images that `deploy` has built must stay in ECR, and which a cleanup may delete. See
+ * docs/decisions/0022-deploy-builds-on-the-users-computer.md
+ */
 
 import type { BuiltImage } from '../../../aws/leftovers/built-images.ts';
 import type { ImageNotes } from '../../../aws/leftovers/image-notes.ts';
@@ -42,7 +45,10 @@ export type ImageKeepReason = (typeof IMAGE_KEEP_REASONS)[number];
 export interface ImagesVerdict {
   /** Why each image stays, by its digest. Nothing needs the other images. */
   readonly staying: ReadonlyMap<string, ImageKeepReason>;
-  /** The backups that may need an image which nothing else needs. The oldest comes first. */
+  /**
+   * The backups of the Swarm that keep at least one image from being deleted, because they may refer to an image that
+   * is otherwise unused. The oldest backup comes first.
+   */
   readonly holding: readonly SwarmBackup[];
 }
 
@@ -62,7 +68,7 @@ const MARGIN = 10 * MINUTE;
  * Shortens an image's digest to 12 characters for the stored history of image use. If two images share a key, the only
  * harm is that both are kept.
  */
-const keyOf = (digest: string): string => digest.slice('sha256:'.length, 'sha256:'.length + 12);
+const shortenDigest = (digest: string): string => digest.slice('sha256:'.length, 'sha256:'.length + 12);
 
 export function judgeImages({ images, parts, use, notes }: ImageFacts): ImagesVerdict {
   const byDigest = new Map(images.map((image) => [image.digest, image]));
@@ -73,11 +79,13 @@ export function judgeImages({ images, parts, use, notes }: ImageFacts): ImagesVe
   // Whether a backup of the Swarm may refer to an image, which only a restore could show for certain. A backup can only
   // name images that were in use at the last cleanup before it, or that somebody has pushed or pulled since then.
   const isInBackup = ({ digest, pushedAt }: BuiltImage): boolean => {
-    const [firstPush = pushedAt, lastUse = 0] = notes.used[keyOf(digest)] ?? [];
+    const [firstPush = pushedAt, lastUse = 0] = notes.used[shortenDigest(digest)] ?? [];
     const until = Math.max(lastUse, touchedAt(digest) + GRACE_PERIOD);
-    const found = backups.filter(({ backup, since = 0 }) => firstPush <= backup.takenAt + MARGIN && until >= since);
-    for (const { backup } of found) holding.add(backup);
-    return found.length > 0;
+    const matchingBackups = backups.filter(
+      ({ backup, since = 0 }) => firstPush <= backup.takenAt + MARGIN && until >= since,
+    );
+    for (const { backup } of matchingBackups) holding.add(backup);
+    return matchingBackups.length > 0;
   };
   const applies: Record<ImageKeepReason, (image: BuiltImage) => boolean> = {
     used: ({ digest }) => use.digests.has(digest),
@@ -119,7 +127,7 @@ export function withImageCheck(notes: ImageNotes, { images, use }: Pick<ImageFac
   const oldest = Math.min(...checks.map(({ at }) => at));
   const used: ImageNotes['used'] = {};
   for (const { digest, pushedAt } of images) {
-    const key = keyOf(digest);
+    const key = shortenDigest(digest);
     const [firstPush = pushedAt, before = 0] = used[key] ?? notes.used[key] ?? [];
     const lastUse = use.digests.has(digest) ? Math.max(before, use.at) : before;
     if (lastUse >= oldest) used[key] = [Math.min(firstPush, pushedAt), lastUse];

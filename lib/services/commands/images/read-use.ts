@@ -45,7 +45,8 @@ export async function readImageUse(operator: Operator): Promise<ImageUse> {
       `the managers of ${name} are too old to report their clock`,
       'Run `npx cdk deploy` first.',
     );
-  // Any field may name an image, such as a variable of a service that starts containers itself.
+  // The whole text of the Swarm's state, of swarm.yaml and of the stored releases is searched for digests, because any
+  // field may name an image. An example is a variable of a service that starts containers itself.
   const texts = [JSON.stringify([state, committed.spec]), ...kept.map(unpackRelease)];
   const digests = new Set(texts.flatMap((text) => text.match(/sha256:[0-9a-f]{64}/g) ?? []));
   return { at: state.clock, digests, volumes, backups: await readBackups(operator, cluster, volumes) };
@@ -69,14 +70,15 @@ async function readBackups(
   { name, committed: { spec } }: Cluster,
   volumes: readonly string[],
 ): Promise<readonly SwarmBackup[]> {
-  const outside = declaredLogicalIds(spec).filter(({ group }) => group !== managerGroup(spec).name);
+  const nonManagers = declaredLogicalIds(spec).filter(({ group }) => group !== managerGroup(spec).name);
   const all = await readSnapshots(ec2, name);
-  const tagged = all.filter(({ logicalId }) => outside.every((one) => one.logicalId !== logicalId));
-  // Also finds the untagged snapshots of the managers' volumes. A copy of a snapshot has a later time than its data,
-  // but its volume ID is in no record of image use, so no such record applies to it.
+  const tagged = all.filter(({ logicalId }) => nonManagers.every((one) => one.logicalId !== logicalId));
+  // The snapshots are also searched by the IDs of the managers' EBS volumes, to find those without tags.
+  // A copied snapshot has a later time than its data, but that does no harm: the history of image use doesn't know the
+  // copy's volume ID, so no entry of that history is applied to the copy.
   const Values = [...new Set([...volumes, ...tagged.flatMap(({ volumeId }) => volumeId ?? [])])];
   const others = Values.length === 0 ? [] : await describeSnapshots(ec2, [{ Name: 'volume-id', Values }]);
-  const found = [...tagged, ...others.flatMap((one) => snapshotFacts(one) ?? [])];
-  const byId = new Map(found.filter(({ state }) => state !== 'error').map((one) => [one.id, one]));
+  const snapshots = [...tagged, ...others.flatMap((one) => snapshotFacts(one) ?? [])];
+  const byId = new Map(snapshots.filter(({ state }) => state !== 'error').map((one) => [one.id, one]));
   return [...byId.values()].map(({ id, volumeId, takenAt }) => ({ id, volumeId, takenAt }));
 }

@@ -39,18 +39,18 @@ export interface ImagePlan extends ImagesVerdict, Pick<ImageFacts, 'images' | 'p
 export async function planImages(access: ImageAccess): Promise<ImagePlan> {
   const { aws, operator } = access;
   const entries = await listClusters(aws.ssm);
-  const own = entries.find(({ cluster }) => cluster === operator.cluster);
-  if (own === undefined)
+  const ownCluster = entries.find(({ cluster }) => cluster === operator.cluster);
+  if (ownCluster === undefined)
     throw createUnknownUseError(`${aws.region} lists no cluster ${operator.cluster}`, 'Repeat the command.');
   const users = [operator];
-  for (const { cluster } of entries.filter((entry) => entry !== own)) {
+  for (const { cluster } of entries.filter((entry) => entry !== ownCluster)) {
     const other = await access.operatorOf(cluster);
     if (await mayPull(other, aws.region)) users.push(other);
   }
   const content = await readRepository(access);
   const facts = { ...content, use: mergeUses(await Promise.all(users.map(readImageUse))) };
-  const notes = withImageCheck(await readImageNotes(aws, own), facts);
-  await writeImageNotes(aws, own, notes);
+  const notes = withImageCheck(await readImageNotes(aws, ownCluster), facts);
+  await writeImageNotes(aws, ownCluster, notes);
   const verdict = judgeImages({ ...facts, notes });
   const unused = content.images.filter(({ digest }) => !verdict.staying.has(digest));
   return { ...content, ...verdict, clusters: users.map(({ cluster }) => cluster), unused };
@@ -107,18 +107,22 @@ export async function* deleteImages(access: ImageAccess, confirmed: ImagePlan): 
   const agreed = new Set(confirmed.unused.map(({ digest }) => digest));
   const { unused, parts } = await planImages(access);
   const repository = openBuiltImages(access.aws, access.operator.cluster);
-  const open = new Map(unused.filter(({ digest }) => agreed.has(digest)).map((image) => [image.digest, image]));
+  const pendingImages = new Map(
+    unused.filter(({ digest }) => agreed.has(digest)).map((image) => [image.digest, image]),
+  );
   const indexes = new Map(parts);
   for (;;) {
     // An image for one platform is deleted only after every multi-platform index that lists it.
     const listed = new Set([...indexes.values()].flat());
-    const batch = [...open.values()].filter(({ digest }) => !listed.has(digest)).slice(0, MAX_IMAGES_PER_CALL);
+    const batch = [...pendingImages.values()].filter(({ digest }) => !listed.has(digest)).slice(0, MAX_IMAGES_PER_CALL);
     if (batch.length === 0) return;
     // The batch is listed again right before its deletion, because deleting thousands of images takes minutes, and
     // meanwhile a build can push one of them again.
-    const now = await repository.list(batch.map(({ digest }) => digest));
-    const idle = now.filter((one) => one.tags.length === 0 && one.touchedAt === open.get(one.digest)?.touchedAt);
-    for (const { digest } of batch) open.delete(digest);
+    const currentImages = await repository.list(batch.map(({ digest }) => digest));
+    const idle = currentImages.filter(
+      (one) => one.tags.length === 0 && one.touchedAt === pendingImages.get(one.digest)?.touchedAt,
+    );
+    for (const { digest } of batch) pendingImages.delete(digest);
     if (idle.length === 0) continue;
     const refused = await repository.remove(idle.map(({ digest }) => digest));
     for (const { digest } of idle) if (!refused.has(digest)) indexes.delete(digest);

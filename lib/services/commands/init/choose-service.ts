@@ -36,7 +36,7 @@ export function chooseEntryService(all: readonly ServiceFacts[]): EntryServiceCh
   const score = (one: ServiceFacts): number => scores.get(one) ?? 0;
   const ranked = candidates.toSorted((one, other) => score(other) - score(one));
   const [best] = ranked;
-  const unknown = best !== undefined && isProxyService(best) ? undefined : findUnknownPort(all);
+  const unknown = best !== undefined && isProxyService(best) ? undefined : describeUnknownPort(all);
   if (unknown !== undefined) return { service: undefined, doubt: unknown };
   if (best === undefined) {
     // Lists why no service can get the public URL. Proxies come before admin tools and databases, because a proxy's
@@ -47,20 +47,23 @@ export function chooseEntryService(all: readonly ServiceFacts[]): EntryServiceCh
     const doubt = reasons.length > 2 ? `${reasons[0]}, and no other service is for visitors` : reasons.join(', and ');
     return { service: undefined, doubt: doubt || 'no service names a port for HTTP' };
   }
-  const close = ranked.filter((one) => score(best) - score(one) < CLEAR_LEAD);
-  if (close.length > 1) {
-    return { service: best, doubt: `visitors may come to any of ${shortList(close.map(({ name }) => name))}` };
+  const closeCandidates = ranked.filter((one) => score(best) - score(one) < CLEAR_LEAD);
+  if (closeCandidates.length > 1) {
+    return {
+      service: best,
+      doubt: `visitors may come to any of ${shortList(closeCandidates.map(({ name }) => name))}`,
+    };
   }
   if (onlyRedirects(best)) {
     const doubt = `${best.name} serves HTTPS itself, so its port for HTTP may only redirect`;
-    // Looks for a service behind the proxy that could get the URL instead. Port 9000 is skipped, because it is mostly
-    // PHP's FastCGI and not HTTP.
-    const behind = findUpstreams(best, all).find(({ service, port }) => port !== 9000 && !findPrivateKind(service));
+    // The best candidate is a proxy whose HTTP port may only redirect, so one of the proxy's upstream services is
+    // proposed for the public URL instead. Port 9000 is skipped, because it is mostly PHP's FastCGI and not HTTP.
+    const upstream = findUpstreams(best, all).find(({ service, port }) => port !== 9000 && !findPrivateKind(service));
     // Publishing a service behind the proxy would bypass the proxy's passwords and IP filters.
-    const isGuarded = /auth_(basic|request)|basic_?auth|forward_auth|(remote|client)_ip|\ballow\s+\d/.test(
+    const restrictsAccess = /auth_(basic|request)|basic_?auth|forward_auth|(remote|client)_ip|\ballow\s+\d/.test(
       best.settings,
     );
-    return isGuarded ? { service: undefined, doubt } : { service: ranked[1], ...behind, doubt };
+    return restrictsAccess ? { service: undefined, doubt } : { service: ranked[1], ...upstream, doubt };
   }
   const doubt = findDoubt(best, all);
   return doubt === undefined ? { service: best } : { service: best, doubt };
@@ -89,18 +92,18 @@ function findObjection(service: ServiceFacts, all: readonly ServiceFacts[]): str
 function scoreService(service: ServiceFacts, candidates: readonly ServiceFacts[]): number {
   const { name, ports, routes, isBuilt } = service;
   const web = findWebPorts(service);
-  const own = ports.filter(({ target }) => web.includes(target));
-  const isOffered = routes.length > 0 || speaksTls(service) || own.some(({ reach }) => reach === 'open');
+  const webPortEntries = ports.filter(({ target }) => web.includes(target));
+  const isOffered = routes.length > 0 || speaksTls(service) || webPortEntries.some(({ reach }) => reach === 'open');
   const isMain = !isSideService(service);
   const isNeeded = candidates.some((one) => one.needs.includes(name) && !isSideService(one));
   const points: readonly (readonly [number, boolean])[] = [
     [5, isOffered],
-    [3, !isOffered && own.some(({ reach }) => reach === 'local')],
+    [3, !isOffered && webPortEntries.some(({ reach }) => reach === 'local')],
     [5, isProxyService(service) && isMain],
     [3, FRONT_END_NAMES.test(name) && isMain],
     [1, isBuilt || (APPLICATION_NAMES.test(name) && isMain)],
     [1, web.some(isUsualWebPort)],
-    [2, speaksTls(service) || own.some(({ outside }) => outside === 80)],
+    [2, speaksTls(service) || webPortEntries.some(({ outside }) => outside === 80)],
     // A service gets 2 points as the likely main service if others are named after it, as `shop-search` is named after
     // `shop`.
     [2, candidates.some((one) => one.name.replace(/[-_][^-_]+$/, '') === name && one !== service)],
@@ -128,7 +131,9 @@ function onlyRedirects(service: ServiceFacts): boolean {
   return hasHttp3 || findWebPorts(service).length === 0 || (isProxyService(service) && !SERVES_HTTP.test(settings));
 }
 
-/** The services that the proxy's files name with a port. */
+/**
+ * Finds the services that a proxy forwards requests to, by searching the proxy's configuration files for `name:port`.
+ */
 function findUpstreams(
   { settings }: ServiceFacts,
   all: readonly ServiceFacts[],
@@ -139,8 +144,11 @@ function findUpstreams(
   });
 }
 
-/** Names a service whose port depends on a variable that is not set. That service may be the main one. */
-function findUnknownPort(all: readonly ServiceFacts[]): string | undefined {
+/**
+ * Returns a sentence about the first service whose published port depends on a variable that is not set. `init` then
+ * asks the user, because that service may be the one that should get the public URL.
+ */
+function describeUnknownPort(all: readonly ServiceFacts[]): string | undefined {
   return all.flatMap((service) => {
     const [unset] = itemsOf(fieldAt(service.tree, 'ports')).flatMap(unsetIn);
     const counts = unset !== undefined && service.published.length === 0 && findPrivateKind(service) === undefined;
@@ -165,7 +173,8 @@ function findDoubt(service: ServiceFacts, all: readonly ServiceFacts[]): string 
   );
   if (isSideService(service) && main !== undefined) return `${name} may be an admin tool for ${main.name}`;
   if (mayRunTool(service)) return `the command of ${name} may start a tool without a login`;
-  // The Compose file may let visitors in through another service.
+  // Looks for another service through which visitors may be meant to come in: a service with a reverse proxy's routing
+  // labels, or a proxy that publishes a port.
   const entry = others.find((one) => one.routes.length > 0 || (isProxyService(one) && one.published.length > 0));
   const reach = ports.filter(({ target }) => web.includes(target)).map((port) => port.reach);
   if (reach.includes('open')) return undefined;

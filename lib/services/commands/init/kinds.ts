@@ -5,7 +5,7 @@ import { anyDatabase } from '../../docker/programs.ts';
 import type { ServiceFacts } from './service-facts.ts';
 
 /** Builds a pattern that finds one of the names as a whole word: `dns` in `my-dns_1`, but not in `dnsimple`. */
-function oneOf(names: string): RegExp {
+function createWordPattern(names: string): RegExp {
   return new RegExp(`(?<![a-z])(${names.trim().replaceAll('-', '[-_]?').split(/\s+/).join('|')})(?![a-z])`, 'i');
 }
 
@@ -14,30 +14,40 @@ const ADMINISTRATION = 'a tool for administrators';
 const DATABASE = 'a database, a queue or the like';
 const DNS = 'a DNS server';
 
-/** Tools that people start with a command in their own application's image. */
-const COMMANDS = 'flower mlflow tensorboard jupyter-(lab)?';
+/**
+ * The names of admin tools that have no image of their own. People start them from their application's image, so only
+ * the service's command reveals them.
+ */
+const TOOL_COMMANDS = 'flower mlflow tensorboard jupyter-(lab)?';
 
-/** Programs that are not for visitors. Many of them ask for no password. */
-const PRIVATE: Readonly<Record<string, RegExp>> = {
-  [METRICS]: oneOf(`
+/**
+ * Patterns for the names of programs that must not get a public URL, because many of them ask for no password. Each key
+ * describes a kind of program for messages.
+ */
+const PRIVATE_PROGRAMS: Readonly<Record<string, RegExp>> = {
+  [METRICS]: createWordPattern(`
     prometheus grafana alertmanager pushgateway exporter cadvisor victoria-metrics thanos mimir loki promtail tempo
     alloy jaeger(tracing)? zipkin otel opentelemetry netdata glances dozzle graphite telegraf chronograf statsd kibana
     logstash graylog fluentd fluent-bit seq goaccess aspire-dashboard hystrix turbine zabbix checkmk check-mk-raw
     metrics monitoring tracing`),
-  [ADMINISTRATION]: oneOf(`
+  [ADMINISTRATION]: createWordPattern(`
     adminer (php)?(my|pg|ldap|redis|memcached?|mo)admin postfix-admin spring-boot-admin pgweb pghero dbgate cloudbeaver
     mongo-express redis-commander redis-insight kafdrop akhq cerebro portainer dockge watchtower visualizer
     bull-board asynqmon rq-dashboard crowdsec socket-proxy wg-easy
     komodo rclone code-server gluetun selenium browserless localstack azurite
-    ${COMMANDS}`),
-  [DATABASE]: oneOf(`${anyDatabase('names', 'words')} db database`),
-  [DNS]: oneOf('dns pi-hole adguard-(home)? unbound coredns dnsmasq bind9 powerdns cloudflared'),
-  'a configuration server': oneOf('config-(server|service)? consul etcd vault eureka nacos discovery registry'),
-  'a mail catcher': oneOf('mail-hog mailpit maildev mail-catcher mailcrab mailslurper smtp4dev inbucket papercut'),
+    ${TOOL_COMMANDS}`),
+  [DATABASE]: createWordPattern(`${anyDatabase('names', 'words')} db database`),
+  [DNS]: createWordPattern('dns pi-hole adguard-(home)? unbound coredns dnsmasq bind9 powerdns cloudflared'),
+  'a configuration server': createWordPattern(
+    'config-(server|service)? consul etcd vault eureka nacos discovery registry',
+  ),
+  'a mail catcher': createWordPattern(
+    'mail-hog mailpit maildev mail-catcher mailcrab mailslurper smtp4dev inbucket papercut',
+  ),
 };
 
 /** The last part of the name of a service's image. It is empty for a build, whose image only has the project's name. */
-function programOf({ image, isBuilt }: ServiceFacts): string {
+function parseProgramName({ image, isBuilt }: ServiceFacts): string {
   return isBuilt ? '' : (image.replace(/@.*/, '').split('/').at(-1)?.replace(/:.*/, '') ?? '');
 }
 
@@ -51,18 +61,18 @@ function commandOf({ tree }: ServiceFacts): string {
  */
 export function findPrivateKind(service: ServiceFacts): string | undefined {
   const { name, tree, ports, isBuilt } = service;
-  const program = programOf(service);
-  const isKind = ([kind, known]: readonly [string, RegExp]): boolean => {
+  const program = parseProgramName(service);
+  const isKind = ([kind, pattern]: readonly [string, RegExp]): boolean => {
     // An image counts as a database only if its name begins with the database's, because an application's image may end
     // with it, as `umami-postgres` does.
-    if (kind === DATABASE ? program.search(known) === 0 : known.test(program)) return true;
+    if (kind === DATABASE ? program.search(pattern) === 0 : pattern.test(program)) return true;
     // A service's name also shows its kind, unless the service is built and named like an application: `metrics-app` is
     // the project's own code, and no tool for metrics.
-    return known.test(name) && !(isBuilt && APPLICATION_NAMES.test(name.replace(known, '')));
+    return pattern.test(name) && !(isBuilt && APPLICATION_NAMES.test(name.replace(pattern, '')));
   };
-  const [kind] = Object.entries(PRIVATE).find(isKind) ?? [];
+  const [kind] = Object.entries(PRIVATE_PROGRAMS).find(isKind) ?? [];
   if (kind !== undefined) return kind;
-  if (oneOf(COMMANDS).test(commandOf(service))) return ADMINISTRATION;
+  if (createWordPattern(TOOL_COMMANDS).test(commandOf(service))) return ADMINISTRATION;
   if (ports.some(({ target }) => target === 53)) return DNS;
   return socketOf(tree) !== undefined ? "in control of its machine's Docker" : undefined;
 }
@@ -73,27 +83,35 @@ export function isOperatorTool(service: ServiceFacts): boolean {
   return kind === METRICS || kind === ADMINISTRATION;
 }
 
-export const FRONT_END_NAMES = oneOf('web-(app|server|site|ui)? front-(end)? client www site ui store-front');
-export const APPLICATION_NAMES = oneOf('app application api server back-end web-(app|server|site)? front-(end)?');
+export const FRONT_END_NAMES = createWordPattern(
+  'web-(app|server|site|ui)? front-(end)? client www site ui store-front',
+);
+export const APPLICATION_NAMES = createWordPattern(
+  'app application api server back-end web-(app|server|site)? front-(end)?',
+);
 /**
  * The names of services that a project has beside its main service. If such a service is alone, it may still be the
  * main one.
  */
-const SIDE = oneOf(`
+const SIDE_SERVICE_NAMES = createWordPattern(`
   admin dashboard console manager panel monitor docs? swagger storybook debug dev test mock worker agent internal
   auth keycloak sso vite webpack assets? ws websockets? streaming mail smtp`);
 
 export function isSideService(service: ServiceFacts): boolean {
-  return SIDE.test(service.name) || SIDE.test(programOf(service));
+  return SIDE_SERVICE_NAMES.test(service.name) || SIDE_SERVICE_NAMES.test(parseProgramName(service));
 }
 
-const PROXY = oneOf('nginx openresty caddy traefik haproxy envoy varnish kong swag proxy gateway ingress lb');
+const PROXY_NAMES = createWordPattern(
+  'nginx openresty caddy traefik haproxy envoy varnish kong swag proxy gateway ingress lb',
+);
 
 export function isProxyService(service: ServiceFacts): boolean {
-  return PROXY.test(service.name) || PROXY.test(programOf(service));
+  return PROXY_NAMES.test(service.name) || PROXY_NAMES.test(parseProgramName(service));
 }
 
-const SERVES = oneOf('(guni|uvi|hyper)corn daphne uwsgi puma rails runserver serve start main index prod(uction)?');
+const SERVES = createWordPattern(
+  '(guni|uvi|hyper)corn daphne uwsgi puma rails runserver serve start main index prod(uction)?',
+);
 
 const INTERPRETER = /^(exec|env|(ba|da)?sh|node|bun|python[\d.]*|ruby|php|java|dotnet|-\S*|\w+=\S*)$/;
 const INSTALLED = /^\/(usr|s?bin)\/|\/(node_modules|\.?venv|vendor)\//;
@@ -112,7 +130,7 @@ function startsOwnProgram(command: string, service: ServiceFacts): boolean {
   const program = lastStep.split(/\s+/).find((word) => word !== '' && !INTERPRETER.test(posix.basename(word)));
   if (program === undefined) return false;
   const isProjectFile = (program.includes('/') || SCRIPT.test(program)) && !INSTALLED.test(program);
-  return isProjectFile || posix.basename(program) === programOf(service);
+  return isProjectFile || posix.basename(program) === parseProgramName(service);
 }
 
 /**

@@ -30,18 +30,18 @@ export async function chooseIgnoreLines(tree: TreeFields, files: LocalFiles, roo
   const sent = sentPaths(tree, origin);
   const lines = new Map<string, readonly string[]>();
   const add = (file: string, line: string): void => {
-    const own = pathBelow(normalizeMountPath(root), file);
-    if (own) lines.set(own, [...new Set(lines.get(own)).add(line)]);
+    const relativePath = pathBelow(normalizeMountPath(root), file);
+    if (relativePath) lines.set(relativePath, [...new Set(lines.get(relativePath)).add(line)]);
   };
   const contexts = copies.flatMap((one) => one.contexts);
   const isNeeded = (path: string): boolean =>
     sent.has(path) || contexts.some((one) => isNamedByDockerfile(one, pathBelow(one.path, path) ?? '/'));
   const asksGit = copies.some(({ dockerfile }) => ASKS_GIT.test(dockerfile));
   for (const path of await listPrivateFiles(tree, files)) {
-    const own = pathBelow(normalizeMountPath(root), path);
-    if (!own) continue;
-    add(`${normalizeMountPath(root)}/.gitignore`, ignoreLine(own));
-    if (!isNeeded(path)) add(`${normalizeMountPath(root)}/.dockerignore`, ignoreLine(own));
+    const relativePath = pathBelow(normalizeMountPath(root), path);
+    if (!relativePath) continue;
+    add(`${normalizeMountPath(root)}/.gitignore`, ignoreLine(relativePath));
+    if (!isNeeded(path)) add(`${normalizeMountPath(root)}/.dockerignore`, ignoreLine(relativePath));
   }
   if (!asksGit && !isNeeded(`${normalizeMountPath(root)}/.git`))
     add(`${normalizeMountPath(root)}/.dockerignore`, '.git');
@@ -58,12 +58,12 @@ export async function chooseIgnoreLines(tree: TreeFields, files: LocalFiles, roo
 async function listPrivateFiles(tree: TreeFields, files: LocalFiles): Promise<readonly string[]> {
   const named = namedFiles(tree, files);
   const others = (await findSecretFiles(named, [], files)).map(({ path }) => path);
-  const found: string[] = [];
+  const paths: string[] = [];
   for (const path of new Set([...named.variables, ...named.secrets, ...others])) {
     const isFile = (await files.inspect(path))?.kind === 'file';
     const isCertain = !isFile || named.secrets.includes(path) || posix.basename(path) === '.env';
     const text = isCertain ? '' : Buffer.from((await files.read(path)) ?? []).toString('latin1');
-    if ((isCertain || secretValuesIn(text).length > 0) && !(await isInGit(path, files))) found.push(path);
+    if ((isCertain || secretValuesIn(text).length > 0) && !(await isInGit(path, files))) paths.push(path);
   }
-  return found;
+  return paths;
 }

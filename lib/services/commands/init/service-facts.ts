@@ -92,8 +92,11 @@ export function deriveServiceFacts(
 ): readonly ServiceFacts[] {
   return listProxyMembers(project, found).map(({ name, service: tree, own: proxy, routes }) => {
     const [entries, exposed] = [itemsOf(fieldAt(tree, 'ports')), itemsOf(fieldAt(tree, 'expose'))];
-    const own = entries.flatMap(singlePort);
-    const ports = [...own, ...exposed.flatMap(singlePort).map((port): ComposePort => ({ ...port, reach: 'exposed' }))];
+    const portEntries = entries.flatMap(parseSinglePort);
+    const ports = [
+      ...portEntries,
+      ...exposed.flatMap(parseSinglePort).map((port): ComposePort => ({ ...port, reach: 'exposed' })),
+    ];
     const tcp = ports.filter(({ protocol }) => protocol === 'tcp');
     const published = [...new Set(tcp.filter(({ reach }) => reach === 'open').map(({ target }) => target))];
     const named = [...tcp.map(({ target }) => target), ...routes.flatMap(({ port }) => port ?? [])];
@@ -102,7 +105,7 @@ export function deriveServiceFacts(
       ...{ name, tree, ports, published, proxy, routes },
       loopback: entries
         .filter(isLoopback)
-        .flatMap(singlePort)
+        .flatMap(parseSinglePort)
         .flatMap(({ protocol, target }) => (protocol === 'tcp' ? [target] : [])),
       settings: [...(found.get(name)?.texts.values() ?? [])].join('\n').replace(/#.*/g, ''),
       image: textOf(fieldAt(tree, 'image')) ?? '',
@@ -110,7 +113,7 @@ export function deriveServiceFacts(
       needsAmd64: /amd64|x86_64/.test(textOf(fieldAt(tree, 'platform')) ?? ''),
       host: host && (textOf(host) ?? ''),
       inner: [...new Set(named)].filter((port) => !published.includes(port)),
-      hasOtherPorts: own.filter(({ protocol }) => protocol === 'tcp').length < entries.length,
+      hasOtherPorts: portEntries.filter(({ protocol }) => protocol === 'tcp').length < entries.length,
       needs: readNeeds(name, tree).needs.map(({ service }) => service),
     };
   });
@@ -119,7 +122,7 @@ export function deriveServiceFacts(
 const isLoopback = (entry: Tree): boolean => LOOPBACK.test(splitAddress(entry).address);
 
 /** Reads one entry of `ports` or `expose`. Returns no port for a range, or for an entry that Docker can't read. */
-function singlePort(entry: Tree): readonly ComposePort[] {
+function parseSinglePort(entry: Tree): readonly ComposePort[] {
   const [port, ...others] = parsePortEntry(entry) ?? [];
   if (port === undefined || others.some(({ target }) => target !== port.target)) return [];
   const isOpen = port.mode !== 'host' && !isLoopback(entry);

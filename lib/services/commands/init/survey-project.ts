@@ -49,7 +49,10 @@ export interface ProjectToSurvey extends Pick<ProjectOptions, 'paths' | 'environ
   readonly profiles: readonly string[];
   /** Reads this computer's files. */
   readonly read: LocalFiles['read'];
-  /** Returns a reader that acts as if the first Compose file existed, and these files had other texts. */
+  /**
+   * Returns a function for reading files that sees `texts` in the place of the real files at those paths. The function
+   * also acts as if the first Compose file existed, even if `init` has not written that file yet.
+   */
   readWith(texts: TextsByPath): LocalFiles['read'];
 }
 
@@ -61,17 +64,20 @@ export async function surveyProject({
   readWith,
   ...local
 }: ProjectToSurvey): Promise<SurveyedProject> {
-  const treeOf = async (texts: TextsByPath, wanted: readonly string[]) => {
-    const options = { ...local, paths, profiles: wanted, stack: undefined, read: readWith(texts) };
+  const readTree = async (texts: TextsByPath, wantedProfiles: readonly string[]) => {
+    const options = { ...local, paths, profiles: wantedProfiles, stack: undefined, read: readWith(texts) };
     return (await readProject(options).catch(unlessMistake))?.tree;
   };
   // Reads only the Compose files that the person has named, without their includes, as a fallback for when an included
   // file is missing.
-  const namedOnly = (texts: TextsByPath) => parseFiles(paths, readWith(texts)).then(mergeFiles, unlessMistake);
-  const whole = await treeOf(new Map(), ['*']);
-  const written = await namedOnly(new Map());
-  const chosen = await treeOf(new Map(), profiles);
-  const active = chosen !== undefined && servicesOfTree(chosen).length > 0 ? chosen : (whole ?? written);
+  const readNamedFilesOnly = (texts: TextsByPath) => parseFiles(paths, readWith(texts)).then(mergeFiles, unlessMistake);
+  const allProfilesTree = await readTree(new Map(), ['*']);
+  const namedFilesTree = await readNamedFilesOnly(new Map());
+  const chosenProfilesTree = await readTree(new Map(), profiles);
+  const active =
+    chosenProfilesTree !== undefined && servicesOfTree(chosenProfilesTree).length > 0
+      ? chosenProfilesTree
+      : (allProfilesTree ?? namedFilesTree);
   // The problems that are collected here, such as mistakes in `.env`, are ignored, because `deploy` reports them.
   const files = {
     ...local,
@@ -81,23 +87,29 @@ export async function surveyProject({
     variableFiles: new Map(),
   };
   const variables = await readVariables(local.envFiles, local.environment, files);
-  const factsOf = async (tree: TreeFields | undefined) =>
+  const readFacts = async (tree: TreeFields | undefined) =>
     tree === undefined ? [] : await readServiceFacts(tree, { ...files, variables });
-  const services = await factsOf(whole ?? written);
-  const deployed = await factsOf(active);
+  const services = await readFacts(allProfilesTree ?? namedFilesTree);
+  const deployed = await readFacts(active);
   const path = relative(root, paths[0]);
-  const what = written === undefined ? path : `all that ${path} refers to`;
+  const what = namedFilesTree === undefined ? path : `all that ${path} refers to`;
   const unread = `Can't read ${what}. \`everswarm config\` says why. Fix it, and run \`everswarm init\` again.`;
   return {
     services,
     deployed,
-    secretLines: await chooseIgnoreLines(whole ?? written ?? NO_TREE, { ...files, variables }, root),
-    envReading: whole && (await chooseReadingOfNewProject(whole, { ...files, variables }).catch(unlessMistake)),
-    name: writtenName(written),
+    secretLines: await chooseIgnoreLines(allProfilesTree ?? namedFilesTree ?? NO_TREE, { ...files, variables }, root),
+    envReading:
+      allProfilesTree &&
+      (await chooseReadingOfNewProject(allProfilesTree, { ...files, variables }).catch(unlessMistake)),
+    name: writtenName(namedFilesTree),
     usualName: nameOfStack([], { ...files, variables }),
     choice: active === undefined ? { service: undefined, doubt: unread } : chooseEntryService(deployed),
-    notes: whole === undefined ? [unread] : externalNetworkNotes(active ?? whole).map((note) => `${note}.`),
-    servicesWith: async (texts) => factsOf(whole === undefined ? await namedOnly(texts) : await treeOf(texts, ['*'])),
+    notes:
+      allProfilesTree === undefined
+        ? [unread]
+        : externalNetworkNotes(active ?? allProfilesTree).map((note) => `${note}.`),
+    servicesWith: async (texts) =>
+      readFacts(allProfilesTree === undefined ? await readNamedFilesOnly(texts) : await readTree(texts, ['*'])),
   };
 }
 

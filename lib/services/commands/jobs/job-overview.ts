@@ -37,24 +37,25 @@ export function createJobOverviews(read: ServicesRead, record: JobsRecord | unde
     const { schedule, problems } = readSchedule(jobLabels);
     const known = record?.jobs.find((job) => job.name === name);
     const isSettled = read.at - changedAt > UNSEEN_MS;
-    const wrong = problems && describeScheduleProblem(problems[0]);
+    const labelProblem = problems && describeScheduleProblem(problems[0]);
     // A problem that the controller has recorded isn't shown for a job that was changed in the last minutes, because
     // the change may have fixed it.
-    const noted = isSettled || service.desired > 0 ? known?.problem : undefined;
-    const problem = wrong ?? noted ?? (known === undefined && isSettled ? UNSEEN : undefined);
+    const recordedProblem = isSettled || service.desired > 0 ? known?.problem : undefined;
+    const problem = labelProblem ?? recordedProblem ?? (known === undefined && isSettled ? UNSEEN : undefined);
     const serviceOf = ({ due }: RunRecord) => read.runs.find((run) => run.name === runName(name, due));
     return {
       name,
       stack,
       timetable: schedule && createTimetable(schedule, read.at),
       problem,
-      dueNow: schedule && problem === undefined ? dueNow(schedule, { service, known, now: read.at }) : undefined,
+      dueNow:
+        schedule && problem === undefined ? findTimeDueNow(schedule, { service, known, now: read.at }) : undefined,
       runs: (known?.runs ?? []).map((run) => withPresentState(run, serviceOf(run))),
     };
   });
 }
 
-function dueNow(
+function findTimeDueNow(
   schedule: Schedule,
   { service, known, now }: { service: ServiceState; known: JobRecord | undefined; now: number },
 ): number | undefined {

@@ -2,7 +2,7 @@
 
 import { SECOND, type Timestamp } from '../../../base/time.ts';
 
-function partsOf(at: Timestamp, timeZone: string): Partial<Record<Intl.DateTimeFormatPartTypes, string>> {
+function splitIntoDateParts(at: Timestamp, timeZone: string): Partial<Record<Intl.DateTimeFormatPartTypes, string>> {
   const format = new Intl.DateTimeFormat('en-US', {
     timeZone,
     hourCycle: 'h23',
@@ -19,13 +19,13 @@ function partsOf(at: Timestamp, timeZone: string): Partial<Record<Intl.DateTimeF
 
 /** Formats a due time for people, e.g. `Sun 2026-12-27 02:30`. */
 export function dueInWords(at: Timestamp, timezone: string): string {
-  const { weekday, year, month, day, hour, minute } = partsOf(at, timezone);
+  const { weekday, year, month, day, hour, minute } = splitIntoDateParts(at, timezone);
   return `${weekday} ${year}-${month}-${day} ${hour}:${minute}`;
 }
 
 /** Formats a due time as ISO 8601 with the zone's offset, e.g. `2026-12-27T02:30:00+01:00`. */
 export function dueAsText(at: Timestamp, timezone: string): string {
-  const { year, month, day, hour, minute, timeZoneName = '' } = partsOf(at, timezone);
+  const { year, month, day, hour, minute, timeZoneName = '' } = splitIntoDateParts(at, timezone);
   return `${year}-${month}-${day}T${hour}:${minute}:00${timeZoneName.replace(/^GMT(\+00:00)?/, '') || 'Z'}`;
 }
 

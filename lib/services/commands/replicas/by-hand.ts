@@ -30,7 +30,8 @@ export function describeScalingAfterCommand(
     }
     if (desired === 0) return `${lead}, but stays off until you scale or deploy it`;
     const next = clampReplicas(desired, scaling);
-    const fate = next === desired ? `keeps ${desired} only while the load needs that` : `returns it to ${next}`;
-    return `${lead}, so the controller ${fate}; for a fixed number, change its labels and deploy`;
+    const controllerAction =
+      next === desired ? `keeps ${desired} only while the load needs that` : `returns it to ${next}`;
+    return `${lead}, so the controller ${controllerAction}; for a fixed number, change its labels and deploy`;
   });
 }

@@ -57,17 +57,19 @@ export function explainScaling(service: ServiceState, seen: ScalingSeen): Scalin
   const isSame = wish?.min === min && wish.max === max && wish.target === target;
   // The controller's autoscaling record is used only if it matches the service's labels and replicas, because a
   // deployment or a manual change makes it outdated.
-  const own = isSame && (replicas === desired || asked?.to === desired) ? entry : undefined;
+  const validEntry = isSame && (replicas === desired || asked?.to === desired) ? entry : undefined;
   const [reason, clause] =
-    explainBySwarm(service, seen) ?? (own === undefined ? UNSEEN : explainByController(own, desired, now));
-  const { used, usedAt, figures } = describeCpuUse(own, desired, now);
+    explainBySwarm(service, seen) ??
+    (validEntry === undefined ? UNSEEN : explainByController(validEntry, desired, now));
+  const { used, usedAt, figures } = describeCpuUse(validEntry, desired, now);
   const why = `${desired} of ${min}-${max}: ${figures}target ${target}%${clause === '' ? '' : `; ${clause}`}`;
   return { reason, used, usedAt, why };
 }
 
 /** The CPU use that the controller has measured, if that figure still applies. `figures` is the text for people. */
 function describeCpuUse(entry: ScaledService | undefined, desired: number, now: Timestamp) {
-  // Right after a scaling, the figure belongs to the previous number of replicas.
+  // Right after the controller has changed the number of replicas, its CPU measurement still belongs to the previous
+  // number, so the measurement is not shown.
   const isOutdated = entry?.why.kind === 'scaling' && entry.asked?.from !== desired;
   if (entry?.used === undefined || isOutdated) return { used: undefined, usedAt: undefined, figures: '' };
   const used = Math.round(entry.used);
@@ -95,10 +97,10 @@ function explainBySwarm(service: ServiceState, { isPaused }: ScalingSeen): Verdi
   const isOutside = scaling !== undefined && (desired < scaling.min || desired > scaling.max);
   if (isOutside) return ['outside', 'the controller returns it to the range'];
   const { surplus } = withoutSurplus(service);
-  return surplus === undefined ? undefined : unplaced(surplus);
+  return surplus === undefined ? undefined : explainUnplacedTasks(surplus);
 }
 
-function unplaced(tasks: number): Verdict {
+function explainUnplacedTasks(tasks: number): Verdict {
   return ['unplaced', `no machine has room for ${counted(tasks, 'task')}`];
 }
 
@@ -123,7 +125,7 @@ function explainByController({ why, asked, last }: ScaledService, desired: numbe
       return [why.kind, `no CPU measurements from ${counted(why.tasks, 'task')}, so it doesn't shrink${check}`];
     }
     case 'unplaced':
-      return unplaced(why.tasks);
+      return explainUnplacedTasks(why.tasks);
     case 'starting':
     case 'deployed':
       return [why.kind, 'waits for the first CPU measurements'];

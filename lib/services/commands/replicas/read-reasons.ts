@@ -6,7 +6,10 @@ import { explainScaling, type ScalingReason } from './in-words.ts';
 /** Why each autoscaled service has its number of replicas, by the service's name. */
 export type ScalingReasons = ReadonlyMap<string, ScalingReason>;
 
-/** Finds out why services have their numbers of replicas. It asks AWS only if one of them has the labels. */
+/**
+ * Finds out why each autoscaled service has its number of replicas. The controller's records are read from DynamoDB
+ * only if at least one of the services has labels for autoscaling.
+ */
 export async function readScalingReasons(
   operator: Operator,
   services: readonly ServiceState[],

@@ -26,11 +26,11 @@ export async function checkSecretCopies(access: SecretsAccess, spec: ClusterSpec
   if (stacks instanceof Error) return skipped(`can't list the stacks: ${errorMessage(stacks)}`);
   const [first] = stacks;
   if (first === undefined) return skipped(`no stack has stored secrets, so ${copyTo} gets none`);
-  // The check is skipped if this person may not read the secrets even in the cluster's own Region. A denial only in the
-  // Region of the copies is reported as a problem below.
+  // The check is skipped if the user's IAM role may not read the secrets even in the cluster's own Region. If only the
+  // Region with the copies denies access, the code below reports that as a problem.
   if (isUnauthorized(await read(() => secrets.read(first)))) return skipped('you may not read the stored secrets');
 
-  const findingsOf = async (stack: string): Promise<Finding[]> => {
+  const checkStack = async (stack: string): Promise<Finding[]> => {
     const missing = await read(() => missingVersions({ ...copies, stack }));
     if (missing instanceof Error) {
       const what = `${copyTo} may lack the secrets of ${stack}: ${errorMessage(missing)}`;
@@ -40,7 +40,7 @@ export async function checkSecretCopies(access: SecretsAccess, spec: ClusterSpec
     const what = `${copyTo} lacks version ${missing.at(-1)} of the secrets of ${stack}`;
     return [{ check, severity: 'warning', what, remedy: `Run ${COPY_COMMAND}.` }];
   };
-  const findings = (await Promise.all(stacks.map(findingsOf))).flat();
+  const findings = (await Promise.all(stacks.map(checkStack))).flat();
   return { check, said: `${copyTo} is up to date for ${shortList(stacks)}`, looked: true, findings };
 }
 

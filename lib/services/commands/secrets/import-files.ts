@@ -29,8 +29,8 @@ export async function importSecretFiles(
     (key) => !project.used.some((one) => one.key === key),
   );
   const listed = as === undefined ? names.map((name) => resolve(name)) : [resolve(project.folder, as)];
-  const open = ignored.filter((key) => !stored.has(key) && !listed.includes(resolve(project.folder, key)));
-  const declined = names.length === 0 ? await declinedOf(open) : open;
+  const undecidedFiles = ignored.filter((key) => !stored.has(key) && !listed.includes(resolve(project.folder, key)));
+  const declined = names.length === 0 ? await declinedOf(undecidedFiles) : undecidedFiles;
   if (declined.length > 0) {
     const remedy = `Name each one that colleagues or CI need: \`everswarm secrets import ${store.stack} FILE\``;
     const warning = `services also get files that Git ignores, and the store lacks: ${declined.join(', ')}. ${remedy}`;
@@ -43,7 +43,7 @@ export async function importSecretFiles(
     question: (changes) => (losesValues(changes) ? `Replace these secrets of ${store.stack}?` : undefined),
   });
   const sources = [...stored, ...chosen].flatMap(([key, { from }]) => [key, from]);
-  const left = project.untracked.filter((one) => !sources.includes(one.key)).map(({ key }) => key);
+  const localOnlyFiles = project.untracked.filter((one) => !sources.includes(one.key)).map(({ key }) => key);
   const unused =
     project.composeFiles.length === 0
       ? []
@@ -55,7 +55,7 @@ export async function importSecretFiles(
     ),
     warnings: [
       ...outcome.warnings,
-      ...left.map((key) => `the Compose files also use ${key}, which is still only on this computer`),
+      ...localOnlyFiles.map((key) => `the Compose files also use ${key}, which is still only on this computer`),
     ],
   };
 }

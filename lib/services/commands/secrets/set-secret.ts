@@ -31,7 +31,7 @@ export async function setSecret(store: OpenStore, { name, chosen, readValue }: S
   if (!variables.every((one) => VARIABLE_NAME.test(one))) throw createOneNameError();
   const lines = variables.map((variable) => ({ variable, key: findFileOfVariable(stored, variable, chosen) }));
   for (const { key } of lines) {
-    if (stored.get(key)?.hasVariables === false) throw notForVariables(key, store);
+    if (stored.get(key)?.hasVariables === false) throw createNoVariablesFileError(key, store);
     if (!stored.has(key)) await checkNewFile(store, key);
   }
   if (file !== undefined && (stored.get(file)?.hasVariables ?? hasVariables(await readLocalProject(store), file)))
@@ -41,7 +41,8 @@ export async function setSecret(store: OpenStore, { name, chosen, readValue }: S
   const apply = (files: StoredFiles): StoredFiles => {
     const changed = new Map(files);
     const fileAt = (key: string) => changed.get(key) ?? fileOfVariables('');
-    if (file !== undefined) changed.set(file, { ...fileAt(file), hasVariables: false, content: contentOf(bytes) });
+    if (file !== undefined)
+      changed.set(file, { ...fileAt(file), hasVariables: false, content: createFileContent(bytes) });
     for (const { key, variable } of lines)
       changed.set(key, { ...fileAt(key), content: withVariable(fileAt(key).content, variable, value) });
     return changed;
@@ -63,7 +64,7 @@ export function createOneNameError(): OperateError {
   return new OperateError('WrongArguments', 'this command takes one name, and no value', remedy);
 }
 
-function notForVariables(key: string, { stack }: OpenStore): Error {
+function createNoVariablesFileError(key: string, { stack }: OpenStore): Error {
   return createSecretsRefusal(
     `${key} is no file of variables`,
     `Replace it with \`everswarm secrets import ${stack} ${key}\`.`,
@@ -78,7 +79,7 @@ async function checkNewFile(store: OpenStore, key: string): Promise<void> {
   const { stack, person, operator } = store;
   const project = await readLocalProject(store);
   const local = project.used.find((one) => one.key === key);
-  if (local !== undefined && !hasVariables(project, key)) throw notForVariables(key, store);
+  if (local !== undefined && !hasVariables(project, key)) throw createNoVariablesFileError(key, store);
   const hasValues = variablesOfStoredFile(local?.file).size > 0;
   if (!hasValues && !local?.uses.has('env_file') && project.composeFiles.length > 0) return;
   const { services } = await withSession(operator, readSwarmInventory);
@@ -93,7 +94,7 @@ async function checkNewFile(store: OpenStore, key: string): Promise<void> {
 }
 
 function requireNotEmpty(bytes: Uint8Array, name: string): Uint8Array {
-  if (trimmed(bytes) !== '') return bytes;
+  if (decodeTrimmed(bytes) !== '') return bytes;
   const remedy = 'Nothing has changed. For an empty value, use `everswarm secrets edit`.';
   throw new OperateError('WrongArguments', `the value of ${name} is empty`, remedy);
 }
@@ -103,10 +104,10 @@ const isText = (bytes: Uint8Array): boolean => isUtf8(bytes) && !bytes.includes(
 /**
  * Decodes a value without its last line end, and without the byte order mark with which PowerShell may begin a pipe.
  */
-const trimmed = (bytes: Uint8Array): string => `${Buffer.from(bytes)}`.replace(/^\uFEFF|\r?\n$/g, '');
+const decodeTrimmed = (bytes: Uint8Array): string => `${Buffer.from(bytes)}`.replace(/^\uFEFF|\r?\n$/g, '');
 
 function decodeText(bytes: Uint8Array, name: string): string {
-  if (isText(bytes)) return trimmed(bytes);
+  if (isText(bytes)) return decodeTrimmed(bytes);
   const remedy = 'Use Base64, or import it as a file of `secrets`.';
   throw new OperateError('WrongArguments', `the value of ${name} is no text in UTF-8`, remedy);
 }
@@ -115,6 +116,6 @@ function decodeText(bytes: Uint8Array, name: string): string {
  * The content for a secret file. Only a value of one line is trimmed, because OpenSSH refuses a key without its last
  * line end.
  */
-function contentOf(bytes: Uint8Array): Uint8Array {
-  return isText(bytes) && !trimmed(bytes).includes('\n') ? Buffer.from(trimmed(bytes)) : bytes;
+function createFileContent(bytes: Uint8Array): Uint8Array {
+  return isText(bytes) && !decodeTrimmed(bytes).includes('\n') ? Buffer.from(decodeTrimmed(bytes)) : bytes;
 }

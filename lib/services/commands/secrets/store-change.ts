@@ -21,7 +21,7 @@ export interface SecretsOutcome {
   /** Whether `deploy` takes the stack's secrets from Secrets Manager from now on, and not from local files. */
   readonly isUsed: boolean;
   readonly changes: readonly SecretFileChange[];
-  /** The result, in sentences. */
+  /** The sentences that tell the user what the command has done, such as `Stored version 3.` */
   readonly said: readonly string[];
   readonly notes: readonly string[];
   readonly warnings: readonly string[];
@@ -31,7 +31,8 @@ export interface SecretsOutcome {
 export async function storeSecretsChange(store: OpenStore, change: AskedChange): Promise<SecretsOutcome> {
   const { stack, operator, record, newest } = store;
   const files = change.apply(filesOfSecretsVersion(newest));
-  // Packing throws if the files are too large, so that the refusal comes before the question.
+  // The files are packed here only to check their size. Packing throws if they are too large, so the user gets that
+  // error before being asked to confirm the change.
   packSecretsVersion({ version: 1, by: operator.by, at: 0, files });
   const planned = changesBetween(filesOfSecretsVersion(newest), files);
   store.showChanges(planned, files);
@@ -41,8 +42,8 @@ export async function storeSecretsChange(store: OpenStore, change: AskedChange):
   // stayed, every deployment would be refused.
   if (change.leaves) await withSession(operator, (session) => recordUse(session, stack, undefined));
   const { version, changes } = await writeChange(store, store, change);
-  const begins = !change.leaves && !record?.isUsed;
-  if (begins) await recordInSwarm(store);
+  const beginsToUseStore = !change.leaves && !record?.isUsed;
+  if (beginsToUseStore) await recordInSwarm(store);
   const { unread = [] } = change;
   const stored =
     changes.length === 0
@@ -51,7 +52,7 @@ export async function storeSecretsChange(store: OpenStore, change: AskedChange):
   const lines = change.leaves
     ? [`From now on, ${stack} gets its secrets from the files on the computer that deploys it.`]
     : [stored];
-  if (begins)
+  if (beginsToUseStore)
     lines.push(
       `From now on, ${stack} gets these files from Secrets Manager, on every computer. That costs $0.40 a month.`,
     );

@@ -25,7 +25,7 @@ export async function removeSecrets(
 ): Promise<SecretsOutcome> {
   const stored = filesOfSecretsVersion(store.newest);
   if (stored.size === 0) throw createNoSecretsError(store.stack);
-  const without = (files: StoredFiles, name: string): StoredFiles => {
+  const withoutSecret = (files: StoredFiles, name: string): StoredFiles => {
     const path = findStoredKey(stored, name);
     if (chosen === undefined && stored.has(path)) return new Map([...files].filter(([key]) => key !== path));
     const key = findFileOfVariable(stored, name, chosen);
@@ -42,7 +42,7 @@ export async function removeSecrets(
       : withStoredFile(files, key, { ...file, content: withVariable(file.content, name, undefined) });
   };
   return await storeSecretsChange(store, {
-    apply: (files) => names.reduce(without, files),
+    apply: (files) => names.reduce(withoutSecret, files),
     question: () => `Remove this from the secrets of ${store.stack}?`,
   });
 }

@@ -51,8 +51,8 @@ async function askMachines({ run }: Operator, instances: readonly InstanceSeen[]
 
 async function askManagers({ run }: Operator, cluster: Cluster): Promise<MachineAnswer<Reservations>> {
   const { agentsOnline } = cluster.observation;
-  const isAway = (id: string) => Number(agentsOnline.seen && !agentsOnline.value.has(id));
-  const instanceIds = runningManagers(cluster).toSorted((a, b) => isAway(a) - isAway(b));
+  const rankOffline = (id: string) => Number(agentsOnline.seen && !agentsOnline.value.has(id));
+  const instanceIds = runningManagers(cluster).toSorted((a, b) => rankOffline(a) - rankOffline(b));
   const answer = await observeReservations({ run, instanceIds });
   refuseIfAllAreRefused([answer]);
   return answer;
@@ -71,8 +71,8 @@ function refuseIfAllAreRefused(answers: readonly MachineAnswer<unknown>[]): void
     const found = 'the cluster lacks the SSM documents for `top`, because another version of Everswarm deployed it';
     throw new OperateError('NeedsDeploy', found, DEPLOY);
   }
-  // An IAM role with the operator's permissions (`grantOperate`) may run only the SSM documents that were deployed, so
-  // an older cluster may answer with a denial.
+  // A refusal for lack of IAM rights is thrown as such. It can also mean that the cluster is older than this command,
+  // because the permissions of `grantOperate` cover only the SSM documents that were deployed with the cluster.
   const denial = denialIn(`${first.code}: ${first.reason}`);
   if (denial !== undefined) throw denial;
 }

@@ -13,7 +13,10 @@ export interface UsageOverview {
   readonly at: Timestamp;
   /** The services, the busiest first; `undefined` if no manager has listed them. */
   readonly services: readonly ServiceUsage[] | undefined;
-  /** Why some or all services are missing. */
+  /**
+   * Why `services` is incomplete or `undefined`, such as that no manager has answered. It is `undefined` if there is no
+   * such problem.
+   */
   readonly unlisted: string | undefined;
   /** The machines, sorted by group and IP address. */
   readonly machines: readonly MachineUsage[];
@@ -87,18 +90,23 @@ export function createUsageOverview({ cluster, at, machines, reservations, chose
   const reports = new Map(
     machines.flatMap(({ instance, answer }) => (answer.seen ? [[instance.privateIp, answer.value] as const] : [])),
   );
-  const isCut = listed?.isCut === true;
-  const cut = isCut ? `a manager's report has room for only ${listed.services.length} services` : undefined;
-  // The ended runs of a job use nothing, and would crowd the list.
+  const isTruncated = listed?.isCut === true;
+  const truncationReason = isTruncated
+    ? `a manager's report has room for only ${listed.services.length} services`
+    : undefined;
+  // The temporary services of a cron job's ended runs are left out, because they use no CPU or memory and would crowd
+  // the list.
   const shown =
     chosen ?? listed?.services.filter((one, _, all) => one.running.size > 0 || !isNamedAsRun(one.name, all));
   return {
     cluster,
     at,
-    services: shown?.map((service) => serviceUsage(service, reports)).sort(busiestFirst),
-    unlisted: reservations?.seen === false ? reservations.reason : cut,
+    services: shown?.map((service) => calculateServiceUsage(service, reports)).sort(busiestFirst),
+    unlisted: reservations?.seen === false ? reservations.reason : truncationReason,
     machines: machines
-      .map(({ instance, answer }) => machineUsage(instance, answer, isCut ? undefined : listed?.services))
+      .map(({ instance, answer }) =>
+        calculateMachineUsage(instance, answer, isTruncated ? undefined : listed?.services),
+      )
       .sort(
         (a, b) =>
           compareText(a.group ?? '', b.group ?? '') || compareText(padIpAddress(a.address), padIpAddress(b.address)),
@@ -110,12 +118,12 @@ export function createUsageOverview({ cluster, at, machines, reservations, chose
  * Adds up the use of a service's tasks. A worker can claim anything, so its report counts only for as many tasks of the
  * service as a manager sees on that worker.
  */
-function serviceUsage(
+function calculateServiceUsage(
   service: ServiceReservation,
   reports: ReadonlyMap<string | undefined, UsageReport>,
 ): ServiceUsage {
   const { name, stack, running } = service;
-  const each = { reserved: declared(service.reserved, 1), limit: declared(service.limit, 1) };
+  const perTask = { reserved: toDeclaredAmounts(service.reserved, 1), limit: toDeclaredAmounts(service.limit, 1) };
   const measured = [...running].flatMap(([machine, count]) => {
     const claimed = reports.get(machine)?.tasks.filter((task) => task.service === name) ?? [];
     return Array.from({ length: count }, (_, index) => ({ machine, task: claimed[index] }));
@@ -124,16 +132,21 @@ function serviceUsage(
   return {
     name,
     stack,
-    used: figures.length === 0 ? undefined : amounts(sum(figures)),
-    reserved: declared(service.reserved, measured.length),
-    limit: declared(service.limit, measured.length),
+    used: figures.length === 0 ? undefined : toResourceAmounts(sum(figures)),
+    reserved: toDeclaredAmounts(service.reserved, measured.length),
+    limit: toDeclaredAmounts(service.limit, measured.length),
     tasks: measured
-      .map(({ machine, task }) => ({ slot: task?.slot, machine, used: task && amounts(task.used), ...each }))
+      .map(({ machine, task }) => ({
+        slot: task?.slot,
+        machine,
+        used: task && toResourceAmounts(task.used),
+        ...perTask,
+      }))
       .sort((a, b) => (a.slot ?? Number.MAX_VALUE) - (b.slot ?? Number.MAX_VALUE)),
   };
 }
 
-function machineUsage(
+function calculateMachineUsage(
   { id, privateIp, group, instanceType }: InstanceSeen,
   answer: MachineAnswer<UsageReport>,
   services: readonly ServiceReservation[] | undefined,
@@ -147,9 +160,9 @@ function machineUsage(
     instanceType,
     noAnswer: answer.seen ? undefined : answer.reason,
     seconds: report?.seconds,
-    used: report && amounts(report.used),
-    reserved: reserved && amounts(sum(reserved)),
-    total: report && amounts(report.total),
+    used: report && toResourceAmounts(report.used),
+    reserved: reserved && toResourceAmounts(sum(reserved)),
+    total: report && toResourceAmounts(report.total),
     surcharge:
       report && estimateSurcharge(instanceType ?? '', Math.round((100 * report.used.cpus) / report.total.cpus)),
   };
@@ -181,11 +194,11 @@ function multiply({ cpus, memoryBytes }: ReportedResources, count: number): Repo
   return { cpus: cpus * count, memoryBytes: memoryBytes * count };
 }
 
-function amounts({ cpus, memoryBytes }: ReportedResources): ResourceAmounts {
+function toResourceAmounts({ cpus, memoryBytes }: ReportedResources): ResourceAmounts {
   return { cpus: cpus / 1000, memoryBytes };
 }
 
-function declared(each: ReportedResources, count: number): DeclaredAmounts {
-  const { cpus, memoryBytes } = amounts(multiply(each, count));
+function toDeclaredAmounts(perTask: ReportedResources, count: number): DeclaredAmounts {
+  const { cpus, memoryBytes } = toResourceAmounts(multiply(perTask, count));
   return { cpus: cpus || undefined, memoryBytes: memoryBytes || undefined };
 }

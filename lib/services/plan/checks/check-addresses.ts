@@ -30,23 +30,23 @@ export function checkAddresses(
   const declared = [...fieldsOf(tree.fields.get('services'))].map(([key, service]) => {
     return { key, service, name: `${stack}_${key}`, labels: addressLabelsOf(service) };
   });
-  const wanted = declared.filter(({ service }) => wantsAddress(service));
-  if (wanted.length === 0) return;
+  const servicesWithUrl = declared.filter(({ service }) => wantsAddress(service));
+  if (servicesWithUrl.length === 0) return;
   const existing = known.addressed.flatMap((service) => toAddressedService(service) ?? []);
   const others = existing.filter(
     ({ name }) => !declared.some((own) => own.name === name) && !(intent.prune && name.startsWith(`${stack}_`)),
   );
-  const own = wanted.map(({ name, service, labels }, index): AddressedService => {
+  const own = servicesWithUrl.map(({ name, service, labels }, index): AddressedService => {
     const { id = name, createdAt = NOT_CREATED + index } = existing.find((one) => one.name === name) ?? {};
     return {
       id,
       name,
       createdAt,
       labels: addressLabels((label) => (labels.has(label) ? (textOf(labels.get(label)) ?? '') : undefined)),
-      ports: publishedBy(service),
+      ports: listPublishedTcpPorts(service),
     };
   });
-  const all = assignServiceAddresses(
+  const assignment = assignServiceAddresses(
     [...own, ...others],
     balancer?.seen === true ? balancer.value : undefined,
     secureHosts,
@@ -54,12 +54,12 @@ export function checkAddresses(
   const hasSites = sitePortsOf(cluster.spec).length > 0;
   const found = hasSites
     ? own.flatMap(findSiteProblems)
-    : [...all.problems, ...findRedirectedHosts(all.addresses, redirects)];
-  const lacks = balancer === undefined && !hasSites ? [NO_BALANCER] : [];
-  for (const one of wanted) {
+    : [...assignment.problems, ...findRedirectedHosts(assignment.addresses, redirects)];
+  const balancerProblems = balancer === undefined && !hasSites ? [NO_BALANCER] : [];
+  for (const one of servicesWithUrl) {
     const mistakes = found.filter((problem) => problem.service === one.name);
     const obstacles = privateProblems(one.service, cluster);
-    const reported = obstacles.length > 0 ? obstacles : [...lacks, ...mistakes];
+    const reported = obstacles.length > 0 ? obstacles : [...balancerProblems, ...mistakes];
     for (const problem of reported) reportAtLabel(problems, one, withCoverAdvice(problem, secureHosts));
   }
 }
@@ -85,7 +85,7 @@ function reportAtLabel(
 }
 
 /** Lists the TCP ports that a service publishes. Entries that Docker can't read are reported by another check. */
-function publishedBy(service: Tree): AddressedService['ports'] {
+function listPublishedTcpPorts(service: Tree): AddressedService['ports'] {
   return itemsOf(fieldAt(service, 'ports'))
     .flatMap((entry) => parsePortEntry(entry) ?? [])
     .filter(({ protocol }) => protocol === 'tcp')

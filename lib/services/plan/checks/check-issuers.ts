@@ -20,11 +20,14 @@ export function correctIssuerWarnings(
       protocol === 'tcp' && source === '0.0.0.0/0' && ACME_PORTS.some((port) => from <= port && port <= to),
   );
   if (isReached) return warnings.filter((text) => !issuers.some(({ warning }) => warning === text));
-  const closed = (name: string): string =>
+  const describeClosedPorts = (name: string): string =>
     `${name} gets certificates by itself, but the cluster's ports 80 and 443 are closed to the internet. ` +
     'Open them with a flavor (`everswarm docs one-machine`)';
   const direct = issuers.filter(({ isDirect }) => isDirect);
-  return [...warnings, ...direct.map(({ name, warning }) => (cluster?.ingress === undefined ? closed(name) : warning))];
+  return [
+    ...warnings,
+    ...direct.map(({ name, warning }) => (cluster?.ingress === undefined ? describeClosedPorts(name) : warning)),
+  ];
 }
 
 /**

@@ -36,37 +36,45 @@ export function findOverfullNetworks(
   });
   const present = new Map(answer.writes.map(({ id, current }) => [id, current?.Spec]));
   const services = changes.filter(({ kind }) => kind === 'service');
-  const former = [...released, ...formerSpecs(answer)];
+  const former = [...released, ...listFormerSpecs(answer)];
   return [...use, ...created].flatMap((network) => {
     const steps = services.map(({ id, name, verb, spec }) => {
       const from = countNetworkUse(present.get(id), network);
       const to = countNetworkUse(verb === 'remove' ? undefined : spec, network);
-      const had = [
+      const formerUses = [
         from,
         ...former.filter(({ Name }) => Name === spec?.Name).map((one) => countNetworkUse(one, network)),
       ];
-      const isReturn = had.some((share) => share.tasks >= to.tasks && share.services >= to.services);
+      const isReturn = formerUses.some((share) => share.tasks >= to.tasks && share.services >= to.services);
       return { name, isReturn, services: to.services - from.services, tasks: to.tasks - from.tasks };
     });
     const total = (what: 'services' | 'tasks') => steps.reduce((sum, step) => sum + step[what], network[what]);
     const after = { ...network, services: total('services'), tasks: total('tasks') };
     const byGrowth = steps.toSorted((a, b) => b.tasks + b.services - a.tasks - a.services);
-    const most = byGrowth.find(({ isReturn }) => !isReturn) ?? byGrowth[0];
+    const fastestGrowing = byGrowth.find(({ isReturn }) => !isReturn) ?? byGrowth[0];
     if (
-      most === undefined ||
+      fastestGrowing === undefined ||
       countNeededIpAddresses(after) <= Math.max(countNeededIpAddresses(network), countNetworkCapacity(network))
     )
       return [];
     const found = `doesn't fit: the Swarm would need ${describeIpAddressNeed(after)}`;
-    return [{ path: ['services', most.name], found, remedy: adviseOnFullNetwork(network), isReturn: most.isReturn }];
+    return [
+      {
+        path: ['services', fastestGrowing.name],
+        found,
+        remedy: adviseOnFullNetwork(network),
+        isReturn: fastestGrowing.isReturn,
+      },
+    ];
   });
 }
 
 /**
- * Lists the services' Swarm specs from before their last change and before each `scale`, because the stored releases
- * may lack those specs.
+ * Lists the specs that the services had before their last update, and with each number of replicas that they had before
+ * an `everswarm scale`. They show how many IP addresses a service has had before, which the stored releases alone may
+ * not show.
  */
-function formerSpecs({ services, facts }: PlanAnswer): readonly ServiceSpec[] {
+function listFormerSpecs({ services, facts }: PlanAnswer): readonly ServiceSpec[] {
   return services.flatMap(({ Spec, PreviousSpec }) => {
     const numbers = facts.kept.flatMap(({ about }) => about?.formerReplicas?.[Spec.Name ?? ''] ?? []);
     return [PreviousSpec ?? Spec, ...numbers.map((number) => withValue(Spec, REPLICAS, number))];

@@ -10,11 +10,13 @@ import { portRangeOf } from '../../swarm/specs/private-host.ts';
 type LabelProblem = Omit<AddressProblem, 'serviceId' | 'service'>;
 
 /**
- * The advice for keeping a host private in a cluster without a load balancer. Without accounts, Caddy's `basic_auth`
- * refuses all other IP addresses. `respond` would admit them, because Caddy runs it after the site's `handle`.
+ * The advice that an error gives if a service wants a private host, but the cluster has no load balancer: restrict the
+ * site in the Caddyfile instead.
+ * The lines use `basic_auth` without any account, which refuses all other IP addresses. `respond` would not protect the
+ * site, because Caddy runs it after the site's `handle`.
  * Source: https://caddyserver.com/docs/caddyfile/directives#directive-order
  */
-const WITH_CADDY = [
+const CADDY_ADVICE = [
   `\`ingress\` in swarm.yaml, or only ${ADDRESS_LABELS.host} and these lines for the site in your Caddyfile:`,
   '  @strangers not remote_ip 203.0.113.0/24',
   '  basic_auth @strangers',
@@ -26,7 +28,7 @@ export function privateProblems(service: Tree, { ingress, spec }: ClusterFacts):
   const place = Object.values(PRIVATE_LABELS).find((name) => addressLabelsOf(service).has(name));
   if (place === undefined) return [];
   if (ingress === undefined) {
-    return [{ place, value: '', found: 'needs a load balancer, and the cluster has none', remedy: WITH_CADDY }];
+    return [{ place, value: '', found: 'needs a load balancer, and the cluster has none', remedy: CADDY_ADVICE }];
   }
   if (!ingress.knowsPrivateHosts) {
     const remedy = '`npx cdk deploy` first, which updates the controller';

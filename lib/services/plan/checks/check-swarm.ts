@@ -8,7 +8,7 @@ import { checkSecretSource } from '../../project/secrets/check-source.ts';
 import type { SwarmInventory } from '../../swarm/answers.ts';
 import { checkAddresses } from './check-addresses.ts';
 
-const CREATE = {
+const CREATION_ADVICE = {
   secrets: (name: string) => `\`everswarm docker -- secret create ${name} -\` with the content as its input`,
   configs: (name: string) => `\`everswarm docker -- config create ${name} -\` with the content as its input`,
   networks: adviseCreatingNetwork,
@@ -23,20 +23,20 @@ export function checkAgainstSwarm(bundle: Bundle, known: SwarmInventory, input: 
   for (const { section, key, name, entry } of findExternalObjects(bundle)) {
     if (names[section].includes(name)) continue;
     const found = `is external, but the Swarm has no ${section.slice(0, -1)} ${name}`;
-    problems.add(entry.place, [section, key], undefined, found, CREATE[section](name));
+    problems.add(entry.place, [section, key], undefined, found, CREATION_ADVICE[section](name));
   }
-  const own = new Set([...fieldsOf(tree.fields.get('services')).keys()].map((name) => `${stack}_${name}`));
+  const declaredServices = new Set([...fieldsOf(tree.fields.get('services')).keys()].map((name) => `${stack}_${name}`));
   for (const port of ports) {
     const owner = known.ports.find((other) => portKey(other) === portKey(port) && portModesClash(other, port));
     // A port of this stack's own service is no conflict, because that service gets new ports or is removed.
-    if (owner === undefined || own.has(owner.service)) continue;
+    if (owner === undefined || declaredServices.has(owner.service)) continue;
     if (prune && owner.service.startsWith(`${stack}_`)) continue;
-    problems.add(port.entry.place, port.path, undefined, ...takenBy(port, owner.service, stack));
+    problems.add(port.entry.place, port.path, undefined, ...describeTakenPort(port, owner.service, stack));
   }
   checkAddresses(bundle, known, input);
 }
 
-function takenBy(port: DeclaredPort, owner: string, stack: string): readonly [found: string, remedy: string] {
+function describeTakenPort(port: DeclaredPort, owner: string, stack: string): readonly [found: string, remedy: string] {
   const remedy = owner.startsWith(`${stack}_`)
     ? 'another port, or --prune, which removes services that are no longer in the files'
     : 'another port, or remove that service first';

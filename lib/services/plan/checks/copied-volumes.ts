@@ -36,11 +36,11 @@ export async function refuseCopiedVolumes(
     return [`can't tell whether ${region} has a backup of ${what}: ${errorMessage(backups)}`];
   }
   const copy = backups.find(({ volume }) => empty.includes(volume));
-  if (copy !== undefined) throw onlyCopyLeft(copy, region, access);
+  if (copy !== undefined) throw createOnlyCopyLeftError(copy, region, access);
   return [];
 }
 
-function onlyCopyLeft(
+function createOnlyCopyLeftError(
   { id, volume }: { id: string; volume: string },
   copyTo: string,
   { operator, region }: ClusterAccess,

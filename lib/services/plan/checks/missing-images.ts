@@ -52,7 +52,7 @@ export function refuseMissingImage(service: PlannedService, missing: ReadonlySet
 export function unresolvedNotes(services: readonly PlannedService[], { unresolved }: SwarmFacts): readonly string[] {
   const images = new Set(services.map(({ spec }) => imageOf(spec)));
   const failed = Object.entries(unresolved).filter(([image]) => images.has(image) && !isNotBuilt(image));
-  const reasons = Map.groupBy(failed, ([, answer]) => reasonOf(answer));
+  const reasons = Map.groupBy(failed, ([, answer]) => describeRegistryAnswer(answer));
   return [...reasons].map(
     ([reason, some]) =>
       `${some
@@ -62,7 +62,7 @@ export function unresolvedNotes(services: readonly PlannedService[], { unresolve
   );
 }
 
-function reasonOf({ status, message }: SwarmFacts['unresolved'][string]): string {
+function describeRegistryAnswer({ status, message }: SwarmFacts['unresolved'][string]): string {
   if (status === 429 || isPullLimit(message)) return `not checked, because ${PULL_LIMIT}`;
   if (status === NOT_FOUND) return 'not in the registry, so only machines that have the image can run it';
   if (status === 401 || status === 403) {

@@ -65,14 +65,15 @@ async function readCopies({ operator, region }: ClusterAccess, spec: ClusterSpec
   const copyTo = copyRegionOf(declared, region);
   if (declared === undefined || copyTo === undefined) return undefined;
 
-  const there = await resultOrError(clock, () => readDiskSnapshots(aws.ec2In(copyTo), cluster), SIDE_WORK_MS);
-  if (there instanceof Error) return { region: copyTo, backups: there };
-  const copies = there.filter((one) => isCurrentBackup(one) && one.state === 'completed');
+  const remoteSnapshots = await resultOrError(clock, () => readDiskSnapshots(aws.ec2In(copyTo), cluster), SIDE_WORK_MS);
+  if (remoteSnapshots instanceof Error) return { region: copyTo, backups: remoteSnapshots };
+  const copies = remoteSnapshots.filter((one) => isCurrentBackup(one) && one.state === 'completed');
   const listed =
     copies.length === 0 ? [] : await resultOrError(clock, () => readDiskSnapshots(aws.ec2, cluster), SIDE_WORK_MS);
-  // If this Region's snapshots can't be listed, no volume counts as deleted.
-  const here = listed instanceof Error ? [] : listed;
-  return { region: copyTo, backups: copies.filter((copy) => !isOfDeletedVolume(copy, here, declared)) };
+  // The snapshots in the cluster's own Region show which volumes a person has deleted. If they can't be listed, no
+  // volume counts as deleted, so all copies are returned.
+  const localSnapshots = listed instanceof Error ? [] : listed;
+  return { region: copyTo, backups: copies.filter((copy) => !isOfDeletedVolume(copy, localSnapshots, declared)) };
 }
 
 /**
@@ -80,7 +81,7 @@ async function readCopies({ operator, region }: ClusterAccess, spec: ClusterSpec
  * this Region, so the copy's source or a later daily backup must have the mark. An older marked snapshot proves
  * nothing, because it may come from a deleted spare disk or from an earlier volume with the same name.
  */
-function isOfDeletedVolume(copy: DiskSnapshot, here: readonly DiskSnapshot[], declared: BackupSpec): boolean {
-  const dailies = here.filter(({ volume, takenIn }) => volume === copy.volume && takenIn !== undefined);
+function isOfDeletedVolume(copy: DiskSnapshot, localSnapshots: readonly DiskSnapshot[], declared: BackupSpec): boolean {
+  const dailies = localSnapshots.filter(({ volume, takenIn }) => volume === copy.volume && takenIn !== undefined);
   return dailies.some(({ isRetired, takenAt }) => isRetired && nextScheduledRun(takenAt, declared) > copy.takenAt);
 }

@@ -55,18 +55,19 @@ export async function readRestoredSteps(
   const state = await readState(session);
   const stacks = [...Map.groupBy(kept, ({ stack }) => stack)].filter(([stack]) => stack !== now.stack);
   const others = stacks.map(([, own]) => ({
-    since: recordedSince(own),
-    runs: listRecordedRuns(own, facts).map((run) => withEnd(run, state)),
+    since: findStartOfCompleteRecords(own),
+    runs: listRecordedRuns(own, facts).map((run) => withEndTime(run, state)),
   }));
   return changed.map(({ spec, volume, disk }) => {
-    const own = runs.filter((run) => isRunOf(run, spec)).map((run) => withEnd(run, state));
+    const own = runs.filter((run) => isRunOf(run, spec)).map((run) => withEndTime(run, state));
     const work = judgeWorkOnDisk(traceDiskOrigin(disk, { facts, snapshots, kept }), { spec, own, others });
-    // If `depends_on` ties the migration only to other volumes than the restored one, running it again may repeat its
-    // work on those volumes. So it doesn't count as missing.
+    // The migration may have nothing to do with the restored volume: its `depends_on` may lead only to services with
+    // other volumes. Running it again could then repeat its work on those volumes, so its work counts as `unknown` and
+    // not as `missing`.
     const reached = reachedFrom(needs, [short(spec)]);
     const used = listDiskVolumes(specs.filter((one) => reached.has(short(one))));
-    const isBeside = work === 'missing' && used.length > 0 && !used.includes(volume);
-    return { name: short(spec), spec, volume, work: isBeside ? 'unknown' : work };
+    const usesOtherVolumes = work === 'missing' && used.length > 0 && !used.includes(volume);
+    return { name: short(spec), spec, volume, work: usesOtherVolumes ? 'unknown' : work };
   });
 }
 
@@ -74,17 +75,17 @@ export async function readRestoredSteps(
  * Returns the time since which a stack's stored releases record every run of a migration, because since then they have
  * no gap and no release of an earlier version of Everswarm.
  */
-function recordedSince(kept: readonly ReleaseRecord[]): number {
+function findStartOfCompleteRecords(kept: readonly ReleaseRecord[]): number {
   const newest = kept[0]?.about?.number ?? 0;
   const gap = kept.findIndex(({ about }, index) => about?.runs === undefined || about.number !== newest - index);
   return kept[(gap === -1 ? kept.length : gap) - 1]?.beganAt ?? Infinity;
 }
 
 /**
- * Narrows down when a run of a migration or release step ended. A migration ends with its task, and a release step ends
- * before its service gets new tasks.
+ * Sets the latest time at which a run of a migration or release step can have ended (`before`), from the Swarm's tasks.
+ * A migration ends with its task, and a release step ends before its service gets new tasks.
  */
-function withEnd(run: StepRun, { services, tasks }: Awaited<ReturnType<typeof readState>>): StepRun {
+function withEndTime(run: StepRun, { services, tasks }: Awaited<ReturnType<typeof readState>>): StepRun {
   const service = services.find(({ Spec }) => isRunOf(run, Spec));
   if (service === undefined || run.awaits !== undefined) return run;
   const own = tasks.filter((task) => task.service === service.ID && !task.isOutdated);
@@ -98,8 +99,8 @@ function withEnd(run: StepRun, { services, tasks }: Awaited<ReturnType<typeof re
 /** Where the data on a disk came from. */
 interface DiskOrigin {
   /**
-   * For each earlier disk whose data a restored disk has inherited, by the earlier disk's ID: the time of the snapshot
-   * that passed the data on.
+   * The disks from which this disk was restored, directly or through other disks. The key is such a disk's ID, and the
+   * value is the time of its snapshot, up to which its data was passed on.
    */
   readonly until: ReadonlyMap<string, number>;
   /**
@@ -123,12 +124,16 @@ function traceDiskOrigin(
     return { until: new Map(), isWhole: disk !== undefined && !disk.isRestored };
   const { volume, volumeId, takenAt, release } = snapshot;
   const earlier = traceDiskOrigin(volumeId, { ...known, snapshots: known.snapshots.filter((one) => one !== snapshot) });
-  // A release takes its snapshots before it runs anything.
+  // A snapshot that a release has taken counts as being from the moment when that release began, because a release
+  // takes its snapshots before it runs any migration.
   const time = (release && known.kept.find(({ about }) => about?.id === release.id)?.beganAt) ?? takenAt;
   return { until: new Map([...earlier.until, [volumeId, time]]), isWhole: earlier.isWhole && volume === disk.volume };
 }
 
-/** The recorded runs from which to decide whether a migration or release step has run on the data of a disk. */
+/**
+ * The input for deciding whether a disk's data contains the work of one migration or release step: the step's spec, and
+ * the runs that the releases of all stacks have recorded.
+ */
 interface RunEvidence {
   readonly spec: ServiceSpec;
   /** The recorded runs of this version of the migration or release step, in its own stack. */
@@ -141,15 +146,17 @@ interface RunEvidence {
 
 function judgeWorkOnDisk({ until, isWhole }: DiskOrigin, { spec, own, others }: RunEvidence): RestoredStep['work'] {
   const { code, settings } = hashStepVersion(spec);
-  const backupOf = ({ disks }: StepRun): number => Math.max(0, ...Object.values(disks).map((id) => until.get(id) ?? 0));
-  const alike = [...own, ...others.flatMap(({ runs }) => runs)].filter((run) => run.code === code);
-  if (alike.some((run) => run.settings === settings && (run.before ?? Infinity) <= backupOf(run))) return 'present';
+  const findSnapshotTime = ({ disks }: StepRun): number =>
+    Math.max(0, ...Object.values(disks).map((id) => until.get(id) ?? 0));
+  const runsWithSameCode = [...own, ...others.flatMap(({ runs }) => runs)].filter((run) => run.code === code);
+  if (runsWithSameCode.some((run) => run.settings === settings && (run.before ?? Infinity) <= findSnapshotTime(run)))
+    return 'present';
   // The migration's effect on the data is unknown if the snapshot was taken while it ran, or if another stack ran it
   // with other variables.
-  if (alike.some((run) => (run.after ?? 0) < backupOf(run))) return 'unknown';
+  if (runsWithSameCode.some((run) => (run.after ?? 0) < findSnapshotTime(run))) return 'unknown';
   const isRecorded =
-    own.some((run) => backupOf(run) > 0) ||
+    own.some((run) => findSnapshotTime(run) > 0) ||
     (isWhole && own.every(({ after }) => after !== 0)) ||
-    others.some(({ since, runs }) => runs.some((run) => backupOf(run) >= since));
+    others.some(({ since, runs }) => runs.some((run) => findSnapshotTime(run) >= since));
   return isRecorded ? 'missing' : 'unknown';
 }

@@ -22,18 +22,18 @@ const CONTENT = z.array(
   }),
 );
 
-function entriesIn({ data }: Pick<ReleaseRecord, 'data'>) {
+function unpackEntries({ data }: Pick<ReleaseRecord, 'data'>) {
   return CONTENT.parse(JSON.parse(gunzipSync(Buffer.from(data, 'base64')).toString('utf8')));
 }
 
 /** Unpacks the services that ran before a release, including all changes that people had made by hand. */
 export function unpackPreviousServices(release: Pick<ReleaseRecord, 'data'>): readonly KeptService[] {
-  return entriesIn(release).flatMap(({ spec, isFinished }) => (spec === undefined ? [] : { spec, isFinished }));
+  return unpackEntries(release).flatMap(({ spec, isFinished }) => (spec === undefined ? [] : { spec, isFinished }));
 }
 
 /** Unpacks the specs that a release asked for. Empty for `restart`, `scale` and earlier versions of Everswarm. */
 export function unpackAskedSpecs(release: Pick<ReleaseRecord, 'data'> | undefined): readonly ServiceSpec[] {
-  return release === undefined ? [] : entriesIn(release).flatMap(({ asked }) => asked);
+  return release === undefined ? [] : unpackEntries(release).flatMap(({ asked }) => asked);
 }
 
 /** The size from which SwarmKit refuses a config. Source: manager/controlapi/config.go */

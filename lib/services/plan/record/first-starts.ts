@@ -26,11 +26,11 @@ import { releaseStepOf } from '../release-steps.ts';
 
 export interface SeenStart extends FirstStart {
   /**
-   * How far the first start is.
+   * How far the service has come with setting up its new disk.
    * - `idle`: the service has no task, or its tasks fail by themselves.
    * - `waiting`: its task can begin at any moment.
    * - `starting`: its task is setting up the disk.
-   * - `cut`: its task was interrupted.
+   * - `cut`: its task was interrupted, so the data may be incomplete.
    */
   readonly stage: 'idle' | 'waiting' | 'starting' | 'cut';
 }
@@ -45,11 +45,14 @@ type Stack = Pick<StackNow, 'stack' | 'kept'> & Partial<Pick<StackNow, 'services
 export async function readFirstStarts(reader: Reader, now: Stack, records: DiskRecords): Promise<readonly SeenStart[]> {
   const { stack, kept } = now;
   const holder = kept.find(({ about }) => about?.firstStarts !== undefined);
-  const open = holder?.about?.firstStarts?.filter(({ since }) => since !== undefined || holder.end !== 'good') ?? [];
-  const mayExist = open.some(({ service }) => now.services?.some((one) => nameOf(one) === service) !== false);
+  const unfinishedStarts =
+    holder?.about?.firstStarts?.filter(({ since }) => since !== undefined || holder.end !== 'good') ?? [];
+  const mayExist = unfinishedStarts.some(
+    ({ service }) => now.services?.some((one) => nameOf(one) === service) !== false,
+  );
   const { services = [], at = 0 } = mayExist ? await readServices(reader.session, stack) : {};
   const seen: SeenStart[] = [];
-  for (const { since = holder?.beganAt ?? 0, ...start } of open) {
+  for (const { since = holder?.beganAt ?? 0, ...start } of unfinishedStarts) {
     const { volumes, isAlone } = start;
     const service = services.find(
       ({ name, disks }) => name === start.service && disks?.some((one) => volumes.includes(one)),
@@ -65,8 +68,8 @@ export async function readFirstStarts(reader: Reader, now: Stack, records: DiskR
 
 const MAX_START_MS = LONG_START_PERIOD / 1e6;
 /**
- * After a task has crashed on a new disk, the next task must last this long before it counts as setting up the disk,
- * because it may crash as well.
+ * How long a task must have existed before it counts as setting up a new disk, if an earlier task of the same spec has
+ * crashed. A younger task may be about to crash as well.
  */
 const CRASH_MS = 30 * SECOND;
 
@@ -75,22 +78,24 @@ async function readStage(
   { tasks, check }: ServiceState,
   { since, now }: { readonly since: number; readonly now: number },
 ): Promise<SeenStart['stage'] | 'done'> {
-  // Codes above 127 are signals. Swarm calls an unhealthy task `complete` if it exits with 0 when it is stopped.
+  // Whether a task has failed by itself, as opposed to being stopped. An exit code above 127 means that a signal ended
+  // the task. `complete` counts only without a health check, because Swarm also reports that state for an unhealthy
+  // task that exits with 0 when it is stopped.
   const hasCrashed = ({ state, error = '' }: TaskState): boolean =>
     state === 'rejected' ||
     error.startsWith('starting container failed') ||
     (state === 'complete' && check === undefined) ||
     (state === 'failed' && (readExitCode(error) ?? Infinity) < 128);
   // Tasks that failed only because their machine had not mounted the disk yet are left out.
-  const own = tasks.filter(({ createdAt, error }) => createdAt >= since && !error?.includes(DISK_LINKS));
-  const first = own.findLast((task) => !hasCrashed(task) && (task.wanted || task.container));
+  const recentTasks = tasks.filter(({ createdAt, error }) => createdAt >= since && !error?.includes(DISK_LINKS));
+  const first = recentTasks.findLast((task) => !hasCrashed(task) && (task.wanted || task.container));
   if (first === undefined) return 'idle';
   const { wanted, state, error, createdAt, changedAt, instanceId: machine = '', container = '' } = first;
   if (!wanted) {
     const wasUnhealthy = state === 'complete' || error?.includes('unhealthy');
     return wasUnhealthy || changedAt - createdAt < MAX_START_MS ? 'cut' : 'done';
   }
-  if (own.some((task) => hasCrashed(task) && !task.isOutdated) && now - createdAt < CRASH_MS) return 'idle';
+  if (recentTasks.some((task) => hasCrashed(task) && !task.isOutdated) && now - createdAt < CRASH_MS) return 'idle';
   if (state !== 'running') return state === 'starting' ? 'starting' : 'waiting';
   if (check?.asksDatabase === false || now - createdAt > MAX_START_MS) return 'done';
   // The temporary server with which a database imports its first data passes the health check too, but opens no port.
@@ -112,10 +117,12 @@ export function nextFirstStarts(plan: StackPlan, seen: readonly SeenStart[]): Fi
     const isAlone = users.length === 1 && releaseStepOf(change) === undefined;
     return { service: nameOf({ Spec: spec }), volumes: [...newDisks], isAlone };
   });
-  const open = seen.filter(({ service, stage }) => stage !== 'cut' && !fresh.some((one) => one.service === service));
+  const unfinishedStarts = seen.filter(
+    ({ service, stage }) => stage !== 'cut' && !fresh.some((one) => one.service === service),
+  );
   return [
     ...fresh,
-    ...open.map(({ stage, ...start }) => ({
+    ...unfinishedStarts.map(({ stage, ...start }) => ({
       ...start,
       isAlone: stage === 'waiting' ? start.isAlone : stage === 'starting',
     })),
@@ -137,11 +144,11 @@ export function warnOfInterruptedStarts(
     const present = before.services.find((one) => nameOf(one) === service)?.Spec ?? {};
     const keepsTask = compareSpecs(forTasks(present), forTasks(spec), before.networks).length === 0;
     if (keepsTask && verb !== 'remove' && replicasOf(spec) !== 0) return [];
-    return cutWarning(name, volumes);
+    return describeInterruptedStart(name, volumes);
   });
 }
 
-function cutWarning(name: string, volumes: readonly string[]): string {
+function describeInterruptedStart(name: string, volumes: readonly string[]): string {
   return `this ends the first start of ${name}, so the data in ${volumes.join(' and ')} may be incomplete`;
 }
 
@@ -154,13 +161,17 @@ export async function startsBeforeRemoval(reader: Reader & Pick<DeployContext, '
     readStoredReleases(reader.session, stack),
     loadSpecAndRecords(reader.operator),
   ]);
-  const cut = (await readFirstStarts(reader, { stack, kept }, records.disks)).filter(({ stage }) => stage !== 'idle');
-  const marks = cut.flatMap(({ volumes }) =>
+  const unfinishedStarts = (await readFirstStarts(reader, { stack, kept }, records.disks)).filter(
+    ({ stage }) => stage !== 'idle',
+  );
+  const marks = unfinishedStarts.flatMap(({ volumes }) =>
     volumes.flatMap((volume) => nameIncompleteMark(records.disks, volume) ?? []),
   );
   return {
     marks: new Map(marks.map((mark) => [mark, true])),
-    warnings: cut.flatMap(({ service, volumes, stage }) => (stage === 'starting' ? cutWarning(service, volumes) : [])),
+    warnings: unfinishedStarts.flatMap(({ service, volumes, stage }) =>
+      stage === 'starting' ? describeInterruptedStart(service, volumes) : [],
+    ),
   };
 }
 

@@ -52,17 +52,17 @@ const ENDLESS_AFTER_FAILURES = 3;
 
 export function findRunningMigrations(now: StackWithTasks): readonly RunningMigration[] {
   const { stack, kept, services, tasks = [] } = now;
-  const names = migrationNames(kept);
+  const names = listMigrationNames(kept);
   return services.flatMap(({ ID, Spec }) => {
     const name = nameOf({ Spec });
     const isStep = Spec.Labels?.[ONE_COMMAND_LABEL] === stack;
     if (!isStep && !names.has(name)) return [];
-    const own = tasks.filter(({ service }) => service === ID);
-    const open = own.filter(isOpen);
-    const hasBegun = open.some(({ machine }) => machine);
+    const serviceTasks = tasks.filter(({ service }) => service === ID);
+    const unfinishedTasks = serviceTasks.filter(mayStillRun);
+    const hasBegun = unfinishedTasks.some(({ machine }) => machine);
     // A migration's task without a machine doesn't count as running, because an update replaces it. A release step's
     // task without a machine counts, because it would start beside the next release step.
-    if (isStep ? open.length === 0 : !hasBegun) return [];
+    if (isStep ? unfinishedTasks.length === 0 : !hasBegun) return [];
     const owner = shortName(isStep ? name.replace(/-once-\w+$/, '') : name, stack);
     // Without --detach, `docker service scale` would watch the service for its `monitor` period of an hour. A release
     // step that has not begun must be removed instead, because its command would otherwise wait for another task.
@@ -70,9 +70,9 @@ export function findRunningMigrations(now: StackWithTasks): readonly RunningMigr
     return {
       name,
       what: isStep ? `the release step of ${owner}` : `the migration ${owner}`,
-      needed: neededBy(owner, now),
+      needed: listNeededServices(owner, now),
       howToEnd: `To end it, run \`everswarm docker -- service ${ending}\``,
-      isEndless: isEndless(Spec, own),
+      isEndless: isEndless(Spec, serviceTasks),
     };
   });
 }
@@ -107,22 +107,22 @@ export async function warnOfCutMigrations(
 ): Promise<readonly string[]> {
   const warnings: string[] = [];
   for (const stack of new Set(stacks)) {
-    const isCut = ({ name, needed }: RunningMigration): boolean =>
+    const isInterrupted = ({ name, needed }: RunningMigration): boolean =>
       stopped.some((service) => service === name || needed.includes(shortName(service, stack)));
-    warnings.push(...(await readRunningMigrations(session, stack)).filter(isCut).map(describeCutMigration));
+    warnings.push(...(await readRunningMigrations(session, stack)).filter(isInterrupted).map(describeCutMigration));
   }
   return warnings;
 }
 
 /** Lists the full names of the migrations of the last successful deployment, and of all releases since. */
-function migrationNames(kept: readonly ReleaseRecord[]): ReadonlySet<string> {
+function listMigrationNames(kept: readonly ReleaseRecord[]): ReadonlySet<string> {
   const good = kept.findIndex(({ end, about }) => end === 'good' && about?.files !== undefined);
   const recent = good === -1 ? kept : kept.slice(0, good + 1);
   return new Set(recent.flatMap(({ about }) => about?.migrations ?? []));
 }
 
 /** Whether a task may still run. A task on a lost machine doesn't count, because Swarm never learns of its end. */
-function isOpen({ state, desired, isLost }: RunTask): boolean {
+function mayStillRun({ state, desired, isLost }: RunTask): boolean {
   if (ENDED.has(state ?? '')) return false;
   return WANTED.has(desired ?? '') || (state === 'running' && isLost === false);
 }
@@ -134,7 +134,7 @@ function isEndless(spec: ServiceSpec, tasks: readonly RunTask[]): boolean {
 }
 
 /** Lists the services that a migration needs. Without `depends_on`, any service with a disk may be its database. */
-function neededBy(owner: string, { stack, kept, services }: StackWithTasks): readonly string[] {
+function listNeededServices(owner: string, { stack, kept, services }: StackWithTasks): readonly string[] {
   const order = kept.find(({ about }) => about?.order && about.from === undefined)?.about?.order;
   const reached = [...reachedFrom(serviceNeedsOf(order), [owner])];
   const stores = services
@@ -151,11 +151,13 @@ export function cutRunWarnings(
   const { stack, services } = before;
   const migrations = findRunningMigrations(before);
   return changes.flatMap(({ kind, name }) => {
-    const whole = `${stack}_${name}`;
-    const spec = services.find((one) => nameOf(one) === whole)?.Spec;
+    const fullName = `${stack}_${name}`;
+    const spec = services.find((one) => nameOf(one) === fullName)?.Spec;
     if (kind !== 'service' || spec === undefined) return [];
-    const migration = migrations.find((one) => one.name === whole);
-    const isCut = migration?.isEndless ?? (runsOnce(spec) && hasServed(before, whole));
-    return isCut ? `${name} still runs, and this ends it. If it is a migration, half of it can harm the data` : [];
+    const migration = migrations.find((one) => one.name === fullName);
+    const isInterrupted = migration?.isEndless ?? (runsOnce(spec) && hasServed(before, fullName));
+    return isInterrupted
+      ? `${name} still runs, and this ends it. If it is a migration, half of it can harm the data`
+      : [];
   });
 }

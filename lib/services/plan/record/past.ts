@@ -1,5 +1,6 @@
 /**
- * What a command finds out about the stack's earlier releases, and which of those facts it stores in its own release.
+ * The result of `readPast`: what a command has found out about the stack's earlier releases. The field `forRelease` has
+ * the facts that the command passes on in the record of its own release.
  */
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import { type StackPlan, writtenServices } from '../../model/stack-plan.ts';
@@ -38,9 +39,9 @@ export async function readPast(
   const volumes = listDiskVolumes(specs);
   const hasSteps =
     listSucceededSteps(before).length > 0 || specs.some((spec) => hasReleaseStep(spec) || runsOnce(spec));
-  const read = volumes.length > 0 && hasSteps ? await lookups.readVolumes() : undefined;
-  const facts: StepDiskFacts = read ?? { records: records ?? new Map(), disks: [] };
-  const runs = read === undefined ? [] : [...listPresentRuns(before, facts)];
+  const volumeFacts = volumes.length > 0 && hasSteps ? await lookups.readVolumes() : undefined;
+  const facts: StepDiskFacts = volumeFacts ?? { records: records ?? new Map(), disks: [] };
+  const runs = volumeFacts === undefined ? [] : [...listPresentRuns(before, facts)];
 
   const cut = starts.flatMap((start) => (start.stage === 'cut' ? start.volumes : []));
   const incomplete = planIncompleteMarks({ volumes, cut }, before, { records, skip: intent.skip });

@@ -23,8 +23,8 @@ interface RunOptions extends Pick<DeployOptions, 'skip' | 'rerun'> {
  * from now on also count for a restored disk
  * @throws OperateError `UnknownService`
  */
-export async function planRuns(deployment: DeployContext, plan: StackPlan, wishes: RunOptions) {
-  const { past, skip, rerun = [], order = NO_ORDER } = wishes;
+export async function planRuns(deployment: DeployContext, plan: StackPlan, options: RunOptions) {
+  const { past, skip, rerun = [], order = NO_ORDER } = options;
   const { stack, before, unchanged } = plan;
   const { facts, forRelease } = past;
   const chosen = rerun.map((name) => shortName(name, stack));
@@ -33,30 +33,36 @@ export async function planRuns(deployment: DeployContext, plan: StackPlan, wishe
     ...finished.filter((name) => unchanged.includes(name)),
     ...listStartedSteps(plan, order).map(({ name }) => name),
   ];
-  const wrong = chosen.find((name) => !steps.includes(name));
-  if (wrong !== undefined) {
-    const found = `--rerun names "${wrong}", which is no finished migration of ${stack}, and has no release step`;
+  const unknownName = chosen.find((name) => !steps.includes(name));
+  if (unknownName !== undefined) {
+    const found = `--rerun names "${unknownName}", which is no finished migration of ${stack}, and has no release step`;
     throw new OperateError(
       'UnknownService',
       found,
       steps.length > 0 ? `Use one of: ${steps.join(', ')}.` : 'Leave it out.',
     );
   }
-  const all = await readRestoredSteps(deployment, before, { runs: forRelease.runs, facts, needs: order.needs });
+  const restoredSteps = await readRestoredSteps(deployment, before, {
+    runs: forRelease.runs,
+    facts,
+    needs: order.needs,
+  });
   const isAccepted = ({ work, volume }: RestoredStep) =>
     work === 'present' || (work === 'unknown' && skip.includes(volume));
   const again = new Map(chosen.map((name) => [name, 'because of --rerun']));
-  for (const { name, volume, work } of all) {
+  for (const { name, volume, work } of restoredSteps) {
     if (work === 'missing' && unchanged.includes(name))
       again.set(name, `because ${volume} was restored, and this has not run on the restored data`);
   }
-  const idle = all.filter(({ name }) => unchanged.includes(name) && !again.has(name));
-  const open = idle.filter((one) => !isAccepted(one));
+  const idle = restoredSteps.filter(({ name }) => unchanged.includes(name) && !again.has(name));
+  const undecidedSteps = idle.filter((one) => !isAccepted(one));
   return {
     again,
     warnings: [
-      ...[...Map.groupBy(open, ({ volume }) => volume)].map(([volume, some]) => unknownWarning(volume, some)),
-      ...copyWarnings(plan, wishes),
+      ...[...Map.groupBy(undecidedSteps, ({ volume }) => volume)].map(([volume, some]) =>
+        describeUnknownWork(volume, some),
+      ),
+      ...warnOfRepeatedSteps(plan, options),
     ],
     accepted: idle.filter(isAccepted).map(
       ({ spec, volume }): StepRun => ({
@@ -68,7 +74,7 @@ export async function planRuns(deployment: DeployContext, plan: StackPlan, wishe
   };
 }
 
-function unknownWarning(volume: string, steps: readonly RestoredStep[]): string {
+function describeUnknownWork(volume: string, steps: readonly RestoredStep[]): string {
   const names = steps.map(({ name, spec }) => (hasReleaseStep(spec) ? `the release step of ${name}` : name));
   return (
     `${volume} was restored, and it is unknown whether its data needs ${names.join(' or ')}. ` +
@@ -78,7 +84,7 @@ function unknownWarning(volume: string, steps: readonly RestoredStep[]): string 
 }
 
 /** Warns that a new stack on restored data repeats its migrations, because Swarm runs each service that it creates. */
-function copyWarnings(plan: StackPlan, { past: { volumes, facts }, order }: RunOptions): readonly string[] {
+function warnOfRepeatedSteps(plan: StackPlan, { past: { volumes, facts }, order }: RunOptions): readonly string[] {
   const added = listStartedSteps(plan, order).flatMap(({ verb, name }) => (verb === 'add' ? name : []));
   const isCopy = (volume: string): boolean =>
     facts.orders?.get(volume)?.what === 'restore' ||

@@ -99,13 +99,16 @@ export function listPresentRuns(now: StackNow, facts: StepDiskFacts): readonly S
   const steps = listSucceededSteps(now);
   const present = currentDiskIdsOf(listDiskVolumes(now.services.map(({ Spec }) => Spec)), facts);
   return now.services.flatMap((service) => {
-    const own = recorded
+    const serviceRuns = recorded
       .filter((run) => isRunOf(run, service.Spec))
       .flatMap((run) => withPresentResult(run, { service, hasSucceeded: steps.includes(service) }, now));
-    if (own.length === 0) return steps.includes(service) ? [unrecordedRun(service, present, facts)] : [];
-    // A volume that was added after a migration ran counts as already migrated.
-    const later = Object.entries(present).filter(([volume]) => !own.some(({ disks }) => volume in disks));
-    const first = Map.groupBy(own, ({ disks }) => JSON.stringify(Object.keys(present).map((volume) => disks[volume])));
+    if (serviceRuns.length === 0) return steps.includes(service) ? [createMissingRun(service, present, facts)] : [];
+    // The volumes that were added to the stack after the migration ran are added to the record of that run. Otherwise
+    // their disks would look like restored disks that lack the migration's work.
+    const later = Object.entries(present).filter(([volume]) => !serviceRuns.some(({ disks }) => volume in disks));
+    const first = Map.groupBy(serviceRuns, ({ disks }) =>
+      JSON.stringify(Object.keys(present).map((volume) => disks[volume])),
+    );
     return [...first.values()].flatMap(([run]) =>
       run ? { ...run, disks: { ...Object.fromEntries(later), ...run.disks } } : [],
     );
@@ -130,10 +133,11 @@ function withPresentResult(
 }
 
 /**
- * Creates the record for a migration or release step that an earlier version of Everswarm ran. The time of that run is
- * unknown, and it doesn't count for a disk that was restored since.
+ * Creates the missing record of a run, for a migration or release step that an earlier version of Everswarm ran without
+ * recording it. The time of the run is unknown. The record covers the present disks, except those that were restored
+ * after the service's last update.
  */
-function unrecordedRun({ Spec, UpdatedAt }: Service, present: StepRun['disks'], facts: StepDiskFacts): StepRun {
+function createMissingRun({ Spec, UpdatedAt }: Service, present: StepRun['disks'], facts: StepDiskFacts): StepRun {
   const isNewer = (id: string): boolean =>
     facts.disks.some((disk) => disk.id === id && disk.isRestored && (disk.createdAt ?? 0) > Date.parse(UpdatedAt));
   const disks = Object.fromEntries(Object.entries(present).map(([volume, id]) => [volume, isNewer(id) ? '' : id]));

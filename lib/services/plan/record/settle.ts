@@ -1,4 +1,7 @@
-/** Decides later whether a release's version works, if the release's own command never saw it serving. */
+/**
+ * Finds out afterwards whether a release has worked. This is needed if the command that deployed the release ended
+ * without seeing the services run, for example because of `--no-wait` or Ctrl-C.
+ */
 import { nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { SIDE_WORK_MS } from '../../model/side-work.ts';
 import type { StackNow } from '../../model/stack-plan.ts';
@@ -22,7 +25,10 @@ export interface RunningVersion {
   readonly specs: readonly ServiceSpec[];
   /** True if a command has seen this version fail, so that a stricter check is needed to call it working. */
   readonly hasFailed: boolean;
-  /** How long to wait for the version's URLs to answer, in milliseconds. `undefined` means no limit. */
+  /**
+   * How long the check waits for the URLs of the released services to answer, in milliseconds. `undefined` means no
+   * limit.
+   */
   readonly timeout: number | undefined;
 }
 
@@ -35,8 +41,8 @@ export interface Settlement extends LateVerdicts {
 }
 
 /**
- * Finds out whether earlier releases with an unknown result have worked or failed. Requests are made only for such
- * releases, and a rollback makes none for the failed version that it leaves.
+ * Finds out whether the earlier releases that are not known to have worked have in fact worked or failed. If there is
+ * no such release, no request is made. A rollback doesn't check the current release again if that release has failed.
  */
 export async function settleEarlierReleases(
   deployment: DeployContext,
@@ -50,44 +56,47 @@ export async function settleEarlierReleases(
   );
   if (doubted.length === 0) return {};
   const { kept, isBusy, ...ids } = await readStoredReleases(deployment.session, now.stack, true);
-  const specsOf = (release: NumberedRelease): readonly ServiceSpec[] => {
+  const listComparedSpecs = (release: NumberedRelease): readonly ServiceSpec[] => {
     const asked = unpackAskedSpecs(kept.find(({ name }) => name === release.name)).map((spec) =>
       withCurrentObjectIds(spec, ids),
     );
-    // Only services that keep running are compared, because a rollback leaves one-off services such as migrations
-    // alone, and a later release may have replaced them.
+    // For an older release, and for a rollback, only the services that keep running are compared with the Swarm.
+    // One-off services such as migrations are left out, because a rollback doesn't touch them, and a later release may
+    // have replaced them.
     if (release !== standing || release.about?.from !== undefined) return asked.filter(staysUp);
     // An earlier version of Everswarm has not recorded which services its release deployed, so the running services
     // stand in for them.
     return asked.length === 0 && release.end === 'unjudged' ? now.services.map(({ Spec }) => Spec) : asked;
   };
-  const running = doubted.find((one) => isInForce(specsOf(one), now) && (one !== standing || hasMigrated(one, now)));
-  const verdictOn = async (release: NumberedRelease): Promise<VersionVerdict> => {
-    const specs = specsOf(release);
-    if (specs.some((spec) => fails(spec, release, now))) return 'failed';
+  const running = doubted.find(
+    (one) => isInForce(listComparedSpecs(one), now) && (one !== standing || hasMigrated(one, now)),
+  );
+  const judgeRelease = async (release: NumberedRelease): Promise<VersionVerdict> => {
+    const specs = listComparedSpecs(release);
+    if (specs.some((spec) => hasServiceFailed(spec, release, now))) return 'failed';
     const isUnderWay = isBusy && release.isOpen && release === history[0];
     if (release !== running || isUnderWay) return 'unknown';
     const timeout = isRollback ? SIDE_WORK_MS : undefined;
     return await probe(deployment, { stack: now.stack, specs, timeout, hasFailed: release.verdict === 'failed' });
   };
-  const found: { settles?: number; blames?: number } = {};
+  const verdicts: { settles?: number; blames?: number } = {};
   for (const release of doubted.filter((one) => one === standing || one === running)) {
-    const verdict = await verdictOn(release);
-    if (verdict === 'served') found.settles = release.number;
-    if (verdict === 'failed' && release.verdict === 'unknown') found.blames ??= release.number;
+    const verdict = await judgeRelease(release);
+    if (verdict === 'served') verdicts.settles = release.number;
+    if (verdict === 'failed' && release.verdict === 'unknown') verdicts.blames ??= release.number;
   }
-  return { ...found, isWhole: running === standing };
+  return { ...verdicts, isWhole: running === standing };
 }
 
 /**
- * Lists the releases that are not known to have worked, the newest first: the current release, and those that may still
- * run because their successors have failed.
+ * Lists the releases that are not known to have worked and that may still be running, the newest first. These are the
+ * current release, and the releases whose successors have failed.
  */
 function listDoubtedReleases(history: readonly NumberedRelease[]): readonly NumberedRelease[] {
-  const own = history.filter((one) => !one.about?.isByHand && !isBlindReturn(history, one));
-  const { number: served = 0 } = own.find(({ verdict }) => verdict === 'served') ?? {};
+  const deployments = history.filter((one) => !one.about?.isByHand && !isBlindReturn(history, one));
+  const { number: served = 0 } = deployments.find(({ verdict }) => verdict === 'served') ?? {};
   const replaced = history.flatMap(({ about }) => (about?.hasSpecs ? [] : (about?.replaces ?? [])));
-  return own.filter(
+  return deployments.filter(
     (one) => one.number > served && (one === findStandingRelease(history) || replaced.includes(one.number)),
   );
 }
@@ -103,7 +112,7 @@ function hasMigrated({ about }: NumberedRelease, { stack, conditions }: StackNow
 }
 
 /** Whether the tasks of a service that a release has deployed fail, or Swarm has rolled the service back. */
-function fails(spec: ServiceSpec, { about, beganAt }: NumberedRelease, now: StackNow): boolean {
+function hasServiceFailed(spec: ServiceSpec, { about, beganAt }: NumberedRelease, now: StackNow): boolean {
   const service = now.services.find((one) => nameOf(one) === spec.Name);
   if (service === undefined) return false;
   const isWritten = isInForce([spec], now);

@@ -25,8 +25,8 @@ export function servicesWithDisks(
 }
 
 /**
- * Selects the usable snapshots that were taken by the releases that a rollback undoes, sorted by volume and then the
- * newest first.
+ * Selects the snapshots that `rollback --restore` can use: those that were taken before the releases that are rolled
+ * back, and that have not failed. They are sorted by volume, and then the newest first.
  */
 export function listUndoneSnapshots(
   { undone }: Pick<RollbackTarget, 'undone'>,
@@ -65,9 +65,9 @@ export async function readRestoreOffers(
   );
   const exact = findSkippedRelease(target) === undefined ? choice : { ...choice, to: targetNumberOf(target) };
   const migrated = listMigratedVolumes(target);
-  const hasSuspect = snapshots.some(({ volume }) => migrated.includes(volume));
+  const hasMigratedVolume = snapshots.some(({ volume }) => migrated.includes(volume));
   const offers = snapshots.map(({ volume, takenAt }) => {
-    const isUnlikely = hasSuspect && !migrated.includes(volume);
+    const isUnlikely = hasMigratedVolume && !migrated.includes(volume);
     return { volume, command: formatRollbackCommand(exact, [volume]), takenAt, isUnlikely };
   });
   return offers.toSorted((a, b) => Number(a.isUnlikely) - Number(b.isUnlikely));
@@ -84,7 +84,8 @@ function listMigratedVolumes({ stack, history, undone, services }: RollbackTarge
     const steps = unpackAskedSpecs(release).flatMap((spec) => (hasReleaseStep(spec) ? (spec.Name ?? []) : []));
     const starts = [...migrations, ...steps].map((name) => shortName(name, stack));
     const reached = reachedFrom(serviceNeedsOf(order), starts);
-    // Without `depends_on`, any service with a disk may be the database.
+    // If the migrations have no `depends_on`, any service with a disk may be their database, so no volume is singled
+    // out.
     if (reached.size === starts.length) return [];
     const users = services.filter(({ spec }) => reached.has(shortName(spec.Name ?? '', stack)));
     return volumesOf(users.map(({ spec }) => outlineOf(spec)));

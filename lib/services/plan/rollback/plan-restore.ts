@@ -34,7 +34,7 @@ export async function planRestore(
   }: TargetChoice & { readonly volumes: readonly string[]; readonly backups?: readonly string[] | undefined },
 ): Promise<readonly VolumeReturn[]> {
   if (volumes.length === 0) return [];
-  if (!volumes.every((volume) => continuedRun(target, volume))) refuseOlderData(target, choice, volumes);
+  if (!volumes.every((volume) => findContinuedAttempt(target, volume))) refuseOlderData(target, choice, volumes);
   await refuseWithoutOrders(operator);
   const [situation, { services }] = await Promise.all([readDiskSituation(operator), readSwarmInventory(session)]);
   const { cluster } = situation;
@@ -42,13 +42,13 @@ export async function planRestore(
   const usable = listUndoneSnapshots(target, situation.snapshots).filter(({ volume }) => volumes.includes(volume));
   refuseBackups(backups, usable);
   const returns = volumes.map((volume): VolumeReturn => {
-    const own = usable.filter((one) => one.volume === volume);
+    const volumeSnapshots = usable.filter((one) => one.volume === volume);
     const snapshot =
-      own.find(({ id }) => backups.includes(id)) ??
-      own.find(({ id }) => id === continuedRun(target, volume)?.backups?.[volume]) ??
-      own.find((one) => hasReturned(situation, target, one)) ??
+      volumeSnapshots.find(({ id }) => backups.includes(id)) ??
+      volumeSnapshots.find(({ id }) => id === findContinuedAttempt(target, volume)?.backups?.[volume]) ??
+      volumeSnapshots.find((one) => hasReturned(situation, target, one)) ??
       snapshots.get(volume);
-    if (snapshot === undefined) throw noSnapshot(target.stack, volume, [...snapshots.keys()]);
+    if (snapshot === undefined) throw createNoSnapshotError(target.stack, volume, [...snapshots.keys()]);
     refuseUnreadable(cluster.records, VOLUME_RECORD_KINDS, volume);
     const order = openOrder(cluster.records, volume);
     if (order?.what === 'restore' && order.snapshotId === snapshot.id)
@@ -63,7 +63,7 @@ export async function planRestore(
       snapshot,
       stage: 'new',
       steps,
-      others: own.filter((one) => one !== snapshot),
+      others: volumeSnapshots.filter((one) => one !== snapshot),
       order: { what: 'restore', volume, home: home.logicalId, snapshotId: snapshot.id },
       diskId: diskRecordOf(cluster, volume)?.diskId ?? '',
       warnings: [...warnIfSnapshotIsLate(target, snapshot), ...warnOfAbsentMachine(cluster, home)],
@@ -87,12 +87,15 @@ export function hasReturned(
   { id, volume }: DiskSnapshot,
 ): boolean {
   const present = diskById(cluster, diskRecordOf(cluster, volume)?.diskId);
-  const replaced = earlierRun(target, volume)?.about?.replacedDisks?.[volume];
+  const replaced = findEarlierAttempt(target, volume)?.about?.replacedDisks?.[volume];
   return replaced !== undefined && present?.snapshotId === id && present.id !== replaced;
 }
 
-/** The last run of this rollback that has begun to restore the volume, unless other code was deployed since. */
-function earlierRun({ history, holder }: Pick<RollbackTarget, 'history' | 'holder'>, volume: string) {
+/**
+ * Finds the newest earlier release that was a rollback to the same target and has begun to restore this volume. Returns
+ * `undefined` if another version of the app was deployed after that release.
+ */
+function findEarlierAttempt({ history, holder }: Pick<RollbackTarget, 'history' | 'holder'>, volume: string) {
   for (const release of history) {
     const { about } = release;
     if (about?.from !== holder.number && !about?.isSame) return undefined;
@@ -102,23 +105,23 @@ function earlierRun({ history, holder }: Pick<RollbackTarget, 'history' | 'holde
 }
 
 /**
- * Finds the earlier run of this rollback whose choice of a snapshot still counts. An unfinished run passes its choice
- * on only to the same command.
+ * Finds the earlier attempt of this rollback whose snapshot for the volume must be used again. If that attempt was
+ * interrupted, its snapshot is used again only if the user repeats the same command.
  */
-function continuedRun(target: RollbackTarget, volume: string) {
-  const run = earlierRun(target, volume);
+function findContinuedAttempt(target: RollbackTarget, volume: string) {
+  const run = findEarlierAttempt(target, volume);
   return run?.isCutShort && !target.isResumed ? undefined : run?.about;
 }
 
 function refuseBackups(ids: readonly string[], usable: readonly DiskSnapshot[]): void {
   const volumeOf = (id: string) => usable.find((one) => one.id === id)?.volume;
-  const wrong = ids.find((id) =>
+  const invalidId = ids.find((id) =>
     ids.some((other) => !volumeOf(id) || (other !== id && volumeOf(other) === volumeOf(id))),
   );
-  if (wrong === undefined) return;
-  const found = volumeOf(wrong)
-    ? `two snapshots of ${volumeOf(wrong)}`
-    : `"${wrong}", which is not a snapshot of these volumes from before a release that this rollback undoes`;
+  if (invalidId === undefined) return;
+  const found = volumeOf(invalidId)
+    ? `two snapshots of ${volumeOf(invalidId)}`
+    : `"${invalidId}", which is not a snapshot of these volumes from before a release that this rollback undoes`;
   const all = usable.map(({ id, volume, release }) => `${id} (${volume} before release ${release?.number})`);
   throw new OperateError(
     'NoBackup',
@@ -146,14 +149,14 @@ function warnIfSnapshotIsLate(
   ];
 }
 
-function noSnapshot(stack: string, volume: string, others: readonly string[]): OperateError {
-  const meant = others.includes(`${stack}_${volume}`) ? `${stack}_${volume}` : suggest(volume, others);
+function createNoSnapshotError(stack: string, volume: string, others: readonly string[]): OperateError {
+  const suggestion = others.includes(`${stack}_${volume}`) ? `${stack}_${volume}` : suggest(volume, others);
   const rest = others.length === 0 ? '' : `These volumes have one: ${others.join(', ')}. `;
   return new OperateError(
     'NoBackup',
     `"${volume}" has no snapshot from before the releases that this rollback undoes`,
-    meant === undefined
+    suggestion === undefined
       ? `Nothing has changed. ${rest}To use a backup, first roll the code back, then run \`everswarm volumes restore\`.`
-      : `Did you mean ${meant}?`,
+      : `Did you mean ${suggestion}?`,
   );
 }

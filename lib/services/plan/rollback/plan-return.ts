@@ -61,22 +61,22 @@ export async function planReturn(
   const services = Object.fromEntries(target.services.map(({ spec }) => [short(spec), { image: imageOf(spec) }]));
   const compose = JSON.stringify({ version: FALLBACK_COMPOSE_VERSION, services });
   const answer = await askForPlan(session, { stack, compose, cargo: new Map(), prune: true });
-  if (answer.exitCode !== 0) throw noWayBack(stack, [readDockerFailure(answer)]);
+  if (answer.exitCode !== 0) throw createNoWayBackError(stack, [readDockerFailure(answer)]);
   const kept = new Map(target.services.map((service) => [nameOf({ Spec: service.spec }), service]));
-  const now = classifyServices(stack, answer.services, answer.facts.tasks);
+  const conditions = classifyServices(stack, answer.services, answer.facts.tasks);
   // A service that has finished by now also counts as a one-off service, which a rollback leaves alone, because a
   // migration may still have been running when its spec was stored.
   const hasEnded = (spec: ServiceSpec): boolean =>
-    now.get(short(spec)) === 'finished' && (neverRestarts(spec) || portsOf(spec).length === 0);
-  const once = target.services.filter(
+    conditions.get(short(spec)) === 'finished' && (neverRestarts(spec) || portsOf(spec).length === 0);
+  const oneOffServices = target.services.filter(
     ({ spec, isFinished }) =>
       copiedBy(spec) === undefined && (isFinished || isJob(spec) || runsOnce(spec) || hasEnded(spec)),
   );
-  const wanted = answer.writes.flatMap((write): readonly DockerWrite[] => {
+  const wantedWrites = answer.writes.flatMap((write): readonly DockerWrite[] => {
     const service = kept.get(nameOf({ Spec: write.current?.Spec ?? write.body ?? {} }));
     if (!write.path.startsWith('/services')) return [];
     if (write.method === 'DELETE') return service === undefined ? [write] : [];
-    if (service === undefined || once.includes(service)) return [];
+    if (service === undefined || oneOffServices.includes(service)) return [];
     const forced = write.current?.Spec.TaskTemplate?.ForceUpdate;
     return [
       {
@@ -90,15 +90,15 @@ export async function planReturn(
   const nameIn = ({ current, body }: DockerWrite): string => short(current?.Spec ?? body ?? {});
   const differs = ({ current }: DockerWrite, spec: ServiceSpec | null | undefined): boolean =>
     compareSpecs(current?.Spec ?? {}, spec ?? {}, networkNames(answer.known)).length > 0;
-  const own = wanted.filter((write) => {
+  const writesInScope = wantedWrites.filter((write) => {
     const name = `${stack}_${nameIn(write)}`;
     // `deploy --rollback` undoes only the services that it has changed, and skips a service that Swarm has already
     // rolled back.
     return replaced === undefined || (replaced.has(name) && differs(write, replaced.get(name)));
   });
-  const writes = own.filter((write) => !spared.has(nameIn(write)));
-  const held = own.filter((write) => !writes.includes(write) && differs(write, write.body)).map(nameIn);
-  const untouched = once.map(({ spec }) => short(spec));
+  const writes = writesInScope.filter((write) => !spared.has(nameIn(write)));
+  const held = writesInScope.filter((write) => !writes.includes(write) && differs(write, write.body)).map(nameIn);
+  const untouched = oneOffServices.map(({ spec }) => short(spec));
   // With `--restore` there is no note that one-off services stay as they are, because the restore removes some of these
   // services, and says so.
   const notes = (options.restored?.length ? [] : untouched).map((name) =>
@@ -114,7 +114,7 @@ export async function planReturn(
     ...problems.map(({ path: [, name], value, found }) => `${name}${value === undefined ? '' : `: ${value}`} ${found}`),
     ...written.flatMap((spec) => listMissingNeeds(spec, target, answer).map((lack) => `${short(spec)} needs ${lack}`)),
   ];
-  if (reasons.length > 0) throw noWayBack(stack, reasons);
+  if (reasons.length > 0) throw createNoWayBackError(stack, reasons);
   const keepsData = (spec: ServiceSpec): boolean =>
     findUnsafeMount(spec) !== undefined &&
     !mountsOf(spec).some(({ Source }) => options.restored?.includes(Source ?? ''));
@@ -129,7 +129,7 @@ export async function planReturn(
     warnings: [
       ...plan.warnings,
       ...warnings,
-      ...stopWarnings(plan),
+      ...warnOfStoppedServices(plan),
       ...held.map((name) => `${name} stays as it is, because ${spared.get(name)}`),
     ],
     held,
@@ -138,7 +138,7 @@ export async function planReturn(
   };
 }
 
-function stopWarnings({ stack, changes, before }: StackPlan): readonly string[] {
+function warnOfStoppedServices({ stack, changes, before }: StackPlan): readonly string[] {
   return changes.flatMap(({ kind, verb, name, spec = {} }) => {
     if (kind !== 'service' || !hasServed(before, `${stack}_${name}`)) return [];
     if (verb === 'remove') return `this stops ${name}, because it did not exist in that release`;
@@ -155,7 +155,7 @@ function withFormerBuild(change: StackChange): StackChange {
 
 const FORMER_BUILD = 'the build that ran then';
 
-function noWayBack(stack: string, reasons: readonly string[]): OperateError {
+function createNoWayBackError(stack: string, reasons: readonly string[]): OperateError {
   const found = `${stack} can't return to that deployment: ${reasons.join('; ')}`;
   return new OperateError('NoWayBack', found, 'Nothing has changed. Fix that, or deploy Compose files that work.');
 }
@@ -171,10 +171,11 @@ function listMissingNeeds(spec: ServiceSpec, { stack }: RollbackTarget, { known 
   const networks = networksOf(spec)
     .map((one) => one.Target ?? '')
     .flatMap((name) => (present.has(name) ? [] : [`the network ${name}`]));
-  const own = publishedPorts(spec);
+  const wantedPorts = publishedPorts(spec);
   const ports = known.ports
     .filter(
-      ({ service, published, protocol }) => !service.startsWith(`${stack}_`) && own.has(`${published}/${protocol}`),
+      ({ service, published, protocol }) =>
+        !service.startsWith(`${stack}_`) && wantedPorts.has(`${published}/${protocol}`),
     )
     .filter(({ mode, published }) => mode !== 'host' || !hostPortsOf(spec).includes(published))
     .map(({ service, published }) => `port ${published}, which ${service} has now`);

@@ -1,4 +1,7 @@
-/** Finds what a rollback must not interrupt without being asked to: a first start on a new disk, and a migration. */
+/**
+ * Finds the services that a rollback leaves as they are unless the user asks otherwise, because an interruption could
+ * harm their data: a service that is setting up a new disk, and a running migration with the services that it needs.
+ */
 import { shortName } from '../../docker/service-spec.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { readFirstStarts } from '../record/first-starts.ts';
@@ -20,7 +23,8 @@ export async function readSparedServices(
   const migrations = await readMigrations(deployment, target);
   const running = migrations.map(({ name }) => name);
   const spared = new Map<string, string>();
-  // A restore spares nothing, because newer code must stop before older data returns (Safety 35). The user is asked.
+  // A rollback that restores volumes stops even running migrations, because the newer code must stop before the older
+  // data returns (Safety 35). The user sees a warning about each of them before confirming.
   if (stopsCode)
     return {
       spared,
@@ -34,8 +38,8 @@ export async function readSparedServices(
   const starts = await readFirstStarts(deployment, { stack, kept: history }, input.cluster.diskRecords);
   for (const { service, volumes, stage } of starts) {
     if (stage === 'idle' || stage === 'cut' || volumes.some((volume) => skip.includes(volume))) continue;
-    const cut = `To interrupt that start, roll back with \`--skip ${volumes[0]}\``;
-    spared.set(shortName(service, stack), `its first start on ${volumes.join(' and ')} has not ended. ${cut}`);
+    const advice = `To interrupt that start, roll back with \`--skip ${volumes[0]}\``;
+    spared.set(shortName(service, stack), `its first start on ${volumes.join(' and ')} has not ended. ${advice}`);
   }
   const warnings = migrations.map(
     ({ what, howToEnd }) => `${what} keeps running, because half a migration can harm the data. ${howToEnd}`,

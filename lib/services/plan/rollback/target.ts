@@ -69,8 +69,8 @@ export async function readRollbackTarget(session: ManagerSession, choice: Target
   const target = chooseRollbackTarget(previous, choice);
   if (target !== undefined) return target;
   const history = numberReleases(previous.kept);
-  if (to !== undefined && history.length > 0) throw noRelease(stack, history, to);
-  throw await noTarget(session, stack, waysWithServices(history).length);
+  if (to !== undefined && history.length > 0) throw createNoReleaseError(stack, history, to);
+  throw await createNoTargetError(session, stack, listUndoableReleases(history).length);
 }
 
 /** Chooses a rollback's target among the stored releases. Returns `undefined` if none has the chosen specs. */
@@ -80,8 +80,8 @@ export function chooseRollbackTarget(
 ): RollbackTarget | undefined {
   const history = numberReleases(kept, found);
   const resumed = findResumedHolder(history, { stack, earlier, to });
-  const ways = waysWithServices(history);
-  const holder = resumed ?? (to === undefined ? ways[earlier ? 1 : 0] : findHolderRelease(history, to));
+  const undoableReleases = listUndoableReleases(history);
+  const holder = resumed ?? (to === undefined ? undoableReleases[earlier ? 1 : 0] : findHolderRelease(history, to));
   const before = holder === undefined ? [] : unpackPreviousServices(holder);
   if (holder === undefined || before.length === 0) return undefined;
   const release =
@@ -90,8 +90,8 @@ export function chooseRollbackTarget(
     spec,
     isFinished: before.some((one) => one.spec.Name === spec.Name && one.isFinished),
   }));
-  // Adds the services that ran then, but that the release doesn't list: they were not in its Compose files, or an
-  // earlier version of Everswarm didn't record them.
+  // The rollback also returns to the services that ran beside the target release, but that its record doesn't list.
+  // They were not in its Compose files, or an earlier version of Everswarm didn't record them.
   const services = [...asked, ...before.filter((one) => !asked.some(({ spec }) => spec.Name === one.spec.Name))];
   const later = history.filter(({ number }) => number >= holder.number);
   return {
@@ -104,11 +104,14 @@ export function chooseRollbackTarget(
     harmless: listHarmlessReleases(later, before),
     undone: later.flatMap(({ about }) => about?.id ?? []).toReversed(),
     isResumed: resumed !== undefined,
-    earlier: to === undefined && !earlier ? ways[1] : undefined,
+    earlier: to === undefined && !earlier ? undoableReleases[1] : undefined,
   };
 }
 
-/** The newest deployment or rollback, if it is a rollback without a result. `restart` and `scale` don't end it. */
+/**
+ * Returns the stack's newest release if it is a rollback that has neither succeeded nor failed. Later releases of
+ * `restart` and `scale` are skipped, because they don't finish or replace that rollback.
+ */
 export function findUnfinishedRollback(history: readonly NumberedRelease[]): NumberedRelease | undefined {
   const newest = history.find(({ about }) => !about?.isByHand);
   return newest && isUnfinishedRollback(newest) ? newest : undefined;
@@ -120,8 +123,9 @@ export function targetChoiceOf(stack: string, { about }: NumberedRelease): Targe
 }
 
 /**
- * If this command repeats an unfinished rollback, finds the release that stores the version to which that rollback was
- * returning. That version stays the same, even if releases have since turned out to work or to fail.
+ * If the user repeats the command of an unfinished rollback, finds the release that stores the specs to which that
+ * rollback was returning. The repeated command keeps that target, even if other releases have since turned out to work
+ * or to fail.
  */
 function findResumedHolder(history: readonly NumberedRelease[], choice: TargetChoice): NumberedRelease | undefined {
   const unfinished = findUnfinishedRollback(history);
@@ -132,9 +136,12 @@ function findResumedHolder(history: readonly NumberedRelease[], choice: TargetCh
   return holder && verdictOnReplacedVersion(history, holder) !== 'failed' ? holder : undefined;
 }
 
-/** The command that returns to the newest good release before a target; `undefined` if the Swarm keeps none. */
+/**
+ * Formats the `everswarm rollback --to` command for the newest working release that is older than this target. Returns
+ * `undefined` if the Swarm no longer has the specs of such a release.
+ */
 export function suggestFurtherRollback({ stack, history, holder }: RollbackTarget): string | undefined {
-  const older = waysWithServices(history).find(({ number }) => number < holder.number);
+  const older = listUndoableReleases(history).find(({ number }) => number < holder.number);
   const to = older && findReplacedRelease(history, older)?.number;
   return to !== undefined && findHolderRelease(history, to) ? formatRollbackCommand({ stack, to }, []) : undefined;
 }
@@ -144,8 +151,10 @@ function listHarmlessReleases(undone: readonly NumberedRelease[], before: readon
   const end = all.findIndex((release, index) => {
     const next = all[index + 1];
     if (next === undefined || (release.verdict === 'served' && release.about?.from === undefined)) return true;
-    const left = unpackPreviousServices(next);
-    return !before.every(({ spec, isFinished }) => isFinished || left.some((one) => isSameVersion(one.spec, spec)));
+    const specsAfterwards = unpackPreviousServices(next);
+    return !before.every(
+      ({ spec, isFinished }) => isFinished || specsAfterwards.some((one) => isSameVersion(one.spec, spec)),
+    );
   });
   return all.slice(0, end).flatMap(({ about }) => about?.id ?? []);
 }
@@ -159,15 +168,15 @@ export function asksForSame(a: NumberedRelease, b: NumberedRelease): boolean {
 /**
  * Lists the releases that a rollback can undo. A stack's first deployment is left out, because nothing ran before it.
  */
-function waysWithServices(history: readonly NumberedRelease[]): readonly NumberedRelease[] {
+function listUndoableReleases(history: readonly NumberedRelease[]): readonly NumberedRelease[] {
   return listRollbackHolders(history).filter(
     (one) => unpackPreviousServices(one).length > 0 && !isDeployedAgain(history, one),
   );
 }
 
 /**
- * Whether a person has answered an unfinished rollback by deploying the interrupted version again. That deployment
- * counts as no new version.
+ * Whether `holder` is an unfinished rollback, after which the user has deployed the very version that the rollback was
+ * leaving. Such a deployment doesn't count as a new version that can be rolled back.
  */
 function isDeployedAgain(history: readonly NumberedRelease[], holder: NumberedRelease): boolean {
   const interrupted = isUnfinishedRollback(holder) ? findReplacedRelease(history, holder) : undefined;
@@ -177,7 +186,7 @@ function isDeployedAgain(history: readonly NumberedRelease[], holder: NumberedRe
     .some((deployment) => asksForSame(deployment, interrupted));
 }
 
-function noRelease(stack: string, history: readonly NumberedRelease[], to: number): OperateError {
+function createNoReleaseError(stack: string, history: readonly NumberedRelease[], to: number): OperateError {
   const { end, verdict } = history.find(({ number }) => number === to) ?? {};
   const good = history
     .filter((one) => !one.about?.isByHand && one.verdict === 'served' && findHolderRelease(history, one.number))
@@ -195,7 +204,7 @@ function noRelease(stack: string, history: readonly NumberedRelease[], to: numbe
   );
 }
 
-async function noTarget(session: ManagerSession, stack: string, count: number): Promise<Error> {
+async function createNoTargetError(session: ManagerSession, stack: string, count: number): Promise<Error> {
   if (count > 0) {
     const remedy = `Without --earlier, ${stack} returns to that deployment.`;
     return new OperateError('NoWayBack', `the Swarm keeps only one earlier deployment of ${stack}`, remedy);
@@ -205,8 +214,8 @@ async function noTarget(session: ManagerSession, stack: string, count: number): 
     const remedy = 'A rollback is possible once `everswarm deploy` has changed a running stack.';
     return new OperateError('NoWayBack', `${stack} has no previous deployment`, remedy);
   }
-  const meant = suggest(stack, stacks);
+  const suggestion = suggest(stack, stacks);
   const remedy = `Use a number that \`everswarm cluster history\` shows, or a stack: ${stacks.join(', ') || 'there is none'}.`;
   const found = `"${stack}" is not a version number, and no stack has this name`;
-  return new OperateError('UnknownTarget', found, meant === undefined ? remedy : `Did you mean ${meant}?`);
+  return new OperateError('UnknownTarget', found, suggestion === undefined ? remedy : `Did you mean ${suggestion}?`);
 }

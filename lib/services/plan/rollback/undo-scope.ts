@@ -9,7 +9,7 @@ import { type KeptService, unpackAskedSpecs, unpackPreviousServices } from '../r
 
 /** What the automatic rollback of `deploy --rollback` knows about the failed deployment. */
 export interface FailedWrites {
-  /** The stack as the deployment's plan saw it. */
+  /** The stack's services and releases as they were when the failed deployment was planned. */
   readonly before: StackNow;
   readonly changes: readonly ServiceChange[];
 }
@@ -32,13 +32,15 @@ export interface UndoScope {
  */
 export function findUndoScope(failed: FailedWrites, firstRun: NumberedRelease, isRepeated: boolean): UndoScope {
   const { before, changes } = failed;
-  const own = changes.map(({ name, replaced }) => [name, replaced] as const);
-  const replaced = new Map([...own, ...(isRepeated ? inferEarlierWrites(firstRun, before) : [])]);
+  const replacedByThisRun = changes.map(({ name, replaced }) => [name, replaced] as const);
+  const replaced = new Map([...replacedByThisRun, ...(isRepeated ? inferEarlierWrites(firstRun, before) : [])]);
   const recorded = unpackPreviousServices(firstRun);
   const services = recorded.map((service) => {
     const name = nameOf({ Spec: service.spec });
     const spec = replaced.get(name);
-    // The release recorded the stack before its first write. Swarm may have rolled a service back since then.
+    // Usually a service returns to the spec that the release stored before its first change. But Swarm may have rolled
+    // the service back between that moment and the update. The service then returns to the spec that the update really
+    // replaced.
     const isAsPlanned = spec === undefined || (!isRepeated && isSame(spec, findService(before, name)?.Spec, before));
     return isAsPlanned ? service : { ...service, spec: withNamedNetworks(spec, before.networks) };
   });
@@ -59,11 +61,12 @@ function inferEarlierWrites(firstRun: NumberedRelease, now: StackNow): ReplacedS
     const wasPlanned = wanted === undefined ? present === undefined : !isSame(former, wanted, now);
     const isRolledBack = present?.UpdateStatus?.State?.startsWith('rollback') === true;
     if (!wasPlanned || isRolledBack || isSame(former, present?.Spec, now)) continue;
-    // If the service's previous image is neither the recorded nor the deployed image, Swarm had rolled the recorded
-    // spec back before the interrupted command changed the service.
+    // Swarm's `PreviousSpec` shows what the interrupted command really replaced. If its image is neither the stored nor
+    // the newly deployed one, Swarm had already rolled the stored spec back, so the service returns to `PreviousSpec`
+    // instead.
     const previous = present?.PreviousSpec;
-    const isThird = previous && former && ![former, wanted].map(imageOf).includes(imageOf(previous));
-    replaced.set(name, isThird ? previous : former);
+    const hasOtherImage = previous && former && ![former, wanted].map(imageOf).includes(imageOf(previous));
+    replaced.set(name, hasOtherImage ? previous : former);
   }
   return replaced;
 }

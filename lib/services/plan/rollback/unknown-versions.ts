@@ -1,4 +1,7 @@
-/** What a rollback says about versions that no command has seen serving or failing. */
+/**
+ * The warnings and refusals of a rollback that concern releases with an unknown result: no command has seen their
+ * services work or fail.
+ */
 import { OperateError } from '../../../operate/errors.ts';
 import {
   findHolderRelease,
@@ -17,7 +20,8 @@ export function findSkippedRelease({ history, holder, harmless }: RollbackTarget
   return undone.find((release) => {
     const { number, about, verdict } = release;
     if (verdict !== 'unknown' || about === undefined || about.isSame || harmless.includes(about.id)) return false;
-    // A release that an earlier version of Everswarm replaced is ignored, so that old histories keep their targets.
+    // A release doesn't count as skipped if an earlier version of Everswarm deployed the release after it, so that a
+    // rollback in such an old history behaves as it did before.
     if (findSuccessorRelease(history, number)?.about?.command === undefined) return false;
     const later = undone.filter((one) => one.number > number);
     const isJudgedLater = later.some(
@@ -46,8 +50,8 @@ export function warnOfUnknownVersions(target: RollbackTarget, { stack, to }: Tar
 }
 
 /**
- * Refuses a restore that would lose the data of a skipped version which may have served, unless `--to` names the
- * target.
+ * Refuses `rollback --restore` if it would skip a release that may have worked, because all data that was written while
+ * that release ran would be lost. The user can still do that by naming the target with `--to`.
  * @throws OperateError `NoWayBack`
  */
 export function refuseOlderData(target: RollbackTarget, { stack, to }: TargetChoice, volumes: readonly string[]): void {

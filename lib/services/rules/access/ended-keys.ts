@@ -14,8 +14,8 @@ export function findValidKey(key: string | undefined, versions: readonly StackVe
   for (const [index, { older, newer }] of changes.entries()) {
     const replacements = findReplacements(key, older, newer);
     if (replacements.length > 0) {
-      // If one service kept the access key while another service changed it, the old and the new key belong to
-      // different people, so the new key must not stand in for the old key.
+      // A new access key stands in for the old key only if it has replaced that key on all services. If one service
+      // kept the old key, or services got different new keys, the keys were given to different people.
       const isForSamePeople = replacements.length === 1 && !hasKey(newer, key);
       return isForSamePeople ? findValidKey(replacements[0], versions.slice(0, index + 1)) : undefined;
     }

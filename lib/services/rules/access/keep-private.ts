@@ -1,6 +1,7 @@
 /**
- * Safety 44 for the spec of a service. A rollback restores the previous code, but not the previous access: a revoked
- * key never returns, and previous visitors return only if a person asks for that. `check-access.ts` checks the result.
+ * Safety 44: adjusts who may reach a service's private host. A rollback restores the previous code, but not the
+ * previous access: a revoked access key never returns, and earlier IP ranges are admitted again only if the user
+ * confirms that. `check-access.ts` checks the result.
  */
 
 import { admittedBy, admittedInWords } from '../../../operate/addresses/address-overview.ts';
@@ -39,8 +40,8 @@ function describeAccess({ spec, current = {} }: PlannedService): RuleResult {
 }
 
 /**
- * Finds the IP ranges that a private host admits until its release has succeeded, which are those that it admitted
- * before. Returns `undefined` if the spec adds no range.
+ * If a spec admits new IP ranges to a private host, returns the ranges that stay in force until the release has
+ * succeeded: those that were admitted before, too. Returns `undefined` if the spec adds no range.
  */
 function findRangesUntilSuccess(spec: ServiceSpec, context: RuleContext): readonly string[] | undefined {
   const { ranges } = admittedTo(spec);
@@ -57,8 +58,8 @@ function restrictRollback(service: PlannedService, context: RuleContext): RuleRe
   const { approved } = context.intent;
   if (approved === undefined)
     return hasPrivateHost(spec) ? restrictAccess(service, context) : stayPrivate(service, context);
-  // The rollback is under way, and its first writes have already changed the running services. So the remaining writes
-  // take their access settings from the plan that the user has approved.
+  // The rollback is planning its remaining changes again. Its first changes have already altered the running services,
+  // so the access settings are taken from the plan that the user has approved, and not worked out again.
   const change = approved.changes.find((one) => one.kind === 'service' && one.name === name);
   return { spec: withAccessOf(spec, change?.spec ?? current ?? spec) };
 }
@@ -80,7 +81,11 @@ function stayPrivate({ name, spec }: PlannedService, context: RuleContext): Rule
   return { spec: restricted, warnings: [`${found}${remedy}`, ...warnIfClosed(name, restricted)] };
 }
 
-/** Limits the key and the IP ranges when a rollback returns to a private version that admitted other people. */
+/**
+ * Adjusts a private service in a rollback, because its older spec may admit people who have lost their access since. A
+ * revoked access key is replaced by the valid key, and IP ranges that were removed return only if the user can be
+ * asked.
+ */
 function restrictAccess({ name, spec }: PlannedService, context: RuleContext): RuleResult {
   const former = accessIn(spec);
   if (former === undefined) return {};

@@ -34,19 +34,20 @@ export function findPrivatePasts(
   context: AccessContext,
   places: readonly string[] = hostsAndPathsOf(spec),
 ): readonly PrivatePast[] {
-  const ofService = findPast(markForService(spec.Name ?? ''), (one) => one.Name === spec.Name, context);
-  const ofPlaces = places.map((place) => {
-    // A private host also covers the paths below it, so the longest path that has ever been served decides.
+  const servicePast = findPast(markForService(spec.Name ?? ''), (one) => one.Name === spec.Name, context);
+  const placePasts = places.map((place) => {
+    // A path such as `a.example.com/b/c` may never have been served by itself, but a private host also covers the paths
+    // below it. So its parents are looked up too, and the longest path with a known past decides.
     const pasts = withParentPaths(place).map((outer) =>
       findPast(markForPlace(outer), (one) => hostsAndPathsOf(one).includes(outer), context),
     );
     return pasts.find((past) => past !== 'unknown') ?? 'unknown';
   });
-  // If the hosts were public already, the service makes nothing public by serving them, even if a service of its name
-  // was once private. The exception is a service that is private right now.
+  // If all of the service's hosts and paths were public when they were last served, nothing counts as private, even if
+  // a service of this name was once private. That doesn't apply to a service that is private right now.
   const isPrivateNow = context.before.services.some(({ Spec }) => Spec.Name === spec.Name && hasPrivateHost(Spec));
-  if (!isPrivateNow && ofPlaces.every((past) => past === 'public')) return [];
-  return [ofService, ...ofPlaces].filter((past) => typeof past === 'object');
+  if (!isPrivateNow && placePasts.every((past) => past === 'public')) return [];
+  return [servicePast, ...placePasts].filter((past) => typeof past === 'object');
 }
 
 /** Finds the hosts and paths that a spec would make public, although they or the service were last private. */

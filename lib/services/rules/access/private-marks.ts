@@ -16,12 +16,12 @@ import { hasPrivateHost, hostsAndPathsOf } from '../../swarm/specs/private-host.
  * Names the Docker config that marks a service or a host (the subject) as "was private". Docker allows 64 characters,
  * so the name holds only a hash of the subject.
  */
-function markFor(subject: string): string {
+function nameMark(subject: string): string {
   return `everswarm-private-${createHash('sha256').update(subject).digest('hex').slice(0, 32)}`;
 }
 
-export const markForService = (name: string): string => markFor(`service ${name}`);
-export const markForPlace = (place: string): string => markFor(`place ${place}`);
+export const markForService = (name: string): string => nameMark(`service ${name}`);
+export const markForPlace = (place: string): string => nameMark(`place ${place}`);
 
 /**
  * Lists the Docker configs that must mark these services as "was private" before the services are removed, because an
@@ -36,14 +36,14 @@ export function marksBeforeRemoval(
       ? { Name: name, Labels: { [PRIVATE_LABELS.privateHost]: privateHost, [ADDRESS_LABELS.path]: path } }
       : [],
   );
-  return marksOfServices(specs);
+  return decideMarks(specs);
 }
 
 /**
- * Says for each of these services and their hosts whether its "was private" marker (a Docker config) should exist. A
- * later spec overrides an earlier spec.
+ * Decides which of the Docker configs that mark a service or host as "was private" should exist for these specs. The
+ * key is the config's name. If several specs have the same service or host, the last spec decides.
  */
-function marksOfServices(specs: readonly ServiceSpec[]): ReadonlyMap<string, boolean> {
+function decideMarks(specs: readonly ServiceSpec[]): ReadonlyMap<string, boolean> {
   return new Map(
     specs.filter(hasAddress).flatMap((spec) => {
       const marks = [markForService(spec.Name ?? ''), ...hostsAndPathsOf(spec).map(markForPlace)];
@@ -61,7 +61,5 @@ export function planPrivateMarks(plan: Pick<StackPlan, 'changes' | 'before'>): R
   const running = plan.before.services.map(({ Spec }) => Spec);
   const written = writtenServices(plan).flatMap(({ spec }) => spec ?? []);
   const existing = new Set(plan.before.configs);
-  return new Map(
-    [...marksOfServices([...running, ...written])].filter(([mark, isSet]) => existing.has(mark) !== isSet),
-  );
+  return new Map([...decideMarks([...running, ...written])].filter(([mark, isSet]) => existing.has(mark) !== isSet));
 }

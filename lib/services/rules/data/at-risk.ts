@@ -21,8 +21,8 @@ export interface DataRisk {
   /** The folder that needs a disk. */
   readonly path: string;
   /**
-   * An example file in the folder. `undefined` if the folder is still empty, but is an anonymous volume that hides a
-   * part of a named volume.
+   * One of the files that would be lost, as an example for messages. It is `undefined` for a folder that is still
+   * empty, which is reported if it is an anonymous volume that hides a part of a named volume.
    */
   readonly file: string | undefined;
   /** The files and folders that need a `skip` line in the Compose file if the user accepts the loss of this data. */
@@ -56,13 +56,13 @@ export function risksOf(
   tasks: readonly TaskSeen[],
   givesUp: GivesUp = () => false,
 ): readonly DataRisk[] {
-  const found = tasks
+  const risks = tasks
     .flatMap(({ container, roots = [] }) => (container === undefined ? [] : findContainerRisks(spec, container, roots)))
     .filter(({ path, file = path }) => !givesUp(path) && !givesUp(file))
     .sort((a, b) => compareText(a.path, b.path) || Number(b.isDatabase) - Number(a.isDatabase));
-  const outerOf = (risk: DataRisk): DataRisk =>
-    found.find(({ place, path }) => place === risk.place && pathBelow(path, risk.path) !== undefined) ?? risk;
-  return [...Map.groupBy(found, outerOf)].map(([outer, all]) => ({
+  const findOutermostRisk = (risk: DataRisk): DataRisk =>
+    risks.find(({ place, path }) => place === risk.place && pathBelow(path, risk.path) !== undefined) ?? risk;
+  return [...Map.groupBy(risks, findOutermostRisk)].map(([outer, all]) => ({
     ...outer,
     parts: [...new Set(all.flatMap(({ parts }) => parts))],
     isGuarded: all.some(({ isGuarded }) => isGuarded),
@@ -84,30 +84,30 @@ function findContainerRisks(
     // container's working directory.
     return isDatabase || isForUploads(folder) || (container.folder !== '/' && pathBelow(container.folder, folder));
   });
-  const inOwnFiles = (one: TaskFile): DataRisk => ({
+  const createContainerFileRisk = (one: TaskFile): DataRisk => ({
     ...createRisk('/', one.folder ?? '/', one),
     isGuarded: roots.includes(one.file) || isBelow(roots, one.file),
-    // `part` names a single file, and not a folder, only if that file lies beside files of the image. So the file's
-    // folder has code.
+    // The file's folder has code of the image if the folder is a left-out bind mount, or if `part` names the file
+    // itself. `part` names a single file, and not a folder, only if that file lies beside files of the image.
     hasCode: !isScratch(one.folder ?? '/') && (one.part === one.file || roots.includes(one.folder ?? '/')),
   });
   const inMounts = Object.entries<readonly TaskFile[]>({ ...unnamed, ...mounted }).flatMap(([path, files]) => {
     if (scratchPaths(spec.Labels).includes(path)) {
-      // This is a folder for logs or caches, and the plan has already said that it is lost with the task. So only files
-      // that are clearly data count.
+      // In a folder for logs or caches, only files that are clearly data are reported, because the plan has already
+      // told the user that this folder is lost with the task.
       return files.filter(isDataInAnyFolder).map((one) => createRisk(path, path, { ...one, part: path }));
     }
     // In a folder that `deploy` copies from the project, the project's files are mounted on top of any disk, so a disk
     // would hide no code.
     if (isCopyAt(spec.Labels, path)) return files.map((one) => createRisk(path, path, one));
-    if (!Object.hasOwn(unnamed, path)) return files.map(inOwnFiles);
+    if (!Object.hasOwn(unnamed, path)) return files.map(createContainerFileRisk);
     return findAnonymousVolumeRisks(
       { path, files: roots.includes(path) ? files : selectDataFiles(path, spec, container) },
       spec,
       container,
     );
   });
-  return [...inMounts, ...evident.map(inOwnFiles)];
+  return [...inMounts, ...evident.map(createContainerFileRisk)];
 }
 
 /**
@@ -135,7 +135,8 @@ function selectDataFiles(
 ): readonly TaskFile[] {
   const files = mounted?.[path];
   const known = recogniseKnownImage(imageOf(spec), image);
-  // Programs such as WordPress install and update their own code in this folder, so not every file is data.
+  // Only the files whose names suggest data count if the machine has not listed all written files, or if the image is
+  // known to keep code in this folder. Programs such as WordPress install and update their own code there.
   if (files === undefined || (known?.hasCode && known.folder === path)) return unnamed[path] ?? [];
   const when = remadeWhen(path);
   const isRemade = ({ isEarly }: MountedFile): boolean => when === 'always' || (when === 'start' && isEarly);
@@ -149,16 +150,18 @@ function findAnonymousVolumeRisks(
   { image, byHostName, unnamed }: ContainerSeen,
 ): readonly DataRisk[] {
   const { mounts } = outlineOf(spec);
-  const hides = volumeAbove(mounts, path)?.volume;
+  const hides = findVolumeAbove(mounts, path)?.volume;
   const known = recogniseKnownImage(imageOf(spec), image);
   const hidesDisk = hides !== undefined && image.volumes.includes(path);
-  // With a fixed host name, RabbitMQ finds its queues again under Compose.
+  // A cache that stores its data under its host name counts as lasting data if the service has a fixed `hostname`. For
+  // example, RabbitMQ then finds its queues again in a new container under Compose.
   const isFoundAgain = byHostName.includes(path) && containerOf(spec).Hostname !== undefined;
   const isAppending = [...files, ...(unnamed[path] ?? [])].some(({ file }) => file.endsWith('.aof'));
   const isLasting = hidesDisk || isFoundAgain || isAppending;
   if (known?.isCache && known.folder === path && !isLasting) return [];
   const isForData = !isScratch(path) && guessFolderContent(path) !== 'settings';
-  // This volume holds code, settings or other mounts as well, so only the folder with the data gets a disk.
+  // If the anonymous volume also holds code, settings or other mounts, a disk for the whole volume is not proposed.
+  // Only the inner folders that have data are reported.
   if (hasCodeAt(image, path) || !isForData || mounts.some(({ target }) => pathBelow(path, target))) {
     return files.flatMap((one) => {
       const inner = one.folder !== null && pathBelow(path, one.folder) ? one.folder : undefined;
@@ -170,7 +173,7 @@ function findAnonymousVolumeRisks(
   return shown.map((one) => ({ ...createRisk(path, path, one), parts: [path], hides }));
 }
 
-function volumeAbove(mounts: readonly VolumeMount[], path: string): VolumeMount | undefined {
+function findVolumeAbove(mounts: readonly VolumeMount[], path: string): VolumeMount | undefined {
   return mounts.find(({ target, isReadOnly }) => !isReadOnly && pathBelow(target, path));
 }
 

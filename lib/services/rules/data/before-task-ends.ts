@@ -43,9 +43,9 @@ export function checkDataBeforeTaskEnds(
     ({ container, roots = [] }) => roots.length > 0 && container && !container.mounted && !container.opaqueDriver,
   );
   const oldClusterWarning = `this cluster is too old to find all the data of ${service.name}; update it with \`npx cdk deploy\``;
-  const blindSpot = findStorageDriverWarning(service.name, change.tasks);
+  const driverWarning = findStorageDriverWarning(service.name, change.tasks);
   return mergeVerdicts([
-    change.endsTasks && blindSpot ? adviceToWarning(blindSpot) : {},
+    change.endsTasks && driverWarning ? adviceToWarning(driverWarning) : {},
     { warnings: change.endsTasks && isListIncomplete ? [oldClusterWarning] : [] },
     judgeRisks(service, change, context),
     judgeHostName(service, change, context),
@@ -119,22 +119,27 @@ function judgeRisks(service: ServiceBeforeEnd, change: TaskChange, context: Rule
  * @param facts `undefined` if the disks were not read. Some machine is then assumed to be able to take a disk.
  */
 export function chooseWayToKeepData(spec: ServiceSpec, risks: readonly DataRisk[], facts: VolumeFacts | undefined) {
-  const obstacle = whyNoDisk(spec, risks, facts);
+  const obstacle = explainWhyNoDisk(spec, risks, facts);
   if (obstacle === undefined) {
     const effect = `moves the data to a disk${describeSeveralTasks(spec) ? ', and leaves one replica' : ''}`;
     const withCode = risks.flatMap(({ hasCode, path }) => (hasCode ? [path] : []));
-    const price = withCode.length === 0 ? '' : `. A disk at ${shortList(withCode)} hides the code of later images`;
-    return { command: formatKeepFoldersCommand(spec, risks), effect: `${effect}${price}` };
+    const codeWarning =
+      withCode.length === 0 ? '' : `. A disk at ${shortList(withCode)} hides the code of later images`;
+    return { command: formatKeepFoldersCommand(spec, risks), effect: `${effect}${codeWarning}` };
   }
   const paths = risks.map(({ path }) => shellWord(path)).join(' ');
-  const each = describeSeveralTasks(spec) ? ' (`--task` chooses each task)' : '';
+  const taskHint = describeSeveralTasks(spec) ? ' (`--task` chooses each task)' : '';
   return {
     command: `\`everswarm exec ${spec.Name} tar c ${paths} > saved.tar\``,
-    effect: `saves the data here${each}. It can't have a disk, because ${obstacle}`,
+    effect: `saves the data here${taskHint}. It can't have a disk, because ${obstacle}`,
   };
 }
 
-function whyNoDisk(spec: ServiceSpec, risks: readonly DataRisk[], facts: VolumeFacts | undefined): string | undefined {
+function explainWhyNoDisk(
+  spec: ServiceSpec,
+  risks: readonly DataRisk[],
+  facts: VolumeFacts | undefined,
+): string | undefined {
   if (replicasOf(spec) === undefined && describeSeveralTasks(spec)) return `it ${describeSeveralTasks(spec)}`;
   const stack = spec.Labels?.[STACK_LABEL] ?? '';
   const volumes = risks.map(({ path }) => nameAnonymousVolume(stack, shortName(spec.Name ?? '', stack), path));

@@ -9,7 +9,7 @@ import type { ServiceDefault } from '../defaults.ts';
 import type { ServiceRule } from '../rule.ts';
 import { getsImage } from '../updates/check-processor.ts';
 
-const kindAt = ({ Labels }: ServiceSpec, path: string) =>
+const findMountKind = ({ Labels }: ServiceSpec, path: string) =>
   readDeployedMounts(Labels).find(({ target }) => target === path)?.kind;
 
 /** Sets `NoCopy` on the volumes at these paths, so that Docker doesn't give them the owner of the image's folder. */
@@ -30,7 +30,7 @@ export const diskOwners: ServiceDefault = {
     const paths = mountsOf(current).flatMap((one) => (one.Source && one.VolumeOptions?.NoCopy && one.Target) || []);
     return withoutCopy(
       spec,
-      paths.filter((path) => kindAt(spec, path) === 'volume'),
+      paths.filter((path) => findMountKind(spec, path) === 'volume'),
     );
   },
   add({ name, spec, current = {} }, { tree, evidence }) {
@@ -41,18 +41,18 @@ export const diskOwners: ServiceDefault = {
     // into the volume sets the permissions itself.
     const added = outlineOf(spec).mounts.filter(
       ({ volume, target, isReadOnly }) =>
-        !isReadOnly && !volumeMountOf(outlineOf(current), volume) && kindAt(spec, target) !== 'writable',
+        !isReadOnly && !volumeMountOf(outlineOf(current), volume) && findMountKind(spec, target) !== 'writable',
     );
     if (tree === undefined || added.length === 0 || /^(0|root|)(:|$)/.test(owner ?? user)) return {};
     // A new named volume gets the owner of the image's folder at its path, as under Compose. So the service's user may
     // be unable to write to the volume.
     const unwritable = added.filter(({ target, kind }) => {
       const isClosed = image?.folders?.[target]?.isClosed ?? (owner === undefined || kind !== 'disk');
-      return isClosed && kindAt(spec, target) !== undefined;
+      return isClosed && findMountKind(spec, target) !== undefined;
     });
     const empty = unwritable.filter(
       ({ target, kind }) =>
-        kind === 'disk' && kindAt(spec, target) === 'volume' && image?.folders?.[target]?.digest === null,
+        kind === 'disk' && findMountKind(spec, target) === 'volume' && image?.folders?.[target]?.digest === null,
     );
     const notes = unwritable
       .filter((mount) => !empty.includes(mount))
@@ -81,7 +81,8 @@ export const warnOfHiddenFiles: ServiceRule = (service, { evidence }) => {
   const hiding = outlineOf(spec).mounts.filter(({ volume, target }) => {
     const digest = image?.folders?.[normalizeMountPath(target)]?.digest;
     // A mounted folder needs no warning, because it hides the image's files under Compose too.
-    const isOld = volumeMountOf(outlineOf(current), volume)?.target === target && kindAt(spec, target) === undefined;
+    const isOld =
+      volumeMountOf(outlineOf(current), volume)?.target === target && findMountKind(spec, target) === undefined;
     return isOld && digest && digest !== before[normalizeMountPath(target)]?.digest;
   });
   const warnings = hiding.map(

@@ -24,12 +24,12 @@ import { mergeVerdicts, refusedUnlessSkipped } from '../verdicts.ts';
 /** Safety 28: a running service keeps its disk, unless the command names the volume with `--skip`. */
 export const keepDisks: ServiceRule = (service, context) => {
   const before = outlineOf(service.current ?? {});
-  const held = before.mounts.filter(
+  const mountsWithData = before.mounts.filter(
     (mount) => hasData(mount, context) && (mount.kind === 'disk' || !isDisposableMount(before, mount)),
   );
   const kept = keptPaths(context.stack, { ...service, current: service.current ?? service.spec });
   return mergeVerdicts([
-    ...held.map((mount) => judgeMount(mount, service, context)),
+    ...mountsWithData.map((mount) => judgeMount(mount, service, context)),
     ...(undoesRestore(service, context, false) ? [] : judgeInnerPaths(service, context)),
     ...kept.map((path) => judgeSources(path, service, context)),
   ]);
@@ -124,9 +124,9 @@ export function describeMovedDisk(
 function undoesRestore({ name, spec, current = {} }: PlannedService, context: RuleContext, isLikely: boolean): boolean {
   const { setback, volumes } = context.cluster;
   if (setback?.mounts === undefined) return setback !== undefined && isLikely;
-  const hasThem = (own: ServiceSpec): boolean => isDeepStrictEqual(disksByPath(own), setback.mounts?.[name]);
+  const hasRecordedDisks = (own: ServiceSpec): boolean => isDeepStrictEqual(disksByPath(own), setback.mounts?.[name]);
   const exist = Object.values(disksByPath(spec)).every((volume) => volumes?.records.get(volume)?.state === 'used');
-  return exist && hasThem(spec) && !hasThem(current);
+  return exist && hasRecordedDisks(spec) && !hasRecordedDisks(current);
 }
 
 function hasNewerDisk(volume: string, former: string, { cluster: { volumes } }: RuleContext): boolean {
@@ -141,8 +141,9 @@ function isStillUsed(volume: string, { planned, known }: RuleContext): boolean {
 }
 
 /**
- * Whether a disk may move to another path without `--skip`. For example, `postgres:18` wants its disk one folder higher
- * than 17 does, and a disk that holds source code must make way for the image's sources.
+ * Whether a service may mount its disk at another path without the user's `--skip`. That is allowed if the new path is
+ * a `VOLUME` of the image, as with `postgres:18`, which wants its disk one folder higher than 17 does. It is also
+ * allowed if the disk hides the image's source code at the old path.
  */
 export function mayMoveDiskMount(
   { from, to }: { from: string; to: string },
@@ -181,32 +182,32 @@ export function describeEditThatKeepsVolume(
   { stack, tree, planned }: RuleContext,
 ): string {
   const declared = [...fieldsOf(fieldAt(tree, 'volumes'))];
-  const keyOf = (name: string): string | undefined =>
+  const findVolumeKey = (name: string): string | undefined =>
     declared.find(([key, entry]) => (textOf(fieldAt(entry, 'name')) ?? `${stack}_${key}`) === name)?.[0];
-  const folderIn = (own: ServiceSpec | undefined) =>
+  const findMountedFolder = (own: ServiceSpec | undefined) =>
     readDeployedMounts(own?.Labels).find((one) => one.target === target);
   const top = 'below the top-level `volumes`';
-  const nextKey = next && onlyReplaces(next, volume, planned) ? keyOf(next.volume) : undefined;
-  if (nextKey !== undefined && next?.volume !== volume && keyOf(volume) === undefined) {
+  const nextKey = next && onlyReplaces(next, volume, planned) ? findVolumeKey(next.volume) : undefined;
+  if (nextKey !== undefined && next?.volume !== volume && findVolumeKey(volume) === undefined) {
     return `\`${nextKey}: { name: ${volume} }\` ${top}`;
   }
-  const folder = folderIn(current)?.name;
+  const folder = findMountedFolder(current)?.name;
   if (
     folder !== undefined &&
     volume === `${stack}_${volumeKeyOf({ name: folder })}` &&
-    folderIn(spec)?.name !== folder
+    findMountedFolder(spec)?.name !== folder
   ) {
     return `the mount \`${folder}:${target}\``;
   }
   const short = shortName(volume, stack);
-  const key = keyOf(volume) ?? (declared.some(([taken]) => taken === short) ? `former-${short}` : short);
+  const key = findVolumeKey(volume) ?? (declared.some(([taken]) => taken === short) ? `former-${short}` : short);
   const entry = volume === `${stack}_${key}` ? `${key}:` : `${key}: { name: ${volume} }`;
-  return `the mount \`${key}:${target}\`${keyOf(volume) === undefined ? `, with \`${entry}\` ${top}` : ''}`;
+  return `the mount \`${key}:${target}\`${findVolumeKey(volume) === undefined ? `, with \`${entry}\` ${top}` : ''}`;
 }
 
 /**
- * Whether a new volume only replaces the `former` volume, so that it can be given the former volume's name without
- * taking data away from another mount.
+ * Whether each path at which the plan mounts a new volume has had the `former` volume so far, or no volume. Only then
+ * can the advice be to give the new volume the former volume's name, because no other mount would lose its data.
  */
 function onlyReplaces({ volume }: VolumeMount, former: string, planned: readonly PlannedService[]): boolean {
   return planned.every(({ spec, current = {} }) => {
@@ -236,13 +237,16 @@ function judgeInnerPaths(service: PlannedService, context: RuleContext): readonl
   });
 }
 
-/** A path of a disk that a new mount, or a `VOLUME` of the new image, would hide. */
+/**
+ * A folder on a service's disk that the service would no longer see, because a new mount or a `VOLUME` of the new image
+ * would be mounted over it.
+ */
 interface HiddenPath {
   readonly path: string;
   /** The position of the new mount in the spec, or -1 for a `VOLUME` of the image. */
   readonly index: number;
   readonly outerVolume: string;
-  /** True if the disk has files at the path. */
+  /** True if the disk has files in the folder that would be hidden. */
   readonly isFilled: boolean;
 }
 

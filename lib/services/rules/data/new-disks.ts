@@ -13,7 +13,11 @@ import { isOfStack } from '../disks/services.ts';
 import type { PlannedService, RuleContext, RuleResult, ServiceRule } from '../rule.ts';
 import { mergeVerdicts } from '../verdicts.ts';
 
-/** Safety 32: a new disk starts with the content that the plan says, and not with data from this computer. */
+/**
+ * Safety 32: checks what a service's new disks would start with. Docker fills a new volume from the image, so the plan
+ * is refused if the build has copied data files from this computer to that path, such as a test database that is not in
+ * Git.
+ */
 export const judgeNewDisks: ServiceRule = (service, context) => {
   const { mounts } = outlineOf(service.spec);
   const fresh = mounts.filter((mount) => isNewDisk(mount, context));
@@ -24,7 +28,9 @@ export const judgeNewDisks: ServiceRule = (service, context) => {
     .filter((one) => isNew && one.service === service.name)
     .map((one) => ({ ...one, databases: one.databases.filter(isLost) }));
   const verdict = mergeVerdicts([
-    ...mounts.map((mount) => judgeLocalData(mount, fresh.includes(mount), localDataAt(mount, service, context))),
+    ...mounts.map((mount) =>
+      judgeLocalData(mount, fresh.includes(mount), findLocalDataInImage(mount, service, context)),
+    ),
     ...fresh.map((mount) => judgeFormerFolder(mount, service, context)),
     { warnings: sources.flatMap(databaseWarnings) },
   ]);
@@ -38,8 +44,11 @@ function isNewDisk({ kind, volume }: VolumeMount, { cluster: { volumes } }: Rule
   return state === 'wanted' || (state === undefined && !volumes.disks.some((disk) => disk.volume === volume));
 }
 
-/** Finds the data files of this computer that the build has copied into the image at a volume's path. */
-function localDataAt({ target }: VolumeMount, { name, spec }: PlannedService, context: RuleContext) {
+/**
+ * Finds the data files of the user's computer, such as a test database, that the build has copied into the image at the
+ * path of this volume. Docker would fill a new disk with those files.
+ */
+function findLocalDataInImage({ target }: VolumeMount, { name, spec }: PlannedService, context: RuleContext) {
   const { stack, results, evidence } = context;
   if (!isBuiltFor(imageOf(spec), `${stack}_${name}`)) return [];
   const inImage = (evidence.images.get(name)?.files ?? []).filter((file) => pathBelow(target, file));

@@ -27,36 +27,39 @@ const asksToShare = ({ labels }: ServiceOutline): boolean => labels[SHARED_LABEL
  * @param isNew whether the plan adds this mount to the service
  */
 export function findRivalWriters(
-  own: ServiceOutline,
+  service: ServiceOutline,
   all: readonly ServiceOutline[],
   isNew: (mount: VolumeMount) => boolean,
 ): RivalWriter[] {
-  const others = all.filter((one) => stackOf(one) !== undefined && stackOf(one) !== stackOf(own));
-  return own.mounts.flatMap((mount) => {
+  const others = all.filter((one) => stackOf(one) !== undefined && stackOf(one) !== stackOf(service));
+  return service.mounts.flatMap((mount) => {
     const isRival = (other: ServiceOutline): boolean =>
       other.mounts.some((theirs) => isUnwantedWrite({ mount, isNew: isNew(mount) }, theirs, other));
-    const other = writesData(own, mount) && !asksToShare(own) ? others.find(isRival) : undefined;
+    const other = writesData(service, mount) && !asksToShare(service) ? others.find(isRival) : undefined;
     return other === undefined ? [] : [{ mount, other: other.name }];
   });
 }
 
-/** Whether a mount of another service writes to the volume of `mount`, although neither file asks to share it. */
+/**
+ * Whether a service of another stack (`other`) writes to the same volume as `mount` through its own mount (`theirs`),
+ * although nothing in the Compose files shows that the volume is meant to be shared.
+ */
 function isUnwantedWrite(
   { mount, isNew }: { readonly mount: VolumeMount; readonly isNew: boolean },
   theirs: VolumeMount,
   other: ServiceOutline,
 ): boolean {
   if (theirs.volume !== mount.volume || theirs.isReadOnly) return false;
-  // Two programs that mount a volume at the same path are usually the same server, so `external` counts as a wish to
-  // share only if the paths differ. For a new mount at the same path, only the service's own Compose file can ask to
-  // share.
+  // Two services that mount a volume at the same path usually run the same server, and would destroy each other's data.
+  // So `external: true` doesn't count as permission to share here. The other service's label for sharing counts only if
+  // this mount already exists.
   if (normalizeMountPath(theirs.target) === normalizeMountPath(mount.target)) return isNew || !asksToShare(other);
   if (mount.kind === 'local') return false;
   return !mount.isExternal && !theirs.isExternal && !asksToShare(other);
 }
 
-function writesData(own: ServiceOutline, mount: VolumeMount): boolean {
-  const isLocalData = mount.kind === 'local' && !isDisposableMount(own, mount) && !isTemplate(mount.volume);
+function writesData(service: ServiceOutline, mount: VolumeMount): boolean {
+  const isLocalData = mount.kind === 'local' && !isDisposableMount(service, mount) && !isTemplate(mount.volume);
   return !mount.isReadOnly && (mount.kind === 'disk' || isLocalData);
 }
 
@@ -87,11 +90,13 @@ export const refuseSecondWriter: ServiceRule = ({ name, spec, current }, { known
       const { volume, index, kind, isExternal } = rival.mount;
       if (kind === 'local' || !isNew(rival.mount)) return adviceToWarning(describeRivalWriter(name, rival));
       const found = `has the data of ${rival.other}, and ${name} would write beside it`;
-      // If the volume's name begins with this stack's name, the other stack has chosen that name on purpose. Then only
-      // another key below `volumes` gives this stack its own volume.
+      // If the volume's name begins with this stack's name, the other stack has chosen that name on purpose. Removing
+      // `name` would then not give this stack a separate volume, so the advice also asks for another key under
+      // `volumes`.
       const key = volume.startsWith(`${stack}_`) ? 'with another key, and ' : '';
-      const own = `a volume ${key}without ${isExternal ? '`external` and ' : ''}\`name\`, which gives each stack its own`;
-      const remedy = `${own}. To share it, mount it with \`:ro\`, or give ${name} ${SHARED}`;
+      const external = isExternal ? '`external` and ' : '';
+      const separateVolume = `a volume ${key}without ${external}\`name\`, which gives each stack its own`;
+      const remedy = `${separateVolume}. To share it, mount it with \`:ro\`, or give ${name} ${SHARED}`;
       return { problems: [{ path: ['volumes', index], value: volume, found, remedy }] };
     }),
   );

@@ -10,9 +10,10 @@ import { predictTaskChange } from '../task-change.ts';
 import { risksOf } from './at-risk.ts';
 
 /**
- * Adds a service label for each path, with the value `skip` (its data may be lost) or `image` (its bind mount was left
- * out). The label's key ends with a slash for `image`, and for the `skip` of a copied folder, whose plain key is
- * already taken.
+ * Adds a service label for each path. The value `skip` says that the path's data may be lost, and `image` that `deploy`
+ * has left out its bind mount.
+ * The label's key is made from the path. It gets a final slash for `image`, and for `skip` if the key without a slash
+ * is already taken, as it is for a folder that is copied from the project.
  */
 function withMark(given: ServiceSpec, mark: PathMark, paths: readonly string[]): ServiceSpec {
   return paths.reduce((spec, path) => {
@@ -25,7 +26,7 @@ function withMark(given: ServiceSpec, mark: PathMark, paths: readonly string[]):
 function withLabels(
   { name, spec }: PlannedService,
   { results }: RuleContext,
-  counts: (path: string, mark: PathMark) => boolean,
+  needsLabel: (path: string, mark: PathMark) => boolean,
 ): { readonly spec: ServiceSpec } {
   if (runsOnce(spec) || isScheduled(spec)) return { spec };
   const skipped = results.storage?.get(name)?.skipped ?? [];
@@ -33,13 +34,13 @@ function withLabels(
   const marked = withMark(
     spec,
     'skip',
-    skipped.filter((path) => counts(path, 'skip')),
+    skipped.filter((path) => needsLabel(path, 'skip')),
   );
   return {
     spec: withMark(
       marked,
       'image',
-      leftOut.filter((path) => counts(path, 'image')),
+      leftOut.filter((path) => needsLabel(path, 'image')),
     ),
   };
 }
@@ -54,8 +55,8 @@ export const pathLabels: ServiceDefault = {
   keep(service, context) {
     const { Labels } = service.current;
     const { spec } = withLabels(service, context, (path, mark) => findMarkedPaths(Labels, mark).includes(path));
-    // The labels for left-out bind mounts (value `image`) stay, because a task keeps what it has written there even if
-    // the Compose files drop the mount.
+    // The running service keeps all its labels for left-out bind mounts (value `image`), even if the Compose files no
+    // longer have such a mount, because its tasks still hold what they have written at that path.
     return withMark(spec, 'image', findMarkedPaths(Labels, 'image'));
   },
   add(service, context) {

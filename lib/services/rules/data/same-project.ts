@@ -5,21 +5,22 @@ import { withValue } from '../../docker/service-spec.ts';
 import type { ServiceRule } from '../rule.ts';
 
 /**
- * Safety 29: labels each service with its project. Refuses to deploy another project into the stack if only the name of
- * its folder leads there.
+ * Safety 29: labels each service with the project that it comes from. It refuses the plan if the stack's name is only
+ * taken from the project's folder, and the running stack of that name came from another project.
  */
 export const checkSameProject: ServiceRule = ({ name, spec }, { stack, results, known, planned }) => {
   if (results.origin === undefined) return {};
   const { marks, isNamedByFolder } = results.origin;
-  // All services are read, because an unchanged service keeps the project label of an earlier deployment.
-  const noted = known.services.flatMap(
+  // The project labels of all the stack's services are read, and not just of one, because an unchanged service keeps
+  // the label of an earlier deployment.
+  const runningProjects = known.services.flatMap(
     ({ labels }) => (labels[STACK_LABEL] === stack && readMarks(labels[PROJECT_LABEL])) || [],
   );
-  const same = noted.filter((former) => compareMarks(former, marks) === 'same');
+  const same = runningProjects.filter((former) => compareMarks(former, marks) === 'same');
   const merged = same.reduce((own, former) => mergeMarks(former, own), marks);
   const isNamed = (!isNamedByFolder && same.every((former) => former.isNamed)) || undefined;
   const labelled = { spec: withValue(spec, ['Labels', PROJECT_LABEL], JSON.stringify({ ...merged, isNamed })) };
-  const [former] = noted;
+  const [former] = runningProjects;
   if (former === undefined || same.length > 0 || !isNamedByFolder || name !== planned[0]?.name) return labelled;
   const another = `a name of its own: \`everswarm deploy NAME\`, or \`${stackLine('NAME')}\` in the file`;
   if (compareMarks(former, marks) === 'moved') {

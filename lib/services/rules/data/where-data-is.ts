@@ -29,8 +29,9 @@ export function withEvidence(
     const seen = (tasks.get(name) ?? []).flatMap(({ container }) => Object.keys(container?.unnamed ?? {}));
     const risky = risksOf(current ?? {}, tasks.get(name) ?? []).map(({ path }) => path);
     const written = (results.unnamed?.get(name)?.paths ?? []).map(({ target }) => target);
-    const isOpen = (path: string): boolean => !risky.includes(path) && (written.includes(path) || !seen.includes(path));
-    unnamed.set(name, { paths: paths.filter(({ target }) => isOpen(target)), skipped });
+    const mayGetDisk = (path: string): boolean =>
+      !risky.includes(path) && (written.includes(path) || !seen.includes(path));
+    unnamed.set(name, { paths: paths.filter(({ target }) => mayGetDisk(target)), skipped });
   }
   return { ...results, unnamed };
 }

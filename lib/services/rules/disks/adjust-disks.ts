@@ -28,21 +28,22 @@ export function adjustVolumes({ name, spec, current, entry }: PlannedService, co
   const service = decided.services.written.find(({ short }) => short === name);
   if (service === undefined) return {};
   const disks = [...new Map(diskMounts(service, decided).map((disk) => [disk.volume, disk])).values()];
-  const wishes = disks.map((disk) => chooseDiskWish(service, disk));
+  const diskRequests = disks.map((disk) => chooseDiskWish(service, disk));
   const sized = withRunningSizes(spec, current);
   const changed =
-    wishes.length === 0
+    diskRequests.length === 0
       ? { spec: sized, notes: [] }
-      : withDisks(sized, wishes, service.shares ? undefined : decided.services.lockPortFor(service.name));
-  const own = service.shares && wishes.length > 0 ? releaseLockPort(changed.spec, current) : changed.spec;
-  const copies = adjustCopies({ name, spec: own, current, entry }, context);
+      : withDisks(sized, diskRequests, service.shares ? undefined : decided.services.lockPortFor(service.name));
+  const specWithDisks =
+    service.shares && diskRequests.length > 0 ? releaseLockPort(changed.spec, current) : changed.spec;
+  const copies = adjustCopies({ name, spec: specWithDisks, current, entry }, context);
   return {
-    spec: copies.spec ?? own,
+    spec: copies.spec ?? specWithDisks,
     lines: [...disks.flatMap((disk) => describeDiskChange(service, disk, decided)), ...(copies.lines ?? [])],
     notes: [
       ...changed.notes.map((note) => `${name}: ${note}`),
       ...(copies.notes ?? []),
-      ...(disks.length === 0 ? [] : sharedRestartNotes(context, decided)),
+      ...(disks.length === 0 ? [] : listRestartNotes(context, decided)),
       ...disks.flatMap((disk) => listDiskNotes(service, disk, decided)),
       ...noteUnusedDisks(decided),
       ...noteTotalPrice(decided),
@@ -57,7 +58,7 @@ export function adjustVolumes({ name, spec, current, entry }: PlannedService, co
  * Warns of restart policies that would leave a service with a disk down, in one note for all services with the same
  * condition. A service whose completion other services wait for is no server, so it gets no note.
  */
-function sharedRestartNotes({ planned, results }: RuleContext, decided: VolumeDecisions): readonly string[] {
+function listRestartNotes({ planned, results }: RuleContext, decided: VolumeDecisions): readonly string[] {
   const ending = endingServices(results.order);
   const withDisk = decided.services.written.filter((service) => diskMounts(service, decided).length > 0);
   const all = planned
@@ -81,8 +82,8 @@ function noteLeftDisks(current: PlannedService['current']): readonly string[] {
 function decideVolumes(context: RuleContext): VolumeDecisions | undefined {
   const facts = context.cluster.volumes;
   if (facts === undefined) return undefined;
-  const known = DECIDED.get(context);
-  if (known !== undefined) return known;
+  const cached = DECIDED.get(context);
+  if (cached !== undefined) return cached;
   const services = collectSwarmServices(context);
   const decided = { services, facts, placed: placeVolumes(services, facts) };
   DECIDED.set(context, decided);
@@ -99,11 +100,11 @@ function chooseDiskWish(service: WrittenService, { volume, placed, sizeGiB: labe
   const asked = labelled ?? diskWishOf(service, volume)?.sizeGiB;
   const isKnown = placed.kind === 'disk' || (placed.kind === 'found' && placed.disk.attachedAt !== undefined);
   if (running !== undefined && isKnown) return { ...running, sizeGiB: Math.max(running.sizeGiB, asked ?? 0) };
-  const size = Math.max(asked ?? 0, presentSize(placed) ?? 0) || DISK_LIMITS.defaultGiB;
+  const size = Math.max(asked ?? 0, findPresentSize(placed) ?? 0) || DISK_LIMITS.defaultGiB;
   return { volume, home: placed.home, sizeGiB: size, ...(placed.kind === 'found' && { diskId: placed.disk.id }) };
 }
 
-function presentSize(placed: DiskMount['placed']): number | undefined {
+function findPresentSize(placed: DiskMount['placed']): number | undefined {
   if (placed.kind === 'new') return undefined;
   return placed.kind === 'disk' ? placed.sizeGiB : placed.disk.sizeGiB;
 }
@@ -121,7 +122,7 @@ function describeDiskChange(
   if (placed.kind === 'new') {
     return [`new disk for ${volume}: ${sizeGiB} GiB at ${placed.home}, ${price}`, describeBackupCost(sizeGiB, facts)];
   }
-  const present = presentSize(placed) ?? sizeGiB;
+  const present = findPresentSize(placed) ?? sizeGiB;
   const grows =
     sizeGiB > present
       ? [`the disk of ${volume} grows: ${present} → ${sizeGiB} GiB, ${price}`, "a disk can't shrink again"]
@@ -142,7 +143,7 @@ function listDiskNotes(
   { facts }: VolumeDecisions,
 ): readonly string[] {
   const { volume, placed, sizeGiB: asked } = disk;
-  const present = presentSize(placed) ?? 0;
+  const present = findPresentSize(placed) ?? 0;
   const home = facts.homes.find(({ logicalId }) => logicalId === placed.home);
   const unmet = home && unmetConstraint(constraints, home);
   return [
@@ -200,10 +201,10 @@ const MANY_DISKS = 4;
 
 function noteTotalPrice(decided: VolumeDecisions): readonly string[] {
   const { services, facts } = decided;
-  const wishes = services.written.flatMap((service) =>
+  const diskRequests = services.written.flatMap((service) =>
     diskMounts(service, decided).flatMap((disk) => (disk.placed.kind === 'new' ? chooseDiskWish(service, disk) : [])),
   );
-  const sizes = [...new Map(wishes.map(({ volume, sizeGiB }) => [volume, sizeGiB])).values()];
+  const sizes = [...new Map(diskRequests.map(({ volume, sizeGiB }) => [volume, sizeGiB])).values()];
   return sizes.length < MANY_DISKS ? [] : [describeTotalDiskCost(sizes, facts)];
 }
 

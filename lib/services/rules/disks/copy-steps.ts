@@ -68,14 +68,15 @@ function mountWithoutDisk({ name, spec: given }: PlannedService, { planned, tree
   const lacking = readDeployedMounts(given.Labels).filter(
     ({ kind, target }) => kind === 'writable' && mounts.some((one) => one.target === target && one.kind !== 'disk'),
   );
-  // A spec from an earlier deployment already mounts these files.
+  // A command without Compose files (`tree`), such as a rollback, uses a stored spec. That spec already mounts the
+  // project's files, so nothing is added.
   if (tree === undefined || lacking.length === 0) return {};
   let spec = given;
   for (const { name: folder, target } of lacking) {
     const step = planned.find((one) => copiedBy(one.spec) === folder)?.spec;
     const targets = mountsOf(spec).map((mount) => mount.Target ?? '');
     const taken = [...targets, ...listConfigAndSecretPaths(spec)].filter((other) => pathBelow(target, other));
-    const moved = (reference: ObjectReference): readonly ObjectReference[] => {
+    const moveToTarget = (reference: ObjectReference): readonly ObjectReference[] => {
       const rest = pathBelow(STEP_FOLDERS.project, fileOf(reference));
       // A large file is split into several Docker configs. These parts keep their paths, because the template that
       // joins them refers to those paths.
@@ -84,7 +85,7 @@ function mountWithoutDisk({ name, spec: given }: PlannedService, { planned, tree
       return [withValue(reference, ['File', 'Name'], `${target}/${rest}`)];
     };
     for (const list of FILE_LISTS) {
-      const all = [...(containerOf(spec)[list] ?? []), ...(containerOf(step)[list] ?? []).flatMap(moved)];
+      const all = [...(containerOf(spec)[list] ?? []), ...(containerOf(step)[list] ?? []).flatMap(moveToTarget)];
       const distinct = new Map(all.map((one) => [fileOf(one), one]));
       if (all.length > 0) spec = withValue(spec, [...CONTAINER, list], [...distinct.values()]);
     }
@@ -98,9 +99,9 @@ function mountWithoutDisk({ name, spec: given }: PlannedService, { planned, tree
  * missing now. The paths are relative to the copied folder.
  */
 export function droppedFiles({ spec, current }: PlannedService): readonly string[] {
-  const left = new Set(listConfigAndSecretPaths(spec));
+  const remainingFiles = new Set(listConfigAndSecretPaths(spec));
   return listConfigAndSecretPaths(current).flatMap((file) =>
-    left.has(file) ? [] : (pathBelow(STEP_FOLDERS.project, file) ?? []),
+    remainingFiles.has(file) ? [] : (pathBelow(STEP_FOLDERS.project, file) ?? []),
   );
 }
 
@@ -117,7 +118,8 @@ const COMMAND = [...CONTAINER, 'Args'] as const;
  * For a service that copies project files into a volume, returns the arguments that set the owner and the mode of new
  * folders, as one text.
  */
-const settingsOf = (spec: ServiceSpec): string => `${containerOf(spec).Args?.slice(STEP_WORDS - 2, STEP_WORDS)}`;
+const formatFolderSettings = (spec: ServiceSpec): string =>
+  `${containerOf(spec).Args?.slice(STEP_WORDS - 2, STEP_WORDS)}`;
 
 /**
  * Safety 31: a service that copies project files onto a disk (a copy step) deletes only the files that its command
@@ -126,7 +128,7 @@ const settingsOf = (spec: ServiceSpec): string => `${containerOf(spec).Args?.sli
 export const copyCommand: ServiceDefault = {
   waitsFor: 'tasks',
   keep({ spec, current }) {
-    const isSame = copiedBy(spec) !== undefined && settingsOf(spec) === settingsOf(current);
+    const isSame = copiedBy(spec) !== undefined && formatFolderSettings(spec) === formatFolderSettings(current);
     return isSame ? withValue(spec, COMMAND, containerOf(current).Args) : spec;
   },
   add(service, context) {

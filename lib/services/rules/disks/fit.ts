@@ -20,10 +20,12 @@ export interface HomeRequirements {
  */
 export function runsImages({ spec }: Home, { architectures }: HomeRequirements, reported?: string): boolean {
   const arm = ['arm64', 'aarch64'];
-  const own = arm.includes(reported || architectureOf(spec.instanceType)) ? arm : ['amd64', 'x86_64'];
+  const machineArchitectures = arm.includes(reported || architectureOf(spec.instanceType)) ? arm : ['amd64', 'x86_64'];
   // For a 32-bit ARM image, Docker records an empty architecture, and Swarm then takes any node. So `''` fits every
   // machine.
-  return architectures.every((some) => some.length === 0 || some.some((one) => one === '' || own.includes(one)));
+  return architectures.every(
+    (some) => some.length === 0 || some.some((one) => one === '' || machineArchitectures.includes(one)),
+  );
 }
 
 /**
@@ -36,17 +38,17 @@ export function fittingHomes(
   need: HomeRequirements,
   taken: readonly string[],
 ): readonly HomeNow[] {
-  const disksAt = ({ logicalId }: Home): number => taken.filter((home) => home === logicalId).length;
+  const countDisks = ({ logicalId }: Home): number => taken.filter((home) => home === logicalId).length;
   const isManager = ({ spec }: Home): boolean => spec.flavor === 'swarm-manager';
   return homes
     .filter((home) => unmetConstraint(need.constraints, home) === undefined)
-    .filter((home) => disksAt(home) + need.disks <= DISK_LIMITS.atOneHome)
+    .filter((home) => countDisks(home) + need.disks <= DISK_LIMITS.atOneHome)
     .toSorted(
       (a, b) =>
         Number(runsImages(b, need)) - Number(runsImages(a, need)) ||
         Number(isManager(a)) - Number(isManager(b)) ||
         Number(a.instanceId === undefined) - Number(b.instanceId === undefined) ||
-        disksAt(a) - disksAt(b),
+        countDisks(a) - countDisks(b),
     );
 }
 

@@ -41,16 +41,17 @@ export function describeCrowdedHome({ short, multiTaskConflict }: WrittenService
 }
 
 export function classifyVolume(volume: string, services: SwarmServices, facts: VolumeFacts): VolumeKind {
-  const wish = services.running.flatMap((service) => diskWishOf(service, volume) ?? [])[0];
+  const diskRequest = services.running.flatMap((service) => diskWishOf(service, volume) ?? [])[0];
   const recorded = recordedDisk(facts, volume);
   const runsLocally =
-    wish === undefined && services.running.some((one) => volumeMountOf(one, volume)?.kind === 'local');
+    diskRequest === undefined && services.running.some((one) => volumeMountOf(one, volume)?.kind === 'local');
   // If the controller's record still requests a disk (state `wanted`) for a volume that runs as a local volume, the
   // record is left over from a cancelled move of the data to a disk.
   const isLeftOver = runsLocally && facts.records.get(volume)?.state === 'wanted' && !facts.orders.has(volume);
   if (isBlocked(volume, facts) && findServicesMounting(services.others, volume).length === 0) {
-    // A local volume of the same name keeps the controller from creating this volume's first disk. As no disk exists
-    // yet, a Compose file that no longer wants a disk can end the request.
+    // The controller can't create this volume's first disk, because a machine has a local volume of the same name. As
+    // no disk exists yet, the request for it is dropped if the Compose files no longer want a disk, or give the service
+    // several tasks.
     const kind = classifyWithoutDisk(volume, services, runsLocally);
     const hasSeveralTasks = findServicesMounting(services.written, volume).some(
       ({ multiTaskConflict }) => multiTaskConflict,
@@ -59,8 +60,8 @@ export function classifyVolume(volume: string, services: SwarmServices, facts: V
   }
   if (recorded !== undefined && !isLeftOver) return { kind: 'disk', home: recorded.home, sizeGiB: recorded.sizeGiB };
   const hasOwnDriver =
-    wish === undefined && services.running.some((one) => volumeMountOf(one, volume)?.kind === 'other');
-  const unrecorded = runsLocally || hasOwnDriver ? undefined : classifyUnrecorded(volume, wish, facts);
+    diskRequest === undefined && services.running.some((one) => volumeMountOf(one, volume)?.kind === 'other');
+  const unrecorded = runsLocally || hasOwnDriver ? undefined : classifyUnrecorded(volume, diskRequest, facts);
   return unrecorded ?? classifyWithoutDisk(volume, services, runsLocally);
 }
 
@@ -70,10 +71,14 @@ function isBlocked(volume: string, { records, orders }: VolumeFacts): boolean {
   return record?.state === 'wanted' && (record.obstacle?.localOn ?? []).length > 0 && !orders.has(volume);
 }
 
-function classifyUnrecorded(volume: string, wish: DiskWish | undefined, facts: VolumeFacts): VolumeKind | undefined {
+function classifyUnrecorded(
+  volume: string,
+  diskRequest: DiskWish | undefined,
+  facts: VolumeFacts,
+): VolumeKind | undefined {
   const disks = facts.disks.filter((one) => one.volume === volume);
   const [disk, ...more] = disks.filter(({ isCurrent }) => isCurrent);
-  if (disk !== undefined && more.length === 0) return foundUnlessOutdated(disk, facts);
+  if (disk !== undefined && more.length === 0) return classifyFoundDisk(disk, facts);
   const restore = `everswarm volumes restore ${volume}`;
   const orEmpty = `or \`everswarm volumes delete ${volume}\` to begin without data`;
   if (disks.length > 0) {
@@ -86,10 +91,10 @@ function classifyUnrecorded(volume: string, wish: DiskWish | undefined, facts: V
     const found = `has no disk, but a backup of ${formatAge(facts.now - newest.takenAt)} ago, so it would start empty`;
     return { kind: 'refused', found, remedy: `\`${restore}\`, ${orEmpty}` };
   }
-  return wish && { kind: 'disk', home: wish.home, sizeGiB: wish.sizeGiB };
+  return diskRequest && { kind: 'disk', home: diskRequest.home, sizeGiB: diskRequest.sizeGiB };
 }
 
-function foundUnlessOutdated(disk: DiskFound, facts: VolumeFacts): VolumeKind {
+function classifyFoundDisk(disk: DiskFound, facts: VolumeFacts): VolumeKind {
   const { id, volume, attachedAt } = disk;
   const backups = facts.snapshots instanceof Error ? [] : facts.snapshots.filter((one) => one.volume === volume);
   const copy = attachedAt === undefined ? findLaterCopy(backups, disk) : undefined;

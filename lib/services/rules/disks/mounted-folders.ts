@@ -38,19 +38,20 @@ export function makeScratchWritable(service: PlannedService, context: RuleContex
   const mounts = mountsOf(spec).map((mount): Mount => {
     const { Target, Source } = mount;
     if (Source || !Target || !paths.includes(Target)) return mount;
-    const settled = findRunningScratchMount(service, Target);
-    const isInMemory = settled === undefined ? isUnwritable(service, Target, context) : settled.Type === 'tmpfs';
+    const runningMount = findRunningScratchMount(service, Target);
+    const isInMemory =
+      runningMount === undefined ? isUnwritable(service, Target, context) : runningMount.Type === 'tmpfs';
     if (!isInMemory) return mount;
-    if (settled === undefined) {
+    if (runningMount === undefined) {
       const remedy = "If that fails, let the image have that folder, with the service's user as its owner";
       notes.push(`${name} doesn't run as root, so ${Target} is in memory, and holds ${SCRATCH_MIB} MiB. ${remedy}`);
     }
     return { Type: 'tmpfs', Target, TmpfsOptions: { SizeBytes: SCRATCH_MIB * 1024 * 1024, Mode: 0o777 } };
   });
-  return { spec: withValue(spec, MOUNTS, mounts), notes, lines: scratchLines(service) };
+  return { spec: withValue(spec, MOUNTS, mounts), notes, lines: describeNewScratchFolders(service) };
 }
 
-function scratchLines({ spec, current }: PlannedService): readonly string[] {
+function describeNewScratchFolders({ spec, current }: PlannedService): readonly string[] {
   return readDeployedMounts(spec.Labels)
     .filter(({ kind, target }) => kind === 'scratch' && !scratchPaths(current?.Labels).includes(target))
     .filter(({ target }) => mountsOf(spec).some(({ Target, Source }) => Target === target && !Source))
@@ -73,8 +74,10 @@ export function findRunningScratchMount(service: PlannedService, path: string): 
 function isUnwritable({ spec, current }: PlannedService, path: string, { planned, evidence }: RuleContext): boolean {
   const user = containerOf(spec).User ?? '';
   // The image of a job is not inspected, but a job usually has the same image as another service.
-  const alike = planned.filter((one) => imageOf(one.spec) === imageOf(spec));
-  const image = alike.map(({ name }) => evidence.images.get(name)).find((one) => one?.owners?.[user] !== undefined);
+  const servicesWithImage = planned.filter((one) => imageOf(one.spec) === imageOf(spec));
+  const image = servicesWithImage
+    .map(({ name }) => evidence.images.get(name))
+    .find((one) => one?.owners?.[user] !== undefined);
   if (image === undefined && mountsOf(current).some((one) => one.Target === path && one.Type === 'tmpfs')) return true;
   const isRoot = /^(0|root|)(:|$)/.test(image?.owners?.[user] ?? user);
   return !isRoot && (image?.folders?.[path]?.isClosed ?? true);

@@ -23,18 +23,18 @@ export type VolumePlacement =
 /** Decides for each volume of the Swarm's services whether it has a disk, and where. */
 export function placeVolumes(services: SwarmServices, facts: VolumeFacts): ReadonlyMap<string, VolumePlacement> {
   const all = [...services.written, ...services.others];
-  const own = volumesOf(services.written);
+  const stackVolumes = volumesOf(services.written);
   const kinds = new Map<string, VolumeKind>();
   for (const volume of new Set([
-    ...own,
+    ...stackVolumes,
     ...all.flatMap(listTiedVolumes),
     ...facts.records.keys(),
     ...facts.orders.keys(),
   ])) {
     const kind = classifyVolume(volume, services, facts);
-    if (own.includes(volume) || kind.kind === 'disk') kinds.set(volume, kind);
+    if (stackVolumes.includes(volume) || kind.kind === 'disk') kinds.set(volume, kind);
   }
-  for (const volume of own) keepWithLocalData(volume, kinds, services);
+  for (const volume of stackVolumes) keepWithLocalData(volume, kinds, services);
   const placed = new Map<string, VolumePlacement>();
   for (const [volume, kind] of kinds) {
     if (kind.kind !== 'new' && kind.kind !== 'found') placed.set(volume, kind);
@@ -44,7 +44,7 @@ export function placeVolumes(services: SwarmServices, facts: VolumeFacts): Reado
     return kind === 'disk' || kind === 'found' || kind === 'new';
   };
   const ties = all.map((service) => listTiedVolumes(service).filter(onDisk));
-  for (const volume of own) {
+  for (const volume of stackVolumes) {
     if (placed.has(volume)) continue;
     const group = new Map([...kinds].filter(([name]) => findTiedVolumes(volume, ties).has(name)));
     for (const [name, one] of placeGroup(group, { services, facts, placed })) placed.set(name, one);
@@ -60,7 +60,10 @@ function listTiedVolumes(service: ServiceOutline): readonly string[] {
   return [...volumesOf([service]), ...service.constraints.flatMap((one) => followedVolume(one) ?? [])];
 }
 
-/** Denies a volume its new disk if a running service would have to leave its local data to follow that disk. */
+/**
+ * Keeps a volume local instead of giving it a new disk, if one of its running services has data in another local
+ * volume. The service would have to move to the disk's machine, and would leave that data behind.
+ */
 function keepWithLocalData(volume: string, kinds: Map<string, VolumeKind>, { written }: SwarmServices): void {
   if (kinds.get(volume)?.kind !== 'new') return;
   for (const user of findServicesMounting(written, volume)) {
@@ -71,7 +74,10 @@ function keepWithLocalData(volume: string, kinds: Map<string, VolumeKind>, { wri
   }
 }
 
-/** Finds a local volume with data that a service would leave behind by moving to the machine of its first disk. */
+/**
+ * Finds a local volume with data that a running service would lose when it gets its first disk, because the service
+ * then moves to the disk's machine, and a local volume doesn't follow.
+ */
 export function findLocalVolumeLeftBehind(
   user: WrittenService,
   kinds: ReadonlyMap<string, { readonly kind: string }>,
@@ -92,16 +98,16 @@ export function findLocalVolumeLeftBehind(
  */
 function placeGroup(
   group: ReadonlyMap<string, VolumeKind>,
-  soFar: VolumeDecisions,
+  decisions: VolumeDecisions,
 ): readonly (readonly [string, VolumePlacement])[] {
-  const open = [...group].filter(([, { kind }]) => kind === 'new' || kind === 'found');
-  const surplus = chooseSurplusVolumes(group, open.length, soFar);
-  const home = chooseHome(group, open.length - surplus.length, soFar);
-  return open.map(([volume, one]): [string, VolumePlacement] => {
+  const unplacedVolumes = [...group].filter(([, { kind }]) => kind === 'new' || kind === 'found');
+  const surplus = chooseSurplusVolumes(group, unplacedVolumes.length, decisions);
+  const home = chooseHome(group, unplacedVolumes.length - surplus.length, decisions);
+  return unplacedVolumes.map(([volume, one]): [string, VolumePlacement] => {
     if (surplus.includes(volume)) return [volume, { kind: 'local', ...TOO_MANY_TOGETHER, surplus }];
     if (one.kind !== 'found') {
       if (typeof home === 'string') return [volume, { kind: 'new', home }];
-      if (hadDisk(volume, soFar.services))
+      if (hadDisk(volume, decisions.services))
         return [
           volume,
           {
@@ -117,7 +123,7 @@ function placeGroup(
     }
     const at = one.disk.attachedAt ?? home;
     if (typeof at === 'string') return [volume, { ...one, home: at }];
-    const found = `has the disk ${describeFoundDisk(one.disk, soFar.facts)} in ${one.disk.zone}, but ${at.found}`;
+    const found = `has the disk ${describeFoundDisk(one.disk, decisions.facts)} in ${one.disk.zone}, but ${at.found}`;
     return [
       volume,
       { kind: 'refused', found, remedy: `\`everswarm volumes restore ${volume} --to HOME\`, or ${at.remedy}` },
@@ -125,7 +131,10 @@ function placeGroup(
   });
 }
 
-/** Whether a volume had a disk in the earlier release to which a rollback returns. */
+/**
+ * Whether a planned spec already mounts this volume from a disk. That happens in a rollback, whose stored specs had the
+ * disk in the earlier release.
+ */
 function hadDisk(volume: string, { written }: SwarmServices): boolean {
   return written.some((user) => volumeMountOf(user, volume)?.kind === 'disk');
 }
@@ -134,15 +143,15 @@ function hadDisk(volume: string, { written }: SwarmServices): boolean {
 function chooseSurplusVolumes(
   group: ReadonlyMap<string, VolumeKind>,
   disks: number,
-  soFar: VolumeDecisions,
+  decisions: VolumeDecisions,
 ): readonly string[] {
   if (group.size <= DISK_LIMITS.atOneHome) return [];
-  const { services } = soFar;
+  const { services } = decisions;
   const leastFirst = [...group.keys()]
     .filter((volume) => group.get(volume)?.kind === 'new' && !hadDisk(volume, services))
     .toSorted((a, b) => rankVolume(b, services) - rankVolume(a, services))
     .toReversed();
-  const last = leastFirst.findIndex((_, index) => typeof chooseHome(group, disks - index - 1, soFar) === 'string');
+  const last = leastFirst.findIndex((_, index) => typeof chooseHome(group, disks - index - 1, decisions) === 'string');
   return leastFirst.slice(0, last + 1);
 }
 
@@ -162,9 +171,9 @@ function rankVolume(volume: string, { written }: SwarmServices): number {
 function chooseHome(
   group: ReadonlyMap<string, VolumeKind>,
   disks: number,
-  soFar: VolumeDecisions,
+  decisions: VolumeDecisions,
 ): string | VolumeTrouble {
-  const { services, facts, placed } = soFar;
+  const { services, facts, placed } = decisions;
   const kinds = [...group.values()];
   const found = kinds.flatMap((one) => (one.kind === 'found' ? [one.disk] : []));
   const fixed = new Set([
@@ -193,36 +202,42 @@ function chooseHome(
   );
   const fitting = fittingHomes(homes, need, taken);
   if (fitting.length === 0) return whyNoHome(homes, need);
-  const home = chooseWorkingHome(fitting, { need, isUser }, soFar);
-  // A disk with data must get a machine, even if the service's task then has to wait.
+  const home = chooseWorkingHome(fitting, { need, isUser }, decisions);
+  // If the group already has a disk, it gets the best machine even if that machine can't run the tasks now. A disk with
+  // data must be attached somewhere, and the tasks can wait.
   return typeof home !== 'string' && fixed.size + found.length > 0 ? (fitting[0]?.logicalId ?? home) : home;
 }
 
-/** Chooses the best of these machines that can also run the tasks, which would otherwise wait forever for a node. */
+/**
+ * Chooses the first of these machines that can also run the services of the disks: it has the right processor and
+ * enough CPU and memory, and is not drained. On any other machine, their tasks would wait forever. Returns the
+ * machine's IP address, or why none fits.
+ */
 function chooseWorkingHome(
   homes: readonly HomeNow[],
   { need, isUser }: { readonly need: HomeRequirements; readonly isUser: (one: ServiceOutline) => boolean },
-  soFar: VolumeDecisions,
+  decisions: VolumeDecisions,
 ): string | VolumeTrouble {
   const add = (workers: string): string => `add a group of ${workers} with \`logicalIds\` to swarm.yaml`;
-  const { nodes } = soFar.services;
+  const { nodes } = decisions.services;
   const nodeOf = ({ instanceId = '' }: HomeNow) => nodes.get(instanceId);
-  const able = homes.filter((home) => runsImages(home, need, nodeOf(home)?.architecture));
-  if (able.length === 0) {
+  const withProcessor = homes.filter((home) => runsImages(home, need, nodeOf(home)?.architecture));
+  if (withProcessor.length === 0) {
     return {
       found: 'no machine that can have its disk has the processor that the image needs',
       remedy: add('such workers'),
     };
   }
-  const roomy = able.filter((home) => hasRoom(home, isUser, soFar));
-  if (roomy.length === 0) {
+  const withRoom = withProcessor.filter((home) => hasRoom(home, isUser, decisions));
+  if (withRoom.length === 0) {
     const found = 'no machine that can have its disk has room for the reservations of its services';
     return { found, remedy: add('larger workers') };
   }
-  // A drained node is acceptable if the controller has drained it and so will activate it, or if no node is active.
+  // If all fitting nodes are drained, a node is still chosen if the controller has drained it, because the controller
+  // will activate it again. It is also chosen if the Swarm has no active node at all.
   const isWorthWaiting = (home: HomeNow): boolean =>
     Object.hasOwn(nodeOf(home)?.labels ?? {}, DRAINED_LABEL) || [...nodes.values()].every((node) => !node.isActive);
-  const home = roomy.find((one) => nodeOf(one)?.isActive !== false) ?? roomy.find(isWorthWaiting);
+  const home = withRoom.find((one) => nodeOf(one)?.isActive !== false) ?? withRoom.find(isWorthWaiting);
   const remedy = `activate one, or ${add('workers')}`;
   return home?.logicalId ?? { found: 'each machine that can have its disk is drained or paused', remedy };
 }
@@ -234,9 +249,9 @@ function chooseWorkingHome(
 function hasRoom(
   { instanceId = '', logicalId }: HomeNow,
   isUser: (one: ServiceOutline) => boolean,
-  soFar: VolumeDecisions,
+  decisions: VolumeDecisions,
 ): boolean {
-  const { services, placed } = soFar;
+  const { services, placed } = decisions;
   const isThere = (one: VolumePlacement | undefined): boolean =>
     one !== undefined && 'home' in one && one.home === logicalId;
   const coming = services.written.filter(

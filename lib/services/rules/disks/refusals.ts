@@ -23,7 +23,7 @@ export function diskMounts({ mounts }: WrittenService, { placed: all }: VolumeDe
 /** Finds the mounts with which a service would start without its data, never start, or write beside another service. */
 export function findDiskRefusals(service: WrittenService, decided: VolumeDecisions): readonly ServiceProblem[] {
   const disks = diskMounts(service, decided);
-  const troubleOf = (mount: VolumeMount): VolumeTrouble | undefined => {
+  const findTrouble = (mount: VolumeMount): VolumeTrouble | undefined => {
     const placed = decided.placed.get(mount.volume);
     if (placed?.kind === 'refused') return placed;
     const disk = disks.find(({ index }) => index === mount.index);
@@ -35,7 +35,7 @@ export function findDiskRefusals(service: WrittenService, decided: VolumeDecisio
     );
   };
   return service.mounts.flatMap((mount) => {
-    const trouble = troubleOf(mount);
+    const trouble = findTrouble(mount);
     if (trouble === undefined) return [];
     return [{ path: ['volumes', mount.index], value: mount.volume, found: trouble.found, remedy: trouble.remedy }];
   });
@@ -69,10 +69,10 @@ function checkDiskMachine(
   const { short, constraints, before } = service;
   const { volume, placed } = disk;
   const move = `\`everswarm volumes move ${volume} IP_ADDRESS\` first`;
-  const left = findLocalVolumeLeftBehind(service, decided.placed);
-  if (left !== undefined) {
-    const found = `would take ${short} to ${placed.home}, away from the data in its local volume ${left}`;
-    return { found, remedy: `${formatKeepVolumeCommand(left)} first` };
+  const abandonedVolume = findLocalVolumeLeftBehind(service, decided.placed);
+  if (abandonedVolume !== undefined) {
+    const found = `would take ${short} to ${placed.home}, away from the data in its local volume ${abandonedVolume}`;
+    return { found, remedy: `${formatKeepVolumeCommand(abandonedVolume)} first` };
   }
   // Only a new mount is refused for having its disk on another machine than the service's other disks, because the
   // disks of a running service are apart while they are moved one after the other.
@@ -84,10 +84,10 @@ function checkDiskMachine(
   }
   const home = decided.facts.homes.find(({ logicalId }) => logicalId === placed.home);
   const added = constraints.filter((one) => isNew || !before.constraints.includes(one));
-  const against = added.find(
+  const contradictingConstraint = added.find(
     (one) => followedVolume(one) !== volume && one.split(/[=!]/)[0]?.trim() === `node.labels.${diskLabel(volume)}`,
   );
-  const unmet = against ?? (home && unmetConstraint(added, home));
+  const unmet = contradictingConstraint ?? (home && unmetConstraint(added, home));
   if (unmet === undefined) return undefined;
   const found = `has its disk at ${placed.home}, which doesn't meet the constraint ${unmet} of ${short}`;
   return { found, remedy: `constraints that its group in swarm.yaml meets, or ${move}` };

@@ -33,7 +33,7 @@ export interface SwarmServices {
   readonly running: readonly ServiceOutline[];
   /** The running services that the deployment neither writes nor removes. */
   readonly others: readonly ServiceOutline[];
-  /** True if the stack returns to its previous deployment. */
+  /** True if the command has no Compose files and uses stored or running specs, as a rollback does. */
   readonly isReturn: boolean;
   /**
    * Returns the UDP port that a service with a disk publishes as a lock, so that two of its tasks can't run on the
@@ -52,10 +52,10 @@ export function findInactiveServices(
   { stack, results }: Pick<RuleContext, 'stack' | 'results'>,
   all: readonly ServiceOutline[],
 ) {
-  const own = all.filter((one) => isOfStack(one, stack));
-  const inactive = own.filter(({ name }) => results.inactive?.includes(shortName(name, stack)));
+  const stackServices = all.filter((one) => isOfStack(one, stack));
+  const inactive = stackServices.filter(({ name }) => results.inactive?.includes(shortName(name, stack)));
   const folders = inactive.flatMap(({ labels }) => readDeployedMounts(labels).map(({ name }) => name));
-  const steps = own.filter(({ labels }) => folders.includes(labels[STEP_LABEL] ?? ''));
+  const steps = stackServices.filter(({ labels }) => folders.includes(labels[STEP_LABEL] ?? ''));
   return new Set([...inactive, ...steps].map(({ name }) => name));
 }
 
@@ -71,30 +71,34 @@ export function findUntouchedServices({ known, planned, pruned }: RuleContext): 
 export function collectSwarmServices(context: RuleContext): SwarmServices {
   const { stack, planned, known, tree, nodes } = context;
   const outlines = planned.map(({ spec }) => outlineOf(spec));
-  const left = known.services.map(knownOutline).filter(({ name }) => !outlines.some((one) => one.name === name));
+  const unplannedServices = known.services
+    .map(knownOutline)
+    .filter(({ name }) => !outlines.some((one) => one.name === name));
   const others = findUntouchedServices(context);
-  // A rollback (no `tree`) doesn't touch the stack's own one-off services, such as migrations. They must not count as
-  // rival writers of a shared volume.
+  // The services that stay as they are count as other writers of a shared volume. In a command without Compose files
+  // (`tree`), the stack's own services are excepted, because a rollback leaves one-off services such as migrations out
+  // of its plan.
   const rivals = others.filter((one) => tree !== undefined || !isOfStack(one, stack));
   const written = planned.map(({ name, spec, current }) => {
-    const own = outlineOf(spec);
-    // A service that already shares its disk among several tasks ignores the writers in other stacks, so that deploying
-    // an unchanged file restarts nothing.
-    const veto = findUnlabelledWriter(own, isSharing(current) ? outlines : [...outlines, ...rivals]);
+    const outline = outlineOf(spec);
+    // Looks for a service that writes to the same volume without the label `shared`, which rules out several tasks on
+    // the disk. If this service already runs several tasks on it, only the planned services are searched, so that
+    // deploying an unchanged file restarts nothing.
+    const unlabelledWriter = findUnlabelledWriter(outline, isSharing(current) ? outlines : [...outlines, ...rivals]);
     return {
-      ...own,
+      ...outline,
       short: name,
       before: current && outlineOf(current),
-      shares: mayShare(own) && veto === undefined,
-      multiTaskConflict: describeMultiTaskConflict(spec, veto),
-      reserves: reservedBy(current === undefined ? spec : {}),
+      shares: mayShare(outline) && unlabelledWriter === undefined,
+      multiTaskConflict: describeMultiTaskConflict(spec, unlabelledWriter),
+      reserves: calculateReservations(current === undefined ? spec : {}),
       architectures: spec.TaskTemplate?.Placement?.Platforms?.map(({ Architecture }) => Architecture ?? '') ?? [],
     };
   });
   return {
     stack,
     written,
-    running: [...written.flatMap(({ before }) => before ?? []), ...left],
+    running: [...written.flatMap(({ before }) => before ?? []), ...unplannedServices],
     others,
     isReturn: tree === undefined,
     lockPortFor: assignLockPorts(planned, known),
@@ -114,7 +118,7 @@ function assignLockPorts(
   return chooseLockPorts(present, taken);
 }
 
-function reservedBy(spec: ServiceSpec): NodeResources {
+function calculateReservations(spec: ServiceSpec): NodeResources {
   const { NanoCPUs, MemoryBytes } = spec.TaskTemplate?.Resources?.Reservations ?? {};
   const tasks = spec.Mode?.Replicated?.Replicas || 1;
   return { cpus: tasks * (NanoCPUs ?? 0), memory: tasks * (MemoryBytes ?? 0) };

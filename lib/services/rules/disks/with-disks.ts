@@ -25,26 +25,27 @@ interface OverriddenSpec {
 }
 
 /**
- * Returns a service's Swarm spec in which the volumes of `wishes` are mounted from their disks. Applying the function
- * twice changes nothing more.
+ * Returns a service's Swarm spec in which the volumes of `diskRequests` are mounted from their disks. Applying the
+ * function twice changes nothing more.
  * @param lockPort the port whose use keeps a second task from starting, or `undefined` if several tasks may use the
  * disks at once
  */
 export function withDisks(
   given: ServiceSpec,
-  wishes: readonly DiskWish[],
+  diskRequests: readonly DiskWish[],
   lockPort: number | undefined,
 ): OverriddenSpec {
-  const volumes = wishes.map(({ volume }) => volume);
-  const own = constraintsOf(given).filter((constraint) => {
+  const volumes = diskRequests.map(({ volume }) => volume);
+  const otherConstraints = constraintsOf(given).filter((constraint) => {
     const volume = followedVolume(constraint);
     return volume === undefined || !volumes.includes(volume);
   });
-  const constraints = [...own, ...volumes.toSorted().map(diskConstraint)];
+  const constraints = [...otherConstraints, ...volumes.toSorted().map(diskConstraint)];
   let spec = mapVolumeMounts(given, (mount, volume) => (volumes.includes(volume) ? asDisk(mount, volume) : mount));
   spec = withValue(spec, CONSTRAINTS, constraints);
-  for (const wish of wishes) spec = withValue(spec, ['Labels', diskLabel(wish.volume)], formatDiskWish(wish));
-  const guarded = lockPort === undefined ? forSeveralTasks(spec) : forOneTask(spec, lockPort);
+  for (const request of diskRequests)
+    spec = withValue(spec, ['Labels', diskLabel(request.volume)], formatDiskWish(request));
+  const guarded = lockPort === undefined ? allowSeveralTasks(spec) : restrictToOneTask(spec, lockPort);
   const overridden = withOverrides(guarded.spec);
   return { spec: overridden.spec, notes: [...guarded.notes, ...overridden.notes] };
 }
@@ -53,7 +54,7 @@ const MAX_REPLICAS = ['TaskTemplate', 'Placement', 'MaxReplicas'] as const;
 const SCALES_AT_HOME = ['Labels', SCALES_AT_HOME_LABEL] as const;
 
 /** Safety 22: no two tasks of the service use its disks together. */
-function forOneTask(given: ServiceSpec, lockPort: number): OverriddenSpec {
+function restrictToOneTask(given: ServiceSpec, lockPort: number): OverriddenSpec {
   // With one replica per node, `docker service scale` can't start a second task on the disk's machine.
   let spec = withLock(withValue(withValue(given, MAX_REPLICAS, 1), SCALES_AT_HOME, undefined), lockPort);
   const notes: string[] = [];
@@ -70,7 +71,7 @@ function forOneTask(given: ServiceSpec, lockPort: number): OverriddenSpec {
  * Lets several tasks use the disks at once. It removes what a stored spec may have to prevent a second task: a
  * published port that acts as a lock, and the limit of one task per node.
  */
-function forSeveralTasks(given: ServiceSpec): OverriddenSpec {
+function allowSeveralTasks(given: ServiceSpec): OverriddenSpec {
   const spec = lockPortOf(given) === undefined ? given : withValue(withoutLock(given), MAX_REPLICAS, undefined);
   const followsCpu = spec.Labels?.[REPLICA_LABELS.range] !== undefined;
   return { spec: withValue(spec, SCALES_AT_HOME, followsCpu ? 'true' : undefined), notes: [] };

@@ -78,7 +78,8 @@ function findDefaultFolder(server: string, service: ServiceWithImage): string | 
   if (server !== 'postgres') return known?.folder;
   const declared = service.image?.paths['PGDATA'];
   if (declared !== undefined || known?.inner === undefined) return declared ?? known?.folder;
-  // From PostgreSQL 18 on, each major version has a folder of its own.
+  // The image doesn't say where its data is, so the folder is derived from the version. From PostgreSQL 18 on, each
+  // major version has its own folder, such as `/var/lib/postgresql/18/docker`.
   const version = versionOfImage(service);
   return version === undefined ? undefined : `${known.folder}/${version}/docker`;
 }

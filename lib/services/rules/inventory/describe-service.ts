@@ -15,7 +15,6 @@ import { findDatabaseFolder, type ServiceWithImage } from './database-folder.ts'
 
 /** A service as it runs, or as a plan would leave it. */
 export interface InventoryService extends ServiceWithImage {
-  /** The name without the stack's. */
   /** The service's name without the stack's prefix. */
   readonly name: string;
   /** A hash of the service's command and build sources, which recognises a renamed service (`DiskUse.program`). */
@@ -94,11 +93,12 @@ export function describeDatabase(
   volume: string,
   known: readonly DatabaseOnDisk[] | undefined,
 ): DatabaseOnDisk | undefined {
-  const found = findDatabaseFolder(service);
-  if (found?.volume !== volume) return undefined;
-  const { server, folder, path } = found;
+  const databaseFolder = findDatabaseFolder(service);
+  if (databaseFolder?.volume !== volume) return undefined;
+  const { server, folder, path } = databaseFolder;
   const previous = known?.find((one) => one.server === server && one.folder === folder);
-  // A database server that has not started yet says nothing about the version of the data that is already on its disk.
+  // The image's version is recorded as the version of the data only if the server has run with this spec, or if the
+  // database is new. A server that has not started yet says nothing about the data that is already on its disk.
   const hasOpenedIt = service.tasks.length > 0 || (known !== undefined && previous === undefined);
   if (!hasOpenedIt) return { ...previous, server, folder, isAbandoned: undefined };
   const image = shortHash(imageOf(service.spec));

@@ -92,7 +92,9 @@ export function withDiskTags(inventory: StackInventory, stack: string, facts: Vo
   const tagged = [...tags]
     .filter(([volume]) => !record?.disks.some((disk) => disk.volume === volume))
     .flatMap(([volume, tag]) => readDiskTag(stack, volume, tag.value) ?? []);
-  // A tag that another backup has left may name another version of a database than the restored disk has.
+  // `restoredDisk` is set only if the tag comes from the restored disk itself, or from its own backup. A tag from
+  // another backup may name another version of the database than the disk has, so `owned-disks.ts` then forgets that
+  // version.
   const disks = tagged
     .flatMap((one) => one.disks)
     .map((disk) => ({ ...disk, restoredDisk: tags.get(disk.volume)?.diskId }));

@@ -41,8 +41,8 @@ export function recordAfterPlan(state: PlannedState): InventoryRecord {
   const services = [...planned, ...describeRunning({ stack, specs: staying, tasks: evidence.tasks }, inventory.record)];
 
   const givenUp = state.intent.skip.filter((volume) => owned.withData.has(volume) && !owned.remembered.has(volume));
-  const left = [...owned.remembered.values()].map((disk) => withoutGivenUpUses(disk, state));
-  const known = [...left, ...givenUp.map((volume) => ({ volume, uses: [] }))];
+  const rememberedDisks = [...owned.remembered.values()].map((disk) => withoutGivenUpUses(disk, state));
+  const known = [...rememberedDisks, ...givenUp.map((volume) => ({ volume, uses: [] }))];
   const withData = cluster.volumes === undefined ? undefined : owned.withData;
   const disks = addUses(new Map(known.map((disk) => [disk.volume, disk])), services, withData);
 
@@ -78,8 +78,8 @@ function describePlanned({ planned, changes, results, evidence, inventory, tree 
 }
 
 /**
- * Removes from a disk's record the mounts that the plan ends. The user has agreed to that, because the plan would
- * otherwise have been refused.
+ * Updates the stored record of a disk by removing the services that the plan takes the disk away from. The user has
+ * agreed to that loss, for example with `--skip`, because the plan would otherwise have been refused.
  */
 function withoutGivenUpUses(disk: RememberedDisk, { intent, planned }: PlannedState): RememberedDisk {
   const isGivenUp = (use: DiskUse): boolean => {

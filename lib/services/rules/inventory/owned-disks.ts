@@ -29,9 +29,15 @@ export interface DeployedStack {
 export interface OwnedDisks {
   /** All volumes that have a disk or a backup, also in the second Region. */
   readonly withData: ReadonlySet<string>;
-  /** Where each disk was last used. Disks that have since been deleted are included. */
+  /**
+   * Which service last mounted each disk, and at which path, by the name of the volume. Disks that have since been
+   * deleted are included.
+   */
   readonly remembered: RememberedDisks;
-  /** The stack's volumes that have data but no record of its use, so that only their names tell where they belong. */
+  /**
+   * The stack's volumes that have a disk or a backup, but no record of which service mounted them. Only their names can
+   * tell where they belong.
+   */
   readonly unrecorded: readonly string[];
 }
 
@@ -84,7 +90,8 @@ export function describeRunning(
     .map((spec) => {
       const name = shortName(nameOf({ Spec: spec }), running.stack);
       const tasks = running.tasks.get(name) ?? [];
-      // Only the Compose files tell from which folder an image was built.
+      // `program` is taken from the stored record if it has one, because that hash includes the folder from which the
+      // image was built, which a running service doesn't show.
       return {
         name,
         spec,
@@ -112,16 +119,23 @@ export function addUses(
   for (const [volume, users] of Map.groupBy(mounts, (one) => one.volume)) {
     const isEmpty = withData?.has(volume) === false;
     const previous = disks.get(volume) ?? { volume, uses: [] };
-    const own = [...new Set(users.map(({ service }) => service))];
+    const mountingServices = [...new Set(users.map(({ service }) => service))];
     const known = isEmpty ? [] : previous.databases;
-    const databases = own.flatMap((service) => describeDatabase(service, volume, known) ?? []);
-    const uses = mergeUses(previous, own);
-    result.set(volume, { ...previous, uses, databases: databases.length > 0 ? databases : markAbandoned(known, own) });
+    const databases = mountingServices.flatMap((service) => describeDatabase(service, volume, known) ?? []);
+    const uses = mergeUses(previous, mountingServices);
+    result.set(volume, {
+      ...previous,
+      uses,
+      databases: databases.length > 0 ? databases : markAbandoned(known, mountingServices),
+    });
   }
   return result;
 }
 
-/** Marks a disk's databases as abandoned if their server still mounts the disk, but keeps its data elsewhere. */
+/**
+ * Marks the recorded databases of a disk as abandoned if a service with that database server still mounts the disk, but
+ * now keeps its data somewhere else.
+ */
 function markAbandoned(databases: RememberedDisk['databases'], users: readonly InventoryService[]) {
   const servers = users.map((service) => findDatabaseFolder(service)?.server);
   return databases?.map((one) => (servers.includes(one.server) ? { ...one, isAbandoned: true } : one));

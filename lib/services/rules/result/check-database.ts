@@ -1,4 +1,7 @@
-/** A database server must find the data that its disk has, and be able to open it. */
+/**
+ * Checks that each database server of a plan would look for its data in the folder where its disk has that data, and
+ * that the server's version can open the data.
+ */
 
 import { posix } from 'node:path';
 import type { DatabaseOnDisk } from '../../../aws/store/inventory.ts';
@@ -43,25 +46,28 @@ export function checkDatabase(service: PlannedService, state: PlannedState): Rul
 
 function judgeDisk(server: ServerOnDisk, state: PlannedState): RuleResult {
   const { service, looksAt, mount } = server;
-  const known = (state.owned.remembered.get(mount.volume)?.databases ?? []).filter(
+  const recordedDatabases = (state.owned.remembered.get(mount.volume)?.databases ?? []).filter(
     (one) => one.server === looksAt.server,
   );
   const isItsDisk = looksAt.volume === mount.volume;
-  const found = known.find(({ folder }) => isItsDisk && folder === looksAt.folder);
-  const data = found ?? known[0];
+  const databaseInFolder = recordedDatabases.find(({ folder }) => isItsDisk && folder === looksAt.folder);
+  const data = databaseInFolder ?? recordedDatabases[0];
   // If the service keeps its disk, the version is checked against the running task (`check-database-versions.ts`).
   const keepsDisk = mountsVolume(service.current, mount.volume);
   if (data === undefined) return isItsDisk && !keepsDisk ? judgeUnknownData(server, state) : {};
-  if (found === undefined && data.isAbandoned) return {};
-  if (found === undefined && hasDatabaseThere(server, state)) return warnOfSecondDatabase(server, state);
+  if (databaseInFolder === undefined && data.isAbandoned) return {};
+  if (databaseInFolder === undefined && hasDatabaseThere(server, state)) return warnOfSecondDatabase(server, state);
 
   const version = versionOfImage({ spec: service.spec, image: state.evidence.images.get(service.name) });
   const isOtherVersion = data.version !== undefined && version !== undefined && version !== data.version;
-  if (found === undefined && !isOtherVersion) return judgeHiddenData(server, data, state);
+  if (databaseInFolder === undefined && !isOtherVersion) return judgeHiddenData(server, data, state);
   return keepsDisk ? {} : judgeVersion(server, data, state);
 }
 
-/** Whether the server's new folder on the same disk has a database, because a person has moved or copied the data. */
+/**
+ * Whether the folder that the planned server will use is on the same disk and already has a database, for example
+ * because the user has moved or copied the data there.
+ */
 function hasDatabaseThere({ service, looksAt, mount }: ServerOnDisk, { evidence }: PlannedState): boolean {
   if (looksAt.volume !== mount.volume) return false;
   const running = { spec: service.current ?? {}, image: undefined };
@@ -71,8 +77,9 @@ function hasDatabaseThere({ service, looksAt, mount }: ServerOnDisk, { evidence 
 }
 
 /**
- * Warns if a server switches to a second database on its disk. With a new image there is no warning, because a manual
- * upgrade leaves the old folder behind on purpose, and the check of database versions reports on that.
+ * Warns if a server is pointed at another folder of its disk that has a second database, which lacks the latest writes.
+ * There is no warning if the image changes too, because a manual upgrade leaves the old folder behind on purpose, and
+ * `check-database-versions.ts` checks that case.
  */
 function warnOfSecondDatabase(server: ServerOnDisk, state: PlannedState): RuleResult {
   const { service, looksAt } = server;

@@ -1,7 +1,10 @@
 import { errorMessage } from '../../../aws/errors.ts';
 import type { PlannedState, ResultVerdict } from './planned-state.ts';
 
-/** Warns if the inventory or the backups couldn't be read. This never refuses, because a rollback may be urgent. */
+/**
+ * Warns if the stored record of the stack's disks, or the list of backups, couldn't be read, because the plan may then
+ * overlook data. It never refuses the plan, because a rollback may be urgent.
+ */
 export function warnOfFailedLookups({ stack, inventory, cluster, planned, changes }: PlannedState): ResultVerdict {
   const warnings: string[] = [];
   if (inventory.recordError !== undefined && changes.length > 0) {

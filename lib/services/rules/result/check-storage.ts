@@ -57,16 +57,16 @@ function listEmptyDisks({ spec }: PlannedService, { cluster, owned }: PlannedSta
 
 function judgeExpectedData(data: ExpectedData, service: PlannedService, state: PlannedState): RuleResult {
   const { volume, use, owner } = data;
-  const own = outlineOf(service.spec).mounts.filter((mount) => mount.volume === volume);
+  const volumeMounts = outlineOf(service.spec).mounts.filter((mount) => mount.volume === volume);
   const isInPlace = (mount: VolumeMount): boolean =>
     use.path === '' ||
     (normalizeMountPath(mount.target) === use.path && subpathOf(service.spec, mount) === (use.subpath ?? ''));
-  if (own.some(isInPlace) || isGivenUpByLine(data, service, state)) return {};
-  if (own[0] !== undefined) return judgeMovedDisk(data, own[0], { service, state });
+  if (volumeMounts.some(isInPlace) || isGivenUpByLine(data, service, state)) return {};
+  if (volumeMounts[0] !== undefined) return judgeMovedDisk(data, volumeMounts[0], { service, state });
   if (owner === 'orphan') return { warnings: [describeOrphan(data, service)] };
   if (mustHaveData(data, service, state)) {
-    // If a service of another stack writes to the volume, mounting the volume would be refused, because of the two
-    // writers. So starting without the volume gets only a warning.
+    // If a service of another stack writes to the volume, starting without the volume gets only a warning. Demanding
+    // the mount would not help, because `deploy` refuses a second stack that writes to one volume.
     const writer = findWriterInOtherStack(volume, state);
     if (writer !== undefined)
       return { warnings: [`${service.name} starts without ${volume}, which ${writer} still uses`] };
@@ -87,8 +87,8 @@ function isOwnKeptFolder({ volume, use, owner }: ExpectedData, { stack }: Planne
 }
 
 /**
- * Whether the plan must be refused if the service lacks this data. A service that already runs without the data may
- * continue, so that an unchanged file still deploys.
+ * Whether the plan must be refused because the service would not mount a volume with its data. A service that already
+ * runs without that volume may continue, so that an unchanged Compose file still deploys.
  */
 function mustHaveData(data: ExpectedData, service: PlannedService, state: PlannedState): boolean {
   const { volume, use, owner } = data;
@@ -138,12 +138,13 @@ function describeMissingData(data: ExpectedData, service: PlannedService, state:
   const whose = owner === 'itself' ? 'which has its data' : `where ${use.service} has its data`;
   const found = `would start ${service.name} without ${volume}, ${whose} of ${use.path || 'a folder'}`;
   const remedy = findRemedy(data, service, state);
-  // If a service was renamed in two deployments, the new service already has data of its own at that path. Only one of
-  // the two volumes can stay mounted there.
-  const own = use.successors?.includes(service.name) ? findMountFor(use.path, service)?.volume : undefined;
-  const hasOwnData = own !== undefined && state.owned.withData.has(own);
+  // A rename can take two deployments: the first adds the new service, and the second removes the old one. By then the
+  // new service has its own volume with data at that path. Only one volume can be mounted there, so the advice says how
+  // to give up the newer one.
+  const newerVolume = use.successors?.includes(service.name) ? findMountFor(use.path, service)?.volume : undefined;
+  const hasOwnData = newerVolume !== undefined && state.owned.withData.has(newerVolume);
   const consent = hasOwnData
-    ? `, and \`--skip ${own}\` in the command, which gives up what ${service.name} has written`
+    ? `, and \`--skip ${newerVolume}\` in the command, which gives up what ${service.name} has written`
     : '';
   return { path: ['volumes'], found, remedy: `${remedy}${consent}` };
 }
@@ -178,8 +179,8 @@ function describeUnusedKeptFolder({ volume, use: { service, path } }: ExpectedDa
 }
 
 /**
- * Refuses a new, empty disk inside a disk with data. Without a running task, `deploy` can't check whether the outer
- * disk has files at the covered path.
+ * Refuses to mount a new, empty disk at a path inside another disk that has data, because it could hide files there.
+ * The outer disk is not mounted yet, so there is no running task in which `deploy` could look for such files.
  */
 function judgeCoveredData(inner: VolumeMount, service: PlannedService, state: PlannedState): RuleResult {
   const { name, spec, current } = service;
@@ -213,8 +214,9 @@ function judgeCoveredData(inner: VolumeMount, service: PlannedService, state: Pl
 }
 
 /**
- * Judges an empty disk beside data that no service uses, and that doesn't seem to belong to this service. If nothing is
- * known about the stack, as after `cdk destroy`, only the person can tell whether a volume has got a new name.
+ * Warns if a service gets an empty disk while the stack has another volume whose data no service uses, because the
+ * volume may just have been renamed. If nothing is recorded about the stack, as after `cdk destroy`, the plan is
+ * refused until the user decides.
  */
 function judgeUnplacedData(
   mount: VolumeMount,
@@ -241,8 +243,10 @@ function judgeUnplacedData(
 }
 
 /**
- * Whether a volume of unknown use may hold any service's data. That is not so if its name (key) already names a service
- * and a path, or a mounted folder for logs, which no service would miss.
+ * Whether a volume without a record could hold the data of any service. That is not so for the disk of an anonymous
+ * volume, whose name says which service and path it belongs to, nor for the volume of a mounted folder for logs or
+ * caches.
+ * @param key the volume's name without the stack's prefix
  */
 function mayBelongAnywhere(key: string): boolean {
   const [kind, ...folders] = key.split('.');

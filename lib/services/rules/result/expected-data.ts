@@ -40,7 +40,7 @@ export function findExpectedData(service: PlannedService, state: PlannedState): 
     if (mountsVolume(service.current, used.volume)) return [];
     if (used.use.service === service.name)
       return isSameProgramAsBefore(used, service, state) ? [{ ...used, owner: 'itself' }] : [];
-    const owner = findFateOfOwner(used.use, state);
+    const owner = findStateOfOwner(used.use, state);
     return owner !== undefined && mayReplace(used, service, state) ? [{ ...used, owner }] : [];
   });
 }
@@ -71,7 +71,7 @@ function readUseFromName(volume: string, service: PlannedService, state: Planned
  * files (`orphan`).
  * @returns `undefined` if that service is still a part of the stack
  */
-function findFateOfOwner({ service: owner }: DiskUse, state: PlannedState): 'gone' | 'orphan' | undefined {
+function findStateOfOwner({ service: owner }: DiskUse, state: PlannedState): 'gone' | 'orphan' | undefined {
   const { stack, intent, planned, pruned, before, results } = state;
   // An automatic rollback (`isUnasked`) only returns to what ran a moment ago, so it renames no service.
   if (intent.isUnasked) return undefined;
@@ -91,7 +91,10 @@ function isSameProgramAsBefore({ volume, use }: UsedVolume, service: PlannedServ
   return hasSameImage || mountsVolume(service.spec, volume) || storesAt(use.path, service, state);
 }
 
-/** Whether a service may be the data's previous user under a new name. */
+/**
+ * Whether this service may be the renamed successor of the service that last used the volume, so that it should get the
+ * volume's data.
+ */
 function mayReplace(used: UsedVolume, service: PlannedService, state: PlannedState): boolean {
   return resemblesOwner(used, service, state) && !isTakenOver(used, service, state);
 }
@@ -111,7 +114,10 @@ function resemblesOwner({ volume, use }: UsedVolume, service: PlannedService, st
   return isSameProgram || storesAt(use.path, service, state);
 }
 
-/** Whether another service writes to the volume at the same path. If only the volume's name is known, any path counts. */
+/**
+ * Whether another planned service already mounts the volume for writing at its recorded path, and so has taken over the
+ * data. If the volume has no record and is known only by its name, a mount at any path counts.
+ */
 function isTakenOver({ volume, use }: UsedVolume, service: PlannedService, { planned }: PlannedState): boolean {
   const mounts = planned.flatMap((other) => (other === service ? [] : dataMountsOf(other.spec)));
   return mounts.some(
@@ -129,7 +135,10 @@ function hasMatchingImage({ volume, use }: UsedVolume, { name, spec }: PlannedSe
   return state.owned.remembered.get(volume)?.databases?.some((one) => one.server === server) === true;
 }
 
-/** Whether a service had its own disk at a path. If so, it doesn't inherit the data of a removed service. */
+/**
+ * Whether the records show that this service has had a disk of its own at this path. Such a service is not taken for a
+ * renamed service, so it isn't expected to mount the data of a removed one.
+ */
 function hadOwnDisk({ name }: PlannedService, path: string, { owned }: PlannedState): boolean {
   return [...owned.remembered.values()].some(({ uses }) =>
     uses.some((use) => use.service === name && overlaps(use.path, path)),
@@ -137,14 +146,18 @@ function hadOwnDisk({ name }: PlannedService, path: string, { owned }: PlannedSt
 }
 
 /**
- * Whether the stack has never had this service. A service that ran beside the data's owner can't be the owner under a
- * new name, even if the stack was removed in between.
+ * Whether the stack has never had a service of this name, according to the Swarm and the stored record. Only such a
+ * service can be another service under a new name. A service that once ran beside the other one can't, even if the
+ * stack was removed in between.
  */
 function isNewcomer({ name, current }: PlannedService, { inventory }: PlannedState): boolean {
   return current === undefined && !inventory.record?.services.some((one) => one.name === name);
 }
 
-/** The named volume that has what the service writes at a path: the deepest one above the path, or else one below. */
+/**
+ * Finds the service's mount of a named volume that stores what the service writes at this path. That is the deepest
+ * mount at or above the path, or else a mount below the path.
+ */
 export function findMountFor(path: string, { spec }: PlannedService): VolumeMount | undefined {
   const deepestFirst = outlineOf(spec).mounts.toSorted((a, b) => b.target.length - a.target.length);
   const above = deepestFirst.find(({ target }) => pathBelow(normalizeMountPath(target), path) !== undefined);
@@ -155,7 +168,10 @@ function storesAt(path: string, service: PlannedService, state: PlannedState): b
   return listStoragePaths(service, state).some((other) => overlaps(other, path));
 }
 
-/** The paths at which the Compose files or the image let a service store something. */
+/**
+ * Lists the paths at which a service may store data: its writable named volumes, the folders that it mounts from the
+ * project, its anonymous volumes, and the bind mounts that `deploy` leaves out.
+ */
 function listStoragePaths({ name, spec }: PlannedService, { results }: PlannedState): readonly string[] {
   const places = [
     ...outlineOf(spec).mounts.filter(({ isReadOnly }) => !isReadOnly),

@@ -10,7 +10,10 @@ import type { PlannedService } from '../rule.ts';
 import { mayHaveForgottenDisks } from '../unnamed/left-disks.ts';
 import type { PlannedState } from './planned-state.ts';
 
-/** A volume that a mounted folder may have had. */
+/**
+ * A volume that an earlier `deploy` may have created for a bind mount of a project folder, such as `./data:/data`, with
+ * the advice on how to mount that volume again.
+ */
 export interface FolderVolume {
   readonly volume: string;
   readonly folder: string;
@@ -19,24 +22,29 @@ export interface FolderVolume {
 }
 
 /**
- * Finds the volumes with data that a service's mounted folders had before the service was removed or the Swarm was
- * restored, and that no service would mount now.
+ * Finds the volumes with data that earlier deployments created for a service's bind mounts, and that no service would
+ * mount now. They are searched only for a new service, or after a restore of the Swarm, because a running service keeps
+ * its volumes anyway.
  */
 export function findFolderVolumes(service: PlannedService, state: PlannedState): readonly FolderVolume[] {
   const { tree, owned, planned, results } = state;
   if (!mayHaveForgottenDisks(service, state) || tree === undefined) return [];
   const targets = outlineOf(service.spec).mounts.map(({ target }) => target);
-  return [...ownFolders(service, state), ...innerFolders(service, state)]
+  return [...listMountedFolderVolumes(service, state), ...listSubfolderVolumes(service, state)]
     .filter(({ volume }) => owned.withData.has(volume) && owned.remembered.get(volume)?.uses.length !== 0)
     .filter(({ volume }) => !planned.some(({ spec }) => mountsVolume(spec, volume)))
     .filter(({ folder, target }) => !targets.includes(target) && !results.declined?.includes(folder));
 }
 
 /**
- * Lists the volumes that `deploy` may once have created for the project folders that a service mounts. A running
- * service would keep such a volume, even if `deploy` would now copy the folder's files instead.
+ * Lists the volume that `deploy` may once have created for each project folder that the service mounts. A running
+ * service would still have that volume, but for a new service `deploy` may now choose to copy the folder's files
+ * instead.
  */
-function ownFolders({ name, spec }: PlannedService, { stack, results }: PlannedState): readonly FolderVolume[] {
+function listMountedFolderVolumes(
+  { name, spec }: PlannedService,
+  { stack, results }: PlannedState,
+): readonly FolderVolume[] {
   const leftOut = (results.leftOut ?? []).filter((one) => one.service === name);
   return [...readDeployedMounts(spec.Labels), ...leftOut].flatMap(({ name: folder, target }) => {
     if (folder === undefined) return [];
@@ -47,10 +55,11 @@ function ownFolders({ name, spec }: PlannedService, { stack, results }: PlannedS
 }
 
 /**
- * Lists the volumes of folders inside a service's mounted folders. A running service with `./data` would keep the
- * volume of `./data/uploads`, even after the Compose files have dropped that mount.
+ * Lists the volumes with data that `deploy` once created for subfolders of the service's mounted folders, such as
+ * `./data/uploads` inside `./data`. A running service would still have such a volume, even after the Compose files have
+ * dropped the inner mount.
  */
-function innerFolders({ spec }: PlannedService, state: PlannedState): readonly FolderVolume[] {
+function listSubfolderVolumes({ spec }: PlannedService, state: PlannedState): readonly FolderVolume[] {
   const outers = readDeployedMounts(spec.Labels).filter(({ kind }) => isLasting(kind));
   return outers.flatMap((outer) => {
     const start = `${state.stack}_${volumeKeyOf(outer)}.`;

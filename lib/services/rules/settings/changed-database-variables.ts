@@ -98,13 +98,13 @@ export const warnOfIgnoredDatabaseVariables: ServiceRule = ({ name, spec, curren
     .map(({ Target }) => Target ?? '');
   const { Command, Args } = containerOf(spec);
   const service = { image: imageOf(spec), command: [Command ?? [], Args ?? []].flat().join(' ') || undefined };
-  const row = FIRST_STARTS.find(({ server }) => kept.some((folder) => keepsDataIn(server, folder, service)));
-  if (row === undefined) return {};
-  const warnings = Object.entries(row.commands).flatMap(([ending, commandOf]) => {
-    const old = readSetting(current, row, ending);
-    const fresh = readSetting(spec, row, ending);
+  const database = FIRST_STARTS.find(({ server }) => kept.some((folder) => keepsDataIn(server, folder, service)));
+  if (database === undefined) return {};
+  const warnings = Object.entries(database.commands).flatMap(([ending, formatCommand]) => {
+    const old = readSetting(current, database, ending);
+    const fresh = readSetting(spec, database, ending);
     if (fresh === undefined || old?.value === fresh.value) return [];
-    const [command, input] = commandOf(chooseCommandNames(row, current, spec));
+    const [command, input] = formatCommand(chooseCommandNames(database, current, spec));
     const effect = ending.includes('PASS') ? 'the old password stays valid, and any other fails' : 'nothing changes';
     // If a variable changes between a plain value and a secret file (`_FILE`), the two can't be compared, so the
     // warning says "may get".
@@ -131,16 +131,16 @@ function readSetting(spec: ServiceSpec, { prefixes }: FirstStart, ending: string
   return undefined;
 }
 
-function chooseCommandNames(row: FirstStart, current: ServiceSpec, spec: ServiceSpec): CommandNames {
-  const wordIn = (own: ServiceSpec, ...endings: readonly [string, string]): string | undefined => {
-    const found = endings.map((ending) => readSetting(own, row, ending)).find(Boolean);
+function chooseCommandNames(database: FirstStart, current: ServiceSpec, spec: ServiceSpec): CommandNames {
+  const readSafeName = (own: ServiceSpec, ...endings: readonly [string, string]): string | undefined => {
+    const found = endings.map((ending) => readSetting(own, database, ending)).find(Boolean);
     // A name with special characters gets a placeholder, because a shell or SQL could interpret those characters.
     return found && (!found.isFile && /^\w[\w.-]*$/.test(found.value) ? found.value : endings[0]);
   };
   return {
-    user: wordIn(current, 'USER', 'USERNAME') ?? row.usualUser,
-    newUser: wordIn(spec, 'USER', 'USERNAME') ?? row.usualUser,
-    newDatabase: wordIn(spec, 'DATABASE', 'DB') ?? 'DATABASE',
+    user: readSafeName(current, 'USER', 'USERNAME') ?? database.usualUser,
+    newUser: readSafeName(spec, 'USER', 'USERNAME') ?? database.usualUser,
+    newDatabase: readSafeName(spec, 'DATABASE', 'DB') ?? 'DATABASE',
     mysql: `${/mariadb/.test(imageOf(spec)) ? 'mariadb' : 'mysql'} -u root -p`,
   };
 }

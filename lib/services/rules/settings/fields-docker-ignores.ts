@@ -30,15 +30,16 @@ export const addFieldsDockerIgnores: ServiceRule = (service, context) => {
   if (!isolates || current === undefined || !changesSpecPart('networks', { current, spec }, context)) {
     return withAdditions(service, context);
   }
-  // Tries the change with the running service's networks kept, even if the service has `TRANSLATED_LABEL`: some
-  // versions of Everswarm set that label, but still ignored `network_mode: none`.
-  const held = withAdditions({ ...service, spec: withNetworksOf(current, spec) }, context);
-  if (!isAsked && !changesSpecPart('template', { current, spec: held.spec ?? spec }, context)) {
+  // The service has `network_mode: none`, but runs with networks. It is first planned with those networks kept, to see
+  // whether anything else replaces its tasks. That is done even if the running service has `TRANSLATED_LABEL`, because
+  // some versions of Everswarm set that label but still ignored `network_mode: none`.
+  const withRunningNetworks = withAdditions({ ...service, spec: withNetworksOf(current, spec) }, context);
+  if (!isAsked && !changesSpecPart('template', { current, spec: withRunningNetworks.spec ?? spec }, context)) {
     const found = `${name} still reaches the internet, and follows \`network_mode: none\` only from its next change`;
-    return { ...held, warnings: [`${found}. To restart it for that now, add ${LABEL_TO_APPLY_NOW}`] };
+    return { ...withRunningNetworks, warnings: [`${found}. To restart it for that now, add ${LABEL_TO_APPLY_NOW}`] };
   }
-  const whole = withAdditions(service, context);
-  return { ...whole, lines: [...(whole.lines ?? []), 'now follows `network_mode: none`'] };
+  const withAllAdditions = withAdditions(service, context);
+  return { ...withAllAdditions, lines: [...(withAllAdditions.lines ?? []), 'now follows `network_mode: none`'] };
 };
 
 const withAdditions: ServiceRule = ({ name, spec, current }, context) => {
@@ -46,23 +47,23 @@ const withAdditions: ServiceRule = ({ name, spec, current }, context) => {
   const all = (results.additions ?? []).filter(({ service }) => service === name);
   const release = Number.parseInt(engine?.version ?? '', 10);
   const tooNew = all.filter((one) => one.kind === 'setting' && one.since > release);
-  const own = all.filter((one) => !tooNew.includes(one));
+  const additions = all.filter((one) => !tooNew.includes(one));
   const notes = tooNew.map(
     ({ field }) => `${name}: a part of \`${field}\` is left out, because Docker ${release} lacks it`,
   );
-  const whole = own.reduce(withAddition, spec);
-  const marked = withValue(whole, MARK, 'true');
-  const wantsHost = own.some(({ kind }) => kind === 'host network');
+  const withAllAdditions = additions.reduce(withAddition, spec);
+  const marked = withValue(withAllAdditions, MARK, 'true');
+  const wantsHost = additions.some(({ kind }) => kind === 'host network');
   if (current === undefined || [current, spec].some((one) => one.Labels?.[TRANSLATED_LABEL] !== undefined)) {
-    const isNew = wantsHost && changesSpecPart('networks', { current, spec: whole }, context);
-    return { spec: marked, notes, warnings: isNew ? [hostWarning(name)] : [] };
+    const isNew = wantsHost && changesSpecPart('networks', { current, spec: withAllAdditions }, context);
+    return { spec: marked, notes, warnings: isNew ? [describeHostNetwork(name)] : [] };
   }
-  // A running service keeps its networks in spite of `network_mode: host`, because other services could not find it in
-  // the machine's network.
-  const safe = wantsHost ? withNetworksOf(current, whole) : marked;
+  // A service that was deployed while Everswarm ignored `network_mode: host` keeps its networks and ports. In the
+  // machine's network, the other services could no longer find it by its name.
+  const safe = wantsHost ? withNetworksOf(current, withAllAdditions) : marked;
   if (wantsHost)
     notes.push(`${name} keeps its networks and ports. To follow \`network_mode\`, add ${LABEL_TO_APPLY_NOW}`);
-  const ignored = own.filter((one) => wasIgnored(one, current));
+  const ignored = additions.filter((one) => wasIgnored(one, current));
   if (ignored.length === 0 || !changesSpecPart('template', { current, spec: safe }, context))
     return { spec: safe, notes };
   const former = withValue(ignored.reduce(withoutAddition, safe), MARK, undefined);
@@ -80,7 +81,7 @@ function wasIgnored(addition: SpecAddition, current: ServiceSpec): boolean {
   return !['host network', 'no network'].includes(addition.kind) && !ONCE_REFUSED.has(`services.*.${addition.field}`);
 }
 
-function hostWarning(name: string): string {
+function describeHostNetwork(name: string): string {
   return `${name} uses its machine's network: it reaches the machine's AWS credentials, and no service by its name`;
 }
 

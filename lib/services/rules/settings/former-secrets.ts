@@ -13,7 +13,10 @@ export const checkFormerSecrets: ServiceRule = ({ name, spec, current }, { stack
   return { warnings: formerSecretWarnings(name, { former: spec, newer: current }, { stack, known }) };
 };
 
-/** Lists the warnings about secrets for a service that returns from the newer spec to the former spec. */
+/**
+ * Warns if rolling a service back from its `newer` spec to its `former` spec brings back an earlier value of a secret,
+ * in a variable, a secret file or the command. That value may have been replaced because it had leaked.
+ */
 export function formerSecretWarnings(
   service: string,
   specs: { readonly former: ServiceSpec; readonly newer: ServiceSpec },

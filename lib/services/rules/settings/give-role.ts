@@ -29,18 +29,18 @@ export const giveRole: ServiceRule = (service, context) => {
   if (access === undefined) return { problems: [{ path, value: role, ...describeUnknownRole(role, context) }] };
   const buckets = [...access.buckets].map(([variable, bucket]) => `${variable}=${bucket}`);
   const line = `gets the role ${role}${buckets.length === 0 ? '' : `, with ${buckets.join(' and ')}`}`;
-  const rival = findVariableOverridingRole(spec);
-  const ignored = `${name} has the variable ${rival}, so AWS's SDKs ignore its role ${role}. Remove the variable`;
+  const overridingVariable = findVariableOverridingRole(spec);
+  const ignored = `${name} has the variable ${overridingVariable}, so AWS's SDKs ignore its role ${role}. Remove the variable`;
   return {
     spec: withRole(spec, access),
     lines: current?.Labels?.[ROLE_LABEL] === role ? [] : [line],
     warnings: [
-      ...(rival === undefined ? [] : [ignored]),
+      ...(overridingVariable === undefined ? [] : [ignored]),
       ...(entry === undefined
         ? []
         : [...warnOfOverwrittenVariables(service, access), ...warnOfSharedRole(role, context)]),
     ],
-    problems: entry === undefined ? [] : networkProblems(service, context),
+    problems: entry === undefined ? [] : findNetworkProblems(service, context),
   };
 };
 
@@ -102,8 +102,15 @@ function warnOfOverwrittenVariables({ name, spec }: PlannedService, access: Role
     .map((variable) => `${name} gets ${variable} from its role, and not the value in your files`);
 }
 
-/** Refuses networks in which a role can't work. A machine serves credentials only over one of Docker's bridges. */
-function networkProblems({ spec, entry }: PlannedService, { tree }: RuleContext): NonNullable<RuleResult['problems']> {
+/**
+ * Refuses an IAM role for a service whose tasks couldn't fetch the role's credentials. A machine serves them only over
+ * one of Docker's bridge networks, so they don't reach a task in the `host` network, or one that has only `internal`
+ * networks.
+ */
+function findNetworkProblems(
+  { spec, entry }: PlannedService,
+  { tree }: RuleContext,
+): NonNullable<RuleResult['problems']> {
   if (networksOf(spec).some(({ Target }) => Target === 'host')) {
     const found = "has no effect in the machine's network, where only the machine's own role is offered";
     return [{ path, found, remedy: 'a network of the stack, with `ports` in the mode `host` if you need them' }];

@@ -7,26 +7,27 @@ import type { ServiceRule } from '../rule.ts';
 
 /** Leaves the number of replicas of an autoscaling service to the controller (docs/apps/replicas.md). */
 export const keepAutoscaledReplicas: ServiceRule = ({ spec, current }) => {
-  const had = scalingOf(current);
-  const gets = scalingOf(spec);
+  const currentScaling = scalingOf(current);
+  const plannedScaling = scalingOf(spec);
   const present = current && replicasOf(current);
   const declared = replicasOf(spec);
-  if (declared === undefined || (had === undefined && gets === undefined)) return {};
+  if (declared === undefined || (currentScaling === undefined && plannedScaling === undefined)) return {};
   const fixed = { min: declared, max: declared };
-  if (gets === undefined) {
+  if (plannedScaling === undefined) {
     return { bounds: fixed, lines: [`no longer follows CPU, and stays at ${counted(declared, 'replica')}`] };
   }
   if (declared === 0) return { bounds: fixed, lines: ["doesn't follow CPU while it has replicas: 0"] };
-  const { min, max, target } = gets;
-  // A service that gets autoscaling starts from its declared replicas, and a service that a restore has stopped starts
-  // from the replicas that it had. Neither must start over from the minimum.
-  const least = had === undefined ? declared : Number(current?.Labels?.[STOPPED_AT_LABEL]) || min;
-  const bounds = { min: clampReplicas(least, gets), max };
+  const { min, max, target } = plannedScaling;
+  // The fewest replicas that the service gets with this update. A service that begins to autoscale gets at least the
+  // `replicas` of its Compose file, and a service that `rollback --restore` has stopped gets the number that it had.
+  // Neither must drop to the minimum of its range.
+  const least = currentScaling === undefined ? declared : Number(current?.Labels?.[STOPPED_AT_LABEL]) || min;
+  const bounds = { min: clampReplicas(least, plannedScaling), max };
   const rule = `autoscales by CPU with ${min}-${max} replicas, target ${target}% of the reservation`;
   if (present === undefined) {
     return { spec: withReplicasInBounds(spec, declared, bounds), lines: [`${rule}; starts with ${bounds.min}`] };
   }
-  const isSame = had?.min === min && had.max === max && had.target === target;
+  const isSame = currentScaling?.min === min && currentScaling.max === max && currentScaling.target === target;
   return { spec: withReplicasInBounds(spec, present, bounds), bounds, lines: isSame ? [] : [rule] };
 };
 

@@ -26,7 +26,7 @@ const READABLE_FIELDS = /^(environment|command|entrypoint|healthcheck|labels|dep
 const BUILD = 'build:';
 const isOfBuild = ({ path }: ServiceUse): boolean => path[0] === 'build';
 const keyOf = (use: ServiceUse): string => (isOfBuild(use) ? `${BUILD}${use.name}` : use.name);
-const isWhole = ({ around, path }: ServiceUse): boolean =>
+const isWholeField = ({ around, path }: ServiceUse): boolean =>
   READABLE_FIELDS.test(`${path[0]}`) && around?.every((side) => side === EDGE) === true;
 
 /**
@@ -35,23 +35,25 @@ const isWhole = ({ around, path }: ServiceUse): boolean =>
  */
 export const keepVariableValues: ServiceRule = ({ name, spec, current }, { results }) => {
   const isBuilt = results.built?.has(name) === true;
-  const uses = [...usesOfTasks(name, results), ...(isBuilt ? usesOfBuild(name, results) : [])];
+  const uses = [...listTaskUses(name, results), ...(isBuilt ? listBuildUses(name, results) : [])];
   const ofImage = isBuilt ? [] : [...(readVariablesLabel(current) ?? [])].filter(([key]) => key.startsWith(BUILD));
-  const record = new Map([...ofImage, ...entriesOf(uses)]);
+  const record = new Map([...ofImage, ...listLabelEntries(uses)]);
   const label = record.size === 0 ? undefined : JSON.stringify(Object.fromEntries(record));
   const labelled = withValue(spec, ['Labels', VARIABLES_LABEL], label);
   if (current === undefined) return { spec: labelled };
-  const having = (verdict: Verdict) => uses.filter((use) => judgeUse(use, current, spec) === verdict);
-  const lost = having('lost');
+  const selectUses = (verdict: Verdict) => uses.filter((use) => judgeUse(use, current, spec) === verdict);
+  const lost = selectUses('lost');
   const hasFile = uses.some(({ path }) => path[0] === 'env_file');
-  const gone = hasFile ? goneVariables(current, spec) : [];
+  const gone = hasFile ? listRemovedVariables(current, spec) : [];
   return {
     spec: labelled,
     problems: lost.map((use) => ({ path: use.path, ...describeLostValue(use) })),
     warnings: [
-      ...having('replaced').map((use) => `${placeOf(use)} loses the value of ${use.name}, and gets its default`),
-      ...having('unknown').map(
-        (use) => `${placeOf(use)} gets no value from ${use.name}. It may have had one until now`,
+      ...selectUses('replaced').map(
+        (use) => `${formatFieldPath(use)} loses the value of ${use.name}, and gets its default`,
+      ),
+      ...selectUses('unknown').map(
+        (use) => `${formatFieldPath(use)} gets no value from ${use.name}. It may have had one until now`,
       ),
       ...(gone.length === 0 ? [] : [`${name} loses ${shortList(gone)}. If you don't mean that, check its env_file`]),
     ],
@@ -64,7 +66,7 @@ export function findValuesLostByBuild(
   results: TranslationResults,
   current: ServiceSpec | undefined,
 ): readonly ComposeProblem[] {
-  return usesOfBuild(name, results)
+  return listBuildUses(name, results)
     .filter((use) => current !== undefined && judgeUse(use, current, {}) === 'lost')
     .map((use) => ({ place: use.place, path: ['services', use.service, ...use.path], ...describeLostValue(use) }));
 }
@@ -76,12 +78,12 @@ export function buildLacksValues({ uses = [] }: TranslationResults): boolean {
 
 const isGuarded = ({ path }: ServiceUse): boolean => GUARDED_FIELDS.test(path.join('/'));
 
-function usesOfTasks(name: string, { uses = [] }: TranslationResults): readonly ServiceUse[] {
+function listTaskUses(name: string, { uses = [] }: TranslationResults): readonly ServiceUse[] {
   return uses.filter((use) => use.service === name && !isOfBuild(use) && isGuarded(use));
 }
 
 /** Lists the variables that a service's build uses, including the builds of its base images. */
-function usesOfBuild(name: string, { uses = [], builds }: TranslationResults): readonly ServiceUse[] {
+function listBuildUses(name: string, { uses = [], builds }: TranslationResults): readonly ServiceUse[] {
   const owners = new Set([builds?.get(name)?.owner ?? name]);
   for (const one of owners) for (const [, base] of builds?.get(one)?.recipe.bases ?? []) owners.add(base);
   return uses.filter((use) => owners.has(use.service) && isOfBuild(use) && isGuarded(use));
@@ -91,9 +93,9 @@ function usesOfBuild(name: string, { uses = [], builds }: TranslationResults): r
  * Lists for a service label whether each variable of the Compose file has a value. A later entry overrides an earlier
  * entry. An empty variable that makes up a whole field needs no entry, because the service's spec shows that.
  */
-function entriesOf(uses: readonly ServiceUse[]): readonly (readonly [string, boolean])[] {
+function listLabelEntries(uses: readonly ServiceUse[]): readonly (readonly [string, boolean])[] {
   const given = uses.filter(({ gives }) => gives === 'value');
-  const others = uses.filter((use) => use.gives !== 'value' && !isWhole(use));
+  const others = uses.filter((use) => use.gives !== 'value' && !isWholeField(use));
   return [...given, ...others].map((use) => [keyOf(use), use.gives === 'value']);
 }
 
@@ -109,18 +111,22 @@ export function readVariablesLabel(spec: ServiceSpec | undefined): ReadonlyMap<s
   }
 }
 
-/** What happens to a variable's value. `replaced` means by a default, and `unknown` that the old value is unknown. */
+/**
+ * What a deployment does to the value that a running service got from a `${VARIABLE}`. It is `kept`, `lost`, or
+ * `replaced` by the default in the Compose file. `unknown` means that the variable has no value now, and that nothing
+ * shows whether it had one.
+ */
 type Verdict = 'kept' | 'lost' | 'replaced' | 'unknown';
 
 function judgeUse(use: ServiceUse, current: ServiceSpec, spec: ServiceSpec): Verdict {
   if (use.gives === 'value') return 'kept';
   const record = readVariablesLabel(current);
   const had = record?.get(keyOf(use));
-  if (use.path[0] === 'env_file') return had && goneVariables(current, spec).length > 0 ? 'lost' : 'kept';
+  if (use.path[0] === 'env_file') return had && listRemovedVariables(current, spec).length > 0 ? 'lost' : 'kept';
   const old = textInSpec(current, use.path) ?? '';
   if (withoutQuoting(old) === '' || old === textInSpec(spec, use.path)) return 'kept';
   if (use.gives === 'default') return had ? 'replaced' : 'kept';
-  return had || isWhole(use) ? 'lost' : judgeUnrecordedUse(use, old, record);
+  return had || isWholeField(use) ? 'lost' : judgeUnrecordedUse(use, old, record);
 }
 
 /**
@@ -156,12 +162,12 @@ function fillsGap(old: string, { around: [before, after] = ['', ''] }: ServiceUs
   return text.includes(left) && !text.startsWith(right, start) && text.includes(right, start);
 }
 
-function goneVariables(current: ServiceSpec, spec: ServiceSpec): readonly string[] {
+function listRemovedVariables(current: ServiceSpec, spec: ServiceSpec): readonly string[] {
   const names = (containerOf(current).Env ?? []).flatMap((one) => /^[^=]+(?==.)/s.exec(one)?.[0] ?? []);
   return names.filter((name) => variableOf(spec, name) === undefined);
 }
 
-const placeOf = ({ service, path }: ServiceUse): string => formatPath(['services', service, ...path]);
+const formatFieldPath = ({ service, path }: ServiceUse): string => formatPath(['services', service, ...path]);
 
 function describeLostValue(use: ServiceUse): Pick<ComposeProblem, 'found' | 'remedy'> {
   const { name, gives, file, isBare, path } = use;

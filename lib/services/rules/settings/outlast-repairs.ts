@@ -15,7 +15,10 @@ const REASONS = {
     'the service stays down',
 } as const;
 
-/** A restart policy under which Swarm brings a server back after each repair, and how it differs from the given one. */
+/**
+ * A restart policy under which Swarm starts a service's task again whenever its machine is replaced. `reasons` has one
+ * sentence for each setting in which the policy differs from the Compose file.
+ */
 interface LastingPolicy {
   readonly policy: RestartPolicy;
   readonly reasons: readonly string[];

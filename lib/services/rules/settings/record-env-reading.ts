@@ -11,12 +11,15 @@ export const recordEnvReading: ServiceRule = ({ spec }, context) => {
   return { spec: withValue(spec, ['Labels', READING_LABEL], 'compose') };
 };
 
-/** Decides how the stack's `env_file`s are parsed after the plan. A command without files keeps what its specs say. */
+/**
+ * Decides whether the stack's `env_file`s are parsed as Compose does, or literally, from this plan on. A command
+ * without Compose files, such as a rollback, takes the answer from the labels of its service specs.
+ */
 export function decideEnvReadingAfterPlan({ results, stack, known, inventory, planned }: RuleContext): EnvFileReading {
   if (results.reading === undefined) return readingOfServices(planned.map(({ spec }) => outlineOf(spec)));
   const running = known.services.filter(({ labels }) => labels[STACK_LABEL] === stack);
-  // If both ways of parsing an `env_file` (as Compose does, or literally) give the same values, nobody has looked up
-  // yet which way the stack's stored record names. So that happens here.
+  // `previous` says how the stack's `env_file`s were parsed before. It was only looked up if the two ways of parsing
+  // give different values (`ambiguous`). Otherwise it is taken from the stack's stored record here.
   const { previous, ambiguous = [] } = results.reading;
   const previousReading = ambiguous.length > 0 ? previous : (previous ?? inventory.record?.envReading);
   return chooseEnvFileReading(results.reading, { running, previousReading });

@@ -19,40 +19,43 @@ export const runOnce: ServiceRule = ({ name, spec, current, entry }, { results }
   const hasPolicy = !isNothing(fieldAt(entry, 'deploy', 'restart_policy'));
   if (hasPolicy && !neverRestarts(spec)) return {};
 
-  const wish = results.order.once.get(name);
-  if (wish === undefined) {
+  const request = results.order.once.get(name);
+  if (request === undefined) {
     return results.order.servers.has(name) ? {} : keepRunningOnce({ name, spec, current, entry }, hasPolicy);
   }
   const isDeployedAsServer = current !== undefined && !runsOnce(current) && !isScheduled(current);
   if (isDeployedAsServer && neverRestarts(current)) {
-    // The running service never restarts already. It doesn't get the label for services that run once, because that
-    // change would run it again.
+    // The running service already has a policy of never restarting, but lacks Everswarm's label for one-off services.
+    // The label is not added, because that update would run the service again.
     return hasPolicy ? {} : { spec: withRunningPolicy(spec, current) };
   }
   if (isDeployedAsServer && !hasPolicy) {
     const remedy = 'to run it once, add to deploy: restart_policy: { condition: none }';
     return { notes: [`${name} keeps the restart policy that it runs with, so Swarm may repeat it; ${remedy}`] };
   }
-  return startRunningOnce(spec, wish, hasPolicy);
+  return startRunningOnce(spec, request, hasPolicy);
 };
 
-/** Keeps a migration from running again just because the last service that waited for it is gone. */
+/**
+ * Keeps a service that was deployed to run once in that mode, although no other service waits for its completion any
+ * more. Otherwise its spec would change, and Swarm would run the migration again.
+ */
 function keepRunningOnce({ name, spec, current }: PlannedService, hasPolicy: boolean): RuleResult {
   if (current === undefined || !runsOnce(current)) return {};
-  if (hasPolicy) return { spec: asOnce(spec) };
+  if (hasPolicy) return { spec: withRunOnceSettings(spec) };
   const notes = [`${name} still runs once, as it was deployed; a server needs restart: always`];
-  return { spec: asOnce(withRunningPolicy(spec, current)), notes };
+  return { spec: withRunOnceSettings(withRunningPolicy(spec, current)), notes };
 }
 
-function startRunningOnce(spec: ServiceSpec, wish: RunOnceWish, hasPolicy: boolean): RuleResult {
-  const retries = hasPolicy ? 0 : wish.retries;
+function startRunningOnce(spec: ServiceSpec, request: RunOnceWish, hasPolicy: boolean): RuleResult {
+  const retries = hasPolicy ? 0 : request.retries;
   const policy: RestartPolicy =
     retries === 0 ? { Condition: 'none' } : { Condition: 'on-failure', MaxAttempts: retries };
   const line = retries === 0 ? remark('runsOnce', 'runs once') : `runs once, with up to ${retries + 1} tries`;
   const server = 'nothing restarts it, not even on a new machine; a server needs restart: always';
   return {
-    spec: asOnce(hasPolicy ? spec : withValue(spec, POLICY, policy)),
-    ...splitLines(wish.isAwaited ? [line] : [`${noteText(line)}, because of restart: "no"`, server]),
+    spec: withRunOnceSettings(hasPolicy ? spec : withValue(spec, POLICY, policy)),
+    ...splitLines(request.isAwaited ? [line] : [`${noteText(line)}, because of restart: "no"`, server]),
   };
 }
 
@@ -60,11 +63,12 @@ function withRunningPolicy(spec: ServiceSpec, current: ServiceSpec): ServiceSpec
   return withValue(spec, POLICY, current.TaskTemplate?.RestartPolicy);
 }
 
-function asOnce(spec: ServiceSpec): ServiceSpec {
+function withRunOnceSettings(spec: ServiceSpec): ServiceSpec {
   const labelled = withValue(spec, ['Labels', ONCE_LABEL.key], ONCE_LABEL.value);
   // Swarm kills an unhealthy task, and a migration fails the check of the server whose image it uses.
   const unchecked = withValue(labelled, ['TaskTemplate', 'ContainerSpec', 'Healthcheck'], { Test: ['NONE'] });
-  // Swarm counts any task that ends during an update as a failure, and its rollback would run the old version again.
+  // The update never rolls back. Swarm counts any task that ends during an update as a failure, even with exit code 0,
+  // and its rollback would run the old version of the migration again.
   return withValue(unchecked, ['UpdateConfig'], { Parallelism: 0, FailureAction: 'continue', Order: 'stop-first' });
 }
 
@@ -75,9 +79,11 @@ const withPauseAtEnd = (spec: ServiceSpec): ServiceSpec =>
   withValue(spec, ['UpdateConfig'], { ...spec.UpdateConfig, FailureAction: 'pause', Monitor: RUN_MONITOR_NS });
 
 /**
- * Lets the end of a run pause its update, so that Swarm starts no other. A machine that returns reports its ended tasks
- * again, in any order. The next leader takes the last report for the newest task, and replaces that task if it has an
- * older spec (swarmkit, `UpdatableTasksInSlot` in manager/orchestrator/restart/restart.go).
+ * Keeps Swarm from running a finished one-off service, such as a migration, a second time. Swarm monitors the update
+ * for an hour and pauses it when the task ends, and it starts no task for a paused update.
+ * Without that, a machine that returns could cause another run: it reports its ended tasks again, in any order. The
+ * next leader takes the last report for the newest task, and replaces that task if it has an older spec (swarmkit,
+ * `UpdatableTasksInSlot` in manager/orchestrator/restart/restart.go).
  */
 export const stayFinished: ServiceDefault = {
   waitsFor: 'tasks',

@@ -21,28 +21,35 @@ export interface DatabaseEvidence {
 }
 
 export interface DatabaseSign {
-  /** What shows the database, such as `/data/app.db` or `the variable DATABASE_URL names its file`. */
+  /**
+   * Why the volume is thought to hold a database, as a phrase for messages, such as `/data/app.db` or `the variable
+   * DATABASE_URL names its file`.
+   */
   readonly words: string;
   /** True for a database server, whose data a second server would destroy. False for SQLite, which locks its file. */
   readonly isServer: boolean;
 }
 
-const OF_A_SERVER = new RegExp(`/${anyDatabase('serverFiles')}$`);
+const SERVER_FILE = new RegExp(`/${anyDatabase('serverFiles')}$`);
 
 const overlaps = (one: string, other: string): boolean =>
   (pathBelow(one, other) ?? pathBelow(other, one)) !== undefined;
 
 /** Finds a sign that one of these services keeps a database in a volume. A sign of a database server is preferred. */
-export function findDatabaseSign(volume: string, witnesses: readonly DatabaseEvidence[]): DatabaseSign | undefined {
-  const signs = witnesses.flatMap((witness) =>
-    outlineOf(witness.spec)
+export function findDatabaseSign(volume: string, services: readonly DatabaseEvidence[]): DatabaseSign | undefined {
+  const signs = services.flatMap((service) =>
+    outlineOf(service.spec)
       .mounts.filter((mount) => mount.volume === volume && !mount.isReadOnly)
-      .flatMap(({ target }) => signsAt(normalizeMountPath(target), volume, witness)),
+      .flatMap(({ target }) => findSignsInFolder(normalizeMountPath(target), volume, service)),
   );
   return signs.find(({ isServer }) => isServer) ?? signs[0];
 }
 
-function signsAt(target: string, volume: string, { spec, image, tasks }: DatabaseEvidence): readonly DatabaseSign[] {
+function findSignsInFolder(
+  target: string,
+  volume: string,
+  { spec, image, tasks }: DatabaseEvidence,
+): readonly DatabaseSign[] {
   const known = recogniseKnownImage(imageOf(spec), image);
   const { Env, Command, Args } = containerOf(spec);
   const variables = (Env ?? []).map((one) => ({
@@ -51,20 +58,22 @@ function signsAt(target: string, volume: string, { spec, image, tasks }: Databas
   }));
   const folder = variables.find(({ name }) => name === known?.variable)?.value ?? known?.folder ?? '';
   const server = known && overlaps(target, folder) ? databaseServer(known) : undefined;
-  // A path can be relative, as in `file:./data/app.db`.
-  const namesOne = (text: string): boolean =>
+  // Whether a text names a database file inside the mounted folder. Only the folder's last name is compared, because
+  // the path can be relative, as in `file:./data/app.db`.
+  const namesDatabaseFile = (text: string): boolean =>
     (text.match(/[\w./-]+/g) ?? []).some(
       (word) => `/${word}`.includes(`/${posix.basename(target)}/`) && evidentData(word) === 'database',
     );
-  const named = variables.filter(({ value }) => namesOne(value)).map(({ name }) => `the variable ${name}`);
+  const named = variables.filter(({ value }) => namesDatabaseFile(value)).map(({ name }) => `the variable ${name}`);
   const commandWords = [...(Command ?? []), ...(Args ?? [])];
-  if (commandWords.some(namesOne)) named.push('the command');
+  if (commandWords.some(namesDatabaseFile)) named.push('the command');
   return [
     ...(server === undefined ? [] : [{ words: `${server} keeps its data there`, isServer: true }]),
     ...tasks
       .flatMap(({ databases }) => databases?.get(volume) ?? [])
-      .map((file) => ({ words: file, isServer: OF_A_SERVER.test(file) })),
-    // The sign names the variable without its value, because the value may contain a password.
+      .map((file) => ({ words: file, isServer: SERVER_FILE.test(file) })),
+    // The message names only the variable that points to a database file, and not its value, because the value may
+    // contain a password.
     ...named.map((what) => ({ words: `${what} names its file`, isServer: false })),
   ];
 }

@@ -9,8 +9,9 @@ export function endsSharing(current: ServiceSpec | undefined, spec: ServiceSpec 
 }
 
 /**
- * Fixes the number of replicas of a service that stops sharing its disk among several tasks, so that the update still
- * applies after `deploy` has removed the surplus tasks and so changed that number.
+ * Pins the number of replicas in the update of a service that stops sharing its disk among several tasks. `deploy`
+ * scales the service down before that update. With `bounds`, the update still applies although the number of replicas
+ * has changed since the plan was made.
  */
 export const boundLastTask: ServiceRule = ({ spec, current }) => {
   const number = replicasOf(spec);

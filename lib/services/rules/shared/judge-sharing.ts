@@ -52,10 +52,18 @@ export function judgeSharing(service: PlannedService, context: RuleContext): Rul
     isSharing(service.spec) &&
     shared.some((one) => !one.isReadOnly && findDatabaseSign(one.volume, witnesses)?.isServer)
   ) {
-    return { ...verdict, spec: oneAtATime(service.spec), lines: ['stops its task first, because it has a database'] };
+    return {
+      ...verdict,
+      spec: limitToOneTask(service.spec),
+      lines: ['stops its task first, because it has a database'],
+    };
   }
   if (!getsTasks || !staysUp(service.spec)) return verdict;
-  const notes = [...whyNoEffect(service), ...adviseTwoSteps(service), ...suggestSharing(service, witnesses, context)];
+  const notes = [
+    ...explainMissingEffect(service),
+    ...adviseTwoSteps(service),
+    ...suggestSharing(service, witnesses, context),
+  ];
   return { ...verdict, lines: describeSharingChange(service), notes };
 }
 
@@ -65,7 +73,7 @@ const isRollback = ({ intent }: RuleContext): boolean => intent.command === 'rol
  * Limits a service to one task at a time, because its shared volume has a database. A rollback does this instead of
  * refusing, because it may be urgent and has no Compose file from which to remove the label `shared`.
  */
-function oneAtATime(given: ServiceSpec): ServiceSpec {
+function limitToOneTask(given: ServiceSpec): ServiceSpec {
   const spec = (replicasOf(given) ?? 0) > 1 ? withValue(given, REPLICAS, 1) : given;
   return (['UpdateConfig', 'RollbackConfig'] as const).reduce(
     (own, config) => withValue(own, [config], { Parallelism: 1, ...own[config], Order: 'stop-first' }),
@@ -106,21 +114,21 @@ function judgeDatabase(
 
 /** Warns if one service shares a volume and another writes to it without the label, whichever of them is deployed. */
 function warnOfUnlabelledWriters({ spec }: PlannedService, context: RuleContext): string[] {
-  const own = outlineOf(spec);
-  if (own.mounts.length === 0) return [];
+  const outline = outlineOf(spec);
+  if (outline.mounts.length === 0) return [];
   const written = context.planned.map((one) => outlineOf(one.spec));
   const others = findUntouchedServices(context);
   const remedy = `Give the volume the label ${SHARED_WORDS} in all files, or in none`;
-  const dissent = findUnlabelledWriter(own, [...written, ...others]);
+  const unlabelledWriter = findUnlabelledWriter(outline, [...written, ...others]);
   const sides = [
-    ...(dissent === undefined ? [] : [{ ...dissent, sharer: own.name }]),
+    ...(unlabelledWriter === undefined ? [] : [{ ...unlabelledWriter, sharer: outline.name }]),
     ...others.flatMap((one) => {
-      const found = findUnlabelledWriter(one, [own]);
+      const found = findUnlabelledWriter(one, [outline]);
       return found === undefined ? [] : [{ ...found, sharer: one.name }];
     }),
   ];
   return sides.map(({ volume, other, sharer }) => {
-    const effect = sharer === own.name && !isSharing(spec) ? `, so ${sharer} keeps one task` : '';
+    const effect = sharer === outline.name && !isSharing(spec) ? `, so ${sharer} keeps one task` : '';
     return `${volume} is shared for ${sharer}, but ${other} writes to it without that label${effect}. ${remedy}`;
   });
 }
@@ -144,7 +152,7 @@ function adviseTwoSteps({ name, spec, current }: PlannedService): readonly strin
 }
 
 /** Explains why a service with a shared volume still gets no start-first updates and no automatic rollback. */
-function whyNoEffect({ name, spec }: PlannedService): readonly string[] {
+function explainMissingEffect({ name, spec }: PlannedService): readonly string[] {
   const own = outlineOf(spec);
   const shared = own.mounts.find(({ isShared, isReadOnly }) => isShared && !isReadOnly);
   if (shared === undefined || spec.UpdateConfig?.Order === 'start-first') return [];

@@ -32,11 +32,15 @@ export function calculateStartLimit(spec: ServiceSpec, image: InspectedImage | u
   return hasCheck(spec, image) ? (setting('StartPeriod') + setting('Retries') * setting('Interval')) / 1e6 : undefined;
 }
 
-/** Whether a service keeps its short start period, because Swarm rolls back only once it has killed the new task. */
-const keepsLimits = (spec: ServiceSpec): boolean => spec.UpdateConfig?.FailureAction === 'rollback';
+/**
+ * Whether a service keeps the start period of its own health check, and doesn't get the long default. That is so with
+ * `failure_action: rollback`, because Swarm rolls back only once it has killed the new task, and a long start period
+ * would delay that.
+ */
+const keepsOwnStartPeriod = (spec: ServiceSpec): boolean => spec.UpdateConfig?.FailureAction === 'rollback';
 
 export function lacksStartPeriod(spec: ServiceSpec, image: InspectedImage | undefined): boolean {
-  if (!servesDisk(spec) || keepsLimits(spec)) return false;
+  if (!servesDisk(spec) || keepsOwnStartPeriod(spec)) return false;
   return hasCheck(spec, image) !== false && healthSettingOf(spec, image, 'StartPeriod') < LONG_START_PERIOD;
 }
 
@@ -44,9 +48,10 @@ export function withStartPeriod(spec: ServiceSpec, image: InspectedImage | undef
   if (!lacksStartPeriod(spec, image)) return spec;
   const keepsPace =
     !hasCheck(spec, image) || healthCheckOf(spec).StartInterval || healthSettingOf(spec, image, 'StartPeriod') > 0;
-  // In a start period, newer engines run the health check every 5 s, so a service that had no start period keeps its
-  // own interval. `deploy` suspects frequent checks of harming a start only if they have the interval that
-  // `earlyChecks` sets.
+  // During a start period, newer Docker engines run the health check every 5 s. A service that had no start period
+  // before therefore gets its regular interval as `StartInterval`, so that its checks don't become more frequent.
+  // That also matters for explaining a failed start: `deploy` blames frequent checks only if they have the interval
+  // that `earlyChecks` sets.
   return withStart(
     spec,
     LONG_START_PERIOD,
@@ -84,18 +89,19 @@ export const diskDefaults: ServiceDefault = {
     const { name, spec, current = spec } = service;
     if (!servesDisk(spec)) return {};
     const change = predictTaskChange(service, context);
-    const startLimit = askedLimit(spec, change);
+    const startLimit = calculateOwnStartLimit(spec, change);
     const isShort = startLimit !== undefined && lacksStartPeriod(current, change.image);
     return { startLimit, ...(isShort && adviceToWarning(describeShortStartPeriod(name, startLimit))) };
   },
 };
 
 /**
- * Returns the time that the health check in the Compose file allows for a start. Returns `undefined` if the service
- * rolls back on failure, and so gets no longer start period.
+ * Calculates how long the service may take to start according to its own health check, without the longer start period
+ * that `deploy` adds. Returns `undefined` for a service that rolls back on failure, because it gets no longer start
+ * period.
  */
-function askedLimit(spec: ServiceSpec, { asked, image, rollsBack }: TaskChange): Milliseconds | undefined {
-  return rollsBack || keepsLimits(spec) ? undefined : calculateStartLimit(withAskedStart(spec, asked), image);
+function calculateOwnStartLimit(spec: ServiceSpec, { asked, image, rollsBack }: TaskChange): Milliseconds | undefined {
+  return rollsBack || keepsOwnStartPeriod(spec) ? undefined : calculateStartLimit(withAskedStart(spec, asked), image);
 }
 
 function addTimeAndHostName(service: PlannedService, context: RuleContext): RuleResult {
@@ -103,17 +109,18 @@ function addTimeAndHostName(service: PlannedService, context: RuleContext): Rule
   if (!servesDisk(spec)) return {};
   const change = predictTaskChange(service, context);
   const { asked, image, rollsBack } = change;
-  const own = withAskedStart(spec, asked);
-  const startLimit = askedLimit(spec, change);
-  const timed = rollsBack ? own : withStartPeriod(own, image);
+  const specWithOwnStart = withAskedStart(spec, asked);
+  const startLimit = calculateOwnStartLimit(spec, change);
+  const timed = rollsBack ? specWithOwnStart : withStartPeriod(specWithOwnStart, image);
   const isLonger =
-    startLimit !== undefined && timed !== own && healthCheckOf(current).StartPeriod !== LONG_START_PERIOD;
+    startLimit !== undefined && timed !== specWithOwnStart && healthCheckOf(current).StartPeriod !== LONG_START_PERIOD;
   const lines = isLonger
     ? [remark('longStartPeriod', 'a start may take 30 minutes before its health check counts')]
     : [];
   if (containerOf(timed).Hostname || (current !== undefined && servesDisk(current)))
     return { spec: timed, startLimit, ...splitLines(lines) };
-  // In the machine's network, the host name would not resolve, and programs such as Java fail if it doesn't.
+  // A service in the `host` network gets no fixed host name, because that name would not resolve there, and programs
+  // such as Java fail if it doesn't.
   if (usesHostNetwork(timed)) return { spec: timed, startLimit, ...splitLines(lines) };
   // templates/everswarm/terminal/once.py derives the same host name, so the two must stay in step.
   const hostname = name.replaceAll(/[_.]/g, '-');

@@ -36,8 +36,9 @@ function supportsStartInterval(version = ''): boolean {
 }
 
 /**
- * Calculates a health check's start period that ends with the first regular check whose failure would count. Swarm then
- * kills a bad task at the same time as without more frequent checks during the start. Source: moby's daemon/health.go
+ * Calculates the start period for a health check that runs more often during the start. The period ends when the first
+ * failure would have counted with the regular interval, so Swarm kills a bad task at the same time as before. Source:
+ * moby's daemon/health.go
  */
 function calculateStartPeriod(spec: ServiceSpec, image: InspectedImage | undefined): number {
   const period = healthSettingOf(spec, image, 'StartPeriod');
@@ -45,7 +46,10 @@ function calculateStartPeriod(spec: ServiceSpec, image: InspectedImage | undefin
   return period === LONG_START_PERIOD ? period : interval * Math.max(1, Math.ceil(period / interval));
 }
 
-/** Checks a starting task more often, because Swarm resolves a service's name only after a check has passed. */
+/**
+ * The default that runs a service's health check more often while a task starts (`start_interval`). Swarm resolves the
+ * service's name only after a check has passed, so a long regular interval would keep a ready task unreachable.
+ */
 export const earlyChecks: ServiceDefault = {
   waitsFor: 'tasks',
   keep({ name, spec, current }, { evidence }) {
@@ -64,16 +68,18 @@ function addEarlyChecks(service: PlannedService, context: RuleContext): RuleResu
   const { spec, current } = service;
   if (!staysUp(spec)) return {};
   const { asked, image } = predictTaskChange(service, context);
-  const own = servesDisk(spec) ? spec : withAskedStart(spec, asked);
+  const specWithOwnStart = servesDisk(spec) ? spec : withAskedStart(spec, asked);
   // An image that was not inspected may declare a longer start period for its health check, which must not be
   // overridden.
-  const isKnown = image !== undefined || Boolean(healthCheckOf(own).StartPeriod);
+  const isKnown = image !== undefined || Boolean(healthCheckOf(specWithOwnStart).StartPeriod);
   const isLate =
     healthSettingOf(asked, image, 'StartInterval') === 0 && healthSettingOf(asked, image, 'Interval') > SHORT_INTERVAL;
-  const isHarmless = hasCheck(own, image) && !HARMS_A_START.test(`${healthTestOf(own, image)}`);
-  if (!(isKnown && isLate && isHarmless && supportsStartInterval(context.engine?.version))) return { spec: own };
+  const isHarmless =
+    hasCheck(specWithOwnStart, image) && !HARMS_A_START.test(`${healthTestOf(specWithOwnStart, image)}`);
+  if (!(isKnown && isLate && isHarmless && supportsStartInterval(context.engine?.version)))
+    return { spec: specWithOwnStart };
   return {
-    spec: withStart(own, calculateStartPeriod(own, image), EARLY_CHECK_INTERVAL),
+    spec: withStart(specWithOwnStart, calculateStartPeriod(specWithOwnStart, image), EARLY_CHECK_INTERVAL),
     ...splitLines(
       healthCheckOf(current).StartInterval === EARLY_CHECK_INTERVAL
         ? []

@@ -33,12 +33,12 @@ function findOwnNameInCheck(service: PlannedService, image: InspectedImage | und
   if (!staysUp(spec) || usesHostNetwork(spec)) return undefined;
   const command = (healthTestOf(spec, image) ?? [])
     .join(' ')
-    .replace(/\$(?:(\w+)|\{(\w+)[^{}]*\})/g, (whole, plain, braced) => variableOf(spec, plain ?? braced) ?? whole);
+    .replace(/\$(?:(\w+)|\{(\w+)[^{}]*\})/g, (match, plain, braced) => variableOf(spec, plain ?? braced) ?? match);
   const names = listDnsNames(service);
   return hostsIn(command).find((host) => names.includes(host));
 }
 
-function onLoopback(spec: ServiceSpec, name: string): ServiceSpec {
+function withCheckOnLoopback(spec: ServiceSpec, name: string): ServiceSpec {
   return withValue(spec, TEST, withHost(healthCheckOf(spec).Test ?? [], name, LOOPBACK));
 }
 
@@ -56,7 +56,7 @@ export const ownNameInHealthCheck: ServiceDefault = {
     const isNeeded =
       healthTestOf(spec, image) === undefined ? listDnsNames(service).includes(hostname) : name === hostname;
     if (isNeeded && !containerOf(spec).Hostname) return withValue(spec, HOSTNAME, hostname);
-    const changed = name === undefined ? spec : onLoopback(spec, name);
+    const changed = name === undefined ? spec : withCheckOnLoopback(spec, name);
     return `${healthCheckOf(changed).Test}` === `${healthCheckOf(current).Test}` ? changed : spec;
   },
   add: answerOwnName,
@@ -75,7 +75,10 @@ function answerOwnName(service: PlannedService, { evidence }: RuleContext): Rule
   }
   const test = healthCheckOf(spec).Test ?? [];
   if (`${withHost(test, name, LOOPBACK)}` !== `${test}`) {
-    return { spec: onLoopback(spec, name), lines: [`its health check asks ${LOOPBACK} in the place of ${name}`] };
+    return {
+      spec: withCheckOnLoopback(spec, name),
+      lines: [`its health check asks ${LOOPBACK} in the place of ${name}`],
+    };
   }
   const what = `the health check of ${service.name} asks ${name}, which leads to a task only after it is healthy`;
   return { notes: [`${what}; let it ask ${LOOPBACK}`] };

@@ -27,9 +27,11 @@ export const keepUnnamed: ServiceRule = ({ name }, context) => {
 /** A service, and which of its anonymous volumes (named by their paths) get disks. */
 interface PathChoice {
   readonly service: PlannedService;
-  /** The paths that have or get disks. */
+  /** The paths of the service's anonymous volumes that already have a disk, or get one with this plan. */
   readonly kept: readonly string[];
-  /** The paths that have data, but no disk so far. */
+  /**
+   * The paths of the service's anonymous volumes that seem to be meant for data, but have not been given a disk so far.
+   */
   readonly open: readonly string[];
   readonly warnings: readonly string[];
 }
@@ -43,8 +45,9 @@ function decideForAllServices(context: RuleContext): ReadonlyMap<string, RuleRes
 }
 
 /**
- * Keeps the disks that a service's anonymous volumes already have, even if the Compose files no longer suggest data
- * there. Only a `skip` line or another mount gives such a disk up.
+ * Mounts the disks again that earlier deployments gave to a service's anonymous volumes, even if the Compose files no
+ * longer suggest data at those paths. Such a disk is dropped only if the Compose file has a `skip` line or another
+ * mount for its path.
  */
 function withFormerDisks(service: PlannedService, context: RuleContext): PathChoice {
   const { stack, results, cluster } = context;
@@ -56,15 +59,15 @@ function withFormerDisks(service: PlannedService, context: RuleContext): PathCho
   const isPossible =
     mayHaveForgottenDisks(service, context) &&
     (serviceModeOf(service.spec) === 'replicated' || !describeSeveralTasks(service.spec));
-  const left = isPossible ? findLeftDisks(service, context).flatMap(({ path }) => path ?? []) : [];
-  const former = [...keptPaths(stack, service), ...left].filter((target) => !skipped.includes(target));
+  const forgottenPaths = isPossible ? findLeftDisks(service, context).flatMap(({ path }) => path ?? []) : [];
+  const former = [...keptPaths(stack, service), ...forgottenPaths].filter((target) => !skipped.includes(target));
   const mounted = volumesOf([outlineOf(service.spec)]);
   const kept = former.filter((target) => !mountAt(service, target, context) && !mounted.includes(volumeOf(target)));
   const open = paths.flatMap(({ target, kind }) => (kind === 'data' && !kept.includes(target) ? [target] : []));
   const warnings: string[] = [];
   const [first] = kept;
   if (first === undefined) return { service, kept, open, warnings };
-  const home = homeOf(volumeOf(first), service, cluster.volumes);
+  const home = findDiskMachine(volumeOf(first), service, cluster.volumes);
   const withKept = inRunningOrder(withVolumes(service, kept, context), current);
   const { spec, ignored } = stayWithDisk(withKept, { home, current });
   if (ignored.length > 0) {
@@ -76,7 +79,7 @@ function withFormerDisks(service: PlannedService, context: RuleContext): PathCho
   return { service: { ...service, spec }, kept, open, warnings };
 }
 
-function homeOf(volume: string, { current }: PlannedService, facts: VolumeFacts | undefined) {
+function findDiskMachine(volume: string, { current }: PlannedService, facts: VolumeFacts | undefined) {
   const { home } = (facts && recordedDisk(facts, volume)) ?? diskWishOf(outlineOf(current ?? {}), volume) ?? {};
   return facts?.homes.find(({ logicalId }) => logicalId === home);
 }
@@ -91,7 +94,7 @@ function withNewDisks(choice: PathChoice, all: readonly PathChoice[], context: R
   const { service, kept, open } = choice;
   const { name, current } = service;
   const changed = { ...service, spec: withVolumes(service, open, context) };
-  const placeFor = (facts: VolumeFacts): VolumeTrouble | undefined => {
+  const findTroubleWithPlacement = (facts: VolumeFacts): VolumeTrouble | undefined => {
     const before = all.map((one) => one.service);
     const after = before.map((one) => (one === service ? changed : one));
     const volumes = open.map((target) => nameAnonymousVolume(context.stack, name, target));
@@ -104,7 +107,7 @@ function withNewDisks(choice: PathChoice, all: readonly PathChoice[], context: R
   const { volumes: facts } = context.cluster;
   const findTrouble = (): VolumeTrouble | undefined => {
     if (current !== undefined) return RUNS_WITHOUT_DISK;
-    return facts === undefined ? DISKS_UNREADABLE : placeFor(facts);
+    return facts === undefined ? DISKS_UNREADABLE : findTroubleWithPlacement(facts);
   };
   const trouble = findConflictWithDisk(changed, context) ?? findTrouble();
   if (trouble === undefined) return { ...choice, service: changed, kept: [...kept, ...open], open: [] };

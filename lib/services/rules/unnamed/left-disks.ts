@@ -17,7 +17,7 @@ export interface LeftDisk {
   readonly path: string | undefined;
 }
 
-function storedVolumes({ cluster: { volumes }, inventory }: RuleContext): ReadonlySet<string> {
+function collectStoredVolumes({ cluster: { volumes }, inventory }: RuleContext): ReadonlySet<string> {
   return new Set([...(volumes === undefined ? [] : volumesWithData(volumes)), ...listCopiedVolumes(inventory)]);
 }
 
@@ -35,14 +35,17 @@ export function findLeftDisks({ name, spec, current = {} }: PlannedService, cont
   ];
   const mounted = volumesOf([outlineOf(spec), outlineOf(current)]);
   const givenUp = (inventory.record?.disks ?? []).flatMap(({ volume, uses }) => (uses.length === 0 ? [volume] : []));
-  return [...storedVolumes(context)]
+  return [...collectStoredVolumes(context)]
     .filter((volume) => volume.startsWith(`${stack}_`) && isKeyOf(name, shortName(volume, stack)))
     .filter((volume) => !mounted.includes(volume) && !givenUp.includes(volume))
     .map((volume) => ({ volume, path: pathOfKey(name, shortName(volume, stack), known) }))
     .filter(({ path = '' }) => !skipped.includes(path));
 }
 
-/** Whether the Swarm can't know the service's disks: it is new, or a backup has brought back an older spec. */
+/**
+ * Whether the running spec can't be trusted to list a service's disks. That is so if the service is new, or if the
+ * Swarm was restored from a backup that has an older spec.
+ */
 export function mayHaveForgottenDisks({ current }: PlannedService, { cluster }: RuleContext): boolean {
   return current === undefined || cluster.setback !== undefined;
 }

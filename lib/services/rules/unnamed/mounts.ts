@@ -31,11 +31,12 @@ function isAt(mount: Mount, target: string): boolean {
 export function mountAt({ name, spec }: PlannedService, target: string, { results }: RuleContext): Mount | undefined {
   const found = mountsOf(spec).find((mount) => isAt(mount, target));
   if (!found?.Source && isCopyAt(spec.Labels, target)) return found?.ReadOnly ? found : undefined;
-  // A `tmpfs` with `exec` also looks like an anonymous volume, but must not get a disk.
-  const isOther = results.additions?.some(
+  // A `tmpfs` with the option `exec` reaches Swarm as an anonymous volume. It is treated as a real mount, because it
+  // must not be replaced by a disk.
+  const isTmpfsStandIn = results.additions?.some(
     (one) => one.service === name && one.kind === 'mount' && one.target === target,
   );
-  return found?.Type === 'volume' && !found.Source && !isOther ? undefined : found;
+  return found?.Type === 'volume' && !found.Source && !isTmpfsStandIn ? undefined : found;
 }
 
 /**

@@ -29,7 +29,7 @@ export function findConflictWithDisk({ name, spec }: PlannedService, context: Ru
   if (!shares && [spec.UpdateConfig?.Order, spec.RollbackConfig?.Order].includes('start-first')) {
     return { found: 'it has the order start-first, and a disk serves one task', remedy: 'remove that order' };
   }
-  const port = sharedHostPort(spec, context);
+  const port = findSharedHostPort(spec, context);
   if (port === undefined) return undefined;
   return { found: `another service may have port ${port} on the machine of its disk`, remedy: 'choose another port' };
 }
@@ -38,7 +38,7 @@ export function findConflictWithDisk({ name, spec }: PlannedService, context: Ru
  * Finds a host port that another service has too. Swarm keeps such services on different machines, which it can't do if
  * a disk ties one of them to a machine.
  */
-function sharedHostPort(spec: ServiceSpec, { planned, known }: RuleContext): number | undefined {
+function findSharedHostPort(spec: ServiceSpec, { planned, known }: RuleContext): number | undefined {
   const others = [
     ...planned.flatMap((one) => (one.spec.Name === spec.Name ? [] : hostPortsOf(one.spec))),
     ...known.ports.flatMap(({ service, mode, published }) =>
@@ -58,23 +58,27 @@ export function simulatePlacement(
   return { services, facts, placed: placeVolumes(services, facts) };
 }
 
-/** Explains why these volumes would get no disks, or why their disks would harm the rest of the deployment. */
+/**
+ * Finds a reason not to give disks to these anonymous volumes, by comparing the placement of all volumes without them
+ * (`before`) and with them (`after`). Either they would get no disk, or another volume would lose its disk or be
+ * refused because of them.
+ */
 export function findPlacementTrouble(
   volumes: readonly string[],
   before: VolumeDecisions,
   after: VolumeDecisions,
 ): VolumeTrouble | undefined {
-  const lost = [...before.placed].flatMap(([volume, placed]) => ('home' in placed ? [volume] : []));
-  for (const volume of [...volumes, ...lost]) {
+  const volumesWithDisk = [...before.placed].flatMap(([volume, placed]) => ('home' in placed ? [volume] : []));
+  for (const volume of [...volumes, ...volumesWithDisk]) {
     const placed = after.placed.get(volume);
     if (placed !== undefined && 'home' in placed) continue;
     if (placed === undefined || !('found' in placed)) return { found: `${volume} would get no disk`, remedy: '' };
     // The part of the remedy after ", then" is cut off, because it applies only to a volume that already exists.
     return { found: placed.found, remedy: placed.remedy.replace(/, then .*/, '') };
   }
-  const refusals = (decided: VolumeDecisions) =>
+  const listRefusals = (decided: VolumeDecisions) =>
     decided.services.written.flatMap((service) => findDiskRefusals(service, decided));
-  const known = refusals(before).map(({ value }) => value);
-  const refusal = refusals(after).find(({ value }) => !known.includes(value));
+  const known = listRefusals(before).map(({ value }) => value);
+  const refusal = listRefusals(after).find(({ value }) => !known.includes(value));
   return refusal && { found: `with a disk, ${refusal.value} ${refusal.found}`, remedy: `use ${refusal.remedy}` };
 }

@@ -19,9 +19,9 @@ import { getsImage, hasNewImage } from './check-processor.ts';
  */
 const AVOIDS_LABEL = 'everswarm.avoids';
 
-const excluding = (machine: string): string => `node.hostname != ${machine}`;
+const formatExclusion = (machine: string): string => `node.hostname != ${machine}`;
 
-function avoidedBy(spec: ServiceSpec | undefined): readonly string[] {
+function listAvoidedMachines(spec: ServiceSpec | undefined): readonly string[] {
   return spec?.Labels?.[AVOIDS_LABEL]?.split(',') ?? [];
 }
 
@@ -29,10 +29,10 @@ function avoidedBy(spec: ServiceSpec | undefined): readonly string[] {
  * Returns the service's spec with placement constraints that exclude these full machines, instead of the machines that
  * were excluded before.
  */
-function avoiding(spec: ServiceSpec, machines: readonly string[]): ServiceSpec {
-  const former = avoidedBy(spec).map(excluding);
+function withAvoidedMachines(spec: ServiceSpec, machines: readonly string[]): ServiceSpec {
+  const former = listAvoidedMachines(spec).map(formatExclusion);
   if (former.length === 0 && machines.length === 0) return spec;
-  const constraints = [...constraintsOf(spec).filter((one) => !former.includes(one)), ...machines.map(excluding)];
+  const constraints = [...constraintsOf(spec).filter((one) => !former.includes(one)), ...machines.map(formatExclusion)];
   const { [AVOIDS_LABEL]: _, ...labels } = spec.Labels ?? {};
   const Labels = machines.length === 0 ? labels : { ...labels, [AVOIDS_LABEL]: machines.join(',') };
   return withValue({ ...spec, Labels }, CONSTRAINTS, constraints.length === 0 ? undefined : constraints);
@@ -65,7 +65,7 @@ function judgeNewImage({ name, spec }: PlannedService, { evidence, nodes, intent
   if (canRunOn(spec, others)) {
     const effect = `so ${name} runs on other machines until its next image or \`everswarm restart\``;
     const excluded = full.map(({ hostname }) => hostname).sort();
-    return { spec: avoiding(spec, excluded), warnings: [`${found}, ${effect}. ${remedy}`] };
+    return { spec: withAvoidedMachines(spec, excluded), warnings: [`${found}, ${effect}. ${remedy}`] };
   }
   if (intent.command === 'rollback') return { spec, warnings: [`${found}, so its tasks may not start. ${remedy}`] };
   const problem = {
@@ -83,8 +83,8 @@ function judgeNewImage({ name, spec }: PlannedService, { evidence, nodes, intent
  */
 export function avoidFullMachines(service: PlannedService, context: RuleContext): RuleResult {
   if (!getsImage(service) && context.intent.command !== 'restart') {
-    return { spec: avoiding(service.spec, avoidedBy(service.current)) };
+    return { spec: withAvoidedMachines(service.spec, listAvoidedMachines(service.current)) };
   }
-  const spec = avoiding(service.spec, []);
+  const spec = withAvoidedMachines(service.spec, []);
   return hasNewImage(service) ? judgeNewImage({ ...service, spec }, context) : { spec };
 }

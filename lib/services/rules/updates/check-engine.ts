@@ -6,12 +6,16 @@ import type { ServiceProblem } from '../../model/stack-plan.ts';
 import type { SwarmFacts } from '../../swarm/answers.ts';
 import type { ServiceRule } from '../rule.ts';
 
-/** Refuses what the engine notices only after it has accepted a spec: a name that is taken, or another mode. */
+/**
+ * Refuses a new service whose name another service has, and a change of a service's mode, such as from `replicated` to
+ * `global`. Docker's validation of a spec misses both, so the deployment would otherwise fail halfway.
+ */
 export const checkIdentity: ServiceRule = ({ name, spec, current }, { stack, known }) => {
   const full = `${stack}_${name}`;
   if (current === undefined) {
     const other = known.services.find((one) => one.name.toLowerCase() === full.toLowerCase());
-    // Another person may have deployed this stack a moment ago.
+    // A service of the same name in the same stack is no conflict, because another person may have deployed this stack
+    // a moment ago.
     if (other === undefined || (other.name === full && other.labels[STACK_LABEL] === stack)) return {};
     const found = `gets the name ${other.name}, which another service of the Swarm has`;
     return { problems: [{ path: [], found, remedy: 'another name, or remove that service first' }] };
@@ -41,7 +45,8 @@ const FIELDS: readonly (readonly [RegExp, ...string[]])[] = [
 export function refusalProblem(message: string): ServiceProblem {
   const reason = message.replace(/^rpc error: .*? desc = /, '');
   if (reason.startsWith('expanding env')) {
-    // The engine quotes the whole variable, which may hold a password.
+    // Docker's message is not passed on, because it quotes the variable's whole value, which may hold a password. Only
+    // the variable's name is taken from it.
     const name = /"([^"=]+)=/.exec(reason)?.[1] ?? 'a variable';
     const found = `has {{ in the value of ${name}, and Swarm can't read that as a template`;
     return { path: ['environment'], found, remedy: '{{"{{"}} in the place of {{' };

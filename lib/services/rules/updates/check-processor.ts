@@ -11,9 +11,10 @@ import type { PlannedService, RuleContext, RuleResult } from '../rule.ts';
 
 /** Maps the names that engines and EC2 have for processors to the names that images have. */
 const PROCESSORS: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64' };
-const WORDS: Readonly<Record<string, string>> = { amd64: 'x86', arm64: 'ARM' };
+const PROCESSOR_NAMES: Readonly<Record<string, string>> = { amd64: 'x86', arm64: 'ARM' };
 
-const platformOf = (processor: string, system = 'linux'): string => `${system}/${PROCESSORS[processor] ?? processor}`;
+const formatPlatform = (processor: string, system = 'linux'): string =>
+  `${system}/${PROCESSORS[processor] ?? processor}`;
 
 /** Whether tasks will start with an image that the service doesn't have yet. */
 export function hasNewImage(service: PlannedService): boolean {
@@ -32,20 +33,22 @@ export function listEligiblePlatforms(
   cluster: ClusterSpec | undefined,
 ): string[] {
   const nodes = eligibleNodes(spec, all).filter(({ architecture }) => architecture !== '');
-  // A group's instance type counts only where no node exists yet, because a node reports its processor reliably.
+  // The instance types in swarm.yaml are used only if no eligible node exists, and for groups that are set to zero
+  // machines. Otherwise the nodes decide, because a node reports its processor more reliably than the name of an
+  // instance type does.
   const coming = eligibleGroups(spec, cluster).filter(([, group]) => nodes.length === 0 || machineCount(group) === 0);
   const processors = [
     ...nodes.map(({ architecture }) => architecture),
     ...coming.map(([, { instanceType }]) => architectureOf(instanceType)),
   ];
-  return [...new Set(processors.map((processor) => platformOf(processor)))].sort();
+  return [...new Set(processors.map((processor) => formatPlatform(processor)))].sort();
 }
 
 /** Refuses a new image that Swarm could place on no machine, because it was built for other processors. */
 export function checkProcessor(service: PlannedService, { nodes, cluster }: RuleContext): RuleResult {
   const { spec } = service;
   const built = (spec.TaskTemplate?.Placement?.Platforms ?? [])
-    .map((one) => platformOf(one.Architecture ?? '', one.OS || 'linux'))
+    .map((one) => formatPlatform(one.Architecture ?? '', one.OS || 'linux'))
     // A registry lists attestations like images, with the platform `unknown/unknown`.
     .filter((platform) => !platform.includes('unknown'));
   // For a 32-bit ARM image, Docker records an empty architecture (`linux/`), and Swarm then takes any node.
@@ -65,7 +68,7 @@ export function checkProcessor(service: PlannedService, { nodes, cluster }: Rule
 export function describePlatforms(platforms: readonly string[]): string {
   const named = [...new Set(platforms)].map((platform) => {
     const processor = platform.replace(/^linux\//, '');
-    return Object.hasOwn(WORDS, processor) ? `${WORDS[processor]} (${platform})` : platform;
+    return Object.hasOwn(PROCESSOR_NAMES, processor) ? `${PROCESSOR_NAMES[processor]} (${platform})` : platform;
   });
   return printableLine(named.join(' and '));
 }

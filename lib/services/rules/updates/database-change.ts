@@ -10,7 +10,10 @@ import { type EngineEvidence, imageOfTasks, type TaskSeen } from '../../swarm/lo
 import { outlineOf } from '../../swarm/specs/mounts.ts';
 import type { PlannedService } from '../rule.ts';
 
-/** A database gets another image, and keeps its volume. A version that is `undefined` is unknown. */
+/**
+ * The versions involved when a database service gets another image but keeps its volume: that of the data, of the
+ * running image and of the new image. A version is `undefined` if it is unknown.
+ */
 export interface DatabaseChange {
   readonly format: DataFormat | undefined;
   readonly volume: string;
@@ -23,7 +26,10 @@ export interface DatabaseChange {
   readonly isServer: boolean;
 }
 
-/** A service's spec and image, either before or after the change. */
+/**
+ * One side of an update of a database: the service's spec and its inspected image, either as they run now or as they
+ * are planned.
+ */
 interface Side {
   readonly spec: ServiceSpec;
   readonly image: InspectedImage | undefined;
@@ -39,8 +45,8 @@ export function findDatabaseChange(
   const after = { spec, image: evidence.images.get(name) };
   const format = findDataFormat(after) ?? findDataFormat(before);
   const data = format && findData(format, tasks, { before, after });
-  const kept = writableMounts(current).filter(({ volume }) =>
-    writableMounts(spec).some((one) => one.volume === volume),
+  const kept = listWritableMounts(current).filter(({ volume }) =>
+    listWritableMounts(spec).some((one) => one.volume === volume),
   );
   const { volume } = kept.find((one) => data === undefined || one.volume === data.volume) ?? {};
 
@@ -49,11 +55,11 @@ export function findDatabaseChange(
     startsDatabase(imageOf(spec)) || (startsServer(after.image?.command.join(' ') ?? '') && format !== undefined);
   if (volume === undefined || (data === undefined && !(isServer && isDatabase))) return undefined;
 
-  const formerTag = versionInTag(format, before);
+  const formerTag = readVersionInTag(format, before);
   // The tag of a team's own image may be the version of something other than the database.
   const tagsTell = data === undefined || formerTag === data.version || knownImage(imageOf(spec)) !== undefined;
-  const from = versionInVariables(format, before) ?? formerTag;
-  const to = versionInVariables(format, after) ?? (tagsTell ? versionInTag(format, after) : undefined);
+  const from = readVersionInVariables(format, before) ?? formerTag;
+  const to = readVersionInVariables(format, after) ?? (tagsTell ? readVersionInTag(format, after) : undefined);
   return { format, volume, data: data?.version, from, to, isServer };
 }
 
@@ -64,57 +70,58 @@ function hasServerCommand(spec: ServiceSpec): boolean {
   return command === '' || startsServer(command);
 }
 
-const writableMounts = (spec: ServiceSpec) => outlineOf(spec).mounts.filter(({ isReadOnly }) => !isReadOnly);
-const nameAndTag = ({ spec }: Side) => posix.basename(withoutDigest(imageOf(spec))).split(':');
+const listWritableMounts = (spec: ServiceSpec) => outlineOf(spec).mounts.filter(({ isReadOnly }) => !isReadOnly);
+const splitNameAndTag = ({ spec }: Side) => posix.basename(withoutDigest(imageOf(spec))).split(':');
 
 /** The major version of a database's image. The tag of a team's own image may count something else, so it is ignored. */
 export function versionOfImage(side: Side): string | undefined {
   const format = findDataFormat(side);
-  const [, tag = ''] = nameAndTag(side);
+  const [, tag = ''] = splitNameAndTag(side);
   const tagTells = knownImage(imageOf(side.spec)) !== undefined || /pg\d/.test(tag);
-  return versionInVariables(format, side) ?? (tagTells ? versionInTag(format, side) : undefined);
+  return readVersionInVariables(format, side) ?? (tagTells ? readVersionInTag(format, side) : undefined);
 }
 
 export function findDataFormat(side: Side): DataFormat | undefined {
-  const [name = ''] = nameAndTag(side);
+  const [name = ''] = splitNameAndTag(side);
   return (
-    DATA_FORMATS.find((format) => versionInVariables(format, side) ?? dataFolderOf(format, side)) ??
+    DATA_FORMATS.find((format) => readVersionInVariables(format, side) ?? findDataFolder(format, side)) ??
     DATA_FORMATS.find(({ names }) => names.test(name))
   );
 }
 
-function versionInVariables(format: DataFormat | undefined, { image }: Side): string | undefined {
+function readVersionInVariables(format: DataFormat | undefined, { image }: Side): string | undefined {
   return format?.variables.map((key) => image?.versions?.[key]?.match(format.major)?.[0]).find(Boolean);
 }
 
 /** Reads the major version from an image's tag. Extensions of PostgreSQL have tags such as `2.17-pg16`. */
-function versionInTag(format: DataFormat | undefined, side: Side): string | undefined {
-  const [, tag = ''] = nameAndTag(side);
+function readVersionInTag(format: DataFormat | undefined, side: Side): string | undefined {
+  const [, tag = ''] = splitNameAndTag(side);
   const [version] = tag.match(/(?<=pg)\d+/) ?? tag.match(/(?<=^v?)[\d.]+/) ?? [];
   return version?.match(format?.major ?? /\d+/)?.[0];
 }
 
-function dataFolderOf({ folderVariable: key }: DataFormat, { spec, image }: Side): string | undefined {
+function findDataFolder({ folderVariable: key }: DataFormat, { spec, image }: Side): string | undefined {
   if (key === undefined) return undefined;
   const own = containerOf(spec).Env?.findLast((one) => one.startsWith(`${key}=`));
   return own?.slice(key.length + 1) ?? image?.paths[key];
 }
 
 /**
- * Finds the data that the new server will open, or else the data of the running server. The folder matters, because a
- * disk may also hold copies of other versions.
+ * Finds the volume, folder and version of the database's data, from the version files that the tasks have. A disk may
+ * hold copies of several versions, so the folder that the new server will open is preferred, and then the folder of the
+ * running server.
  */
 function findData(format: DataFormat, tasks: readonly TaskSeen[], { before, after }: Record<'before' | 'after', Side>) {
   const found = tasks
     .flatMap(({ container }) => Object.entries(container?.dataVersions ?? {}))
     .filter(([file]) => new RegExp(`/${format.file}$`).test(file))
     .map(([file, text]) => ({ ...locateFolder(posix.dirname(file), before), version: text.match(format.major)?.[0] }));
-  const usedBy = (side: Side) => {
-    const { volume, rest } = locateFolder(dataFolderOf(format, side) ?? '/', side);
+  const findDataUsedBy = (side: Side) => {
+    const { volume, rest } = locateFolder(findDataFolder(format, side) ?? '/', side);
     return found.find((one) => volume !== undefined && one.volume === volume && one.rest === rest);
   };
   const isUnanimous = new Set(found.map(({ version }) => version)).size === 1;
-  return usedBy(after) ?? usedBy(before) ?? (isUnanimous ? found[0] : undefined);
+  return findDataUsedBy(after) ?? findDataUsedBy(before) ?? (isUnanimous ? found[0] : undefined);
 }
 
 /** The volume that has a folder, and the folder's path in it. */

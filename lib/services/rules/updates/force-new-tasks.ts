@@ -14,7 +14,7 @@ const REASONS = {
   stopped: 'because it has no task, and its restart policy lets Swarm start none',
 } as const;
 
-const forcedOf = (spec: ServiceSpec | undefined): number => spec?.TaskTemplate?.ForceUpdate ?? 0;
+const forceUpdateOf = (spec: ServiceSpec | undefined): number => spec?.TaskTemplate?.ForceUpdate ?? 0;
 
 /**
  * Forces new tasks for a service whose spec would not cause them, in these cases:
@@ -28,20 +28,20 @@ export function forceNewTasks(service: PlannedService, context: RuleContext): Ru
   const { name, spec, current } = service;
   const { approved, reruns } = context.intent;
   if (current === undefined || isScheduled(spec)) return {};
-  const forced = withValue(spec, FORCE_UPDATE, forcedOf(current) + 1);
+  const forced = withValue(spec, FORCE_UPDATE, forceUpdateOf(current) + 1);
   if (approved !== undefined) {
     // When an approved release is planned again, new tasks are forced only if the approved plan forced them. Tasks come
     // and go during a deployment, and that must not change what the user has approved.
     const change = approved.changes.find((one) => one.kind === 'service' && one.name === name);
-    return forcedOf(change?.spec) > forcedOf(current) ? { spec: forced } : {};
+    return forceUpdateOf(change?.spec) > forceUpdateOf(current) ? { spec: forced } : {};
   }
   const reason = reruns.get(name);
   if (reason !== undefined) return { spec: forced, lines: [reason] };
   if (changesSingleRun(service, context)) return { spec: forced };
   if (changesTasks(service, context)) return {};
-  const stuck = whyStuck(service, context);
+  const stuck = explainWhyStuck(service, context);
   if (stuck !== undefined) return { spec: forced, lines: [stuck] };
-  const cause = restartedDependency(name, context);
+  const cause = findRestartedDependency(name, context);
   return cause === undefined ? {} : { spec: forced, lines: [`because ${cause.name} gets new tasks (restart: true)`] };
 }
 
@@ -53,18 +53,19 @@ function changesSingleRun(service: PlannedService, context: RuleContext): boolea
   return service.current !== undefined && runsOnce(service.spec) && changesSpecPart('write', service, context);
 }
 
-function whyStuck({ name, spec }: PlannedService, { stack, before, results }: RuleContext): string | undefined {
+function explainWhyStuck({ name, spec }: PlannedService, { stack, before, results }: RuleContext): string | undefined {
   const condition = before.conditions.get(name);
   if (condition === 'failed' && runsOnce(spec)) return 'because its last run did not succeed';
   if (condition === 'stopped') return results.order?.once.has(name) ? undefined : REASONS.stopped;
   const running = before.services.find((one) => shortName(nameOf(one), stack) === name);
-  // The controller doesn't scale a service whose update is paused, even if all its tasks run.
+  // An autoscaled service with a paused update gets new tasks even if all its tasks run, because the controller doesn't
+  // scale a service while its update is paused.
   if (scalingOf(running?.Spec) && running?.UpdateStatus?.State?.endsWith('paused')) return REASONS.paused;
   return condition === 'paused' || condition === 'failed' ? REASONS[condition] : undefined;
 }
 
 /** Finds a service that gets new tasks, and on which the named service depends with `restart: true`. */
-function restartedDependency(name: string, context: RuleContext): PlannedService | undefined {
+function findRestartedDependency(name: string, context: RuleContext): PlannedService | undefined {
   const { planned, results, intent } = context;
   const needs = [...(results.order?.needs ?? [])];
   const restarting = new Map(needs.map(([key, own]) => [key, own.filter((one) => one.restarts)]));
@@ -72,7 +73,7 @@ function restartedDependency(name: string, context: RuleContext): PlannedService
   const getsTasks = (one: PlannedService): boolean =>
     changesSingleRun(one, context) ||
     changesTasks(one, context) ||
-    whyStuck(one, context) !== undefined ||
+    explainWhyStuck(one, context) !== undefined ||
     intent.reruns.has(one.name);
   return planned.find((one) => followed.has(one.name) && getsTasks(one));
 }

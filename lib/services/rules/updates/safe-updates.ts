@@ -38,10 +38,13 @@ const DEFAULTS: readonly Setting[] = [
   [ROLLBACK_ORDER, 'start-first'],
 ];
 
-/** Keeps the old version serving until the new one works, wherever the files don't say otherwise. */
+/**
+ * The default `update_config` and `rollback_config`, which keep a service's old version serving until the new one
+ * works: the new task starts first, and a failed update rolls back. Settings in the Compose files take precedence.
+ */
 export const safeUpdates: ServiceDefault = {
-  // Any change of the service may add these update settings. Swarm takes them from the new spec, so they already apply
-  // to that update.
+  // A running service gets these settings with any change of its spec, not only with new tasks. Swarm reads
+  // `update_config` from the new spec, so the settings already apply to that same update.
   waitsFor: 'write',
   keep({ spec, current }) {
     const present = DEFAULTS.filter(([[config, field], value]) => current[config]?.[field] === value);
@@ -53,7 +56,7 @@ export const safeUpdates: ServiceDefault = {
 function addSafeUpdates(service: PlannedService, context: RuleContext): RuleResult {
   const { spec } = service;
   if (!staysUp(spec)) return {};
-  const notes = hasAddress(spec) && !hasCheck(spec) ? [noHealthcheck(service.name)] : [];
+  const notes = hasAddress(spec) && !hasCheck(spec) ? [describeMissingHealthcheck(service.name)] : [];
   if (findUnsafeMount(spec) !== undefined) return { notes };
   const order = chooseUpdateOrder(service, context);
   const ordered = withDefaults(spec, order.startsFirst ? [[ORDER, 'start-first']] : []);
@@ -79,7 +82,7 @@ export function getsRollback(service: PlannedService, { results, before }: RuleC
   return !endingServices(results.order).has(name) && mayRollBack(service, before);
 }
 
-/** Sets the values that a spec lacks. */
+/** Adds these settings to a spec's `UpdateConfig` and `RollbackConfig`, except those that the spec already has. */
 function withDefaults(spec: ServiceSpec, settings: readonly Setting[]): ServiceSpec {
   return settings.reduce((result, [path, value]) => {
     const [config, field] = path;
@@ -97,7 +100,7 @@ function chooseUpdateOrder(service: PlannedService, { planned, nodes, cluster }:
   const { name, spec, current } = service;
   const didStartFirst = current?.UpdateConfig?.Order === 'start-first';
   if (spec.UpdateConfig?.Order || !(hasAddress(spec) || didStartFirst || isSharing(spec))) return {};
-  if (hasHostPort(spec)) return stopFirst("two tasks can't share a port of their machine");
+  if (hasHostPort(spec)) return chooseStopFirst("two tasks can't share a port of their machine");
 
   const others = planned.flatMap((other) => (other.current === undefined && other.name !== name ? [other.spec] : []));
   const isNew = current === undefined;
@@ -109,10 +112,10 @@ function chooseUpdateOrder(service: PlannedService, { planned, nodes, cluster }:
   const isAskedFor = isSharing(spec) || sitePortsOf(cluster.spec).length > 0;
   if (!isNew && !isAskedFor) return { notes: hasRoom ? [suggestStartFirst(name)] : [] };
   if (hasRoom) return { startsFirst: true };
-  return stopFirst(`${isSharing(spec) ? "the disk's machine has no" : 'no machine has'} room for another one`);
+  return chooseStopFirst(`${isSharing(spec) ? "the disk's machine has no" : 'no machine has'} room for another one`);
 }
 
-function stopFirst(reason: string): OrderChoice {
+function chooseStopFirst(reason: string): OrderChoice {
   return { lines: [`an update stops the old task first, because ${reason}`] };
 }
 
@@ -132,14 +135,16 @@ function suggestStartFirst(name: string): string {
 }
 
 function mayRollBack({ name, spec, current }: PlannedService, { conditions }: StackNow): boolean {
-  // A rollback would return to the spec of the paused update, and stop the older tasks that still serve.
+  // A service whose last update is paused gets no automatic rollback. Swarm would roll back to the spec of that failed
+  // update, and stop the older tasks that still serve.
   if (conditions.get(name) === 'paused' && current?.RollbackConfig?.Order !== 'start-first') return false;
-  // Swarm counts any task that ends as a failure, even with exit code 0, so a rollback could repeat an old migration.
+  // Only a service that is meant to keep running gets an automatic rollback. Swarm counts any task that ends as a
+  // failure, even with exit code 0, so it would roll a migration back and run its old version again.
   const restart = spec.TaskTemplate?.RestartPolicy?.Condition || 'any';
   const repeats = (spec.TaskTemplate?.RestartPolicy?.Delay ?? 0) >= REPEATING_DELAY;
   if (restart === 'any' && !repeats) return true;
-  // A migration often inherits the ports and the health check of its app, so these show a server only if the service's
-  // task has not ended.
+  // With another restart policy, ports or a health check show that the service is a server. That counts only if its
+  // task has not ended, because a migration often inherits both from its app.
   const hasEnded = conditions.get(name) === 'finished' || conditions.get(name) === 'failed';
   return !hasEnded && (portsOf(spec).length > 0 || hasCheck(spec) === true);
 }
@@ -165,6 +170,6 @@ function hasHostPort(spec: ServiceSpec): boolean {
   return usesHostNetwork(spec) || hostPortsOf(spec).length > 0;
 }
 
-function noHealthcheck(name: string): string {
+function describeMissingHealthcheck(name: string): string {
   return `${name} has no healthcheck; unless its image has one, Swarm sends requests to a new task before it is ready`;
 }
