@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hostAptOptions, hostAptSources } from '../machines/image/bootstrap.ts';
+import { hostAptOptions, hostAptSources, runMmdebstrap } from '../machines/image/bootstrap.ts';
 import { SUITE } from '../machines/image/recipe.ts';
 import { ensureTree } from '../machines/image/tree-cache.ts';
 import { DEFAULT_CACHE_DIRECTORY } from '../machines/real/fleet.ts';
@@ -28,7 +28,7 @@ export async function ensureArchive({ kind, packages, script, inputs = [] }: Arc
     await mkdir(target);
     const options = (await hostAptOptions()).map((option) => `--aptopt=${option}`);
     const what = ['--mode=root', '--variant=extract', '--format=directory', `--include=${packages.join()}`];
-    await run('mmdebstrap', [...what, ...options, SUITE, tree, ...(await hostAptSources())]);
+    await runMmdebstrap([...what, ...options, SUITE, tree, ...(await hostAptSources())]);
     await run('sh', [script, tree, join(target, 'files.tar')]);
     await rm(tree, { recursive: true });
   });

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { shellQuote } from '../../../lib/base/text/shell-words.ts';
-import { attempt } from '../real/run.ts';
+import { attempt, run } from '../real/run.ts';
 import { DOCKER_SUITES, type DockerRelease, EXCLUDED_PATHS, SUITE } from './recipe.ts';
 
 const DOCKER_SOURCE = join(import.meta.dirname, 'docker-source.sh');
@@ -65,6 +65,17 @@ export function bootstrapArguments(bootstrap: Bootstrap): string[] {
     target,
     ...sources,
   ];
+}
+
+/** Debian's own programs. The helpers of mmdebstrap need Debian's Python, and the tests put an older one on the PATH. */
+const SYSTEM_PATH = '/usr/sbin:/usr/bin:/sbin:/bin';
+
+/**
+ * Runs mmdebstrap, which installs Debian's packages in a folder.
+ * @throws CommandError
+ */
+export async function runMmdebstrap(args: readonly string[]): Promise<void> {
+  await run('env', [`PATH=${SYSTEM_PATH}`, 'mmdebstrap', ...args]);
 }
 
 async function namesIn(directory: string): Promise<string[]> {

@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { run } from '../real/run.ts';
-import { bootstrapArguments, hostAptOptions, hostAptSources } from './bootstrap.ts';
+import { bootstrapArguments, hostAptOptions, hostAptSources, runMmdebstrap } from './bootstrap.ts';
 import { DOCKER_SUITES } from './recipe.ts';
 import { ensureTree } from './tree-cache.ts';
 
@@ -22,7 +21,7 @@ export async function ensureDockerClient(cacheDirectory: string): Promise<Docker
   await ensureTree(tree, async (target) => {
     const [sources, aptOptions] = [await hostAptSources(), await hostAptOptions()];
     const what = { docker: 'recent', variant: 'extract', packages: PACKAGES } as const;
-    await run('mmdebstrap', bootstrapArguments({ ...what, target, sources, aptOptions }));
+    await runMmdebstrap(bootstrapArguments({ ...what, target, sources, aptOptions }));
   });
   return { docker: join(tree, 'usr/bin/docker'), buildx: join(tree, 'usr/libexec/docker/cli-plugins/docker-buildx') };
 }

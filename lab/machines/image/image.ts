@@ -3,7 +3,7 @@ import { cp, mkdir, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { AmiFlaw, Software } from '../fleet.ts';
 import { run } from '../real/run.ts';
-import { bootstrapArguments, hostAptOptions, hostAptSources } from './bootstrap.ts';
+import { bootstrapArguments, hostAptOptions, hostAptSources, runMmdebstrap } from './bootstrap.ts';
 import { writeBusyboxArchive } from './busybox.ts';
 import { writeCertificate } from './certificate.ts';
 import { link, writeLayer, writeSources } from './layer.ts';
@@ -59,7 +59,7 @@ export async function ensureImage(
       progress(`building the machine image: Debian with ${release} Docker (once)`);
       const [sources, aptOptions] = [await hostAptSources(), await hostAptOptions()];
       const packages = [...recipe.PACKAGES, ...recipe.dockerPackages(docker)];
-      await run('mmdebstrap', bootstrapArguments({ docker, packages, target, sources, aptOptions }));
+      await runMmdebstrap(bootstrapArguments({ docker, packages, target, sources, aptOptions }));
     }),
     await ensureTree(pathOf(names.plain), async (target) => {
       progress('removing Docker again, for images that have none');
