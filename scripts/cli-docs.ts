@@ -11,7 +11,7 @@ const FILE = new URL('../docs/reference/cli.md', import.meta.url);
 const COMMANDS = await loadAllCommands();
 
 /** The AWS calls of commands. `test/docs/calls.long.test.ts` counts them. */
-export const CALLS = { status: 18, 'status --no-ask': 10, doctor: 43 } as const;
+export const CALLS = { status: 18, 'status --no-ask': 10, doctor: 45 } as const;
 
 /** Returns the whole page, with a newline at the end. It says all that the help of each command says. */
 export function cliDocument(): string {
