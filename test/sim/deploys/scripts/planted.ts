@@ -43,6 +43,19 @@ const FORGETS_REPLICAS: Seams = {
   },
 };
 
+/** The history shows a `rollback --earlier` as finished, although its command was killed. */
+const INTERRUPTED_ROLLBACK_COUNTS: Seams = {
+  answer: (real) => (request) => {
+    const answer = real(request);
+    if (!('kept' in answer) || !Array.isArray(answer.kept)) return answer;
+    const kept = answer.kept.map((config) => {
+      const isEarlier = config.Labels['everswarm.kept.about'].includes('--earlier');
+      return isEarlier ? { ...config, Labels: { ...config.Labels, 'everswarm.kept': 'good' } } : config;
+    });
+    return { ...answer, kept };
+  },
+};
+
 const MISSES_OLD_TASKS = changedAnswers<ReturnType<Manager['state']>>('state', (real) => ({
   ...real,
   tasks: real.tasks.filter(({ desired, state }) => desired !== 'shutdown' || state !== 'running'),
@@ -78,7 +91,7 @@ export const SCRIPTED_BUGS: readonly ScriptedBug[] = [
   {
     name: 'a repeated --earlier goes further back',
     caughtBy: 'repeated',
-    seams: changedRecord('about', / --earlier/, ''),
+    seams: INTERRUPTED_ROLLBACK_COUNTS,
     steps: [deploy(2), deploy(3), deploy(4), { ...EARLIER, fault: { kind: 'killed', after: 6 }, pause: 60 }, EARLIER],
   },
   {
