@@ -142,7 +142,7 @@ describe('the messages of a deployed cluster', () => {
     assert.equal(chatted().length, 2);
     assert.match(
       chatted()[0] ?? '',
-      /^demo: alarm not-whole\nThe cluster has not matched.*`everswarm status --cluster/s,
+      /^demo: alarm not-whole\nFor 15 minutes, a machine or a disk has been missing.*`everswarm status --cluster/s,
     );
     assert.match(chatted()[1] ?? '', /^demo: the alarm not-whole has ended\n/);
     assert.equal(mails().length, 4);
