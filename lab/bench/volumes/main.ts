@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { z } from 'zod';
 import { runCdk } from '../../cdk.ts';
 import { deployedStage } from '../../demo/deployed-stage.ts';
 import { ClaimError, Progress } from '../../demo/progress.ts';
@@ -18,8 +19,8 @@ import { STRANDED } from './stranded.ts';
 
 /**
  * Measures what PostgreSQL loses, and how long it takes no writes, while its machines come and go:
- * `npm run bench -- volumes [SCENARIO…] [--pace ec2|instant] [--docker oldest|recent|newest]`. Needs real engines, so root
- * on Linux.
+ * `npm run bench -- volumes [SCENARIO…] [--rounds N] [--pace ec2|instant] [--docker oldest|recent|newest]`. Needs real
+ * engines, so root on Linux.
  */
 const NAME = `bench-volumes-${process.pid}`;
 
@@ -74,7 +75,11 @@ async function measure({ what, home, backup, run }: Scenario, database: Database
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { docker: { type: 'string', default: DEFAULT_DOCKER }, pace: { type: 'string', default: 'ec2' } },
+  options: {
+    docker: { type: 'string', default: DEFAULT_DOCKER },
+    pace: { type: 'string', default: 'ec2' },
+    rounds: { type: 'string', default: '1' },
+  },
 });
 const all = [...SCENARIOS, ...ACCOUNT_KEY, ...STRANDED, ONLY_ZONE];
 const names = all.map(({ name }) => name);
@@ -83,7 +88,10 @@ if (unknown !== undefined) {
   console.error(`There is no scenario ${JSON.stringify(unknown)}. Use some of: ${names.join(', ')}.`);
   process.exit(2);
 }
-const chosen = all.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
+const rounds = z.coerce.number().int().positive().parse(values.rounds);
+const chosen = all
+  .filter(({ name }) => positionals.length === 0 || positionals.includes(name))
+  .flatMap((scenario) => Array.from({ length: rounds }, () => scenario));
 const progress = new Progress(process.stdout, { coloured: false });
 await withLab(
   { name: NAME, docker: dockerRelease(values.docker), pace: paceNamed(values.pace) },
