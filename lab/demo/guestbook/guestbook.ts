@@ -1,4 +1,4 @@
-import { appendFile, cp, writeFile } from 'node:fs/promises';
+import { appendFile, cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { shellQuote } from '../../../lib/base/text/shell-words.ts';
 import { feedMachines } from '../../bench/data/images/images.ts';
@@ -10,15 +10,18 @@ import type { Stage } from '../stage.ts';
 import { baseImagesOf } from './base-images.ts';
 
 const EXAMPLE = join(import.meta.dirname, '../../../examples/guestbook');
-const VARIABLES = 'PGHOST=db\nPGUSER=postgres\nPGPASSWORD=only-for-the-lab\nPOSTGRES_PASSWORD=only-for-the-lab\n';
-/** The demo's Compose file has only `web` and `db`, so the image has the health check and the migration. */
-const SELF_CONTAINED = `HEALTHCHECK --interval=3s --start-period=5m CMD wget -qO- http://127.0.0.1:8080/health
-CMD ["sh", "-c", "until node migrate.js; do busybox sleep 3; done; exec node server.js"]
-`;
+const README = join(import.meta.dirname, '../../../README.md');
 const DEPLOY_MS = 10 * 60_000;
 export const GUESTBOOK_URL = 'https://guestbook.example.com/';
 
-/** A copy of the example `guestbook` with the shorter Compose file of this folder, as a person uses it in a lab. */
+/** The Compose file exactly as the README prints it. */
+async function readComposeFileOfReadme(): Promise<string> {
+  const [, text] = /^```yaml\n(# compose\.yaml\n.*?)^```$/ms.exec(await readFile(README, 'utf8')) ?? [];
+  if (text === undefined) throw new Error('README.md has no YAML block that begins with "# compose.yaml".');
+  return text;
+}
+
+/** A copy of the example `guestbook` with the README's Compose file, as a person uses it in a lab. */
 export class Guestbook {
   readonly #stage: Stage;
   readonly #folder: string;
@@ -32,10 +35,7 @@ export class Guestbook {
   async prepare(specFile: string): Promise<void> {
     await cp(EXAMPLE, this.#folder, { recursive: true });
     await cp(specFile, join(this.#folder, 'swarm.yaml'));
-    await cp(join(import.meta.dirname, 'compose.yaml'), join(this.#folder, 'compose.yaml'));
-    await writeFile(join(this.#folder, '.env'), VARIABLES);
-    await appendFile(join(this.#folder, 'Dockerfile'), SELF_CONTAINED);
-    await writeFile(join(this.#folder, '.gitignore'), '.env\n');
+    await writeFile(join(this.#folder, 'compose.yaml'), await readComposeFileOfReadme());
     await this.#git('init');
     await this.#commit('Add the guestbook');
     for (const { name, archive, settings } of await baseImagesOf(EXAMPLE)) {
@@ -59,12 +59,25 @@ export class Guestbook {
     });
   }
 
+  /** Runs `everswarm` with words that ask no question, in a terminal of this width. @returns its lines, with colours */
+  async print(words: readonly string[], columns: number): Promise<readonly string[]> {
+    const everswarm = [process.execPath, PROGRAM, ...words].map(shellQuote).join(' ');
+    const line = `cd ${shellQuote(this.#folder)} && stty cols ${columns} && FORCE_COLOR=1 CI=true exec ${everswarm}`;
+    const output = await run('env', this.#inLab(['script', '--quiet', '--return', '--command', line, '/dev/null']));
+    return output.trimEnd().split('\r\n');
+  }
+
   /** Asks the guestbook's address. An error of HTTP gives an exit code. */
   async curl(...options: readonly string[]): Promise<CommandResult> {
+    const curl = ['curl', '-fsS', '--noproxy', '*', '--max-time', '5', ...options, GUESTBOOK_URL];
+    return await attempt('env', this.#inLab(curl));
+  }
+
+  /** The arguments of `env` that run a program with the lab's variables and domains. */
+  #inLab(program: readonly string[]): readonly string[] {
     const { state } = this.#stage.lab;
     const variables = Object.entries(labVariables(state)).map(([name, value]) => `${name}=${value}`);
-    const curl = ['curl', '-fsS', '--noproxy', '*', '--max-time', '5', ...options, GUESTBOOK_URL];
-    return await attempt('env', [...variables, ...programIn(state, curl)]);
+    return [...variables, ...programIn(state, program)];
   }
 
   async #commit(message: string): Promise<void> {

@@ -30,6 +30,7 @@ const DOCS = join(import.meta.dirname, '../../../docs');
 const NAME = `picture-${process.pid}`;
 const TITLE = 'Recorded in the lab: real Docker Engines and PostgreSQL, emulated delays of EC2';
 const ENTRY = 'I was here';
+const COLUMNS = 110;
 const TIMEOUT_SECONDS = 300;
 const HEALING = { theme: 'dark', shows: ':has(h2.bad):has(.es-history .bad):has(.es-tile:is(.bad, .busy))' } as const;
 const WHOLE = { theme: 'light', shows: ':has(h2.good .good)' } as const;
@@ -50,17 +51,19 @@ async function record(directory: string, lab: Lab): Promise<void> {
   await checkBackupsNow(stage);
 
   const written = await writeEntry(guestbook);
+  const killedAt = progress.seconds;
   const killed = await killDatabase(stage);
   const [read, healing] = await Promise.all([
     readEntryAgain(guestbook),
     progress.until('the dashboard shows the repair', TIMEOUT_SECONDS, () => dashboardPicture(browser, lab, HEALING)),
   ]);
   await waitUntilControllerReportsWhole(stage, progress);
+  const repair = await showEventsSince(guestbook, killedAt);
   const whole = await progress.until('the dashboard shows that all services run', TIMEOUT_SECONDS, () =>
     dashboardPicture(browser, lab, WHOLE),
   );
 
-  await writeFile(join(DOCS, 'repair.svg'), terminalPicture(TITLE, [...written, ...killed, ...read]));
+  await writeFile(join(DOCS, 'repair.svg'), terminalPicture(TITLE, [...written, ...killed, ...repair, ...read]));
   await writeFile(join(DOCS, 'images/console-healing.png'), healing);
   await writeFile(join(DOCS, 'images/console-whole.png'), whole);
 }
@@ -111,15 +114,19 @@ async function killDatabase({ store, machines, engines }: Stage): Promise<readon
   return lines;
 }
 
+/** The controller's own account of the repair. @param since a value of `progress.seconds` */
+async function showEventsSince(guestbook: Guestbook, since: number): Promise<readonly string[]> {
+  const words = ['cluster', 'events', '--since', `${Math.ceil(progress.seconds - since)}s`];
+  return [prompt(`everswarm ${words.join(' ')}`), ...(await guestbook.print(words, COLUMNS))];
+}
+
 async function readEntryAgain(guestbook: Guestbook): Promise<readonly string[]> {
-  const began = progress.seconds;
   const page = await progress.until('the guestbook answers again', TIMEOUT_SECONDS, async () => {
     const { code, stdout } = await guestbook.curl();
     return code === 0 ? stdout.trim() : undefined;
   });
   if (!page.includes(ENTRY)) throw new ClaimError('the guestbook has kept its entry', page);
-  const comment = `${Math.round(progress.seconds - began)} s later: a new machine, the same data`;
-  return [prompt(`curl ${GUESTBOOK_URL}`, comment), painted('green', page)];
+  return [prompt(`curl ${GUESTBOOK_URL}`, 'a new machine, the same data'), painted('green', page)];
 }
 
 // Without EC2's delays, the repair can end before the dashboard has loaded.

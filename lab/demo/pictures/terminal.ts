@@ -5,15 +5,15 @@ const [CELL, ROW, MARGIN, BAR] = [7.8, 19, 18, 34];
 /** Each ANSI code is a class. The picture has its own background, so it is legible on a page of either theme. */
 const STYLE = `
 svg { --back: #f6f8fa; --line: #d1d9e0; --text: #1f2328; --faint: #59636e;
-  --red: #cf222e; --green: #1a7f37 }
+  --red: #cf222e; --green: #1a7f37; --yellow: #9a6700 }
 @media (prefers-color-scheme: dark) {
   svg { --back: #151b23; --line: #3d444d; --text: #e6edf3; --faint: #9198a1;
-    --red: #ff7b72; --green: #3fb950 }
+    --red: #ff7b72; --green: #3fb950; --yellow: #d29922 }
 }
 rect, path { fill: var(--back); stroke: var(--line) }
 text { fill: var(--text); font: 13px ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mono", monospace }
 .c1 { font-weight: bold } .c2 { fill: var(--faint) }
-.c31 { fill: var(--red) } .c32 { fill: var(--green) }
+.c31 { fill: var(--red) } .c32 { fill: var(--green) } .c33 { fill: var(--yellow) }
 `;
 
 const CODES = { bold: 1, faint: 2, red: 31, green: 32 } as const;
